@@ -3,6 +3,9 @@ import {
   type ErrorCode,
   type WatchEventType,
   type WatcherKind,
+  createFlags,
+  errorNumbers,
+  eventTypeNumbers,
   includesChange,
 } from "../../model/index.ts";
 
@@ -44,70 +47,13 @@ export const opCode = {
 /** The xids of replies that do not belong to a numbered request. */
 export const specialXid = { event: -1, ping: -2, auth: -4, setWatches: -8 } as const;
 
-/** KeeperException.Code. */
-export const errorNumbers: { readonly [code in ErrorCode]: number } = {
-  SystemError: -1,
-  RuntimeInconsistency: -2,
-  DataInconsistency: -3,
-  ConnectionLoss: -4,
-  MarshallingError: -5,
-  Unimplemented: -6,
-  OperationTimeout: -7,
-  BadArguments: -8,
-  UnknownSession: -12,
-  NewConfigNoQuorum: -13,
-  ReconfigInProgress: -14,
-  APIError: -100,
-  NoNode: -101,
-  NoAuth: -102,
-  BadVersion: -103,
-  NoChildrenForEphemerals: -108,
-  NodeExists: -110,
-  NotEmpty: -111,
-  SessionExpired: -112,
-  InvalidCallback: -113,
-  InvalidACL: -114,
-  AuthFailed: -115,
-  SessionMoved: -118,
-  NotReadOnly: -119,
-  EphemeralOnLocalSession: -120,
-  NoWatcher: -121,
-  RequestTimeout: -122,
-  ReconfigDisabled: -123,
-  SessionClosedRequireSaslAuth: -124,
-  QuotaExceeded: -125,
-  ThrottledOp: -127,
-};
-
 export const errorNames: ReadonlyMap<number, ErrorCode> = new Map(
   Object.entries(errorNumbers).map(([name, number]) => [number, name as ErrorCode]),
 );
 
-/** Flags of create requests: CreateMode. */
-export const createFlags: { readonly [mode in CreateMode]: number } = {
-  persistent: 0,
-  ephemeral: 1,
-  "persistent-sequential": 2,
-  "ephemeral-sequential": 3,
-  container: 4,
-  "persistent-ttl": 5,
-  "persistent-sequential-ttl": 6,
-};
-
 export const createModes: ReadonlyMap<number, CreateMode> = new Map(
   Object.entries(createFlags).map(([mode, flag]) => [flag, mode as CreateMode]),
 );
-
-/** Watcher.Event.EventType. */
-export const eventTypeNumbers: { readonly [type in WatchEventType]: number } = {
-  NodeCreated: 1,
-  NodeDeleted: 2,
-  NodeDataChanged: 3,
-  NodeChildrenChanged: 4,
-  DataWatchRemoved: 5,
-  ChildWatchRemoved: 6,
-  PersistentWatchRemoved: 7,
-};
 
 export const eventTypes: ReadonlyMap<number, WatchEventType> = new Map(
   Object.entries(eventTypeNumbers).map(([type, number]) => [number, type as WatchEventType]),

@@ -1,5 +1,5 @@
-import type { QueryRequest, ReadResult, SubRead, ZnodeResult } from "../../model/index.ts";
-import { errorNumbers, opCode, watcherKinds, errorNames, watcherKindNumbers } from "./codes.ts";
+import { type QueryRequest, type ReadResult, type SubRead, type ZnodeResult, errorNumbers } from "../../model/index.ts";
+import { opCode, watcherKinds, errorNames, watcherKindNumbers } from "./codes.ts";
 import { ProtocolError } from "./errors.ts";
 import type { JuteReader } from "./jute-reader.ts";
 import type { JuteWriter } from "./jute-writer.ts";

@@ -1,5 +1,5 @@
-import type { Acl, Stat, WatchEvent, Zxid } from "../../model/index.ts";
-import { eventTypeNumbers, eventTypes, keeperStates } from "./codes.ts";
+import { type Acl, type Stat, type WatchEvent, type Zxid, eventTypeNumbers } from "../../model/index.ts";
+import { eventTypes, keeperStates } from "./codes.ts";
 import type { JuteReader } from "./jute-reader.ts";
 import type { JuteWriter } from "./jute-writer.ts";
 

@@ -1,5 +1,5 @@
-import type { ErrorCode, SubResult, ZnodeResponse, ClientRequest, ZnodeResult } from "../../model/index.ts";
-import { errorNames, errorNumbers, opCode } from "./codes.ts";
+import { type ErrorCode, type SubResult, type ZnodeResponse, type ClientRequest, type ZnodeResult, errorNumbers } from "../../model/index.ts";
+import { errorNames, opCode } from "./codes.ts";
 import { ProtocolError } from "./errors.ts";
 import type { JuteReader } from "./jute-reader.ts";
 import type { JuteWriter } from "./jute-writer.ts";

@@ -1,13 +1,5 @@
-import type { Acl, CreateRequest, SubRequest, ZnodeRequest, ClientRequest } from "../../model/index.ts";
-import {
-  createFlags,
-  createModes,
-  type Dialect,
-  opCode,
-  specialXid,
-  watcherKindNumbers,
-  watcherKinds,
-} from "./codes.ts";
+import { type Acl, type CreateRequest, type SubRequest, type ZnodeRequest, type ClientRequest, createFlags } from "../../model/index.ts";
+import { createModes, type Dialect, opCode, specialXid, watcherKindNumbers, watcherKinds } from "./codes.ts";
 import { ProtocolError } from "./errors.ts";
 import type { JuteReader } from "./jute-reader.ts";
 import type { JuteWriter } from "./jute-writer.ts";

@@ -1,16 +1,6 @@
 import fc from "fast-check";
 
-import type {
-  Acl,
-  CreateRequest,
-  ErrorCode,
-  Stat,
-  SubRequest,
-  SubResult,
-  ZnodeResponse,
-  ZnodeRequest,
-} from "../../model/index.ts";
-import { createFlags, errorNumbers } from "../protocol/codes.ts";
+import { type Acl, type CreateRequest, type ErrorCode, type Stat, type SubRequest, type SubResult, type ZnodeResponse, type ZnodeRequest, createFlags, errorNumbers } from "../../model/index.ts";
 
 // Random requests, and answers that fit them.
 

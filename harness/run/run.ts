@@ -181,7 +181,7 @@ async function startCluster(
     // Writing each event at once lets the history survive a kill of zabcheck. An embedded run saves that
     // cost, unless it records an application.
     const writesAtOnce = cluster.kind !== "embedded" || spec.app !== undefined;
-    const recorder = new HistoryRecorder(directory.file("history"), writesAtOnce);
+    const recorder = new HistoryRecorder(directory.file("history"), writesAtOnce, { as: spec.workload });
     const scriptedClients = scriptedClientsIn(request.schedule);
     const context = new RunContext({
       cluster,

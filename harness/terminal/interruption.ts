@@ -1,4 +1,5 @@
 import { constants } from "node:os";
+import { performance } from "node:perf_hooks";
 
 /** The signals that end a command: Ctrl-C, a supervisor, a terminal that closes. */
 export const endingSignals = ["SIGINT", "SIGTERM", "SIGHUP"] as const;

@@ -26,6 +26,8 @@ export interface DecoderOptions {
   readonly lineBytesMax?: number;
   /** Read invalid UTF-8 as "\ufffd". This suits a viewer; a checker would confuse different values. */
   readonly isLenient?: boolean;
+  /** Rewrites each parsed event in place, before it is validated. */
+  readonly normalize?: (parsed: unknown) => void;
 }
 
 /**
@@ -84,6 +86,7 @@ export class HistoryLines {
   readonly #file: string;
   readonly #lineBytesMax: number;
   readonly #sink: LineSink;
+  readonly #normalize: DecoderOptions["normalize"];
   readonly #utf8: InstanceType<typeof TextDecoder>;
   readonly #unfinished = new UnfinishedLine();
   #line = 0;
@@ -97,6 +100,7 @@ export class HistoryLines {
     this.#file = options.file;
     this.#lineBytesMax = options.lineBytesMax ?? historyLineBytesMax;
     this.#sink = sink;
+    this.#normalize = options.normalize;
     this.#utf8 = new TextDecoder("utf-8", { fatal: options.isLenient !== true });
   }
 
@@ -230,6 +234,7 @@ export class HistoryLines {
     }
 
     if (parsed === undefined) throw this.#errorAt(this.#line, `this is not valid JSON; expected ${anEvent}`);
+    this.#normalize?.(parsed);
     const event = this.#withRelativeTime(parsed);
     const problem = validateEvent(event);
     if (problem !== undefined) throw this.#errorAt(this.#line, problem);

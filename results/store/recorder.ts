@@ -1,5 +1,5 @@
 import { closeSync, openSync, writeSync } from "node:fs";
-import { encodeEvent, encodeHeader, type Event } from "../../model/index.ts";
+import { encodeEvent, encodeHeader, type DeclaredType, type Event } from "../../model/index.ts";
 import { whileWriting } from "./folders.ts";
 
 /** An event without its index, which the recorder adds. */
@@ -26,11 +26,11 @@ export class HistoryRecorder {
   #closed = false;
 
   /** Throws OperationError if the file cannot be created. Does not overwrite an existing file. */
-  constructor(path: string, through: boolean) {
+  constructor(path: string, through: boolean, type?: DeclaredType) {
     this.path = path;
     this.#writesThrough = through;
     this.#descriptor = this.#attempt(() => openSync(path, "ax"));
-    this.#write(encodeHeader());
+    this.#write(encodeHeader(undefined, type));
   }
 
   append(recorded: Recorded): Event {

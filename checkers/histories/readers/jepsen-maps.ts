@@ -3,6 +3,7 @@ import { isStat, parseExactJson } from "../../../model/history/index.ts";
 import { type EventType, type Evidence, type Json, isRecord } from "../../../model/index.ts";
 import { omitUndefined } from "../../support/collections.ts";
 import { isTime, type WrittenTime } from "./clock.ts";
+import { normalizeEvent } from "../../../model/sequential/znodes/index.ts";
 import { EdnError, parseEdn } from "./edn.ts";
 import { EventList } from "./event-list.ts";
 import { TopForms, type TopForm } from "./forms.ts";
@@ -110,6 +111,8 @@ export class JepsenMapsReader implements HistoryReader {
       );
     }
 
+    // A recorder may have left out the header of a ZooKeeper history.
+    if (this.#format === "jepsen-json") normalizeEvent(map);
     const type = this.#readType(map, line);
     const process = this.#readProcess(map, line);
     const f = this.#readFunction(map, line);

@@ -1,5 +1,6 @@
 import { HistoryLines, HistoryRules } from "../../../model/history/index.ts";
 import type { Event } from "../../../model/index.ts";
+import { normalizeEvent } from "../../../model/sequential/znodes/index.ts";
 import { searchIndex } from "../../support/ascending.ts";
 import { omitUndefined } from "../../support/collections.ts";
 import { EventList } from "./event-list.ts";
@@ -23,7 +24,7 @@ export class ZabcheckReader implements HistoryReader {
 
   constructor(file: string) {
     this.#file = file;
-    this.#lines = new HistoryLines({ file }, { take: (event) => this.#addEvent(event) });
+    this.#lines = new HistoryLines({ file, normalize: normalizeEvent }, { take: (event) => this.#addEvent(event) });
   }
 
   write(chunk: Uint8Array): void {

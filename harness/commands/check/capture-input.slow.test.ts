@@ -152,6 +152,18 @@ test("a small window says what it forgot, and has a report", async () => {
   expect(existsSync(report)).toBe(true);
 });
 
+test("the verdict's line names the span of a window only if something was forgotten", async () => {
+  const file = join(scratch, "span.pcap");
+  writeFileSync(file, clientCapture("c-client").bytes);
+  const verdictLine = async (...words: readonly string[]): Promise<string> => {
+    forgetPrinted();
+    await main(["check", file, "--quiet", ...words]);
+    return stdout;
+  };
+  expect(await verdictLine()).toBe(`holds: ${file}\n`);
+  expect(await verdictLine("--window", "50")).toMatch(/ \(in windows of [\d.]+ s\)\n$/);
+});
+
 /** Checks a pipe that stays open. */
 function watch(name: string, ...words: readonly string[]) {
   const child = spawn(process.execPath, ["dist/harness/cli.js", "check", "-", ...words]);

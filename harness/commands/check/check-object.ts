@@ -15,6 +15,7 @@ import {
   register,
   specificationNamed,
   unclearValues,
+  versionedRegisterOrAbsent,
   withNullAtFirst,
   withUnknownValue,
 } from "../../../model/sequential/data-types/index.ts";
@@ -123,6 +124,14 @@ function checkRegisterWithUnclearStart(
   givenInitial: Json | undefined,
   options: LinearizabilityOptions,
 ): HistoryAnalysis | undefined {
+  // A history that creates its znodes need not begin with them.
+  const mayBeAbsent = name === "versioned-register" && givenInitial === undefined && !history.isExcerpt;
+  if (mayBeAbsent && history.events.some(({ f }) => f === "create")) {
+    const verdict = linearizable(history.events, versionedRegisterOrAbsent(), options);
+    const initial = { isAssumed: true, value: "", mayBeAbsent };
+    return { verdicts: [withFailedWrite(verdict, history.events)], initial };
+  }
+
   const makeRegister = registers[name];
   if (makeRegister === undefined) return undefined;
 

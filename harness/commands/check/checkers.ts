@@ -1,7 +1,8 @@
 import { dirname } from "node:path";
 import type { FileHistory } from "../../../checkers/index.ts";
 import { EventError, InputError } from "../../../model/errors.ts";
-import type { Partiality } from "../../../model/index.ts";
+import type { Event, Partiality } from "../../../model/index.ts";
+import { operationNamed, sessionsProcess } from "../../../model/sequential/znodes/index.ts";
 import { isModule } from "../../terminal/names.ts";
 import type { HistoryAnalysis } from "./check-object.ts";
 import { type CheckFlags, electionOptions, searchOptions } from "./flags.ts";
@@ -88,8 +89,9 @@ async function analyzeProperties(
 }
 
 /** The type of a history without `--as`. Throws InputError if it is unknown, or names code to execute. */
-function inferType({ file, format, declared }: FileHistory): string {
-  const name = declared?.as ?? (format === "etcd-report" ? "etcd" : workloadOfRun(dirname(file)));
+function inferType({ file, format, declared, events }: FileHistory): string {
+  const given = declared?.as ?? (format === "etcd-report" ? "etcd" : workloadOfRun(dirname(file)));
+  const name = given ?? (events.some(isOnlyOfZookeeper) ? "zookeeper" : undefined);
   if (name === undefined)
     throw new InputError(
       `${file}: the type of this history is unknown`,
@@ -101,6 +103,11 @@ function inferType({ file, format, declared }: FileHistory): string {
       "if you trust that code, give it with --as",
     );
   return name;
+}
+
+/** Other types share the names of operations, but have no zxids or sessions. */
+function isOnlyOfZookeeper({ process, f, zxid }: Event): boolean {
+  return process === sessionsProcess ? f === "connect" : zxid !== undefined && operationNamed(f) !== undefined;
 }
 
 async function analyzePartial(

@@ -10,6 +10,8 @@ export interface InitialValue {
   readonly isAssumed: boolean;
   /** True if reads may return null until something is written. */
   readonly isNullAtFirst?: boolean;
+  /** True if a znode may also not exist at first. */
+  readonly mayBeAbsent?: boolean;
   /** The history contradicts the assumed value, but no violation was found from this one. */
   readonly fitting?: Json;
 }
@@ -30,7 +32,7 @@ export async function parseInitial(text: string): Promise<Json> {
 
 /** "initial value: nil, assumed; set it with --initial" */
 export function initialLine(
-  { value, isAssumed, isNullAtFirst, fitting }: InitialValue,
+  { value, isAssumed, isNullAtFirst, mayBeAbsent, fitting }: InitialValue,
   format: Format | "pcap",
 ): string {
   if (value === undefined)
@@ -39,6 +41,7 @@ export function initialLine(
   const shown = value === null && isClojure ? "nil" : JSON.stringify(value);
   if (isNullAtFirst === true)
     return `initial value: ${shown}; until the first write, reads that answer nil count as "not known", as in Jepsen`;
+  if (mayBeAbsent === true) return `initial value: ${shown} or no znode, assumed; set it with --initial`;
   if (fitting !== undefined)
     return `initial value: ${shown}, assumed; the violation below disappears if it was ${JSON.stringify(fitting)}`;
   return `initial value: ${shown}${isAssumed ? ", assumed; set it with --initial" : ""}`;

@@ -49,7 +49,7 @@ export function defineEmbedded(command: Command): void {
       "apply random faults, such as partition,kill,lose-reply (see zabcheck faults --cluster embedded)",
     )
     .option("--seed <number>", "seed of the random faults (default: a random one, printed)", parseSeed)
-    .option("--record <file>", "write the history of all clients, for zabcheck check FILE --as zookeeper")
+    .option("--record <file>", "write the history of all clients, for zabcheck check FILE")
     .option("--json", "print the addresses as one JSON object")
     .addHelpText(
       "after",
@@ -118,7 +118,7 @@ async function recorderFor(file: string | undefined): Promise<HistoryRecorder | 
     throw new InputError(`--record: ${file} exists already`, "delete it, or choose another name");
   const results = await import("../../../results/index.ts");
   const writesAtOnce = true;
-  return new results.HistoryRecorder(file, writesAtOnce);
+  return new results.HistoryRecorder(file, writesAtOnce, { as: "zookeeper" });
 }
 
 async function withPortError<T>(option: string, port: number, listen: () => Promise<T>): Promise<T> {

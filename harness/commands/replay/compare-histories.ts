@@ -44,9 +44,10 @@ const lineFeed = 10;
 /** The number of bytes that are compared at a time. */
 const chunkBytes = 1 << 16;
 
+/** Of the header, only its line feed stays, because an older run does not name its workload there. */
 function wholeLines(path: string): Buffer {
   const bytes = readFileSync(path);
-  return bytes.subarray(0, bytes.lastIndexOf(lineFeed) + 1);
+  return bytes.subarray(Math.max(0, bytes.indexOf(lineFeed)), bytes.lastIndexOf(lineFeed) + 1);
 }
 
 /** The length of the complete lines with which both begin, in bytes. */

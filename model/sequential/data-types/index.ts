@@ -19,6 +19,6 @@ export { appendList, uniqueIds } from "./lists.ts";
 export { fifoQueue, isInUnorderedDrain, partOfDrain } from "./queue.ts";
 export { readWriteLock } from "./read-write-lock.ts";
 export { type PerhapsKnown, withNullAtFirst, withUnknownValue } from "./unknown-value.ts";
-export { versionedRegister } from "./versioned-register.ts";
+export { versionedRegister, versionedRegisterOrAbsent } from "./versioned-register.ts";
 export { etcd } from "./etcd.ts";
 export { namedSpecifications, specificationNamed } from "./named.ts";

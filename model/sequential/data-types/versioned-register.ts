@@ -34,6 +34,26 @@ export function versionedRegister(
   };
 }
 
+/**
+ * The same, if each znode at first either does not exist, or is empty in version 0. The first response about
+ * it decides.
+ */
+export function versionedRegisterOrAbsent(): SequentialSpecification<VersionedState | "either"> {
+  const existing = versionedRegister();
+  const beginnings = [versionedRegister("absent"), existing];
+  return {
+    ...(existing as SequentialSpecification<VersionedState | "either">),
+    initial: "either",
+    key: (state) => (state === "either" ? state : existing.key(state)),
+    step: (state, call) =>
+      state === "either" ? beginnings.flatMap(({ initial }) => stepOfZnode(initial, call)) : stepOfZnode(state, call),
+    // A read can decide between the two, which changes the state.
+    readOnly: (call) => reads.includes(call.f) && call.result === undefined,
+    beginnings: () => beginnings as SequentialSpecification<unknown>[],
+    describeState: (state) => (state === "either" ? "no node, or an empty one" : existing.describeState!(state)),
+  };
+}
+
 const anyVersion = -1;
 const reads = ["getData", "exists", "check"];
 const operations = ["create", "delete", "setData", ...reads];

@@ -1,12 +1,17 @@
 import { EventError } from "../../errors.ts";
-import { type Event, isStat } from "../../history/events.ts";
-import { type Json, type JsonObject, isRecord } from "../../json.ts";
-import type { ClientRequest } from "./operations.ts";
+import type { Event } from "../../history/events.ts";
+import { type Json, type JsonObject, fieldsOf, isRecord } from "../../json.ts";
+import { type FieldKind, fieldKinds, wrongStatField } from "./field-kinds.ts";
+import { type Field, compounds, reportFields, requestFields, responseFields } from "./history-tables.ts";
+import type { ClientRequest, WatchEventType } from "./operations.ts";
+import { errorSpellings, eventTypeSpellings, reasonInWords } from "./spellings.ts";
 
 /*
- * Validates the fields of a history of znode operations (history-form.ts). A history can come from anywhere,
+ * Validates the fields of a history of znode operations (history-tables.ts). A history can come from anywhere,
  * so malformed events are refused before a checker sees them.
  */
+
+type Op = ClientRequest["op"];
 
 export const syncedPrefix = "sync+";
 
@@ -15,164 +20,86 @@ export function isSynced(f: string): boolean {
   return f.startsWith(syncedPrefix);
 }
 
-/** Each is worded so that it completes an error: "expected path to be text". */
-type FieldKind =
-  | "text"
-  | "text or null"
-  | "integer"
-  | "a list of text"
-  | "a list of entries {permissions, scheme, id}"
-  | "a list of entries {scheme, id}"
-  | "a list of results"
-  | "a list of operations"
-  | "a create mode";
+const operationsByName: ReadonlyMap<string, Op> = new Map(
+  (Object.keys(requestFields) as Op[]).flatMap((op) => [
+    [op, op],
+    [syncedPrefix + op, op],
+  ]),
+);
 
-const path = ["path", "text"] as const;
-const version = ["version", "integer"] as const;
-const neededFields: { readonly [op in ClientRequest["op"]]: readonly (readonly [string, FieldKind])[] } = {
-  create: [path, ["data", "text or null"], ["mode", "a create mode"]],
-  delete: [path, version],
-  setData: [path, ["data", "text or null"], version],
-  check: [path, version],
-  exists: [path],
-  getData: [path],
-  getChildren: [path],
-  getACL: [path],
-  setACL: [path, ["acl", "a list of entries {permissions, scheme, id}"], version],
-  sync: [path],
-  multi: [["operations", "a list of operations"]],
-  addWatch: [path, ["mode", "text"]],
-  removeWatches: [path, ["kind", "text"]],
-  setWatches: [
-    ["relativeZxid", "integer"],
-    ["data", "a list of text"],
-    ["exists", "a list of text"],
-    ["children", "a list of text"],
-    ["persistent", "a list of text"],
-    ["persistentRecursive", "a list of text"],
-  ],
-  addAuth: [
-    ["scheme", "text"],
-    ["auth", "text"],
-  ],
-  reconfig: [],
-  closeSession: [],
-  multiRead: [["operations", "a list of operations"]],
-  getEphemerals: [],
-  getAllChildrenNumber: [path],
-  checkWatches: [path],
-  whoAmI: [],
-};
-
-export const createModes: ReadonlySet<Json> = new Set([
-  "persistent",
-  "persistent-sequential",
-  "ephemeral",
-  "ephemeral-sequential",
-  "container",
-  "persistent-ttl",
-  "persistent-sequential-ttl",
-]);
-
-const kinds: { readonly [kind in FieldKind]: (value: Json | undefined) => boolean } = {
-  text: (value) => typeof value === "string",
-  "text or null": (value) => typeof value === "string" || value === null,
-  integer: (value) => Number.isSafeInteger(value),
-  "a list of text": (value) => Array.isArray(value) && value.every((each) => typeof each === "string"),
-  "a list of entries {permissions, scheme, id}": (value) => Array.isArray(value) && value.every(isAclEntry),
-  "a list of entries {scheme, id}": (value) => Array.isArray(value) && value.every(isIdentity),
-  "a list of results": (value) =>
-    Array.isArray(value) && value.every((each) => isRecord(each) && typeof each["op"] === "string"),
-  "a list of operations": (value) => Array.isArray(value),
-  "a create mode": (value) => value !== undefined && createModes.has(value),
-};
-
-function isIdentity(value: Json): value is JsonObject {
-  return isRecord(value) && typeof value["scheme"] === "string" && typeof value["id"] === "string";
-}
-
-function isAclEntry(value: Json): boolean {
-  return isIdentity(value) && Number.isSafeInteger(value["permissions"]);
+/** getData for `getData` and `sync+getData`; undefined if `f` is not a ZooKeeper operation. */
+export function operationNamed(f: string): Op | undefined {
+  return operationsByName.get(f);
 }
 
 /**
- * The operation of an invocation (getData for `sync+getData`), after checking that its value has the required
- * fields. Undefined if `f` is not a ZooKeeper operation. Throws InputError if a field is missing or has the
- * wrong type.
+ * The operation of an invocation, after checking that its value has the required fields. Undefined if `f` is
+ * not a ZooKeeper operation. Throws InputError if a field is missing or has the wrong type.
  */
-export function checkedOperation(event: Event): ClientRequest["op"] | undefined {
-  // `f` can be any text. It is an operation only if `neededFields` lists it.
-  const op = (isSynced(event.f) ? event.f.slice(syncedPrefix.length) : event.f) as ClientRequest["op"];
-  if (!Object.hasOwn(neededFields, op)) return undefined;
+export function checkedOperation(event: Event): Op | undefined {
+  const op = operationNamed(event.f);
+  if (op === undefined) return undefined;
   const fields = objectOf(event);
-  checkRequest(event, op, fields);
+  checkFields(event, fields, requestFields[op]);
   if (op !== "multi" && op !== "multiRead") return op;
+
+  const { parts } = compounds[op];
   for (const operation of fields["operations"] as readonly Json[]) {
-    // A part that is not an object has no `op`, and so fails the test below.
-    const sub = isRecord(operation) ? operation : {};
-    const subOp = sub["op"];
-    if (typeof subOp !== "string" || !partsOf[op].includes(subOp))
-      throw unusable(
-        event,
-        `every sub-operation of a ${op} to be a ${partsOf[op].join(", ").replace(/, (?=\w+$)/, " or ")}`,
-      );
-    checkRequest(event, subOp as ClientRequest["op"], sub);
+    const part = fieldsOf(operation);
+    const partOp = parts.find((each) => each === part["op"]);
+    if (partOp === undefined) throw unusable(event, `every sub-operation of a ${op} to be a ${alternatives(parts)}`);
+    checkFields(event, part, requestFields[partOp]);
   }
   return op;
 }
 
-const partsOf = { multi: ["create", "delete", "setData", "check"], multiRead: ["getData", "getChildren"] };
+function alternatives(names: readonly string[]): string {
+  return `${names.slice(0, -1).join(", ")} or ${names.at(-1)}`;
+}
 
-function checkRequest(event: Event, op: ClientRequest["op"], fields: JsonObject): void {
-  for (const [name, kind] of neededFields[op]) checkField(event, fields, name, kind);
-  if (op !== "create") return;
-  checkOptional(event, fields, "acl", "a list of entries {permissions, scheme, id}");
-  checkOptional(event, fields, "ttlMs", "integer");
+/**
+ * Checks the field `error` of a completion. Throws InputError for one that is unknown, because a checker would
+ * have to guess whether the request had an effect.
+ */
+export function checkError(completion: Event): void {
+  const { type, error, zxid = -1 } = completion;
+  if (type === "ok" && error !== undefined) throw unusable(completion, "error to be absent, or the type fail");
+  if (type !== "fail" || errorSpellings.get(error ?? "") === error && error !== undefined) return;
+  if (zxid < 0 && reasonInWords.test(error ?? "")) return;
+  throw unusable(completion, `error to be an error of ZooKeeper, such as NoNode${butIs(error)}`);
 }
 
 /** Checks that a server's response has the right form for its operation. Throws InputError if it does not. */
-export function checkResponse(completion: Event, op: ClientRequest["op"]): void {
+export function checkResponse(completion: Event, op: Op): void {
   const isOk = completion.type === "ok";
-  // An error has no fields to check. Only a failed multi has some: the result of each part.
+  // An error has no fields to check. Only a failed multi may have some: the result of each part.
   if (!isOk && op !== "multi") return;
   const fields = objectOf(completion);
-  if (op === "multi") {
-    // Only a multi that failed may lack its results.
-    if (isOk || fields["results"] !== undefined) checkResults(completion, fields["results"]);
-    return;
+  if (!isOk && fields["results"] === undefined) return;
+  checkFields(completion, fields, responseFields(op));
+  if (op !== "multi" && op !== "multiRead") return;
+
+  const { resultsField, results } = compounds[op];
+  for (const each of (fields[resultsField] ?? []) as readonly Json[]) {
+    const result = fieldsOf(each);
+    const expected = results.get(result["op"] as string);
+    if (expected === undefined)
+      throw unusable(completion, `every result of a ${op} to have its op: ${alternatives([...results.keys()])}`);
+    checkFields(completion, result, expected, ` in a result of the ${op}`);
   }
-  checkResult(completion, op, fields);
 }
 
-function checkResult(event: Event, op: Json | undefined, fields: JsonObject): void {
-  if (op === "create") checkField(event, fields, "path", "text");
-  else if (op === "getData") checkOptional(event, fields, "data", "text or null");
-  else if (op === "getChildren") checkOptional(event, fields, "children", "a list of text");
-  else if (op === "getACL")
-    checkOptional(event, fields, "acl", "a list of entries {permissions, scheme, id}");
-  else if (op === "getEphemerals") checkOptional(event, fields, "ephemerals", "a list of text");
-  else if (op === "getAllChildrenNumber") checkOptional(event, fields, "count", "integer");
-  else if (op === "whoAmI") checkOptional(event, fields, "identities", "a list of entries {scheme, id}");
-  else if (op === "error") checkField(event, fields, "error", "text");
-  else if (op === "multiRead") {
-    checkOptional(event, fields, "reads", "a list of results");
-    for (const read of (fields["reads"] ?? []) as readonly JsonObject[]) checkResult(event, read["op"], read);
-  }
-  if (fields["stat"] !== undefined && !isStat(fields["stat"])) throw unusable(event, "stat to be whole");
+/** Checks the value of an event that `reportFields` lists. Throws InputError if it has the wrong form. */
+export function checkReport(event: Event): void {
+  const fields = reportFields.get(String(event.process))?.get(event.f);
+  if (fields !== undefined) checkFields(event, objectOf(event), fields);
 }
 
-function checkResults(event: Event, results: Json | undefined): void {
-  if (!Array.isArray(results)) throw unusable(event, "results to be a list");
-  for (const result of results as readonly Json[]) {
-    const fields = isRecord(result) ? result : {};
-    if (typeof fields["op"] !== "string") throw unusable(event, "every result of a multi to have its op");
-    if (fields["op"] === "create") checkField(event, fields, "path", "text");
-    else if (fields["op"] === "error") checkField(event, fields, "error", "text");
-    const { stat } = fields;
-    // The result of a setData must have a Stat. In other results it is optional, but must be whole.
-    const isStatValid = stat === undefined ? fields["op"] !== "setData" : isStat(stat);
-    if (!isStatValid) throw unusable(event, "stat in a result of the multi to be whole");
-  }
+/** The type of a watch event. Throws InputError if ZooKeeper has no such type. */
+export function checkedEventType(event: Event): WatchEventType {
+  const type = eventTypeSpellings.get(event.f);
+  if (type === undefined) throw unusable(event, "f to be the type of a watch event, such as NodeDeleted");
+  return type;
 }
 
 /** An event's value as an object. Throws InputError if it is not one. */
@@ -181,12 +108,25 @@ export function objectOf(event: Event): JsonObject {
   return event.value;
 }
 
-function checkOptional(event: Event, fields: JsonObject, name: string, kind: FieldKind): void {
-  if (fields[name] !== undefined) checkField(event, fields, name, kind);
+function checkFields(event: Event, value: JsonObject, fields: readonly Field[], place = ""): void {
+  for (const [name, kind, presence] of fields) {
+    if (presence !== "optional" || value[name] !== undefined) checkField(event, value, name, kind, place);
+  }
 }
 
-function checkField(event: Event, fields: JsonObject, name: string, kind: FieldKind): void {
-  if (!kinds[kind](fields[name])) throw unusable(event, `${name} to be ${kind}`);
+function checkField(event: Event, fields: JsonObject, name: string, kind: FieldKind, place = ""): void {
+  const value = fields[name];
+  if (fieldKinds[kind].is(value)) return;
+  const inner = kind === "whole" && isRecord(value) ? wrongStatField(value) : undefined;
+  const found = inner === undefined ? butIs(value) : butIs(fieldsOf(value)[inner], `${name}.${inner}`);
+  throw unusable(event, `${name}${place} to be ${kind}${found}`);
+}
+
+const shownCharactersMax = 40;
+
+function butIs(value: Json | undefined, subject = "it"): string {
+  const shown = JSON.stringify(value) ?? "missing";
+  return `, but ${subject} is ${shown.length <= shownCharactersMax ? shown : `${shown.slice(0, shownCharactersMax)}...`}`;
 }
 
 export function text(event: Event, fields: JsonObject, name: string): string {
@@ -203,6 +143,6 @@ function unusable(event: Event, expected: string): EventError {
   return new EventError(
     event.index,
     `${event.type} ${event.f} of ${event.process}: expected ${expected}`,
-    "the history is not one of znode operations; choose another --as",
+    "docs/zookeeper-history.md has the format; for another type of history, use --as",
   );
 }

@@ -1,12 +1,12 @@
 import type { Event, Evidence } from "../../history/events.ts";
 import { type Json, type JsonObject, fieldsOf } from "../../json.ts";
 import type { Zxid } from "../../zxid.ts";
-import { integer, objectOf, syncedPrefix, text } from "./history-fields.ts";
+import { checkedEventType, integer, objectOf, syncedPrefix, text } from "./history-fields.ts";
 import type { WatchEvent, WatchEventType, ZnodeResponse, ClientRequest } from "./operations.ts";
 
 /*
  * How a history records operations on znodes. Code that drives an ensemble writes this form, and the checkers
- * of ZooKeeper's guarantees read it.
+ * of ZooKeeper's guarantees read it. docs/zookeeper-history.md describes it for other recorders.
  *
  * OPERATIONS are events of numbered processes. One process uses one session at a time. A session that
  * pipelines has one process for each request in flight, and has sent its requests in the order of their
@@ -189,7 +189,7 @@ export function parseWatchEvent(
   if (event.process !== watchesProcess) return undefined;
   const fields = objectOf(event);
   return {
-    type: event.f as WatchEventType,
+    type: checkedEventType(event),
     path: text(event, fields, "path"),
     session: text(event, fields, "session"),
     process: integer(event, fields, "process"),

@@ -1,4 +1,5 @@
 export * from "./acl.ts";
+export * from "./codes.ts";
 export * from "./counters.ts";
 export * from "./digest.ts";
 export * from "./operations.ts";
@@ -10,7 +11,11 @@ export * from "./transactions.ts";
 export * from "./tree.ts";
 export * from "./watches.ts";
 export * from "./znode.ts";
-export { checkResponse, checkedOperation, createModes, isSynced } from "./history-fields.ts";
+export { checkError, checkReport, checkResponse, checkedOperation, isSynced, operationNamed } from "./history-fields.ts";
+export type { FieldKind } from "./field-kinds.ts";
+export * from "./history-tables.ts";
+export * from "./normalize-event.ts";
+export * from "./spellings.ts";
 export * from "./history-form.ts";
 
 export * from "./server-traits.ts";

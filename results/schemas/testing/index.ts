@@ -98,6 +98,7 @@ const checkOutput: z.ZodType = z.object({
             value: z.json().optional().describe("absent if unknown"),
             isAssumed: z.boolean(),
             isNullAtFirst: z.boolean().optional(),
+            mayBeAbsent: z.boolean().optional(),
             fitting: z.json().optional().describe("another initial value, from which no violation was found"),
           })
           .optional()

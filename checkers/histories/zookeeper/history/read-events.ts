@@ -10,6 +10,7 @@ import {
   type AuthId,
   type ClientRequest,
   authenticate,
+  checkReport,
   checkedOperation,
   createsEphemeral,
   noOwner,
@@ -90,6 +91,7 @@ export class StepReader {
   #takeOtherEvent(event: Event): void {
     const { index, f, session = "", server = unknownServer, zxid = initialZxid } = event;
     if (event.process === faultsProcess) this.#faultEvents.push(event);
+    checkReport(event);
     const watch = parseWatchEvent(event);
     if (watch !== undefined) this.#watches.push({ ...watch, index, server });
 

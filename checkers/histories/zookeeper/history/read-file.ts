@@ -6,6 +6,7 @@ import {
   type TornLine,
   parseExactJson,
 } from "../../../../model/history/index.ts";
+import { normalizeEvent } from "../../../../model/sequential/znodes/index.ts";
 import { tornWarnings } from "../../readers/history-reader.ts";
 import { chunksOf } from "../../readers/file-chunks.ts";
 import { StepReader } from "./read-events.ts";
@@ -32,7 +33,7 @@ export function readZookeeperFile(file: string): FiledHistory {
   const events = new FiledEvents(file);
   const reader = new StepReader(events, () => lines.location);
   const lines = new HistoryLines(
-    { file },
+    { file, normalize: normalizeEvent },
     {
       needsOffsets: true,
       take: (event) => {
@@ -88,6 +89,7 @@ export class FiledEvents implements RecordedEvents {
     let event: Event | undefined;
     try {
       event = parseExactJson(this.#readLine(lineOffset)) as Event;
+      normalizeEvent(event);
     } catch (error) {
       throw this.#fileChangedError(index, error);
     }

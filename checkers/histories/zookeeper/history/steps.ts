@@ -9,6 +9,7 @@ import {
   type SubResult,
   type WriteRequest,
   type ZnodeResult,
+  checkError,
   checkResponse,
   isFinalRead,
   noOwner,
@@ -141,6 +142,7 @@ export class Step {
     this.xid = completion.xid;
     this.session = session || this.session;
     this.server = server || this.server;
+    checkError(completion);
     this.outcome = outcomeIn(completion);
     if (!this.isAnswered) return;
 

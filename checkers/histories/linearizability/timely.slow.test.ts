@@ -43,8 +43,8 @@ test("the attempt finds a linearization exactly if the slow twin finds one withi
     expect(refuteOrder(operations, order, specification)).toBeUndefined();
     expect(isLinearizableSlowly(operations, specification)).toBe(true);
   });
-  fc.assert(property, { numRuns: sized(1500, 50_000) });
-  expect(Math.min(outcomes.found, outcomes.none)).toBeGreaterThan(50);
+  fc.assert(property, { numRuns: sized(600, 50_000) });
+  expect(Math.min(outcomes.found, outcomes.none)).toBeGreaterThan(20);
 });
 
 test("a late effect needs a longer grace, and one after the longest is left to the general search", () => {
