@@ -1,4 +1,10 @@
-import { type QueryRequest, type ReadResult, type SubRead, type ZnodeResult, errorNumbers } from "../../model/index.ts";
+import {
+  type QueryRequest,
+  type ReadResult,
+  type SubRead,
+  type ZnodeResult,
+  errorNumbers,
+} from "../../model/index.ts";
 import { opCode, watcherKinds, errorNames, watcherKindNumbers } from "./codes.ts";
 import { ProtocolError } from "./errors.ts";
 import type { JuteReader } from "./jute-reader.ts";

@@ -1,4 +1,11 @@
-import { type ErrorCode, type SubResult, type ZnodeResponse, type ClientRequest, type ZnodeResult, errorNumbers } from "../../model/index.ts";
+import {
+  type ErrorCode,
+  type SubResult,
+  type ZnodeResponse,
+  type ClientRequest,
+  type ZnodeResult,
+  errorNumbers,
+} from "../../model/index.ts";
 import { errorNames, opCode } from "./codes.ts";
 import { ProtocolError } from "./errors.ts";
 import type { JuteReader } from "./jute-reader.ts";

@@ -1,4 +1,11 @@
-import { type Acl, type CreateRequest, type SubRequest, type ZnodeRequest, type ClientRequest, createFlags } from "../../model/index.ts";
+import {
+  type Acl,
+  type CreateRequest,
+  type SubRequest,
+  type ZnodeRequest,
+  type ClientRequest,
+  createFlags,
+} from "../../model/index.ts";
 import { createModes, type Dialect, opCode, specialXid, watcherKindNumbers, watcherKinds } from "./codes.ts";
 import { ProtocolError } from "./errors.ts";
 import type { JuteReader } from "./jute-reader.ts";

@@ -1,6 +1,17 @@
 import fc from "fast-check";
 
-import { type Acl, type CreateRequest, type ErrorCode, type Stat, type SubRequest, type SubResult, type ZnodeResponse, type ZnodeRequest, createFlags, errorNumbers } from "../../model/index.ts";
+import {
+  type Acl,
+  type CreateRequest,
+  type ErrorCode,
+  type Stat,
+  type SubRequest,
+  type SubResult,
+  type ZnodeResponse,
+  type ZnodeRequest,
+  createFlags,
+  errorNumbers,
+} from "../../model/index.ts";
 
 // Random requests, and answers that fit them.
 

@@ -17,7 +17,9 @@ const file = join(folder, "h.jsonl");
 const read = (path: string): string => readFileSync(join(repository, path), "utf8");
 const page = read("docs/zookeeper-history.md");
 const schema = z.fromJSONSchema(JSON.parse(read("results/schemas/zookeeper-history.schema.json")));
-const examples = [...page.matchAll(/^\{"(?:format|index)".*$/gm)].map(([line]) => JSON.parse(line) as JsonObject);
+const examples = [...page.matchAll(/^\{"(?:format|index)".*$/gm)].map(
+  ([line]) => JSON.parse(line) as JsonObject,
+);
 
 function write(lines: readonly Json[]): void {
   writeFileSync(file, lines.map((line) => `${JSON.stringify(line)}\n`).join(""));
@@ -63,12 +65,21 @@ test("a wrong response among the examples is found", async () => {
 });
 
 const kazooStat = [2, 3, 1767225600000, 1767225600005, 1, 0, 0, 0, 2, 0, 2];
-const statWith = (names: string): Json => Object.fromEntries(names.split(" ").map((name, at) => [name, kazooStat[at]!]));
+const statWith = (names: string): Json =>
+  Object.fromEntries(names.split(" ").map((name, at) => [name, kazooStat[at]!]));
 
 test.each<[string, string, Json]>([
-  ...[-103, "-103", "BadVersionError", "BADVERSION", "BadVersionException", "ZBADVERSION", "ErrBadVersion", "BAD_VERSION", "zk: version conflict"].map(
-    (error): [string, string, Json] => ["fail setData", "error", error],
-  ),
+  ...[
+    -103,
+    "-103",
+    "BadVersionError",
+    "BADVERSION",
+    "BadVersionException",
+    "ZBADVERSION",
+    "ErrBadVersion",
+    "BAD_VERSION",
+    "zk: version conflict",
+  ].map((error): [string, string, Json] => ["fail setData", "error", error]),
   ["ok setData", "error", null],
   ["ok setData", "error", 0],
   ["ok setData", "server", null],
@@ -77,8 +88,18 @@ test.each<[string, string, Json]>([
   ["ok setData", "session", "72057637712953344"],
   ["ok setData", "session", "0x0100000A2B3C0000"],
   ["ok setData", "value.stat", kazooStat],
-  ["ok setData", "value.stat", statWith("Czxid Mzxid Ctime Mtime Version Cversion Aversion EphemeralOwner DataLength NumChildren Pzxid")],
-  ["ok setData", "value.stat", statWith("creation_transaction_id last_modified_transaction_id ctime mtime version children_version acl_version owner_session_id data_length children_count pzxid")],
+  [
+    "ok setData",
+    "value.stat",
+    statWith("Czxid Mzxid Ctime Mtime Version Cversion Aversion EphemeralOwner DataLength NumChildren Pzxid"),
+  ],
+  [
+    "ok setData",
+    "value.stat",
+    statWith(
+      "creation_transaction_id last_modified_transaction_id ctime mtime version children_version acl_version owner_session_id data_length children_count pzxid",
+    ),
+  ],
   ["ok setData", "value.stat.ephemeralOwner", "0"],
   ["ok getChildren", "value.stat", null],
   ["invoke create", "value.mode", "PERSISTENT"],
@@ -126,7 +147,12 @@ test.each<[string, string, Json | undefined]>([
 test("a session's id keeps all 64 bits, with or without a sign", async () => {
   const line = (session: string, index: number): string =>
     `{"index":${index},"time":0,"process":${index},"type":"invoke","f":"sync","value":{"path":"/"},"session":${session}}\n`;
-  const sessions = ["-72057594037927935", "18374686479671623681", '"-72057594037927935"', '"-0xffffffffffffff"'];
+  const sessions = [
+    "-72057594037927935",
+    "18374686479671623681",
+    '"-72057594037927935"',
+    '"-0xffffffffffffff"',
+  ];
   writeFileSync(file, `${JSON.stringify(examples[0])}\n${sessions.map(line).join("")}`);
   const { events } = await readHistory(file);
   expect(new Set(events.map(({ session }) => session))).toEqual(new Set(["0xff00000000000001"]));
@@ -168,7 +194,8 @@ test("an exists that returns null has not found the znode", async () => {
 
 test("as a versioned register, each znode may begin absent or empty, but not both", async () => {
   const create = ["create", creation, {}] as const;
-  const readEmpty = (of: string) => ["getData", { path: of }, { value: { data: "", stat: { version: 0 } } }] as const;
+  const readEmpty = (of: string) =>
+    ["getData", { path: of }, { value: { data: "", stat: { version: 0 } } }] as const;
   const as = ["--as", "versioned-register"];
   expect(await check(historyOf(create, readEmpty("/b")), ...as), stdout).toBe(0);
   expect(await check(historyOf(readEmpty("/a"), create), ...as)).toBe(1);

@@ -91,7 +91,9 @@ export class Lane {
     this.folder = join(parent, String(number));
     mkdirSync(this.folder);
     const writesAtOnce = false;
-    const recorder = new TrialRecorder(join(this.folder, runFiles.history), writesAtOnce, { as: run.spec.workload });
+    const recorder = new TrialRecorder(join(this.folder, runFiles.history), writesAtOnce, {
+      as: run.spec.workload,
+    });
     this.#recorder = recorder;
     const times = { sessionTimeoutMs: sessionTimeout, requestTimeoutMs: sessionTimeout };
     this.#context = new RunContext({ cluster: run.cluster, recorder, seed, workers, rate, ...times });

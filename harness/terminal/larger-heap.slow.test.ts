@@ -33,9 +33,12 @@ async function startLongRun() {
     rmSync(results, { recursive: true });
   });
 
-  const isLongHistory = (path: string): boolean => path.endsWith("history.jsonl") && statSync(path).size > 100_000;
+  const isLongHistory = (path: string): boolean =>
+    path.endsWith("history.jsonl") && statSync(path).size > 100_000;
   const findHistory = (): string | undefined =>
-    readdirSync(results, { recursive: true, encoding: "utf8" }).map((name) => join(results, name)).find(isLongHistory);
+    readdirSync(results, { recursive: true, encoding: "utf8" })
+      .map((name) => join(results, name))
+      .find(isLongHistory);
   await expect.poll(findHistory, { timeout: 20_000 }).toBeDefined();
   const history = findHistory()!;
   return { pid: parent.pid!, ended, history, printed: () => printed };

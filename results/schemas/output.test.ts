@@ -12,7 +12,9 @@ for (const [command, schema] of Object.entries(outputs)) {
 
 test("the JSON Schema of a ZooKeeper history is up to date", async () => {
   const generated = JSON.stringify(z.toJSONSchema(zookeeperHistoryLine, { io: "input" }), null, 2) + "\n";
-  await expect(generated, "run: npx vitest run schemas -u").toMatchFileSnapshot("zookeeper-history.schema.json");
+  await expect(generated, "run: npx vitest run schemas -u").toMatchFileSnapshot(
+    "zookeeper-history.schema.json",
+  );
 });
 
 test("a verdict that is none of the three is refused", () => {

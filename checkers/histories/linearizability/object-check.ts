@@ -165,7 +165,8 @@ export class ObjectCheck<State> {
   #runSearch({ search, attempt, indexes }: Searching, budget: Budget): ObjectFinding {
     for (;;) {
       const order = attempt?.run(search.expansions, budget);
-      if (order !== undefined) return this.#verified(order, { algorithm: timelyAlgorithm, configurations: 0 });
+      if (order !== undefined)
+        return this.#verified(order, { algorithm: timelyAlgorithm, configurations: 0 });
       const result = search.runRound(budget);
       if (result !== undefined) return this.#findingOf(result, indexes);
     }
@@ -181,7 +182,11 @@ export class ObjectCheck<State> {
 
   #findingOf(result: SearchResult, indexes: Int32Array): ObjectFinding {
     const common = { algorithm: searchAlgorithm, configurations: result.configurations };
-    if (result.outcome === "holds") return this.#verified(result.order.map((at) => indexes[at]!), common);
+    if (result.outcome === "holds")
+      return this.#verified(
+        result.order.map((at) => indexes[at]!),
+        common,
+      );
     if (result.outcome === "unknown")
       return { verdict: "unknown", ranOut: result.reason, passed: result.level, ...common };
     const unexplained = indexes[result.unexplained]!;

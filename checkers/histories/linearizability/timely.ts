@@ -52,7 +52,8 @@ export class TimelyAttempt<State> {
       if (this.#current === undefined) return undefined;
       const { strategy, indexes } = this.#current;
       const result = strategy.run(expansionsPerTurn, budget);
-      if (result.outcome === "found-goal") return strategy.linearizationOf(result.goal).map((at) => indexes[at]!);
+      if (result.outcome === "found-goal")
+        return strategy.linearizationOf(result.goal).map((at) => indexes[at]!);
 
       this.#deepestLevel = Math.max(this.#deepestLevel, strategy.deepestLevel);
       if (result.outcome === "unknown" && result.reason === "time") return undefined;

@@ -24,7 +24,10 @@ export class ZabcheckReader implements HistoryReader {
 
   constructor(file: string) {
     this.#file = file;
-    this.#lines = new HistoryLines({ file, normalize: normalizeEvent }, { take: (event) => this.#addEvent(event) });
+    this.#lines = new HistoryLines(
+      { file, normalize: normalizeEvent },
+      { take: (event) => this.#addEvent(event) },
+    );
   }
 
   write(chunk: Uint8Array): void {

@@ -1,6 +1,13 @@
 import { isUtf8 } from "node:buffer";
 
-import { dataText, type SubTransactionBody, type Transaction, type TransactionBody, type TreeDigest, errorNumbers } from "../../../model/index.ts";
+import {
+  dataText,
+  type SubTransactionBody,
+  type Transaction,
+  type TransactionBody,
+  type TreeDigest,
+  errorNumbers,
+} from "../../../model/index.ts";
 import { errorNames, opCode } from "../codes.ts";
 import { ProtocolError } from "../errors.ts";
 import { JuteReader } from "../jute-reader.ts";

@@ -145,7 +145,18 @@ async function buildOutcome(
   const readSeconds = (performance.now() - beganMs) / 1000 - seconds;
   if (report !== undefined)
     await writeHistoryPage(report, { file, format: "pcap", events }, checks, warnings, observations);
-  return { file, format: "pcap", verdict, warnings, seconds, readSeconds, operations, checks, observations, windowSeconds };
+  return {
+    file,
+    format: "pcap",
+    verdict,
+    warnings,
+    seconds,
+    readSeconds,
+    operations,
+    checks,
+    observations,
+    windowSeconds,
+  };
 }
 
 const textCharactersMax = 1 << 20;

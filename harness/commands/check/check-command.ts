@@ -28,7 +28,10 @@ export async function checkFiles(
   const files = await Promise.all(names.map((name) => resolvePath(name, flags.results)));
 
   // Large files need a larger heap. A child process then does the whole check, and this one only waits.
-  const childExitCode = await withLargerHeap(await neededHeapBytes(files, flags), "check it on a larger machine, or a part at a time");
+  const childExitCode = await withLargerHeap(
+    await neededHeapBytes(files, flags),
+    "check it on a larger machine, or a part at a time",
+  );
   if (childExitCode !== undefined) {
     process.exitCode = childExitCode;
     return;

@@ -107,7 +107,9 @@ function inferType({ file, format, declared, events }: FileHistory): string {
 
 /** Other types share the names of operations, but have no zxids or sessions. */
 function isOnlyOfZookeeper({ process, f, zxid }: Event): boolean {
-  return process === sessionsProcess ? f === "connect" : zxid !== undefined && operationNamed(f) !== undefined;
+  return process === sessionsProcess
+    ? f === "connect"
+    : zxid !== undefined && operationNamed(f) !== undefined;
 }
 
 async function analyzePartial(

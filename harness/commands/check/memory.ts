@@ -13,7 +13,7 @@ const heapPerByte = {
   /** The servers' tree is in memory several times. */
   disk: 16,
 };
-/** An event of a capture needs about 1,200 bytes while it is checked. The rest is for the garbage collector. */
+/** An event needs about 1,200 bytes while it is checked. The rest is for the garbage collector. */
 const heapPerEvent = 2000;
 /** The heap that a check of captures needs besides its events. */
 const baseBytes = 32 * 2 ** 20;

@@ -32,7 +32,8 @@ export function checkTerminalSummary(
   const outcome = worst(outcomes.map(({ verdict }) => verdict));
   const holding = outcomes.filter(({ verdict }) => verdict === "holds").length;
   const onlyFile = outcomes.length === 1 ? outcomes[0] : undefined;
-  const scope = onlyFile === undefined ? `${holding} of ${outcomes.length} files hold` : describeScope(onlyFile);
+  const scope =
+    onlyFile === undefined ? `${holding} of ${outcomes.length} files hold` : describeScope(onlyFile);
 
   return {
     brief: () => linesOfFiles(outcomes, briefLines),

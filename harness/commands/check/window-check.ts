@@ -70,7 +70,10 @@ export class WindowCheck {
   constructor(options: WindowOptions) {
     this.#options = options;
     this.#window = new HistoryWindow(options.window);
-    const needsPreviewWindow = options.onViolation !== undefined && options.election === undefined && options.window > previewEventsMax;
+    const needsPreviewWindow =
+      options.onViolation !== undefined &&
+      options.election === undefined &&
+      options.window > previewEventsMax;
     this.#previewWindow = needsPreviewWindow ? new HistoryWindow(previewEventsMax) : undefined;
     this.#logs = options.logs && new GivenLogs(options.logs, options.window, options.disguise);
     this.#announcer = new ViolationAnnouncer(options.onViolation);
@@ -141,7 +144,10 @@ export class WindowCheck {
   }
 
   /** Checks the window, announces new violations, and sets the time of the next preview. */
-  #checkAndAnnounce({ events }: HistoryWindow): { readonly steps: ZookeeperHistory; readonly verdicts: readonly Verdict[] } {
+  #checkAndAnnounce({ events }: HistoryWindow): {
+    readonly steps: ZookeeperHistory;
+    readonly verdicts: readonly Verdict[];
+  } {
     const startMs = performance.now();
     const steps = readEvents(events);
     this.#servers.add(steps);
@@ -184,9 +190,7 @@ export class WindowCheck {
     if (!haveWritesConflicted) return false;
 
     return this.#servers.groups.every((group) => {
-      const groupEvents = events.filter(
-        ({ server }) => server === undefined || group.includes(server),
-      );
+      const groupEvents = events.filter(({ server }) => server === undefined || group.includes(server));
       return !this.#verdictsOf(groupEvents).some(isViolated);
     });
   }

@@ -5,6 +5,7 @@ import { runFiles, type RunManifest, readRunManifest } from "../../../results/in
 import { scheduleOfRun } from "../../faults/schedule.ts";
 import { runOutputOf } from "../../run/library.ts";
 import { formatRunSpec } from "../../run/parse-spec.ts";
+import { heapBytesMax } from "../../run/memory.ts";
 import { prepareRun } from "../../run/prepare.ts";
 import { type RunResult, performRun } from "../../run/run.ts";
 import type { RunOptions } from "../../run/spec.ts";
@@ -12,6 +13,7 @@ import { specOfRun } from "../../run/stored-spec.ts";
 import { exitWith, printJson } from "../../terminal/command-line.ts";
 import { withInterruption } from "../../terminal/interruption.ts";
 import { type KnownDefects, exitOutcome } from "../../terminal/known-defects.ts";
+import { withLargerHeap } from "../../terminal/larger-heap.ts";
 import { makeProgress } from "../../terminal/progress.ts";
 import { printSummary, type Verbosity } from "../../terminal/summary.ts";
 import { runTerminalSummary } from "../run/text.ts";
@@ -52,6 +54,13 @@ export async function replayRun(directory: string, flags: ReplayFlags, supplied:
     const { replayOnCluster } = await import("./replay-on-cluster.ts");
     const { workload: _, ...options } = formatRunSpec(spec);
     return replayOnCluster(join(directory, runFiles.trace), options, flags);
+  }
+
+  // The run may have needed a larger heap, and then its repetition does too.
+  const childExitCode = await withLargerHeap(heapBytesMax(spec), "repeat it on a larger machine");
+  if (childExitCode !== undefined) {
+    process.exitCode = childExitCode;
+    return;
   }
 
   const progress = await makeProgress(flags);

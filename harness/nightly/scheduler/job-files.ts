@@ -48,7 +48,8 @@ function subfoldersOf(folder: string): readonly string[] {
 /** True if anything was recorded. The manifest counts operations only at the end, so the history decides. */
 export function hasBegun({ directory, manifest }: KeptRun): boolean {
   const history = join(directory, runFiles.history);
-  const header = encodeHeader(undefined, { as: String(manifest.spec?.["workload"] ?? manifest.scenario) });
+  const workload = "spec" in manifest ? manifest.spec?.["workload"] : undefined;
+  const header = encodeHeader(undefined, { as: String(workload ?? manifest.scenario) });
   const isRecorded = existsSync(history) && statSync(history).size > Buffer.byteLength(header);
   return isRecorded || manifest.outcome !== null;
 }

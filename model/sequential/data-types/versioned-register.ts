@@ -46,11 +46,14 @@ export function versionedRegisterOrAbsent(): SequentialSpecification<VersionedSt
     initial: "either",
     key: (state) => (state === "either" ? state : existing.key(state)),
     step: (state, call) =>
-      state === "either" ? beginnings.flatMap(({ initial }) => stepOfZnode(initial, call)) : stepOfZnode(state, call),
+      state === "either"
+        ? beginnings.flatMap(({ initial }) => stepOfZnode(initial, call))
+        : stepOfZnode(state, call),
     // A read can decide between the two, which changes the state.
     readOnly: (call) => reads.includes(call.f) && call.result === undefined,
     beginnings: () => beginnings as SequentialSpecification<unknown>[],
-    describeState: (state) => (state === "either" ? "no node, or an empty one" : existing.describeState!(state)),
+    describeState: (state) =>
+      state === "either" ? "no node, or an empty one" : existing.describeState!(state),
   };
 }
 

@@ -58,4 +58,3 @@ export const eventTypeNumbers: { readonly [type in WatchEventType]: number } = {
   ChildWatchRemoved: 6,
   PersistentWatchRemoved: 7,
 };
-

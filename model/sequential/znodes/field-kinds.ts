@@ -105,7 +105,7 @@ export function readInteger(value: Json): Json {
 
 const writtenSession = /^0x(?:0|[1-9a-f][\da-f]*)$/;
 
-/** A session's id in hex, without a sign: Java's ids are negative from server 128 on. A name stays as it is. */
+/** A session's id in hex, without a sign: Java's are negative from server 128 on. A name stays. */
 export function readSession(value: Json): Json {
   if (typeof value === "string" && writtenSession.test(value)) return value;
   const id = bigIntegerOf(value);
@@ -131,7 +131,7 @@ export function readStat(value: Json): Json {
 /** Java has {perms, id: {scheme, id}}, and kazoo's tuples become [perms, [scheme, id]]. */
 function readAclEntry(entry: Json): Json {
   if (Array.isArray(entry) && Array.isArray(entry[1])) {
-    const [permissions = null, [scheme = null, id = null]] = entry as [Json, Json[]];
+    const [permissions, [scheme = null, id = null]] = entry as [Json, Json[]];
     return { permissions, scheme, id };
   }
   if (!isRecord(entry) || entry["perms"] === undefined) return entry;

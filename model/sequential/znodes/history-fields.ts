@@ -7,8 +7,8 @@ import type { ClientRequest, WatchEventType } from "./operations.ts";
 import { errorSpellings, eventTypeSpellings, reasonInWords } from "./spellings.ts";
 
 /*
- * Validates the fields of a history of znode operations (history-tables.ts). A history can come from anywhere,
- * so malformed events are refused before a checker sees them.
+ * Validates the fields of a history of znode operations (history-tables.ts). A history can come from
+ * anywhere, so malformed events are refused before a checker sees them.
  */
 
 type Op = ClientRequest["op"];
@@ -47,7 +47,8 @@ export function checkedOperation(event: Event): Op | undefined {
   for (const operation of fields["operations"] as readonly Json[]) {
     const part = fieldsOf(operation);
     const partOp = parts.find((each) => each === part["op"]);
-    if (partOp === undefined) throw unusable(event, `every sub-operation of a ${op} to be a ${alternatives(parts)}`);
+    if (partOp === undefined)
+      throw unusable(event, `every sub-operation of a ${op} to be a ${alternatives(parts)}`);
     checkFields(event, part, requestFields[partOp]);
   }
   return op;
@@ -58,13 +59,14 @@ function alternatives(names: readonly string[]): string {
 }
 
 /**
- * Checks the field `error` of a completion. Throws InputError for one that is unknown, because a checker would
- * have to guess whether the request had an effect.
+ * Checks the field `error` of a completion. Throws InputError for one that is unknown, because a checker
+ * would have to guess whether the request had an effect.
  */
 export function checkError(completion: Event): void {
   const { type, error, zxid = -1 } = completion;
-  if (type === "ok" && error !== undefined) throw unusable(completion, "error to be absent, or the type fail");
-  if (type !== "fail" || errorSpellings.get(error ?? "") === error && error !== undefined) return;
+  if (type === "ok" && error !== undefined)
+    throw unusable(completion, "error to be absent, or the type fail");
+  if (type !== "fail" || (errorSpellings.get(error ?? "") === error && error !== undefined)) return;
   if (zxid < 0 && reasonInWords.test(error ?? "")) return;
   throw unusable(completion, `error to be an error of ZooKeeper, such as NoNode${butIs(error)}`);
 }
@@ -84,7 +86,10 @@ export function checkResponse(completion: Event, op: Op): void {
     const result = fieldsOf(each);
     const expected = results.get(result["op"] as string);
     if (expected === undefined)
-      throw unusable(completion, `every result of a ${op} to have its op: ${alternatives([...results.keys()])}`);
+      throw unusable(
+        completion,
+        `every result of a ${op} to have its op: ${alternatives([...results.keys()])}`,
+      );
     checkFields(completion, result, expected, ` in a result of the ${op}`);
   }
 }

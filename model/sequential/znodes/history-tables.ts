@@ -113,14 +113,21 @@ const server: Field = ["server", "text"];
 /** The value of a watch event, whose `f` is its type. */
 export const watchEventFields: readonly Field[] = [path, session, process, ["watchZxid", "integer"]];
 
-/** The values of the other events that are not operations: by process, and then by `f`. Their type is `info`. */
+/** The values of the other `info` events that are not operations: by process, and then by `f`. */
 export const reportFields: ReadonlyMap<string, ReadonlyMap<string, readonly Field[]>> = new Map([
   [
     "sessions",
     new Map<string, readonly Field[]>([
       [
         "connect",
-        [session, process, server, ["timeoutMs", "integer"], ["lastZxidSeen", "integer"], ["resumed", "true or false", "optional"]],
+        [
+          session,
+          process,
+          server,
+          ["timeoutMs", "integer"],
+          ["lastZxidSeen", "integer"],
+          ["resumed", "true or false", "optional"],
+        ],
       ],
       ["disconnect", [session, process, server, ["reason", "text", "optional"]]],
       ["session-expired", [session, process]],

@@ -11,7 +11,14 @@ export * from "./transactions.ts";
 export * from "./tree.ts";
 export * from "./watches.ts";
 export * from "./znode.ts";
-export { checkError, checkReport, checkResponse, checkedOperation, isSynced, operationNamed } from "./history-fields.ts";
+export {
+  checkError,
+  checkReport,
+  checkResponse,
+  checkedOperation,
+  isSynced,
+  operationNamed,
+} from "./history-fields.ts";
 export type { FieldKind } from "./field-kinds.ts";
 export * from "./history-tables.ts";
 export * from "./normalize-event.ts";

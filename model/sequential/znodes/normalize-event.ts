@@ -2,7 +2,14 @@ import { type Json, isRecord } from "../../json.ts";
 import { fieldKinds, readInteger, readSession, readStat } from "./field-kinds.ts";
 import { operationNamed } from "./history-fields.ts";
 import { watchesProcess } from "./history-form.ts";
-import { type Field, compounds, reportFields, requestFields, responseFields, watchEventFields } from "./history-tables.ts";
+import {
+  type Field,
+  compounds,
+  reportFields,
+  requestFields,
+  responseFields,
+  watchEventFields,
+} from "./history-tables.ts";
 import type { ClientRequest, ErrorCode } from "./operations.ts";
 import { errorSpellings, eventTypeSpellings, partErrorSpellings } from "./spellings.ts";
 
@@ -40,7 +47,12 @@ function normalizeOperation(event: Fields, op: ClientRequest["op"], value: Field
   if (event["type"] === "invoke") {
     normalizeFields(value, requestFields[op]);
     for (const part of recordsIn(compound && value["operations"]))
-      normalizeFields(part, compound!.parts.includes(part["op"] as typeof op) ? requestFields[part["op"] as typeof op] : undefined);
+      normalizeFields(
+        part,
+        compound!.parts.includes(part["op"] as typeof op)
+          ? requestFields[part["op"] as typeof op]
+          : undefined,
+      );
     return;
   }
 
@@ -57,11 +69,13 @@ function normalizeOperation(event: Fields, op: ClientRequest["op"], value: Field
 
 function normalizeError(event: Fields, given: Json): void {
   const error = errorSpellings.get(given as string);
-  const isNone = given === null || (event["type"] === "ok" && partErrorSpellings.get(given as string) === "ok");
+  const isNone =
+    given === null || (event["type"] === "ok" && partErrorSpellings.get(given as string) === "ok");
   setOrDelete(event, "error", isNone ? null : (error ?? given));
 
   // Only the reply's header shows that a server has sent such an error, and a client does not reveal its xid.
-  const isFromServer = event["zxid"] !== undefined && (event["xid"] !== undefined || given === "SessionExpired");
+  const isFromServer =
+    event["zxid"] !== undefined && (event["xid"] !== undefined || given === "SessionExpired");
   if (event["type"] !== "fail" || !clientErrors.has(error) || isFromServer) return;
   event["type"] = "info";
   delete event["zxid"];

@@ -14,7 +14,9 @@ function spellingsOf<Name extends string>(
   regular: (name: string) => readonly (string | number)[],
 ): Spellings<Name> {
   const names = Object.keys(others) as Name[];
-  return new Map(names.flatMap((name) => [name, ...regular(name), ...others[name]].map((each) => [each, name])));
+  return new Map(
+    names.flatMap((name) => [name, ...regular(name), ...others[name]].map((each) => [each, name])),
+  );
 }
 
 /** "NO_NODE" for "NoNode", and "PERSISTENT_TTL" for "persistent-ttl". */
@@ -30,7 +32,16 @@ function listsOf<Name extends string>(numbers: { readonly [name in Name]: number
 function regularErrors(name: string): readonly (string | number)[] {
   const upper = name.toUpperCase();
   const number = errorNumbers[name as ErrorCode];
-  return [number, String(number), `${name}Error`, `${name}Exception`, `Err${name}`, upper, `Z${upper}`, constantOf(name)];
+  return [
+    number,
+    String(number),
+    `${name}Error`,
+    `${name}Exception`,
+    `Err${name}`,
+    upper,
+    `Z${upper}`,
+    constantOf(name),
+  ];
 }
 
 /** A client's own errors count as the loss of the connection, because the outcome is just as unknown. */
@@ -135,4 +146,5 @@ export const integerText: RegExp = /^(?:-?(?:0|[1-9]\d{0,19})|-?0[xX][\da-fA-F]{
  * Why a request was not sent: words, or a code of the operating system. The name of an exception and a
  * client's message are not such reasons, because they may well stand for a request that was sent.
  */
-export const reasonInWords: RegExp = /^(?!KeeperErrorCode|Exception: |zk: )(?:[\s\S]* [\s\S]*|(?!-?\d+$)[^A-Z]*|E[A-Z_]+)$/;
+export const reasonInWords: RegExp =
+  /^(?!KeeperErrorCode|Exception: |zk: )(?:[\s\S]* [\s\S]*|(?!-?\d+$)[^A-Z]*|E[A-Z_]+)$/;

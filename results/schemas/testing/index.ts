@@ -104,7 +104,12 @@ const checkOutput: z.ZodType = z.object({
           .optional()
           .describe("the object's initial value"),
         seconds: z.number().nonnegative().describe("time until the verdict, without reading the file"),
-        windowSeconds: z.number().optional().describe("only if a part of a capture was forgotten: the shortest time that a full window spanned"),
+        windowSeconds: z
+          .number()
+          .optional()
+          .describe(
+            "only if a part of a capture was forgotten: the shortest time that a full window spanned",
+          ),
         checks: z.array(verdictSchema),
         observations: observationsSchema.optional(),
       }),

@@ -119,9 +119,13 @@ const namesOf = (op: string): readonly string[] => [op, `sync+${op}`];
 function eventsOfOperation(op: ClientRequest["op"]): z.ZodType {
   const f = z.literal(namesOf(op));
   const compound = op === "multi" || op === "multiRead" ? compounds[op] : undefined;
-  const parts = compound && { operations: listOfParts(compound.parts.map((part) => [part, requestFields[part]])) };
+  const parts = compound && {
+    operations: listOfParts(compound.parts.map((part) => [part, requestFields[part]])),
+  };
   const results = compound && { [compound.resultsField]: listOfParts(compound.results) };
-  const noError = z.literal([...partErrorSpellings.keys()].filter((each) => !errorSpellings.has(each))).nullish();
+  const noError = z
+    .literal([...partErrorSpellings.keys()].filter((each) => !errorSpellings.has(each)))
+    .nullish();
   return named(
     op,
     z.union([
@@ -145,7 +149,10 @@ const withoutResult = [
   ),
   named(
     "unanswered",
-    kindOfEvent("info", anyOperation, { value: z.looseObject({}), error: z.union([z.string(), error]).nullish() }),
+    kindOfEvent("info", anyOperation, {
+      value: z.looseObject({}),
+      error: z.union([z.string(), error]).nullish(),
+    }),
   ),
 ];
 
@@ -156,7 +163,10 @@ const watchEvent = kindOfEvent("info", oneOf("watchEventType", eventTypeSpelling
 
 const reports = [...reportFields].flatMap(([process, byName]) =>
   [...byName].map(([f, fields]) =>
-    named(`${process}-${f}`, kindOfEvent("info", z.literal(f), { process: z.literal(process), value: valueOf(fields) })),
+    named(
+      `${process}-${f}`,
+      kindOfEvent("info", z.literal(f), { process: z.literal(process), value: valueOf(fields) }),
+    ),
   ),
 );
 

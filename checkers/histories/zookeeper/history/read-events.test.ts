@@ -67,7 +67,10 @@ describe("a step", () => {
       outcome: "rejected",
       hasOwnZxid: false,
     });
-    for (const evidence of [{ error: "ConnectionLoss" }, { error: "no connection", zxid: 4 }, { zxid: 4 }])
+    // A zxid says that a server has answered, so its error must be known.
+    for (const evidence of [{ error: "no connection", zxid: 4 }, { zxid: 4 }])
+      expect(() => lastOf(build().fail(0, request, evidence))).toThrow("expected error to be");
+    for (const evidence of [{ error: "ConnectionLoss" }, { error: "no connection" }, {}])
       expect(lastOf(build().fail(0, request, evidence))).toMatchObject({
         outcome: "unsent",
         error: undefined,
