@@ -7,10 +7,11 @@ import { type Budget, SearchStrategy } from "./strategy.ts";
 
 /** How many operations may be invoked between a timeout and its effect. They are tried in this order. */
 const graces: readonly number[] = [0, 8, 16, 32, 64, 128, 256];
-/** The attempt earns this many expansions for each completion that it explains. */
-const expansionsPerLevel = 6;
-/** It also gets this share of the work of the general search. */
-const shareOfSearch = 1 / 8;
+/**
+ * How many configurations the attempt may visit: some for each operation, for each completion that the
+ * current grace explains, and for each expansion of the general search. So it costs little where it fails.
+ */
+const allowance = { perOperation: 1 / 4, perLevel: 12, perExpansionOfSearch: 1 / 4 };
 const expansionsPerTurn = 256;
 
 /**
@@ -25,8 +26,8 @@ export class TimelyAttempt<State> {
   readonly #specification: SequentialSpecification<State>;
   readonly #gracesLeft: number[];
   #current: { readonly strategy: SearchStrategy<unknown>; readonly indexes: Int32Array } | undefined;
-  #expansions = 0;
-  #deepestLevel = 0;
+  /** The configurations of the graces that have failed. */
+  #wasted = 0;
 
   /** `operations` must be in call order. */
   constructor(
@@ -45,9 +46,7 @@ export class TimelyAttempt<State> {
    * linearization as indexes of the operations, or undefined if it has none yet.
    */
   run(searchExpansions: number, budget: Budget): readonly number[] | undefined {
-    // Each grace gets a turn, because a short one often fails early.
-    const share = graces.length * expansionsPerTurn + shareOfSearch * searchExpansions;
-    while (this.#expansions <= share + expansionsPerLevel * this.#deepestLevel) {
+    while (this.#isAllowed(searchExpansions)) {
       this.#current ??= this.#startNextGrace();
       if (this.#current === undefined) return undefined;
       const { strategy, indexes } = this.#current;
@@ -55,12 +54,19 @@ export class TimelyAttempt<State> {
       if (result.outcome === "found-goal")
         return strategy.linearizationOf(result.goal).map((at) => indexes[at]!);
 
-      this.#deepestLevel = Math.max(this.#deepestLevel, strategy.deepestLevel);
+      if (result.outcome === "turn-over") continue;
       if (result.outcome === "unknown" && result.reason === "time") return undefined;
-      this.#expansions += expansionsPerTurn;
-      if (result.outcome !== "turn-over") this.#current = undefined;
+      this.#wasted += strategy.configurations;
+      this.#current = undefined;
     }
     return undefined;
+  }
+
+  #isAllowed(searchExpansions: number): boolean {
+    const { configurations = 0, deepestLevel = 0 } = this.#current?.strategy ?? {};
+    const { perOperation, perLevel, perExpansionOfSearch } = allowance;
+    const earned = perOperation * this.#operations.length + perLevel * deepestLevel + perExpansionOfSearch * searchExpansions;
+    return this.#wasted + configurations <= earned;
   }
 
   #startNextGrace(): { strategy: SearchStrategy<unknown>; indexes: Int32Array } | undefined {
