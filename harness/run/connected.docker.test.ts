@@ -12,7 +12,9 @@ import { drawEnsemble, drawSettings, settingNames, settingsOf } from "./drawn-se
 const docker = await dockerForTests();
 
 /** Starts stock servers, and returns the options for a run that knows only their addresses. */
-async function start(options: Partial<Parameters<typeof createDockerCluster>[0]>): Promise<readonly string[]> {
+async function start(
+  options: Partial<Parameters<typeof createDockerCluster>[0]>,
+): Promise<readonly string[]> {
   const cluster = await createDockerCluster({ release: "3.10.0", servers: 3, ...options });
   onTestFinished(() => cluster.stop());
   await cluster.start();

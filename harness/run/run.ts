@@ -184,12 +184,8 @@ async function startCluster(
     // cost, unless it records an application.
     const writesAtOnce = cluster.kind !== "embedded" || spec.app !== undefined;
     // On the user's ensemble, the application shares its znodes with clients that nobody records.
-    const isPartial = onlyRecords(spec);
-    const recorder = new HistoryRecorder(
-      directory.file("history"),
-      writesAtOnce,
-      isPartial ? { hasOneClock: true } : undefined,
-    );
+    const header = onlyRecords(spec) ? { partial: { hasOneClock: true } } : { type: { as: spec.workload } };
+    const recorder = new HistoryRecorder(directory.file("history"), writesAtOnce, header);
     const scriptedClients = scriptedClientsIn(request.schedule);
     const context = new RunContext({
       cluster,

@@ -1,5 +1,11 @@
 import { closeSync, ftruncateSync, openSync, writeSync } from "node:fs";
-import { encodeEvent, encodeHeader, type Event, type Partiality } from "../../model/index.ts";
+import {
+  encodeEvent,
+  encodeHeader,
+  type DeclaredType,
+  type Event,
+  type Partiality,
+} from "../../model/index.ts";
 import { whileWriting } from "./folders.ts";
 
 /** An event without its index, which the recorder adds. */
@@ -27,15 +33,16 @@ export class HistoryRecorder {
   #pendingEvents = 0;
   #closed = false;
 
-  /**
-   * Throws OperationError if the file cannot be created. Does not overwrite an existing file. `partial` marks
-   * a history that may lack writes.
-   */
-  constructor(path: string, through: boolean, partial?: Partiality) {
+  /** Throws OperationError if the file cannot be created. Does not overwrite an existing file. */
+  constructor(
+    path: string,
+    through: boolean,
+    { partial, type }: { partial?: Partiality; type?: DeclaredType } = {},
+  ) {
     this.path = path;
     this.#writesThrough = through;
     this.#descriptor = this.#attempt(() => openSync(path, "ax"));
-    this.#write(encodeHeader(partial));
+    this.#write(encodeHeader(partial, type));
   }
 
   append(recorded: Recorded): Event {

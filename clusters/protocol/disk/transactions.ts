@@ -6,8 +6,9 @@ import {
   type Transaction,
   type TransactionBody,
   type TreeDigest,
+  errorNumbers,
 } from "../../../model/index.ts";
-import { errorNames, errorNumbers, opCode } from "../codes.ts";
+import { errorNames, opCode } from "../codes.ts";
 import { ProtocolError } from "../errors.ts";
 import { JuteReader } from "../jute-reader.ts";
 import { JuteWriter } from "../jute-writer.ts";

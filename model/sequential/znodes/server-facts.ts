@@ -1,22 +1,20 @@
-import { EventError } from "../../errors.ts";
 import type { Event } from "../../history/events.ts";
+import { fieldsOf } from "../../json.ts";
 import type { Zxid } from "../../zxid.ts";
-import { integer, objectOf } from "./history-fields.ts";
+import { checkReport } from "./history-fields.ts";
 import type { EventDraft } from "./history-form.ts";
+import type { ServingRole } from "./codes.ts";
 
 /*
  * What a recorder has found out about the servers themselves. These are events of the process "servers", type
  * info, with the evidence `server`:
  *
- *   role      {role, lastZxid}: what the server has said in response to `srvr`
- *   settings  {localSessions, checksAcls, optimizedWatches, digestUser?}
+ *   role      {server, role, lastZxid}: what the server has said in response to `srvr`
+ *   settings  {server, localSessions, checksAcls, optimizedWatches, digestUser?}
  *
  * A history may lack them. Checks then use only what its responses prove.
  */
 export const serversProcess = "servers";
-
-export const servingRoles = ["leader", "follower", "observer", "standalone"] as const;
-export type ServingRole = (typeof servingRoles)[number];
 
 /** The settings that change a server's responses. Null means that the recorder could not find it out. */
 export type ServerSettings = {
@@ -36,41 +34,16 @@ export type ServerFact = { readonly server: string } & (
 );
 
 /** The event that records a fact. */
-export function serverFactDraft({ f, server, ...value }: ServerFact): EventDraft {
-  return { process: serversProcess, type: "info", f, value, server };
+export function serverFactDraft({ f, ...value }: ServerFact): EventDraft {
+  return { process: serversProcess, type: "info", f, value, server: value.server };
 }
+
+const unknownSettings = { localSessions: null, checksAcls: null, optimizedWatches: null };
 
 /** Parses a fact about a server; undefined for other events. Throws InputError if a field is wrong. */
 export function parseServerFact(event: Event): ServerFact | undefined {
-  const { process, f, server } = event;
-  if (process !== serversProcess) return undefined;
-  const wrong = (field: string, expected: string): EventError =>
-    new EventError(
-      event.index,
-      `${field} is wrong in an event of "${serversProcess}"`,
-      `expected ${expected}`,
-    );
-  if (f !== "role" && f !== "settings") throw wrong("f", "role or settings");
-  if (server === undefined) throw wrong("server", "the name of a server");
-
-  const fields = objectOf(event);
-  if (f === "role") {
-    const role = servingRoles.find((each) => each === fields["role"]);
-    if (role === undefined) throw wrong("role", servingRoles.join(", "));
-    return { f, server, role, lastZxid: integer(event, fields, "lastZxid") };
-  }
-  const flag = (field: string): boolean | null => {
-    const value = fields[field] ?? null;
-    if (value !== null && typeof value !== "boolean") throw wrong(field, "true, false or null");
-    return value;
-  };
-  const { digestUser } = fields;
-  return {
-    f,
-    server,
-    localSessions: flag("localSessions"),
-    checksAcls: flag("checksAcls"),
-    optimizedWatches: flag("optimizedWatches"),
-    ...(typeof digestUser === "string" ? { digestUser } : {}),
-  };
+  const { process, f, value } = event;
+  if (process !== serversProcess || (f !== "role" && f !== "settings")) return undefined;
+  checkReport(event);
+  return { ...(f === "settings" && unknownSettings), ...fieldsOf(value), f } as ServerFact;
 }

@@ -98,11 +98,18 @@ const checkOutput: z.ZodType = z.object({
             value: z.json().optional().describe("absent if unknown"),
             isAssumed: z.boolean(),
             isNullAtFirst: z.boolean().optional(),
+            mayBeAbsent: z.boolean().optional(),
             fitting: z.json().optional().describe("another initial value, from which no violation was found"),
           })
           .optional()
           .describe("the object's initial value"),
         seconds: z.number().nonnegative().describe("time until the verdict, without reading the file"),
+        windowSeconds: z
+          .number()
+          .optional()
+          .describe(
+            "only if a part of a capture was forgotten: the shortest time that a full window spanned",
+          ),
         checks: z.array(verdictSchema),
         observations: observationsSchema.optional(),
       }),

@@ -11,6 +11,7 @@ import {
   type ClientRequest,
   type ServerFact,
   authenticate,
+  checkReport,
   checkedOperation,
   createsEphemeral,
   noOwner,
@@ -95,6 +96,7 @@ export class StepReader {
   #takeOtherEvent(event: Event): void {
     const { index, f, session = "", server = unknownServer, zxid = initialZxid } = event;
     if (event.process === faultsProcess) this.#faultEvents.push(event);
+    checkReport(event);
     if (f === "session-ended") this.#endedByFault.set(String(event.value), index);
     const fact = parseServerFact(event);
     if (fact !== undefined) this.#facts.push(fact);
