@@ -1,5 +1,38 @@
+export type BrokenKind =
+  | "lose-one-write"
+  | "rollback-new-epoch"
+  | "rollback-same-epoch"
+  | "split-same-epoch"
+  | "split-old-leader"
+  | "sequence-reused"
+  | "multi-half"
+  | "failed-multi-applies"
+  | "failed-but-applied"
+  | "cas-both-win"
+  | "write-twice"
+  | "acl-writes"
+  | "replica-skips"
+  | "replica-doubles-often"
+  | "ephemeral-on-one"
+  | "multi-not-isolated"
+  | "acl-reads-on-one"
+  | "sync-noop"
+  | "accepts-ahead"
+  | "writes-reordered"
+  | "read-overtakes"
+  | "setwatches-ignored"
+  | "setwatches-no-replay"
+  | "event-after-data"
+  | "no-event-on-expiry"
+  | "never-expires"
+  | "early-expiry"
+  | "ephemeral-after-close"
+  | "ephemeral-on-disconnect"
+  | "zombie-worker"
+  | "session-id-twice";
+
 /** What a `BrokenEnsemble` can do wrong, each with the workload that meets it best. s1 leads. */
-export const brokenKinds = {
+export const brokenKinds: Readonly<Record<BrokenKind, readonly [workload: string, what: string]>> = {
   // Elections.
   "lose-one-write": ["set", "an election loses the last write"],
   "rollback-new-epoch": ["register", "an election loses the last ten transactions"],
@@ -40,9 +73,7 @@ export const brokenKinds = {
   "ephemeral-on-disconnect": ["sessions", "ephemeral znodes go with their connection"],
   "zombie-worker": ["sessions", "a session loses its znodes, and keeps working"],
   "session-id-twice": ["sessions", "two clients get one session"],
-} as const satisfies Record<string, readonly [workload: string, what: string]>;
-
-export type BrokenKind = keyof typeof brokenKinds;
+};
 
 /** Says whether the ensemble's defect strikes now. It is asleep until `isAwake` is set. */
 export class Defect {
