@@ -29,7 +29,7 @@ export class BrokenReplica {
   #applied = 0;
   /** Each waits until this many transactions are applied. */
   #waiting: { readonly count: number; readonly resume: () => void }[] = [];
-  #timer: NodeJS.Timeout | undefined;
+  #isCatchingUp = false;
   #isMuted = false;
   #skipsAcls = false;
   /** The multi of which it has applied only the first write. */
@@ -94,8 +94,10 @@ export class BrokenReplica {
 
   /** Applies the next transactions when they are due. */
   catchUp(delayMs: number = 1): void {
-    this.#timer ??= setTimeout(() => {
-      this.#timer = undefined;
+    if (this.#isCatchingUp) return;
+    this.#isCatchingUp = true;
+    setTimeout(() => {
+      this.#isCatchingUp = false;
       this.#applyDue();
     }, delayMs);
   }

@@ -1,9 +1,8 @@
-import type { ServerFact, ServerSettings, ServingRole } from "../../../../model/index.ts";
+import type { ServerFact, ServerSettings, ServingRole, SessionEvent } from "../../../../model/index.ts";
 import { type Zxid, epochOf } from "../../../../model/zxid.ts";
 import { getOrCreate, groupBy } from "../../../support/collections.ts";
 import type { Verdict } from "../../../verdicts/verdict.ts";
 import { isSessionId, type Step } from "./steps.ts";
-import type { SessionStep } from "./zookeeper-history.ts";
 
 type RoleFact = Extract<ServerFact, { f: "role" }>;
 type Flag = Exclude<keyof ServerSettings, "digestUser">;
@@ -17,7 +16,11 @@ export class EnsembleFacts {
   /** By name: the ids of the servers that have opened sessions under it. A load balancer has several. */
   readonly #ids = new Map<string, Set<string>>();
 
-  constructor(facts: readonly ServerFact[], sessions: readonly SessionStep[], writes: readonly Step[]) {
+  constructor(
+    facts: readonly ServerFact[],
+    sessions: readonly { readonly event: SessionEvent }[],
+    writes: readonly Step[],
+  ) {
     const roles = facts.filter((fact) => fact.f === "role");
     this.#roles = groupBy(roles, ({ server }) => server);
     for (const fact of facts) if (fact.f === "settings") this.#settings.set(fact.server, fact);

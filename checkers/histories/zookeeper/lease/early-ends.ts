@@ -6,6 +6,7 @@ import { nsPerMs } from "../../../support/time-units.ts";
 import { unknownBlame } from "../../../verdicts/blame.ts";
 import type { BrokenGuarantee, GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
 import { EventReference } from "../../../verdicts/recorded-events.ts";
+import type { Tolerance } from "../../../verdicts/tolerances.ts";
 import { responseOf } from "../history/moments.ts";
 import { isUnknownSession, type Step, unknownServer } from "../history/steps.ts";
 import type { OtherResponse, SessionStep, ZookeeperHistory } from "../history/zookeeper-history.ts";
@@ -128,12 +129,15 @@ export class EarlyEnds {
   }
 
   #beforeFirstTimeout({ session, seenAt, opening }: SessionEnd): BrokenGuarantee | undefined {
-    if (opening === undefined) return void this.#guarantee.count("in part");
+    if (opening === undefined) {
+      this.#guarantee.count("in part");
+      return undefined;
+    }
     const { timeoutMs } = opening.event;
     const afterMs = this.#msBetween(opening.index, seenAt);
     if (afterMs >= timeoutMs) return undefined;
     if (afterMs >= timeoutMs - (this.#options.slackMs ?? expirySlackMsDefault))
-      return void this.#guarantee.tolerate("slightly early expiries");
+      return this.#tolerate("slightly early expiries");
     return {
       kind: "early-expiry",
       details: { session, timeoutMs, afterMs },
@@ -149,7 +153,7 @@ export class EarlyEnds {
     if (first === undefined || last === undefined) return undefined;
     // The timeout before the first request must be free of faults, too.
     if (this.#history.faults.overlap(seenNs - 2 * timeoutMs * nsPerMs, seenNs))
-      return void this.#guarantee.tolerate("expiries near faults");
+      return this.#tolerate("expiries near faults");
 
     const at = this.#refer(seenAt);
     const write = this.#findContact(end);
@@ -170,7 +174,7 @@ export class EarlyEnds {
 
     // The server served the request some time after it was sent, so this can only overstate the silence.
     const afterMs = this.#msBetween(last.invokedAt, seenAt);
-    if (afterMs >= timeoutMs / 2) return void this.#guarantee.tolerate("expiries after half a timeout");
+    if (afterMs >= timeoutMs / 2) return this.#tolerate("expiries after half a timeout");
     return {
       kind: "live-session-expired",
       details: { case: "busy-session-expired", session, afterMs, server: last.server },
@@ -247,6 +251,10 @@ export class EarlyEnds {
     return (
       this.#sessionEvents.get(session)?.filter((each): each is Handshake => each.event.f === "connect") ?? []
     );
+  }
+
+  #tolerate(tolerance: Tolerance): undefined {
+    this.#guarantee.tolerate(tolerance);
   }
 
   #shareClock(one: number, other: number): boolean {
