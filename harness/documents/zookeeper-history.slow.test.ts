@@ -134,6 +134,10 @@ test.each<[string, string, Json | undefined]>([
   ["invoke removeWatches", "value.kind", "all"],
   ["info NodeCreated", "f", "NONE"],
   ["info connect", "value.resumed", 1],
+  ["invoke getData", "value.wach", true],
+  ["ok getChildren", "value.childs", []],
+  ["info connect", "f", "connected"],
+  ["info role", "value.role", "primary"],
 ])("%s with %s %j is refused with its line and field", async (kind, field, value) => {
   const { lines, at } = changed(kind, field, value);
   expect(schema.safeParse(lines[at]).success).toBe(false);

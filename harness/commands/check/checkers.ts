@@ -1,4 +1,4 @@
-import { dirname } from "node:path";
+import { basename, dirname } from "node:path";
 import type { FileHistory } from "../../../checkers/index.ts";
 import { EventError, InputError } from "../../../model/errors.ts";
 import type { Event, Partiality } from "../../../model/index.ts";
@@ -90,7 +90,9 @@ async function analyzeProperties(
 
 /** The type of a history without `--as`. Throws InputError if it is unknown, or names code to execute. */
 function inferType({ file, format, declared, events }: FileHistory): string {
-  const given = declared?.as ?? (format === "etcd-report" ? "etcd" : workloadOfRun(dirname(file)));
+  const beside = format === "etcd-report" ? "etcd" : workloadOfRun(dirname(file));
+  // A run's own history gets the checks of its manifest, whatever its header says.
+  const given = basename(file) === "history.jsonl" ? (beside ?? declared?.as) : (declared?.as ?? beside);
   const name = given ?? (events.some(isOnlyOfZookeeper) ? "zookeeper" : undefined);
   if (name === undefined)
     throw new InputError(

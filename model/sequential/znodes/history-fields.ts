@@ -2,7 +2,14 @@ import { EventError } from "../../errors.ts";
 import type { Event } from "../../history/events.ts";
 import { type Json, type JsonObject, fieldsOf, isRecord } from "../../json.ts";
 import { type FieldKind, fieldKinds, wrongStatField } from "./field-kinds.ts";
-import { type Field, compounds, reportFields, requestFields, responseFields } from "./history-tables.ts";
+import {
+  type Field,
+  compounds,
+  operationFieldNames,
+  reportFields,
+  requestFields,
+  responseFields,
+} from "./history-tables.ts";
 import type { ClientRequest, WatchEventType } from "./operations.ts";
 import { errorSpellings, eventTypeSpellings, reasonInWords } from "./spellings.ts";
 
@@ -40,6 +47,7 @@ export function checkedOperation(event: Event): Op | undefined {
   const op = operationNamed(event.f);
   if (op === undefined) return undefined;
   const fields = objectOf(event);
+  checkNames(event, fields);
   checkFields(event, fields, requestFields[op]);
   if (op !== "multi" && op !== "multiRead") return op;
 
@@ -49,6 +57,7 @@ export function checkedOperation(event: Event): Op | undefined {
     const partOp = parts.find((each) => each === part["op"]);
     if (partOp === undefined)
       throw unusable(event, `every sub-operation of a ${op} to be a ${alternatives(parts)}`);
+    checkNames(event, part);
     checkFields(event, part, requestFields[partOp]);
   }
   return op;
@@ -78,6 +87,7 @@ export function checkResponse(completion: Event, op: Op): void {
   if (!isOk && op !== "multi") return;
   const fields = objectOf(completion);
   if (!isOk && fields["results"] === undefined) return;
+  checkNames(completion, fields);
   checkFields(completion, fields, responseFields(op));
   if (op !== "multi" && op !== "multiRead") return;
 
@@ -96,8 +106,11 @@ export function checkResponse(completion: Event, op: Op): void {
 
 /** Checks the value of an event that `reportFields` lists. Throws InputError if it has the wrong form. */
 export function checkReport(event: Event): void {
-  const fields = reportFields.get(String(event.process))?.get(event.f);
-  if (fields !== undefined) checkFields(event, objectOf(event), fields);
+  const byName = typeof event.process === "string" ? reportFields.get(event.process) : undefined;
+  if (byName === undefined) return;
+  const fields = byName.get(event.f);
+  if (fields === undefined) throw unusable(event, `f to be ${alternatives([...byName.keys()])}`);
+  checkFields(event, objectOf(event), fields);
 }
 
 /** The type of a watch event. Throws InputError if ZooKeeper has no such type. */
@@ -111,6 +124,12 @@ export function checkedEventType(event: Event): WatchEventType {
 export function objectOf(event: Event): JsonObject {
   if (!isRecord(event.value)) throw unusable(event, "its value to be an object with the request's fields");
   return event.value;
+}
+
+function checkNames(event: Event, value: JsonObject): void {
+  for (const name in value)
+    if (!operationFieldNames.has(name))
+      throw unusable(event, `only fields of ZooKeeper's operations${butIs(name, "one")}`);
 }
 
 function checkFields(event: Event, value: JsonObject, fields: readonly Field[], place = ""): void {

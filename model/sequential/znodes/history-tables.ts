@@ -74,6 +74,16 @@ export function responseFields(op: Op): readonly Field[] {
   return responses[op] ?? onlyStat;
 }
 
+/**
+ * Every field that a request or a result can have. Any other is refused, because a misspelt `watch` or `acl`
+ * would make a correct response look wrong.
+ */
+export const operationFieldNames: ReadonlySet<string> = new Set([
+  ...[...Object.values(requestFields), ...Object.values(responses)].flat().map(([name]) => name),
+  // Those of parts, final reads, addAuth and reconfig.
+  ..."op error final id joining leaving members".split(" "),
+]);
+
 const error: readonly Field[] = [["error", "an error of ZooKeeper"]];
 
 /** The operations that have parts. The `op` of each part and of each result says which fields it has. */

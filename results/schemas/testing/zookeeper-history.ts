@@ -10,6 +10,7 @@ import {
   eventTypeSpellings,
   integerText,
   modeSpellings,
+  operationFieldNames,
   partErrorSpellings,
   reasonInWords,
   reportFields,
@@ -119,6 +120,12 @@ function kindOfEvent(type: string, f: z.ZodType, fields: Record<string, z.ZodTyp
 const operations = Object.keys(requestFields) as ClientRequest["op"][];
 const namesOf = (op: string): readonly string[] => [op, `sync+${op}`];
 
+const knownNames = named("knownNames", z.partialRecord(z.enum([...operationFieldNames]), z.unknown()));
+
+function withKnownNames(value: z.ZodType): z.ZodType {
+  return z.intersection(value, knownNames);
+}
+
 function eventsOfOperation(op: ClientRequest["op"]): z.ZodType {
   const f = z.literal(namesOf(op));
   const compound = op === "multi" || op === "multiRead" ? compounds[op] : undefined;
@@ -132,8 +139,8 @@ function eventsOfOperation(op: ClientRequest["op"]): z.ZodType {
   return named(
     op,
     z.union([
-      kindOfEvent("invoke", f, { value: valueOf(requestFields[op], parts) }),
-      kindOfEvent("ok", f, { value: valueOf(responseFields(op), results), error: noError }),
+      kindOfEvent("invoke", f, { value: withKnownNames(valueOf(requestFields[op], parts)) }),
+      kindOfEvent("ok", f, { value: withKnownNames(valueOf(responseFields(op), results)), error: noError }),
     ]),
   );
 }

@@ -1,4 +1,4 @@
-import { createsEphemeral } from "../../../../model/index.ts";
+import { createsEphemeral } from "../../../../model/sequential/znodes/index.ts";
 import { epochOf } from "../../../../model/zxid.ts";
 import { searchIndex } from "../../../support/ascending.ts";
 import { appendTo, groupBy } from "../../../support/collections.ts";

@@ -1,4 +1,9 @@
-import { childPath, missingPackets, parentPath, requestedNames } from "../../../../model/index.ts";
+import {
+  childPath,
+  missingPackets,
+  parentPath,
+  requestedNames,
+} from "../../../../model/sequential/znodes/index.ts";
 import { epochOf } from "../../../../model/zxid.ts";
 import { getOrCreate } from "../../../support/collections.ts";
 import { nsPerMs } from "../../../support/time-units.ts";
