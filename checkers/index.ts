@@ -27,4 +27,3 @@ export { checkAvailability } from "./histories/zookeeper/availability.ts";
 export * from "./histories/applications/index.ts";
 
 export * from "./servers/diagnosis/index.ts";
-export { machineMemory } from "./support/machine-memory.ts";

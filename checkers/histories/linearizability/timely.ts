@@ -65,7 +65,10 @@ export class TimelyAttempt<State> {
   #isAllowed(searchExpansions: number): boolean {
     const { configurations = 0, deepestLevel = 0 } = this.#current?.strategy ?? {};
     const { perOperation, perLevel, perExpansionOfSearch } = allowance;
-    const earned = perOperation * this.#operations.length + perLevel * deepestLevel + perExpansionOfSearch * searchExpansions;
+    const earned =
+      perOperation * this.#operations.length +
+      perLevel * deepestLevel +
+      perExpansionOfSearch * searchExpansions;
     return this.#wasted + configurations <= earned;
   }
 
