@@ -55,7 +55,7 @@ const kinds = Object.keys(brokenKinds) as BrokenKind[];
 const inGate: readonly BrokenKind[] = ["acl-writes", "sync-noop"];
 
 /**
- * Unseen clients, logins or servers could explain these, so a capture need not show them. All other kinds
+ * Unseen clients, logins, servers or proxies could explain these, so a capture need not show them. All other kinds
  * must not pass in a capture.
  */
 const hiddenInCaptures: readonly BrokenKind[] = [
@@ -66,6 +66,7 @@ const hiddenInCaptures: readonly BrokenKind[] = [
   "never-expires",
   "ephemeral-on-disconnect",
   "zombie-worker",
+  "session-id-twice",
 ];
 
 test.concurrent.for(sampled(kinds, (kind) => inGate.includes(kind)))(
