@@ -11,6 +11,7 @@ import {
   HistoryDecoder,
   type Json,
   type ZnodeRequest,
+  normalizeEvent,
 } from "../../../../model/index.ts";
 import { checkZookeeper, analyzeZookeeper } from "../check.ts";
 import { type SimulatedDefect, simulatedHistory, stepChoices } from "../testing/simulated-history.ts";
@@ -62,7 +63,7 @@ function whole(history: ZookeeperHistory): unknown {
 
 /** The slow twin. It decodes every line. */
 function bySlowTwin(text: string): unknown {
-  const decoder = new HistoryDecoder({ file });
+  const decoder = new HistoryDecoder({ file, normalize: normalizeEvent });
   return whole(readEvents([...decoder.write(Buffer.from(text)), ...decoder.end().events]));
 }
 
