@@ -12,7 +12,7 @@ const allowedSkips = [
   },
 ];
 
-/** This fails nothing, because a busy machine makes any file slow. */
+/** This fails nothing, because a busy machine makes any file slow. The rule tables are exempt. */
 const fastFileMsMax = 2000;
 
 const report = JSON.parse(readFileSync(process.argv[2], "utf8"));
@@ -20,7 +20,7 @@ let passed = 0;
 let failed = 0;
 for (const { name, status, startTime, endTime, assertionResults: tests } of report.testResults) {
   const ms = endTime - startTime;
-  if (ms > fastFileMsMax && !/\.(?:slow|docker|large)\.test\.ts$/.test(name))
+  if (ms > fastFileMsMax && !/(?:\.slow|\.docker|\.large|\/rules)\.test\.ts$/.test(name))
     console.error(`${(ms / 1000).toFixed(1)} s is too long for npm test; name it .slow: ${name}`);
 
   const failures = tests.filter((test) => test.status === "failed").length;

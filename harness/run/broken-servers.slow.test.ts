@@ -55,8 +55,8 @@ const kinds = Object.keys(brokenKinds) as BrokenKind[];
 const inGate: readonly BrokenKind[] = ["acl-writes", "sync-noop"];
 
 /**
- * Unseen clients, logins, servers or proxies could explain these, so a capture need not show them. All other kinds
- * must not pass in a capture.
+ * Unseen clients, logins, servers or proxies could explain these, so a capture need not show them. All
+ * other kinds must not pass in a capture.
  */
 const hiddenInCaptures: readonly BrokenKind[] = [
   "write-twice",

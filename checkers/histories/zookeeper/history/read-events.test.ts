@@ -130,7 +130,7 @@ test("refuses answers that do not have the form of their operation", () => {
   }
 });
 
-test("ignores other information about sessions", () => {
+test("refuses an unknown event of sessions, which may be a misspelt one", () => {
   const event: Event = {
     index: 0,
     time: 0,
@@ -139,6 +139,6 @@ test("ignores other information about sessions", () => {
     f: "moved",
     value: { session: first, process: 0 },
   };
-  expect(readEvents([event]).sessions).toEqual([]);
+  expect(() => readEvents([event])).toThrow(/expected f to be connect, /);
   expect(readEvents([{ ...event, f: "session-expired" }]).sessions).toMatchObject([{ index: 0 }]);
 });
