@@ -51,7 +51,7 @@ async function findingsOf(workload: string, mistakes: string, steps: string): Pr
 const two = "c0 joins, c1 joins";
 const election = "leader-election";
 
-/** The holder regains its role, and is told to give it up before its report of that has arrived. */
+/** The holder regains its role. The request to give it up crosses its report of that. */
 const crossing = `${two}, disconnect c0, resume c0, c0 leaves, time passes`;
 
 test.concurrent.for(["lock", election])(

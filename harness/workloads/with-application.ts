@@ -55,5 +55,5 @@ function announce({ addresses }: ApplicationRelay, { listen, note }: RelayOption
   if (listen === undefined) return;
   note(`the relay listens on ${addresses}; connect your application there, without TLS`);
   if (!listen.every(({ host }) => isLoopback(host)))
-    note("warning: whoever reaches these ports uses the ensemble with your address and your TLS keys");
+    note("warning: anyone who connects to these ports acts with your address and your TLS keys");
 }
