@@ -1,6 +1,7 @@
 /// <reference types="node" preserve="true" />
 export * from "./verdicts/known-issues.ts";
 export * from "./verdicts/verdict.ts";
+export * from "./verdicts/incidents/index.ts";
 export * from "./verdicts/tolerances.ts";
 export * from "./verdicts/guarantee-check.ts";
 export * from "./histories/linearizability/index.ts";

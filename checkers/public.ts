@@ -5,6 +5,7 @@
  */
 export type { Finding } from "../model/index.ts";
 export type { Outcome, Verdict, Violation } from "./verdicts/verdict.ts";
+export { type Incident, incidentsOf } from "./verdicts/incidents/index.ts";
 export { describeFinding } from "./verdicts/sentences/index.ts";
 
 // Models.

@@ -1,6 +1,6 @@
 import { type Severity, diskKinds } from "../../model/findings/index.ts";
 import type { Event, Finding, Json, KnownIssue } from "../../model/index.ts";
-import { omitUndefined } from "../support/collections.ts";
+import { groupBy, omitUndefined } from "../support/collections.ts";
 import { storedFinding } from "./sentences/index.ts";
 import { type Tolerated, sumTolerated } from "./tolerances.ts";
 
@@ -40,10 +40,6 @@ export interface Verdict {
   readonly tolerated?: Tolerated;
   /** The smallest convincing evidence. Present if and only if `verdict` is "violated". */
   readonly violation?: Violation;
-  /**
-   * The name of another violated property, if that violation is the cause of everything that broke this one.
-   */
-  readonly sameCauseAs?: string;
   /** The id of a known defect, if known defects explain every checked finding that broke this property. */
   readonly causedBy?: string;
   /** True if only unchecked findings break it. For exit codes, it then counts as unknown. */
@@ -112,6 +108,11 @@ export const outcomeOfSeverity: { readonly [severity in Severity]: Outcome } = {
   warning: "holds",
 };
 
+/** True if the finding fails a run: it is checked, it violates its check, and no known defect explains it. */
+export function isNewViolation({ severity, causes, isUnchecked }: Finding): boolean {
+  return outcomeOfSeverity[severity] === "violated" && causes === undefined && isUnchecked !== true;
+}
+
 /** The fields of a violated verdict that one sentence explains, without events. */
 export function violatedWith(summary: string): Pick<Verdict, "verdict" | "detail" | "violation"> {
   return { verdict: "violated", detail: summary, violation: { summary, isInDetail: true, events: [] } };
@@ -135,7 +136,7 @@ export function diskViolationsOf(verdict: Verdict | undefined): readonly Finding
   );
 }
 
-/** How many findings with one kind, severity, blame and cause a stored verdict keeps. */
+/** How many findings with one kind, severity, blame, cause and incident a stored verdict keeps. */
 const alikeMax = 20;
 
 /**
@@ -145,14 +146,20 @@ const alikeMax = 20;
 export function storedVerdict(verdict: Verdict): Verdict {
   const plain = plainVerdict(verdict);
   if (plain.findings === undefined) return plain;
-  const seen = new Map<string, number>();
-  const findings = plain.findings.filter(({ kind, severity, blame, causes, isUnchecked }) => {
-    const key = JSON.stringify([kind, severity, blame, causes, isUnchecked]);
-    const before = seen.get(key) ?? 0;
-    seen.set(key, before + 1);
-    return before < alikeMax;
+  const alike = groupBy(plain.findings, ({ kind, severity, blame, causes, isUnchecked, incident }) =>
+    JSON.stringify([kind, severity, blame, causes, isUnchecked, incident]),
+  );
+  // For each finding that stays: how many it stands for besides itself.
+  const kept = new Map<Finding, number>();
+  for (const findings of alike.values())
+    for (const [position, finding] of findings.slice(0, alikeMax).entries())
+      kept.set(finding, position === alikeMax - 1 ? findings.length - alikeMax : 0);
+  const findings = plain.findings.flatMap((finding) => {
+    const omitted = kept.get(finding);
+    if (omitted === undefined) return [];
+    return storedFinding(omitted === 0 ? finding : { ...finding, omitted });
   });
-  return { ...plain, findings: findings.map(storedFinding) };
+  return { ...plain, findings };
 }
 
 /** A verdict without a checker's additional fields, and with few events. */
@@ -167,7 +174,6 @@ export function plainVerdict(verdict: Verdict): Verdict {
     coverage: verdict.coverage,
     tolerated: verdict.tolerated,
     violation: verdict.violation && limitEvents(verdict.violation),
-    sameCauseAs: verdict.sameCauseAs,
     causedBy: verdict.causedBy,
     isUnchecked: verdict.isUnchecked,
     issues: verdict.issues,
@@ -198,28 +204,17 @@ function limitEvents(violation: Violation): Violation {
   };
 }
 
-/** A verdict, and the violations that have it as their cause. */
-export interface VerdictGroup {
-  readonly root: Verdict;
-  readonly caused: readonly Verdict[];
+/** True if nothing exercised the property, so that it says nothing. */
+export function isUntested({ vacuous, verdict }: Verdict): boolean {
+  return vacuous === true && verdict === "holds";
 }
 
-/**
- * Verdicts as people read them, in their order: one group for each cause, and apart from them those that
- * nothing tested.
- */
-export function groupByCause(verdicts: readonly Verdict[]): {
-  readonly groups: readonly VerdictGroup[];
-  readonly untested: readonly Verdict[];
-} {
-  const untested = verdicts.filter(({ vacuous, verdict }) => vacuous === true && verdict === "holds");
-  const tested = verdicts.filter((verdict) => !untested.includes(verdict));
-  const causeOf = ({ sameCauseAs }: Verdict): Verdict | undefined =>
-    tested.find(({ name }) => name === sameCauseAs);
-  const groups = tested
-    .filter((verdict) => causeOf(verdict) === undefined)
-    .map((verdict) => ({ root: verdict, caused: tested.filter((other) => causeOf(other) === verdict) }));
-  return { groups, untested };
+/** The worst outcome first, and new findings before those that known defects explain or precede. */
+export function fromTheWorst(verdicts: readonly Verdict[]): readonly Verdict[] {
+  const weight = ({ verdict }: Verdict): number => byWeight.indexOf(verdict);
+  const isKnown = ({ causedBy, isUnchecked }: Verdict): number =>
+    Number((causedBy ?? isUnchecked) !== undefined);
+  return verdicts.toSorted((a, b) => weight(a) - weight(b) || isKnown(a) - isKnown(b));
 }
 
 /** The findings and the coverage of a property that was checked in parts, such as key by key. */

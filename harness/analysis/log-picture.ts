@@ -10,7 +10,8 @@ import {
   fieldsOf,
   formatZxid,
 } from "../../model/index.ts";
-import { fromTheWorst, lettersIn, type MarkedPicture, type ModelPicture } from "../../results/index.ts";
+import { fromTheWorst } from "../../checkers/verdicts/verdict.ts";
+import { lettersIn, type MarkedPicture, type ModelPicture } from "../../results/index.ts";
 
 /*
  * Draws the servers' transaction logs side by side. The zxids are cut into columns wherever some server's log

@@ -19,13 +19,13 @@ import { runTrace } from "../run/run-trace.ts";
 import { performRun, type RunEnvironment, type RunResult } from "../run/run.ts";
 import type { RunOptions } from "../run/spec.ts";
 import { briefVerdictLines } from "../terminal/brief-verdicts.ts";
-import { exitWith, print, printJson, parseSeed, resultsOption } from "../terminal/command-line.ts";
+import { exitWith, print, parseSeed, resultsOption } from "../terminal/command-line.ts";
 import { withInterruption } from "../terminal/interruption.ts";
 import { decidingOutcomes, type KnownDefects, knownDefectsOption } from "../terminal/known-defects.ts";
 import { marked, namesLine } from "../terminal/marked-lines.ts";
 import { makeProgress, type Progress } from "../terminal/progress.ts";
 import { addVerbosity, fileLine, type Verbosity, wrap } from "../terminal/summary.ts";
-import { allVerdictLines } from "../terminal/verdicts.ts";
+import { allVerdictLines, printVerdictsAsJson } from "../terminal/verdicts.ts";
 import { sameHistory } from "../traces/same-history.ts";
 import { addRunFlags, serverOptions } from "./run/flags.ts";
 
@@ -123,7 +123,7 @@ interface DemoResult {
 }
 
 function printResultAsJson({ parts, verdict, seconds }: DemoResult): void {
-  printJson({
+  printVerdictsAsJson({
     verdict,
     checks: parts.flatMap(({ checks }) => checks),
     parts: parts.map((part) =>

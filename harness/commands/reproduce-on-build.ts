@@ -9,10 +9,11 @@ import {
   nameOfBuild,
   reproductionsForBuilds,
 } from "../defects/reproductions.ts";
-import { exitWith, print, printJson, printNote } from "../terminal/command-line.ts";
+import { exitWith, print, printNote } from "../terminal/command-line.ts";
 import { withInterruption } from "../terminal/interruption.ts";
 import { makeProgress } from "../terminal/progress.ts";
 import { commandLines, fileLine, wrap, paragraph } from "../terminal/summary.ts";
+import { printVerdictsAsJson } from "../terminal/verdicts.ts";
 
 /** The options of `zabcheck reproduce` that apply to a user's build. */
 export interface BuildFlags {
@@ -65,7 +66,7 @@ async function reproduceAndReport(
   const checks = found.flatMap(({ verdicts }) => verdicts);
   const wasInterrupted = found.length < chosenReproductions.length;
   const verdict = worst([...checks.map((check) => check.verdict), wasInterrupted ? "unknown" : "holds"]);
-  if (json) printJson({ verdict, checks, build, defects: found });
+  if (json) printVerdictsAsJson({ verdict, checks, build, defects: found });
   else for (const line of summaryLines(found, build)) print(line);
   exitWith(verdict);
   return found;

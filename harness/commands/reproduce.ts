@@ -16,6 +16,7 @@ import { GivenOptions } from "../terminal/given-options.ts";
 import { withInterruption } from "../terminal/interruption.ts";
 import { makeProgress } from "../terminal/progress.ts";
 import { fileLine, wrap, wrapList, paragraph } from "../terminal/summary.ts";
+import { printVerdictsAsJson } from "../terminal/verdicts.ts";
 import { type BuildFlags, buildCommand } from "./reproduce-on-build.ts";
 import { addRunFlags } from "./run/flags.ts";
 
@@ -128,7 +129,7 @@ async function reproduceOnReleases(
     progress.note,
   );
   if (isJson)
-    printJson({
+    printVerdictsAsJson({
       verdict: manifest.outcome,
       checks: manifest.verdicts,
       ...reproductionAsJson(chosenReproduction),

@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import { worst } from "../../checkers/index.ts";
+import { type Incident, incidentsOf, worst } from "../../checkers/index.ts";
 import { nsPerMs } from "../../checkers/support/time-units.ts";
 import { InputError, plural } from "../../model/index.ts";
 import { type RunManifest, findRun, readRunManifest, renderRun } from "../../results/index.ts";
@@ -8,13 +8,12 @@ import type { RunOptions } from "../run/spec.ts";
 import { specOfRun, secretOptions } from "../run/stored-spec.ts";
 import { shrinkByDeltaDebugging } from "../shrink/by-delta-debugging.ts";
 import { type Candidate, effective, heldMs, sizeOf } from "../shrink/candidate.ts";
-import { type SmallestFailure, Trials, failures } from "../shrink/trials.ts";
+import { type SmallestFailure, Trials } from "../shrink/trials.ts";
 import {
   exitWith,
   integerBetween,
   optionWithDefault,
   parseDurationMs,
-  printJson,
   resultsOption,
   print,
 } from "../terminal/command-line.ts";
@@ -24,11 +23,12 @@ import { hintOfNames } from "../terminal/names.ts";
 import { makeProgress } from "../terminal/progress.ts";
 import { commandOf, fileLine, shortPath } from "../terminal/summary.ts";
 import { briefVerdictLines } from "../terminal/brief-verdicts.ts";
+import { printVerdictsAsJson } from "../terminal/verdicts.ts";
 import { addRunFlags } from "./run/flags.ts";
 
 /** The options of `zabcheck shrink`. */
 interface ShrinkFlags {
-  readonly property?: string;
+  readonly incident?: string;
   readonly repeat?: number;
   readonly time: number;
   readonly results: string;
@@ -41,7 +41,7 @@ export function defineShrink(command: Command): void {
   const supplied = addRunFlags(command, secretOptions);
   command
     .argument("<run>", "latest, or the directory of a run that failed")
-    .option("--property <name>", "the verdict or known defect that must occur again (default: the first one)")
+    .option("--incident <title>", "the incident or known defect that must return (default: the first one)")
     .addOption(optionWithDefault("--time <duration>", "time limit of the search", parseDurationMs, "10m"))
     .option(
       "--repeat <number>",
@@ -68,9 +68,9 @@ const timerMaxMs = 2 ** 31 - 1;
 type Ending = "nothing smaller fails" | "the time is up" | "ended early" | "it did not fail again";
 
 /**
- * `zabcheck shrink RUN`: looks for a smaller run that violates the same property or shows the same known
- * defect, and keeps the smallest. The exit code is 1 or 3 if a run failed, and 2 if the original run did not
- * fail again. Throws InputError for a run that does not exist, did not fail, or cannot be repeated.
+ * `zabcheck shrink RUN`: looks for a smaller run with the same incident, and keeps the smallest. The exit
+ * code is 1 or 3 if the incident returned, and 2 if it did not even return in the original schedule.
+ * Throws InputError for a run that does not exist, did not fail, or cannot be repeated.
  */
 async function shrinkCommand(name: string, flags: ShrinkFlags, supplied: RunOptions): Promise<void> {
   const directory = findRun(name, flags.results);
@@ -86,12 +86,12 @@ async function shrinkCommand(name: string, flags: ShrinkFlags, supplied: RunOpti
     clients: spec.clients,
     ...scheduleOfRun(manifest, directory),
   });
-  const property = propertyOf(manifest, directory, flags.property);
+  const { title: incident, startNs } = chosenIncident(manifest, directory, flags.incident);
   const progress = await makeProgress();
   // An embedded run is deterministic. On real servers, a failing candidate may pass by luck.
   const repeats = flags.repeat ?? (spec.cluster === "docker" ? dockerRepeats : 1);
   const log = (line: string): void => progress.note(line);
-  const setup = { originalSpec: spec, original: directory, property, repeats, results: flags.results, log };
+  const setup = { originalSpec: spec, original: directory, incident, repeats, results: flags.results, log };
 
   const deadline = new AbortController();
   const timer = setTimeout(() => deadline.abort(), Math.min(flags.time, timerMaxMs));
@@ -102,7 +102,7 @@ async function shrinkCommand(name: string, flags: ShrinkFlags, supplied: RunOpti
       progress.stage(`shrinking ${sizeOf(original)}`);
       // If the original does not fail again, the passes of smaller candidates would mean nothing.
       const failsAgain = await trials.fails(original);
-      if (failsAgain) await search(trials, original, manifest, over);
+      if (failsAgain) await search(trials, original, startNs, over);
       const ending = endingOf(failsAgain, interruption, deadline.signal);
       return { found: trials.smallestFailure, runs: trials.runs, ending };
     } finally {
@@ -117,7 +117,7 @@ async function shrinkCommand(name: string, flags: ShrinkFlags, supplied: RunOpti
     progress.done();
     clearTimeout(timer);
   }
-  await report(result, { directory, property, before: original, json: flags.json === true });
+  await report(result, { directory, incident, before: original, json: flags.json === true });
 }
 
 function endingOf(failsAgain: boolean, interruption: AbortSignal, deadline: AbortSignal): Ending {
@@ -126,45 +126,41 @@ function endingOf(failsAgain: boolean, interruption: AbortSignal, deadline: Abor
   return failsAgain ? "nothing smaller fails" : "it did not fail again";
 }
 
-/** The verdict that must fail again: the requested one, or the first. */
-function propertyOf({ verdicts }: RunManifest, directory: string, wanted: string | undefined): string {
-  const names = failures(verdicts);
-  const [first] = names;
-  if (first === undefined)
+/** The incident that must return: the requested one, or the first. */
+function chosenIncident({ verdicts }: RunManifest, directory: string, wanted: string | undefined): Incident {
+  const incidents = incidentsOf(verdicts);
+  const chosen = incidents.find(({ title }) => title === (wanted ?? title));
+  if (chosen !== undefined) return chosen;
+  if (wanted === undefined || incidents.length === 0)
     throw new InputError(
       `${directory}: the run has no violation and no known defect`,
       "choose a run that failed",
     );
-  if (wanted === undefined || names.includes(wanted)) return wanted ?? first;
-  throw new InputError(`${directory}: '${wanted}' did not fail in it`, hintOfNames(wanted, names));
+  const titles = incidents.map(({ title }) => title);
+  throw new InputError(`${directory}: the run has no incident '${wanted}'`, hintOfNames(wanted, titles));
 }
 
 /**
  * Leaves the smallest failing run in `trials.smallestFailure`. It first tries to drop all that follows the
- * violation, because that makes every later trial shorter.
+ * start of the incident, because that makes every later trial shorter.
  */
 async function search(
   trials: Trials,
   original: Candidate,
-  manifest: RunManifest,
+  startNs: number | undefined,
   over: AbortSignal,
 ): Promise<void> {
-  const cut = cutAtViolation(original, manifest);
+  const cut = startNs === undefined ? undefined : cutAfter(original, startNs);
   const failing = cut !== undefined && (await trials.fails(cut)) ? cut : original;
   await shrinkByDeltaDebugging(failing, trials.fails, () => over.aborted);
 }
 
-/** The first guess ends this long after the earliest unexplained event. */
+/** The first guess ends this long after the start of the incident. */
 const marginMs = 1000;
 
-/** The same run, cut off shortly after the violation; undefined if the violation is at its end. */
-function cutAtViolation(original: Candidate, { verdicts }: RunManifest): Candidate | undefined {
-  const times = verdicts.flatMap(({ violation }) => {
-    const event = violation?.earliest ?? violation?.events.at(-1);
-    return event === undefined ? [] : [event.time / nsPerMs];
-  });
-  if (times.length === 0) return undefined;
-  const durationMs = Math.ceil(Math.min(...times) + marginMs);
+/** The same run, cut off shortly after this moment; undefined if that is its end. */
+function cutAfter(original: Candidate, timeNs: number): Candidate | undefined {
+  const durationMs = Math.ceil(timeNs / nsPerMs + marginMs);
   return durationMs < original.durationMs ? effective({ ...original, durationMs }) : undefined;
 }
 
@@ -178,30 +174,30 @@ interface ShrinkResult {
 /** What was to be shrunk. */
 interface ShrinkTask {
   readonly directory: string;
-  readonly property: string;
+  readonly incident: string;
   readonly before: Candidate;
   readonly json: boolean;
 }
 
 async function report(result: ShrinkResult, task: ShrinkTask): Promise<void> {
   const { found, runs, ending } = result;
-  const { property, before, json } = task;
+  const { incident, before, json } = task;
   const verdicts = found?.directory.manifest.verdicts ?? [];
   const outcome = found === undefined ? "unknown" : worst(verdicts.map(({ verdict }) => verdict));
   const page = found === undefined ? undefined : await renderRun(found.directory.path);
 
   if (json) {
-    printJson({ verdict: outcome, checks: verdicts, shrink: resultAsJson(result, task) });
+    printVerdictsAsJson({ verdict: outcome, checks: verdicts, shrink: resultAsJson(result, task) });
   } else if (found === undefined) {
     const why = ending === "it did not fail again" ? "" : `; ${ending}`;
-    print(`unknown: ${property} did not fail again in ${plural(runs, "run")}${why}`);
+    print(`unknown: the incident '${incident}' did not return in ${plural(runs, "run")}${why}`);
   } else {
     for (const line of briefVerdictLines(verdicts)) print(line);
     print("");
     print(`shrunk from ${sizeOf(before)}`);
     print(`         to ${sizeOf(found.candidate)}`);
     print(`${runs} runs; ${ending}`);
-    print(`${outcome}: ${property} still fails`);
+    print(`${outcome}: it still has the incident '${incident}'`);
     if (page !== undefined) print(fileLine("report", page));
     print(`again:  ${commandOf("replay", shortPath(found.directory.path))}`);
   }
@@ -210,9 +206,9 @@ async function report(result: ShrinkResult, task: ShrinkTask): Promise<void> {
 
 function resultAsJson(
   { found, runs, ending }: ShrinkResult,
-  { directory, property, before }: ShrinkTask,
+  { directory, incident, before }: ShrinkTask,
 ): object {
-  const common = { of: directory, property, runs, ending, before: figuresOf(before) };
+  const common = { of: directory, incident, runs, ending, before: figuresOf(before) };
   if (found === undefined) return { ...common, after: null, directory: null, history: null };
   return {
     ...common,

@@ -1,4 +1,4 @@
-import type { Outcome, Verdict } from "../../checkers/index.ts";
+import { type Incident, type Outcome, type Verdict, incidentsOf } from "../../checkers/index.ts";
 import { InputError } from "../../model/index.ts";
 import type { RunEvidence } from "../../results/index.ts";
 import { defaultResults } from "../terminal/command-line.ts";
@@ -25,6 +25,8 @@ export interface RunRequest extends RunOptions {
 export interface RunReport {
   readonly verdict: Outcome;
   readonly checks: readonly Verdict[];
+  /** The failures by subject, in the order in which they began. */
+  readonly incidents: readonly Incident[];
   readonly operations: number;
   /** The paths of its history, and of its directory. */
   readonly history: string;
@@ -68,6 +70,7 @@ export function runOutputOf({ manifest, directory, history }: RunResult): RunRep
   return {
     verdict: outcome ?? "unknown",
     checks: verdicts,
+    incidents: incidentsOf(verdicts),
     operations,
     history,
     directory,

@@ -1,6 +1,6 @@
 import { mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
-import type { Verdict } from "../../checkers/index.ts";
+import { incidentsOf } from "../../checkers/index.ts";
 import { OperationError } from "../../model/index.ts";
 import { RunDirectory, type RunManifest, unwritable } from "../../results/index.ts";
 import { prepareRun } from "../run/prepare.ts";
@@ -15,8 +15,8 @@ export interface TrialOptions {
   readonly originalSpec: RunSpec;
   /** The directory of the original run. */
   readonly original: string;
-  /** The verdict that must fail again. */
-  readonly property: string;
+  /** The title of the incident that must return. */
+  readonly incident: string;
   /**
    * How often a candidate runs before it counts as passing. On real servers, the same schedule does not
    * always fail.
@@ -67,7 +67,7 @@ export class Trials {
   }
 
   /**
-   * True if the property fails in one of a candidate's runs. That run then becomes `smallestFailure`.
+   * True if the incident returns in one of a candidate's runs. That run then becomes `smallestFailure`.
    * Remembers results, so that no candidate is tried twice.
    */
   readonly fails = async (wantedCandidate: Candidate): Promise<boolean> => {
@@ -102,7 +102,7 @@ export class Trials {
    * performed, or did not fail in that way.
    */
   async #run(candidate: Candidate): Promise<string | undefined> {
-    const { originalSpec, over, original, property, log } = this.#options;
+    const { originalSpec, over, original, incident, log } = this.#options;
     this.#runs++;
     const { durationMs: time, clients, faults, steps } = candidate;
     try {
@@ -117,7 +117,7 @@ export class Trials {
         origin,
         report: false,
       });
-      if (failsIn(manifest, property)) return directory;
+      if (failsIn(manifest, incident)) return directory;
       rmSync(directory, { recursive: true, force: true });
     } catch (error) {
       if (!(error instanceof OperationError)) throw error;
@@ -143,21 +143,8 @@ export class Trials {
 }
 
 /** A run that was ended early has not followed its schedule, so its schedule would not reproduce it. */
-function failsIn({ verdicts, status }: RunManifest, property: string): boolean {
-  return status === "complete" && failures(verdicts).includes(property);
-}
-
-/**
- * The names of violated properties, then those of known defects, including defects that only explain a
- * failure. Any of them can be the target for shrinking. On real servers, a defect can break a different
- * property each time.
- */
-export function failures(verdicts: readonly Verdict[]): readonly string[] {
-  const failedVerdicts = (["violated", "known-defect"] as const).flatMap((outcome) =>
-    verdicts.filter(({ verdict }) => verdict === outcome),
-  );
-  const issues = failedVerdicts.flatMap((verdict) => (verdict.issues ?? []).map(({ issue }) => issue));
-  return [...new Set([...failedVerdicts.map(({ name }) => name), ...issues])];
+function failsIn({ verdicts, status }: RunManifest, incident: string): boolean {
+  return status === "complete" && incidentsOf(verdicts).some(({ title }) => title === incident);
 }
 
 const scratchName = /^\.shrinking-(\d+)-/;

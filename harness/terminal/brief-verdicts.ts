@@ -1,10 +1,15 @@
 import { groupBy } from "../../checkers/support/collections.ts";
 import type { Observation, Outcome, Verdict } from "../../checkers/index.ts";
+import {
+  type Incident,
+  incidentsOf,
+  isBareVerdict,
+  isOnlyAbout,
+} from "../../checkers/verdicts/incidents/index.ts";
 import { describeIssue } from "../../checkers/verdicts/known-issues.ts";
-import { groupByCause } from "../../checkers/verdicts/verdict.ts";
-import { gravest } from "../../results/text/index.ts";
+import { isUntested } from "../../checkers/verdicts/verdict.ts";
 import { marked, namesLine, namesWithin, noMark } from "./marked-lines.ts";
-import { verdictMarks } from "./verdicts.ts";
+import { incidentSentence, verdictMarks } from "./verdicts.ts";
 
 /** The number of reasons that are spelled out for each outcome. Further properties are only named. */
 const reasonsMax = 3;
@@ -12,23 +17,26 @@ const reasonsMax = 3;
 const namesColumns = 40;
 
 /**
- * Verdicts in a few lines: what holds, what was not tested or not decided, and last the gravest violation.
- * `evidence` gives further lines for that one. Every property is named or counted:
+ * Verdicts in a few lines: what holds, what was not tested or not decided, and last the incidents.
+ * `evidence` gives further lines for the first one. It gets a verdict if that has only this incident. Every property is named or counted:
  *
  *     holds     NAME, NAME and 4 more
  *     skipped   not exercised: NAME
  *     unknown   NAME  the reason
- *     VIOLATED  NAME  what happened
+ *     incident  its title, start and servers
+ *     VIOLATED  NAME  the deepest evidence
  *               expected: the meaning of the property
  *               the lines of `evidence`
  *     VIOLATED  also: NAME, NAME
+ *     incident  the next one
+ *     VIOLATED  NAME  its deepest evidence
  *     known as  the first known issue
  */
 export function briefVerdictLines(
   verdicts: readonly Verdict[],
-  evidence: (violated: Verdict) => readonly string[] = () => [],
+  evidence: (incident: Incident, violated: Verdict | undefined) => readonly string[] = () => [],
 ): readonly string[] {
-  const { untested } = groupByCause(verdicts);
+  const untested = verdicts.filter(isUntested);
   const having = (outcome: Outcome): readonly Verdict[] =>
     verdicts.filter((verdict) => verdict.verdict === outcome && !untested.includes(verdict));
   const uncheckedVerdicts = verdicts.filter(({ isUnchecked }) => isUnchecked);
@@ -40,8 +48,6 @@ export function briefVerdictLines(
   const holding = [...partial, ...having("holds").filter((verdict) => !isPartial(verdict))];
 
   const shownMax = reasonLimits(violatedVerdicts.length, defects.length, partial.length);
-  const worst = gravest(violatedVerdicts);
-  const otherViolated = violatedVerdicts.filter((verdict) => verdict !== worst);
   const lines = [
     ...byReason(holding, { shownMax: shownMax.holding }),
     ...namesLine("skipped", "not exercised: ", untested),
@@ -49,14 +55,13 @@ export function briefVerdictLines(
     ...namesLine(noMark, "broken after that: ", uncheckedVerdicts),
     ...byReason(defects, { shownMax: shownMax.defects }),
   ];
-  if (worst !== undefined) {
-    lines.push(...violationLines(worst), ...evidence(worst));
-    lines.push(...namesLine(verdictMarks.violated, "also: ", otherViolated));
-  }
+  const incidents = violatingIncidents(violatedVerdicts);
+  lines.push(...incidentLines(incidents, violatedVerdicts, evidence));
 
-  // `issueLines` describes only the first issue, which should be that of the gravest violation.
-  const gravestFirst = worst === undefined ? otherViolated : [worst, ...otherViolated];
-  const failedVerdicts = [...gravestFirst, ...defects, ...undecidedVerdicts];
+  // `issueLines` describes only the first issue, which should be that of the first incident.
+  const checks = incidents.flatMap((incident) => incident.checks);
+  const inOrder = violatedVerdicts.toSorted((a, b) => checks.indexOf(a.name) - checks.indexOf(b.name));
+  const failedVerdicts = [...inOrder, ...defects, ...undecidedVerdicts];
   return [...lines, ...issueLines(failedVerdicts), ...similarDefectLines(failedVerdicts)];
 }
 
@@ -123,11 +128,49 @@ function byReason(
   ];
 }
 
-function violationLines({ name, detail, meaning, violation }: Verdict): readonly string[] {
-  const text = violation === undefined || violation.isInDetail === true ? detail : violation.summary;
-  const lines = marked(verdictMarks.violated, `${name}  ${text}`, { linesMax: 7 });
-  if (meaning === undefined) return lines;
-  return [...lines, ...marked(noMark, `expected: ${meaning}`, { linesMax: 2 })];
+/** A known defect counts only if it is all that violates one of the verdicts. */
+function violatingIncidents(violated: readonly Verdict[]): readonly Incident[] {
+  const explained = violated.filter(({ causedBy }) => causedBy !== undefined).map(({ name }) => name);
+  return incidentsOf(violated).filter(
+    ({ verdict, checks }) => verdict === "violated" || checks.some((check) => explained.includes(check)),
+  );
+}
+
+/** The number of incidents that show their evidence. Further ones are only named. */
+const incidentsMax = 3;
+
+function incidentLines(
+  incidents: readonly Incident[],
+  verdicts: readonly Verdict[],
+  evidence: (incident: Incident, violated: Verdict | undefined) => readonly string[],
+): readonly string[] {
+  // A later verdict without findings, such as that of a model, has only its name to show.
+  const shown = incidents
+    .filter((incident, at) => at === 0 || !isBareVerdict(incident))
+    .slice(0, incidentsMax);
+  const lines = shown.flatMap((incident, at) => {
+    const { title, summary, meaning, checks } = incident;
+    const [check, ...otherChecks] = checks;
+    const head = isBareVerdict(incident) ? [] : marked("incident", incidentSentence(incident));
+    const seen = marked(verdictMarks.violated, `${check}  ${summary}`, { linesMax: at === 0 ? 7 : 2 });
+    const also = namesLine(
+      verdictMarks.violated,
+      "also: ",
+      otherChecks.map((name) => ({ name })),
+    );
+    if (at > 0) return [...head, ...seen, ...also];
+    const expected = meaning === undefined ? [] : marked(noMark, `expected: ${meaning}`, { linesMax: 2 });
+    const own = verdicts.find((verdict) => verdict.name === check && isOnlyAbout(title, verdict));
+    return [...head, ...seen, ...expected, ...evidence(incident, own), ...also];
+  });
+  const rest = incidents.filter((incident) => !shown.includes(incident));
+  const named = (areBare: boolean): { name: string }[] =>
+    rest.filter((incident) => isBareVerdict(incident) === areBare).map(({ title }) => ({ name: title }));
+  return [
+    ...lines,
+    ...namesLine(verdictMarks.violated, "also: ", named(true)),
+    ...namesLine("incident", "later: ", named(false)),
+  ];
 }
 
 /** The first known issue, and the names of the others. */

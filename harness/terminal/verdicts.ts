@@ -1,13 +1,21 @@
 import type { Outcome, ServerMessage, Verdict, Observation } from "../../checkers/index.ts";
+import {
+  type Incident,
+  describeGuess,
+  describeIncident,
+  incidentsOf,
+  isBareVerdict,
+} from "../../checkers/verdicts/incidents/index.ts";
 import { describeEachOnce } from "../../checkers/verdicts/known-issues.ts";
 import { describeTolerated } from "../../checkers/verdicts/tolerances.ts";
-import { groupByCause } from "../../checkers/verdicts/verdict.ts";
+import { isUntested } from "../../checkers/verdicts/verdict.ts";
 import type { KnownIssue } from "../../model/index.ts";
 import { formatEvent } from "../../results/text/index.ts";
+import { printJson } from "./command-line.ts";
 
 /**
- * The lines for several verdicts. Consequences of another violation are named with it. A known issue is
- * described once. Properties that nothing exercised are named in one line at the end:
+ * The lines for several verdicts. A known issue is described once. Properties that nothing exercised are
+ * named in one line. The incidents come last:
  *
  *     holds     NAME                     detail
  *     VIOLATED  NAME                     detail
@@ -15,20 +23,33 @@ import { formatEvent } from "../../results/text/index.ts";
  *               expected: meaning of the property
  *               an event that leads to it
  *             > the first event that cannot be explained
- *               the same cause violates NAME, NAME
  *     skipped   not exercised: NAME, NAME
+ *     incident  its title, start and servers
+ *               NAME: a finding of each kind
  */
 export function allVerdictLines(verdicts: readonly Verdict[]): readonly string[] {
-  const { groups, untested } = groupByCause(verdicts);
   const describe = describeEachOnce();
-  const names = (some: readonly Verdict[]): string => some.map(({ name }) => name).join(", ");
-  const lines: string[] = [];
-  for (const { root, caused } of groups) {
-    lines.push(...verdictLines(root, describe));
-    if (caused.length > 0) lines.push(indented(`the same cause violates ${names(caused)}`));
+  const lines = verdicts.filter((each) => !isUntested(each)).flatMap((each) => verdictLines(each, describe));
+  const untested = verdicts.filter(isUntested).map(({ name }) => name);
+  if (untested.length > 0) lines.push(`skipped   not exercised: ${untested.join(", ")}`);
+  for (const incident of incidentsOf(verdicts).filter((each) => !isBareVerdict(each))) {
+    lines.push(`incident  ${incidentSentence(incident)}`);
+    lines.push(...incident.evidence.map(({ check, summary }) => indented(`${check}: ${summary}`)));
   }
-  if (untested.length > 0) lines.push(`skipped   not exercised: ${names(untested)}`);
   return lines;
+}
+
+/** The title, the start and the servers of an incident, and what it may follow from. */
+export function incidentSentence(incident: Incident): string {
+  const guess = describeGuess(incident);
+  return describeIncident(incident) + (guess === undefined ? "" : `; ${guess}`);
+}
+
+/** Writes the object of `--json` for a command with verdicts, and adds their incidents. */
+export function printVerdictsAsJson<Output extends { readonly checks: readonly Verdict[] }>(
+  output: Output,
+): void {
+  printJson({ ...output, incidents: incidentsOf(output.checks) });
 }
 
 /** The beginning of a verdict's line for each outcome. All have the same width. */

@@ -1,7 +1,14 @@
 import type { ServerName } from "../server-names.ts";
 import type { Zxid } from "../zxid.ts";
 import { type HistoryFindingKind, type Nature, historyKinds } from "./history-kinds.ts";
-import { type ServerFindingKind, serverKinds } from "./server-kinds.ts";
+import { recipeKinds } from "./recipe-kinds.ts";
+import {
+  type ServerFindingKind,
+  ensembleKinds,
+  logKinds,
+  messageKinds,
+  serverKinds,
+} from "./server-kinds.ts";
 
 /** The rule that a finding breaks. A check that names no rules, such as a user's own, reports "other". */
 export type FindingKind = HistoryFindingKind | ServerFindingKind | "other";
@@ -12,6 +19,19 @@ export const findingKinds: { readonly [kind in FindingKind]: Nature } = {
   ...serverKinds,
   other: "conduct",
 };
+
+/** Where findings come from. The deepest source comes first: it is the closest to the server's code. */
+export const evidenceSources = ["disks", "messages", "logs", "responses", "recipes"] as const;
+
+export type EvidenceSource = (typeof evidenceSources)[number];
+
+/** The evidence that findings of this kind rest on. */
+export function sourceOf(kind: FindingKind): EvidenceSource {
+  if (kind in messageKinds) return "messages";
+  if (kind in logKinds || kind in ensembleKinds) return "logs";
+  if (kind in serverKinds) return "disks";
+  return kind in recipeKinds || kind === "other" ? "recipes" : "responses";
+}
 
 /** From the worst to the mildest. */
 export const severities = [
@@ -40,7 +60,7 @@ export interface Finding {
   readonly blame: Blame;
   /** Other servers whose disks prove it: those that have a missing transaction, or lack a surplus one. */
   readonly witnesses?: readonly ServerName[];
-  /** When it showed, in the history's time. Absent for what the disks show at the end. */
+  /** When it showed, in the history's time. A check of disks leaves it out, and `attribute` adds it. */
   readonly timeNs?: number;
   /** The transaction that it is about, or the zxid of the wrong response. */
   readonly zxid?: Zxid;
@@ -59,6 +79,10 @@ export interface Finding {
   readonly causes?: readonly string[];
   /** True if it follows a harmful known defect. It may be a consequence or a new bug, and has no cause. */
   readonly isUnchecked?: true;
+  /** For a violation without a known cause: the title of its incident. */
+  readonly incident?: string;
+  /** In a stored verdict: how many later findings like it were left out. */
+  readonly omitted?: number;
   /**
    * The values that the rule has compared; `checkers/verdicts/sentences` has their types. Old manifests lack
    * them.

@@ -58,7 +58,7 @@ export const diskKinds = {
 } as const;
 
 /** In the messages between the servers. */
-const messageKinds = {
+export const messageKinds = {
   /** A server names another last zxid than its own messages imply. */
   "history-changed": "data",
   /** A leader leaves transactions of its history out of a synchronization. */

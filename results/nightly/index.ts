@@ -1,10 +1,12 @@
-export { causesOf, type FailureCause, failuresOf, goneSince, nightlyRunBefore } from "./failures.ts";
+export { failuresOf, goneSince, nightlyRunBefore } from "./failures.ts";
 export * from "./journal.ts";
 export * from "./nightly-directory.ts";
 export * from "./summary.ts";
 export {
   countsOf,
+  describeFailure,
   describeStatus,
+  describeRepairs,
   notCovered,
   headline,
   headlineSoFar,

@@ -11,7 +11,7 @@ export interface PlannedJob {
 }
 
 /** The version of `nightly.json` that this zabcheck writes and reads. */
-export const nightlyRunVersion = 2;
+export const nightlyRunVersion = 3;
 
 /** The parts of `nightly.json` that readers of results need. */
 export interface PlannedNightlyRun {

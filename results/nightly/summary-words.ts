@@ -1,9 +1,18 @@
+import { describeGuess } from "../../checkers/verdicts/incidents/index.ts";
 import type { Outcome } from "../../checkers/verdicts/verdict.ts";
 import { plural } from "../../model/plural.ts";
 import { describeSubstitution } from "../../model/releases.ts";
 import { describeMachineLimits } from "../text/machine-limits.ts";
 import type { NightlyState } from "./journal.ts";
-import type { JobResult, JobStatus, JobSummary, NightlyCoverage, NightlySummary } from "./summary.ts";
+import type {
+  FailureGroup,
+  JobFailure,
+  JobResult,
+  JobStatus,
+  JobSummary,
+  NightlyCoverage,
+  NightlySummary,
+} from "./summary.ts";
 
 /** Sentences that all forms of a summary share. */
 
@@ -60,15 +69,21 @@ function failsNightlyRun(outcome: Outcome, summary: NightlySummary): boolean {
   return outcome === "known-defect" ? summary.knownDefects !== "report" : outcome === "violated";
 }
 
-/** What a reader must know besides the failures: how the servers differed from stock, and stale triage. */
-export function remarksOn({ jobs, triage }: Pick<NightlySummary, "jobs" | "triage">): readonly string[] {
+/** How the servers differed from stock. Undefined if they had no repairs. */
+export function describeRepairs({
+  jobs,
+}: Pick<NightlySummary, "jobs">): { sentence: string; names: string } | undefined {
   const loaded = new Set(jobs.flatMap(({ repairs }) => repairs?.loaded ?? []));
+  if (loaded.size === 0) return undefined;
+  return {
+    sentence: `The servers had ${plural(loaded.size, "repair")} (--no-repairs turns them off)`,
+    names: [...loaded].join(", "),
+  };
+}
+
+/** What a reader must know besides the failures: what did not fit these servers, and stale triage. */
+export function remarksOn({ jobs, triage }: Pick<NightlySummary, "jobs" | "triage">): readonly string[] {
   const remarks = [
-    ...(loaded.size === 0
-      ? []
-      : [
-          `The servers had ${plural(loaded.size, "repair")} (--no-repairs turns them off): ${[...loaded].join(", ")}.`,
-        ]),
     ...jobs.flatMap(({ repairs, topic }) =>
       (repairs?.unfit ?? []).map(
         ({ name, reason }) => `The repair of ${name} does not fit ${topic.where}: ${reason}.`,
@@ -86,16 +101,33 @@ export function remarksOn({ jobs, triage }: Pick<NightlySummary, "jobs" | "triag
   return [...new Set(remarks)];
 }
 
-/** How to accept the violations: a sentence, and the entries as JSON. Undefined if there are none. */
-export function triageAdvice({ triage }: NightlySummary): { sentence: string; entries: string } | undefined {
-  if (triage === undefined || triage.suggested.length === 0) return undefined;
+/** When and where an incident began, and what it may follow from. Undefined for any other failure. */
+export function describeFailure(failure: JobFailure): string | undefined {
+  const clauses = [failure.seen, describeGuess(failure)].filter((clause) => clause !== undefined);
+  return clauses.length === 0 ? undefined : clauses.join("; ");
+}
+
+/** How to accept one incident: a sentence, and its entries as JSON. Undefined for any other failure. */
+export function triageAdvice(
+  { triage }: NightlySummary,
+  { title, verdict, places }: FailureGroup,
+): { sentence: string; entries: string } | undefined {
+  const entries = (triage?.suggested ?? []).filter(
+    (entry) =>
+      entry.incident === title &&
+      places.some(({ name, where }) => entry.on === where && (entry.in ?? name) === name),
+  );
+  if (triage === undefined || verdict !== "violated" || entries.length === 0) return undefined;
   return {
-    sentence: `To accept this for a while, name your issue, and add to the list in ${triage.file}:`,
-    entries: triage.suggested.map((entry) => JSON.stringify(entry)).join(",\n"),
+    sentence: `To accept only this incident for a while, name your issue, and add to ${triage.file}:`,
+    entries: entries.map((entry) => JSON.stringify(entry)).join(",\n"),
   };
 }
 
-/** The counts of the jobs, what has changed since the previous nightly run, and which jobs did not run. */
+/**
+ * The counts of the jobs, the first incident, what has changed since the previous nightly run, and which jobs
+ * did not run.
+ */
 export function headline(summary: NightlySummary): string {
   const { failures, comparedWith, gone } = summary;
   // A known defect that is only reported does not count as a new failure.
@@ -108,7 +140,15 @@ export function headline(summary: NightlySummary): string {
     summary.verdict === "unknown" && summary.ending === "finished"
       ? ` A pass needs ${checkedPercentMin} % of the jobs checked to the end.`
       : "";
-  return `${countsOf(summary)}${news}.${tooFew}${endingSentence(summary)}`;
+  return `${countsOf(summary)}${news}.${firstIncident(failures)}${tooFew}${endingSentence(summary)}`;
+}
+
+/** " The first of 3 incidents: wrong cversion."; "" if there is none. */
+function firstIncident(failures: readonly FailureGroup[]): string {
+  const incidents = failures.filter(({ verdict }) => verdict === "violated");
+  if (incidents.length === 0) return "";
+  const which = incidents.length === 1 ? "The incident" : `The first of ${incidents.length} incidents`;
+  return ` ${which}: ${incidents[0]!.title}.`;
 }
 
 /** Why a nightly run did not run all of its jobs, with a space before it for appending; "" if it ran all. */

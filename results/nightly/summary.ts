@@ -13,7 +13,7 @@ import { runEvidenceSchema } from "../schemas/run-evidence.ts";
  */
 export interface NightlySummary {
   readonly format: "zabcheck-nightly-summary";
-  readonly formatVersion: 2;
+  readonly formatVersion: 3;
   readonly zabcheck: string;
   /** The plan's name. */
   readonly plan: string;
@@ -47,8 +47,8 @@ export interface NightlySummary {
 
 /** An entry in the user's triage file (docs/triage.md). */
 export interface AcceptedFailure {
-  /** The kinds of findings that it accepts. */
-  readonly findings: readonly string[];
+  /** The title of the incident that it accepts. */
+  readonly incident: string;
   /** The servers, as `JobTopic.where` names them. By default, any. */
   readonly on?: string;
   /** The workload, the model or the reproduction. By default, any. */
@@ -61,7 +61,7 @@ export interface AcceptedFailure {
 /** How the triage file fits a nightly run. */
 export interface TriageReport {
   readonly file: string;
-  /** The entries that would accept the remaining violations. */
+  /** One entry for each remaining incident and its servers. */
   readonly suggested: readonly AcceptedFailure[];
   readonly expired: readonly AcceptedFailure[];
   readonly unmatched: readonly AcceptedFailure[];
@@ -104,8 +104,8 @@ export interface JobSummary {
   /** Relative to the nightly run's directory; null if nothing was kept. */
   readonly directory: string | null;
   readonly command: string;
-  /** Properties that do not hold. */
-  readonly failed: readonly FailedProperty[];
+  /** Its incidents in the order in which they began, and then its known defects and undecided properties. */
+  readonly failed: readonly JobFailure[];
   /** Properties that hold, and those that nothing exercised. */
   readonly held: readonly string[];
   readonly vacuous: readonly string[];
@@ -135,32 +135,33 @@ export interface JobTopic {
   readonly seed: number | null;
 }
 
-export interface FailedProperty {
-  readonly name: string;
+export interface JobFailure {
+  /** The title of an incident, the id of a known defect, or the name of an undecided property. */
+  readonly title: string;
   readonly verdict: Exclude<Outcome, "holds">;
-  /** One sentence: what cannot be explained, or what was left undone. */
+  /** One sentence: the deepest evidence, or what was left undone. */
   readonly summary: string;
-  /** What a violated property guarantees. */
+  /** When and where an incident began: "first seen at 3.2 s, in the snapshots of s1". */
+  readonly seen?: string;
+  /** What the check of that evidence guarantees. */
   readonly meaning?: string;
-  /** The kinds of the findings that have broken it, and that have no known cause. */
-  readonly findings?: readonly string[];
+  /** The checks that an incident violates. */
+  readonly checks?: readonly string[];
+  /** A guess: the title of an earlier incident that can cause this one. */
+  readonly mayFollow?: string;
 }
 
-/** Failures of the same property in the same place. */
-export interface FailureGroup {
+/** The failures with one title, in all jobs. The sentences are those of its first job. */
+export interface FailureGroup extends JobFailure {
   /** Identifies the group in all nightly runs. */
   readonly key: string;
-  readonly property: string;
+  /** "register, lock on zookeeper 3.9.5". */
   readonly where: string;
-  /** The two parts of `where`, if it names a workload. */
-  readonly run?: { readonly workload: string; readonly ensemble: string };
-  readonly verdict: Exclude<Outcome, "holds">;
-  /** The summary of the first of its jobs. */
-  readonly summary: string;
-  /** What a violated property guarantees. */
-  readonly meaning?: string;
+  /** Each workload on its servers, model or reproduction that has this failure. */
+  readonly places: readonly Pick<JobTopic, "name" | "where">[];
   /** The start of the first kept nightly run with this failure. */
   readonly since: string;
+  /** True if no earlier nightly run has had it on these servers. */
   readonly isNew: boolean;
   readonly jobs: readonly FailedJob[];
   /** What a stock release did with the first job, in one sentence; absent without `--baseline`. */
@@ -179,7 +180,7 @@ export interface FailedJob {
 
 export interface GoneFailure {
   readonly key: string;
-  readonly property: string;
+  readonly title: string;
   readonly where: string;
   readonly since: string;
 }
@@ -241,8 +242,15 @@ export const topicSchema: z.ZodType<JobTopic> = z.object({
 });
 
 const count = z.int().nonnegative();
-const meaning = z.string().exactOptional().describe("what a violated property guarantees");
-const failedOutcome = z.enum(["violated", "known-defect", "unknown"]);
+const failureFields = {
+  title: z.string().describe("of an incident, a known defect or an undecided property"),
+  verdict: z.enum(["violated", "known-defect", "unknown"]),
+  summary: z.string(),
+  seen: z.string().exactOptional().describe("when and where an incident began"),
+  meaning: z.string().exactOptional().describe("what the check of its deepest evidence guarantees"),
+  checks: z.array(z.string()).exactOptional().describe("the checks that an incident violates"),
+  mayFollow: z.string().exactOptional().describe("a guess: the title of an incident that can cause it"),
+};
 
 const failedJobSchema = z.object({
   id: z.string(),
@@ -259,15 +267,7 @@ const outcomeFields = {
   detail: z.string(),
   directory: z.string().nullable(),
   command: z.string(),
-  failed: z.array(
-    z.object({
-      name: z.string(),
-      verdict: failedOutcome,
-      summary: z.string(),
-      meaning,
-      findings: z.array(z.string()).exactOptional(),
-    }),
-  ),
+  failed: z.array(z.object(failureFields)),
   held: z.array(z.string()),
   vacuous: z.array(z.string()).describe("properties that nothing exercised"),
   machineLimits: machineLimitsSchema.exactOptional(),
@@ -286,7 +286,7 @@ export const jobResultSchema: z.ZodType<JobResult> = z.object({
 
 const entriesSchema = z.array(
   z.object({
-    findings: z.array(z.string()),
+    incident: z.string(),
     on: z.string().exactOptional(),
     in: z.string().exactOptional(),
     issue: z.string(),
@@ -296,7 +296,7 @@ const entriesSchema = z.array(
 
 export const nightlySummarySchema: z.ZodType<NightlySummary> = z.object({
   format: z.literal("zabcheck-nightly-summary"),
-  formatVersion: z.literal(2),
+  formatVersion: z.literal(3),
   zabcheck: z.string(),
   plan: z.string(),
   seed: z.int().nonnegative(),
@@ -311,12 +311,9 @@ export const nightlySummarySchema: z.ZodType<NightlySummary> = z.object({
   failures: z.array(
     z.object({
       key: z.string().describe("the same in every nightly run"),
-      property: z.string(),
+      ...failureFields,
       where: z.string(),
-      run: z.object({ workload: z.string(), ensemble: z.string() }).exactOptional(),
-      verdict: failedOutcome,
-      summary: z.string(),
-      meaning,
+      places: z.array(z.object({ name: z.string(), where: z.string() })),
       since: z.iso.datetime().describe("beginning of the first kept nightly run with this failure"),
       isNew: z.boolean(),
       jobs: z.array(failedJobSchema),
@@ -324,9 +321,7 @@ export const nightlySummarySchema: z.ZodType<NightlySummary> = z.object({
       shrunk: z.string().exactOptional().describe("the command of a smaller run that fails in the same way"),
     }),
   ),
-  gone: z.array(
-    z.object({ key: z.string(), property: z.string(), where: z.string(), since: z.iso.datetime() }),
-  ),
+  gone: z.array(z.object({ key: z.string(), title: z.string(), where: z.string(), since: z.iso.datetime() })),
   comparedWith: z.iso.datetime().nullable().describe("beginning of the previous nightly run"),
   jobs: z.array(jobSchema),
   dropped: z
@@ -374,8 +369,8 @@ export const nightlySummarySchema: z.ZodType<NightlySummary> = z.object({
 
 /** The failures of a nightly run as verdicts, for `--json`. */
 export function verdictsOf({ failures }: NightlySummary): readonly Verdict[] {
-  return failures.map(({ property, where, verdict, summary }) => ({
-    name: property,
+  return failures.map(({ title, where, verdict, summary }) => ({
+    name: title,
     verdict,
     detail: `${where}: ${summary}`,
     ...(verdict === "violated" ? { violation: { summary, events: [] } } : {}),

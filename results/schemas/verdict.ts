@@ -1,5 +1,5 @@
 import { z } from "zod";
-import type { Outcome, Verdict, Observation } from "../../checkers/index.ts";
+import type { Incident, Outcome, Verdict, Observation } from "../../checkers/index.ts";
 import { severities } from "../../model/findings/index.ts";
 import type { Event, FindingKind, StoredFinding } from "../../model/index.ts";
 
@@ -20,7 +20,7 @@ const eventSchema: z.ZodType<Event> = z.looseObject({
 
 const servers = z.array(z.string()).readonly();
 
-export const findingSchema: z.ZodType<StoredFinding> = z.object({
+const findingFields = {
   kind: z
     .string()
     .describe("the rule that it breaks (model/findings); kinds may be added") as z.ZodType<FindingKind>,
@@ -42,12 +42,38 @@ export const findingSchema: z.ZodType<StoredFinding> = z.object({
     .literal(true)
     .exactOptional()
     .describe("it follows a harmful known defect, and has no cause"),
+  incident: z.string().exactOptional().describe("for a new violation: the title of its incident"),
+  omitted: z.int().positive().exactOptional().describe("how many later findings like it were left out"),
   details: z
     .record(z.string(), z.json())
     .exactOptional()
     .describe("the values that the rule has compared, by kind; long lists and texts are cut"),
   summary: z.string().describe("for people; its wording may change"),
-});
+};
+
+export const findingSchema: z.ZodType<StoredFinding> = z.object(findingFields);
+
+export const incidentsSchema: z.ZodType<readonly Incident[]> = z
+  .array(
+    z.object({
+      title: z.string().describe("the same in every run with this failure"),
+      verdict: z.enum(["violated", "known-defect"]),
+      summary: z.string().describe("the sentence of its deepest evidence"),
+      meaning: z.string().exactOptional(),
+      startNs: z.number().exactOptional().describe("when it first showed, in the history's time"),
+      zxid: z.number().exactOptional().describe("the lowest zxid of its findings"),
+      servers,
+      checks: z.array(z.string()).readonly(),
+      count: z.int().positive().describe("the number of its findings"),
+      evidence: z
+        .array(z.object({ ...findingFields, check: z.string() }))
+        .readonly()
+        .describe("the first finding of each kind; the deepest comes first"),
+      mayFollow: z.string().exactOptional().describe("a guess: the title of an incident that can cause it"),
+    }),
+  )
+  .readonly()
+  .describe("the failures by subject: new ones in the order in which they began, then known defects");
 
 const issuesSchema = z
   .array(
@@ -71,7 +97,7 @@ export const verdictSchema: z.ZodType<Verdict> = z.object({
     .array(findingSchema)
     .readonly()
     .exactOptional()
-    .describe("up to 20 with the same kind, blame and cause"),
+    .describe("up to 20 with the same kind, blame, cause and incident"),
   coverage: z.object({ examined: z.number(), skipped: z.number() }).exactOptional(),
   tolerated: z
     .record(z.string(), z.number())
@@ -95,10 +121,6 @@ export const verdictSchema: z.ZodType<Verdict> = z.object({
     .describe("present when and only when the verdict is violated"),
   causedBy: z.string().exactOptional().describe("the known defect that evidence shows to be its cause"),
   isUnchecked: z.literal(true).exactOptional().describe("only unchecked findings break it"),
-  sameCauseAs: z
-    .string()
-    .exactOptional()
-    .describe("another violated property of which this one is a consequence"),
   issues: issuesSchema.exactOptional().describe("known defects that explain at least one finding"),
   resembles: issuesSchema
     .exactOptional()

@@ -8,7 +8,7 @@ import { nightlyFiles } from "../nightly/nightly-directory.ts";
 import type { Entry, EntryState } from "../page/common/data.ts";
 import { type Manifest, manifestVersion, titleOf } from "../store/manifest.ts";
 import { readManifest, runFiles, refuseSpecialFiles } from "../store/run-directory.ts";
-import { explorationHeadline, headlineOf } from "../text/headline.ts";
+import { explorationHeadline, headlineOf } from "../text/first-sentence.ts";
 import { describeNightlyRun, type IsAlive } from "./nightly-entry.ts";
 
 /*

@@ -14,8 +14,8 @@ import { isExploration, readExploration } from "../exploration/store-exploration
 import type { CheckedFile, Entry, InlinedData } from "../page/common/data.ts";
 import { type Manifest, titleOf } from "../store/manifest.ts";
 import { readManifest, runFiles, writeAtomically } from "../store/run-directory.ts";
-import { explorationHeadline, gravest, headlineOf } from "../text/headline.ts";
-import { evidenceOf, ticketOf } from "../text/ticket.ts";
+import { explorationHeadline, headlineOf } from "../text/first-sentence.ts";
+import { failureLines, ticketOf } from "../text/ticket.ts";
 import { inlineEntry } from "./one-file.ts";
 import { inlinedDocument, readPageFiles } from "./page-files.ts";
 import { StoreReader } from "./store-reader.ts";
@@ -114,7 +114,7 @@ export function renderHistory(checkedHistory: CheckedHistory): string {
   };
   const facts: CheckedFile = { verdicts, notes, observations, diagnosis };
   const data = storeWithOneEntry(entry, filesOfHistory(facts, events, files));
-  const text = [title, ...notes, "", headline, ...evidenceOf(gravest(verdicts))].join("\n");
+  const text = [title, ...notes, "", headline, ...failureLines(verdicts)].join("\n");
   return inlinedDocument(readPageFiles(), data, { title, text });
 }
 

@@ -6,7 +6,6 @@ export {
   withServerNames,
   type FaultInterval,
 } from "./fault-intervals.ts";
-export { fromTheWorst, gravest } from "./headline.ts";
 export { cut, formatEvent } from "./event-text.ts";
 export { duration, describeSearch, describeTrials, describeUnchecked, workSentence } from "./run-words.ts";
 export { describeMachineLimits } from "./machine-limits.ts";

@@ -1,48 +1,74 @@
+import {
+  type Incident,
+  describeGuess,
+  describeIncident,
+  incidentsOf,
+  isBareVerdict,
+  isOnlyAbout,
+} from "../../checkers/verdicts/incidents/index.ts";
 import { describeIssue } from "../../checkers/verdicts/known-issues.ts";
-import { type Verdict, groupByCause } from "../../checkers/verdicts/verdict.ts";
+import type { Verdict } from "../../checkers/verdicts/verdict.ts";
 import type { Manifest } from "../store/manifest.ts";
 import { formatEvent } from "./event-text.ts";
-import { gravest, headlineOf } from "./headline.ts";
+import { headlineOf } from "./first-sentence.ts";
 
 /** The number of a violation's events in a ticket. */
 const quotedMax = 8;
 
-/**
- * The result of a run as plain text, for a ticket. The worst verdict appears in full. Violations with the
- * same cause are only named, and every other cause gets one line.
- */
+/** The result of a run as plain text, for a ticket. */
 export function ticketOf(title: string, manifest: Manifest): string {
   const { verdicts, command } = manifest;
-  const worst = gravest(verdicts);
-  // A group's `root` is the verdict that stands for its cause.
-  const otherGroups = groupByCause(verdicts).groups.filter(
-    ({ root }) => root !== worst && root.verdict !== "holds",
-  );
-  const caused = verdicts.filter(
-    ({ sameCauseAs }) => sameCauseAs !== undefined && sameCauseAs === worst?.name,
-  );
-
   const lines = [
     manifest.kind === "run" ? `${title}, seed ${manifest.seed}` : title,
     "",
     headlineOf(verdicts),
+    ...failureLines(verdicts),
   ];
-  if (worst?.meaning !== undefined && worst.verdict !== "holds") lines.push(`Expected: ${worst.meaning}`);
-  // `issues` are known defects that explain the violation. Those in `resembles` only look alike, without
-  // proof.
-  for (const issue of worst?.issues ?? []) lines.push(`Known as ${describeIssue(issue)}`);
-  for (const issue of worst?.resembles ?? []) lines.push(`Resembles ${describeIssue(issue)}`);
-  if (caused.length > 0) lines.push(`The same cause violates ${caused.map(({ name }) => name).join(", ")}.`);
-  lines.push(...evidenceOf(worst));
-
-  if (otherGroups.length > 0) lines.push("", "Also:");
-  for (const { root } of otherGroups) lines.push(`- ${root.name} (${root.verdict}): ${root.detail}`);
   if (command !== null) lines.push("", `Reproduce: ${command}`);
   return lines.join("\n");
 }
 
+/** What follows the headline: the first incident in full, and a line for each other one and each doubt. */
+export function failureLines(verdicts: readonly Verdict[]): readonly string[] {
+  const [first, ...laterIncidents] = incidentsOf(verdicts);
+  const open = verdicts.filter(({ verdict, isUnchecked }) => verdict === "unknown" || isUnchecked === true);
+  const others = [
+    ...laterIncidents.map(incidentLine),
+    ...open.map(
+      ({ name, detail, isUnchecked }) => `${name} (${isUnchecked ? "not checked" : "unknown"}): ${detail}`,
+    ),
+  ];
+  // Without an incident, the headline is about the first doubt.
+  const rest = first === undefined ? others.slice(1) : others;
+  return [
+    ...(first === undefined ? [] : detailLines(first, verdicts)),
+    ...(rest.length === 0 ? [] : ["", "Also:", ...rest.map((line) => `- ${line}`)]),
+  ];
+}
+
+function incidentLine(incident: Incident): string {
+  const head = isBareVerdict(incident) ? incident.title : describeIncident(incident);
+  const guess = describeGuess(incident);
+  return `${head}${guess === undefined ? "" : `; ${guess}`}. ${incident.summary}`;
+}
+
+function detailLines(incident: Incident, verdicts: readonly Verdict[]): readonly string[] {
+  const { title, summary, meaning, checks } = incident;
+  const own = verdicts.filter((verdict) => checks.includes(verdict.name) && isOnlyAbout(title, verdict));
+  const lines = isBareVerdict(incident) ? [] : [summary];
+  if (meaning !== undefined) lines.push(`Expected: ${meaning}`);
+  // `issues` are known defects that explain the violation. Those in `resembles` only look alike.
+  const known = own.flatMap(({ issues = [] }) => issues.map((issue) => `Known as ${describeIssue(issue)}`));
+  const alike = own.flatMap(({ resembles = [] }) =>
+    resembles.map((issue) => `Resembles ${describeIssue(issue)}`),
+  );
+  lines.push(...new Set([...known, ...alike]));
+  if (checks.length > 1) lines.push(`It violates ${checks.join(", ")}.`);
+  return [...lines, ...evidenceOf(own.find(({ name }) => name === checks[0]))];
+}
+
 /** The events of a violation as lines of text. */
-export function evidenceOf(verdict: Verdict | undefined): readonly string[] {
+function evidenceOf(verdict: Verdict | undefined): readonly string[] {
   const events = verdict?.violation?.events ?? [];
   if (events.length === 0) return [];
   const lines = events.slice(0, quotedMax).map((event) => `  ${formatEvent(event)}`);

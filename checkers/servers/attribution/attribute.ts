@@ -1,12 +1,6 @@
 import { type KnownIssue, asIssue, isFixedIn, serverDefect } from "../../../model/defects/index.ts";
-import {
-  type Event,
-  type Finding,
-  type FindingKind,
-  blamedServers,
-  diskKinds,
-  findingKinds,
-} from "../../../model/index.ts";
+import { type Event, type Finding, blamedServers } from "../../../model/index.ts";
+import { withIncidents, withTimes } from "../../verdicts/incidents/index.ts";
 import { isPossibleIn } from "../../verdicts/known-issues.ts";
 import { type Verdict, type Violation, outcomeOfSeverity } from "../../verdicts/verdict.ts";
 import { Cutoff } from "./cutoff.ts";
@@ -22,12 +16,11 @@ import {
 } from "./symptoms.ts";
 import { ListedEvents } from "../../verdicts/recorded-events.ts";
 import { describeFinding } from "../../verdicts/sentences/index.ts";
-import { parentPath } from "../../../model/sequential/znodes/index.ts";
 
 /**
  * Says for each finding which known defect has caused it, and concludes the verdicts from that (README.md).
  * Nothing else in zabcheck decides a cause. It reads only the fields of findings, so a verdict without
- * findings is never excused.
+ * findings is never excused. Each finding also gets a time, and each new violation its incident.
  */
 export function attribute(verdicts: readonly Verdict[], evidence: CauseEvidence = {}): readonly Verdict[] {
   const allFindings = verdicts.flatMap(({ findings = [] }) => findings);
@@ -44,7 +37,7 @@ export function attribute(verdicts: readonly Verdict[], evidence: CauseEvidence 
   const resembledBy = (finding: Finding): readonly KnownIssue[] =>
     evidence.isEmbedded === true ? [] : causes.resembledBy(finding);
   const attributed = (finding: Finding): Finding => {
-    const { causes: _causes, isUnchecked: _isUnchecked, ...plain } = finding;
+    const { causes: _causes, isUnchecked: _isUnchecked, incident: _incident, ...plain } = finding;
     if (cutoff?.hides(finding) === true) return { ...plain, isUnchecked: true };
     const ids = causes.explain(finding);
     return ids.length === 0 ? plain : { ...plain, causes: [...new Set(ids)] };
@@ -55,7 +48,9 @@ export function attribute(verdicts: readonly Verdict[], evidence: CauseEvidence 
       ? verdict
       : concludeVerdict(verdict, verdict.findings.map(attributed), resembledBy, facts.events),
   );
-  return withConsequences(cutoff === undefined ? concluded : [cutoff.verdict(allFindings), ...concluded]);
+  // The times come last, because the cutoff must know which findings the disks show only at the end.
+  const grouped = withIncidents(withTimes(concluded, facts.events));
+  return cutoff === undefined ? grouped : [cutoff.verdict(allFindings), ...grouped];
 }
 
 /** A symptom that more defects share points to none of them. */
@@ -256,62 +251,4 @@ function asViolation(finding: Finding, history: readonly Event[]): Violation {
   const violation = { summary: describeFinding(finding), isInDetail: true, events };
   if (earliest !== undefined) return { ...violation, earliest };
   return timeNs === undefined ? violation : { ...violation, time: timeNs };
-}
-
-/** Findings that say which data are wrong. Other findings only show that some are. */
-const lostWrites: ReadonlySet<FindingKind> = new Set(["lost-write", "missing-write", "lost-observed-write"]);
-const wrongLogs: ReadonlySet<FindingKind> = new Set([
-  "hole-in-log",
-  "epoch-end-missing",
-  "uncommitted-kept",
-  "logged-out-of-order",
-]);
-
-/**
- * Marks each verdict whose violations all follow from those of one other verdict. That orders reports, and
- * excuses nothing. For example, a lost create of /a also makes later reads of /a wrong. The verdict about the
- * lost write is then the *root*, and the one about the reads names it in `sameCauseAs`.
- */
-function withConsequences(verdicts: readonly Verdict[]): readonly Verdict[] {
-  const roots = verdicts.filter((verdict) =>
-    violationsOf(verdict).some(({ kind }) => lostWrites.has(kind) || wrongLogs.has(kind)),
-  );
-  return verdicts.map((verdict) => {
-    const violations = violationsOf(verdict);
-    // A root is never marked itself, so `sameCauseAs` forms neither chains nor cycles.
-    if (violations.length === 0 || roots.includes(verdict)) return verdict;
-    const root = roots.find((candidate) => {
-      // A new finding must not be hidden behind one that a known defect explains.
-      if (candidate.causedBy !== undefined && verdict.causedBy === undefined) return false;
-      if (candidate.isUnchecked !== verdict.isUnchecked) return false;
-      const causes = violationsOf(candidate);
-      return violations.every((finding) => causes.some((cause) => followsFrom(finding, cause)));
-    });
-    return root === undefined ? verdict : { ...verdict, sameCauseAs: root.name };
-  });
-}
-
-function violationsOf({ findings = [] }: Verdict): readonly Finding[] {
-  return findings.filter(({ severity }) => severity === "violation");
-}
-
-function followsFrom(finding: Finding, cause: Finding): boolean {
-  const { kind, path, zxid, events } = finding;
-  // Wrong data can only lead to findings about data.
-  if (findingKinds[kind] !== "data") return false;
-  const sharesEvent = events.some((index) => cause.events.includes(index));
-  if (sharesEvent) return true;
-  if (blameDifferentServers(finding, cause)) return false;
-  // A wrong log explains what the disks show from its zxid on.
-  if (wrongLogs.has(cause.kind)) return kind in diskKinds && zxid! >= cause.zxid!;
-  // A lost write explains findings about its znode, and about the parent, which lists that znode.
-  return cause.path !== undefined && (path === cause.path || path === parentPath(cause.path));
-}
-
-/** A finding that names no server may be about any. */
-function blameDifferentServers(finding: Finding, cause: Finding): boolean {
-  const servers = blamedServers(finding.blame);
-  const causeServers = blamedServers(cause.blame);
-  if (servers.length === 0 || causeServers.length === 0) return false;
-  return !servers.some((server) => causeServers.includes(server));
 }

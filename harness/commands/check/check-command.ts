@@ -2,11 +2,12 @@ import { existsSync, statSync } from "node:fs";
 import { isCaptureFile } from "../../../checkers/histories/readers/index.ts";
 import { worst } from "../../../checkers/verdicts/verdict.ts";
 import { InputError, OperationError } from "../../../model/errors.ts";
-import { complain, printJson } from "../../terminal/command-line.ts";
+import { complain } from "../../terminal/command-line.ts";
 import { exitCodeOf, exitCodes } from "../../terminal/exit-codes.ts";
 import { exitOutcome } from "../../terminal/known-defects.ts";
 import { withLargerHeap } from "../../terminal/larger-heap.ts";
 import { printSummary } from "../../terminal/summary.ts";
+import { printVerdictsAsJson } from "../../terminal/verdicts.ts";
 import { checkFile } from "./check-file.ts";
 import type { FileOutcome } from "./file-outcome.ts";
 import type { CheckFlags } from "./flags.ts";
@@ -84,10 +85,10 @@ async function checkEach(files: readonly string[], flags: CheckFlags): Promise<C
 function printOutcomesAsJson(files: readonly FileOutcome[]): void {
   const verdict = worst(files.map((file) => file.verdict));
   const checks = files.flatMap((file) => file.checks);
-  if (files.length !== 1) return printJson({ verdict, checks, files });
+  if (files.length !== 1) return printVerdictsAsJson({ verdict, checks, files });
 
   const { file, format, operations } = files[0]!;
-  printJson({ verdict, checks, file, format, operations, files });
+  printVerdictsAsJson({ verdict, checks, file, format, operations, files });
 }
 
 /** A name that is not a path may be that of a run: "latest", "register/latest". */

@@ -62,7 +62,7 @@ function briefLines(result: FileOutcome): readonly string[] {
     ...factLines(result).flatMap((line) => paragraph(line)),
     ...result.warnings.flatMap((warning) => marked("warning", warning, { linesMax: Infinity })),
     ...briefObservationLines(result.observations),
-    ...briefVerdictLines(result.checks, lastEvents),
+    ...briefVerdictLines(result.checks, (_, violated) => lastEvents(violated)),
   ];
 }
 
@@ -139,8 +139,8 @@ const shownEventsMax = 4;
  * The last few events of a violation, up to the first response that cannot be explained, which gets a ">".
  * They are printed because `check` writes no report unless the user asks for one.
  */
-function lastEvents({ violation }: Verdict): readonly string[] {
-  const { events = [], earliest } = violation ?? {};
+function lastEvents(verdict: Verdict | undefined): readonly string[] {
+  const { events = [], earliest } = verdict?.violation ?? {};
   const unexplained = events.findIndex(({ index }) => index === earliest?.index);
   const leadingUp = unexplained === -1 ? events : events.slice(0, unexplained + 1);
   return leadingUp.slice(-shownEventsMax).map((event) => {

@@ -12,11 +12,12 @@ import { causesOfFaults } from "../../analysis/server-logs.ts";
 import { damagedOnPurpose } from "../../analysis/analyze-disks.ts";
 import { compilePatterns, readLogPatterns } from "../../analysis/log-patterns.ts";
 import { tryCleanup } from "../../terminal/cleanup.ts";
-import { exitWith, printJson, resultsOption, oneOf } from "../../terminal/command-line.ts";
+import { exitWith, resultsOption, oneOf } from "../../terminal/command-line.ts";
 import { GivenOptions } from "../../terminal/given-options.ts";
 import { decidingOutcomes, knownDefectsOption, type KnownDefects } from "../../terminal/known-defects.ts";
 import { type Progress, makeProgress } from "../../terminal/progress.ts";
 import { addVerbosity, printSummary, type Verbosity } from "../../terminal/summary.ts";
+import { printVerdictsAsJson } from "../../terminal/verdicts.ts";
 import { writeReport } from "../check/history-page.ts";
 import { type GivenFiles, gather } from "./given-files.ts";
 import { restoreCopies } from "./restore.ts";
@@ -211,7 +212,7 @@ function printDiagnosis(diagnosis: Diagnosis, files: GivenFiles, flags: Diagnose
   const servers = files.servers.map(({ name }) => name);
   if (flags.json === true) {
     const filesOfServers = Object.fromEntries(files.files);
-    return printJson({ verdict, ...diagnosis, servers, filesOfServers, unread: files.unread });
+    return printVerdictsAsJson({ verdict, ...diagnosis, servers, filesOfServers, unread: files.unread });
   }
   const verbose = flags.verbose === true || flags.timeline === true;
   const hint =

@@ -9,12 +9,13 @@ import { omitUndefined } from "../../../checkers/support/collections.ts";
 import { worst } from "../../../checkers/verdicts/verdict.ts";
 import { InputError, type Model, type Parameters } from "../../../model/index.ts";
 import type { ExplorationLog } from "../../../results/index.ts";
-import { exitWith, print, printJson } from "../../terminal/command-line.ts";
+import { exitWith, print } from "../../terminal/command-line.ts";
 import { withInterruption } from "../../terminal/interruption.ts";
 import { hintOfNames } from "../../terminal/names.ts";
 import { makeProgress } from "../../terminal/progress.ts";
 import { printSummary } from "../../terminal/summary.ts";
 import { throwsWrongUsage } from "../../terminal/wrong-usage.ts";
+import { printVerdictsAsJson } from "../../terminal/verdicts.ts";
 import { commandFor, type Flags, refuseIgnored } from "./flags.ts";
 import type { ShownExploration } from "./histories.ts";
 import { chooseDefect, withKnownDefects } from "./known-defects.ts";
@@ -102,7 +103,8 @@ async function exploreAndReport(request: ExplorationRequest): Promise<void> {
   const writtenFileLines = await writeFiles(foundModel, model, explored, flags);
   const directory = (await store?.finish(model, explored)) ?? null;
 
-  if (flags.json === true) printJson(outputOf(explored, labels, (path) => explain(model, path), directory));
+  if (flags.json === true)
+    printVerdictsAsJson(outputOf(explored, labels, (path) => explain(model, path), directory));
   else {
     const shown = detailsToShow({ ...request, model }, labels);
     const wantsValues = (flags.changes ?? flags.watch ?? flags.hide) !== undefined;

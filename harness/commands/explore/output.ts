@@ -1,4 +1,4 @@
-import { worst } from "../../../checkers/verdicts/verdict.ts";
+import { type Verdict, worst } from "../../../checkers/verdicts/verdict.ts";
 import type { Counterexample } from "../../../checkers/models/exploration/index.ts";
 import type { ShownExploration } from "./histories.ts";
 import type { StepLabels } from "./step-labels.ts";
@@ -10,7 +10,7 @@ export function outputOf(
   { words, measures }: StepLabels,
   whyOf: (counterexample: Counterexample) => ViolationReason | undefined,
   directory: string | null,
-): object {
+): { readonly checks: readonly Verdict[]; readonly [field: string]: unknown } {
   const { verdicts, counterexample, ...rest } = result;
   const verdict = worst(verdicts.map((verdict) => verdict.verdict));
   const labelled = counterexample === null ? null : { ...counterexample, words, why: whyOf(counterexample) };

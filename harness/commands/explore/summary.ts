@@ -8,7 +8,8 @@ import {
   type ExplorationResult,
 } from "../../../checkers/models/exploration/index.ts";
 import { groupBy } from "../../../checkers/support/collections.ts";
-import { type Outcome, type Verdict, groupByCause, worst } from "../../../checkers/verdicts/verdict.ts";
+import type { Incident } from "../../../checkers/verdicts/incidents/index.ts";
+import { type Outcome, type Verdict, isUntested, worst } from "../../../checkers/verdicts/verdict.ts";
 import { inWords, isMeasuring, plural, type Model, type ModelDefinition } from "../../../model/index.ts";
 import { briefVerdictLines } from "../../terminal/brief-verdicts.ts";
 import { marked, namesLine } from "../../terminal/marked-lines.ts";
@@ -136,7 +137,7 @@ function verdictLines(view: ExplorationView): readonly string[] {
   const violatedVerdicts = verdicts.filter(({ verdict }) => verdict === "violated");
   if (violatedVerdicts.length === 0) return briefVerdictLines(verdicts);
 
-  const explain = ({ name }: Verdict): readonly string[] => expressionLines(name, view);
+  const explain = ({ title }: Incident): readonly string[] => expressionLines(title, view);
   return [...othersLine(verdicts, result), ...briefVerdictLines(violatedVerdicts, explain)];
 }
 
@@ -155,7 +156,7 @@ function expressionLines(name: string, { model, explored, shown }: ExplorationVi
 /** Beside a violation, the other properties are only counted: "3 hold, 1 not exercised, 2 not decided". */
 function othersLine(verdicts: readonly Verdict[], { ending }: ExplorationResult): readonly string[] {
   const count = (outcome: Outcome): number => verdicts.filter(({ verdict }) => verdict === outcome).length;
-  const { untested } = groupByCause(verdicts);
+  const untested = verdicts.filter(isUntested);
   // A property that holds only because nothing has exercised it is not counted as holding.
   const holding = count("holds") - untested.filter(({ verdict }) => verdict === "holds").length;
   const undecided = count("unknown");

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { plural } from "../../../model/plural.ts";
-import { worst, type Outcome, type Verdict } from "../../../checkers/index.ts";
+import { incidentsOf, worst, type Outcome, type Verdict } from "../../../checkers/index.ts";
 import { runFiles, type RunManifest, readRunManifest } from "../../../results/index.ts";
 import { scheduleOfRun } from "../../faults/schedule.ts";
 import { runOutputOf } from "../../run/library.ts";
@@ -37,12 +37,15 @@ export interface Repetition {
   readonly now: RunManifest;
   /** The names of verdicts that have changed. */
   readonly changed: readonly string[];
+  /** The first incident of the original run, if it has one. */
+  readonly incident: { readonly title: string; readonly hasReturned: boolean } | undefined;
 }
 
 /**
  * `zabcheck replay RUN`: repeats a run with its seed and schedule. The embedded ensemble must produce the
  * same history, byte for byte. If it does not, the outcome is `unknown` at best. For real servers, only the
- * verdicts are compared. Throws InputError for runs that cannot be repeated, and the errors of `run`.
+ * verdicts are compared. It is also `unknown` if the first incident does not return.
+ * Throws InputError for runs that cannot be repeated, and the errors of `run`.
  */
 export async function replayRun(directory: string, flags: ReplayFlags, supplied: RunOptions): Promise<void> {
   const { results, knownDefects } = flags;
@@ -74,7 +77,7 @@ export async function replayRun(directory: string, flags: ReplayFlags, supplied:
   );
   const repetition = compareRuns(directory, before, result);
   printRepetition(directory, result, repetition, flags);
-  exitWith(unknownIfDiverged(exitOutcome(result.manifest, knownDefects), repetition));
+  exitWith(outcomeOfRepetition(exitOutcome(result.manifest, knownDefects), repetition));
 }
 
 function printRepetition(
@@ -84,14 +87,15 @@ function printRepetition(
   flags: ReplayFlags,
 ): void {
   const { history, changed, now } = repetition;
-  const outcome = unknownIfDiverged(now.outcome ?? "unknown", repetition);
-  const lines = [...historyLines(repetition), ...verdictLines(repetition)];
+  const outcome = outcomeOfRepetition(now.outcome ?? "unknown", repetition);
+  const lines = [...historyLines(repetition), ...verdictLines(repetition), ...incidentLines(repetition)];
   if (flags.json === true) {
     const replay = {
       of: directory,
       sameHistory: history === null ? null : !hasDiverged(repetition),
       commonEvents: history?.events ?? null,
       changed,
+      sameIncident: repetition.incident?.hasReturned ?? null,
       detail: lines.join("; "),
     };
     return printJson({ ...runOutputOf(result), verdict: outcome, replay });
@@ -99,7 +103,11 @@ function printRepetition(
   const summary = runTerminalSummary(result);
   const brief = (): readonly string[] => [...summary.brief(), ...lines];
   const full = (): readonly string[] => [...summary.full(), ...lines];
-  printSummary({ ...summary, outcome, brief, full }, flags);
+  const about =
+    repetition.incident?.hasReturned === false
+      ? `${summary.about}; the incident did not return`
+      : summary.about;
+  printSummary({ ...summary, outcome, about, brief, full }, flags);
 }
 
 function compareRuns(directory: string, before: RunManifest, result: RunResult): Repetition {
@@ -107,12 +115,26 @@ function compareRuns(directory: string, before: RunManifest, result: RunResult):
   // Programs and applications run in real time, so their histories differ even on the embedded ensemble.
   const hasOwnClients = (before.spec["program"] ?? before.spec["app"]) === undefined;
   const isDeterministic = before.cluster.kind === "embedded" && hasOwnClients;
+  const [first] = incidentsOf(before.verdicts);
   return {
     history: isDeterministic ? compareHistories(join(directory, runFiles.history), result.history) : null,
     before,
     now,
     changed: changedVerdicts(before.verdicts, now.verdicts),
+    incident: first && { title: first.title, hasReturned: titlesOf(now).includes(first.title) },
   };
+}
+
+function titlesOf({ verdicts }: RunManifest): readonly string[] {
+  return incidentsOf(verdicts).map(({ title }) => title);
+}
+
+function incidentLines({ incident, now }: Repetition): readonly string[] {
+  if (incident === undefined) return [];
+  if (incident.hasReturned) return [`the same incident: ${incident.title}`];
+  const others = titlesOf(now);
+  const instead = others.length === 0 ? "" : `; this run has instead: ${others.join(", ")}`;
+  return [`the incident '${incident.title}' did not return${instead}`];
 }
 
 /** The names of verdicts that have changed. Exported for tests. */
@@ -141,8 +163,9 @@ function hadEndedEarly({ status, stoppedNs = Infinity }: RunManifest, timeNs: nu
   return (status === "interrupted" || status === "failed") && timeNs >= stoppedNs;
 }
 
-/** An embedded run with a different history is not a repetition. */
-function unknownIfDiverged(outcome: Outcome, repetition: Repetition): Outcome {
+/** A run without the original incident is not a repetition. Nor is an embedded one with another history. */
+function outcomeOfRepetition(outcome: Outcome, repetition: Repetition): Outcome {
+  if (repetition.incident?.hasReturned === false) return "unknown";
   return hasDiverged(repetition) ? worst([outcome, "unknown"]) : outcome;
 }
 

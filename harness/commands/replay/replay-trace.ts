@@ -11,9 +11,10 @@ import {
 import { withGuarantees } from "../../../checkers/models/model-histories/index.ts";
 import { InputError, type ModelDefinition } from "../../../model/index.ts";
 import { models } from "../../../model/registry.ts";
-import { exitWith, print, printJson } from "../../terminal/command-line.ts";
+import { exitWith, print } from "../../terminal/command-line.ts";
 import { requireConsent } from "../../terminal/consent.ts";
 import { lookUpByName } from "../../terminal/named.ts";
+import { printVerdictsAsJson } from "../../terminal/verdicts.ts";
 import { readTrace } from "../../traces/trace-workload.ts";
 import { loadModule } from "../explore/load-model.ts";
 
@@ -46,7 +47,7 @@ function replayAndReport(definition: ModelDefinition, trace: Trace, flags: Flags
   const verdict = verdicts[replayed.outcome];
   if (flags.json === true) {
     const { property } = trace.counterexample;
-    printJson({
+    printVerdictsAsJson({
       verdict,
       checks: [{ name: property, verdict, detail: replayed.detail, ...violationOf(replayed) }],
       steps: replayed.steps,

@@ -1,5 +1,5 @@
 import { maxBy } from "../../../checkers/support/collections.ts";
-import { type Outcome, type Verdict, worst } from "../../../checkers/index.ts";
+import { type Incident, type Outcome, type Verdict, worst } from "../../../checkers/index.ts";
 import { nsPerMs } from "../../../checkers/support/time-units.ts";
 import { type RunEvidence, type RunManifest, titleOf, workSentence } from "../../../results/index.ts";
 import type { RunResult } from "../../run/run.ts";
@@ -60,7 +60,7 @@ function briefLines(manifest: RunManifest, outcome: Outcome): readonly string[] 
     "",
     ...describeMachineLimits([manifest]).flatMap((sentence) => marked("skipped", sentence)),
     ...briefObservationLines(observations),
-    ...briefVerdictLines(ordered, (violatedVerdict) => faultBefore(violatedVerdict, evidence)),
+    ...briefVerdictLines(ordered, (incident) => faultBefore(incident, evidence)),
   ];
 }
 
@@ -147,10 +147,10 @@ function passedSearchLines(search: Search): readonly string[] {
   ];
 }
 
-/** The last fault before the first event that cannot be explained. It need not be the cause. */
-function faultBefore({ violation }: Verdict, evidence: RunEvidence | undefined): readonly string[] {
-  if (violation?.earliest === undefined || evidence === undefined) return [];
-  const violationMs = violation.earliest.time / nsPerMs;
+/** The last fault before an incident began. It need not be the cause. */
+function faultBefore({ startNs }: Incident, evidence: RunEvidence | undefined): readonly string[] {
+  if (startNs === undefined || evidence === undefined) return [];
+  const violationMs = startNs / nsPerMs;
   const earlierFaults = evidence.faults
     .filter(({ outcome }) => outcome === "applied")
     .filter(({ fromMs }) => fromMs !== undefined && fromMs <= violationMs);

@@ -29,16 +29,19 @@ const shrinkingMsMax = 1_800_000;
 
 type FollowUp = Pick<FailureGroup, "baseline" | "shrunk">;
 
-/** A run that has violated a property. */
+/** A run with an incident. */
 interface Violation {
   readonly job: Job;
   readonly spec: RunSpec;
   readonly directory: string;
-  readonly property: string;
+  readonly title: string;
+  /** Its place among the failures of the nightly run, from 1. */
+  readonly number: number;
+  readonly isWorthShrinking: boolean;
 }
 
 /**
- * Repeats the first job of each violation on a stock release, and shrinks it if time remains. Only the
+ * Repeats the first job of each incident on a stock release, and shrinks it if time remains. Only the
  * summary changes.
  */
 export async function followUp(
@@ -48,55 +51,56 @@ export async function followUp(
 ): Promise<readonly FailureGroup[]> {
   const deadlineMs = performance.now() + options.leftMs;
   const followed: FailureGroup[] = [];
-  /** A job that broke several properties is followed up once. */
-  const followUpsByJob = new Map<string, FollowUp>();
+  // The incidents of one job share its runs on the stock release.
+  const results = new Map<string, JobResult>();
+  const perform = async (job: Job): Promise<JobResult> => {
+    const { directory } = nightlyRun;
+    if (!results.has(job.id))
+      results.set(job.id, (await doJob(job, { directory, command: ownCommand() }, options.stop)).result);
+    return results.get(job.id)!;
+  };
   for (const group of failures) {
-    const violation = firstViolation(nightlyRun, group);
-    if (violation === undefined || options.stop.aborted) {
-      followed.push(group);
-      continue;
-    }
-    const { id } = violation.job;
-    if (!followUpsByJob.has(id))
-      followUpsByJob.set(id, await investigate(violation, nightlyRun, deadlineMs, options));
-    followed.push({ ...group, ...followUpsByJob.get(id) });
+    const violation = firstViolation(nightlyRun, group, followed.length + 1);
+    const isSkipped = violation === undefined || options.stop.aborted;
+    const found = isSkipped ? {} : await investigate(violation, nightlyRun, deadlineMs, options, perform);
+    followed.push({ ...group, ...found });
   }
   return followed;
 }
 
-/** Undefined unless the group is a violation, and its first job is a run that was stored. */
-function firstViolation(nightlyRun: NightlyRun, group: FailureGroup): Violation | undefined {
+/** Undefined unless the group is an incident, and its first job is a run that was stored. */
+function firstViolation(nightlyRun: NightlyRun, group: FailureGroup, number: number): Violation | undefined {
   const job = nightlyRun.jobs.find(({ id }) => id === group.jobs[0]?.id);
   if (job?.topic.kind !== "run" || group.verdict !== "violated") return undefined;
   const run = newestRun(nightlyRun.directory, job);
   if (run?.manifest.kind !== "run") return undefined;
   const spec = specOfJob(nightlyRun.plan, job);
-  return spec && { job, spec, directory: run.directory, property: group.property };
+  const { title, mayFollow } = group;
+  return (
+    spec && { job, spec, directory: run.directory, title, number, isWorthShrinking: mayFollow === undefined }
+  );
 }
 
 async function investigate(
   violation: Violation,
   nightlyRun: NightlyRun,
   deadlineMs: number,
-  { baseline, stop, note }: FollowUpOptions,
+  { baseline, note }: FollowUpOptions,
+  perform: (job: Job) => Promise<JobResult>,
 ): Promise<FollowUp> {
-  const { job, spec, property } = violation;
-  const perform = async (purpose: "baseline" | "shrink", other: Job): Promise<JobResult> => {
-    note(`${property} in ${job.id}: ${purpose}`);
-    return (await doJob(other, { directory: nightlyRun.directory, command: ownCommand() }, stop)).result;
-  };
-
+  const { job, spec, title } = violation;
   const found: { baseline?: string; shrunk?: string } = {};
-  if (baseline !== undefined && clusterKindOf(spec) === "docker")
-    found.baseline = await compareWithBaseline(job, withStrikes(violation), baseline, property, (stock) =>
-      perform("baseline", stock),
-    );
+  if (baseline !== undefined && clusterKindOf(spec) === "docker") {
+    note(`${title} in ${job.id}: baseline`);
+    found.baseline = await compareWithBaseline(job, withStrikes(violation), baseline, title, perform);
+  }
 
   // Keep the time of one run in reserve, so that the search's last run can end before the deadline.
   const leftMs = Math.floor(deadlineMs - performance.now() - job.expectedMs);
-  if (leftMs < shrinkingMsMin) return found;
+  if (leftMs < shrinkingMsMin || !violation.isWorthShrinking) return found;
   const search = shrinkJob(violation, Math.min(leftMs, shrinkingMsMax));
-  await perform("shrink", search);
+  note(`${title} in ${job.id}: shrink`);
+  await perform(search);
   const smallest = newestRun(nightlyRun.directory, search);
   if (smallest?.manifest.outcome === "violated") found.shrunk = replayCommand(nightlyRun.directory, smallest);
   return found;
@@ -107,12 +111,12 @@ function withStrikes({ spec, directory }: Violation): RunSpec {
   return spec.faults === "failpoints" ? { ...spec, schedule: readSchedule(directory) } : spec;
 }
 
-/** The sentence that says whether the property also breaks on the stock release. */
+/** The sentence that says whether the stock release has the same incident. */
 export async function compareWithBaseline(
   job: Job,
   spec: RunSpec,
   release: string,
-  property: string,
+  title: string,
   perform: (job: Job) => Promise<JobResult>,
 ): Promise<string> {
   const stock = runJob(job.topic.name, {
@@ -129,19 +133,19 @@ export async function compareWithBaseline(
       id: jobId("baseline", job.id, String(run)),
     });
     // A violation counts even in a run that did not finish. A pass does not, hence this order.
-    if (failed.some(({ name, verdict }) => name === property && verdict === "violated"))
-      return `The stock release fails too: ${release} violates it in run ${run} of the same job.`;
+    if (failed.some((failure) => failure.title === title && failure.verdict === "violated"))
+      return `The stock release fails too: ${release} has this incident in run ${run} of the same job.`;
     if (status !== "done") return `The job did not run to its end on ${release}: ${detail}`;
-    const open = failed.find(({ name, verdict }) => name === property || verdict === "unknown");
+    const open = failed.find(({ verdict }) => verdict !== "known-defect");
     if (open !== undefined)
-      return `The comparison is inconclusive: on ${release}, run ${run} of the same job ends with the verdict ${open.verdict} for ${open.name}.`;
+      return `The comparison is inconclusive: on ${release}, run ${run} of the same job ends with the verdict ${open.verdict} for ${open.title}.`;
   }
-  return `${release} did not violate it in ${baselineRuns} runs of the same job. Real servers do not repeat a run exactly, so it may still have the defect.`;
+  return `${release} did not have this incident in ${baselineRuns} runs of the same job. Real servers do not repeat a run exactly, so it may still have the defect.`;
 }
 
-function shrinkJob({ job, spec, directory, property }: Violation, timeMs: number): Job {
-  const words = ["shrink", directory, "--property", property, "--time", formatDuration(timeMs)];
+function shrinkJob({ job, spec, directory, title, number }: Violation, timeMs: number): Job {
+  const words = ["shrink", directory, "--incident", title, "--time", formatDuration(timeMs)];
   // We stored this run ourselves, so it needs no consent. Its secrets come from the plan.
   words.push("--yes", ...flagsOfRun(spec, secretOptions));
-  return { ...job, id: jobId("shrink", job.id), words, limitMs: timeMs + job.limitMs };
+  return { ...job, id: jobId("shrink", job.id, String(number)), words, limitMs: timeMs + job.limitMs };
 }

@@ -1,11 +1,12 @@
 import { availableParallelism } from "node:os";
 import { fieldsOf, plural } from "../../../model/index.ts";
-import { print, printJson } from "../../terminal/command-line.ts";
+import { print } from "../../terminal/command-line.ts";
 import { exitCodeOf } from "../../terminal/exit-codes.ts";
 import { withInterruption } from "../../terminal/interruption.ts";
 import { ownCommand } from "../../terminal/own-command.ts";
 import { duration } from "../../terminal/progress.ts";
 import { shortPath, printSummary } from "../../terminal/summary.ts";
+import { printVerdictsAsJson } from "../../terminal/verdicts.ts";
 import { findMutants, mutantName } from "../../faults/mutant-files.ts";
 import { type MutantScore, scoreMutants } from "../mutants/score.ts";
 import { openScoreSheet } from "../mutants/score-sheet.ts";
@@ -72,7 +73,7 @@ export async function mutantsCommand(flags: MutantsFlags): Promise<void> {
 
   const { scores } = sheet;
   const summary = mutantsTerminalSummary(scores, mutants.length, directory);
-  if (flags.json === true) printJson({ verdict: summary.outcome, checks: [], directory, scores });
+  if (flags.json === true) printVerdictsAsJson({ verdict: summary.outcome, checks: [], directory, scores });
   else printSummary(summary, flags);
   process.exitCode = exitCodeOf(summary.outcome);
 }

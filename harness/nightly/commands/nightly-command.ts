@@ -5,13 +5,14 @@ import { InputError, plural, redact, redactData } from "../../../model/index.ts"
 import { verdictsOf, type NightlySummary } from "../../../results/nightly/index.ts";
 import { type RunOptions, clusterKindOf } from "../../run/spec.ts";
 import { tryCleanup } from "../../terminal/cleanup.ts";
-import { print, printJson, printNote } from "../../terminal/command-line.ts";
+import { print, printNote } from "../../terminal/command-line.ts";
 import type { GivenOptions } from "../../terminal/given-options.ts";
 import { exitCodeOf, exitCodes } from "../../terminal/exit-codes.ts";
 import { withInterruption } from "../../terminal/interruption.ts";
 import type { KnownDefects } from "../../terminal/known-defects.ts";
 import { ownCommand } from "../../terminal/own-command.ts";
 import { commandOf, printSummary, type Verbosity } from "../../terminal/summary.ts";
+import { printVerdictsAsJson } from "../../terminal/verdicts.ts";
 import { parsePlan } from "../plan/parse-plan.ts";
 import { formatPlan } from "../plan/plan-file.ts";
 import type { NightlyPlan } from "../plan/plan.ts";
@@ -106,7 +107,7 @@ async function requireEnvironment(plan: NightlyPlan, { queue, quiet }: NightlyFl
 
 function printResult(summary: NightlySummary, { directory }: NightlyRun, flags: NightlyFlags): void {
   if (flags.json === true)
-    printJson({ verdict: summary.verdict, checks: verdictsOf(summary), directory, summary });
+    printVerdictsAsJson({ verdict: summary.verdict, checks: verdictsOf(summary), directory, summary });
   else printSummary(nightlyTerminalSummary(summary, directory), flags);
 }
 

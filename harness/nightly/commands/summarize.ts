@@ -47,7 +47,7 @@ export function summarize(
   const deciding = decidingOutcome({ jobs: summaries, ending, knownDefects });
   return {
     format: "zabcheck-nightly-summary",
-    formatVersion: 2,
+    formatVersion: 3,
     zabcheck: version(),
     plan: name,
     seed,

@@ -43,9 +43,8 @@ export function trialsIn(environment: JobEnvironment, stop: AbortSignal): TryMut
       );
 
     const verdicts = run?.manifest.verdicts ?? [];
-    const caughtBy = result.failed
-      .filter(({ verdict }) => verdict === "violated")
-      .map((property) => property.name);
+    const incidents = result.failed.filter(({ verdict }) => verdict === "violated");
+    const caughtBy = [...new Set(incidents.flatMap(({ title, checks }) => checks ?? title))];
     const blamedIssues = verdicts
       .filter((verdict) => caughtBy.includes(verdict.name))
       .flatMap(({ issues = [] }) => issues);

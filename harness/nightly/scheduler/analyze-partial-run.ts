@@ -2,10 +2,11 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { readRunManifest, runFiles } from "../../../results/index.ts";
 import type { JobResult } from "../../../results/nightly/index.ts";
+import { collapseKnownDefects } from "../../terminal/known-defects.ts";
 import type { Job } from "../plan/job.ts";
 import { runTool } from "./child.ts";
 import { newestRun } from "./job-files.ts";
-import { failedProperty } from "./job-result.ts";
+import { failuresIn } from "./job-result.ts";
 
 /**
  * Checks a run that ended before its verdicts. A violation in it counts. Without a violation the result does
@@ -25,16 +26,15 @@ export async function analyzePartialRun(
   await runTool(command, ["check", run.directory, "--save", ...workload]);
   const { outcome, verdicts, operations } = readRunManifest(run.directory);
   if (outcome === null) return { ...result, detail: `${result.detail}; its history could not be checked` };
-  const violatedVerdicts = verdicts.filter(({ verdict }) => verdict === "violated");
-  const found =
-    violatedVerdicts.length === 0
-      ? "its partial history has no violation"
-      : "its partial history has a violation";
+  const collapsed = collapseKnownDefects(verdicts).filter(({ verdict }) => verdict !== "unknown");
+  const failed = failuresIn(verdicts, collapsed);
+  const isViolated = failed.some(({ verdict }) => verdict === "violated");
+  const found = `its partial history has ${isViolated ? "a" : "no"} violation`;
   return {
     ...result,
     detail: `${result.detail}; ${found}`,
-    verdict: violatedVerdicts.length === 0 ? result.verdict : "violated",
-    failed: [...result.failed, ...violatedVerdicts.flatMap(failedProperty)],
+    verdict: isViolated ? "violated" : result.verdict,
+    failed: [...failed, ...result.failed],
     operations,
   };
 }

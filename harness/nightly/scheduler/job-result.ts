@@ -1,8 +1,14 @@
 import { relative } from "node:path";
-import { outcomeOfSeverity, worst, type Outcome, type Verdict } from "../../../checkers/verdicts/verdict.ts";
+import {
+  type Incident,
+  describeSighting,
+  incidentsOf,
+  isBareVerdict,
+} from "../../../checkers/verdicts/incidents/index.ts";
+import { worst, type Outcome, type Verdict } from "../../../checkers/verdicts/verdict.ts";
 import { omitUndefined } from "../../../checkers/support/collections.ts";
 import type { Manifest } from "../../../results/index.ts";
-import type { FailedProperty, JobResult } from "../../../results/nightly/index.ts";
+import type { JobFailure, JobResult } from "../../../results/nightly/index.ts";
 import { exitCodeOf, exitCodes } from "../../terminal/exit-codes.ts";
 import { collapseKnownDefects, exitOutcome } from "../../terminal/known-defects.ts";
 import { duration } from "../../terminal/progress.ts";
@@ -108,10 +114,9 @@ function buildResult(
   { status, detail, ms }: JobEnding & { readonly ms: number },
 ): JobResult {
   const manifest = run?.manifest.kind === "run" ? run.manifest : undefined;
-  const verdicts = interpretVerdicts(job, status, run?.manifest.verdicts ?? []);
+  const stored = run?.manifest.verdicts ?? [];
+  const verdicts = interpretVerdicts(job, status, stored);
   const holding = verdicts.filter(({ verdict }) => verdict === "holds");
-  const isConsequence = ({ sameCauseAs }: Verdict): boolean =>
-    verdicts.some(({ name, verdict }) => name === sameCauseAs && verdict === "violated");
   const outcomes: Outcome[] = verdicts.map(({ verdict }) => verdict);
   // An unfinished job cannot hold. The extra `unknown` ensures that, and leaves a violation as it is.
   if (status !== "done" || verdicts.length === 0) outcomes.push("unknown");
@@ -122,11 +127,7 @@ function buildResult(
     detail,
     directory: run === undefined ? null : relative(nightlyRun, run.directory),
     command: commandToRepeat(job, nightlyRun, run),
-    // If several properties fail for one cause, only the first is listed. The run's report has the others.
-    failed: verdicts
-      .filter((verdict) => !isConsequence(verdict))
-      .flatMap(failedProperty)
-      .map((property) => withKinds(property, verdicts)),
+    failed: failuresIn(stored, verdicts),
     held: holding.filter(({ vacuous }) => vacuous !== true).map(({ name }) => name),
     vacuous: holding.filter(({ vacuous }) => vacuous === true).map(({ name }) => name),
     machineLimits: manifest?.machineLimits,
@@ -138,17 +139,35 @@ function buildResult(
   });
 }
 
-/** Adds what a triage entry must name: the new findings of a violated property and of its consequences. */
-function withKinds(property: FailedProperty, verdicts: readonly Verdict[]): FailedProperty {
-  const kinds = verdicts
-    .filter(({ name, sameCauseAs }) => name === property.name || sameCauseAs === property.name)
-    .flatMap(({ findings = [] }) => findings)
-    .filter(
-      ({ severity, causes, isUnchecked }) =>
-        outcomeOfSeverity[severity] === "violated" && !causes && !isUnchecked,
-    )
-    .map(({ kind }) => (kind === "other" ? property.name : kind));
-  return kinds.length === 0 ? property : { ...property, findings: [...new Set(kinds)] };
+/** The new incidents in their order, and then the known defects and the undecided properties. */
+export function failuresIn(
+  stored: readonly Verdict[],
+  interpreted: readonly Verdict[],
+): readonly JobFailure[] {
+  const violated = interpreted.filter(({ verdict }) => verdict === "violated").map(({ name }) => name);
+  const incidents = incidentsOf(stored).filter(
+    ({ verdict, checks }) => verdict === "violated" && checks.some((check) => violated.includes(check)),
+  );
+  const others = interpreted.flatMap(({ name, verdict, detail }) =>
+    verdict === "known-defect" || verdict === "unknown"
+      ? [{ title: name, verdict, summary: shortened(detail) }]
+      : [],
+  );
+  return [...incidents.map(asFailure), ...others];
+}
+
+function asFailure(incident: Incident): JobFailure {
+  const { title, summary, meaning, checks, mayFollow } = incident;
+  const seen = isBareVerdict(incident) ? undefined : describeSighting(incident);
+  return omitUndefined({
+    title,
+    verdict: "violated",
+    summary: shortened(summary),
+    meaning,
+    seen,
+    checks,
+    mayFollow,
+  });
 }
 
 /** A command with a whole schedule in it is too long to read, so such a run offers to replay itself. */
@@ -191,17 +210,6 @@ function withPassedWalks(
 /** The length of a verdict's text in the summary. The run's report has all of it. */
 const summaryCharactersMax = 400;
 
-/** The entry of a verdict in a job's list of failures; none if it holds. */
-export function failedProperty({
-  name,
-  verdict,
-  detail,
-  violation,
-  meaning,
-}: Verdict): readonly FailedProperty[] {
-  if (verdict === "holds") return [];
-  const text = violation?.summary ?? detail;
-  const summary = text.length <= summaryCharactersMax ? text : `${text.slice(0, summaryCharactersMax)}…`;
-  const showsMeaning = verdict === "violated" && meaning !== undefined;
-  return [showsMeaning ? { name, verdict, summary, meaning } : { name, verdict, summary }];
+function shortened(text: string): string {
+  return text.length <= summaryCharactersMax ? text : `${text.slice(0, summaryCharactersMax)}…`;
 }

@@ -9,6 +9,7 @@ import { writeAtomically } from "../../../results/index.ts";
 import {
   makeNightlyDirectory,
   nightlyFiles,
+  nightlyRunVersion,
   nightlyRunsOfPlan,
   topicSchema,
 } from "../../../results/nightly/index.ts";
@@ -49,7 +50,7 @@ export const jobSchema: z.ZodType<Job> = z.object({
 
 const nightlySchema = z.object({
   format: z.literal("zabcheck-nightly"),
-  formatVersion: z.literal(2),
+  formatVersion: z.literal(nightlyRunVersion),
   zabcheck: z.string(),
   name: z.string(),
   seed: z.int().nonnegative(),
@@ -124,7 +125,7 @@ function makeNightlyRun(
 function writeNightlyRun({ directory, zabcheck, name, seed, startedAt, written, jobs }: NightlyRun): void {
   const content = {
     format: "zabcheck-nightly",
-    formatVersion: 2,
+    formatVersion: nightlyRunVersion,
     zabcheck,
     name,
     seed,

@@ -35,7 +35,7 @@ export function coverageOf(
     const isDoneRun =
       job.topic.kind === "run" &&
       result?.status === "done" &&
-      !result.failed.some(({ name }) => name === checkedToEnd);
+      !result.failed.some(({ title }) => title === checkedToEnd);
     return isDoneRun ? [{ job, result }] : [];
   });
   const ofThisRun = { cells: cellsOf(runs), figures: figuresOf(runs), ...ofRealServers(runs) };
@@ -105,7 +105,10 @@ function figuresOfGroup(group: readonly DoneRun[]): CoverageFigures {
     Math.max(0, ...evidence.flatMap(({ faults }) => faults.map((fault) => fault[figure])));
 
   const exercised = new Set(
-    group.flatMap(({ result }) => [...result.held, ...result.failed.map(({ name }) => name)]),
+    group.flatMap(({ result }) => [
+      ...result.held,
+      ...result.failed.flatMap(({ title, checks }) => checks ?? title),
+    ]),
   );
   const vacuous = new Set(group.flatMap(({ result }) => result.vacuous));
   return {

@@ -1,7 +1,9 @@
 import { markup, type Html } from "../../../results/text/index.ts";
 import {
+  describeFailure,
+  describeRepairs,
   describeStatus,
-  type FailedProperty,
+  type JobFailure,
   headline,
   remarksOn,
   isChecked,
@@ -29,7 +31,9 @@ export function junitOf(summary: NightlySummary): string {
     const suite = `${each.job.topic.name} on ${each.job.topic.where}`;
     suites.set(suite, [...(suites.get(suite) ?? []), each]);
   }
-  const output = [headline(summary), ...remarksOn(summary)].join("\n");
+  const repairs = describeRepairs(summary);
+  const repairLines = repairs === undefined ? [] : [`${repairs.sentence}: ${repairs.names}.`];
+  const output = [headline(summary), ...remarksOn(summary), ...repairLines].join("\n");
   const document = xml`<testsuites name="zabcheck nightly ${plan}" ${countAttributes(jobs)} time="${totalSeconds(jobs)}">
 ${[...suites].map(([name, cases]) => testsuite(name, cases, startedAt))}  <system-out>${output}</system-out>
 </testsuites>`;
@@ -78,13 +82,13 @@ function outcome(job: JobSummary, result: Result): Html {
   const { detail, failed } = job;
   switch (result) {
     case "skipped":
-      return xml`<skipped message="${detail || propertyLines(job).join(" ")}" />`;
+      return xml`<skipped message="${detail || failureLines(job).join(" ")}" />`;
     case "passed":
       // A job that passed can still list known defects.
-      return failed.length === 0 ? xml`` : xml`<system-out>${propertyLines(job).join("\n")}</system-out>`;
+      return failed.length === 0 ? xml`` : xml`<system-out>${failureLines(job).join("\n")}</system-out>`;
     case "failure": {
-      // A failure is named after a property that really broke, even if an undecided one is listed before it.
-      const broken = failed.find(({ verdict }) => verdict !== "unknown");
+      // A failure is named after its first incident, even if an accepted one is listed before it.
+      const broken = failed.find(({ verdict }) => verdict === job.verdict);
       const { type, message, text } = describeProblem(job, broken ?? failed[0]);
       return xml`<failure type="${type}" message="${message}">${text}</failure>`;
     }
@@ -97,21 +101,24 @@ function outcome(job: JobSummary, result: Result): Html {
   }
 }
 
-/** The parts of a `<failure>` or `<error>`. Without a property, it is named after the job's status. */
+/** The parts of a `<failure>` or `<error>`. Without a failure, it is named after the job's status. */
 function describeProblem(
   job: JobSummary,
-  property: FailedProperty | undefined,
+  failure: JobFailure | undefined,
 ): { readonly type: string; readonly message: string; readonly text: string } {
-  const lines = propertyLines(job);
+  const lines = failureLines(job);
   if (job.status !== "done") lines.push(describeStatus(job));
   lines.push(`reproduce: ${job.command}`);
   const text = lines.join("\n");
-  if (property === undefined) return { type: job.status, message: describeStatus(job), text };
-  return { type: property.name, message: `${property.name}: ${property.summary}`, text };
+  if (failure === undefined) return { type: job.status, message: describeStatus(job), text };
+  return { type: failure.title, message: `${failure.title}: ${failure.summary}`, text };
 }
 
-function propertyLines({ failed }: JobSummary): string[] {
-  return failed.map(({ name, verdict, summary }) => `${name} (${verdict}): ${summary}`);
+function failureLines({ failed }: JobSummary): string[] {
+  return failed.map((failure) => {
+    const seen = describeFailure(failure);
+    return `${failure.title} (${failure.verdict}${seen === undefined ? "" : `; ${seen}`}): ${failure.summary}`;
+  });
 }
 
 /** Replaces characters that XML does not allow. A server's message may contain any character. */

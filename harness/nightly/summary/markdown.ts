@@ -1,6 +1,8 @@
 import { plural } from "../../../model/plural.ts";
 import {
   countsOf,
+  describeFailure,
+  describeRepairs,
   type CoverageCell,
   type FailureGroup,
   headline,
@@ -19,9 +21,11 @@ const commandsShown = 2;
  *
  *     ## ❌ zabcheck nightly first: violated
  *
- *     2 of 3 jobs hold, 1 violated.
+ *     2 of 3 jobs hold, 1 violated. The incident: lost write.
  *
- *     ### ❌ acknowledged-writes: register on embedded (**new**, 1 job)
+ *     ### ❌ lost write: register on embedded (**new**, 1 job)
+ *
+ *     first seen at 3.4 s, in the responses of s1
  *
  *     32 acknowledged writes were lost: ...
  *
@@ -32,12 +36,12 @@ export function markdownOf(summary: NightlySummary): string {
   const { plan, verdict, failures, gone, coverage, startedAt, seed } = summary;
   const blocks = [
     `## ${mark[verdict]} zabcheck nightly ${escapeMarkdown(plan)}: ${verdict}`,
-    headline(summary),
+    escapeMarkdown(headline(summary)),
   ];
+  for (const group of failures) blocks.push(failureSection(group, summary));
   for (const sentence of remarksOn(summary)) blocks.push(`⚠️ ${escapeMarkdown(sentence)}`);
-  for (const group of failures) blocks.push(failureSection(group));
-  const advice = triageAdvice(summary);
-  if (advice !== undefined) blocks.push(escapeMarkdown(advice.sentence), codeBlock(advice.entries));
+  const repairs = describeRepairs(summary);
+  if (repairs !== undefined) blocks.push(folded(repairs.sentence, escapeMarkdown(repairs.names)));
   if (gone.length > 0) blocks.push(goneList(gone));
   if (coverage.cells.length > 0) blocks.push(coverageTable(coverage.cells));
   const gaps = notCovered(coverage);
@@ -48,25 +52,33 @@ export function markdownOf(summary: NightlySummary): string {
 }
 
 function goneList(gone: NightlySummary["gone"]): string {
-  const items = gone.map(({ property, where }) => `${escapeMarkdown(property)} (${escapeMarkdown(where)})`);
+  const items = gone.map(({ title, where }) => `${escapeMarkdown(title)} (${escapeMarkdown(where)})`);
   return `**Gone:** ${items.join(", ")}`;
 }
 
 function notCoveredList(gaps: readonly string[]): string {
   const items = gaps.map((words) => `- ${escapeMarkdown(words)}`).join("\n");
-  return `<details><summary>Not covered yet (${gaps.length})</summary>\n\n${items}\n\n</details>`;
+  return folded(`Not covered yet (${gaps.length})`, items);
 }
 
-function failureSection(group: FailureGroup): string {
-  const { verdict, property, where, isNew, since, summary, jobs, baseline } = group;
+/** `label` is our own text, and needs no escapes. */
+function folded(label: string, content: string): string {
+  return `<details><summary>${label}</summary>\n\n${content}\n\n</details>`;
+}
+
+function failureSection(group: FailureGroup, nightlyRun: NightlySummary): string {
+  const { verdict, title, where, isNew, since, summary, jobs, baseline } = group;
   const age = isNew ? "**new**" : `since ${since.slice(0, "YYYY-MM-DD".length)}`;
   const jobCount = plural(jobs.length, "job");
+  const sentences = [describeFailure(group), summary, baseline].filter((each) => each !== undefined);
   const blocks = [
-    `### ${mark[verdict]} ${escapeMarkdown(property)}: ${escapeMarkdown(where)} (${age}, ${jobCount})`,
-    escapeMarkdown(summary),
+    `### ${mark[verdict]} ${escapeMarkdown(title)}: ${escapeMarkdown(where)} (${age}, ${jobCount})`,
+    ...sentences.map(escapeMarkdown),
+    codeBlock(commandsOf(group).join("\n")),
   ];
-  if (baseline !== undefined) blocks.push(escapeMarkdown(baseline));
-  blocks.push(codeBlock(commandsOf(group).join("\n")));
+  const advice = triageAdvice(nightlyRun, group);
+  if (advice !== undefined)
+    blocks.push(folded("Accept it", `${escapeMarkdown(advice.sentence)}\n\n${codeBlock(advice.entries)}`));
   return blocks.join("\n\n");
 }
 
@@ -94,7 +106,7 @@ function coverageTable(cells: readonly CoverageCell[]): string {
     `| --- | ${faults.map(() => "---:").join(" | ")} |`,
     ...rows,
   ];
-  return `<details><summary>What it exercised</summary>\n\n${table.join("\n")}\n\n</details>`;
+  return folded("What it exercised", table.join("\n"));
 }
 
 /** Escapes Markdown and HTML, on one line. */

@@ -81,7 +81,7 @@ const figures = {
 
 const summary: NightlySummary = {
   format: "zabcheck-nightly-summary",
-  formatVersion: 2,
+  formatVersion: 3,
   zabcheck: "0.1.0",
   plan: "docker",
   seed: 3,
@@ -194,7 +194,7 @@ test("the Markdown begins with failures, folds the rest, and escapes all texts",
 /** The page is made from the whole directory, so it needs this file beside the summary. */
 function writePlannedRun(directory: string): void {
   const { zabcheck, startedAt, seed, plan: name } = summary;
-  const planned = { format: "zabcheck-nightly", formatVersion: 2, zabcheck, name, seed, startedAt, jobs: [] };
+  const planned = { format: "zabcheck-nightly", formatVersion: 3, zabcheck, name, seed, startedAt, jobs: [] };
   writeFileSync(join(directory, nightlyFiles.nightlyRun), JSON.stringify(planned));
 }
 

@@ -1,9 +1,9 @@
 import { dirname, join } from "node:path";
 import { plural } from "../../../model/index.ts";
 import {
-  causesOf,
+  describeFailure,
+  describeRepairs,
   describeFailpoints,
-  type FailureCause,
   type FailureGroup,
   headline,
   remarksOn,
@@ -22,23 +22,17 @@ import {
 } from "../../terminal/summary.ts";
 import { verdictMarks } from "../../terminal/verdicts.ts";
 
-/** The number of causes that are spelled out without `--verbose`. The page has all of them. */
-const causesMax = 3;
+/** The number of failures that are spelled out without `--verbose`. The page has all of them. */
+const failuresMax = 3;
 
 /** Aligns a line with the text after a mark such as "VIOLATED". */
 const indent = " ".repeat("VIOLATED  ".length);
 
 /** What a nightly run prints at its end. */
 export function nightlyTerminalSummary(summary: NightlySummary, directory: string): TerminalSummary {
-  const advice = triageAdvice(summary);
-  // An entry breaks only between its values, so that it can be pasted.
-  const adviceLines =
-    advice === undefined
-      ? []
-      : [advice.sentence, ...advice.entries.match(/.{1,95}(?:",|\],|},?$)|.+/gm)!.map((line) => `  ${line}`)];
   return {
-    brief: () => [...briefLines(summary), ...adviceLines],
-    full: () => [...fullLines(summary), ...adviceLines],
+    brief: () => briefLines(summary),
+    full: () => fullLines(summary),
     outcome: summary.verdict,
     about: `nightly ${summary.plan}: ${headline(summary)}`,
     next: [
@@ -46,6 +40,14 @@ export function nightlyTerminalSummary(summary: NightlySummary, directory: strin
       ...commandLines(nextCommand(summary, directory)),
     ],
   };
+}
+
+function adviceLines(summary: NightlySummary, failure: FailureGroup): readonly string[] {
+  const advice = triageAdvice(summary, failure);
+  if (advice === undefined) return [];
+  // An entry breaks only between its values, so that it can be pasted.
+  const pieces = advice.entries.match(/.{1,87}(?:",|},?$)|.+/gm)!;
+  return [...marked(noMark, advice.sentence), ...pieces.map((line) => `${indent}  ${line}`)];
 }
 
 /** The command that repeats the first failure. Without a failure, the one that shows all results. */
@@ -61,7 +63,8 @@ function nextCommand({ failures }: NightlySummary, directory: string): string {
 /**
  * The lines for `--verbose`, with every failure:
  *
- *     VIOLATED  acknowledged-writes, register on embedded: 1 job, new
+ *     VIOLATED  lost write, register on embedded: 1 job, new
+ *               first seen at 3.4 s, in the responses of s1
  *               32 acknowledged writes were lost: ...
  *               reproduce: zabcheck run register ...
  *     gone      synced-reads, lock on embedded
@@ -71,26 +74,30 @@ function fullLines(summary: NightlySummary): readonly string[] {
   const { failures, gone, coverage } = summary;
   const lines: string[] = [];
   for (const failure of failures) {
-    lines.push(`${verdictMarks[failure.verdict]}  ${titleOf(failure, failure.since)}`);
-    lines.push(`${indent}${failure.summary}`);
-    if (failure.baseline !== undefined) lines.push(`${indent}${failure.baseline}`);
-    lines.push(`${indent}reproduce: ${commandFor(failure)}`);
+    const sentences = [describeFailure(failure), failure.summary, failure.baseline].filter(
+      (each) => each !== undefined,
+    );
+    lines.push(`${verdictMarks[failure.verdict]}  ${headingOf(failure)}`);
+    lines.push(...sentences.map((sentence) => indent + sentence));
+    lines.push(`${indent}reproduce: ${commandFor(failure)}`, ...adviceLines(summary, failure));
   }
   lines.push(...describeFailpoints(coverage), ...remarksOn(summary));
-  for (const { property, where } of gone) lines.push(`gone      ${property}, ${where}`);
+  const repairs = describeRepairs(summary);
+  if (repairs !== undefined) lines.push(`${repairs.sentence}: ${repairs.names}.`);
+  for (const { title, where } of gone) lines.push(`gone      ${title}, ${where}`);
   for (const gap of notCovered(coverage)) lines.push(`not covered yet: ${gap}`);
   return lines;
 }
 
 /**
- * The lines without `--verbose`. Failures that probably have the same *cause* share an entry:
+ * The lines without `--verbose`. The failures come last, where a terminal shows them:
  *
  *     holds     2 jobs: register, lock
  *     skipped   not exercised by any job: multi
  *     skipped   not covered yet: embedded: a deposed leader and 41 more
- *     VIOLATED  acknowledged-writes, register on embedded: 1 job, new
+ *     VIOLATED  lost write, register on embedded: 1 job, new
+ *               first seen at 3.4 s, in the responses of s1
  *               32 acknowledged writes were lost: ...
- *               the same jobs also: synced-reads, acknowledged-on-disk
  */
 function briefLines(summary: NightlySummary): readonly string[] {
   const { failures, gone, coverage, jobs } = summary;
@@ -99,32 +106,39 @@ function briefLines(summary: NightlySummary): readonly string[] {
   lines.push(...namesLine("holds", `${plural(holding.length, "job")}: `, distinctNames(holding)));
   lines.push(...namesLine("skipped", "not exercised by any job: ", distinctNames(unexercisedChecks(jobs))));
   for (const sentence of remarksOn(summary)) lines.push(...marked("note", sentence));
+  const repairs = describeRepairs(summary);
+  if (repairs !== undefined) lines.push(...marked("note", `${repairs.sentence}.`));
   lines.push(...namesLine("skipped", "not covered yet: ", distinctNames(notCovered(coverage))));
   lines.push(...namesLine("gone", "", failureLabels(gone)));
 
-  const causes = causesOf(failures);
-  for (const cause of causes.slice(0, causesMax)) lines.push(...linesOfCause(cause));
-  // The remaining causes are only named, on one line for each outcome.
+  for (const failure of failures.slice(0, failuresMax)) {
+    lines.push(...linesOfFailure(failure));
+    if (failure === failures[0]) lines.push(...adviceLines(summary, failure));
+  }
+  // The remaining failures are only named, on one line for each outcome.
   for (const outcome of ["violated", "unknown", "known-defect"] as const) {
-    const remaining = causes.slice(causesMax).filter(({ verdict }) => verdict === outcome);
+    const remaining = failures.slice(failuresMax).filter(({ verdict }) => verdict === outcome);
     lines.push(...namesLine(verdictMarks[outcome], "also: ", failureLabels(remaining)));
   }
   return lines;
 }
 
-function linesOfCause(cause: FailureCause): readonly string[] {
-  // A cause has at least one group of failures. The first one serves as its example.
-  const { since, summary, baseline } = cause.groups[0]!;
-  const lines = [...marked(verdictMarks[cause.verdict], titleOf(cause, since))];
-  lines.push(...marked(noMark, summary, { linesMax: 2 }));
-  if (baseline !== undefined) lines.push(...marked(noMark, baseline, { linesMax: 1 }));
-  lines.push(...namesLine(noMark, "the same jobs also: ", distinctNames(cause.others)));
-  return lines;
+function linesOfFailure(failure: FailureGroup): readonly string[] {
+  const { verdict, summary, baseline } = failure;
+  const seen = describeFailure(failure);
+  return [
+    ...marked(verdictMarks[verdict], headingOf(failure)),
+    ...(seen === undefined ? [] : marked(noMark, seen, { linesMax: 2 })),
+    ...marked(noMark, summary, { linesMax: 2 }),
+    ...(baseline === undefined ? [] : marked(noMark, baseline, { linesMax: 1 })),
+  ];
 }
 
 /** The checks that were vacuous in every job that ran them. */
 function unexercisedChecks(jobs: NightlySummary["jobs"]): readonly string[] {
-  const exercised = new Set(jobs.flatMap(({ held, failed }) => [...held, ...failed.map(({ name }) => name)]));
+  const exercised = new Set(
+    jobs.flatMap(({ held, failed }) => [...held, ...failed.flatMap(({ title, checks }) => checks ?? title)]),
+  );
   return jobs.flatMap(({ vacuous }) => vacuous).filter((name) => !exercised.has(name));
 }
 
@@ -133,15 +147,15 @@ function distinctNames(all: Iterable<string>): readonly { name: string }[] {
 }
 
 function failureLabels(
-  failures: readonly Pick<FailureGroup, "property" | "where">[],
+  failures: readonly Pick<FailureGroup, "title" | "where">[],
 ): readonly { name: string }[] {
-  return failures.map(({ property, where }) => ({ name: `${property} (${where})` }));
+  return failures.map(({ title, where }) => ({ name: `${title} (${where})` }));
 }
 
-/** "synced-reads, lock on embedded: 2 jobs, since 2026-12-29". */
-function titleOf({ property, where, jobs, isNew }: FailureGroup | FailureCause, since: string): string {
+/** "lost write, lock on embedded: 2 jobs, since 2026-12-29". */
+function headingOf({ title, where, jobs, isNew, since }: FailureGroup): string {
   const age = isNew ? "new" : `since ${since.slice(0, "YYYY-MM-DD".length)}`;
-  return `${property}, ${where}: ${plural(jobs.length, "job")}, ${age}`;
+  return `${title}, ${where}: ${plural(jobs.length, "job")}, ${age}`;
 }
 
 /** The command of the shrunk run if there is one, or else that of the first job that failed. */

@@ -6,7 +6,7 @@ import { worst } from "../../../checkers/verdicts/verdict.ts";
 import { InputError } from "../../../model/index.ts";
 import type {
   AcceptedFailure,
-  FailedProperty,
+  JobFailure,
   JobResult,
   JobTopic,
   TriageReport,
@@ -20,7 +20,7 @@ const suggestedMs = 30 * 86_400_000;
 const text = z.string().min(1);
 const repairSchema = fields({ repair: text, issue: text.exactOptional() });
 const acceptedSchema = fields({
-  findings: z.array(text).min(1),
+  incident: z.string("expected the title of an incident, as the summary prints it").min(1),
   on: text.exactOptional(),
   in: text.exactOptional(),
   issue: text,
@@ -63,7 +63,7 @@ export class Triage {
   readonly #startedAt: string;
   readonly #current: readonly AcceptedFailure[];
   readonly #matched = new Set<AcceptedFailure>();
-  readonly #unaccepted: { readonly topic: JobTopic; readonly kind: string }[] = [];
+  readonly #unaccepted: { readonly topic: JobTopic; readonly title: string }[] = [];
 
   constructor(file: TriageFile, startedAt: string) {
     this.#file = file;
@@ -71,44 +71,51 @@ export class Triage {
     this.#current = file.accepted.filter(({ until }) => dayOf(Date.parse(startedAt)) <= until);
   }
 
-  /** A violated property whose findings are all accepted becomes a known defect, named after the issue. */
+  /** An accepted incident becomes a known defect, named after the issue. */
   apply(topic: JobTopic, result: JobResult): JobResult {
     if (!result.failed.some(({ verdict }) => verdict === "violated")) return result;
-    const properties = result.failed.map((property) => this.#applyTo(topic, property));
-    const failed = [...groupBy(properties, ({ name, verdict }) => `${name} ${verdict}`).values()].map(
+    const failures = result.failed.map((failure) => this.#applyTo(topic, failure));
+    const failed = [...groupBy(failures, ({ title, verdict }) => `${title} ${verdict}`).values()].map(
       ([first]) => first!,
     );
     return { ...result, failed, verdict: worst(failed.map(({ verdict }) => verdict)) };
   }
 
-  #applyTo(topic: JobTopic, property: FailedProperty): FailedProperty {
-    const { name, verdict, summary, findings = [name] } = property;
-    if (verdict !== "violated") return property;
-    const fitting = this.#current.filter(
-      (entry) => (entry.on ?? topic.where) === topic.where && (entry.in ?? topic.name) === topic.name,
+  #applyTo(topic: JobTopic, failure: JobFailure): JobFailure {
+    const { title, verdict, summary, checks = [] } = failure;
+    if (verdict !== "violated") return failure;
+    const entry = this.#current.find(
+      (each) =>
+        each.incident === title &&
+        (each.on ?? topic.where) === topic.where &&
+        (each.in ?? topic.name) === topic.name,
     );
-    const entries = findings.flatMap((kind) => {
-      const entry = fitting.find((each) => each.findings.includes(kind));
-      if (entry === undefined) this.#unaccepted.push({ topic, kind });
-      else this.#matched.add(entry);
-      return entry ?? [];
-    });
-    if (entries.length < findings.length) return property;
-    const { issue, until } = entries[0]!;
-    return { name: issue, verdict: "known-defect", summary: `Accepted until ${until}: ${summary}` };
+    if (entry === undefined) {
+      this.#unaccepted.push({ topic, title });
+      return failure;
+    }
+    this.#matched.add(entry);
+    const { issue, until } = entry;
+    return {
+      title: issue,
+      verdict: "known-defect",
+      summary: `Accepted until ${until}: ${title}: ${summary}`,
+      checks,
+    };
   }
 
   /** Call it after the last job. */
   report(): TriageReport {
     const { file, accepted } = this.#file;
-    const places = groupBy(this.#unaccepted, ({ topic }) => `${topic.name} ${topic.where}`);
-    const suggested = [...places.values()].map((group) => ({
-      findings: [...new Set(group.map(({ kind }) => kind))].sort(),
-      on: group[0]!.topic.where,
-      in: group[0]!.topic.name,
+    const entries = this.#unaccepted.map(({ topic, title }) => ({
+      incident: title,
+      on: topic.where,
+      // A bug of the servers has one title in all workloads.
+      ...(topic.kind !== "run" && { in: topic.name }),
       issue: "YOUR-ISSUE",
       until: dayOf(Date.parse(this.#startedAt) + suggestedMs),
     }));
+    const suggested = [...new Map(entries.map((entry) => [JSON.stringify(entry), entry])).values()];
     return {
       file,
       suggested,

@@ -3,8 +3,7 @@ import { describeFinding } from "../../../checkers/verdicts/sentences/index.ts";
 import type { KnownIssue } from "../../../model/defects/index.ts";
 import { describeEachOnce } from "../../../checkers/verdicts/known-issues.ts";
 import { describeTolerated } from "../../../checkers/verdicts/tolerances.ts";
-import { type Verdict, groupByCause } from "../../../checkers/verdicts/verdict.ts";
-import { fromTheWorst } from "../../text/headline.ts";
+import { type Verdict, fromTheWorst, isUntested } from "../../../checkers/verdicts/verdict.ts";
 import { Badge } from "./entry.tsx";
 import { formatCount } from "./format.ts";
 import { setParameters } from "./route.ts";
@@ -14,15 +13,11 @@ import { Messages } from "./messages.tsx";
 /** At least this many undecided properties with the same reason are shown in one line. */
 const alikeMin = 3;
 
-/**
- * The verdicts of a run or an exploration. Violations with the same cause appear below that cause, and
- * untested properties share one line at the end.
- */
+/** The verdicts of a run or an exploration. Untested properties share one line at the end. */
 export function VerdictSection({ verdicts }: { readonly verdicts: readonly Verdict[] }): ComponentChild {
-  // Each group has a `root` verdict, and the violations that have the same cause (`caused`).
-  const { groups, untested } = groupByCause(verdicts);
-  const roots = groups.map(({ root }) => root);
-  const alike = undecidedForOneReason(roots);
+  const untested = verdicts.filter(isUntested);
+  const tested = verdicts.filter((verdict) => !isUntested(verdict));
+  const alike = undecidedForOneReason(tested);
   // All verdicts share this function. It describes an issue in full only the first time, and later names it.
   const describe = describeEachOnce();
   return (
@@ -30,16 +25,8 @@ export function VerdictSection({ verdicts }: { readonly verdicts: readonly Verdi
       <h2>Verdicts</h2>
       {verdicts.length === 0 ? <p>Nothing has been checked yet.</p> : null}
       <Verdicts
-        verdicts={roots.filter((verdict) => !alike.includes(verdict))}
-        more={(root) => (
-          <>
-            <VerdictDetails verdict={root} describe={describe} />
-            <Consequences
-              caused={groups.find((group) => group.root === root)?.caused ?? []}
-              describe={describe}
-            />
-          </>
-        )}
+        verdicts={tested.filter((verdict) => !alike.includes(verdict))}
+        more={(verdict) => <VerdictDetails verdict={verdict} describe={describe} />}
       />
       <AlikeVerdicts verdicts={alike} />
       {untested.length === 0 ? null : (
@@ -73,25 +60,6 @@ function AlikeVerdicts({ verdicts }: { readonly verdicts: readonly Verdict[] }):
 }
 
 type Describe = (issue: KnownIssue) => string;
-
-function Consequences({
-  caused,
-  describe,
-}: {
-  readonly caused: readonly Verdict[];
-  readonly describe: Describe;
-}): ComponentChild {
-  if (caused.length === 0) return null;
-  return (
-    <details>
-      <summary>The same cause violates {caused.map(({ name }) => name).join(", ")}.</summary>
-      <Verdicts
-        verdicts={caused}
-        more={(verdict) => <VerdictDetails verdict={verdict} describe={describe} />}
-      />
-    </details>
-  );
-}
 
 function VerdictDetails({
   verdict,

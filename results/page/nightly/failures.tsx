@@ -1,8 +1,7 @@
 import type { ComponentChild } from "preact";
 import { plural } from "../../../model/plural.ts";
-import { causesOf, type FailureCause } from "../../nightly/failures.ts";
-import { triageAdvice } from "../../nightly/summary-words.ts";
-import type { FailureGroup } from "../../nightly/summary.ts";
+import { describeFailure, triageAdvice } from "../../nightly/summary-words.ts";
+import type { FailureGroup, NightlySummary } from "../../nightly/summary.ts";
 import { CommandLine } from "../common/command.tsx";
 import type { Listing } from "../common/data.ts";
 import { Badge } from "../common/entry.tsx";
@@ -11,50 +10,36 @@ import { Data } from "../common/text.tsx";
 import { JobLinks } from "./jobs.tsx";
 import type { ShownNightlyRun } from "./nightly.ts";
 
-/** One entry for each cause, the worst first; and what is gone since the nightly run before. */
-export function Causes({
+/** One entry for each incident or other failure, the worst first; and what is gone since the nightly run before. */
+export function Failures({
   nightlyRun: { failures, gone, comparedWith, summary },
   listing,
 }: {
   readonly nightlyRun: ShownNightlyRun;
   readonly listing: Listing;
 }): ComponentChild {
-  const causes = causesOf(failures);
-  // The other causes are known defects that are only reported. A nightly run in progress has no summary yet,
-  // so every cause counts as failing.
-  const failing = causes.filter(
-    ({ verdict }) => verdict !== "known-defect" || summary?.knownDefects !== "report",
-  ).length;
-  const advice = summary === null ? undefined : triageAdvice(summary);
   return (
-    <section id="causes">
+    <section id="failures">
       <h2>
-        {titleOf(failing, causes.length - failing)}{" "}
+        {headingOf(failures)}{" "}
         <span class="note">
           {comparedWith === null
             ? "no earlier nightly run to compare with"
             : `compared with the nightly run of ${comparedWith.slice(0, 10)}`}
         </span>
       </h2>
-      {causes.map((cause) => (
-        <CauseEntry
-          key={cause.groups[0]!.key}
-          cause={cause}
+      {failures.map((failure) => (
+        <FailureEntry
+          key={`${failure.verdict} ${failure.key}`}
+          failure={failure}
+          nightlyRun={summary}
           listing={listing}
           isCompared={comparedWith !== null}
         />
       ))}
-      {advice === undefined ? null : (
-        <div>
-          <p class="note">
-            <Data text={advice.sentence} max={600} isSentence />
-          </p>
-          <CommandLine command={advice.entries} />
-        </div>
-      )}
-      {gone.map(({ key, property, where, since }) => (
+      {gone.map(({ key, title, where, since }) => (
         <p key={key} class="failure">
-          <span class="badge holds">gone</span> <Data text={`${property}, ${where}`} />{" "}
+          <span class="badge holds">gone</span> <Data text={`${title}, ${where}`} />{" "}
           <span class="note">seen since {moment(since)}</span>
         </p>
       ))}
@@ -62,30 +47,37 @@ export function Causes({
   );
 }
 
-function titleOf(failing: number, known: number): string {
-  const defects = plural(known, "known defect");
-  if (failing === 0) return known === 0 ? "Nothing has failed" : `${defects}, and nothing else`;
-  return `What failed: ${plural(failing, "cause")}${known === 0 ? "" : `, besides ${defects}`}`;
+/** "What failed: 2 incidents, 1 known defect". */
+function headingOf(failures: readonly FailureGroup[]): string {
+  const nouns = { violated: "incident", unknown: "undecided check", "known-defect": "known defect" };
+  const counts = Object.entries(nouns).flatMap(([outcome, noun]) => {
+    const count = failures.filter(({ verdict }) => verdict === outcome).length;
+    return count === 0 ? [] : [plural(count, noun)];
+  });
+  if (counts.length === 0) return "Nothing has failed";
+  const isAllKnown = failures.every(({ verdict }) => verdict === "known-defect");
+  return isAllKnown ? `${counts[0]}, and nothing else` : `What failed: ${counts.join(", ")}`;
 }
 
-interface CauseProps {
-  readonly cause: FailureCause;
+interface FailureProps {
+  readonly failure: FailureGroup;
+  /** Null while the nightly run continues. */
+  readonly nightlyRun: NightlySummary | null;
   readonly listing: Listing;
   readonly isCompared: boolean;
 }
 
-function CauseEntry(props: CauseProps): ComponentChild {
-  const { listing, cause } = props;
-  const { groups, jobs, where, others } = cause;
-  // A cause has at least one group: its failures in one place. The first one speaks for all. `baseline` says
-  // what a stock release did, and `shrunk` is the command of a smaller run that fails in the same way.
-  const { verdict, summary, meaning, baseline, shrunk } = groups[0]!;
-  const command = shrunk ?? jobs[0]?.command ?? "";
+function FailureEntry(props: FailureProps): ComponentChild {
+  const { listing, failure, nightlyRun } = props;
+  // `baseline` says what a stock release did, and `shrunk` is the command of a smaller run with this incident.
+  const { jobs, where, verdict, summary, meaning, baseline, shrunk } = failure;
+  const seen = describeFailure(failure);
+  const advice = nightlyRun === null ? undefined : triageAdvice(nightlyRun, failure);
   return (
     <div class="failure">
-      <CauseHead {...props} />
+      <FailureHead {...props} />
       <p class="note">
-        <Data text={where} />
+        <Data text={seen === undefined ? where : `${where}: ${seen}`} max={600} />
       </p>
       <p class={verdict === "violated" ? "what" : ""}>
         <Data text={summary} max={400} isSentence />
@@ -100,28 +92,30 @@ function CauseEntry(props: CauseProps): ComponentChild {
           <Data text={baseline} max={600} isSentence />
         </p>
       )}
-      {others.length === 0 ? null : (
-        <p class="note">
-          Some of these jobs also fail <Data text={others.join(", ")} />.
-        </p>
-      )}
-      {verdict === "violated" ? <CommandLine command={command} /> : null}
+      {verdict === "violated" ? <CommandLine command={shrunk ?? jobs[0]?.command ?? ""} /> : null}
       <details>
         <summary>
           {shrunk === undefined
             ? "Every job, with its command"
             : "The command above is shrunk. The original jobs"}
         </summary>
-        {groups.map((group) => (
-          <Commands key={group.key} group={group} listing={listing} />
-        ))}
+        <Commands failure={failure} listing={listing} />
       </details>
+      {advice === undefined ? null : (
+        <details>
+          <summary>Accept it</summary>
+          <p class="note">
+            <Data text={advice.sentence} max={600} isSentence />
+          </p>
+          <CommandLine command={advice.entries} />
+        </details>
+      )}
     </div>
   );
 }
 
-function CauseHead({ cause: { groups, jobs, isNew }, listing, isCompared }: CauseProps): ComponentChild {
-  const { verdict, property, since } = groups[0]!;
+function FailureHead({ failure, listing, isCompared }: FailureProps): ComponentChild {
+  const { verdict, title, since, jobs, isNew } = failure;
   const [first] = jobs;
   const faults = [...new Set(jobs.map((job) => job.faults).filter((each) => each !== ""))];
 
@@ -131,7 +125,7 @@ function CauseHead({ cause: { groups, jobs, isNew }, listing, isCompared }: Caus
       <Badge outcome={verdict} />
       {isNew && isCompared ? <span class="badge new">new</span> : null}
       <b>
-        <Data text={property} />
+        <Data text={title} />
       </b>
       <span class="note">
         <Data
@@ -139,27 +133,24 @@ function CauseHead({ cause: { groups, jobs, isNew }, listing, isCompared }: Caus
         />
         {isNew ? "" : `, since ${since.slice(0, 10)}`}
       </span>
-      <span class="links">{first === undefined ? null : <JobLinks job={first} listing={listing} />}</span>
+      <span class="links">
+        {first === undefined ? null : <JobLinks job={first} listing={listing} incident={title} />}
+      </span>
     </div>
   );
 }
 
 function Commands({
-  group: { where, summary, jobs },
+  failure: { title, jobs },
   listing,
-}: {
-  readonly group: FailureGroup;
-  readonly listing: Listing;
-}): ComponentChild {
+}: Pick<FailureProps, "failure" | "listing">): ComponentChild {
   return (
     <ul class="commands">
-      <li>
-        <Data text={`${where}: ${summary}`} max={600} isSentence />
-      </li>
       {jobs.map((job) => (
         <li key={job.id}>
           <span>
-            {job.seed === null ? "" : `seed ${job.seed}`} <JobLinks job={job} listing={listing} />
+            {job.seed === null ? "" : `seed ${job.seed}`}{" "}
+            <JobLinks job={job} listing={listing} incident={title} />
           </span>
           <code>
             <Data text={job.command} max={1000} />

@@ -1,6 +1,6 @@
 import type { ComponentChild } from "preact";
 import { plural } from "../../../model/plural.ts";
-import { countsOf, notCovered, remarksOn } from "../../nightly/summary-words.ts";
+import { countsOf, describeRepairs, notCovered, remarksOn } from "../../nightly/summary-words.ts";
 import type { NightlyCoverage } from "../../nightly/summary.ts";
 import { CommandLine } from "../common/command.tsx";
 import type { Listing } from "../common/data.ts";
@@ -10,7 +10,7 @@ import { Tabs } from "../common/tabs.tsx";
 import { Data } from "../common/text.tsx";
 import type { ViewProps } from "../common/view.ts";
 import { Coverage } from "./coverage.tsx";
-import { Causes } from "./failures.tsx";
+import { Failures } from "./failures.tsx";
 import { Jobs } from "./jobs.tsx";
 import { Matrices } from "./matrix.tsx";
 import "./nightly.css";
@@ -89,6 +89,8 @@ function Details(props: TabProps): ComponentChild {
 function Overview({ listing, parameters, nightlyRun }: TabProps): ComponentChild {
   const { jobs, summary } = nightlyRun;
   const running = jobs.filter(({ state }) => state === "running");
+  const ended = summary ?? { jobs: jobs.flatMap(({ result }) => result ?? []) };
+  const repairs = describeRepairs(ended);
 
   return (
     <div class="nightly-overview">
@@ -102,12 +104,18 @@ function Overview({ listing, parameters, nightlyRun }: TabProps): ComponentChild
             <Jobs jobs={running} listing={listing} />
           </section>
         )}
-        {remarksOn(summary ?? { jobs: jobs.flatMap(({ result }) => result ?? []) }).map((sentence) => (
+        <Failures nightlyRun={nightlyRun} listing={listing} />
+        {remarksOn(ended).map((sentence) => (
           <p key={sentence}>
             <Data text={sentence} max={600} isSentence />
           </p>
         ))}
-        <Causes nightlyRun={nightlyRun} listing={listing} />
+        {repairs === undefined ? null : (
+          <details>
+            <summary>{repairs.sentence}</summary>
+            <Data text={repairs.names} max={2000} />
+          </details>
+        )}
         {summary === null ? null : <NotCovered coverage={summary.coverage} />}
       </div>
     </div>

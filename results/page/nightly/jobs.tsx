@@ -85,10 +85,13 @@ export function JobLinks({
   job: { id, directory },
   listing: { entry, inner, files },
   showsLog = false,
+  incident,
 }: {
   readonly job: { readonly id: string; readonly directory: string | null };
   readonly listing: Listing;
   readonly showsLog?: boolean;
+  /** The title of the incident at which the run opens. By default, its first. */
+  readonly incident?: string;
 }): ComponentChild {
   // `inner` has the runs within this nightly run. A running job has no `directory` yet, so its run is found
   // below the job's folder. A finished job whose directory is missing has had it deleted.
@@ -100,7 +103,11 @@ export function JobLinks({
   const log = files.find(({ path }) => path === `logs/${id}.log`);
   return (
     <>
-      {run === undefined ? null : <EntryLink entry={run}>report</EntryLink>}
+      {run === undefined ? null : (
+        <EntryLink entry={run} parameters={incident === undefined ? {} : { incident }}>
+          report
+        </EntryLink>
+      )}
       {run === undefined && directory !== null ? <span class="note">deleted</span> : null}{" "}
       {!showsLog || log === undefined ? null : (
         <FileLink id={entry.id} path={log.path}>

@@ -1,5 +1,5 @@
 import type { ComponentChild } from "preact";
-import { fromTheWorst } from "../../text/headline.ts";
+import { fromTheWorst } from "../../../checkers/verdicts/verdict.ts";
 import { formatCount, size } from "../common/format.ts";
 import { Problem } from "../common/problem.tsx";
 import { Tabs } from "../common/tabs.tsx";

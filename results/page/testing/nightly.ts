@@ -54,7 +54,7 @@ export function beginNightlyRun(store: string, startedAt: string): WrittenNightl
     expectedMs: 60_000,
   }));
   const plan: PlannedNightlyRun = {
-    formatVersion: 2,
+    formatVersion: 3,
     zabcheck: "0.1.0",
     name: "release",
     seed: 3,
@@ -75,7 +75,7 @@ export function beginNightlyRun(store: string, startedAt: string): WrittenNightl
       const run = `runs/${job}/register/20260101T000000Z-7`;
       mkdirSync(join(directory, run), { recursive: true });
       writeFileSync(join(directory, run, "manifest.json"), JSON.stringify(manifestFor({ outcome: verdict })));
-      const failed = verdict === "holds" ? [] : [{ name: "session-order", verdict, summary }];
+      const failed = verdict === "holds" ? [] : [{ title: "session-order", verdict, summary }];
       const result: JobResult = {
         status: "done",
         verdict,
@@ -97,7 +97,7 @@ export function beginNightlyRun(store: string, startedAt: string): WrittenNightl
       const failures = failuresOf(jobs, results, startedAt, before ? [before] : [], "finished");
       const summary: NightlySummary = {
         format: "zabcheck-nightly-summary",
-        formatVersion: 2,
+        formatVersion: 3,
         zabcheck: "0.1.0",
         plan: "release",
         seed: 3,

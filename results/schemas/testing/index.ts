@@ -1,14 +1,14 @@
 import { z } from "zod";
 import { nightlySummarySchema } from "../../nightly/summary.ts";
 import { runEvidenceSchema } from "../run-evidence.ts";
-import { outcomeSchema, verdictSchema, observationsSchema } from "../verdict.ts";
+import { incidentsSchema, outcomeSchema, verdictSchema, observationsSchema } from "../verdict.ts";
 
 /**
  * The objects that `--json` prints, one for each command. They are stable: fields may be added, but not
  * changed.
  */
 
-const common = { verdict: outcomeSchema, checks: z.array(verdictSchema) };
+const common = { verdict: outcomeSchema, checks: z.array(verdictSchema), incidents: incidentsSchema };
 
 const sentences = z.array(z.string());
 
@@ -142,6 +142,10 @@ export const replayOutput: z.ZodType = z.union([
       sameHistory: z.boolean().nullable().describe("null for real servers"),
       commonEvents: z.int().nonnegative().nullable(),
       changed: z.array(z.string()).describe("verdicts that have changed"),
+      sameIncident: z
+        .boolean()
+        .nullable()
+        .describe("true if the first incident has returned; null if there was none"),
       detail: z.string(),
     }),
   }),
@@ -161,7 +165,7 @@ export const shrinkOutput: z.ZodType = z.object({
   ...common,
   shrink: z.object({
     of: z.string().describe("the directory of the run that was shrunk"),
-    property: z.string().describe("the verdict that is violated in both"),
+    incident: z.string().describe("the title of the incident that both runs have"),
     runs: z.int().nonnegative(),
     ending: z.enum(["nothing smaller fails", "the time is up", "ended early", "it did not fail again"]),
     before: runSize,

@@ -1,6 +1,6 @@
 import { diskViolationsOf, type Verdict } from "../../../../checkers/verdicts/verdict.ts";
 import type { Event } from "../../../../model/history/index.ts";
-import { fromTheWorst } from "../../../text/headline.ts";
+import { fromTheWorst } from "../../../../checkers/verdicts/verdict.ts";
 import type { History } from "../history/history.ts";
 import type { Focus, Period } from "../timeline/time-window.ts";
 import { firstResponseTime } from "../history/zxid-times.ts";

@@ -1,5 +1,5 @@
 import type { ComponentChild } from "preact";
-import { type Verdict, groupByCause } from "../../../../checkers/verdicts/verdict.ts";
+import { type Verdict, isUntested } from "../../../../checkers/verdicts/verdict.ts";
 import type { RunManifest } from "../../../store/manifest.ts";
 import { workSentence } from "../../../text/run-words.ts";
 import { Data } from "../../common/text.tsx";
@@ -14,7 +14,7 @@ interface TestedProps {
 
 /** What a run did, what it tested, and what it did not test. */
 export function Tested({ verdicts, manifest, notes }: TestedProps): ComponentChild {
-  const { untested } = groupByCause(verdicts);
+  const untested = verdicts.filter(isUntested);
   const namesWith = (outcome: string): string =>
     verdicts
       .filter((verdict) => verdict.verdict === outcome && !untested.includes(verdict))

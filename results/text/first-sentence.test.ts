@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import type { Verdict } from "../../checkers/index.ts";
-import { explorationHeadline, headlineOf } from "./headline.ts";
+import { explorationHeadline, headlineOf } from "./first-sentence.ts";
 
 const holds: Verdict = { name: "session-order", verdict: "holds", detail: "5 pairs" };
 const unknown: Verdict = { name: "recovery", verdict: "unknown", detail: "no fault was applied" };

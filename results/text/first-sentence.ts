@@ -1,31 +1,20 @@
-import { byWeight, type Verdict } from "../../checkers/verdicts/verdict.ts";
+import { describeIncident, incidentsOf, isBareVerdict } from "../../checkers/verdicts/incidents/index.ts";
+import { type Verdict, fromTheWorst } from "../../checkers/verdicts/verdict.ts";
 
-/** The worst first, new findings before known defects, and causes before their consequences. */
-export function fromTheWorst(verdicts: readonly Verdict[]): readonly Verdict[] {
-  const causes = new Set(verdicts.map(({ sameCauseAs }) => sameCauseAs));
-  const weight = ({ verdict }: Verdict): number => byWeight.indexOf(verdict);
-  const isKnown = ({ causedBy, isUnchecked }: Verdict): number =>
-    Number((causedBy ?? isUnchecked) !== undefined);
-  const isCause = ({ name }: Verdict): number => Number(causes.has(name));
-  return verdicts.toSorted(
-    (a, b) => weight(a) - weight(b) || isKnown(a) - isKnown(b) || isCause(b) - isCause(a),
-  );
-}
-
-/** The verdict that a reader should see first; undefined if there are none. */
-export function gravest(verdicts: readonly Verdict[]): Verdict | undefined {
-  return fromTheWorst(verdicts)[0];
-}
-
-/** One sentence that says what happened, for the head of a page or a ticket. */
+/** One sentence that says what happened, for the head of a page or a ticket. It names the first incident. */
 export function headlineOf(verdicts: readonly Verdict[]): string {
-  const worst = gravest(verdicts);
+  const [incident] = incidentsOf(verdicts);
+  if (incident !== undefined) {
+    const seen = isBareVerdict(incident) ? incident.summary : `${describeIncident(incident)}.`;
+    if (incident.verdict === "violated") return isBareVerdict(incident) ? seen : capitalized(seen);
+    return `The servers showed ${isBareVerdict(incident) ? "a known defect:" : "the known defect"} ${seen}`;
+  }
+  const [worst] = fromTheWorst(verdicts);
   if (worst === undefined) return "Nothing has been checked yet.";
   switch (worst.verdict) {
     case "violated":
-      return worst.violation?.summary ?? worst.detail;
     case "known-defect":
-      return `No guarantee was violated, but the servers showed a known defect: ${worst.detail}`;
+      return worst.violation?.summary ?? worst.detail;
     case "unknown":
       return `Inconclusive${worst.name === "run-coverage" ? "" : ` (${worst.name})`}: ${worst.detail}`;
     case "holds": {
@@ -41,7 +30,7 @@ export function headlineOf(verdicts: readonly Verdict[]): string {
  * One sentence that says what an exploration found. If it shows a witness, its only verdict is about that.
  */
 export function explorationHeadline(verdicts: readonly Verdict[], showsWitness: boolean = false): string {
-  const worst = gravest(verdicts);
+  const [worst] = fromTheWorst(verdicts);
   if (showsWitness && worst !== undefined)
     return `This path shows ${worst.name}. ${worst.meaning ?? ""}`.trim();
   const tested = verdicts.filter(({ vacuous }) => vacuous !== true).length;
@@ -50,4 +39,8 @@ export function explorationHeadline(verdicts: readonly Verdict[], showsWitness: 
   }
   const expected = worst?.verdict === "violated" ? worst.meaning : undefined;
   return expected === undefined ? headlineOf(verdicts) : `${headlineOf(verdicts)}. Expected: ${expected}`;
+}
+
+function capitalized(sentence: string): string {
+  return sentence.charAt(0).toUpperCase() + sentence.slice(1);
 }
