@@ -2,6 +2,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { incidentsOf } from "../../checkers/verdicts/incidents/index.ts";
 import { type Verdict, attribute } from "../../checkers/index.ts";
 import { logRecord } from "../../clusters/index.ts";
 import { logFile } from "../../clusters/protocol/disk/testing/index.ts";
@@ -77,10 +78,12 @@ test("reports missing transactions with their consequences", () => {
   for (const server of voters.slice(1)) put(server, logFile(transactions));
   put("s1", logFile([transactions[0]!, transactions[3]!]));
   const verdicts = analyzeDisks({ folder, events, voters });
-  expect(verdicts.map(({ name, sameCauseAs }) => [name, sameCauseAs])).toEqual([
-    ["prefixes-agree", "nothing-missing"],
-    ["nothing-missing", undefined],
-    ["acknowledged-on-disk", "nothing-missing"],
+  expect(incidentsOf(verdicts)).toMatchObject([
+    {
+      title: "hole in log",
+      servers: ["s1"],
+      checks: ["nothing-missing", "prefixes-agree", "acknowledged-on-disk"],
+    },
   ]);
   expect(verdicts[1]?.findings).toMatchObject([
     { blame: { all: ["s1"] }, zxid: 0x1_0000_0002, lastZxid: 0x1_0000_0003 },

@@ -2,6 +2,7 @@ import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, wri
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, expect, test, vi } from "vitest";
+import { incidentsOf } from "../../checkers/index.ts";
 import { largeTest } from "../../model/testing/index.ts";
 import { findRun, readManifest, readRunManifest } from "../../results/index.ts";
 import { shrinkOutput } from "../../results/schemas/testing/index.ts";
@@ -86,15 +87,15 @@ function endAfterTrials(count: number): void {
   });
 }
 
-largeTest("accepts another violated property, and refuses one that holds", async () => {
-  const violated = readManifest(original).verdicts.filter(({ verdict }) => verdict === "violated");
-  const last = violated.at(-1)?.name ?? "";
-  expect(violated.length).toBeGreaterThan(1);
+largeTest("accepts a later incident, and refuses one that the run does not have", async () => {
+  const incidents = incidentsOf(readManifest(original).verdicts);
+  const last = incidents.at(-1)?.title ?? "";
+  expect(incidents.length).toBeGreaterThan(1);
   endAfterTrials(1);
-  expect(await zabcheck("shrink", original, "--property", last)).toBe(1);
-  expect(stdout).toContain(`${last} still fails`);
-  expect(await zabcheck("shrink", original, "--property", "recovery")).toBe(64);
-  expect(stderr).toMatch(/'recovery' did not fail in it \(.*there are: /);
+  expect(await zabcheck("shrink", original, "--incident", last)).toBe(1);
+  expect(stdout).toContain(`it still has the incident '${last}'`);
+  expect(await zabcheck("shrink", original, "--incident", "recovery")).toBe(64);
+  expect(stderr).toMatch(/has no incident 'recovery' \(.*there are: /);
 });
 
 test("Ctrl-C keeps the smallest run so far", async () => {

@@ -18,7 +18,8 @@ const namesColumns = 40;
 
 /**
  * Verdicts in a few lines: what holds, what was not tested or not decided, and last the incidents.
- * `evidence` gives further lines for the first one. It gets a verdict if that has only this incident. Every property is named or counted:
+ * `evidence` gives further lines for the first one. It gets a verdict if that has only this incident.
+ * Every property is named or counted:
  *
  *     holds     NAME, NAME and 4 more
  *     skipped   not exercised: NAME

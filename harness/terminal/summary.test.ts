@@ -92,12 +92,12 @@ test("few lines still say what was not tested, not decided, or checked only in p
   ]);
 });
 
-test("of several violations, the cause is told, last, and the others are named", () => {
-  const broken = (name: string): Verdict => ({
+test("of several violations, the earliest is told, last, and the others are named", () => {
+  const broken = (name: string, time: number): Verdict => ({
     ...{ name, verdict: "violated", detail: "broken", meaning: "Nothing is lost." },
-    violation: { summary: "1:2 is gone", events: [] },
+    violation: { summary: "1:2 is gone", events: [], time },
   });
-  const verdicts = [{ ...broken("effect"), sameCauseAs: "cause" }, broken("cause"), ...holding, ...open];
+  const verdicts = [broken("effect", 2e9), broken("cause", 1e9), ...holding, ...open];
   expect(briefVerdictLines(verdicts).slice(1)).toEqual([
     "skipped   not exercised: multi",
     "unknown   search  the time ran out",

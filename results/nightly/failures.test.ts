@@ -1,62 +1,91 @@
 import { expect, it } from "vitest";
-import { causesOf } from "./failures.ts";
-import type { FailureGroup } from "./summary.ts";
+import { failuresOf, goneSince } from "./failures.ts";
+import type { PlannedJob } from "./journal.ts";
+import type { FailureGroup, JobFailure, JobResult, NightlySummary } from "./summary.ts";
 
-function failure(
-  property: string,
-  where: string,
-  ids: string,
-  more: Partial<FailureGroup> = {},
-): FailureGroup {
-  const jobs = ids.split(" ").map((id) => ({ id, faults: "", seed: 1, directory: null, command: "" }));
-  const [workload = "", ensemble] = where.split(" on ");
-  return {
-    key: property + where,
-    property,
-    where,
-    ...(ensemble === undefined ? {} : { run: { workload, ensemble } }),
-    verdict: "violated",
-    summary: "",
-    since: "",
-    isNew: true,
-    jobs,
-    ...more,
-  };
+const incident = (title: string, more: Partial<JobFailure> = {}): JobFailure => ({
+  title,
+  verdict: "violated",
+  summary: "",
+  ...more,
+});
+
+type Failed = { readonly [place: string]: readonly JobFailure[] };
+
+/** One job for each "WORKLOAD on SERVERS". */
+function jobsWith(failedByPlace: Failed): [readonly PlannedJob[], ReadonlyMap<string, JobResult>] {
+  const jobs = Object.keys(failedByPlace).map((id): PlannedJob => {
+    const [name = "", where = ""] = id.split(" on ");
+    return {
+      id,
+      expectedMs: 1,
+      topic: { kind: where === "model" ? "exploration" : "run", name, where, faults: "", seed: 1 },
+    };
+  });
+  const results = Object.entries(failedByPlace).map(([id, failed]) => {
+    const result = {
+      status: "done",
+      verdict: failed[0]?.verdict ?? "holds",
+      directory: null,
+      command: "",
+      failed,
+    };
+    return [id, result as JobResult] as const;
+  });
+  return [jobs, new Map(results)];
 }
 
-it("makes one cause of all that fails in the same jobs, in whichever workload", () => {
-  const failures = [
-    failure("watches", "register on embedded", "a"),
-    failure("on-disk", "register on embedded", "a"),
-    failure("on-disk", "lock on embedded", "b"),
-    failure("progress", "queue on embedded", "c"),
-  ];
-  expect(causesOf(failures)).toMatchObject([
-    { where: "register, lock on embedded", others: ["watches"] },
-    { where: "queue on embedded", others: [] },
+function failures(failed: Failed, ...earlier: NightlySummary[]): readonly FailureGroup[] {
+  return failuresOf(...jobsWith(failed), "today", earlier, "finished");
+}
+
+const nightlyRun = (failed: Failed): NightlySummary => ({ failures: failures(failed) }) as NightlySummary;
+
+it("has one entry for each title, even if the same jobs have several", () => {
+  const found = failures({
+    "register on embedded": [incident("wrong cversion"), incident("server down")],
+    "lock on embedded": [incident("wrong cversion")],
+  });
+  expect(found).toMatchObject([
+    { title: "wrong cversion", where: "register, lock on embedded", jobs: { length: 2 } },
+    { title: "server down", where: "register on embedded" },
   ]);
 });
 
-it("hides neither a new failure behind an old one, nor one known defect behind another", () => {
-  const known = { verdict: "known-defect" } as const;
-  const failures = [
-    failure("on-disk", "lock on embedded", "a b", { isNew: false }),
-    failure("watches", "lock on embedded", "a"),
-    failure("ZOOKEEPER-4394", "zookeeper 3.8.6", "a b", known),
-    failure("ZOOKEEPER-4712", "zookeeper 3.8.6", "a", known),
-  ];
-  expect(causesOf(failures).map(({ groups }) => groups[0]?.property)).toEqual([
-    "watches",
-    "on-disk",
-    "ZOOKEEPER-4394",
-    "ZOOKEEPER-4712",
+it("keeps the properties of two models apart", () => {
+  expect(
+    failures({ "zab on model": [incident("Agreement")], "lock on model": [incident("Agreement")] }),
+  ).toHaveLength(2);
+});
+
+it("calls an incident a possible consequence only if it is one in every job", () => {
+  const later = [incident("wrong cversion"), incident("herd", { mayFollow: "wrong cversion" })];
+  expect(failures({ "lock on embedded": later })[1]?.mayFollow).toBe("wrong cversion");
+  const [, herd] = failures({ "lock on embedded": later, "queue on embedded": [incident("herd")] });
+  expect(herd).toMatchObject({ title: "herd", jobs: [{ id: "queue on embedded" }, {}] });
+  expect(herd?.mayFollow).toBeUndefined();
+});
+
+it("an incident is new with another title or on other servers, but not in another workload", () => {
+  const before = nightlyRun({ "lock on 3.9.6": [incident("wrong cversion")] });
+  const found = failures({ "api on 3.9.6": [incident("wrong cversion"), incident("wrong mtime")] }, before);
+  expect(found).toMatchObject([
+    { title: "wrong mtime", isNew: true },
+    { title: "wrong cversion", isNew: false },
   ]);
+  expect(failures({ "lock on 3.10.0": [incident("wrong cversion")] }, before)[0]?.isNew).toBe(true);
+});
+
+it("an incident is gone only after a search in all its places", () => {
+  const before = nightlyRun({ "lock on 3.9.6": [incident("herd")], "api on 3.9.6": [incident("herd")] });
+  expect(goneSince(before, [], ...jobsWith({ "lock on 3.9.6": [] }))).toEqual([]);
+  expect(goneSince(before, [], ...jobsWith({ "lock on 3.9.6": [], "api on 3.9.6": [] }))).toHaveLength(1);
 });
 
 it("puts what is undecided before a known defect, because that is why the nightly run failed", () => {
-  const failures = [
-    failure("ZOOKEEPER-4882", "zookeeper 3.9.6", "a b", { verdict: "known-defect" }),
-    failure("server-logs", "lock on zookeeper 3.9.6", "c", { verdict: "unknown" }),
-  ];
-  expect(causesOf(failures)[0]?.groups[0]?.property).toBe("server-logs");
+  const found = failures({
+    "api on 3.9.6": [incident("ZOOKEEPER-4882", { verdict: "known-defect" })],
+    "lock on 3.9.6": [incident("server-logs", { verdict: "unknown" })],
+  });
+  expect(found[0]?.title).toBe("server-logs");
 });

@@ -60,7 +60,7 @@ function failuresOfJob(result: JobResult, ending: NightlyEnding): readonly JobFa
   return [...failed, { title: status, verdict: "unknown", summary: describeStatus(result) }];
 }
 
-/** One bug of the servers shows in many workloads. But two models share only the names of their properties. */
+/** One bug of the servers shows in many workloads. Two models share only names. */
 function keyOf({ failure, job: { topic } }: Occurrence): string {
   return topic.kind === "run" ? failure.title : `${failure.title} | ${topic.name}`;
 }

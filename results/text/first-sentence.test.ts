@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
 import type { Verdict } from "../../checkers/index.ts";
+import type { Finding } from "../../model/index.ts";
 import { explorationHeadline, headlineOf } from "./first-sentence.ts";
 
 const holds: Verdict = { name: "session-order", verdict: "holds", detail: "5 pairs" };
@@ -24,14 +25,18 @@ it("counts only properties that were tested", () => {
   expect(headlineOf([])).toBe("Nothing has been checked yet.");
 });
 
-it("begins with the cause, not with its consequences", () => {
-  const caused: Verdict = {
-    ...violated,
-    name: "reads-from-snapshot",
-    violation: { summary: "an old value was read", events: [] },
-    sameCauseAs: "acknowledged-writes",
-  };
-  expect(headlineOf([caused, violated])).toBe("1 acknowledged write was lost");
+it("names the incident that began first, without a line of a log", () => {
+  const logged = (timeNs: number, quote: string): Finding => ({
+    ...{ kind: "unknown-error", severity: "anomaly", blame: { all: ["s2"] }, events: [], timeNs },
+    details: { server: "s2", count: 1, quote },
+  });
+  const findings = [
+    logged(9e9, "java.io.EOFException at FileHeader.deserialize"),
+    logged(2.5e9, "java.lang.NullPointerException: node 7 is null at DataTree.getACL, ZKDatabase.getACL"),
+  ];
+  expect(headlineOf([{ ...violated, findings }])).toBe(
+    "NullPointerException in DataTree.getACL: first seen at 2.5 s, in the logs of s2.",
+  );
 });
 
 it("says what an exploration found, and what was expected", () => {

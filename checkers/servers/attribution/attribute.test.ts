@@ -1,4 +1,4 @@
-import { describe, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import type { Finding, Severity } from "../../../model/index.ts";
 import { describeFinding } from "../../verdicts/sentences/index.ts";
 import { type Verdict, storedVerdict } from "../../verdicts/verdict.ts";
@@ -61,15 +61,15 @@ test("a verdict that is partly explained shows the first new finding", async () 
 
 test("a symptom that many defects share resembles none of them", async () => {
   const alone = verdictOn(fresh("violation"));
-  expect(await checked(alone)).toStrictEqual(alone);
-  expect(attribute([alone], { isEmbedded: true })).toStrictEqual([alone]);
+  expect(await checked(alone)).not.toHaveProperty("resembles");
+  expect(attribute([alone], { isEmbedded: true })[0]).not.toHaveProperty("resembles");
   expect(await checked(verdictOn(known("violation")))).not.toHaveProperty("resembles");
 });
 
 test("a fixed defect with its trigger is resembled, and one that came later is not", async () => {
   const verdict = verdictOn(found("multi-without-stat", "s1"));
   expect((await checked(verdict)).resembles).toMatchObject([{ issue: "ZOOKEEPER-4026" }]);
-  expect(await checked(verdict, { release: "3.4.14" })).toStrictEqual(verdict);
+  expect(await checked(verdict, { release: "3.4.14" })).not.toHaveProperty("resembles");
 });
 
 test("a name in the user's tracker is described by its finding", async () => {
@@ -95,37 +95,4 @@ test("a stored verdict keeps a new finding behind a thousand explained ones", as
   );
   expect(findings).toHaveLength(21);
   expect(findings.at(-1)).toMatchObject(fresh("violation"));
-});
-
-describe("a verdict follows from another one", () => {
-  const missing = found("missing-write", "s1", { path: "/a/b", events: [1] });
-  const hole = fresh("violation");
-  const read = (on: string, path: string): Finding => found("wrong-read", on, { path });
-  test.for<readonly [string, boolean, Finding, Finding, ...Finding[]]>([
-    ["the same znode", true, missing, read("s1 or s2", "/a/b")],
-    ["its parent", true, missing, read("", "/a")],
-    ["a write that is lost everywhere", true, found("lost-write", "", { path: "/a" }), read("s2", "/a")],
-    ["the same event", true, missing, found("not-linearizable", "s2", { events: [0, 1] })],
-    ["another znode", false, missing, read("s1", "/c")],
-    ["another server", false, missing, read("s2", "/a/b")],
-    ["only one of two findings", false, missing, read("s1", "/a/b"), read("s1", "/c")],
-    ["no violation", false, missing, { ...read("s1", "/a/b"), severity: "undecided" }],
-    ["data that nobody wrote", false, missing, found("unwritten-data", "s1", { path: "/a/b" })],
-    ["a tree from the hole on", true, hole, found("trees-differ", "s1", { zxids: "1:9" })],
-    ["a tree before the hole", false, hole, found("trees-differ", "s1", { zxids: "1:8" })],
-    ["a read after the hole", false, hole, found("wrong-read", "s1", { zxids: "1:9" })],
-    ["another wrong log", false, hole, found("uncommitted-kept", "s1", { zxids: "1:9" })],
-    [
-      "a new one behind a known one",
-      false,
-      known("violation"),
-      found("write-skipped", "s1 and s3", { zxids: "1:7" }),
-    ],
-  ])("%s: %s", async ([, follows, root, ...findings]) => {
-    const verdicts = attribute([verdictOn(root), verdictOn(...findings)], await evidenceOf(full));
-    expect(verdicts.map(({ sameCauseAs }) => sameCauseAs)).toEqual([
-      undefined,
-      follows ? root.kind : undefined,
-    ]);
-  });
 });

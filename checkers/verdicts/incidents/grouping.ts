@@ -40,8 +40,8 @@ export function withIncidents(verdicts: readonly Verdict[]): readonly Verdict[] 
 }
 
 /**
- * A group joins an incident only if that accounts for every one of its findings. So a second bug keeps its own
- * incident as soon as it shows once on its own. The first group of an incident names it.
+ * A group joins an incident only if that accounts for every one of its findings. So a second bug keeps its
+ * own incident as soon as it shows once on its own. The first group of an incident names it.
  */
 function joinGroups(groups: readonly Group[]): readonly (readonly Group[])[] {
   const ranks = new Map(groups.map((group) => [group, rankOf(group)]));
@@ -94,7 +94,7 @@ function accountsFor(incident: readonly Group[], group: Group): boolean {
 
 /**
  * True if the results of `group` follow from a field that is wrong in `other`, and that few bugs change. A
- * response shows that field only when a client happens to read it, so only a disk says since when it is wrong.
+ * response shows that field only when a client happens to read it, so only a disk dates it.
  */
 function followsFromField(group: Group, other: Group): boolean {
   const { dependsOn } = group;

@@ -79,8 +79,9 @@ function failuresOf(verdict: Verdict): readonly Finding[] {
   if (verdict.verdict === "holds") return [];
   const known = findings.filter(({ causes }) => causes !== undefined);
   if (verdict.verdict === "unknown" || isUnchecked === true) return known;
-  if (verdict.verdict === "known-defect" || causedBy !== undefined)
-    return known.length > 0 ? known : [{ ...standIn(verdict), causes: [causedBy ?? verdict.name] }];
+  if (verdict.verdict === "known-defect" && known.length === 0)
+    return [{ ...standIn(verdict), causes: [causedBy ?? verdict.name] }];
+  if (verdict.verdict === "known-defect" || (causedBy !== undefined && known.length > 0)) return known;
   const unexplained = findings.filter(isNewViolation);
   return [...(unexplained.length > 0 ? unexplained : [standIn(verdict)]), ...known];
 }
@@ -174,6 +175,8 @@ function canCause(earlier: Incident, later: Incident): boolean {
   const depth = (incident: Incident): number => evidenceSources.indexOf(sourceOfIncident(incident));
   const isDeeper = depth(earlier) < depth(later);
   if (sourceOfIncident(later) === "logs") return isDeeper;
-  const isAboutData = later.evidence.every(({ kind }) => findingKinds[kind] === "data");
+  const isAboutData = later.evidence.every(
+    (each) => findingKinds[each.kind] === "data" || showsWrongData(each),
+  );
   return isAboutData && (isDeeper || earlier.evidence.some(showsWrongData));
 }

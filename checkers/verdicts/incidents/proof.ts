@@ -146,6 +146,8 @@ function followsOnServer(effect: Seen, cause: Seen): boolean {
 
 /** True if `cause` proves that the znode of `effect`, or one of its children, has missed a write before. */
 function followsAtZnode(effect: Seen, cause: Seen): boolean {
+  // A lost write says more than the wrong response before it.
+  if (lostWrites.has(effect.finding.kind) && !lostWrites.has(cause.finding.kind) && sourceOf(cause.finding.kind) !== "disks") return false;
   const hasMissedWrite = lostWrites.has(cause.finding.kind) || commonFields.has(cause.field ?? "");
   return (
     hasMissedWrite &&

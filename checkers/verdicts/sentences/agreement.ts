@@ -173,7 +173,8 @@ export function describeTreeDifference(how: TreeDifference, on: readonly string[
       return `${path} has the data ${one} on ${oneTree}, and ${other} on ${otherTree}`;
     }
     default: {
-      const [one, other] = how.values;
+      const isZxid = field.endsWith("zxid");
+      const [one, other] = how.values.map((value) => (isZxid ? formatZxid(Number(value)) : value));
       return `${path} has ${field} ${one} on ${oneTree}, and ${other} on ${otherTree}`;
     }
   }

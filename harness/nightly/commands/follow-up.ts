@@ -1,4 +1,4 @@
-import type { FailureGroup, JobResult } from "../../../results/nightly/index.ts";
+import type { FailureGroup, JobFailure, JobResult } from "../../../results/nightly/index.ts";
 import { readSchedule } from "../../run/option-files.ts";
 import { flagsOfRun } from "../../run/spec-flags.ts";
 import { type RunSpec, clusterKindOf } from "../../run/spec.ts";
@@ -34,10 +34,9 @@ interface Violation {
   readonly job: Job;
   readonly spec: RunSpec;
   readonly directory: string;
-  readonly title: string;
+  readonly incident: FailureGroup;
   /** Its place among the failures of the nightly run, from 1. */
   readonly number: number;
-  readonly isWorthShrinking: boolean;
 }
 
 /**
@@ -75,10 +74,7 @@ function firstViolation(nightlyRun: NightlyRun, group: FailureGroup, number: num
   const run = newestRun(nightlyRun.directory, job);
   if (run?.manifest.kind !== "run") return undefined;
   const spec = specOfJob(nightlyRun.plan, job);
-  const { title, mayFollow } = group;
-  return (
-    spec && { job, spec, directory: run.directory, title, number, isWorthShrinking: mayFollow === undefined }
-  );
+  return spec && { job, spec, directory: run.directory, incident: group, number };
 }
 
 async function investigate(
@@ -88,16 +84,17 @@ async function investigate(
   { baseline, note }: FollowUpOptions,
   perform: (job: Job) => Promise<JobResult>,
 ): Promise<FollowUp> {
-  const { job, spec, title } = violation;
+  const { job, spec, incident } = violation;
+  const { title, mayFollow } = incident;
   const found: { baseline?: string; shrunk?: string } = {};
   if (baseline !== undefined && clusterKindOf(spec) === "docker") {
     note(`${title} in ${job.id}: baseline`);
-    found.baseline = await compareWithBaseline(job, withStrikes(violation), baseline, title, perform);
+    found.baseline = await compareWithBaseline(job, withStrikes(violation), baseline, incident, perform);
   }
 
   // Keep the time of one run in reserve, so that the search's last run can end before the deadline.
   const leftMs = Math.floor(deadlineMs - performance.now() - job.expectedMs);
-  if (leftMs < shrinkingMsMin || !violation.isWorthShrinking) return found;
+  if (leftMs < shrinkingMsMin || mayFollow !== undefined) return found;
   const search = shrinkJob(violation, Math.min(leftMs, shrinkingMsMax));
   note(`${title} in ${job.id}: shrink`);
   await perform(search);
@@ -116,7 +113,7 @@ export async function compareWithBaseline(
   job: Job,
   spec: RunSpec,
   release: string,
-  title: string,
+  { title, checks = [] }: Pick<JobFailure, "title" | "checks">,
   perform: (job: Job) => Promise<JobResult>,
 ): Promise<string> {
   const stock = runJob(job.topic.name, {
@@ -127,6 +124,7 @@ export async function compareWithBaseline(
     fixed: undefined,
     mutant: undefined,
   });
+  let doubt: string | undefined;
   for (let run = 1; run <= baselineRuns; run++) {
     const { status, detail, failed } = await perform({
       ...stock,
@@ -136,15 +134,19 @@ export async function compareWithBaseline(
     if (failed.some((failure) => failure.title === title && failure.verdict === "violated"))
       return `The stock release fails too: ${release} has this incident in run ${run} of the same job.`;
     if (status !== "done") return `The job did not run to its end on ${release}: ${detail}`;
-    const open = failed.find(({ verdict }) => verdict !== "known-defect");
+    // The same bug can have another title, or pass for a known defect of the stock release.
+    const open = failed.find(
+      (each) => each.verdict !== "known-defect" || each.checks?.some((check) => checks.includes(check)),
+    );
     if (open !== undefined)
-      return `The comparison is inconclusive: on ${release}, run ${run} of the same job ends with the verdict ${open.verdict} for ${open.title}.`;
+      doubt ??= `on ${release}, run ${run} of the same job ends with the verdict ${open.verdict} for ${open.title}`;
   }
+  if (doubt !== undefined) return `The comparison is inconclusive: ${doubt}.`;
   return `${release} did not have this incident in ${baselineRuns} runs of the same job. Real servers do not repeat a run exactly, so it may still have the defect.`;
 }
 
-function shrinkJob({ job, spec, directory, title, number }: Violation, timeMs: number): Job {
-  const words = ["shrink", directory, "--incident", title, "--time", formatDuration(timeMs)];
+function shrinkJob({ job, spec, directory, incident, number }: Violation, timeMs: number): Job {
+  const words = ["shrink", directory, "--incident", incident.title, "--time", formatDuration(timeMs)];
   // We stored this run ourselves, so it needs no consent. Its secrets come from the plan.
   words.push("--yes", ...flagsOfRun(spec, secretOptions));
   return { ...job, id: jobId("shrink", job.id, String(number)), words, limitMs: timeMs + job.limitMs };

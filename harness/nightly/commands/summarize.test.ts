@@ -38,7 +38,7 @@ function done(change: Partial<JobResult> = {}): JobResult {
 
 const broken = (name: string): Partial<JobResult> => ({
   verdict: "violated",
-  failed: [{ name, verdict: "violated", summary: `${name} ran back` }],
+  failed: [{ title: name, verdict: "violated", summary: `${name} ran back` }],
   held: [],
 });
 
@@ -70,7 +70,7 @@ function nightlyRun(
   return summary;
 }
 
-test("groups failures of the same property in the same place, whatever their seeds and faults", () => {
+test("groups failures of the same title, whatever their servers, seeds and faults", () => {
   const { failures, verdict } = nightlyRun([
     [job("a"), done(broken("order"))],
     [job("b", "register", "embedded", "pause"), done(broken("order"))],
@@ -78,9 +78,8 @@ test("groups failures of the same property in the same place, whatever their see
     [job("d"), done(broken("watches"))],
     [job("e"), done()],
   ]);
-  expect(failures.map(({ property, where, jobs }) => [property, where, jobs.map(({ id }) => id)])).toEqual([
-    ["order", "register on embedded", ["a", "b"]],
-    ["order", "register on zookeeper 3.9.5", ["c"]],
+  expect(failures.map(({ title, where, jobs }) => [title, where, jobs.map(({ id }) => id)])).toEqual([
+    ["order", "register on embedded; register on zookeeper 3.9.5", ["a", "b", "c"]],
     ["watches", "register on embedded", ["d"]],
   ]);
   expect(verdict).toBe("violated");
@@ -97,19 +96,19 @@ test("a failure is new in its first nightly run, then known since that nightly r
     ],
     [first],
   );
-  expect(second.failures.map(({ property, isNew, since }) => [property, isNew, since])).toEqual([
+  expect(second.failures.map(({ title, isNew, since }) => [title, isNew, since])).toEqual([
     ["watches", true, second.startedAt],
     ["order", false, first.startedAt],
   ]);
   const third = nightlyRun([[job("a"), done(broken("order"))]], [first, second]);
-  expect(third.failures[0]).toMatchObject({ property: "order", isNew: false, since: first.startedAt });
-  expect(third.gone.map(({ property, since }) => [property, since])).toEqual([["watches", second.startedAt]]);
+  expect(third.failures[0]).toMatchObject({ title: "order", isNew: false, since: first.startedAt });
+  expect(third.gone.map(({ title, since }) => [title, since])).toEqual([["watches", second.startedAt]]);
   const fourth = nightlyRun([[job("a"), done()]], [first, second, third]);
   expect([fourth.failures, fourth.gone.length, fourth.verdict]).toEqual([[], 1, "holds"]);
 });
 
 test("the headline calls a known defect a new failure only if it fails the nightly run", () => {
-  const failed = [{ name: "ZOOKEEPER-4882", verdict: "known-defect", summary: "a hole" }] as const;
+  const failed = [{ title: "ZOOKEEPER-4882", verdict: "known-defect", summary: "a hole" }] as const;
   const met = [[job("a"), done({ verdict: "known-defect", failed })]] as const;
   const before = [nightlyRun([[job("a"), done()]])];
   expect(headline(nightlyRun(met, before, "finished", "fail"))).toContain("1 failure is new");
@@ -120,8 +119,8 @@ test("the headline calls a known defect a new failure only if it fails the night
 
 test("the headline shows the unknown check of a job that has also hit a known defect", () => {
   const failed = [
-    { name: "ZOOKEEPER-4882", verdict: "known-defect", summary: "a hole" },
-    { name: "server-logs", verdict: "unknown", summary: "an exception" },
+    { title: "ZOOKEEPER-4882", verdict: "known-defect", summary: "a hole" },
+    { title: "server-logs", verdict: "unknown", summary: "an exception" },
   ] as const;
   const summary = nightlyRun(
     [[job("a"), done({ verdict: "known-defect", failed })]],
@@ -159,7 +158,7 @@ test("an interrupted nightly run counts its unfinished jobs neither as new failu
   const first = nightlyRun([[job("a"), done(broken("order"))]]);
   const open = done({
     ...{ status: "ended early", verdict: "unknown" },
-    failed: [{ name: "run-coverage", verdict: "unknown", summary: "ended before its first fault" }],
+    failed: [{ title: "run-coverage", verdict: "unknown", summary: "ended before its first fault" }],
   });
   const unfinished = [
     [job("a"), notRun(job("a"), "ended early")],
@@ -170,13 +169,13 @@ test("an interrupted nightly run counts its unfinished jobs neither as new failu
   expect([second.failures, second.gone, second.verdict]).toEqual([[], [], "unknown"]);
   // Its violations count, and those that the nightly run before also found are not new.
   const found = nightlyRun([[job("b"), { ...open, ...broken("watches") }]], [first], "ended early");
-  expect(found.failures.map(({ property }) => property)).toEqual(["watches"]);
+  expect(found.failures.map(({ title }) => title)).toEqual(["watches"]);
   const third = nightlyRun([[job("a"), done(broken("order"))]], [first, second]);
   expect(third.failures[0]).toMatchObject({ isNew: false, since: first.startedAt });
 });
 
 test("a nightly run that only reports known defects is unknown if that is what fails it", () => {
-  const defect = { name: "ZOOKEEPER-4882", verdict: "known-defect", summary: "s2: a hole" } as const;
+  const defect = { title: "ZOOKEEPER-4882", verdict: "known-defect", summary: "s2: a hole" } as const;
   const known = [job("d"), done({ verdict: "known-defect", failed: [defect] })] as const;
   const open = [job("u"), done({ verdict: "unknown" })] as const;
   expect(nightlyRun([known], [], "finished", "report").verdict).toBe("known-defect");
@@ -184,13 +183,13 @@ test("a nightly run that only reports known defects is unknown if that is what f
 });
 
 test("a known defect is a failure of its own, listed after what is unknown", () => {
-  const defect = { name: "ZOOKEEPER-4882", verdict: "known-defect", summary: "s2: a hole" } as const;
+  const defect = { title: "ZOOKEEPER-4882", verdict: "known-defect", summary: "s2: a hole" } as const;
   const { failures, verdict } = nightlyRun([
     [job("h"), { ...notRun(job("h"), "it did not end"), status: "hung" }],
     [job("d"), done({ verdict: "known-defect", failed: [defect] })],
   ]);
   expect(verdict).toBe("known-defect");
-  expect(failures.map(({ property, verdict: each }) => [property, each])).toEqual([
+  expect(failures.map(({ title, verdict: each }) => [title, each])).toEqual([
     ["hung", "unknown"],
     ["ZOOKEEPER-4882", "known-defect"],
   ]);
@@ -204,11 +203,11 @@ test("jobs without verdicts are unknown, grouped by how they ended, after violat
     [job("n"), notRun(job("n"), "there was no time left")],
     [
       job("u"),
-      done({ verdict: "unknown", failed: [{ name: "order", verdict: "unknown", summary: "no time" }] }),
+      done({ verdict: "unknown", failed: [{ title: "order", verdict: "unknown", summary: "no time" }] }),
     ],
   ]);
   expect(verdict).toBe("unknown");
-  expect(failures.map(({ property, jobs }) => [property, jobs.length])).toEqual([
+  expect(failures.map(({ title, jobs }) => [title, jobs.length])).toEqual([
     ["hung", 2],
     ["not run", 1],
     ["order", 1],
@@ -297,29 +296,37 @@ test.each([
 });
 
 test("a job that a known defect has harmed counts as no coverage", () => {
-  const failed = [{ name: "checked-to-end", verdict: "unknown", summary: "" }] as const;
+  const failed = [{ title: "checked-to-end", verdict: "unknown", summary: "" }] as const;
   expect(nightlyRun([[job("a"), done({ verdict: "known-defect", failed })]]).coverage.cells).toEqual([]);
 });
 
-const finding = (...findings: string[]): JobResult =>
-  done({ verdict: "violated", failed: [{ name: "order", verdict: "violated", summary: "", findings }] });
+const incidents = (...titles: string[]): JobResult =>
+  done({ verdict: "violated", failed: titles.map((title) => ({ title, verdict: "violated", summary: "" })) });
 
 test("the suggested entry accepts its failure, and nothing else", () => {
-  const { suggested } = nightlyRun([[job("a"), finding("lost-write")]]).triage!;
+  const { suggested } = nightlyRun([[job("a"), incidents("lost write")]]).triage!;
   const outcome = (of: Job, result: JobResult): string =>
     decidingOutcome(nightlyRun([[of, result]], [], "finished", "report", suggested));
-  expect(outcome(job("a"), finding("lost-write"))).toBe("holds");
-  expect(outcome(job("a"), finding("lost-write", "wrong-read"))).toBe("violated");
-  expect(outcome(job("a", "lock"), finding("lost-write"))).toBe("violated");
-  expect(outcome(job("a", "register", "zookeeper 3.9.5"), finding("lost-write"))).toBe("violated");
+  expect(outcome(job("a"), incidents("lost write"))).toBe("holds");
+  expect(outcome(job("a"), incidents("lost write", "wrong mtime"))).toBe("violated");
+  expect(outcome(job("a", "lock"), incidents("lost write"))).toBe("holds");
+  expect(outcome(job("a", "register", "zookeeper 3.9.5"), incidents("lost write"))).toBe("violated");
+});
+
+test("each incident of a job gets an entry of its own, which leaves the other one violated", () => {
+  const results = [[job("a"), incidents("server down", "wrong cversion")]] as const;
+  const { suggested } = nightlyRun(results).triage!;
+  expect(suggested.map(({ incident }) => incident)).toEqual(["server down", "wrong cversion"]);
+  const { verdict, failures } = nightlyRun(results, [], "finished", "report", suggested.slice(0, 1));
+  expect([verdict, failures[0]?.title]).toEqual(["violated", "wrong cversion"]);
 });
 
 test("an entry counts on its last day, and is reported after it or without a match", () => {
   const until = new Date(Date.UTC(2026, 0, 1 + nightlyRuns)).toISOString().slice(0, 10);
-  const entry = { findings: ["lost-write"], issue: "OPS-7", until };
-  const idle = { findings: ["wrong-read"], issue: "OPS-8", until: "2099-01-01" };
+  const entry = { incident: "lost write", issue: "OPS-7", until };
+  const idle = { incident: "wrong mtime", issue: "OPS-8", until: "2099-01-01" };
   const next = (): NightlySummary =>
-    nightlyRun([[job("a"), finding("lost-write")]], [], "finished", "report", [entry, idle]);
+    nightlyRun([[job("a"), incidents("lost write")]], [], "finished", "report", [entry, idle]);
   expect(next()).toMatchObject({ verdict: "known-defect", triage: { expired: [], unmatched: [idle] } });
   expect(next()).toMatchObject({ verdict: "violated", triage: { expired: [entry] } });
 });

@@ -51,7 +51,7 @@ test("a failing reproduction reports what it means for the harness, not what it 
   expect(result).toMatchObject({
     status: "done",
     verdict: "violated",
-    failed: [{ name: "finds-4925", summary }],
+    failed: [{ title: "finds-4925", summary }],
   });
 });
 
@@ -76,12 +76,12 @@ test.each<readonly [string, readonly Verdict[], readonly string[]]>([
   [
     "fails for what only resembles one",
     [{ ...reads, findings: [fresh], resembles: [issue] }],
-    ["reads violated"],
+    ["wrong read violated"],
   ],
   [
     "fails for what it explains in part",
     [{ ...reads, findings: [known, fresh], issues: [issue] }],
-    ["reads violated", "ZOOKEEPER-4394 known-defect"],
+    ["wrong read violated", "ZOOKEEPER-4394 known-defect"],
   ],
   ["fails for a cause that no finding has", [{ ...explained, findings: [] }], ["reads violated"]],
   [
@@ -98,5 +98,5 @@ test.each<readonly [string, readonly Verdict[], readonly string[]]>([
   RunDirectory.create(join(own, nightlyFiles.runs, job!.id), manifest({ outcome: "violated", verdicts }));
   const end = { code: 1, signal: null, ending: undefined, killed: false, ms: 1000 };
   const { result } = outcomeOfJob(job!, end as never, own);
-  expect(result.failed.map(({ name, verdict }) => `${name} ${verdict}`)).toEqual(failed);
+  expect(result.failed.map(({ title, verdict }) => `${title} ${verdict}`)).toEqual(failed);
 });

@@ -145,15 +145,16 @@ export function failuresIn(
   interpreted: readonly Verdict[],
 ): readonly JobFailure[] {
   const violated = interpreted.filter(({ verdict }) => verdict === "violated").map(({ name }) => name);
-  const incidents = incidentsOf(stored).filter(
+  const incidents = incidentsOf(stored);
+  const unexplained = incidents.filter(
     ({ verdict, checks }) => verdict === "violated" && checks.some((check) => violated.includes(check)),
   );
-  const others = interpreted.flatMap(({ name, verdict, detail }) =>
-    verdict === "known-defect" || verdict === "unknown"
-      ? [{ title: name, verdict, summary: shortened(detail) }]
-      : [],
-  );
-  return [...incidents.map(asFailure), ...others];
+  const others = interpreted.flatMap(({ name, verdict, detail }): readonly JobFailure[] => {
+    if (verdict === "holds" || verdict === "violated") return [];
+    const checks = incidents.find(({ title }) => title === name && verdict === "known-defect")?.checks;
+    return [omitUndefined({ title: name, verdict, summary: shortened(detail), checks })];
+  });
+  return [...unexplained.map(asFailure), ...others];
 }
 
 function asFailure(incident: Incident): JobFailure {

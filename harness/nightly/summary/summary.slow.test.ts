@@ -43,8 +43,9 @@ function job(id: string, change: Partial<JobSummary> = {}): JobSummary {
 function group(change: Partial<FailureGroup> = {}): FailureGroup {
   return {
     key: "order | register",
-    property: "session-order",
+    title: "session-order",
     where: "register on zookeeper 3.9.5",
+    places: [{ name: "register", where: "zookeeper 3.9.5" }],
     verdict: "violated",
     summary: `what a session saw ran back ${hostile}`,
     since: "2026-01-01T22:00:00.000Z",
@@ -91,22 +92,20 @@ const summary: NightlySummary = {
   verdict: "violated",
   failures: [
     group(),
-    group({ key: "watches", property: "watches", isNew: false, jobs: group().jobs.slice(0, 1) }),
-    group({ key: "hung", property: "hung", verdict: "unknown", summary: "it did not end within 5 min" }),
+    group({ key: "watches", title: "watches", isNew: false, jobs: group().jobs.slice(0, 1) }),
+    group({ key: "hung", title: "hung", verdict: "unknown", summary: "it did not end within 5 min" }),
   ],
-  gone: [
-    { key: "multi", property: "multi", where: "register on embedded", since: "2026-01-01T22:00:00.000Z" },
-  ],
+  gone: [{ key: "multi", title: "multi", where: "register on embedded", since: "2026-01-01T22:00:00.000Z" }],
   comparedWith: "2026-01-01T22:00:00.000Z",
   jobs: [
     job("good"),
     job("bad", {
       verdict: "violated",
-      failed: [{ name: "session-order", verdict: "violated", summary: hostile }],
+      failed: [{ title: "session-order", verdict: "violated", summary: hostile }],
     }),
     job("undecided", {
       verdict: "unknown",
-      failed: [{ name: "writes", verdict: "unknown", summary: "no time" }],
+      failed: [{ title: "writes", verdict: "unknown", summary: "no time" }],
     }),
     job("hanging", {
       verdict: "unknown",
@@ -170,7 +169,7 @@ test("the JUnit file is valid XML for any text", () => {
   fc.assert(
     fc.property(fc.array(fc.string({ unit: "binary" }), { minLength: 30, maxLength: 60 }), (texts) => {
       const bad = texts.map((text) =>
-        job(text, { verdict: "violated", failed: [{ name: text, verdict: "violated", summary: text }] }),
+        job(text, { verdict: "violated", failed: [{ title: text, verdict: "violated", summary: text }] }),
       );
       const xml = junitOf({ ...summary, plan: texts.join(""), jobs: bad });
       const { document } = new JSDOM(xml, { contentType: "text/xml" }).window;

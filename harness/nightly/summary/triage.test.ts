@@ -6,7 +6,7 @@ import { type TriageFile, readTriage } from "./triage.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "zabcheck-triage-"));
 afterAll(() => rmSync(folder, { recursive: true }));
-const entry = { findings: ["lost-write"], issue: "OPS-7", until: "2027-01-31" };
+const entry = { incident: "lost write", issue: "OPS-7", until: "2027-01-31" };
 
 function read(...entries: readonly object[]): TriageFile {
   writeFileSync(join(folder, "triage.json"), JSON.stringify(entries));
@@ -25,7 +25,8 @@ test.each([
   [{ ...entry, until: undefined }, /entry 2: until/],
   [{ ...entry, until: "soon" }, /entry 2: until: expected its last day/],
   [{ ...entry, issue: undefined }, /entry 2: issue/],
-  [{ ...entry, findings: [] }, /entry 2: findings/],
+  [{ ...entry, incident: ["lost write", "herd"] }, /entry 2: incident: expected the title/],
+  [{ ...entry, incident: undefined, findings: ["lost-write"] }, /entry 2: incident: expected the title/],
   [{ repair: "gone.btm" }, /gone.btm/],
 ])("refuses %j", (wrong, message) => {
   expect(() => read(entry, wrong)).toThrow(message);

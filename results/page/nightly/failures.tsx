@@ -10,7 +10,7 @@ import { Data } from "../common/text.tsx";
 import { JobLinks } from "./jobs.tsx";
 import type { ShownNightlyRun } from "./nightly.ts";
 
-/** One entry for each incident or other failure, the worst first; and what is gone since the nightly run before. */
+/** One entry for each failure, the worst first; and what is gone since the nightly run before. */
 export function Failures({
   nightlyRun: { failures, gone, comparedWith, summary },
   listing,
@@ -69,7 +69,7 @@ interface FailureProps {
 
 function FailureEntry(props: FailureProps): ComponentChild {
   const { listing, failure, nightlyRun } = props;
-  // `baseline` says what a stock release did, and `shrunk` is the command of a smaller run with this incident.
+  // `baseline` says what a stock release did, and `shrunk` is the command of a smaller run.
   const { jobs, where, verdict, summary, meaning, baseline, shrunk } = failure;
   const seen = describeFailure(failure);
   const advice = nightlyRun === null ? undefined : triageAdvice(nightlyRun, failure);

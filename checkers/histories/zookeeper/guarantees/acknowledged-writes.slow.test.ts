@@ -93,11 +93,13 @@ describe("acknowledged-writes", () => {
 
   test("is the cause of other violations that only the lost write explains", () => {
     const history = written("x", "x", "y");
-    expect(verdictOf(history, "reads-from-snapshot")?.sameCauseAs).toBe("acknowledged-writes");
+    const titles = (name: string): ReadonlySet<string | undefined> =>
+      new Set(verdictOf(history, name)?.findings?.map(({ incident }) => incident));
+    expect(titles("reads-from-snapshot")).toEqual(titles("acknowledged-writes"));
     // There is a second, unrelated fault.
     const wrong = { data: "w", ...statAt(epoch + 1, { mzxid: epoch + 2, version: 1, dataLength: 1 }) };
     history.ok(client(5, "s3"), "getData", { path: "/a" }, epoch + 8, wrong);
-    expect(verdictOf(history, "reads-from-snapshot")?.sameCauseAs).toBeUndefined();
+    expect(titles("reads-from-snapshot")).not.toEqual(titles("acknowledged-writes"));
   });
 
   test("is found in most ensembles that lose a write, and not in those with another defect", () => {
