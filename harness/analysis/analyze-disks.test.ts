@@ -80,7 +80,7 @@ test("reports missing transactions with their consequences", () => {
   const verdicts = analyzeDisks({ folder, events, voters });
   expect(incidentsOf(verdicts)).toMatchObject([
     {
-      title: "hole in log",
+      title: "transactions missing from a log",
       servers: ["s1"],
       checks: ["nothing-missing", "prefixes-agree", "acknowledged-on-disk"],
     },

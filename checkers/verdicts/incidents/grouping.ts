@@ -7,6 +7,10 @@ import { type Subject, commonFields, subjectOf } from "./subject.ts";
 /** The findings of one subject. */
 interface Group extends Subject {
   readonly findings: readonly Finding[];
+  /** The earliest one. */
+  readonly first: Finding;
+  /** The position of its deepest evidence in `evidenceSources`. */
+  readonly depth: number;
   readonly proof: Proof;
 }
 
@@ -21,11 +25,7 @@ export function withIncidents(verdicts: readonly Verdict[]): readonly Verdict[] 
       const subject = subjectOf(finding, name);
       getOrCreate(subjects, subject.title, () => ({ subject, findings: [] })).findings.push(finding);
     }
-  const groups = [...subjects.values()].map(({ subject, findings }) => ({
-    ...subject,
-    findings,
-    proof: new Proof(subject, findings),
-  }));
+  const groups = [...subjects.values()].map(({ subject, findings }) => toGroup(subject, findings));
   const titles = new Map<Finding, string>();
   for (const incident of joinGroups(groups))
     for (const { findings } of incident) for (const each of findings) titles.set(each, incident[0]!.title);
@@ -71,34 +71,43 @@ function nextToJoin(incidents: readonly Group[][]): { joining: Group[]; into: Gr
 
 /** The order of the groups that could name an incident: telling, deep, early, and certain of its server. */
 function rankOf(group: Group): readonly number[] {
-  const { findings } = group;
-  const first = firstOf(findings);
-  const sources = new Set(findings.map((finding) => sourceOf(finding.kind)));
-  const depth = evidenceSources.findIndex((source) => sources.has(source));
+  const { first } = group;
   return [
     Number(isVague(group, first)),
-    depth,
+    group.depth,
     first.timeNs ?? Number.MAX_VALUE,
     Number("oneOf" in first.blame),
   ];
 }
 
-function firstOf(findings: readonly Finding[]): Finding {
-  return minBy(findings, ({ timeNs = Number.MAX_VALUE }) => timeNs)!;
+function toGroup(subject: Subject, findings: readonly Finding[]): Group {
+  const sources = new Set(findings.map(({ kind }) => sourceOf(kind)));
+  return {
+    ...subject,
+    findings,
+    first: minBy(findings, ({ timeNs = Number.MAX_VALUE }) => timeNs)!,
+    depth: evidenceSources.findIndex((source) => sources.has(source)),
+    proof: new Proof(subject, findings),
+  };
 }
 
 function accountsFor(incident: readonly Group[], group: Group): boolean {
   if (incident.some((other) => followsFromField(group, other))) return true;
+  // The first sign of a bug keeps its title, unless deeper evidence says more.
+  const { first } = group;
+  const isFirstSign = incident.every((other) => other.depth >= group.depth && isEarlier(first, other.first));
+  if (isFirstSign && !isVague(group, first)) return false;
   return group.findings.every((finding) => incident.some(({ proof }) => proof.covers({ ...group, finding })));
 }
 
 /**
- * True if the results of `group` follow from a field that is wrong in `other`, and that few bugs change. A
+ * True if the results of `group` follow from a field that few bugs change, and `other` is about it too. A
  * response shows that field only when a client happens to read it, so only a disk dates it.
  */
 function followsFromField(group: Group, other: Group): boolean {
   const { dependsOn } = group;
-  if (dependsOn === undefined || dependsOn !== other.field || commonFields.has(dependsOn)) return false;
-  const first = firstOf(other.findings);
-  return sourceOf(first.kind) !== "disks" || !isEarlier(firstOf(group.findings), first);
+  if (dependsOn === undefined || commonFields.has(dependsOn)) return false;
+  if (dependsOn !== other.field) return dependsOn === other.dependsOn;
+  const { first } = other;
+  return sourceOf(first.kind) !== "disks" || !isEarlier(group.first, first);
 }

@@ -66,7 +66,7 @@ test.for<readonly [string, FindingKind, FindingDetails]>([
   ["wrong cversion", "wrong-read", field("cversion")],
   ["wrong cversion", "restore-differs", { difference: { path: "/a", field: "cversion" } }],
   ["wrong cversion", "wrong-transaction", { difference: { place: "ops[1].parentCVersion" } }],
-  ["wrong cversion", "inconsistent-stat", { wrong: { cversion: 1, numChildren: 2 } }],
+  ["inconsistent cversion", "inconsistent-stat", { wrong: { cversion: 1, numChildren: 2 } }],
   ["wrong mtime", "replicas-diverge", { difference: { stats: [{ field: "mtime" }] } }],
   ["wrong mtime", "times-differ", field("mtime")],
   ["wrong ACL", "wrong-read", field("acl")],
@@ -84,6 +84,7 @@ test.for<readonly [string, FindingKind, FindingDetails]>([
       found: { op: "check", result: { outcome: "ok" } },
     },
   ],
+  ["transactions missing from a log", "epoch-end-missing", { loggers: ["s2"] }],
   ["wrong sync mode", "wrong-sync-mode", { expected: "DIFF" }],
   ["TotalOrder", "invariant-broken", { invariant: "TotalOrder" }],
   [
@@ -106,6 +107,8 @@ describe("a subject joins an incident only on evidence", () => {
   const hole = found("hole-in-log", 2, "s1", { zxids: "1:7-1:9" });
   const snapshot = restore(2, "s1", "cversion");
   const error = found("unknown-error", 2, "s1", { details: { quote: "Giving up" } });
+  const watch = (kind: FindingKind, second: number, session: string): Finding =>
+    found(kind, second, "s1", { session, path: "/a" });
   const refused = (second: number, error: string): Finding =>
     found("wrong-write-result", second, "", { path: "/x", details: outcomes(error, "ok") });
   test.for<readonly [string, boolean, Finding, Finding, ...Finding[]]>([
@@ -127,6 +130,37 @@ describe("a subject joins an incident only on evidence", () => {
       true,
       found("late-watch-event", 1, "s1", { events: [4] }),
       found("herd", 1, "", { events: [3, 4] }),
+    ],
+    [
+      "a proof that rests on a wrong response",
+      true,
+      found("wrong-read", 1, "s1", { events: [4] }),
+      found("version-goes-back", 2, "s1", { events: [4, 6] }),
+    ],
+    [
+      "a late event of a watch that missed one",
+      true,
+      watch("missed-watch-event", 1, "0x1"),
+      watch("unexpected-watch-event", 2, "0x1"),
+    ],
+    [
+      "of another session",
+      false,
+      watch("missed-watch-event", 1, "0x1"),
+      watch("unexpected-watch-event", 2, "0x2"),
+    ],
+    [
+      "a missed event after a surplus one",
+      false,
+      watch("unexpected-watch-event", 1, "0x1"),
+      watch("missed-watch-event", 2, "0x1"),
+    ],
+    [
+      "the wrong write with which a loss began",
+      false,
+      { ...refused(1, "NoChildrenForEphemerals"), events: [1] },
+      { ...missing, events: [1, 2] },
+      { ...missing, path: "/z", zxid: 9, events: [7] },
     ],
     ["a write in a hole", true, hole, missing],
     ["a write beside it", false, hole, found("missing-write", 3, "s2", { zxids: "1:10" })],
@@ -238,7 +272,9 @@ test("a finding without a time gets that of its event, of its zxid, or of the hi
 const anyFinding = fc
   .tuple(
     fc.oneof(
-      fc.constantFrom(...(Object.keys(findingKinds) as FindingKind[]).filter((kind) => kind !== "skipped-response")),
+      fc.constantFrom(
+        ...(Object.keys(findingKinds) as FindingKind[]).filter((kind) => kind !== "skipped-response"),
+      ),
       fc.constantFrom<FindingKind>("wrong-read", "hole-in-log", "missing-write", "trees-differ"),
     ),
     fc.integer({ min: 1, max: 9 }),

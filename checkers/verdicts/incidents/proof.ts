@@ -23,6 +23,8 @@ const divergences: ReadonlySet<FindingKind> = new Set([
 /** These kinds say that a server does not serve, and not why. */
 const outages: ReadonlySet<FindingKind> = new Set(["server-down", "not-serving"]);
 
+const missedEvents: ReadonlySet<FindingKind> = new Set(["missed-watch-event", "missed-change-on-reconnect"]);
+
 /** These kinds name a write that responses or disks lack. */
 const lostWrites: ReadonlySet<FindingKind> = new Set([
   "lost-write",
@@ -52,7 +54,7 @@ export function showsWrongData(finding: Finding): boolean {
 
 /** True if a finding with this subject says that something is wrong, but not what. */
 export function isVague({ field }: Subject, { kind }: Finding): boolean {
-  return field === undefined && (divergences.has(kind) || outages.has(kind));
+  return field === undefined && (divergences.has(kind) || outages.has(kind) || kind === "prefixes-differ");
 }
 
 /** What the findings of one group prove. Most of them repeat each other. */
@@ -70,8 +72,8 @@ export class Proof {
       const { kind, blame, events } = finding;
       if (events.length > 0) this.#responses.add(events.at(-1)!);
       if (lostWrites.has(kind)) for (const index of events) this.#signsOfLoss.add(index);
-      const key = `${kind} ${blamedServers(blame).join()}`;
-      for (const znode of [anywhere, ...znodesOf(finding)]) {
+      const key = `${kind} ${blamedServers(blame).join()} ${missedEvents.has(kind) ? finding.session : ""}`;
+      for (const znode of [...(missedEvents.has(kind) ? [] : [anywhere]), ...znodesOf(finding)]) {
         const earliest = getOrCreate(this.#earliest, znode, () => new Map<string, Seen>());
         const before = earliest.get(key)?.finding;
         if (before === undefined || isEarlier(finding, before)) earliest.set(key, { ...subject, finding });
@@ -79,11 +81,12 @@ export class Proof {
     }
   }
 
-  /** True if the group has rejected the same response, misses the same transaction, or has the cause. */
+  /** True if the finding rests on a response that is wrong, misses the same transaction, or follows. */
   covers(seen: Seen): boolean {
     const { kind, events } = seen.finding;
     if (this.#responses.has(events.at(-1) ?? NaN)) return true;
-    if (findingKinds[kind] === "data" && events.some((index) => this.#signsOfLoss.has(index))) return true;
+    const isDoubtful = (index: number): boolean => this.#responses.has(index) || this.#signsOfLoss.has(index);
+    if (findingKinds[kind] === "data" && events.some(isDoubtful)) return true;
     const range = transactionsOf(seen.finding);
     if (range && this.#transactions.some(([from, to]) => from <= range[1] && range[0] <= to)) return true;
     const causesAt = (znode: string | undefined): Seen[] => [
@@ -91,7 +94,9 @@ export class Proof {
     ];
     return (
       causesAt(anywhere).some((cause) => followsOnServer(seen, cause)) ||
-      causesAt(znodesOf(seen.finding)[0]).some((cause) => followsAtZnode(seen, cause))
+      causesAt(znodesOf(seen.finding)[0]).some(
+        (cause) => followsAtZnode(seen, cause) || firesLate(seen.finding, cause.finding),
+      )
     );
   }
 }
@@ -147,13 +152,29 @@ function followsOnServer(effect: Seen, cause: Seen): boolean {
 /** True if `cause` proves that the znode of `effect`, or one of its children, has missed a write before. */
 function followsAtZnode(effect: Seen, cause: Seen): boolean {
   // A lost write says more than the wrong response before it.
-  if (lostWrites.has(effect.finding.kind) && !lostWrites.has(cause.finding.kind) && sourceOf(cause.finding.kind) !== "disks") return false;
+  if (
+    lostWrites.has(effect.finding.kind) &&
+    !lostWrites.has(cause.finding.kind) &&
+    sourceOf(cause.finding.kind) !== "disks"
+  )
+    return false;
   const hasMissedWrite = lostWrites.has(cause.finding.kind) || commonFields.has(cause.field ?? "");
   return (
     hasMissedWrite &&
     showsTree(effect) &&
     !isEarlier(effect.finding, cause.finding) &&
     mayShareServer(effect, cause)
+  );
+}
+
+/** A watch that has missed its change stays set, and then fires for a later one. */
+function firesLate(effect: Finding, cause: Finding): boolean {
+  const isSameWatch = effect.session === cause.session && effect.path === cause.path;
+  return (
+    effect.kind === "unexpected-watch-event" &&
+    missedEvents.has(cause.kind) &&
+    isSameWatch &&
+    !isEarlier(effect, cause)
   );
 }
 

@@ -32,6 +32,8 @@ interface TellingDetails {
   readonly exception?: string;
   readonly quote?: string;
   readonly invariant?: string;
+  /** The servers that have the transactions which a log lacks. */
+  readonly loggers?: readonly string[];
   readonly expected?: unknown;
   readonly found?: ResponsePart;
   readonly difference?: TreeDifference | ValueDifference | Divergence;
@@ -56,6 +58,13 @@ export function subjectOf(finding: Finding, check: string): Subject {
   const text = details.exception ?? details.quote;
   if (text !== undefined) return { title: exceptionIn(text) ?? `logged "${beginningOf(text)}"` };
   if (details.invariant !== undefined) return { title: details.invariant };
+  if (details.loggers !== undefined) return { title: "transactions missing from a log" };
+
+  if (details.wrong !== undefined) {
+    // Either of its two values may be the wrong one.
+    const [first = ""] = Object.keys(details.wrong);
+    return { title: `inconsistent ${first}`, dependsOn: first };
+  }
 
   const field = fieldOf(details);
   if (field !== undefined && !commonFields.has(field)) return { title: `wrong ${field}`, field };
@@ -111,10 +120,8 @@ function partsOf({ expected, found }: TellingDetails): readonly ResponsePart[] {
 }
 
 function fieldOf(details: TellingDetails): string | undefined {
-  const { difference, wrong } = details;
+  const { difference } = details;
   if (difference !== undefined) return differingField(difference);
-  // The first value of a misfit is the one that contradicts the rest.
-  if (wrong !== undefined) return Object.keys(wrong)[0];
   const [expected, found] = partsOf(details);
   if (expected === undefined || found === undefined) return undefined;
   if ("outcome" in expected && "outcome" in found) {
