@@ -21,9 +21,10 @@ const publicNames: { readonly [entry: string]: { readonly values: string; readon
       PerPair PerServer RecordedHistory SequentialSpecification Server Value`,
   },
   checkers: {
-    values: `attribute checkTransactionLogs checkZookeeper describeFinding explore analyzeServerLogs analyzeZookeeper
+    values: `attribute checkTransactionLogs checkZookeeper describeFinding incidentsOf explore analyzeServerLogs analyzeZookeeper
       linearizable readHistory readServerLog readZookeeperFile`,
-    types: `Counterexample ExplorationOptions ExplorationResult FileHistory CauseEvidence Finding LinearizabilityOptions
+    types: `Counterexample ExplorationOptions ExplorationResult FileHistory CauseEvidence Finding Incident
+      LinearizabilityOptions
       LinearizabilityVerdict Outcome TransactionLogOptions Verdict Violation ZookeeperOptions`,
   },
   clusters: {

@@ -2,7 +2,7 @@ import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import {
   type CommittedLog,
-  type DiskIncident,
+  type ServerCrash,
   type Verdict,
   checkTransactionLogs,
   committedLog,
@@ -54,7 +54,7 @@ export function compareDisks({ folder, events, voters }: DiskInput): ComparedDis
       history: events,
       voters,
       damaged: damagedOnPurpose(events),
-      incidents: incidentsIn(events),
+      crashes: crashesIn(events),
     };
     return { disks, verdicts: checkTransactionLogs(disks, options) };
   } catch (error) {
@@ -91,7 +91,7 @@ export function damagedOnPurpose(events: readonly Event[]): readonly ServerName[
 const endingProcesses: readonly FaultKind[] = ["kill", "rolling-restart", "upgrade", "reconfig"];
 const losingWrites: readonly FaultKind[] = ["power-cut", "disk-error", "corrupt-log"];
 
-function incidentsIn(events: readonly Event[]): readonly DiskIncident[] {
+function crashesIn(events: readonly Event[]): readonly ServerCrash[] {
   return faultSpans(events).flatMap(({ kind, servers, toNs }) => {
     const losesWrites = losingWrites.includes(kind);
     if (!losesWrites && !endingProcesses.includes(kind)) return [];

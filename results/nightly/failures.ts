@@ -62,7 +62,9 @@ function failuresOfJob(result: JobResult, ending: NightlyEnding): readonly JobFa
 
 /** One bug of the servers shows in many workloads. Two models share only names. */
 function keyOf({ failure, job: { topic } }: Occurrence): string {
-  return topic.kind === "run" ? failure.title : `${failure.title} | ${topic.name}`;
+  // An incident that the user has accepted is neither gone nor another one.
+  const title = failure.accepts ?? failure.title;
+  return topic.kind === "run" ? title : `${title} | ${topic.name}`;
 }
 
 function groupOf(

@@ -149,6 +149,8 @@ export interface JobFailure {
   readonly checks?: readonly string[];
   /** A guess: the title of an earlier incident that can cause this one. */
   readonly mayFollow?: string;
+  /** For an issue in the triage file: the title of the incident that it accepts. */
+  readonly accepts?: string;
 }
 
 /** The failures with one title, in all jobs. The sentences are those of its first job. */
@@ -250,6 +252,7 @@ const failureFields = {
   meaning: z.string().exactOptional().describe("what the check of its deepest evidence guarantees"),
   checks: z.array(z.string()).exactOptional().describe("the checks that an incident violates"),
   mayFollow: z.string().exactOptional().describe("a guess: the title of an incident that can cause it"),
+  accepts: z.string().exactOptional().describe("for an issue in the triage file: the incident's title"),
 };
 
 const failedJobSchema = z.object({

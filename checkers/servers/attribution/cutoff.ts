@@ -11,7 +11,7 @@ import type { Sighting } from "./symptoms.ts";
  */
 export class Cutoff {
   readonly #first: Sighting;
-  /** The first finding of each kind that shows this incident. */
+  /** The first finding of each kind that shows this sighting. */
   readonly #symptoms: ReadonlySet<Finding>;
   readonly #facts: Facts;
 
@@ -23,10 +23,10 @@ export class Cutoff {
 
   private constructor(sightings: readonly Sighting[], facts: Facts) {
     const first = sightings[0]!;
-    const ofIncident = sightings.filter(
+    const ofTrigger = sightings.filter(
       ({ defect, trigger }) => defect === first.defect && trigger === first.trigger,
     );
-    const byKind = new Map(ofIncident.reverse().map(({ symptom }) => [symptom.kind, symptom]));
+    const byKind = new Map(ofTrigger.reverse().map(({ symptom }) => [symptom.kind, symptom]));
     this.#first = first;
     this.#symptoms = new Set(byKind.values());
     this.#facts = facts;

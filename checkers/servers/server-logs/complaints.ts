@@ -98,7 +98,7 @@ function wraps(exception: string, inner: string): boolean {
  *     a warning that is expected in a run      only counted; so is any warning outside of runs
  *     anything else                            a complaint of the kind "unknown-error"
  *
- * One incident often fills several entries, such as an exception and then "Exiting JVM with code 1". It is
+ * One error often fills several entries, such as an exception and then "Exiting JVM with code 1". It is
  * counted once, so `read` needs the entries in order. Call `end` after the last one.
  */
 export class Complaints {
@@ -126,7 +126,7 @@ export class Complaints {
   #damageAfterDiskError: string | undefined;
   /**
    * How many elections the server has begun. It can only vote after it has loaded its database. So two
-   * failures to load it are separate incidents if an election lies between them.
+   * failures to load it are separate errors if an election lies between them.
    */
   #elections = 0;
   /** The entry with which the server began to serve, while it does. */
@@ -205,7 +205,7 @@ export class Complaints {
     }
   }
 
-  /** Skips the messages that only accompany another error, so that one incident counts once. */
+  /** Skips the messages that only accompany another error, so that one error counts once. */
   #recordMessage(entry: LogEntry): void {
     const { message } = entry;
     if (this.#tryRecordSymptom(message, entry)) return;

@@ -8,12 +8,12 @@ import { type DiskFinding, type LogCheck, checkOfKind, buildVerdict } from "./fi
 import { analyzeHistory } from "./joined.ts";
 import { indexServerLog, type ServerLog } from "./server-log.ts";
 import {
-  type DiskIncident,
+  type ServerCrash,
   checkEpochFiles,
   checkReadability,
   checkZxidOrder,
   excuseCorruptions,
-  requireIncidents,
+  requireCrashes,
 } from "./single-server.ts";
 import { checkSkimmedLogs, countOfRecords, countOfSkimmedRecords, countPurgedGaps } from "./skimmed.ts";
 import type { RebuiltTree } from "./rebuilt-tree.ts";
@@ -30,7 +30,7 @@ export interface TransactionLogOptions {
   /** A server's name for each log that was damaged on purpose. Such a log causes only a warning. */
   readonly damaged?: readonly string[];
   /** All crashes and disk faults, if they are known. A torn file without one is then undecided. */
-  readonly incidents?: readonly DiskIncident[];
+  readonly crashes?: readonly ServerCrash[];
 }
 
 /**
@@ -53,7 +53,7 @@ export function checkTransactionLogs(
     ...checkSkimmedLogs(disks),
     ...treeFindings,
   ];
-  const findings = options.incidents ? requireIncidents(found, ensemble.servers, options.incidents) : found;
+  const findings = options.crashes ? requireCrashes(found, ensemble.servers, options.crashes) : found;
 
   const totals = countTotals(ensemble, findings);
   const verdicts = [

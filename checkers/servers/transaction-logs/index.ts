@@ -5,4 +5,4 @@ export { fileName } from "../../verdicts/sentences/index.ts";
 export { runsOf, type LogRuns } from "./skimmed.ts";
 export { isWrittenByServer, treeDifferences } from "./tree-difference.ts";
 export { checkRepairs } from "./repairs.ts";
-export type { DiskIncident } from "./single-server.ts";
+export type { ServerCrash } from "./single-server.ts";

@@ -176,7 +176,7 @@ function reportRepeated(server: ServerLog, copies: readonly LoggedRecord[]): Dis
 }
 
 /** A fault that can leave incomplete files on a server. */
-export interface DiskIncident {
+export interface ServerCrash {
   readonly server: string;
   /** A file that begins after this zxid was written when the fault was over. */
   readonly upTo: Zxid;
@@ -194,15 +194,15 @@ export function excuseCorruptions(findings: readonly DiskFinding[], corruptions:
 }
 
 /** A run knows its faults. So damage that a server can live with still needs one of them as its cause. */
-export function requireIncidents(
+export function requireCrashes(
   findings: readonly DiskFinding[],
   servers: readonly ServerLog[],
-  incidents: readonly DiskIncident[],
+  crashes: readonly ServerCrash[],
 ): DiskFinding[] {
-  const files = new Set(servers.flatMap((server) => unexplainedFiles(server, incidents)));
+  const files = new Set(servers.flatMap((server) => unexplainedFiles(server, crashes)));
   const isUnexplained = ({ kind, file = "" }: DiskFinding): boolean => {
     // A zxid is only used again if servers have forgotten its epoch.
-    if (checkOfKind[kind] === "same-transaction") return !incidents.some(({ losesWrites }) => losesWrites);
+    if (checkOfKind[kind] === "same-transaction") return !crashes.some(({ losesWrites }) => losesWrites);
     return checkOfKind[kind] === "logs-readable" && files.has(file);
   };
   return findings.map((finding) =>
@@ -212,7 +212,7 @@ export function requireIncidents(
   );
 }
 
-function unexplainedFiles({ name, disk }: ServerLog, incidents: readonly DiskIncident[]): string[] {
+function unexplainedFiles({ name, disk }: ServerLog, crashes: readonly ServerCrash[]): string[] {
   // A run copies the disks of running servers, so the newest log and snapshot may be unfinished.
   const snapshots = disk.snapshots.slice(0, -1).filter(({ invalid }) => invalid !== undefined);
   const logs = [...(disk.skimmed ?? []), ...disk.logs]
@@ -221,7 +221,7 @@ function unexplainedFiles({ name, disk }: ServerLog, incidents: readonly DiskInc
 
   const unexplained: string[] = [];
   for (const files of [snapshots, logs]) {
-    const unused = incidents.filter(({ server }) => server === name).sort((a, b) => a.upTo - b.upTo);
+    const unused = crashes.filter(({ server }) => server === name).sort((a, b) => a.upTo - b.upTo);
     for (const { path, zxid } of files) {
       if (unused.some(({ upTo, losesWrites }) => losesWrites && zxid <= upTo)) continue;
       const crash = unused.findIndex(({ upTo }) => zxid <= upTo);

@@ -36,29 +36,29 @@ const later = digested(txn(12, refusal));
 
 /** A row expects either what is tolerated, or the kinds of the findings. */
 test.for<readonly [string, Tolerated | string, readonly ServerDisk[], TransactionLogOptions?]>([
-  ["two torn logs after two crashes", { "incomplete files": 2 }, torn, { incidents: [crash, crash] }],
-  ["two torn logs after one crash", "torn-log", torn, { incidents: [crash, { ...crash, server: "s2" }] }],
-  ["two torn logs after a power cut", { "incomplete files": 2 }, torn, { incidents: [powerCut] }],
-  ["a torn log that began later", "torn-log", torn, { incidents: [{ ...powerCut, upTo: zx(11) }] }],
+  ["two torn logs after two crashes", { "incomplete files": 2 }, torn, { crashes: [crash, crash] }],
+  ["two torn logs after one crash", "torn-log", torn, { crashes: [crash, { ...crash, server: "s2" }] }],
+  ["two torn logs after a power cut", { "incomplete files": 2 }, torn, { crashes: [powerCut] }],
+  ["a torn log that began later", "torn-log", torn, { crashes: [{ ...powerCut, upTo: zx(11) }] }],
   ["torn logs of an unknown past", { "incomplete files": 2 }, torn],
   [
     "the newest files",
     { "incomplete files": 2 },
     [{ ...ending("torn"), snapshots: [invalid] }],
-    { incidents: [] },
+    { crashes: [] },
   ],
   [
     "an older invalid snapshot",
     "ignored-file",
     [s1([11, 12], { snapshots: [invalid, zx(12)] })],
-    { incidents: [] },
+    { crashes: [] },
   ],
   ["two corruptions", { "incomplete files": 2 }, [ending("damaged", "damaged")], { damaged: ["s1", "s1"] }],
   ["more damage than corruptions", "damaged-log", [ending("damaged", "damaged")], { damaged: ["s1"] }],
   ["copies of the newest record", { "repeated records": 1 }, [s1([11, 12, 12, 12])]],
   ["a copy of an older record behind them", "logged-twice", [s1([11, 12, 12, 11])]],
-  ["a replaced conflict after a power cut", { "replaced conflicts": 1 }, conflict, { incidents: [powerCut] }],
-  ["a replaced conflict after a crash", "conflicting-transactions", conflict, { incidents: [crash] }],
+  ["a replaced conflict after a power cut", { "replaced conflicts": 1 }, conflict, { crashes: [powerCut] }],
+  ["a replaced conflict after a crash", "conflicting-transactions", conflict, { crashes: [crash] }],
   [
     "a gap up to the oldest snapshot",
     { "gaps before a purge": 1 },

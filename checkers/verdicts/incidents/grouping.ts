@@ -95,7 +95,9 @@ function accountsFor(incident: readonly Group[], group: Group): boolean {
   if (incident.some((other) => followsFromField(group, other))) return true;
   // The first sign of a bug keeps its title, unless deeper evidence says more.
   const { first } = group;
-  const isFirstSign = incident.every((other) => other.depth >= group.depth && isEarlier(first, other.first));
+  const isFirstSign = incident.every(
+    (other) => other.depth >= group.depth && (first.timeNs ?? NaN) < (other.first.timeNs ?? NaN),
+  );
   if (isFirstSign && !isVague(group, first)) return false;
   return group.findings.every((finding) => incident.some(({ proof }) => proof.covers({ ...group, finding })));
 }

@@ -321,6 +321,12 @@ test("each incident of a job gets an entry of its own, which leaves the other on
   expect([verdict, failures[0]?.title]).toEqual(["violated", "wrong cversion"]);
 });
 
+test("an incident that is accepted is not gone", () => {
+  const results = [[job("a"), incidents("server down")]] as const;
+  const first = nightlyRun(results);
+  expect(nightlyRun(results, [first], "finished", "report", first.triage!.suggested).gone).toEqual([]);
+});
+
 test("an entry counts on its last day, and is reported after it or without a match", () => {
   const until = new Date(Date.UTC(2026, 0, 1 + nightlyRuns)).toISOString().slice(0, 10);
   const entry = { incident: "lost write", issue: "OPS-7", until };

@@ -1,7 +1,6 @@
 import { existsSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { z } from "zod";
-import { groupBy } from "../../../checkers/support/collections.ts";
 import { worst } from "../../../checkers/verdicts/verdict.ts";
 import { InputError } from "../../../model/index.ts";
 import type {
@@ -74,10 +73,7 @@ export class Triage {
   /** An accepted incident becomes a known defect, named after the issue. */
   apply(topic: JobTopic, result: JobResult): JobResult {
     if (!result.failed.some(({ verdict }) => verdict === "violated")) return result;
-    const failures = result.failed.map((failure) => this.#applyTo(topic, failure));
-    const failed = [...groupBy(failures, ({ title, verdict }) => `${title} ${verdict}`).values()].map(
-      ([first]) => first!,
-    );
+    const failed = result.failed.map((failure) => this.#applyTo(topic, failure));
     return { ...result, failed, verdict: worst(failed.map(({ verdict }) => verdict)) };
   }
 
@@ -101,6 +97,7 @@ export class Triage {
       verdict: "known-defect",
       summary: `Accepted until ${until}: ${title}: ${summary}`,
       checks,
+      accepts: title,
     };
   }
 

@@ -66,7 +66,7 @@ export const serverTolerances: Record<ServerTolerance, ToleranceRow> = {
   },
   "accompanying errors": {
     checks: "server-logs",
-    reason: "One incident fills several entries, and other threads log between them.",
+    reason: "One error fills several entries, and other threads log between them.",
     bound:
       "One announcement within 1 s before each exception, one dump for each failed request, and an exit within 60 lines after an error.",
     tests: [logs, "an exception 1 s after its announcement", "an exception 2 s after its announcement"],
