@@ -85,6 +85,8 @@ test.for<readonly [string, FindingKind, FindingDetails]>([
     },
   ],
   ["transactions missing from a log", "epoch-end-missing", { loggers: ["s2"] }],
+  ["lost write", "write-not-on-quorum", { write: {}, servers: [] }],
+  ["write not on quorum", "write-not-on-quorum", { write: {}, servers: ["s1"] }],
   ["wrong sync mode", "wrong-sync-mode", { expected: "DIFF" }],
   ["TotalOrder", "invariant-broken", { invariant: "TotalOrder" }],
   [

@@ -32,6 +32,8 @@ interface TellingDetails {
   readonly exception?: string;
   readonly quote?: string;
   readonly invariant?: string;
+  readonly write?: unknown;
+  readonly servers?: readonly string[];
   /** The servers that have the transactions which a log lacks. */
   readonly loggers?: readonly string[];
   readonly expected?: unknown;
@@ -60,6 +62,8 @@ export function subjectOf(finding: Finding, check: string): Subject {
   if (details.invariant !== undefined) return { title: details.invariant };
   if (details.loggers !== undefined) return { title: "transactions missing from a log" };
 
+  // A write that no disk has is the lost write that responses show.
+  if (details.write !== undefined && details.servers?.length === 0) return kindSubject("lost-write");
   if (details.wrong !== undefined) {
     // Either of its two values may be the wrong one.
     const [first = ""] = Object.keys(details.wrong);
@@ -88,6 +92,7 @@ function fieldSubject(field: string, source: EvidenceSource): Subject {
 
 function kindSubject(kind: FindingKind): Subject {
   const title = kind.replaceAll("-", " ");
+  if (kind === "version-goes-back") return { title, dependsOn: "version" };
   // A sequential znode gets its number from the cversion of its parent.
   return kind.endsWith("-sequence-number") ? { title, dependsOn: "cversion" } : { title };
 }
