@@ -37,7 +37,7 @@ const zabcheck = (...words: readonly string[]): Promise<number> => main([...word
 
 interface Output {
   readonly shrink: {
-    readonly property: string;
+    readonly incident: string;
     readonly ending: string;
     readonly runs: number;
     readonly directory: string;
@@ -52,7 +52,7 @@ function runsKept(): readonly string[] {
 
 test("finds a smaller run, keeps only the smallest, and replaying it fails in the same way", async () => {
   const before = runsKept();
-  expect(await zabcheck("shrink", original, "--time", "120s", "--json")).toBe(1);
+  expect(await zabcheck("shrink", original, "--incident", "lost write", "--time", "120s", "--json")).toBe(1);
   const output = JSON.parse(stdout) as Output;
   expect(shrinkOutput.safeParse(output).error).toBeUndefined();
   const { shrink } = output;
@@ -73,7 +73,7 @@ test("finds a smaller run, keeps only the smallest, and replaying it fails in th
   forgetPrinted();
   expect(await zabcheck("replay", shrink.directory, "--verbose")).toBe(1);
   expect(stdout).toMatch(/^the same history, byte for byte/m);
-  expect(stdout).toMatch(new RegExp(`^VIOLATED\\s+${shrink.property}`, "m"));
+  expect(stdout).toContain(`the same incident: ${shrink.incident}`);
 });
 
 /** Presses Ctrl-C when this many smaller runs have failed. */
@@ -116,6 +116,15 @@ test("says that the time is up, and keeps its result", async () => {
   expect(stdout).toMatch(/^\d+ runs; the time is up$/m);
 });
 
+test.each(["shrink", "replay"])("%s does not take another incident for the original one", async (command) => {
+  const other = join(results, `another-${command}`);
+  cpSync(original, other, { recursive: true });
+  const verdicts = [{ name: "Exclusion", verdict: "violated", detail: "two holders" }];
+  writeFileSync(join(other, "manifest.json"), JSON.stringify({ ...readManifest(other), verdicts }));
+  expect(await zabcheck(command, other)).toBe(2);
+  expect(stdout).toContain("the incident 'Exclusion' did not return");
+});
+
 test("is unknown if the run does not fail again, and refuses a run that never failed", async () => {
   const other = join(results, "other");
   cpSync(original, other, { recursive: true });
@@ -124,11 +133,11 @@ test("is unknown if the run does not fail again, and refuses a run that never fa
   delete manifest.spec.variant;
   writeFileSync(path, JSON.stringify(manifest));
   expect(await zabcheck("shrink", other, "--repeat", "2")).toBe(2);
-  expect(stdout).toMatch(/^unknown: \S+ did not fail again in 2 runs$/m);
+  expect(stdout).toMatch(/^unknown: the incident '.+' did not return in 2 runs$/m);
   const defect = { name: "ZOOKEEPER-4394", verdict: "known-defect", detail: "" };
   writeFileSync(path, JSON.stringify({ ...manifest, verdicts: [defect] }));
   expect(await zabcheck("shrink", other)).toBe(2);
-  expect(stdout).toContain("unknown: ZOOKEEPER-4394 did not fail again in 1 run");
+  expect(stdout).toContain("unknown: the incident 'ZOOKEEPER-4394' did not return in 1 run");
   writeFileSync(path, JSON.stringify({ ...manifest, verdicts: [] }));
   expect(await zabcheck("shrink", other)).toBe(64);
   expect(stderr).toContain("the run has no violation and no known defect (choose a run that failed)");

@@ -171,7 +171,9 @@ function sourceOfIncident({ evidence }: Incident): EvidenceSource {
  * also stops after wrong data or a wrong message.
  */
 function canCause(earlier: Incident, later: Incident): boolean {
-  if (later.verdict === "known-defect") return false;
+  // No result follows from the times in a Stat.
+  const isAboutTimes = earlier.evidence.every((each) => subjectOf(each, "").field?.endsWith("time"));
+  if (later.verdict === "known-defect" || isAboutTimes) return false;
   const depth = (incident: Incident): number => evidenceSources.indexOf(sourceOfIncident(incident));
   const isDeeper = depth(earlier) < depth(later);
   if (sourceOfIncident(later) === "logs") return isDeeper;

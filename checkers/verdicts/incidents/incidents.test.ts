@@ -75,6 +75,7 @@ test.for<readonly [string, FindingKind, FindingDetails]>([
   ["missing or extra znode in responses", "wrong-read", outcomes("ok", "NoNode")],
   ["missing ephemeral", "missing-ephemeral", outcomes("ok", "NoNode")],
   ["missing NoAuth error", "stale-acl", outcomes("NoAuth", "NodeExists")],
+  ["unexpected NoAuth error", "stale-acl", outcomes("BadVersion", "NoAuth")],
   ["unexpected NotEmpty error", "wrong-write-result", outcomes("ok", "NotEmpty")],
   [
     "missing BadVersion error",
@@ -220,6 +221,11 @@ test("incidents are in the order in which they began, each with its deepest evid
     ["skipped response: first seen at 70.0 s, in the responses of s1", undefined],
   ]);
   expect(all[0]?.checks).toEqual(["restore-differs", "wrong-read"]);
+});
+
+test("a wrong time is not guessed to cause anything", () => {
+  const [, later] = incidents(restore(1, "s1", "mtime"), found("two-holders", 2, ""));
+  expect(later).not.toHaveProperty("mayFollow");
 });
 
 test("a known defect hides no new finding, and comes after it", () => {

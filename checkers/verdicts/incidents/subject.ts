@@ -97,14 +97,20 @@ function kindSubject(kind: FindingKind): Subject {
   return kind.endsWith("-sequence-number") ? { title, dependsOn: "cversion" } : { title };
 }
 
-/** The field that each error tests. */
-const testedFields: { readonly [error: string]: string } = {
-  NoAuth: "ACL",
-  BadVersion: "version",
-  NoNode: existence,
-  NodeExists: existence,
-  NotEmpty: existence,
-};
+/** The field that each error tests, in the order in which a server mostly tests them. */
+const testedFields: ReadonlyMap<string, string> = new Map([
+  ["NoAuth", "ACL"],
+  ["NoNode", existence],
+  ["BadVersion", "version"],
+  ["NodeExists", existence],
+  ["NotEmpty", existence],
+]);
+
+/** The first test that fails decides the outcome. So of two outcomes, the earlier one shows the wrong test. */
+function rankOfOutcome(outcome: string): number {
+  const position = [...testedFields.keys()].indexOf(outcome);
+  return position !== -1 ? position : testedFields.size + Number(outcome === "ok");
+}
 
 function outcomeSubject(details: TellingDetails): Subject | undefined {
   const parts = partsOf(details);
@@ -112,9 +118,9 @@ function outcomeSubject(details: TellingDetails): Subject | undefined {
     return { title: "wrong name of a new znode", dependsOn: "cversion" };
   const [expected, found] = parts.map((part) => ("outcome" in part ? part.outcome : undefined));
   if (expected === undefined || found === undefined) return undefined;
-  const error = expected === "ok" ? found : expected;
-  const title = `${expected === "ok" ? "unexpected" : "missing"} ${error} error`;
-  const dependsOn = testedFields[error];
+  const isUnexpected = rankOfOutcome(found) < rankOfOutcome(expected);
+  const title = isUnexpected ? `unexpected ${found} error` : `missing ${expected} error`;
+  const dependsOn = testedFields.get(isUnexpected ? found : expected);
   return dependsOn === undefined ? { title } : { title, dependsOn };
 }
 
