@@ -93,8 +93,10 @@ function toGroup(subject: Subject, findings: readonly Finding[]): Group {
 
 function accountsFor(incident: readonly Group[], group: Group): boolean {
   if (incident.some((other) => followsFromField(group, other))) return true;
-  // The first sign of a bug keeps its title, unless deeper evidence says more.
   const { first } = group;
+  // A vague title would hide a telling one.
+  if (isVague(incident[0]!, incident[0]!.first) && !isVague(group, first)) return false;
+  // The first sign of a bug keeps its title, unless deeper evidence says more.
   const isFirstSign = incident.every(
     (other) => other.depth >= group.depth && (first.timeNs ?? NaN) < (other.first.timeNs ?? NaN),
   );

@@ -165,6 +165,13 @@ describe("a subject joins an incident only on evidence", () => {
       { ...missing, events: [1, 2] },
       { ...missing, path: "/z", zxid: 9, events: [7] },
     ],
+    [
+      "a hole beside logs that also differ elsewhere",
+      false,
+      hole,
+      found("prefixes-differ", 2, "s1 or s2", { zxids: "1:7-1:9" }),
+      found("prefixes-differ", 3, "s2 or s3", { zxids: "2:1" }),
+    ],
     ["a write in a hole", true, hole, missing],
     ["a write beside it", false, hole, found("missing-write", 3, "s2", { zxids: "1:10" })],
     [

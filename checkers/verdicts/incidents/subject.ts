@@ -48,6 +48,7 @@ interface TellingDetails {
  *     it has a known cause      the defect             ZOOKEEPER-3023
  *     it has an exception       its class and frame    NullPointerException in Learner.syncWithLeader
  *     it quotes a log           the line's beginning   logged "Committing zxid N but next pending"
+ *     it names lost data        what is missing        transactions missing from a log
  *     it names a field          that field             wrong cversion
  *     it has a wrong outcome    the error              missing BadVersion error
  *     otherwise                 its kind               commit without quorum
