@@ -107,7 +107,7 @@ const testedFields: ReadonlyMap<string, string> = new Map([
   ["NotEmpty", existence],
 ]);
 
-/** The first test that fails decides the outcome. So of two outcomes, the earlier one shows the wrong test. */
+/** The first test that fails decides the outcome. So the earlier of two outcomes is at fault. */
 function rankOfOutcome(outcome: string): number {
   const position = [...testedFields.keys()].indexOf(outcome);
   return position !== -1 ? position : testedFields.size + Number(outcome === "ok");
