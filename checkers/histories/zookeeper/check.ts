@@ -6,6 +6,7 @@ import { checkAcknowledgedWrites } from "./guarantees/acknowledged-writes.ts";
 import { checkClientOrder } from "./guarantees/client-order.ts";
 import { checkFinalReads } from "./guarantees/final-agreement.ts";
 import { findLostWrites } from "./guarantees/lost-writes.ts";
+import { RefusedWrites } from "./guarantees/refused-writes.ts";
 import { FutureCheck, writeOrderVisitor } from "./guarantees/real-time.ts";
 import { checkSequentialNodes } from "./guarantees/sequential-nodes.ts";
 import { SessionEndCheck } from "./guarantees/session-end.ts";
@@ -105,12 +106,14 @@ export function analyzeZookeeper(history: ZookeeperHistory, options: ZookeeperOp
   const order = (hasOneClock ? [history] : splitByServer(history)).flatMap((view) =>
     checkOrder(view, walk, tree.writes, options),
   );
-  const { writes, reads, multi, ephemerals } = tree.verdicts(history, walk);
+  const isContradicted = walk.contradictions.length + walk.timeline.unrequested.length > 0;
+  const refused = isContradicted ? new RefusedWrites(history) : undefined;
+  const { writes, reads, multi, ephemerals } = tree.verdicts(history, walk, refused);
   const transactions = walk.transactions?.verdict(
     "the znode model prepares the same transactions",
     "transactions",
   );
-  const lostWrites = findLostWrites(history, walk);
+  const lostWrites = refused === undefined ? [] : findLostWrites(history, walk, refused);
   const verdicts = [
     // A partial history can show that a write was lost, but not that none was.
     ...(isWhole || lostWrites.length > 0 ? [checkAcknowledgedWrites(history, lostWrites)] : []),

@@ -58,11 +58,11 @@ export const collectionSentences: Sentences<CollectionDetails> = {
   "dequeued-before-enqueue": ({ element }) => `${element} was dequeued, but never enqueued`,
   "repeated-dequeue": ({ element }) => `${element} was dequeued more often than it was enqueued`,
   "queue-found-empty": ({ element, put }) =>
-    `${element} was lost: it was enqueued (${eventName(put)}) and never dequeued, but the queue was found empty`,
+    `${element} was enqueued (${eventName(put)}) and never dequeued, but the queue was found empty`,
   "repeated-id": ({ id }) => `${id} was issued twice`,
   "falling-id": ({ id, earlier }) => `${id} was issued after ${earlier}`,
   "lost-queue-element": ({ element }) =>
-    `${element} was lost: it was enqueued and never dequeued, but is not in the final queue`,
+    `${element} was enqueued and never dequeued, but is not in the final queue`,
   "surviving-queue-element": ({ element }) => `${element} was dequeued, but is still in the queue`,
   "unexpected-queue-element": ({ element }) => `${element} is in the final queue, but was never enqueued`,
   "unwritten-configuration": ({ number }) => `${number} was read, but never written`,

@@ -68,7 +68,7 @@ export const coordinationSentences: Sentences<CoordinationDetails> = {
   "barrier-passed-early": ({ process, barrier, passed, there, size }) =>
     `${nameOfProcess(process)} passed ${barrier} at ${eventName(passed)}, when only ${there} of ${size} had arrived`,
   "overlapping-writers": ({ write, token, earlier }) =>
-    `${nameOf(write)} has fencing token ${token}, but follows a write with token ${earlier}: both clients held the lock`,
+    `${nameOf(write)} has fencing token ${token}, but follows a write with token ${earlier}, as if both clients held the lock`,
   "write-under-read-lock": ({ read, version, earlier }) =>
     `${nameOf(read)} shows version ${version}, but an earlier read under the same read lock showed ${earlier}`,
   herd: ({ path, sessions }) =>

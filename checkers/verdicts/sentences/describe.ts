@@ -6,7 +6,7 @@ import { coordinationSentences } from "./coordination.ts";
 import { diskSentences } from "./disks.ts";
 import { messageSentences } from "./messages.ts";
 import { readSentences } from "./reads.ts";
-import { type Remarks, describeDoubt, describeExample } from "./remarks.ts";
+import { type Remarks, describeApplied, describeDoubt, describeExample } from "./remarks.ts";
 import type { AllDetails } from "./report.ts";
 import { lineageSentences } from "./repairs.ts";
 import { serverSentences } from "./servers.ts";
@@ -46,7 +46,9 @@ export function describeFinding(finding: Pick<Finding, "kind" | "details">): str
 /** The sentence without the finding's doubt and example, which a verdict tells after all that it lists. */
 export function describeBriefly({ kind, details = {} }: Pick<Finding, "kind" | "details">): string {
   // `RuleReport` has checked that the details fit the sentence.
-  return sentences[(details["case"] ?? kind) as keyof AllDetails](details as never);
+  return (
+    describeApplied(details) + sentences[(details["case"] ?? kind) as keyof AllDetails](details as never)
+  );
 }
 
 const elementsMax = 20;

@@ -26,5 +26,6 @@ export {
   shortSeconds,
   type OperationReference,
   type RecordReference,
+  type WriteReference,
 } from "./words.ts";
 export { describeLosses, describeWrite, type WriteLoss, type NamedCall } from "./writes.ts";

@@ -5,7 +5,9 @@ import {
   type Pair,
   type KindOfChange,
   type OperationReference,
+  type WriteReference,
   nameOf,
+  outcomeOf,
   firstOf,
 } from "./words.ts";
 
@@ -89,14 +91,14 @@ type Contradictions = Record<(typeof contradictionKinds)[number], ContradictionD
 export interface ReadDetails extends Contradictions {
   "stat-from-the-future": { operation: OperationReference; path: string; shown: Zxid };
   "inconsistent-stat": { operation: OperationReference; path: string; wrong: StatMisfit };
-  "stale-read": { read: OperationReference; missed: OperationReference; ageMs: number; boundMs: number };
+  "stale-read": { read: OperationReference; missed: WriteReference; ageMs: number; boundMs: number };
   "stale-sync-in-epoch": {
     read: OperationReference;
     missed: OperationReference;
     role?: string;
     otherServer?: string;
   };
-  "stale-sync": { read: OperationReference; missed: OperationReference };
+  "stale-sync": { read: OperationReference; missed: WriteReference };
   "unwritten-data": { read: OperationReference; path: string; data?: string | null | undefined };
   "unrequested-change": { shownBy: EventPlace; zxid: Zxid; path: string; type: KindOfChange };
   "replicas-diverge": { first: OperationReference; second: OperationReference; difference: Divergence };
@@ -109,7 +111,7 @@ export const readSentences: Sentences<ReadDetails> = {
   "inconsistent-stat": ({ operation, path, wrong }) =>
     `${nameOf(operation)} shows ${misfit(wrong)} of ${path}`,
   "stale-read": ({ read, missed, ageMs, boundMs }) =>
-    `${nameOf(read)} misses ${nameOf(missed)}, acknowledged ${ageMs.toFixed(1)} ms before it began; ` +
+    `${nameOf(read)} misses ${nameOf(missed)}, ${outcomeOf(missed)} ${ageMs.toFixed(1)} ms before it began; ` +
     `the bound is ${boundMs} ms`,
   "stale-sync-in-epoch": ({ read, missed, role, otherServer }) => {
     const seen = `${nameOf(read)} on ${read.server || "an unknown server"} misses ${nameOf(missed)}, although both are of epoch ${epochOf(read.zxid)}`;
@@ -119,7 +121,7 @@ export const readSentences: Sentences<ReadDetails> = {
     return `${seen}; so does a read on ${otherServer}, and only one of them can lead`;
   },
   "stale-sync": ({ read, missed }) =>
-    `${nameOf(read)} misses ${nameOf(missed)}, which a later leader had acknowledged`,
+    `${nameOf(read)} misses ${nameOf(missed)}, which a later leader had ${outcomeOf(missed)}`,
   "unwritten-data": ({ read, path, data }) =>
     path === read.path
       ? `${nameOf(read)} shows ${JSON.stringify(data)} in a version for which no client sent it`

@@ -1,9 +1,21 @@
 import type { FindingDetails } from "../../../model/index.ts";
 import { unclearValues } from "../../../model/sequential/index.ts";
-import { type RecordReference, describeRecord, placeOf, type OperationReference, nameOf } from "./words.ts";
+import { type Zxid, formatZxid } from "../../../model/zxid.ts";
+import {
+  type RecordReference,
+  describeRecord,
+  placeOf,
+  type OperationReference,
+  type WriteReference,
+  nameOf,
+  outcomeOf,
+} from "./words.ts";
 
-/** Details that a finding of any kind can have. They follow its sentence. */
-export type Remarks = { doubt?: Doubt; example?: RangeExample };
+/** Details that a finding of any kind can have. They follow its sentence, except that `applied` precedes it. */
+export type Remarks = { doubt?: Doubt; example?: RangeExample; applied?: AppliedWrite };
+
+/** A refused write, and a response that shows its change at `zxid`. */
+type AppliedWrite = { write: WriteReference; shownBy: OperationReference; zxid: Zxid };
 
 type PlainDoubt =
   | "unanswered-arrival"
@@ -75,6 +87,14 @@ export function describeDoubt(doubt: Doubt): string {
   if (typeof doubt === "string") return doubts[doubt];
   if ("hindrance" in doubt) return doubt.hindrance;
   return `the history does not record the session of ${nameOf(doubt.withoutSession)}, which may have changed what is watched`;
+}
+
+/** "create /a (event 4) was refused with NodeExists, but ...; ", or nothing. */
+export function describeApplied(details: FindingDetails): string {
+  const { applied } = details as Remarks;
+  if (applied === undefined) return "";
+  const { write, shownBy, zxid } = applied;
+  return `${nameOf(write)} was ${outcomeOf(write)}, but ${nameOf(shownBy)} shows its effect at zxid ${formatZxid(zxid)}; `;
 }
 
 /** "; it is setData /a ...", or nothing if the details have no example. */

@@ -32,7 +32,7 @@ export interface ResponseDetails {
 export const responseSentences: Sentences<ResponseDetails> = {
   "wrong-transaction": ({ logged, difference }) => `${loggedWith(logged)} ${showDifference(difference)}`,
   "session-not-upgraded": ({ logged, error }) =>
-    `${loggedWith(logged)} ${error}, because its server had not made the local session global`,
+    `${loggedWith(logged)} ${error}, as if its server had not made the local session global`,
   "logged-after-session-end": ({ logged }) =>
     `${loggedWith(logged)} a change, although its session had ended`,
   "logged-without-request": ({ logged, op, path }) =>

@@ -20,6 +20,14 @@ export function nameOf(operation: OperationReference): string {
   return `${f}${path === "" ? "" : ` ${path}`} (${eventName(operation)})`;
 }
 
+/** An answered write. A refused one has an `error`, and a zxid too. */
+export type WriteReference = OperationReference & { error?: string };
+
+/** "acknowledged", or "refused with BadVersion". */
+export function outcomeOf({ error }: WriteReference): string {
+  return error === undefined ? "acknowledged" : `refused with ${error}`;
+}
+
 /** A watch event. */
 export type Notice = { type: string; path: string; zxid: Zxid };
 

@@ -2,10 +2,18 @@ import type { Json } from "../../../model/index.ts";
 import { plural } from "../../../model/plural.ts";
 import { type Zxid, formatZxid } from "../../../model/zxid.ts";
 import { type EventPlace, eventName, eventNames } from "../event-names.ts";
-import { type Sentences, type Pair, type OperationReference, nameOf, firstOf } from "./words.ts";
+import {
+  type Sentences,
+  type Pair,
+  type OperationReference,
+  type WriteReference,
+  nameOf,
+  firstOf,
+  outcomeOf,
+} from "./words.ts";
 
 /** `write` took effect at `zxid`, behind the write `after`, although its session had sent it first. */
-type LateWrite = { write: OperationReference; zxid: Zxid; after: OperationReference };
+type LateWrite = { write: WriteReference; zxid: Zxid; after: OperationReference };
 
 /** A write that later responses lack. */
 export type WriteLoss = {
@@ -21,6 +29,8 @@ export type WriteLoss = {
   missingOn: "all" | readonly string[];
   /** True if each server has shown it again. */
   isHealed: boolean;
+  /** A refused write that explains the same responses, if it took effect. */
+  refusal?: WriteReference | undefined;
 };
 
 /** An operation on any data type. A specification may have its own notation for calls. */
@@ -34,8 +44,8 @@ export type NamedCall = {
 /** The details of findings about the order and the durability of writes. */
 export interface WriteDetails {
   "write-across-clocks": { write: OperationReference; earlier: OperationReference };
-  "write-against-real-time": { write: OperationReference; earlier: OperationReference };
-  "repeated-zxid": { write: OperationReference; other: OperationReference };
+  "write-against-real-time": { write: WriteReference; earlier: WriteReference };
+  "repeated-zxid": { write: WriteReference; other: WriteReference };
   "name-given-again": { path: string; later: OperationReference; earlier: OperationReference };
   "reordered-writes": LateWrite;
   "late-write": LateWrite;
@@ -78,17 +88,15 @@ export const writeSentences: Sentences<WriteDetails> = {
   "write-across-clocks": ({ write, earlier }) =>
     `${notAbove(write, earlier)}, which was answered before it began`,
   "write-against-real-time": ({ write, earlier }) =>
-    `${notAbove(write, earlier)}, which was acknowledged before it began`,
-  "repeated-zxid": ({ write, other }) =>
-    `${nameOf(write)} and ${nameOf(other)} were both acknowledged at zxid ${formatZxid(write.zxid)}`,
+    `${notAbove(write, earlier)}, which was ${outcomeOf(earlier)} before it began`,
+  "repeated-zxid": repeatedZxid,
   "name-given-again": ({ path, later, earlier }) =>
     `${nameOf(later)} got the name ${path}, which ${nameOf(earlier)} had got in another epoch`,
   "reordered-writes": lateWrite,
   "late-write": lateWrite,
   "late-write-after-return": lateWrite,
   "late-write-after-end": (details) => `${lateWrite(details)}, and after the end of that session`,
-  "repeated-write": ({ write, zxid }) =>
-    `${nameOf(write)} took effect at ${formatZxid(zxid)}, for the second time`,
+  "repeated-write": ({ write, zxid }) => `${tookEffect(write, zxid)}, for the second time`,
   "missing-sequence-number": ({ create, path }) =>
     `${nameOf(create)} was answered ${path}, which is not its path with a sequence number`,
   "repeated-sequence-number": ({ first, second, number, isAtLimit }) =>
@@ -124,8 +132,24 @@ function notAbove(write: OperationReference, earlier: OperationReference): strin
   return `${nameOf(write)} got zxid ${formatZxid(write.zxid)}, not above ${formatZxid(earlier.zxid)} of ${nameOf(earlier)}`;
 }
 
+function repeatedZxid({ write, other }: WriteDetails["repeated-zxid"]): string {
+  const zxid = formatZxid(write.zxid);
+  if (write.error === other.error)
+    return `${nameOf(write)} and ${nameOf(other)} were both ${outcomeOf(write)} at zxid ${zxid}`;
+  const refused = other.error === undefined ? write : other;
+  const rest = refused === write ? other : write;
+  return (
+    `${nameOf(refused)} was ${outcomeOf(refused)}, and has no zxid of its own: ` +
+    `${zxid} is that of ${nameOf(rest)}, which was ${outcomeOf(rest)}`
+  );
+}
+
+function tookEffect(write: WriteReference, zxid: Zxid): string {
+  return `${nameOf(write)} ${write.error === undefined ? "took effect" : `was ${outcomeOf(write)}`} at ${formatZxid(zxid)}`;
+}
+
 function lateWrite({ write, zxid, after }: LateWrite): string {
-  return `${nameOf(write)} took effect at ${formatZxid(zxid)}, after ${nameOf(after)}, which its session sent later`;
+  return `${tookEffect(write, zxid)}, after ${nameOf(after)}, which its session sent later`;
 }
 
 /** The number of lost writes in the sentence. The evidence lists more of them. */
@@ -141,7 +165,11 @@ export function describeLosses(
   partly: number = 0,
 ): string {
   const names = others.map(({ write }) => describeWrite(write));
-  const clauses = [`${lossHeadline(first, others)}: ${describeLoss(first)}`];
+  const { refusal } = first;
+  const alternative = refusal === undefined ? "" : ", unless a refused write took effect";
+  const clauses = [`${lossHeadline(first, others)}${alternative}: ${describeLoss(first)}`];
+  if (refusal !== undefined)
+    clauses.push(`${nameOf(refusal)} would explain that, but was ${outcomeOf(refusal)}`);
   if (names.length > 0) clauses.push(`also ${firstOf(names, namedMax)}`);
   if (partly !== 0) clauses.push(`${partly} more ${partly === 1 ? "is" : "are"} missing on some servers`);
   return clauses.join("; ");

@@ -6,6 +6,7 @@ import { type BrokenGuarantee, toFinding, toViolation } from "../../../verdicts/
 import { EventReference } from "../../../verdicts/recorded-events.ts";
 import { type WriteLoss, describeLosses, describeWrite } from "../../../verdicts/sentences/index.ts";
 import type { Verdict } from "../../../verdicts/verdict.ts";
+import { referToWrite } from "../history/describe.ts";
 import { type Step, unknownServer } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import type { LostWrite } from "./lost-writes.ts";
@@ -65,7 +66,7 @@ export function checkAcknowledgedWrites(
 }
 
 function lossDetails(lostWrite: LostWrite, history: ZookeeperHistory): WriteLoss {
-  const { write, firstMiss, stillMissingOn, isReplaced } = lostWrite;
+  const { write, firstMiss, stillMissingOn, isReplaced, refusal } = lostWrite;
   // If all servers have the write again in the end, the finding names the one that first lacked it.
   const servers = stillMissingOn.size === 0 ? [firstMiss.server] : [...stillMissingOn.keys()];
   return {
@@ -79,6 +80,7 @@ function lossDetails(lostWrite: LostWrite, history: ZookeeperHistory): WriteLoss
       ? "all"
       : servers.filter((server) => server !== unknownServer),
     isHealed: stillMissingOn.size === 0 && !isReplaced,
+    refusal: refusal && referToWrite(refusal),
   };
 }
 

@@ -6,7 +6,7 @@ import type { Verdict } from "../../../verdicts/verdict.ts";
 import type { Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import type { Walk } from "../walk/walk.ts";
-import { referTo } from "../history/describe.ts";
+import { referTo, referToWrite } from "../history/describe.ts";
 
 /**
  * The writes of a session take effect in the order in which it sent them, and at most once. That includes the
@@ -54,7 +54,7 @@ export function checkClientOrder(
     const passesForLocal = options.servers.settings?.localSessions === true && ended.has(session);
     guarantee.broken({
       kind: step === after ? "repeated-write" : kindOfLateWrite(step, zxid, passesForLocal, history),
-      details: { write: referTo(step), zxid, after: referTo(after) },
+      details: { write: referToWrite(step), zxid, after: referTo(after) },
       at: after.completion,
       with: [step.invocation, step.completion, after.invocation],
       blame: blameAll([step.server]),

@@ -9,6 +9,7 @@ import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { countCauses } from "../walk/gaps.ts";
 import { type Commit, effectsOf } from "../walk/timeline.ts";
 import type { Walk } from "../walk/walk.ts";
+import type { RefusedWrites } from "./refused-writes.ts";
 import { firstThat } from "../../../support/ascending.ts";
 
 /** An acknowledged write that is missing from answers that should show it. */
@@ -23,6 +24,8 @@ export interface LostWrite {
   readonly visibleOn: readonly string[];
   /** True if a later write made the same version. Then the leader itself had lost this one. */
   readonly isReplaced: boolean;
+  /** A refused write that explains all these responses if it took effect. No response proves that it did. */
+  readonly refusal: Step | undefined;
 }
 
 /** Bounds the work on lists of children. After looking for this many names, the search ignores such lists. */
@@ -33,13 +36,18 @@ const lookupsMax = 50_000_000;
  * zxid has to show every write up to that zxid. A write is missing from it if
  * - the node's mzxid, or its czxid after a deletion, is older than the write;
  * - a later write of the same node made the same version, or an older one;
- * - the node is gone, or exists again, and no other write can have done that, answered or not.
+ * - the node is gone, or exists again, and no other write can have done that, answered or not. A refused
+ *   write counts if a response shows its effect.
  *
  * For example, a setData of /a is acknowledged at 1:5. A read at 1:7 that shows /a with mzxid 1:3 lacks it. A
  * read at 1:4 with the same Stat is only stale.
  */
-export function findLostWrites(history: ZookeeperHistory, walk: Walk): readonly LostWrite[] {
-  return walk.contradictions.length === 0 ? [] : new LostWritesSearch(history, walk).run();
+export function findLostWrites(
+  history: ZookeeperHistory,
+  walk: Walk,
+  refused: RefusedWrites,
+): readonly LostWrite[] {
+  return walk.contradictions.length === 0 ? [] : new LostWritesSearch(history, walk, refused).run();
 }
 
 /**
@@ -84,6 +92,8 @@ interface LossEvidence {
   /** The servers that have lacked its whole znode. */
   readonly absentOn: Set<string>;
   isReplaced: boolean;
+  refusal: Step | undefined;
+  lastMiss: Step;
 }
 
 /**
@@ -100,6 +110,7 @@ class LostWritesSearch {
   readonly #history: ZookeeperHistory;
   readonly #walk: Walk;
   readonly #writes: KnownWrites;
+  readonly #refused: RefusedWrites;
   /** By operation and path: the zxids at which the log has it. */
   readonly #logged = new Map<string, Zxid[]>();
   readonly #suspectPaths = new Set<string>();
@@ -109,12 +120,13 @@ class LostWritesSearch {
   readonly #seriesStartsByPath = new Map<string, readonly number[]>();
   #lookups = 0;
 
-  constructor(history: ZookeeperHistory, walk: Walk) {
+  constructor(history: ZookeeperHistory, walk: Walk, refused: RefusedWrites) {
     const { commits } = walk.timeline;
     const writes = new KnownWrites(commits);
     this.#history = history;
     this.#walk = walk;
     this.#writes = writes;
+    this.#refused = refused;
     for (const commit of commits.filter(({ logged }) => logged !== undefined))
       for (const { op, path } of effectsOf(commit)) appendTo(this.#logged, `${op} ${path}`, commit.zxid);
     for (const { step, path } of walk.contradictions) {
@@ -134,6 +146,8 @@ class LostWritesSearch {
       write,
       ...evidence,
       visibleOn: [...evidence.visibleOn],
+      // If only the refusal itself lacks the write, nothing suggests that it took effect.
+      refusal: evidence.refusal === evidence.lastMiss ? undefined : evidence.refusal,
     }));
     return lostWrites.sort((a, b) => a.write.zxid - b.write.zxid);
   }
@@ -141,7 +155,9 @@ class LostWritesSearch {
   #visitStep(step: Step): void {
     if (!hasZxid(step)) return;
     forEachStat(step, this.#visitStat);
-    if (this.#suspectPaths.has(step.path)) this.#visitError(step);
+    // A refusal that took effect is wrong, so its error says nothing about earlier writes.
+    const isWrongError = this.#refused.shownWith(step, step.path)?.write === step;
+    if (this.#suspectPaths.has(step.path) && !isWrongError) this.#visitError(step);
     if (this.#suspectParents.has(step.path)) this.#visitChildren(step);
   }
 
@@ -171,7 +187,8 @@ class LostWritesSearch {
     // A Stat also proves that the path was free just before its czxid. If an older znode should still have
     // been there, the writes of that one are lost. But a multi can replace a znode at once.
     const first = this.#writes.forPath(path)[this.#writes.countUpTo(path, czxid - 1)];
-    if (czxid <= step.zxid && (first?.zxid !== czxid || first.kind === "create"))
+    const isOverwritten = this.#refused.hasApplied("create", path, czxid - 1, czxid);
+    if (czxid <= step.zxid && (first?.zxid !== czxid || first.kind === "create") && !isOverwritten)
       this.#visitAbsent(path, step, czxid - 1);
 
     // Walk back from the response's zxid to the creation of this znode.
@@ -185,7 +202,8 @@ class LostWritesSearch {
       const effect = effectIn(stat, write);
       if (effect === "visible") this.#markVisible(write, step);
       if (effect === "missing") this.#markMissing(write, step);
-      if (effect === "replaced") this.#markMissing(write, step).isReplaced = true;
+      if (effect === "replaced" && this.#refused.appliedAt(path, mzxid) === undefined)
+        this.#markMissing(write, step).isReplaced = true;
 
       // If the Stat's version is above that of this write, it is also above the lower ones before it. So
       // their whole series is skipped, which keeps the search fast.
@@ -215,7 +233,8 @@ class LostWritesSearch {
     const last = this.#writes.lastUpTo(path, step.zxid);
     if (last === undefined) return;
     if (last.kind !== "delete") this.#markVisible(last, step);
-    else if (!this.#mayHaveUnseenWrite("create", path, step, last.zxid)) this.#markMissing(last, step);
+    else if (!this.#mayHaveUnseenWrite("create", path, step, last.zxid))
+      this.#markMissing(last, step, { op: "create", after: last, upTo: step.zxid });
   }
 
   /**
@@ -244,7 +263,7 @@ class LostWritesSearch {
       );
     });
     for (const write of writes.slice(lastMarked + 1, count)) {
-      const { absentOn } = this.#markMissing(write, step);
+      const { absentOn } = this.#markMissing(write, step, { op: "delete", after: lastWrite, upTo });
       if (!step.isWrite) absentOn.add(step.server);
     }
   }
@@ -253,10 +272,16 @@ class LostWritesSearch {
   #mayHaveUnseenWrite(kind: "create" | "delete", path: string, { zxid }: Step, after: Zxid): boolean {
     const { gaps } = this.#walk.timeline;
     if (countCauses(gaps.causes(kind, path, gaps.eraAt(after), gaps.eraAt(zxid))) > 0) return true;
+    if (this.#refused.hasApplied(kind, path, after, zxid)) return true;
     return this.#logged.get(`${kind} ${path}`)?.some((logged) => after < logged && logged <= zxid) === true;
   }
 
-  #markMissing(write: KnownWrite, step: Step): LossEvidence {
+  /** `otherwise` is the change that would also explain the response, if there is one. */
+  #markMissing(
+    write: KnownWrite,
+    step: Step,
+    otherwise?: { readonly op: "create" | "delete"; readonly after: KnownWrite; readonly upTo: Zxid },
+  ): LossEvidence {
     const evidence = getOrCreate(this.#evidenceByWrite, write, () => ({
       firstMiss: step,
       stillMissingOn: new Map(),
@@ -264,7 +289,14 @@ class LostWritesSearch {
       visibleOn: new Set<string>(),
       absentOn: new Set<string>(),
       isReplaced: false,
+      refusal: otherwise && this.#refused.firstAfter(otherwise.op, write.path, otherwise.after),
+      lastMiss: step,
     }));
+    const { refusal } = evidence;
+    const isInTime =
+      refusal && otherwise && refusal.zxid <= otherwise.upTo && refusal.invokedAt < step.completedAt;
+    if (!isInTime) evidence.refusal = undefined;
+    evidence.lastMiss = step;
     if (!evidence.stillMissingOn.has(step.server)) evidence.stillMissingOn.set(step.server, step);
     // The leader decides the result of a write, so only a read shows what the answering server has.
     if (!step.isWrite) evidence.everMissingOn.add(step.server);
@@ -276,6 +308,8 @@ class LostWritesSearch {
     const evidence = this.#evidenceByWrite.get(write);
     // Only writes that some response has already lacked are tracked.
     if (evidence === undefined) return;
+    // A znode that is there again was not deleted.
+    if (write.kind !== "delete") evidence.refusal = undefined;
     evidence.stillMissingOn.delete(step.server);
     evidence.visibleOn.add(step.server);
   }

@@ -3,7 +3,7 @@ import { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
 import type { StepVisitor } from "../history/step-lists.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import type { WritesByZxid } from "../history/writes-by-zxid.ts";
-import { referTo } from "../history/describe.ts";
+import { referTo, referToWrite } from "../history/describe.ts";
 import type { Verdict } from "../../../verdicts/verdict.ts";
 import { type StatVisitor, forEachStat } from "../history/for-each-stat.ts";
 import type { Step } from "../history/steps.ts";
@@ -24,7 +24,7 @@ export function writeOrderVisitor(
     if (before !== undefined && before.zxid >= step.zxid) {
       guarantee.broken({
         kind: "write-against-real-time",
-        details: { write: referTo(step), earlier: referTo(before) },
+        details: { write: referToWrite(step), earlier: referToWrite(before) },
         at: step.reply,
         with: [before.invocation, before.completion, step.invocation],
         blame: unknownBlame,
@@ -35,7 +35,7 @@ export function writeOrderVisitor(
       // Of two writes at one zxid, `acknowledgedZxid` has the one that was answered later.
       guarantee.broken({
         kind: "repeated-zxid",
-        details: { write: referTo(step), other: referTo(other) },
+        details: { write: referToWrite(step), other: referToWrite(other) },
         at: other.reply,
         with: [step.invocation, other.invocation, step.reply],
         blame: unknownBlame,

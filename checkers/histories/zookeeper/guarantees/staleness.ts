@@ -6,7 +6,7 @@ import { type Verdict, withDetail } from "../../../verdicts/verdict.ts";
 import type { StepVisitor } from "../history/step-lists.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { nsPerMs } from "../../../support/time-units.ts";
-import { referTo } from "../history/describe.ts";
+import { referTo, referToWrite } from "../history/describe.ts";
 
 /** See `ZookeeperOptions`. */
 interface StalenessBounds {
@@ -61,7 +61,7 @@ export class StalenessCheck {
         kind: "stale-read",
         details: {
           read: referTo(step),
-          missed: referTo(missed),
+          missed: referToWrite(missed),
           ageMs,
           boundMs: isTooStale ? staleMsMax! : timelinessMs,
         },

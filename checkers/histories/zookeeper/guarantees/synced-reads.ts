@@ -10,7 +10,7 @@ import type { EnsembleFacts } from "../history/ensemble-facts.ts";
 import { type Step, unknownServer } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { outlastsFailover } from "../partial/epochs.ts";
-import { referTo } from "../history/describe.ts";
+import { referTo, referToWrite } from "../history/describe.ts";
 
 /**
  * Checks whether a read after a sync shows all writes that were acknowledged before the sync began. A read
@@ -137,7 +137,7 @@ function reportLongLags(stale: readonly StaleRead[], guarantee: GuaranteeCheck):
     const { step } = reads.at(-1)!;
     guarantee.broken({
       kind: "stale-sync-in-epoch",
-      details: { read: referTo(step), missed: referTo(write) },
+      details: { read: referTo(step), missed: referToWrite(write) },
       at: step.reply,
       with: [write.reply, step.invocation],
       blame: blameFor(step),
@@ -149,7 +149,7 @@ function reportLongLags(stale: readonly StaleRead[], guarantee: GuaranteeCheck):
 function warningAbout({ step, missed }: StaleRead): Finding {
   const finding = toFinding({
     kind: "stale-sync",
-    details: { read: referTo(step), missed: referTo(missed) },
+    details: { read: referTo(step), missed: referToWrite(missed) },
     at: step.reply,
     with: [missed.reply, step.invocation],
   });

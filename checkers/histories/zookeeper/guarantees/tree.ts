@@ -4,7 +4,7 @@ import { unknownBlame } from "../../../verdicts/blame.ts";
 import { getOrCreate, groupBy } from "../../../support/collections.ts";
 import { type BrokenGuarantee, GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
 import { EventReference } from "../../../verdicts/recorded-events.ts";
-import { type StatMisfit, asKind } from "../../../verdicts/sentences/index.ts";
+import { type StatMisfit, asKind, withRemarks } from "../../../verdicts/sentences/index.ts";
 import type { Verdict } from "../../../verdicts/verdict.ts";
 import { hasZxid } from "../../../support/zxids.ts";
 import { forEachStat, lengthOf } from "../history/for-each-stat.ts";
@@ -12,7 +12,8 @@ import type { Step, WritePart } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { type Contradiction, reportContradiction } from "../walk/contradictions.ts";
 import type { ResponseCounts, Walk } from "../walk/walk.ts";
-import { referTo } from "../history/describe.ts";
+import type { AppliedRefusal, RefusedWrites } from "./refused-writes.ts";
+import { referTo, referToWrite } from "../history/describe.ts";
 import type { Stat } from "../../../../model/history/index.ts";
 import {
   childPath,
@@ -39,9 +40,11 @@ export class TreeGuarantees {
   /** The sessions that have expired at an unknown zxid. Their znodes may have outlived them. */
   readonly #undatedEnds = new Set<string>();
 
+  /** `refused` is undefined if the walk has found nothing wrong. */
   verdicts(
     history: ZookeeperHistory,
     walk: Walk,
+    refused: RefusedWrites | undefined,
   ): Record<"writes" | "reads" | "multi" | "ephemerals", Verdict> {
     for (const { event } of history.sessions)
       if (event.f === "session-expired" && !walk.tree.endedSessions.has(event.session))
@@ -57,7 +60,7 @@ export class TreeGuarantees {
         path: step.path,
       });
     }
-    if (walk.contradictions.length + walk.timeline.unrequested.length > 0) this.#report(history, walk);
+    if (refused !== undefined) this.#report(history, walk, refused);
     const { placed } = walk.timeline;
     if (placed.length > 0) this.writes.count("unanswered writes found to have happened", placed.length);
     const order = "acknowledged writes have one order that fits real time and explains every response";
@@ -92,7 +95,11 @@ export class TreeGuarantees {
     if (this.#undatedEnds.has(step.session)) this.#ephemerals.count("in part", created.length);
   }
 
-  #report(history: ZookeeperHistory, { contradictions, timeline, options }: Walk): void {
+  #report(
+    history: ZookeeperHistory,
+    { contradictions, timeline, options }: Walk,
+    refused: RefusedWrites,
+  ): void {
     const { events } = history;
     const unwritten = new Map(
       (options.isWhole ? findUnwrittenData(history) : []).map((read) => [read.step, read]),
@@ -104,7 +111,7 @@ export class TreeGuarantees {
     );
     for (const contradiction of withoutRepeats(contradictions)) {
       const { step, path, kind, source: { write } = {} } = contradiction;
-      const report = reportContradiction(contradiction, events);
+      const report = withRefusal(reportContradiction(contradiction, events), refused.shownWith(step, path));
       // The tree follows a write even if its result is wrong, and a correct server does not.
       const blame = wrongWrites.has(write?.step) ? unknownBlame : report.blame;
       const isUnwritten = unwritten.get(step)?.path === path && unwritten.delete(step);
@@ -123,15 +130,20 @@ export class TreeGuarantees {
     for (const { path, zxid, type, shownAt } of timeline.unrequested) {
       if (reported.has(shownAt)) continue;
       const at = new EventReference(events, shownAt);
-      this.reads.broken({
-        kind: "unrequested-change",
-        details: { shownBy: at.place, zxid, path, type },
-        at,
-        path,
-        zxid,
-      });
+      const applied = refused.appliedAt(path, zxid);
+      const details = { shownBy: at.place, zxid, path, type };
+      this.reads.broken(withRefusal({ kind: "unrequested-change", details, at, path, zxid }, applied));
     }
   }
+}
+
+/** Names the refused write that has taken effect, if one has. */
+function withRefusal(report: BrokenGuarantee, refusal: AppliedRefusal | undefined): BrokenGuarantee {
+  if (refusal === undefined) return report;
+  const { write, shownBy, zxid } = refusal;
+  const applied = { write: referToWrite(write), shownBy: referTo(shownBy), zxid };
+  const events = [write.invocation, write.reply, shownBy.invocation, shownBy.reply];
+  return { ...withRemarks(report, { applied }), with: [...(report.with ?? []), ...events] };
 }
 
 /** This many errors of sessions and settings are tolerated even if they are most of the responses. */

@@ -9,6 +9,11 @@ import { ScriptedHistory } from "../../../histories/zookeeper/testing/scripts/sc
  */
 const table = [
   [
+    "writes-linearizable",
+    "c1 create /a x; c2 create /a y -> zxid=1",
+    "create /a (event 4) was refused with NodeExists, and has no zxid of its own: 1:1 is that of create /a (event 1), which was acknowledged (and 1 more like it)",
+  ],
+  [
     "acknowledged-writes",
     "c1 create /a x; c1 setData /a y; c2 getData /a -> without=2; c3 getData /a -> without=2",
     '1 acknowledged write was lost: setData /a "y", acknowledged by s1 at 0.005 s, missing everywhere from 0.008 s on',
