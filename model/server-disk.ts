@@ -17,7 +17,7 @@ export interface ServerDisk {
   readonly place?: string;
   /**
    * The older logs of a disk that has too many transactions to keep in memory. `logs` then has only the newer
-   * ones. Absent if all logs were decoded.
+   * ones. One file can have its beginning here, and its end there. Absent if all logs were decoded.
    */
   readonly skimmed?: readonly SkimmedLog[];
   /** From currentEpoch.tmp, which a server left when it ended while it wrote its epoch. */

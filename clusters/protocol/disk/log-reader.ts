@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import {
   type LogEnd,
+  type LogFile,
   type LoggedTransaction,
   type SalvagedRecords,
   type OversizedRecord,
@@ -65,15 +66,24 @@ export function* readLog(
 }
 
 /**
- * Like `readLog`, without decoding the records. It returns runs of consecutive zxids, each with the sum of
- * its headers' checksums. Runs also break at fixed zxids, so that those of different servers line up.
+ * Like `readLog`, without decoding the first `count` records. For those it returns runs of consecutive zxids,
+ * each with the sum of its headers' checksums. Runs also break at fixed zxids, so that those of different
+ * servers line up.
  */
 export function skimLog(
   source: ByteSource,
   options: LogReaderOptions = {},
-): Pick<SkimmedLog, "runs" | "end"> {
+  count: number = Infinity,
+): Pick<SkimmedLog, "runs" | "end"> & Pick<LogFile, "records"> {
   const runs: { from: Zxid; to: Zxid; sum: number }[] = [];
-  const end = forEachRecord(readRecords(source, options, skimRecord), ({ zxid, headerChecksum }) => {
+  const records: LoggedTransaction[] = [];
+  let position = 0;
+  const reader = readRecords<SkimmedRecord | LoggedTransaction>(source, options, (payload, offset) =>
+    position++ < count ? skimRecord(payload) : decode(payload, offset, options.decodedRecords),
+  );
+  const end = forEachRecord(reader, (record) => {
+    if ("transaction" in record) return void records.push(record);
+    const { zxid, headerChecksum } = record;
     const last = runs.at(-1);
     const continuesRun = last?.to === zxid - 1 && zxid % runLengthMax !== 0;
     if (continuesRun) {
@@ -83,7 +93,7 @@ export function skimLog(
       runs.push({ from: zxid, to: zxid, sum: headerChecksum });
     }
   });
-  return { runs, end };
+  return { runs, records, end };
 }
 
 /** Visits the records of a log, and returns how it ended. A `for` loop would discard that result. */
@@ -98,9 +108,9 @@ export function forEachRecord<Record>(
   }
 }
 
-function skimRecord(
-  payload: Buffer,
-): { readonly zxid: Zxid; readonly headerChecksum: number } | ProtocolError {
+type SkimmedRecord = { readonly zxid: Zxid; readonly headerChecksum: number };
+
+function skimRecord(payload: Buffer): SkimmedRecord | ProtocolError {
   if (payload.length < transactionHeader.bytes) {
     return new ProtocolError(`expected a transaction, found ${payload.length} bytes`);
   }

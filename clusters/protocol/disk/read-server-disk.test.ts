@@ -22,6 +22,34 @@ describe("a server's directory", () => {
     return file;
   }
 
+  test.each([
+    [0, [3, 4], []],
+    [2, [3, 2], [[6, 7]]],
+    [4, [3], [[4, 5, 6, 7]]],
+    [5, [2], [[3], [4, 5, 6, 7]]],
+    [
+      7,
+      [],
+      [
+        [1, 2, 3],
+        [4, 5, 6, 7],
+      ],
+    ],
+  ])("keeps its newest %i records, even from the middle of a log", (recordsMax, skimmed, kept) => {
+    put("version-2/log.1", logFile([1, 2, 3].map((zxid) => setData(zxid))));
+    put("version-2/log.4", logFile([4, 5, 6, 7].map((zxid) => setData(zxid))));
+    const [disk] = readServerDisks([root], { recordsMax });
+    expect((disk!.skimmed ?? []).map(({ runs }) => runs[0]!.to - runs[0]!.from + 1)).toEqual(skimmed);
+    expect(disk!.logs.map(({ records }) => zxidsOf(records))).toEqual(kept);
+    expect(disk!.logs.map(({ firstZxid }) => firstZxid)).toEqual(kept.map(([first]) => first));
+  });
+
+  test("has the torn end of a log that is skimmed in part only once", () => {
+    put("version-2/log.1", logFile([1, 2, 3, 4].map((zxid) => setData(zxid))).subarray(0, -3));
+    const [disk] = readServerDisks([root], { recordsMax: 1 });
+    expect([...disk!.skimmed!, ...disk!.logs].map(({ end }) => end.kind)).toEqual(["clean", "torn"]);
+  });
+
   test("contains logs, snapshots of each compression, and epochs, wherever its version-2 folders are", () => {
     const plain = snapshotFile(small);
     const literal = Buffer.concat([

@@ -38,10 +38,7 @@ import { readSnapshot, readSnapshotAcls, readSnapshotTree } from "./snapshot-rea
 export interface ServerDiskOptions extends LogReaderOptions {
   /** The size limit for an uncompressed file or snapshot. Larger ones count as unread. 1 GiB by default. */
   readonly unpackedBytesMax?: number;
-  /**
-   * For each server, keep only its newest logs with at most this many records, and skim the others. By
-   * default, all are kept.
-   */
+  /** For each server, keep only this many of its newest records, and skim the others. By default, all. */
   readonly recordsMax?: number;
   /** Snapshots with more znodes get no `readTree`. */
   readonly nodesMax?: number;
@@ -68,8 +65,8 @@ export function readServerDisks(
 function readServer({ name, place, files }: ServerFolder, options: ServerDiskOptions): ServerDisk {
   // Each step below adds the files that it cannot use.
   const malformed: MalformedFile[] = [];
-  const { skimmed, kept } = skimOlderLogs(listByZxid(files, logName, malformed), options);
-  const logs: LogFile[] = [];
+  const { skimmed, tail, kept } = skimOlderLogs(listByZxid(files, logName, malformed), options);
+  const logs: LogFile[] = tail === undefined ? [] : [tail];
   for (const { path, zxid } of kept) {
     const log = readLogFile(path, zxid, options);
     const isLog = "end" in log;
@@ -147,12 +144,13 @@ function readConfigurations(
 
 /**
  * Splits logs into the newest ones, which fit `recordsMax`, and the others. To *skim* a log is to keep only
- * its runs of consecutive zxids. All logs are skimmed first, because that counts their records.
+ * its runs of consecutive zxids. All logs are skimmed first, because that counts their records. Of the log in
+ * which the limit falls, only the beginning is skimmed, and `tail` has the rest.
  */
 function skimOlderLogs<Named extends { readonly path: string; readonly zxid: Zxid }>(
   logs: readonly Named[],
   options: ServerDiskOptions,
-): { readonly skimmed: readonly SkimmedLog[]; readonly kept: readonly Named[] } {
+): { readonly skimmed: readonly SkimmedLog[]; readonly tail?: LogFile; readonly kept: readonly Named[] } {
   const { recordsMax } = options;
   if (recordsMax === undefined) return { skimmed: [], kept: logs };
   const allLogs = logs.map(({ path, zxid }) => skimLogFile(path, zxid, options));
@@ -160,14 +158,37 @@ function skimOlderLogs<Named extends { readonly path: string; readonly zxid: Zxi
   // all.
   if (!logs.every(({ zxid }) => Number.isSafeInteger(zxid))) return { skimmed: [], kept: logs };
 
-  let firstKept = allLogs.length;
-  let records = 0;
-  for (const { runs } of allLogs.toReversed()) {
-    records += runs.reduce((sum, { from, to }) => sum + to - from + 1, 0);
-    if (records > recordsMax) break;
-    firstKept--;
+  let room = recordsMax;
+  for (const [at, log] of [...allLogs.entries()].toReversed()) {
+    const count = log.runs.reduce((sum, { from, to }) => sum + to - from + 1, 0);
+    if (count > room) {
+      const { head, ...rest } = room === 0 ? { head: log } : splitLogFile(log, count - room, options);
+      return { skimmed: [...allLogs.slice(0, at), head], ...rest, kept: logs.slice(at + 1) };
+    }
+    room -= count;
   }
-  return { skimmed: allLogs.slice(0, firstKept), kept: logs.slice(firstKept) };
+  return { skimmed: [], kept: logs };
+}
+
+/** Skims the first `count` records of a log, and decodes the others, as if a new file began with them. */
+function splitLogFile(
+  log: SkimmedLog,
+  count: number,
+  options: ServerDiskOptions,
+): { readonly head: SkimmedLog; readonly tail?: LogFile } {
+  const { path, firstZxid, oversized = [] } = log;
+  try {
+    const { runs, records, end } = withLog(path, options, (source) => skimLog(source, options, count));
+    const [first] = records;
+    if (first === undefined) return { head: { ...log, runs, end } };
+    return {
+      head: { path, firstZxid, runs, end: { kind: "clean", offset: first.offset } },
+      // A server that needs the tail reads the whole file, so it meets each oversized record.
+      tail: { path, firstZxid: first.transaction.header.zxid, records, end, oversized },
+    };
+  } catch (error) {
+    return { head: { ...log, end: { kind: "unread", offset: 0, reason: messageOf(error) } } };
+  }
 }
 
 function skimLogFile(path: string, firstZxid: Zxid, options: ServerDiskOptions): SkimmedLog {

@@ -31,7 +31,7 @@ export interface GatheringOptions extends TextOptions {
   readonly scratch: string;
 }
 
-/** What is kept in memory of each disk. Older logs are only skimmed. */
+/** What is kept in memory of each disk. Older records are only skimmed. */
 const limits = { recordsMax: 150_000, nodesMax: 300_000 };
 
 /**
