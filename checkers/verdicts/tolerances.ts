@@ -69,7 +69,8 @@ export type ServerTolerance =
   | "clients ahead of a leader"
   | "tails dropped in a run"
   | "replaced disks"
-  | "usual warnings";
+  | "quick outages"
+  | "observed errors";
 
 /** Of the servers' messages, and of what a run must exercise. */
 export type RunTolerance =

@@ -172,8 +172,6 @@ export const ensembleKinds = {
   "not-serving": "conduct",
   /** A server will not start from its disk. */
   "cannot-start": "conduct",
-  /** Servers log a warning that a restart does not explain. */
-  "unusual-warning": "conduct",
   /** Two servers have the same myid. */
   "duplicate-id": "conduct",
   /** A server runs standalone beside the others. */

@@ -132,6 +132,18 @@ const rules: { readonly [kind in keyof typeof ensembleKinds]: readonly [Row, Row
       "not-serving s1",
       { ...logged(1, "myid=1", "myid=2", serves), ...role("none") },
     ],
+    ["a warning that no pattern knows", "", { log: { 1: serves, 2: "WARN Odd" } }],
+    [
+      "the same, without a sign of service",
+      "not-serving s1 (undecided)",
+      { log: { 2: "WARN Odd" } },
+      role("leader"),
+    ],
+    [
+      "three quick outages",
+      "not-serving s1 (undecided)",
+      logged(1, serves, "LOOKING", serves, "LOOKING", serves, "LOOKING", serves),
+    ],
     ["five quick starts", "not-serving s1 (undecided)", lives(5, 600)],
     ["four", "", lives(4)],
     ["five slow starts", "", lives(5, 601)],
@@ -144,10 +156,6 @@ const rules: { readonly [kind in keyof typeof ensembleKinds]: readonly [Row, Row
       "",
       { log: { 1: "LOOKING", 2: "Truncating log to get in sync with the leader", 400: "x" } },
     ],
-  ],
-  "unusual-warning": [
-    ["one that no pattern knows", "unusual-warning s1 (undecided)", { log: { 1: serves, 2: "WARN Odd" } }],
-    ["one of every start", "", { log: { 1: "WARN maxCnxns is not configured", 2: serves } }],
   ],
   "cannot-start": [
     ["only one lacks its myid", "cannot-start s1", { disk }, { disk: { ...disk, id: 2 } }],
@@ -549,11 +557,44 @@ test.each([
   expect(parseSavedStatus(text)).toStrictEqual(status);
 });
 
-test("only what was given is checked, and a log keeps its other errors", async () => {
+test("only what was given is checked", async () => {
   const later = async (...servers: readonly Given[]): Promise<readonly string[]> =>
     (await diagnosed(servers)).checks.slice(4).map(({ name, verdict }) => `${name} ${verdict}`);
   expect(await later(role("leader"))).toEqual([]);
-  expect(await later(fails("Odd"))).toEqual(["warnings unknown", "server-logs unknown"]);
+  expect(await later(fails("Odd"))).toEqual(["server-logs holds"]);
+});
+
+test("an error that no pattern knows decides only in a run", async () => {
+  const servers = [logged(1, serves, "WARN x\njava.lang.Error: Odd")];
+  const [own, ofRun] = [await diagnosed(servers), await diagnosed(servers, { run: {} })];
+  expect([own.checks.at(-1)?.verdict, own.observed]).toEqual(["holds", [expect.stringContaining("Odd")]]);
+  expect([ofRun.checks.at(-1)?.verdict, ofRun.observed]).toEqual(["unknown", []]);
+});
+
+describe("disks without a transaction", () => {
+  const empty = { ...s1([]), configurations: ["dataDir=/data"] };
+  const unused: Given = { disk: empty, status: { role: "follower", zxid: 0 } };
+  const started = logged(1, starts, ...votes(0), serves);
+
+  test.for<readonly [string, string, ...Given[]]>([
+    ["srvr shows none either", "holds", unused, { disk: empty, status: { role: "leader", zxid: zx(10) } }],
+    ["a log shows an empty start", "holds", unused, { disk: empty, ...started }],
+    ["a standalone server", "holds", { disk: empty, status: { role: "standalone", zxid: 0 } }],
+    ["one server of several", "unknown", unused],
+    ["nothing else is given of a server", "unknown", unused, { disk: empty }],
+    ["a dataLogDir may be missing", "unknown", unused, { disk: { ...s1([]), logs: [] }, ...started }],
+    ["srvr shows one", "unknown", unused, unused, { status: { role: "leader", zxid: zx(11) } }],
+    [
+      "a log shows one",
+      "unknown",
+      unused,
+      { disk: empty, log: { ...started.log, 9: "Creating new log file: log.100000001" } },
+    ],
+  ])("%s: %s", async ([, expected, ...servers]) => {
+    const { checks } = await diagnosed(servers);
+    const ofLogs = checks.filter(({ name }) => name === "logs-readable" || name === "nothing-missing");
+    expect(ofLogs.map(({ verdict }) => verdict)).toEqual([expected, expected]);
+  });
 });
 
 test("a server without a disk does not hide that another one lacks its myid", async () => {

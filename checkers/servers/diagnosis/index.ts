@@ -1,6 +1,7 @@
 import { FaultPeriods } from "../../histories/zookeeper/history/fault-periods.ts";
-import type { Finding, ServerDisk } from "../../../model/index.ts";
+import { type Finding, type ServerDisk, plural } from "../../../model/index.ts";
 import { type CauseEvidence, attribute } from "../attribution/index.ts";
+import { describeWarning } from "../../verdicts/sentences/index.ts";
 import { type RepairStep, describeRepairStep } from "../../verdicts/sentences/repairs.ts";
 import { type ReadServerLog, analyzeServerLogs, preventsStart } from "../server-logs/index.ts";
 import { checkTransactionLogs, type TransactionLogOptions } from "../transaction-logs/index.ts";
@@ -12,6 +13,7 @@ import {
   type ExaminedServer,
   type GivenServer,
   type TimedServer,
+  isNewEnsemble,
   isServing,
   newestOnDisk,
   nextRelease,
@@ -24,8 +26,8 @@ import { checkStarts, remediesFor } from "./start-check.ts";
 import { predictStart } from "./start.ts";
 import { summaryOf } from "./summary.ts";
 import { type TimelineEntry, entriesOf, timelineOf } from "./timeline.ts";
-import { type EnsembleWarning, checkWarnings, warningsOf } from "./warnings.ts";
-import { sumTolerated } from "../../verdicts/tolerances.ts";
+import { type EnsembleWarning, warningsOf } from "./warnings.ts";
+import { type Tolerated, sumTolerated } from "../../verdicts/tolerances.ts";
 
 export { nextRelease } from "./server.ts";
 export type { ServerOverview } from "./overview.ts";
@@ -58,6 +60,8 @@ export interface Diagnosis {
   readonly differences: readonly string[];
   /** The warnings and errors of the logs, the best explanation first. */
   readonly warnings: readonly EnsembleWarning[];
+  /** A sentence for each unusual warning, the best explanation first. They decide nothing. Empty for a run. */
+  readonly observed: readonly string[];
   readonly timeline: readonly TimelineEntry[];
 }
 
@@ -77,7 +81,14 @@ export function diagnose(givenServers: readonly GivenServer[], options: Diagnosi
   const warnings = warningsOf(servers);
   const replicas = new Replicas(servers, options.voters);
   const divergences = findDivergences(replicas);
-  const verdicts = runChecks({ servers, disks, logs, replicas, divergences, warnings }, options);
+  const { injectedFaults = new FaultPeriods(run?.events ?? []).count } = options;
+  // Injected faults cause warnings and outages, so those must not be reported as problems.
+  const isOfRun = run !== undefined || injectedFaults > 0;
+  const observed = isOfRun ? [] : warnings.filter(({ isUnusual }) => isUnusual).map(describeWarning);
+  const verdicts = runChecks(
+    { servers, disks, logs, replicas, divergences, injectedFaults, isOfRun },
+    options,
+  );
 
   // Lost disks have the same symptoms as several known defects, so no defect is blamed after such a loss.
   const hasLostDisks = divergences.some(({ kind }) => kind === "began-again" || kind === "stale-quorum");
@@ -96,13 +107,14 @@ export function diagnose(givenServers: readonly GivenServer[], options: Diagnosi
   const needsRemedies = divergences.length === 0 && !steps.some(({ kind }) => kind === "move-aside");
   const isWrong = checks.some(({ verdict }) => verdict === "violated");
   return {
-    summary: summaryOf(checks, servers),
+    summary: summaryOf(checks, servers, observed[0]),
     overview: servers.map(overviewOf),
     remedies: needsRemedies ? remediesFor(servers) : [],
     steps: steps.map((step) => ({ ...step, text: describeRepairStep(step) })),
     checks,
     differences: isWrong ? differingZnodes(servers) : [],
     warnings,
+    observed,
     timeline: entriesOf(servers),
   };
 }
@@ -147,16 +159,14 @@ interface Examination {
   readonly logs: readonly ReadServerLog[];
   readonly replicas: Replicas;
   readonly divergences: readonly DiskDivergence[];
-  readonly warnings: readonly EnsembleWarning[];
+  readonly injectedFaults: number;
+  readonly isOfRun: boolean;
 }
 
 /** Runs each check whose evidence was given. */
 function runChecks(examination: Examination, options: DiagnosisOptions): readonly Verdict[] {
-  const { servers, disks, logs, replicas, divergences, warnings } = examination;
-  const { unread = [], run, restores, injectedFaults = new FaultPeriods(run?.events ?? []).count } = options;
-  // Injected faults cause warnings and outages, so the checks must not report those as problems.
-  const isOfRun = run !== undefined || injectedFaults > 0;
-
+  const { servers, disks, logs, replicas, divergences, injectedFaults, isOfRun } = examination;
+  const { unread = [], run, restores } = options;
   const verdicts = [
     checkStarts(servers),
     checkServes(servers, replicas.voters, isOfRun, injectedFaults),
@@ -165,12 +175,12 @@ function runChecks(examination: Examination, options: DiagnosisOptions): readonl
   ];
   if (disks.length > 0) {
     verdicts.push(checkOneHistory(divergences, replicas, servers.length));
-    verdicts.push(...checkTransactionLogs(disks, options));
+    verdicts.push(...checkTransactionLogs(disks, { ...options, isNew: isNewEnsemble(servers) }));
   }
   if (restores !== undefined) verdicts.push(restores);
   if (logs.length > 0) {
-    if (!isOfRun) verdicts.push(checkWarnings(warnings, logs.length));
-    verdicts.push(analyzeServerLogs(run === undefined ? logs.map(withoutRefusals) : logs, { ...run, disks }));
+    const checked = run === undefined ? logs.map(withoutRefusals) : logs;
+    verdicts.push(isOfRun ? analyzeServerLogs(checked, { ...run, disks }) : checkSignsOfHarm(checked, disks));
   }
   if (unread.length > 0) verdicts.push(unreadFiles(unread));
   return verdicts;
@@ -181,8 +191,30 @@ function runChecks(examination: Examination, options: DiagnosisOptions): readonl
  * If not, `checkStarts` and `checkServes` report it.
  */
 function withoutRefusals(log: ReadServerLog): ReadServerLog {
-  const complaints = log.complaints.filter(({ kind }) => !preventsStart(kind));
-  const tolerated = { "past refusals to start": log.complaints.length - complaints.length };
+  return tolerate(log, "past refusals to start", preventsStart);
+}
+
+/**
+ * A run knows all that happens to its servers, so any unlisted error counts there. In production, no list of
+ * harmless errors is complete. So only a signature or a user's pattern decides.
+ */
+function checkSignsOfHarm(logs: readonly ReadServerLog[], disks: readonly ServerDisk[]): Verdict {
+  const recognized = logs.map((log) => tolerate(log, "observed errors", (kind) => kind === "unknown-error"));
+  const verdict = {
+    ...analyzeServerLogs(recognized, { disks }),
+    meaning: "Servers log no known sign of harm.",
+  };
+  if (verdict.verdict !== "holds") return verdict;
+  return { ...verdict, detail: `${plural(logs.length, "server")} logged no known sign of harm` };
+}
+
+function tolerate(
+  log: ReadServerLog,
+  name: keyof Tolerated,
+  isTolerated: (kind: string) => boolean,
+): ReadServerLog {
+  const complaints = log.complaints.filter(({ kind }) => !isTolerated(kind));
+  const tolerated = { [name]: log.complaints.length - complaints.length };
   return { ...log, complaints, ...sumTolerated([log, { tolerated }]) };
 }
 

@@ -228,3 +228,27 @@ export function hasOnlyMyid({ disk, status }: ExaminedServer): boolean {
   const hasData = runsOf(disk).length > 0 || disk.snapshots.length > 0;
   return !hasData && disk.currentEpoch === undefined && disk.acceptedEpoch === undefined;
 }
+
+/**
+ * True if the disks have no transaction because there never was one. Disks alone cannot show that, since
+ * the wrong folders look the same. A single disk shows it only for a standalone server.
+ */
+export function isNewEnsemble(servers: readonly ExaminedServer[]): boolean {
+  const withDisks = servers.filter(({ disk }) => disk !== undefined);
+  const isWhole = withDisks.length > 1 || withDisks[0]?.now.role === "standalone";
+  const isWitnessed = (server: ExaminedServer): boolean =>
+    missingFilesOf(server) === undefined &&
+    (server.status?.zxid !== undefined || server.incarnations.at(-1)?.loaded !== undefined);
+  return isWhole && withDisks.every(isWitnessed) && !servers.some(showsTransaction);
+}
+
+/** A zxid with the counter 0 only begins an epoch. */
+function showsTransaction({ disk, status, newestZxid, incarnations, terms }: ExaminedServer): boolean {
+  return [
+    status?.zxid,
+    newestZxid,
+    ...(disk?.snapshots ?? []).flatMap((snapshot) => [snapshot.zxid, snapshot.newestZxid]),
+    ...incarnations.flatMap(({ loaded, stored }) => [loaded, stored]),
+    ...terms.flatMap(({ ownZxid, baseZxid, refusal }) => [ownZxid, baseZxid, refusal?.seen]),
+  ].some((zxid) => zxid !== undefined && counterOf(zxid) > 0);
+}

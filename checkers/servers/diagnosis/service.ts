@@ -1,10 +1,12 @@
 import { type Finding, blamedServers } from "../../../model/index.ts";
 import { names, namesOf } from "../names-of.ts";
-import { warningKinds } from "../server-logs/index.ts";
+import { isUnusual, warningKinds } from "../server-logs/index.ts";
+import type { DetailsOf } from "../../verdicts/sentences/index.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import { type TimedServer, isServing } from "./server.ts";
 import { serverCoverage, undecidedOn, verdictFromFindings, violationOn } from "./verdicts.ts";
-import { bestFirst, explanationFor } from "./warnings.ts";
+import { brokenLinksOf } from "./links.ts";
+import { bestFirst, explanationFor, warningBeforeOutages } from "./warnings.ts";
 import { sumBy } from "../../support/collections.ts";
 
 const kind = "not-serving";
@@ -14,6 +16,9 @@ const joining = { failuresMax: 3, msMax: 300_000 };
 
 /** Kubernetes waits up to five minutes before it restarts a container. */
 const crashLoop = { startsMin: 5, rollingStartsMax: 20, gapMsMax: 600_000 };
+
+/** Each restart of a leader causes an outage. We allow for this many that no given log shows. */
+const unseenStartsMax = 2;
 
 /**
  * Checks that every server serves. `isOfRun` is true if faults were injected. The logs may then end in the
@@ -27,19 +32,16 @@ export function checkServes(
 ): Verdict {
   const serving = servers.filter(isServing);
   const absent = servers.filter((server) => !isServing(server));
-  // A server that knows why it is away comes before one that only misses its peers. Later kinds of warning
-  // say more, and a server without an explanation comes last.
-  const rankOfExplanation = (server: TimedServer): number => {
-    const explanation = explanationFor(server, servers);
-    return explanation === undefined ? -1 : warningKinds.indexOf(explanation.kind);
-  };
   const loopOf = (server: TimedServer): Finding | undefined => findCrashLoop(server, servers, injectedFaults);
-  const findings = [...bestFirst(absent, (server) => [rankOfExplanation(server)]), ...serving].flatMap(
+  const findings = [...mostTellingFirst(absent, servers), ...mostTellingFirst(serving, servers)].flatMap(
     (server) => {
       const absence = whyNotServing(server, servers);
-      if (!isOfRun) return loopOf(server) ?? absence ?? [];
+      if (!isOfRun) return loopOf(server) ?? absence ?? findRepeatedOutages(server, servers) ?? [];
       return absence?.severity === "violation" ? absence : (loopOf(server) ?? []);
     },
+  );
+  const withoutFinding = servers.filter(
+    ({ name }) => !findings.some(({ blame }) => blamedServers(blame).includes(name)),
   );
   const withoutLoop = servers.filter((server) => loopOf(server) === undefined);
   return verdictFromFindings({
@@ -55,10 +57,52 @@ export function checkServes(
     ),
     tolerated: {
       "quick restarts": sumBy(withoutLoop, (server) => lastQuickStarts(server).slice(1).length),
+      "quick outages": isOfRun ? 0 : sumBy(withoutFinding, (server) => lastQuickOutages(server).length),
       "silent followers": serving.filter(({ now }) => now.isAssumed).length,
     },
     detailIfHolds: `${namesOf(serving)} served when last seen`,
   });
+}
+
+/**
+ * A server that knows why it is or was away comes before one that only misses its peers. Later kinds of
+ * warning say more, and a server without an explanation comes last.
+ */
+function mostTellingFirst(servers: readonly TimedServer[], all: readonly TimedServer[]): TimedServer[] {
+  return bestFirst(servers, (server) => {
+    const warning = isServing(server) ? warningBeforeOutages(server) : explanationFor(server, all);
+    return [
+      warning?.kind === "unusual",
+      brokenLinksOf(server, all).length > 0,
+      warning === undefined ? -1 : warningKinds.indexOf(warning.kind),
+    ];
+  });
+}
+
+/** A server that serves now, but keeps losing its leader or its quorum more often than servers restart. */
+function findRepeatedOutages(server: TimedServer, all: readonly TimedServer[]): Finding | undefined {
+  const outagesMs = lastQuickOutages(server);
+  const [sinceMs] = outagesMs;
+  if (sinceMs === undefined) return undefined;
+  const starts = all
+    .flatMap(({ incarnations }) => incarnations)
+    .filter(({ start }) => (start?.timeMs ?? 0) >= sinceMs);
+  if (outagesMs.length <= starts.length + unseenStartsMax) return undefined;
+  const reason = warningBeforeOutages(server)?.quote;
+  return undecidedOn([server.name], {
+    kind,
+    details: { case: "repeated-outages", server: server.name, reason, outages: outagesMs.length, sinceMs },
+  });
+}
+
+/** When it stopped serving without a restart, as far as these times follow each other closely up to now. */
+function lastQuickOutages({ incarnations }: TimedServer): readonly number[] {
+  const timesMs = incarnations.flatMap(({ terms }) =>
+    terms.flatMap(({ service }, at) => (service && terms[at + 1]?.election?.timeMs) ?? []),
+  );
+  const nowMs = incarnations.at(-1)?.lastMs ?? Infinity;
+  const lastLong = timesMs.findLastIndex((ms, at) => (timesMs[at + 1] ?? nowMs) - ms > crashLoop.gapMsMax);
+  return timesMs.slice(lastLong + 1);
 }
 
 /**
@@ -109,10 +153,8 @@ function whyNotServing(timed: TimedServer, all: readonly TimedServer[]): Finding
   if (incarnations[0]?.followsOtherLog && !isAbsent)
     return undecidedOn([server], { kind, details: { case: "mixed-log", server } });
   if (state === "serves") return undefined;
-  // The warning that best explains the absence. It may be in the log of another server, such as the leader.
   const explanation = explanationFor(timed, all);
-  const loggedBy = explanation?.server === server ? undefined : explanation?.server;
-  const details = { server, reason: explanation?.quote ?? now.reason, loggedBy };
+  const details = outageOf(timed, all);
   if (state === "has failed") return violationOn([timed], { kind: "server-down", details });
 
   if (
@@ -149,8 +191,29 @@ function whyNotServing(timed: TimedServer, all: readonly TimedServer[]): Finding
   }
 
   if (status?.role === "none") return violationOn([timed], { kind, details });
-  if (incarnations.length === 0 || (state === "unknown" && all.some(isServing))) return undefined;
+  // A rotated log may show no state. That is no outage, unless it also has a warning that may mean one.
+  const isQuiet = state === "unknown" && (explanation === undefined || !isUnusual(explanation));
+  if (incarnations.length === 0 || (isQuiet && all.some(isServing))) return undefined;
   return undecidedOn([server], { kind, details: { ...details, case: "no-sign-of-service" } });
+}
+
+/** The broken links, and the warning that best explains the rest. Another server may have logged that. */
+function outageOf(timed: TimedServer, all: readonly TimedServer[]): DetailsOf<"not-serving"> {
+  const { name: server, id, now } = timed;
+  const warning = explanationFor(timed, all);
+  const loggedBy = warning?.server === server ? undefined : warning?.server;
+  const links = brokenLinksOf(timed, all);
+  if (links.length === 0) return { server, reason: warning?.quote ?? now.reason, loggedBy };
+
+  const isQuoted = links.some((link) => "error" in link && link.error && warning?.quote.includes(link.error));
+  const saysMore = warning?.kind === "unusual" && warning.isOfQuorum && !isQuoted;
+  // Alone, a server's name may be only that of a pasted file, and its peers are known by their ids.
+  return {
+    server,
+    id: all.length === 1 ? id : undefined,
+    links,
+    ...(saysMore && { reason: warning.quote, loggedBy }),
+  };
 }
 
 /** The files of a dead host are often out of reach, but its leader has logged that it left. */

@@ -32,20 +32,31 @@ const checksByImportance = [
 ];
 
 /** The findings of these checks may be long past, so the summary first says who serves now. */
-const aboutThePast = ["nothing-forgotten", "warnings", "server-logs"];
+const aboutThePast = ["nothing-forgotten", "server-logs"];
 
 const columnsMax = 100;
 
 /**
  * What is wrong, in at most two lines. It describes the most important of the checks with the worst verdict.
+ * If no check has found harm, the operator may have come because of the `observed` warning.
  */
-export function summaryOf(checks: readonly Verdict[], servers: readonly TimedServer[]): string {
+export function summaryOf(
+  checks: readonly Verdict[],
+  servers: readonly TimedServer[],
+  observed: string | undefined,
+): string {
   const outcome = worst(checks.map(({ verdict }) => verdict));
-  if (outcome === "holds") return describeHealth(checks, servers);
-
   const worstChecks = checks.filter(({ verdict }) => verdict === outcome);
   const mainCheck = outcome === "unknown" ? mainDoubtOf(worstChecks) : mainProblemOf(worstChecks);
-  return mainCheck === undefined ? describeHealth(checks, servers) : describeProblem(mainCheck, servers);
+  if (outcome === "holds" || mainCheck === undefined) {
+    if (observed === undefined) return describeHealth(checks, servers);
+    const service = servers.every(isServing) ? `${describeNow(servers)}.` : describeService(servers);
+    return inTwoLines(`${service} ${withFullStop(observed)}`);
+  }
+
+  const problem = describeProblem(mainCheck, servers);
+  const isOnlyGap = outcome === "unknown" && !["serves", "server-logs"].includes(mainCheck.name);
+  return isOnlyGap && observed !== undefined ? inTwoLines(`${problem} ${withFullStop(observed)}`) : problem;
 }
 
 function mainProblemOf(checks: readonly Verdict[]): Verdict | undefined {
@@ -72,7 +83,7 @@ function mainDoubtOf(checks: readonly Verdict[]): Verdict | undefined {
   if (outage?.findings?.some(hasReason) === true) return outage;
 
   const otherChecks = checks.filter((check) => check !== outage);
-  const order = ["warnings", "server-logs", "files-read", "logs-readable", ...checksByImportance];
+  const order = ["server-logs", "files-read", "logs-readable", ...checksByImportance];
   return firstInOrder(otherChecks, order) ?? outage;
 }
 
@@ -82,7 +93,7 @@ function firstInOrder(checks: readonly Verdict[], order: readonly string[]): Ver
 }
 
 function hasReason({ details }: Finding): boolean {
-  return details?.["reason"] !== undefined;
+  return details?.["reason"] !== undefined || details?.["links"] !== undefined;
 }
 
 /** The check's full text, or a brief one about its main finding if the full text is too long or omits it. */
@@ -93,7 +104,9 @@ function describeProblem(check: Verdict, servers: readonly TimedServer[]): strin
     ({ severity }) => outcomeOfSeverity[severity] === check.verdict,
   );
   const isAboutAll = servers.length > 1 && decisiveFindings.length === servers.length;
-  const now = aboutThePast.includes(check.name) ? describeNow(servers) : undefined;
+  const isPast =
+    aboutThePast.includes(check.name) || allFindings[0]?.details?.["case"] === "repeated-outages";
+  const now = isPast ? describeNow(servers) : undefined;
   const sentence = (text: string): string => {
     const problem = withFullStop(prefixOf(check, isAboutAll) + text);
     if (now === undefined) return problem;
@@ -141,7 +154,7 @@ function prefixOf({ name, verdict, counts }: Verdict, isAboutAll: boolean): stri
 }
 
 function prefixOfDoubt(checkName: string): string {
-  if (checkName === "serves" || checkName === "warnings") return "";
+  if (checkName === "serves") return "";
   if (checkName === "server-logs")
     return "Inconclusive: a log reports a problem that the other files do not confirm. ";
   return "Inconclusive: ";
@@ -159,6 +172,8 @@ function describeHealth(checks: readonly Verdict[], servers: readonly TimedServe
   if (servers.every(({ disk }) => disk === undefined))
     return `The given files show nothing wrong, but no disk was given. ${service}`;
   const transactions = checks.find(({ name }) => name === "nothing-missing")?.counts?.["transactions"] ?? 0;
+  if (transactions === 0)
+    return `The disks have no transaction, as in an ensemble that has had no client. ${service}`;
   return `Nothing was found wrong in the ${formatCount(transactions)} transactions on the disks. ${service}`;
 }
 

@@ -97,7 +97,9 @@ function isUnreachable(
   if (now.state !== "serves" || status?.role !== undefined) return false;
   return all.some((peer) => {
     const terms = peer.incarnations.at(-1)?.terms ?? [];
-    const refusedMs = terms.at(-1)?.closedPorts.get(id)?.timeMs ?? 0;
+    const contact = terms.at(-1)?.contacts.latestWith(id);
+    const isRefused = contact?.kind === "failed" && contact.error?.includes("Connection refused") === true;
+    const refusedMs = isRefused ? (contact.timeMs ?? 0) : 0;
     return (
       peer.now.state === "joins" &&
       terms.some(({ role }) => role) &&

@@ -10,6 +10,7 @@ const starts = "Starting quorum peer";
 const serves = "Peer state changed: following - broadcast";
 const leads = "Peer state changed: leading - broadcast";
 const diff = "Getting a diff from the leader 0x0";
+const odd = "WARN x\njava.lang.Error: Odd";
 const refusal = ["No snapshot found, but there are log entries", dies];
 const lives = (count: number): Given => logOf(...repeated(count, starts, diff, serves));
 const leadsFor = (seconds: number): Given => ({ log: { 0: leads, [seconds]: "x" } });
@@ -73,8 +74,17 @@ test.for<readonly [string, Tolerated | string, ...Given[]]>([
     "history-rewound",
     logOf(...emptied, "Have quorum of supporters, sids: 1; starting up"),
   ],
-  ["two outages without a start", { "usual warnings": 2, "routine errors": 2 }, outages(2)],
-  ["three outages without a start", "unusual-warning", outages(3)],
+  ["two outages without a start", { "quick outages": 2, "routine errors": 2 }, outages(2)],
+  ["three outages without a start", "not-serving", outages(3)],
+  ["three outages, ten minutes before the end", "not-serving", { log: { ...outages(3).log, 608: "x" } }],
+  ["three outages that are over", { "routine errors": 3 }, { log: { ...outages(3).log, 609: "x" } }],
+  ["an unlisted error of a server that serves", { "observed errors": 1 }, logOf(serves, odd)],
+  ["an unlisted error of one that does not", "not-serving", logOf(odd), role("leader")],
+  [
+    "a sign of harm of a server that serves",
+    "cannot-truncate",
+    logOf(serves, "WARN Not able to truncate the log"),
+  ],
 ])("%s", async ([, expected, ...servers]) => {
   const { checks } = await diagnosed(servers);
   const [first] = checks.flatMap(({ findings = [] }) => findings);

@@ -20,7 +20,7 @@ test("warnings are grouped across servers, by template and root exception", asyn
     { log: { 5: failure(3, "at /b") } },
   ]);
   expect(warnings).toMatchObject([
-    { servers: ["s1", "s2"], count: 2, firstMs: 2000, lastMs: 5000 },
+    { servers: ["s1", "s2"], quote: expect.stringContaining("at /b"), count: 2, firstMs: 2000, lastMs: 5000 },
     { servers: ["s1"], count: 1 },
   ]);
 });
@@ -39,6 +39,26 @@ test.for<readonly [string, RegExp, ...Given[]]>([
     /s2 logs: Leader: Odd/,
     logOf("LOOKING", reset),
     logOf(serves, "WARN Leader: Odd"),
+  ],
+  [
+    "the latest line of a group",
+    /peer 3/,
+    logOf("LOOKING", "WARN Leader: Odd peer 2", "WARN Leader: Odd peer 3"),
+  ],
+  [
+    "what keeps an outage going, and not what began it",
+    /refused/,
+    logOf(serves, "WARN Follower\njava.net.SocketTimeoutException: Read timed out", "LOOKING", refused),
+  ],
+  [
+    "nothing of a DEBUG entry",
+    /nothing wrong/,
+    logOf(serves, "DEBUG Digests are not matching\njava.lang.Error: Odd"),
+  ],
+  [
+    "an uncaught exception below a DEBUG entry",
+    /Odd/,
+    logOf(serves, 'DEBUG x\nException in thread "main" java.lang.Error: Odd'),
   ],
   ["what precedes an exit", /Odd/, logOf("WARN Odd", "WARN Exiting JVM with code 1")],
   [

@@ -1,12 +1,11 @@
-import { groupBy, sumBy } from "../../support/collections.ts";
-import { type WarningGroup, isAlarming, warningKinds } from "../server-logs/index.ts";
-import type { Verdict } from "../../verdicts/verdict.ts";
+import { groupBy, maxBy, sumBy } from "../../support/collections.ts";
+import { type WarningGroup, isUnusual, warningKinds } from "../server-logs/index.ts";
 import type { TimedServer } from "./server.ts";
-import { undecidedOn, verdictFromFindings } from "./verdicts.ts";
 
 /** The warnings of all servers that have the same template and root exception. Times are in ms since 1970. */
 export interface EnsembleWarning {
   readonly servers: readonly string[];
+  /** The latest of them. */
   readonly quote: string;
   readonly count: number;
   readonly firstMs: number | undefined;
@@ -14,13 +13,13 @@ export interface EnsembleWarning {
   /** How often a server stopped serving just after it; 0 if it is so frequent that this may be chance. */
   readonly outages: number;
   /** False if a rolling restart causes it too, or if another check already reports it. */
-  readonly isAlarming: boolean;
+  readonly isUnusual: boolean;
 }
 
 /** A warning that is more frequent than this may precede the outages by chance. */
 const countPerOutageMax = 10;
-/** Each restart of a leader causes an outage. We allow for this many that no given log shows. */
-const unseenStartsMax = 2;
+/** A server that keeps failing repeats its warning within this time, the longest timeout of an election. */
+const recurrenceMsMax = 60_000;
 /**
  * One failure often logs several lines. The line with the exception says most, so its count is multiplied
  * by this.
@@ -66,7 +65,11 @@ export function explanationFor(
   // Only a server that tries to join depends on what the others do with its connections.
   if (state === "joins") candidates.push(...quorumWarningsOfPeers(server, allServers));
 
+  // What began an outage may be long over. What keeps it going is logged again in each attempt.
+  const newestMs = Math.max(...candidates.map(({ lastMs = 0 }) => lastMs));
+  const attemptMs = state === "joins" ? (server.now.sinceMs ?? 0) : 0;
   const [best] = bestFirst(candidates, (group) => {
+    const isCurrent = (group.lastMs ?? Infinity) >= Math.max(attemptMs, newestMs - recurrenceMsMax);
     const explainsExit = state === "has failed" && group.isFatal && group.hasException;
     const explainsFailureToJoin = state === "joins" && group.isOfQuorum;
     const gravity = warningKinds.indexOf(group.kind);
@@ -75,6 +78,8 @@ export function explanationFor(
       group.isSinceStart,
       explainsExit,
       explainsFailureToJoin,
+      group.kind === "unusual",
+      isCurrent,
       gravity,
       isOwn,
       group.hasException,
@@ -99,62 +104,47 @@ function quorumWarningsOfPeers(
 
 /** All groups of all logs, the best explanation of an outage first. */
 export function warningsOf(servers: readonly TimedServer[]): readonly EnsembleWarning[] {
-  const events = servers.flatMap(({ log }) => log?.events ?? []);
-  const starts = events.filter(({ kind }) => kind === "starts").length;
   const groupsByTemplate = groupBy(servers.flatMap(groupsOf), ({ template }) => template);
   const merged = [...groupsByTemplate.values()].map((groups) => ({
     firstGroup: groups[0]!,
-    warning: mergeGroups(groups, starts),
+    warning: mergeGroups(groups),
   }));
 
   const ranking = bestFirst(merged, ({ firstGroup, warning }) => {
-    const explainsOutage = warning.isAlarming && warning.outages > 0;
+    const explainsOutage = warning.isUnusual && warning.outages > 0;
     const gravity = warningKinds.indexOf(firstGroup.kind);
     const weightedCount = warning.count * (firstGroup.hasException ? exceptionWeight : 1);
-    return [warning.isAlarming, explainsOutage, gravity, weightedCount];
+    return [warning.isUnusual, explainsOutage, gravity, weightedCount];
   });
   return ranking.map(({ warning }) => warning);
 }
 
-/** Merges the groups of one template. `starts` counts the starts of servers in all logs. */
-function mergeGroups(groups: readonly ServerWarnings[], starts: number): EnsembleWarning {
-  const first = groups[0]!;
+/** Merges the groups of one template. */
+function mergeGroups(groups: readonly ServerWarnings[]): EnsembleWarning {
+  const latest = maxBy(groups, ({ lastMs = 0 }) => lastMs)!;
   const times = groups.flatMap(({ firstMs, lastMs }) => [firstMs, lastMs]).filter((ms) => ms !== undefined);
   times.sort((a, b) => a - b);
   const count = sumBy(groups, (group) => group.count);
   const outages = sumBy(groups, (group) => group.outages);
   const isChance = count > countPerOutageMax * outages;
-
-  // Even a usual warning is alarming if it precedes more outages than restarts can explain.
-  const canAlarm = first.kind !== "notice" && !first.isChecked;
-  const exceedsRestarts = canAlarm && groups.some((group) => group.outages > starts + unseenStartsMax);
   return {
     servers: groups.map(({ server }) => server),
-    quote: first.quote,
+    quote: latest.quote,
     count,
     firstMs: times[0],
     lastMs: times.at(-1),
     outages: isChance ? 0 : outages,
-    isAlarming: isAlarming(first) || exceedsRestarts,
+    isUnusual: isUnusual(latest),
   };
 }
 
-const reportedMax = 3;
-
-/** A warning proves no harm, so this is `unknown` at worst. */
-export function checkWarnings(warnings: readonly EnsembleWarning[], logs: number): Verdict {
-  const findings = warnings
-    .filter((warning) => warning.isAlarming)
-    .slice(0, reportedMax)
-    .map(({ servers, quote, count, outages, lastMs }) =>
-      undecidedOn(servers, { kind: "unusual-warning", details: { servers, quote, count, outages, lastMs } }),
-    );
-  return verdictFromFindings({
-    name: "warnings",
-    meaning: "Servers log no warnings beyond those of a normal restart.",
-    findings,
-    coverage: { examined: logs, skipped: 0 },
-    tolerated: { "usual warnings": sumBy(warnings, (warning) => (warning.isAlarming ? 0 : warning.count)) },
-    detailIfHolds: "no warning is unusual",
-  });
+/** The warning that most often came just before the server stopped serving. */
+export function warningBeforeOutages(server: TimedServer): ServerWarnings | undefined {
+  const candidates = groupsOf(server).filter(({ kind, outages }) => kind !== "notice" && outages > 0);
+  return bestFirst(candidates, (group) => [
+    group.count <= countPerOutageMax * group.outages,
+    isUnusual(group),
+    group.outages,
+    group.hasException,
+  ])[0];
 }

@@ -4,6 +4,7 @@
  */
 import { type Zxid, counterOf, epochOf } from "../../../model/index.ts";
 import { initialZxid } from "../../support/zxids.ts";
+import { Contacts, isAboutContact } from "./contacts.ts";
 import { type LogEntry, hexIn, textOfException } from "./log-entries.ts";
 import type { ServerEvent } from "./server-events.ts";
 
@@ -51,8 +52,7 @@ export interface Term {
     number,
     { readonly address: string | undefined; readonly joins: number; end?: Moment }
   >;
-  /** When each peer's election port last refused a connection, by its id. */
-  readonly closedPorts: Map<number, Moment>;
+  readonly contacts: Contacts;
 }
 
 export type LoggedState = "unknown" | "starts" | "joins" | "serves" | "has failed" | "has stopped";
@@ -63,6 +63,17 @@ export function stateOf({ start, terms, end }: Incarnation): LoggedState {
   if (terms.at(-1)?.service !== undefined) return "serves";
   if (terms.at(-1)?.election !== undefined) return "joins";
   return start === undefined ? "unknown" : "starts";
+}
+
+/** The id in a line with "[myid:2]", "[myid=2]" or "My id = 2". */
+export function myidIn(line: string): number | undefined {
+  const [, digits] = /\b(?:myid[:=]|My id ?= *)(\d+)/.exec(line) ?? [];
+  return digits === undefined ? undefined : Number(digits);
+}
+
+/** True for the messages with which a server starts. */
+export function isStartOfServer(message: string): boolean {
+  return /^(Reading configuration from|Starting (quorum peer|server)\b)/.test(message);
 }
 
 export class IncarnationReader {
@@ -88,7 +99,7 @@ export class IncarnationReader {
 
   read(entry: LogEntry, events: readonly ServerEvent[]): void {
     const { message, timeMs } = entry;
-    const isStart = signsOfStart.test(message);
+    const isStart = isStartOfServer(message);
     if (this.#isRepeated(entry, isStart || events.length > 0)) return;
     this.#readOrigin(entry, isStart || events.length > 0);
     // A few words may precede the number: "jute.maxbuffer value is 1048575".
@@ -102,15 +113,14 @@ export class IncarnationReader {
     for (const event of events) this.#readEvent(event);
     if (message.includes("0x")) this.#readZxids(entry);
     this.#readTerm(entry);
-    this.#readPeers(entry);
+    this.#readLearners(entry);
+    if (isAboutContact(message)) this.#term.contacts.read(entry);
     this.current.lastMs = timeMs ?? this.current.lastMs;
   }
 
   /** People join the logs of several servers, and `cat zookeeper.log*` puts the newest part first. */
   #readOrigin({ text, timeMs }: LogEntry, isEvent: boolean): void {
-    // "[myid:2]", "[myid=2]" or "My id = 2".
-    const [, digits] = /\b(?:myid[:=]|My id ?= *)(\d+)/.exec(text) ?? [];
-    const id = digits === undefined ? this.id : Number(digits);
+    const id = myidIn(text) ?? this.id;
     this.#firstMs ??= timeMs;
     const isOlder = isEvent && timeMs !== undefined && timeMs < this.#firstMs!;
     if (isOlder) this.#firstMs = timeMs;
@@ -129,7 +139,7 @@ export class IncarnationReader {
   }
 
   #beginTerm(fields: Partial<Term> = {}): Term {
-    this.current.terms.push({ failedJoins: 0, learners: new Map(), closedPorts: new Map(), ...fields });
+    this.current.terms.push({ failedJoins: 0, learners: new Map(), contacts: new Contacts(), ...fields });
     return this.#term;
   }
 
@@ -233,11 +243,7 @@ export class IncarnationReader {
       this.current.stored = counterOf(file) > 1 ? file - 1 : 1;
   }
 
-  #readPeers({ text, message, timeMs, exceptions }: LogEntry): void {
-    const [, peer] = /^Cannot open (?:secure )?channel to (\d+)/.exec(message) ?? [];
-    if (peer !== undefined && exceptions[0]?.firstLine.includes("Connection refused"))
-      this.#term.closedPorts.set(Number(peer), { timeMs });
-
+  #readLearners({ text, message, timeMs }: LogEntry): void {
     const [, learner] = /^Follower sid: (\d+)/.exec(message) ?? [];
     if (learner !== undefined) {
       const joins = (this.#term.learners.get(Number(learner))?.joins ?? 0) + 1;
@@ -264,7 +270,6 @@ const roles: ReadonlyMap<string, Term["role"]> = new Map([
   ["observing", "observer"],
 ]);
 
-const signsOfStart = /^(Reading configuration from|Starting (quorum peer|server)\b)/;
 /** Only since 3.6 does a server say that it serves. Earlier ones show it by what they do. */
 const signsOfService =
   /^Peer state changed: \w+ - broadcast|^Have quorum of supporters|^Learner received UPTODATE|^Established session|^Got zxid 0x\S+ expected|^Configuring CommitProcessor with \d+ worker/;

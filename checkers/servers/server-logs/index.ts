@@ -11,5 +11,13 @@ export {
 export { logClock } from "./log-clock.ts";
 export { type ServerEvent, type ServerEventKind, type ZxidRange, describeDetails } from "./server-events.ts";
 export { parseEntryHead, unwrap } from "./layouts.ts";
-export { type WarningGroup, isAlarming, warningKinds } from "./warning-groups.ts";
-export { type Incarnation, type LoggedState, type Term, stateOf } from "./incarnations.ts";
+export { type WarningGroup, isUnusual, warningKinds } from "./warning-groups.ts";
+export {
+  type Incarnation,
+  type LoggedState,
+  type Term,
+  isStartOfServer,
+  myidIn,
+  stateOf,
+} from "./incarnations.ts";
+export type { Contact } from "./contacts.ts";

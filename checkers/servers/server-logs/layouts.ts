@@ -38,7 +38,7 @@ const layouts: readonly RegExp[] = [
   // Apache's: `[myid:1] - WARN  [thread:class@line] - message`.
   /^\s*\[myid:[^\]]*\] - ([A-Z]+) +\[.*?:[\w.$]+@(?:\d+|\?)\] - (.*)$/,
   // Kafka's and Strimzi's: `WARN message (logger) [thread]`.
-  new RegExp(String.raw`^\s*${level} +(.*) \((?:[\w$]+\.)+[\w$]+\)(?: \[.*\])?$`),
+  new RegExp(String.raw`^\s*${level} +(.*) \((?:[\w$]+\.)+[\w$]+\)(?: \[.*\])?\s*$`),
   // Solr's: `WARN  (thread) [context] class message`.
   new RegExp(String.raw`^\s*${level} +\(.*?\) \[.*?\] [\w.$]+ (.*)$`),
   // Columns: `| WARN | thread | message | class`.

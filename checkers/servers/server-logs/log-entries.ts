@@ -93,8 +93,10 @@ export class LogEntries {
    * interrupt a stack trace.
    */
   #takeUntimedLine(line: string): void {
-    if (this.#drafts.at(-1)?.entry.exceptions.length === exceptionsMax && exceptionLine.test(line))
-      this.end();
+    const last = this.#drafts.at(-1)?.entry;
+    if (last?.exceptions.length === exceptionsMax && exceptionLine.test(line)) this.end();
+    // Java prints an uncaught exception below any line. It must not be skipped with a DEBUG entry.
+    if (last !== undefined && isBelowInfo(last) && line.startsWith("Exception in thread ")) this.end();
     // An excerpt may begin with a stack trace, which needs an entry to belong to.
     if (this.#drafts.length === 0 && exceptionLine.test(line)) this.#takeUntimedLine("");
     if (this.#drafts.at(-1)?.tryAppend(line) === true) return;
@@ -122,6 +124,26 @@ export class LogEntries {
 export function textOfException({ firstLine, frames, causes }: LoggedException): string {
   const where = frames.length === 0 ? "" : ` at ${frames.join(", ")}`;
   return [`${firstLine}${where}`, ...causes.map((cause) => `caused by ${cause}`)].join("; ");
+}
+
+export function rootCause({ firstLine, causes }: LoggedException): string {
+  return causes.at(-1) ?? firstLine;
+}
+
+/** "ConnectException: Connection refused". */
+export function briefRootCause(exception: LoggedException): string {
+  return withoutPackages(rootCause(exception)).replaceAll(/\p{Cc}/gu, "?");
+}
+
+/** "java.io.EOFException: null" becomes "EOFException". */
+export function withoutPackages(line: string): string {
+  return line
+    .replaceAll(/\b(?:[a-z]\w*\.)+(?:\w+\$)*(?=\w*(?:Exception|Error)\b)/g, "")
+    .replace(/: null$/, "");
+}
+
+export function isBelowInfo({ level }: LogEntry): boolean {
+  return level === "DEBUG" || level === "TRACE";
 }
 
 class Draft {

@@ -4,7 +4,7 @@ import type { Zxid } from "../../../model/zxid.ts";
 import { Complaints, type Complaint, type Explains, type IsQuiet } from "./complaints.ts";
 import { EmbeddedEvents, type ServerEvent, ZookeeperEvents } from "./server-events.ts";
 import { withHead } from "./layouts.ts";
-import { LogEntries } from "./log-entries.ts";
+import { LogEntries, isBelowInfo } from "./log-entries.ts";
 import { type Incarnation, IncarnationReader, stateOf } from "./incarnations.ts";
 import type { Cause } from "./ordinary.ts";
 import type { LogPattern } from "./signatures.ts";
@@ -88,6 +88,8 @@ export async function readServerLines(
   const warnings = new WarningGroups(patterns);
   const reached = new Set<string>();
   const entries = new LogEntries((entry) => {
+    // At DEBUG, a server logs exceptions that it expects, such as the one at the end of each transaction log.
+    if (isBelowInfo(entry) && !patterns.some(({ pattern }) => pattern.test(entry.text))) return;
     const reported = events.read(entry);
     for (const detector of detectors) detector.read(entry, reported);
     lives.read(entry, reported);

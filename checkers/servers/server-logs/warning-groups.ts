@@ -1,6 +1,13 @@
 import { minBy } from "../../support/collections.ts";
 import { shortened, withoutNumbers } from "./complaints.ts";
-import { type LogEntry, type LoggedException, textOfException } from "./log-entries.ts";
+import {
+  type LogEntry,
+  type LoggedException,
+  briefRootCause,
+  rootCause,
+  textOfException,
+  withoutPackages,
+} from "./log-entries.ts";
 import type { LoggedState } from "./incarnations.ts";
 import { type LogPattern, signatures } from "./signatures.ts";
 import { isNotice } from "./plain-warnings.ts";
@@ -26,10 +33,6 @@ const disconnected =
  */
 const routineEnding =
   /\b(EndOfStream|CancelledKey)Exception\b|ZooKeeperServer not running|ZK down|as it has seen zxid|changes proposed in reconfig/;
-
-function rootCause({ firstLine, causes }: LoggedException): string {
-  return causes.at(-1) ?? firstLine;
-}
 
 /**
  * An exception decides, if there is one. Unlike `ordinaryCause`, this assumes that nobody has injected a
@@ -74,7 +77,7 @@ const meanings: readonly (readonly [RegExp, string])[] = [
 function quoteWarning(message: string, exception: LoggedException | undefined): string {
   const whole = exception === undefined ? message : `${textOfException(exception)} ${message}`;
   const meaning = meanings.find(([pattern]) => pattern.test(whole))?.[1];
-  const root = exception === undefined ? message : withoutPackages(rootCause(exception));
+  const root = exception === undefined ? message : briefRootCause(exception);
   if (meaning !== undefined) return `${meaning} (${root})`;
   if (exception === undefined) return root;
 
@@ -86,19 +89,12 @@ function quoteWarning(message: string, exception: LoggedException | undefined): 
   return context === "" ? root : `${root} (${context})`;
 }
 
-/** "java.io.EOFException: null" becomes "EOFException". */
-function withoutPackages(line: string): string {
-  return line
-    .replaceAll(/\b(?:[a-z]\w*\.)+(?:\w+\$)*(?=\w*(?:Exception|Error)\b)/g, "")
-    .replace(/: null$/, "");
-}
-
 /** The warnings and errors of one log that have the same template and root exception. */
 export interface WarningGroup {
   /** The group's key: its kind, message and root exception, without numbers, addresses and paths. */
   readonly template: string;
-  /** The first of them. */
-  readonly quote: string;
+  /** The latest of them. An earlier one may name another peer or file, whose problem is over. */
+  quote: string;
   readonly kind: WarningKind;
   readonly hasException: boolean;
   /** True if it comes from the code that connects the servers with each other. */
@@ -190,14 +186,15 @@ export class WarningGroups {
 
     const root = exception === undefined ? "" : rootCause(exception);
     const template = [kind, isChecked, templateOf(message), templateOf(root)].join(" ");
+    const quote = shortened(quoteWarning(message, exception)).replaceAll(/\p{Cc}/gu, "?");
     const knownGroup = this.#groups.get(template);
-    if (knownGroup !== undefined) return knownGroup;
+    if (knownGroup !== undefined) return Object.assign(knownGroup, { quote });
 
     // The new group always gets a place, because the error that ended the server comes last in its log.
     if (this.#groups.size >= groupsMax) this.#evictGroup();
     const group = {
       template,
-      quote: shortened(quoteWarning(message, exception)).replaceAll(/\p{Cc}/gu, "?"),
+      quote,
       kind,
       hasException: exception !== undefined,
       isOfQuorum: /Quorum|Learner|Leader|Follower|ListenerHandler/.test(entry.text + trace),
@@ -215,11 +212,11 @@ export class WarningGroups {
   }
 
   /**
-   * Drops the rarest group. An alarming one may explain an outage, so it is dropped only if there is no
+   * Drops the rarest group. An unusual one may explain an outage, so it is dropped only if there is no
    * other.
    */
   #evictGroup(): void {
-    const harmlessGroups = this.all.filter((group) => !isAlarming(group));
+    const harmlessGroups = this.all.filter((group) => !isUnusual(group));
     const candidates = harmlessGroups.length > 0 ? harmlessGroups : this.all;
     const rarest = minBy(candidates, ({ count }) => count)!;
     this.#groups.delete(rarest.template);
@@ -227,7 +224,7 @@ export class WarningGroups {
 }
 
 /** True if no restart explains it, and no other check reports it. */
-export function isAlarming({ kind, isChecked }: WarningGroup): boolean {
+export function isUnusual({ kind, isChecked }: WarningGroup): boolean {
   return (kind === "unusual" || kind === "timeout") && !isChecked;
 }
 

@@ -31,6 +31,8 @@ export interface TransactionLogOptions {
   readonly damaged?: readonly string[];
   /** All crashes and disk faults, if they are known. A torn file without one is then undecided. */
   readonly incidents?: readonly DiskIncident[];
+  /** True if the servers are known to have had no transaction. Otherwise logs without one are `unknown`. */
+  readonly isNew?: boolean;
 }
 
 /**
@@ -57,7 +59,7 @@ export function checkTransactionLogs(
 
   const totals = countTotals(ensemble, findings);
   const verdicts = [
-    readabilityVerdict(totals),
+    readabilityVerdict(totals, options),
     ...orderVerdicts(totals),
     ...agreementVerdicts(totals),
     nothingMissingVerdict(totals, options),
@@ -112,7 +114,10 @@ function countTotals(ensemble: LoggedEnsemble, findings: readonly DiskFinding[])
   };
 }
 
-function readabilityVerdict({ servers, records, serversText, findings }: Totals): Verdict {
+function readabilityVerdict(
+  { servers, records, serversText, findings }: Totals,
+  { isNew }: TransactionLogOptions,
+): Verdict {
   const files = sumBy(servers, ({ disk }) => disk.logs.length + disk.snapshots.length);
   const unread =
     findings.filter(({ kind }) => kind === "unread-log").length +
@@ -132,6 +137,7 @@ function readabilityVerdict({ servers, records, serversText, findings }: Totals)
     counts: { records, files },
   });
   if (records > 0 || readable.verdict !== "holds") return readable;
+  if (isNew === true) return { ...readable, vacuous: true };
 
   // Without a single record, "holds" would only hide that the wrong folder may have been read.
   const detail = `no transaction was found in the logs of ${serversText}: are they elsewhere (dataLogDir)?`;
@@ -192,6 +198,7 @@ function nothingMissingVerdict(totals: Totals, options: TransactionLogOptions): 
     counts: { transactions, missing: sumBy(losses, ({ count = 1 }) => count) },
   });
   if (!hasNothingToCompare || missingVerdict.verdict !== "holds") return missingVerdict;
+  if (options.isNew === true) return { ...missingVerdict, vacuous: true };
 
   // One log cannot show that nothing is missing. But a standalone server (epoch 0) is a whole ensemble.
   const isInEpochZero = loggedZxids.length > 0 && epochOf(loggedZxids.at(-1)!) <= 0;

@@ -18,7 +18,8 @@ export {
   type RuleReport,
   withRemarks,
 } from "./report.ts";
-export { complaintsMax, when, reasonOf } from "./servers.ts";
+export { type BrokenLink } from "./links.ts";
+export { complaintsMax, describeWarning, when, reasonOf } from "./servers.ts";
 export {
   fileName,
   type KindOfChange,

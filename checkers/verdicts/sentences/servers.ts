@@ -2,6 +2,7 @@ import { serverDefects } from "../../../model/defects/index.ts";
 import type { LogFindingKind } from "../../../model/index.ts";
 import { inWords } from "../../../model/plural.ts";
 import { type Zxid, formatLoggedZxid } from "../../../model/zxid.ts";
+import { type BrokenLink, describeLink } from "./links.ts";
 import { type Sentences, fileName } from "./words.ts";
 
 /** Equal lines of a log. `quote` is the first one, or the text of a user's pattern. */
@@ -19,7 +20,14 @@ type LogLines = {
 type StartProblem = { file?: string | undefined; offset?: number | undefined; reason: string };
 
 /** `reason` is a warning in the server's own log, or in that of `loggedBy`. */
-type Outage = { server: string; reason?: string | undefined; loggedBy?: string | undefined };
+type Outage = {
+  server: string;
+  /** Set if the links should name the server by its myid. */
+  id?: number | undefined;
+  links?: readonly BrokenLink[];
+  reason?: string | undefined;
+  loggedBy?: string | undefined;
+};
 
 /** A zxid in a server's log: one that a client had seen, or its own. */
 type ZxidClaim = { server: string; zxid: Zxid; isClients: boolean };
@@ -36,13 +44,7 @@ export interface ServerDetails extends Record<LogFindingKind, LogLines> {
   "no-sign-of-service": Outage;
   "cannot-join": Outage & { failedJoins: number };
   "without-leader": Outage & { forMs: number };
-  "unusual-warning": {
-    servers: readonly string[];
-    quote: string;
-    count: number;
-    outages: number;
-    lastMs: number | undefined;
-  };
+  "repeated-outages": Outage & { outages: number; sinceMs: number };
   "duplicate-id": { servers: readonly string[]; id: string };
   "standalone-server": { server: string };
   "split-brain": { servers: readonly string[] };
@@ -67,21 +69,21 @@ export const serverSentences: Sentences<ServerDetails> = {
     `${describePlace(lines)}: ${lines.quote ?? `It logged more than ${complaintsMax} kinds of errors`}.`,
   "repeated-error": (lines) => `${describePlace(lines)}: Without a fault, it keeps logging: ${lines.quote}.`,
   "user-pattern": (lines) => `${describePlace(lines)}: ${lines.quote}`,
-  "digest-mismatch": logs("Its data differ from what the leader had when it logged the same transaction."),
+  "digest-mismatch": logs(
+    "Its digest differs from the one that the leader logged with the same transaction.",
+  ),
   "replay-overtakes-commit": logs(
-    "It could not replay its log at the end of a term, because it was still applying a commit.",
+    "It could not replay its log at the end of a term, while the thread that applies commits still ran.",
   ),
   "cannot-truncate": logs("It could not truncate its log as its leader asked, and exits."),
-  "zxid-order-warning": logs("It logged transactions twice or out of order."),
+  "zxid-order-warning": logs("It warns that its log has transactions twice or out of order."),
   "snapshot-survives-truncation": logs(
     "Its leader had it truncate its log, and it continued with a snapshot that holds the truncated transactions.",
   ),
   "serves-too-early": logs(
     "It began to serve before it had applied all of its synchronization, and so refused a client that had seen more.",
   ),
-  "commit-failed": logs(
-    "Its data differ from the leader's, so a committed write failed with a NullPointerException.",
-  ),
+  "commit-failed": logs("After a mismatch of digests, a committed write failed with a NullPointerException."),
   "refuses-current-epoch": asRecorded("refuses-current-epoch"),
   "refuses-accepted-epoch": asRecorded("refuses-accepted-epoch"),
   "refuses-without-snapshot": asRecorded("refuses-without-snapshot"),
@@ -106,10 +108,8 @@ export const serverSentences: Sentences<ServerDetails> = {
     `${outage.server} does not serve, and has failed ${outage.failedJoins} times to join a leader${quoted(outage)}`,
   "without-leader": (outage) =>
     `${outage.server} has been without a leader for ${Math.round(outage.forMs / 60_000)} minutes${quoted(outage)}`,
-  "unusual-warning": ({ servers, quote, count, outages, lastMs }) =>
-    outages === 0
-      ? `${inWords(servers)} warned ${times(count)}${when(count === 1 ? "at" : "until", lastMs)}: ${quote}`
-      : `${inWords(servers)} stopped serving ${times(outages)}, just after this warning: ${quote}`,
+  "repeated-outages": (outage) =>
+    `${outage.server} stopped serving ${times(outage.outages)}${when("since", outage.sinceMs)}, more often than servers started${quoted(outage)}`,
   "duplicate-id": ({ servers, id }) => `${inWords(servers)} have the same id, ${id}`,
   "standalone-server": ({ server }) => `${server} runs standalone, apart from the others`,
   "split-brain": ({ servers }) => `${inWords(servers)} each lead`,
@@ -127,7 +127,7 @@ export const serverSentences: Sentences<ServerDetails> = {
   "dropped-tail": ({ server, from, zxid, timeMs, wasLeaderEmpty }) =>
     `${server} gave up its transactions up to ${formatLoggedZxid(from)}${when("at", timeMs)}, for a leader ${wasLeaderEmpty ? "that began empty and had" : "of the same epoch that had only"} ${formatLoggedZxid(zxid)}`,
   "repeated-epoch": ({ server, epoch, timeMs }) =>
-    `A quorum has lost its data: ${server} established epoch ${epoch}${when("at", timeMs)}, which had been established before`,
+    `${server} established epoch ${epoch}${when("at", timeMs)}, which had been established before, as after a quorum has lost its data`,
   "mixed-log": ({ server }) =>
     `The log of ${server} changes its myid or goes back in time, so only its last part was followed: give each log file as it is`,
   "crash-loop": (loop) =>
@@ -140,7 +140,7 @@ export const serverSentences: Sentences<ServerDetails> = {
       "has left": `its leader lost it${when("at", sinceMs)}`,
       "is unreachable": "its election port refuses connections",
     }[state];
-    return `${server} is down or cut off, because ${sign}${quoted(outage)}`;
+    return `${server} seems to be down or cut off, because ${sign}${quoted(outage)}`;
   },
   "no-recovery": ({ isDown, waited, error, hint }) =>
     `${isDown ? "A server is down" : `Some server is still unavailable ${waited}`} after every fault was undone: ${error} (${hint})`,
@@ -181,9 +181,31 @@ function times(count: number): string {
   return count === 1 ? "once" : `${count} times`;
 }
 
-function quoted({ reason, loggedBy }: Outage): string {
+function quoted({ server, id, links = [], reason, loggedBy }: Outage): string {
+  if (links.length > 0) {
+    const name = id === undefined ? server : `server ${id}`;
+    const clauses = links.map((link, at) =>
+      describeLink(link, name, at === 0 && id !== undefined ? name : "it"),
+    );
+    if (reason !== undefined) clauses.push(`${loggedBy ?? "it"} logs: ${reason}`);
+    return `: ${clauses.join("; ")}`;
+  }
   if (reason === undefined) return "";
   return loggedBy === undefined ? `: ${reason}` : `, and ${loggedBy} logs: ${reason}`;
+}
+
+/** A group of warnings that decides nothing. `outages` counts those that followed it at once. */
+export function describeWarning(warning: {
+  readonly servers: readonly string[];
+  readonly quote: string;
+  readonly count: number;
+  readonly outages: number;
+  readonly lastMs: number | undefined;
+}): string {
+  const { servers, quote, count, outages, lastMs } = warning;
+  return outages === 0
+    ? `${inWords(servers)} warned ${times(count)}${when(count === 1 ? "at" : "until", lastMs)}: ${quote}`
+    : `${inWords(servers)} stopped serving ${times(outages)}, just after this warning: ${quote}`;
 }
 
 /** The reason, after the file and the byte if they are known. */

@@ -57,7 +57,7 @@ describe.each(Object.entries(layouts))("a log in the layout of %s", (_, layout) 
       gzipSync(`${layout("INFO", started)}\n${layout("ERROR", mismatch)}\n`),
     );
     expect(await main(["diagnose", "--verbose", root])).toBeOneOf([1, 2, 3]);
-    expect(stdout).toMatch(/server-logs +zk.*: Its data differ from what the leader had/);
+    expect(stdout).toMatch(/server-logs +zk.*: Its digest differs from the one that the leader logged/);
   });
 });
 

@@ -37,8 +37,6 @@ async function diagnosisOf(folder: string): Promise<Diagnosis> {
   const { servers } = await gather([folder], {
     scratch,
     progress: await makeProgress({ quiet: true }),
-    // On a busy machine, these warnings can be true without an incident.
-    patterns: [{ pattern: /Too busy to snap|Timeout while waiting for epoch/, verdict: "holds" }],
   });
   return diagnose(servers, { release: defaultRelease });
 }

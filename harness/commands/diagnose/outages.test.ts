@@ -14,13 +14,10 @@ const logsOf = (name: string): readonly string[] =>
 test.each<[string, RegExp]>([
   ["unresolved-name", /Unresolved address/],
   ["unwritable-folder", /Cannot write to data directory/],
-  ["one-of-three", /Connection refused.*election address zk[23]/],
-  ["client-without-tls", /not an SSL\/TLS record/],
+  ["one-of-three", /server 2 and server 3 .*Connection refused.*election ports zk2/],
   ["empty-trust-store", /^No server serves.*trustAnchors/],
-  ["wrong-password", /failed to SASL authenticate/],
   ["admin-port", /already in use.*port 8080/],
   ["certificate", /^No server serves.*subject alternative names/],
-  ["long-request", /12 times.*jute\.maxbuffer/],
   ["stalled-followers", /stopped serving 4 times.*syncLimit/],
 ])("two lines name the cause of %s, with and without srvr", async (name, cause) => {
   for (const paths of [[join(cases, name)], logsOf(name)]) {
@@ -30,6 +27,16 @@ test.each<[string, RegExp]>([
     expect(lines.length).toBeLessThanOrEqual(2);
     expect(lines.join(" ")).toMatch(cause);
   }
+});
+
+test.each<[string, RegExp]>([
+  ["client-without-tls", /not an SSL\/TLS record/],
+  ["wrong-password", /failed to SASL authenticate/],
+  ["long-request", /12 times.*jute\.maxbuffer/],
+])("the refused clients of %s are named, and decide nothing", async (name, cause) => {
+  expect(await main(["diagnose", join(cases, name)])).toBe(0);
+  expect(firstSentence()).toMatch(cause);
+  expect(stdout).toMatch(/^observed /m);
 });
 
 test.each(["restarts-3.4", "restarts-3.9"])(

@@ -67,8 +67,11 @@ test("applies and validates a user's patterns", async () => {
     "--log-patterns",
     JSON.stringify(list),
   ];
-  expect(await checkLogs()).toBe(2);
+  expect(await checkLogs()).toBe(0);
+  expect(stdout).toMatch(/^observed +s1 warned once.*Too many connections/m);
   expect(await checkLogs(...patterns({ pattern: "Too many", verdict: "holds" }))).toBe(0);
+  expect(stdout).not.toMatch(/^observed/m);
+  expect(await checkLogs(...patterns({ pattern: "Too many", verdict: "unknown" }))).toBe(2);
   expect(await checkLogs(...patterns({ pattern: "Too many", verdict: "violated" }))).toBe(1);
   expect(stdout).toMatch(/^VIOLATED +server-logs +s1 at .*Too many connections/m);
   expect(await checkLogs(...patterns({ pattern: "Too (many", verdict: "violated" }))).toBe(64);

@@ -14,6 +14,7 @@ import { placeOfServer } from "../../../clusters/index.ts";
 import { messageOf } from "../../../model/index.ts";
 import type { Progress } from "../../terminal/progress.ts";
 import { type CollectedServers, placeOfText } from "./collected-servers.ts";
+import { type Block, blocksIn, linesOfServer } from "./pasted-servers.ts";
 
 export interface TextOptions extends Pick<ServerLogOptions, "patterns" | "explains" | "isQuiet"> {
   readonly progress: Progress;
@@ -43,13 +44,15 @@ interface LogPart {
   readonly place: string;
   /** The container whose lines to take, if the file mixes several. */
   readonly source: string | undefined;
+  /** The myid whose lines to take, if the file mixes several. */
+  readonly pasted?: { readonly id: number; readonly blocks: readonly Block[] };
   /** The time of its first entry; undefined for an excerpt without times. */
   readonly timeMs: number | undefined;
 }
 
 /**
  * Reads logs and saved responses into `servers`, and returns the other files. Those in `namedPaths` may be
- * excerpts without times.
+ * excerpts without times, or have the lines of several servers.
  */
 export async function readTexts(
   paths: readonly string[],
@@ -65,18 +68,20 @@ export async function readTexts(
     try {
       if (!statSync(path).isFile()) throw new Error(notRegular);
       const { sources, beginning } = await sourcesIn(path);
+      let parts: readonly LogPart[] = [];
       if (sources.size > 0) {
-        for (const part of logPartsIn(path, sources)) appendTo(partsByPlace, part.place, part);
+        parts = logPartsIn(path, sources);
       } else if (tryAddStatus(servers, path, beginning)) {
         continue;
       } else if (beginning === "") {
         unreadFiles.push({ file: path, reason: "it is empty", couldMatter: false });
       } else if (namedPaths.includes(path) && signsOfExcerpt.test(beginning)) {
-        const place = placeOfText(path);
-        appendTo(partsByPlace, place, { path, place, source: undefined, timeMs: undefined });
+        parts = [{ path, place: placeOfText(path), source: undefined, timeMs: undefined }];
       } else {
         unreadFiles.push({ file: path, reason: "no line in it has a time and a level", couldMatter });
       }
+      if (parts.length === 1 && namedPaths.includes(path)) parts = await splitByMyid(parts[0]!);
+      for (const part of parts) appendTo(partsByPlace, part.place, part);
     } catch (error) {
       unreadFiles.push({ file: path, reason: messageOf(error), couldMatter });
     }
@@ -104,6 +109,14 @@ function logPartsIn(path: string, sources: ScannedText["sources"]): readonly Log
   });
 }
 
+async function splitByMyid(part: LogPart): Promise<readonly LogPart[]> {
+  const blocks = await blocksIn(readLines(part.path));
+  if (blocks === undefined) return [part];
+  const folder = placeOfServer(dirname(part.path));
+  const ids = new Set(blocks.map(({ id }) => id));
+  return [...ids].map((id) => ({ ...part, place: `${folder}/server ${id}`, pasted: { id, blocks } }));
+}
+
 /** Adds a saved response to srvr, mntr or conf to its server. Returns false if the text is none. */
 function tryAddStatus(servers: CollectedServers, path: string, text: string): boolean {
   const isSilent = text === "" && /(?<![a-z])(srvr|stat|mntr)(?![a-z])/.test(basename(path));
@@ -125,8 +138,9 @@ function isNamedLikeServerLog(path: string): boolean {
 }
 
 async function* concatenateParts(parts: readonly LogPart[]): AsyncGenerator<string> {
-  for (const { path, source } of parts) {
-    for await (const line of readLines(path)) {
+  for (const { path, source, pasted } of parts) {
+    const lines = readLines(path);
+    for await (const line of pasted ? linesOfServer(lines, pasted.blocks, pasted.id) : lines) {
       if (source === undefined || unwrap(line).source === source) yield line;
     }
   }

@@ -1,9 +1,9 @@
 import { basename, dirname } from "node:path";
 import type { Diagnosis } from "../../../checkers/index.ts";
 import { isDiskFile } from "../../../clusters/index.ts";
-import { formatLoggedZxid, parseZxid } from "../../../model/index.ts";
+import { formatLoggedZxid, parseZxid, plural } from "../../../model/index.ts";
 import { briefVerdictLines } from "../../terminal/brief-verdicts.ts";
-import { namesLine } from "../../terminal/marked-lines.ts";
+import { marked, namesLine } from "../../terminal/marked-lines.ts";
 import { wrap, paragraph } from "../../terminal/summary.ts";
 import { allVerdictLines } from "../../terminal/verdicts.ts";
 import type { GivenFiles } from "./given-files.ts";
@@ -11,6 +11,7 @@ import type { GivenFiles } from "./given-files.ts";
 const timelineMax = 20;
 const historyMax = 6;
 const warningsMax = 20;
+const observedMax = 3;
 const eventCharactersMax = 160;
 const startCells = { yes: "disk loads", no: "NO", unknown: "unknown" };
 
@@ -36,6 +37,7 @@ export function briefDiagnosisLines(
     ...table(serverTable(diagnosis)),
     "",
     ...briefVerdictLines(checks),
+    ...observedLines(diagnosis),
     ...namesLine("not read", "", unreadNames),
     ...historySection(diagnosis.timeline),
     ...wrappedSection("Before you change anything", cautions(diagnosis)),
@@ -43,6 +45,14 @@ export function briefDiagnosisLines(
     ...wrappedSection("Remedies", remedies),
     ...(servers.some(({ disk }) => disk !== undefined) ? [] : collectingLines),
   ];
+}
+
+function observedLines({ observed }: Diagnosis): readonly string[] {
+  const shown = observed.slice(0, observedMax);
+  const omitted = observed.length - shown.length;
+  const rest =
+    omitted === 0 ? [] : [`${plural(omitted, "more group")} of unusual warnings (--timeline shows all)`];
+  return [...shown, ...rest].flatMap((text) => marked("observed", text, { linesMax: 2 }));
 }
 
 const collectingLines = indentedSection(
@@ -111,6 +121,7 @@ export function diagnosisLines(
     ...indentedSection("Remedies", remedies),
     "",
     ...allVerdictLines(checks),
+    ...observedLines(diagnosis),
     ...indentedSection("Znodes that differ", differences),
     ...warningsSection(warnings, showsAllRows ? Infinity : warningsMax),
     ...timelineSection(timeline, showsAllRows ? Infinity : timelineMax),

@@ -92,7 +92,7 @@ export const checkList: Record<string, readonly Row[]> = {
     ["crash-states", "servers", "a run with failpoints and repairs"],
     ["checked-to-end", "servers", "a run that has met a harmful known defect"],
     ["repairs", "servers", "a run with disk faults"],
-    ["server-logs warnings", "servers", "server logs"],
+    ["server-logs", "servers", "server logs"],
     ["serves", "servers", "server logs, or responses to `srvr`"],
     ["one-ensemble", "servers", "the files or the traffic of several servers"],
   ],

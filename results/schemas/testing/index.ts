@@ -61,15 +61,16 @@ const diagnoseOutput: z.ZodType = z.object({
     .array(
       z.object({
         servers: z.array(z.string()),
-        quote: z.string(),
+        quote: z.string().describe("the latest of them"),
         count: z.int(),
         firstMs: z.number().optional(),
         lastMs: z.number().optional(),
         outages: z.int().describe("how often a server stopped serving just after it"),
-        isAlarming: z.boolean().describe("false if a restart causes it, too, or another check checks it"),
+        isUnusual: z.boolean().describe("false if a restart causes it, too, or another check checks it"),
       }),
     )
     .describe("grouped by template and root exception, the best explanation first"),
+  observed: sentences.describe("the unusual warnings, which decide nothing; empty for a run"),
   timeline: z.array(
     z.object({ timeMs: z.number(), server: z.string(), text: z.string(), isNotable: z.boolean() }),
   ),

@@ -4,7 +4,7 @@ import { readServerLines } from "../../server-logs/index.ts";
 import { expectReadable } from "../../../testing/readable.ts";
 import { type Diagnosis, type DiagnosisOptions, type SavedStatus, diagnose } from "../index.ts";
 
-/** What is given of a server. Its log is by the second; a warning begins with "WARN ". */
+/** What is given of a server. Its log is by the second; a line may begin with "WARN " or "DEBUG ". */
 export interface Given {
   readonly disk?: ServerDisk;
   readonly log?: { readonly [second: number]: string };
@@ -16,7 +16,7 @@ export async function diagnosed(servers: readonly Given[], options?: DiagnosisOp
   const given = servers.map(async ({ disk, log = {}, status }, index) => {
     const name = `s${index + 1}`;
     const lines = Object.entries(log).flatMap(([second, text]) =>
-      `${new Date(1000 * Number(second)).toISOString()} ${text.startsWith("WARN ") ? "WARN" : "INFO"} X - ${text.replace(/^WARN /, "")}`.split(
+      `${new Date(1000 * Number(second)).toISOString()} ${text.replace(/^(?:(WARN|DEBUG) )?/, (_, level = "INFO") => `${level} X - `)}`.split(
         "\n",
       ),
     );

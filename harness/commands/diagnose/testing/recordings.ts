@@ -8,7 +8,7 @@ import { afterAll } from "vitest";
  * Unpacks an archive of `recordings/` into a folder that is removed after the tests, and returns its path.
  */
 export function unpackRecordings(
-  name: "broken-ensembles" | "known-defects" | "long-runs" | "outages" | "running",
+  name: "broken-ensembles" | "known-defects" | "links" | "long-runs" | "outages" | "running",
 ): string {
   const folder = mkdtempSync(join(tmpdir(), "zabcheck-recordings-"));
   afterAll(() => rmSync(folder, { recursive: true }));

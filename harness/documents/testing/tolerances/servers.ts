@@ -43,7 +43,7 @@ export const serverTolerances: Record<ServerTolerance, ToleranceRow> = {
     checks: "server-logs",
     reason: "A correct server warns of each lost connection and each slow disk.",
     bound:
-      "In a run: only listed warnings, with the limit of routine errors. In a quiet time, those of a replay must come within 5 s after the server begins to serve. Outside of runs, `warnings` judges them.",
+      "In a run: only listed warnings, with the limit of routine errors. In a quiet time, those of a replay must come within 5 s after the server begins to serve. Outside of runs, the bound of observed errors applies.",
     tests: [logs, "30 equal warnings in a minute", "31 equal warnings in a minute"],
     inPieces: [logs, "around the end of a minute"],
   },
@@ -51,7 +51,7 @@ export const serverTolerances: Record<ServerTolerance, ToleranceRow> = {
     checks: "server-logs",
     reason: "Connections break, elections fail, and a server that stops does not wait for its threads.",
     bound:
-      "Listed exceptions, unless they show wrong data or wrap a bug. A race of a shutdown must be within 60 s of an end of its term. A run's workload is in a quiet time unless a fault was in force within 30 s. Then a server may log 30 equal errors in a minute, or 10,000 about clients and load. Outside of runs, the bound of usual warnings applies.",
+      "Listed exceptions, unless they show wrong data or wrap a bug. A race of a shutdown must be within 60 s of an end of its term. A run's workload is in a quiet time unless a fault was in force within 30 s. Then a server may log 30 equal errors in a minute, or 10,000 about clients and load. Outside of runs, the bound of observed errors applies.",
     tests: [logs, "a race 60 s into a term", "a race 61 s from both ends of a term"],
     inPieces: [logs, "around the end of a minute"],
   },
@@ -156,10 +156,18 @@ export const serverTolerances: Record<ServerTolerance, ToleranceRow> = {
     bound: "It must follow before it leads.",
     tests: [diagnosis, "an emptied server follows", "an emptied server leads"],
   },
-  "usual warnings": {
-    checks: "warnings",
-    reason: "Every restart causes notices and lost connections.",
-    bound: "A lost connection may precede one outage for each start, and two more.",
+  "quick outages": {
+    checks: "serves",
+    reason: "Each restart of a leader ends the term of all servers.",
+    bound:
+      "One for each start since the first of them, and two more. Only outages count that are at most ten minutes from the next, or from the end of the log.",
     tests: [diagnosis, "two outages without a start", "three outages without a start"],
+  },
+  "observed errors": {
+    checks: "server-logs",
+    reason:
+      "In production, clients, probes and scanners cause errors that no list can name. `diagnose` shows them.",
+    bound: "Only outside of runs. The line matches no known sign of harm, and its server serves.",
+    tests: [diagnosis, "an unlisted error of a server that serves", "an unlisted error of one that does not"],
   },
 };
