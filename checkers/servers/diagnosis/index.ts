@@ -60,7 +60,7 @@ export interface Diagnosis {
   readonly differences: readonly string[];
   /** The warnings and errors of the logs, the best explanation first. */
   readonly warnings: readonly EnsembleWarning[];
-  /** A sentence for each unusual warning, the best explanation first. They decide nothing. Empty for a run. */
+  /** A sentence for each unusual warning, in the order of `warnings`. Empty for a run. */
   readonly observed: readonly string[];
   readonly timeline: readonly TimelineEntry[];
 }

@@ -114,7 +114,7 @@ function findMissingVotes(server: TimedServer, links: readonly Link[]): BrokenLi
   );
 }
 
-/** A first try is often refused, because the leader is not ready. So only an attempt that ended there counts. */
+/** A leader that is not ready refuses the first tries. So only an attempt that ended there counts. */
 function findClosedQuorumPort(server: TimedServer): BrokenLink[] {
   const attempt = lastTerms(server).findLast(
     ({ failedJoins, hasFoundLeader, service }) => failedJoins > 0 || hasFoundLeader || service,

@@ -11,7 +11,7 @@ import {
   outcomeOf,
 } from "./words.ts";
 
-/** Details that a finding of any kind can have. They follow its sentence, except that `applied` precedes it. */
+/** Details that a finding of any kind can have. `applied` precedes its sentence, and the others follow. */
 export type Remarks = { doubt?: Doubt; example?: RangeExample; applied?: AppliedWrite };
 
 /** A refused write, and a response that shows its change at `zxid`. */
