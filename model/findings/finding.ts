@@ -28,6 +28,7 @@ export type EvidenceSource = (typeof evidenceSources)[number];
 /** The evidence that findings of this kind rest on. */
 export function sourceOf(kind: FindingKind): EvidenceSource {
   if (kind in messageKinds) return "messages";
+  if (kind === "cannot-start") return "disks";
   if (kind in logKinds || kind in ensembleKinds) return "logs";
   if (kind in serverKinds) return "disks";
   return kind in recipeKinds || kind === "other" ? "recipes" : "responses";

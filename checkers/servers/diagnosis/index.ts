@@ -24,6 +24,7 @@ import { Replicas } from "./replicas.ts";
 import { checkServes } from "./service.ts";
 import { checkStarts, remediesFor } from "./start-check.ts";
 import { predictStart } from "./start.ts";
+import { withMoments } from "./moments.ts";
 import { summaryOf } from "./summary.ts";
 import { type TimelineEntry, entriesOf, timelineOf } from "./timeline.ts";
 import { type EnsembleWarning, warningsOf } from "./warnings.ts";
@@ -93,7 +94,8 @@ export function diagnose(givenServers: readonly GivenServer[], options: Diagnosi
   // Lost disks have the same symptoms as several known defects, so no defect is blamed after such a loss.
   const hasLostDisks = divergences.some(({ kind }) => kind === "began-again" || kind === "stale-quorum");
   const evidence = { ...run, logs, disks, release: options.release };
-  const checks = (hasLostDisks ? verdicts : attribute(verdicts, evidence)).map(storedVerdict);
+  const attributed = hasLostDisks ? verdicts : attribute(verdicts, evidence);
+  const checks = withMoments(attributed, servers, run?.zeroMs).map(storedVerdict);
 
   // The repair uses the findings from before the attribution: a broken disk needs it, whatever its cause.
   const findings = verdicts.flatMap((verdict) => verdict.findings ?? []);

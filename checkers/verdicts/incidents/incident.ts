@@ -156,8 +156,10 @@ function byMoment(a: Moment, b: Moment): number {
   return (a.timeNs ?? last) - (b.timeNs ?? last) || (a.zxid ?? last) - (b.zxid ?? last);
 }
 
+/** Without a history, a disk has only a zxid. It comes first, because a server logs what follows from it. */
 function byStart(a: Incident, b: Incident): number {
-  const momentOf = ({ startNs, zxid }: Incident): Moment => omitUndefined({ timeNs: startNs, zxid });
+  const momentOf = ({ startNs, zxid }: Incident): Moment =>
+    omitUndefined({ timeNs: startNs ?? (zxid === undefined ? undefined : 0), zxid });
   return byMoment(momentOf(a), momentOf(b));
 }
 

@@ -88,6 +88,7 @@ test.for<readonly [string, FindingKind, FindingDetails]>([
   ["transactions missing from a log", "epoch-end-missing", { loggers: ["s2"] }],
   ["lost write", "write-not-on-quorum", { write: {}, servers: [] }],
   ["write not on quorum", "write-not-on-quorum", { write: {}, servers: ["s1"] }],
+  ["refused write took effect", "wrong-read", { ...data, applied: { write: {}, shownBy: {}, zxid: 1 } }],
   ["wrong sync mode", "wrong-sync-mode", { expected: "DIFF" }],
   ["TotalOrder", "invariant-broken", { invariant: "TotalOrder" }],
   [

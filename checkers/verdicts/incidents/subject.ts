@@ -32,6 +32,8 @@ interface TellingDetails {
   readonly exception?: string;
   readonly quote?: string;
   readonly invariant?: string;
+  /** A refused write whose effect a response shows. */
+  readonly applied?: unknown;
   readonly write?: unknown;
   readonly servers?: readonly string[];
   /** The servers that have the transactions which a log lacks. */
@@ -60,6 +62,7 @@ export function subjectOf(finding: Finding, check: string): Subject {
   const details = (finding.details ?? {}) as TellingDetails;
   const text = details.exception ?? details.quote;
   if (text !== undefined) return { title: exceptionIn(text) ?? `logged "${beginningOf(text)}"` };
+  if (details.applied !== undefined) return { title: "refused write took effect", field: existence };
   if (details.invariant !== undefined) return { title: details.invariant };
   if (details.loggers !== undefined) return { title: "transactions missing from a log" };
 
