@@ -8,6 +8,7 @@ import { type Event, faultEvents } from "../../../../model/history/index.ts";
 import { epochOf } from "../../../../model/zxid.ts";
 import { faultIntervals } from "../../../text/fault-intervals.ts";
 import type { Arrow, Band, Span } from "../timeline/bands.ts";
+import { type Death, findDeaths, type Signs } from "./deaths.ts";
 
 /** A server's log, and how its clock relates to the run's. */
 export interface ServerLogText {
@@ -55,12 +56,14 @@ interface TimedEvent extends ServerEvent {
 
 /**
  * What a server did during a run, from its log and from the faults in the history: its role and epoch, how it
- * was synchronized, and what its log complains about. Undefined if its log has another format.
+ * was synchronized, when it was down, and what its log complains about.
+ * Undefined if its log has another format.
  */
 export async function serverBand(
   { server, text, kind, zeroMs }: ServerLogText,
   events: readonly Event[],
   { originNs, spanNs }: { readonly originNs: number; readonly spanNs: number },
+  signs: Omit<Signs, "kills">,
 ): Promise<Band | undefined> {
   const log = await readServerLines(text.split(/\r?\n/), { server, kind });
   if (log === undefined) return undefined;
@@ -73,9 +76,12 @@ export async function serverBand(
     timeMs === undefined ? [] : [{ at: toRunTime(timeMs), label: text }],
   );
   const moments = [...momentsOf(placed), ...complaints].filter(({ at }) => at >= 0 && at <= spanNs);
+  const downtimes = findDowntimes(server, events, originNs, spanNs);
+  const kills = downtimes.filter(({ state }) => state === "down");
+  const pauses = downtimes.filter(({ state }) => state === "paused");
   return {
     label: server,
-    spans: spansOf(placed, findDowntimes(server, events, originNs, spanNs), spanNs),
+    spans: spansOf(placed, findDeaths(log, toRunTime, { ...signs, kills }), pauses, spanNs),
     moments: moments.toSorted((one, other) => one.at - other.at),
   };
 }
@@ -102,25 +108,32 @@ interface Downtime {
  */
 function spansOf(
   events: readonly TimedEvent[],
-  downtimes: readonly Downtime[],
+  deaths: readonly Death[],
+  pauses: readonly Downtime[],
   spanNs: number,
 ): readonly Span[] {
   const logged = events.flatMap(({ kind, timeNs, epoch }) => {
     const state = stateAfter[kind];
-    return state === undefined ? [] : [{ state, at: timeNs, epoch }];
+    return state === undefined ? [] : [spanOf(state, timeNs, spanNs, epoch)];
   });
-  // A killed server logs nothing about its end, so that comes from the faults.
-  const deaths = downtimes
-    .filter(({ state }) => state === "down")
-    .map(({ state, from }) => ({ state, at: from, epoch: undefined }));
-  const changes = [...logged, ...deaths].toSorted((a, b) => a.at - b.at);
-  const spans = changes.flatMap(({ state, at, epoch }, i) => {
-    const from = Math.max(0, at);
-    const to = Math.min(spanNs, changes[i + 1]?.at ?? spanNs);
-    return to > from ? [spanOf(state, from, to, epoch)] : [];
+  const down = deaths.map(({ at, reason }) => {
+    const span = spanOf("down", at, spanNs);
+    return reason === undefined ? span : { ...span, label: `${span.label}: ${reason}` };
   });
-  const paused = downtimes.filter(({ state }) => state === "paused");
-  return [...spans, ...paused.map(({ state, from, to }) => spanOf(state, from, to))];
+  // The sort is stable, so a death follows a role with the same time.
+  const changes = [...logged, ...down].toSorted((a, b) => a.from - b.from);
+  const spans = changes
+    .map((span, i) => ({
+      ...span,
+      from: Math.max(0, span.from),
+      to: Math.min(spanNs, changes[i + 1]?.from ?? spanNs),
+    }))
+    .filter(({ from, to }) => from < to);
+  // A fault can pause a server that is down. That changes nothing.
+  let paused = pauses.map(({ from, to }) => spanOf("paused", from, to));
+  for (const span of spans.filter(({ state }) => state === "down"))
+    paused = paused.flatMap((pause) => subtract(pause, span));
+  return [...spans, ...paused];
 }
 
 function spanOf(state: ServerState, from: number, to: number, epoch?: number): Span {

@@ -1,10 +1,12 @@
 import { useEffect, useState } from "preact/hooks";
 import { messageOf } from "../../../../model/errors.ts";
+import { unknownZxid } from "../../../columns/operation-table.ts";
 import type { RunManifest } from "../../../store/manifest.ts";
 import type { Listing } from "../../common/data.ts";
 import { store } from "../../common/store.ts";
 import type { History } from "../history/history.ts";
 import type { Arrow, Band } from "../timeline/bands.ts";
+import type { Signs } from "./deaths.ts";
 import { messagesIn } from "./messages.ts";
 import { serverBand, type ServerLogText, withLeaders, withPausesApart } from "./server-bands.ts";
 
@@ -62,7 +64,8 @@ async function readServers({ listing, manifest }: RunFiles, history: History): P
   };
   const bands: Band[] = [];
   for (const { path, ...log } of serverLogFiles({ listing, manifest })) {
-    const band = await attempt(path, (text) => serverBand({ ...log, text }, others, { originNs, spanNs }));
+    const signs = signsOf(log.server, manifest, history);
+    const band = await attempt(path, (text) => serverBand({ ...log, text }, others, history.read, signs));
     if (band !== undefined) bands.push(band);
   }
   bands.sort((one, other) => one.label.localeCompare(other.label, "en", { numeric: true }));
@@ -75,6 +78,25 @@ async function readServers({ listing, manifest }: RunFiles, history: History): P
   // Messages from before the run are not drawn, but they name the first leader.
   const messages = allArrows.filter(({ timeNs }) => timeNs >= 0 && timeNs <= spanNs);
   return { bands: withLeaders(bands, allArrows).map(withPausesApart), messages, problems };
+}
+
+function signsOf(server: string, { verdicts }: RunManifest, history: History): Omit<Signs, "kills"> {
+  const { operations, servers, read } = history;
+  const number = servers.indexOf(server);
+  return {
+    foundDownNs: verdicts
+      .flatMap(({ findings = [] }) => findings)
+      .filter(({ kind, blame }) => kind === "server-down" && "all" in blame && blame.all.includes(server))
+      .map(({ timeNs }) => (timeNs === undefined ? read.spanNs : timeNs - read.originNs)),
+    lastResponseBefore(timeNs) {
+      let lastNs = -Infinity;
+      for (let row = 0; row < operations.count; row++) {
+        const isResponse = operations.server[row] === number && operations.zxid[row] !== unknownZxid;
+        if (isResponse && operations.end[row]! < timeNs) lastNs = Math.max(lastNs, operations.end[row]!);
+      }
+      return lastNs;
+    },
+  };
 }
 
 type ServerLogFile = Omit<ServerLogText, "text"> & { readonly path: string };
