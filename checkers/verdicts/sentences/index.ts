@@ -2,7 +2,7 @@ export { describeTreeDifference, type MissingEffect, type TreeDifference } from 
 export { type ValueDifference } from "./responses.ts";
 export { type NamedOverlap, type OwedResponse, type OwnedZnode } from "./coordination.ts";
 export { describeBriefly, describeFinding, storedFinding } from "./describe.ts";
-export { type Divergence, type ResponsePart, type StatMisfit } from "./reads.ts";
+export { showPart, type Divergence, type ResponsePart, type StatMisfit } from "./reads.ts";
 export {
   describeDoubt,
   describeExample,

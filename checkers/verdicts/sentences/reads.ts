@@ -168,7 +168,8 @@ const changeNames = {
   children: "given other children",
 } as const;
 
-function showPart(part: ResponsePart): string {
+/** One side of a contradiction, in words. */
+export function showPart(part: ResponsePart): string {
   // This test must come before that for `data`, because an outcome can have data, too.
   if ("outcome" in part) {
     const data = part.data === undefined ? "" : ` ${brief(part.data)}`;

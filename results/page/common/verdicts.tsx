@@ -6,7 +6,6 @@ import { describeTolerated } from "../../../checkers/verdicts/tolerances.ts";
 import { type Verdict, fromTheWorst, isUntested } from "../../../checkers/verdicts/verdict.ts";
 import { Badge } from "./entry.tsx";
 import { formatCount } from "./format.ts";
-import { setParameters } from "./route.ts";
 import { Data } from "./text.tsx";
 import { Messages } from "./messages.tsx";
 
@@ -14,7 +13,14 @@ import { Messages } from "./messages.tsx";
 const alikeMin = 3;
 
 /** The verdicts of a run or an exploration. Untested properties share one line at the end. */
-export function VerdictSection({ verdicts }: { readonly verdicts: readonly Verdict[] }): ComponentChild {
+export function VerdictSection({
+  verdicts,
+  actions,
+}: {
+  readonly verdicts: readonly Verdict[];
+  /** Buttons for one verdict, such as those that open its incidents. */
+  readonly actions?: (verdict: Verdict) => ComponentChild;
+}): ComponentChild {
   const untested = verdicts.filter(isUntested);
   const tested = verdicts.filter((verdict) => !isUntested(verdict));
   const alike = undecidedForOneReason(tested);
@@ -26,7 +32,9 @@ export function VerdictSection({ verdicts }: { readonly verdicts: readonly Verdi
       {verdicts.length === 0 ? <p>Nothing has been checked yet.</p> : null}
       <Verdicts
         verdicts={tested.filter((verdict) => !alike.includes(verdict))}
-        more={(verdict) => <VerdictDetails verdict={verdict} describe={describe} />}
+        more={(verdict) => (
+          <VerdictDetails verdict={verdict} describe={describe} actions={actions?.(verdict)} />
+        )}
       />
       <AlikeVerdicts verdicts={alike} />
       {untested.length === 0 ? null : (
@@ -64,27 +72,13 @@ type Describe = (issue: KnownIssue) => string;
 function VerdictDetails({
   verdict,
   describe,
+  actions,
 }: {
   readonly verdict: Verdict;
   readonly describe: Describe;
+  readonly actions: ComponentChild;
 }): ComponentChild {
-  const { name, violation, issues = [], resembles = [], findings = [], messages = [], evidence } = verdict;
-  // Opens the first tab, and clears the selection and the zoom, so that this violation comes into view.
-  const show = (): void => {
-    setParameters(
-      {
-        tab: undefined,
-        verdict: name,
-        event: undefined,
-        zxid: undefined,
-        at: undefined,
-        from: undefined,
-        to: undefined,
-      },
-      { asNewPage: true },
-    );
-    scrollTo({ top: 0 });
-  };
+  const { issues = [], resembles = [], findings = [], messages = [], evidence } = verdict;
   return (
     <>
       {issues.map((issue) => (
@@ -98,11 +92,7 @@ function VerdictDetails({
         </p>
       ))}
       <Counts verdict={verdict} />
-      {violation === undefined || violation.events.length === 0 ? null : (
-        <button type="button" onClick={show}>
-          Show its evidence
-        </button>
-      )}
+      {actions}
       {findings.length < 2 ? null : <Findings findings={findings} />}
       {messages.length === 0 ? null : (
         <details>

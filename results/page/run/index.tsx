@@ -1,6 +1,7 @@
 import type { ComponentChild } from "preact";
 import { useMemo } from "preact/hooks";
-import { diskViolationsOf } from "../../../checkers/verdicts/verdict.ts";
+import { describeIncident, isBareVerdict } from "../../../checkers/verdicts/incidents/index.ts";
+import { diskKinds } from "../../../model/findings/index.ts";
 import type { LogPictures } from "../../store/log-pictures.ts";
 import type { Manifest } from "../../store/manifest.ts";
 import type { CheckedFile, Listing } from "../common/data.ts";
@@ -12,8 +13,10 @@ import { VerdictSection } from "../common/verdicts.tsx";
 import type { ViewProps } from "../common/view.ts";
 import { LiveRun } from "../live/run.tsx";
 import { LatencyTable } from "./charts/latency-table.tsx";
-import { Counterexample, electionFindingOf } from "./election/counterexample.tsx";
-import { violationInFocus } from "./evidence/evidence-of.ts";
+import { Counterexample, hasCounterexample } from "./election/counterexample.tsx";
+import { comparisonOf } from "./evidence/comparison.ts";
+import { IncidentButtons, IncidentList } from "./evidence/incident-list.tsx";
+import { findIncident, type OpenedIncident } from "./evidence/opened-incident.ts";
 import { Again } from "./facts/again.tsx";
 import { Defect } from "./facts/defect.tsx";
 import { Diagnosis } from "./facts/diagnosis.tsx";
@@ -37,6 +40,8 @@ interface Props {
 
 interface ContentProps extends Props {
   readonly facts: Facts;
+  /** Undefined for a run without incidents. */
+  readonly incident: OpenedIncident | undefined;
 }
 
 /** A run on an ensemble, or a history that was checked without one. */
@@ -48,18 +53,33 @@ function Loaded({ listing, parameters }: Props): ComponentChild {
   const { id, state } = listing.entry;
   // With the third argument, the facts are loaded again whenever the entry's files change.
   const facts = useLoaded(() => readFacts(id), [id], id);
+  const verdicts = facts.state === "loaded" ? facts.value.verdicts : undefined;
+  const title = parameters.get("incident");
+  const position = parameters.get("evidence");
+  const incident = useMemo(
+    () => verdicts && findIncident(verdicts, title, position),
+    [verdicts, title, position],
+  );
   return (
     <>
-      <EntryHead entry={listing.entry} />
+      <EntryHead entry={{ ...listing.entry, headline: laterHeadline(incident) ?? listing.entry.headline }} />
       {state === "unreadable" ? (
         <Files listing={listing} />
       ) : (
         <Show loaded={facts} what="the verdicts">
-          {(found) => <Content listing={listing} parameters={parameters} facts={found} />}
+          {(found) => <Content listing={listing} parameters={parameters} facts={found} incident={incident} />}
         </Show>
       )}
     </>
   );
+}
+
+/** An entry's headline names its first incident. A reader who opens another one must not read that. */
+function laterHeadline(opened: OpenedIncident | undefined): string | undefined {
+  if (opened === undefined || opened.incident === opened.incidents[0]) return undefined;
+  const { incident, incidents } = opened;
+  const seen = isBareVerdict(incident) ? incident.summary : `${describeIncident(incident)}.`;
+  return `Incident ${incidents.indexOf(incident) + 1} of ${incidents.length}, ${seen}`;
 }
 
 function Content(props: ContentProps): ComponentChild {
@@ -74,7 +94,7 @@ function Content(props: ContentProps): ComponentChild {
 }
 
 function RunWithHistoryFile(props: ContentProps): ComponentChild {
-  const { listing, parameters, facts } = props;
+  const { listing, parameters, facts, incident } = props;
   const { verdicts } = facts;
   const manifest = isCheckedFile(facts) || facts.kind !== "run" ? undefined : facts;
   const files = useMemo(() => ({ listing, manifest }), [listing, manifest]);
@@ -92,7 +112,14 @@ function RunWithHistoryFile(props: ContentProps): ComponentChild {
         verdicts.length > 0 && {
           name: "verdicts",
           title: "Verdicts",
-          content: () => <VerdictSection verdicts={verdicts} />,
+          content: () => (
+            <VerdictSection
+              verdicts={verdicts}
+              actions={(verdict) => (
+                <IncidentButtons verdict={verdict} incidents={incident?.incidents ?? []} />
+              )}
+            />
+          ),
         },
         observations.length > 0 && {
           name: "application",
@@ -107,25 +134,29 @@ function RunWithHistoryFile(props: ContentProps): ComponentChild {
   );
 }
 
-/** The steps that lead to the violation in focus. False unless that is about an election or a lock. */
-function counterexampleTab(opened: OpenedHistory, { facts, parameters }: ContentProps): Tab | false {
+/** The steps that lead to the opened evidence. False unless that is about an election or a lock. */
+function counterexampleTab(
+  opened: OpenedHistory,
+  { facts, incident, parameters }: ContentProps,
+): Tab | false {
   const { verdicts } = facts;
-  const verdict = violationInFocus(verdicts, parameters.get("verdict"));
-  const finding = electionFindingOf(verdict, verdicts);
-  if (verdict === undefined || finding === undefined) return false;
+  if (incident === undefined || !hasCounterexample(incident.evidence, verdicts)) return false;
   return {
     name: "counterexample",
     title: "Counterexample",
     content: () => (
       <WithHistory opened={opened}>
         {(history) => (
-          <Counterexample
-            verdict={verdict}
-            history={history}
-            finding={finding}
-            verdicts={verdicts}
-            parameters={parameters}
-          />
+          <>
+            {incident.incidents.length === 1 ? null : <IncidentList opened={incident} history={history} />}
+            <Counterexample
+              sentence={incident.sentence}
+              history={history}
+              finding={incident.evidence}
+              verdicts={verdicts}
+              parameters={parameters}
+            />
+          </>
         )}
       </WithHistory>
     ),
@@ -156,29 +187,32 @@ interface TimelineTabProps extends ContentProps {
   readonly logs: LogPictures | undefined;
 }
 
-function TimelineTab({ listing, parameters, facts, files, opened, logs }: TimelineTabProps): ComponentChild {
+function TimelineTab(props: TimelineTabProps): ComponentChild {
+  const { listing, parameters, facts, incident, files, opened, logs } = props;
   const { id, state } = listing.entry;
   const { verdicts } = facts;
   const { manifest } = files;
-  // If the evidence is in the servers' transaction logs, a brief picture of those comes before the timeline.
-  const isOnDisks = diskViolationsOf(violationInFocus(verdicts, parameters.get("verdict"))).length > 0;
+  const showsLogs = logs !== undefined && (logs.model !== undefined || isInLogs(incident));
   return (
-    <>
-      {state === "going on" ? (
-        <LiveRun id={id} />
-      ) : (
-        <Figures
-          verdicts={verdicts}
-          manifest={manifest}
-          history={opened.state === "open" ? opened.history : undefined}
-        />
-      )}
-      {logs !== undefined && (logs.model !== undefined || isOnDisks) ? <Logs logs={logs} isBrief /> : null}
+    <div class={incident === undefined || logs?.model !== undefined ? "run-panes" : "run-panes at-incident"}>
+      <div class="above">
+        {state === "going on" ? (
+          <LiveRun id={id} />
+        ) : (
+          <Figures
+            verdicts={verdicts}
+            manifest={manifest}
+            history={opened.state === "open" ? opened.history : undefined}
+          />
+        )}
+        {showsLogs ? <Logs logs={logs} isBrief /> : null}
+      </div>
       <WithHistory opened={opened}>
         {(history) => (
           <RunHistory
             history={history}
             verdicts={verdicts}
+            incident={incident}
             parameters={parameters}
             files={files}
             tested={
@@ -191,7 +225,16 @@ function TimelineTab({ listing, parameters, facts, files, opened, logs }: Timeli
           />
         )}
       </WithHistory>
-    </>
+    </div>
+  );
+}
+
+/** True if only a picture of the transaction logs can show the evidence: it has no events or values. */
+function isInLogs(opened: OpenedIncident | undefined): boolean {
+  if (opened === undefined) return false;
+  const { evidence } = opened;
+  return (
+    evidence.kind in diskKinds && evidence.events.length === 0 && comparisonOf(evidence, []) === undefined
   );
 }
 

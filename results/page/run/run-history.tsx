@@ -1,11 +1,14 @@
 import type { ComponentChild } from "preact";
-import { fromTheWorst } from "../../../checkers/verdicts/verdict.ts";
 import { formatCount, size } from "../common/format.ts";
+import { Show, useLoaded } from "../common/loading.tsx";
 import { Problem } from "../common/problem.tsx";
 import { Tabs } from "../common/tabs.tsx";
 import { Charts } from "./charts/charts.tsx";
 import { Controls } from "./controls.tsx";
 import { Evidence } from "./evidence/evidence.tsx";
+import { IncidentList } from "./evidence/incident-list.tsx";
+import type { OpenedIncident } from "./evidence/opened-incident.ts";
+import { readProof } from "./evidence/proof.ts";
 import { ZnodePicture } from "./evidence/znode-picture.tsx";
 import type { History } from "./history/history.ts";
 import type { Moment } from "./history/moment.ts";
@@ -14,6 +17,7 @@ import { OperationDetails } from "./operation/details.tsx";
 import { ServerLogs } from "./servers/server-logs.tsx";
 import { serverLogFiles } from "./servers/use-servers.ts";
 import { BandList } from "./timeline/band-list.tsx";
+import { countWorkers } from "./timeline/groups.ts";
 import { Legend } from "./timeline/legend.tsx";
 import { timeText } from "./timeline/time-window.ts";
 import { Timeline, type TimelineView } from "./timeline/timeline.tsx";
@@ -44,29 +48,47 @@ export function WithHistory({
   }
 }
 
-/**
- * A run's operations on a time axis. Beside them are the selected operation, the violation, and `tested`,
- * which is the caller's summary of what the run has tested.
- */
-export function RunHistory({
-  tested,
-  ...run
-}: RunProps & { readonly tested: ComponentChild }): ComponentChild {
+interface RunHistoryProps extends Omit<RunProps, "proof" | "keepsPeriod"> {
+  readonly incident: OpenedIncident | undefined;
+  /** The caller's summary of what the run has tested. */
+  readonly tested: ComponentChild;
+}
+
+/** A run's operations on a time axis. Beside them are the incidents, the selected operation, and `tested`. */
+export function RunHistory({ incident, ...props }: RunHistoryProps): ComponentChild {
+  const { history, files, parameters } = props;
+  const clients = countWorkers(files.manifest);
+  // The old proof stays until the new one is read, so that the whole page changes at once.
+  const loaded = useLoaded(
+    async () => ({
+      keepsPeriod: parameters.has("from"),
+      proof: incident && (await readProof(incident, history, clients)),
+    }),
+    [incident, history],
+  );
+  return (
+    <Show loaded={loaded} what="the evidence">
+      {(opened) => <Panes {...props} {...opened} />}
+    </Show>
+  );
+}
+
+function Panes({ tested, ...run }: RunProps & Pick<RunHistoryProps, "tested">): ComponentChild {
   const {
     history,
-    verdicts,
+    proof,
     files: { manifest },
   } = run;
   const { read } = history;
   const view = useTimelineView(run);
-  // `marked` has the violation's operations, `focus` its time, and `shades` the periods of the faults.
-  const { verdict, clients, servers, marked, focus, selected, shades, window } = view;
+  // `marked` has the operations of the proof, and `shades` the periods of the faults.
+  const { clients, servers, marked, selected, shades, window } = view;
   // The manifest's count is final only when the run is complete.
   const operations = manifest?.status === "complete" ? manifest.operations : history.operations.count;
 
   return (
-    <div class="run-panes">
-      <div>
+    <>
+      <div class="main-pane">
         <section id="timeline" aria-busy={servers.isLoading}>
           <Controls view={view} grouping={view.grouping} filter={view.filter} search={view.search} />
           {read.problem === undefined ? null : (
@@ -82,30 +104,31 @@ export function RunHistory({
         <MomentPanes {...run} view={view} />
         <section>
           {marked.size === 0 ? null : <ZnodePicture history={history} clients={clients} numbers={marked} />}
-          {view.bands.length === 0 ? null : <BandList {...view} />}
+          {view.bands.length === 0 ? null : (
+            <BandList {...view} bands={[...view.bands, ...view.bandsBelow]} />
+          )}
           <p class="note">
             {formatCount(operations)} operations, {size(read.bytes)}
           </p>
         </section>
       </div>
       <section class="beside" tabIndex={0} aria-label="Evidence">
+        {proof === undefined ? null : <IncidentList opened={proof} history={history} tab="timeline" />}
         {selected === noRow ? null : (
           <OperationDetails history={history} operation={selected} window={window} />
         )}
-        {verdict === undefined ? null : (
+        {proof === undefined ? null : (
           <Evidence
-            clients={clients}
-            verdict={verdict}
+            proof={proof}
             history={history}
-            numbers={marked}
-            faults={shades.filter(({ from }) => focus !== undefined && from <= focus.timeNs)}
-            // The page's headline already quotes the worst verdict.
-            isHeadline={verdict === fromTheWorst(verdicts)[0]}
+            clients={clients}
+            faults={shades}
+            arrows={servers.messages}
           />
         )}
         {tested}
       </section>
-    </div>
+    </>
   );
 }
 

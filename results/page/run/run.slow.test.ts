@@ -343,7 +343,7 @@ for (const [what, evidence] of Object.entries(withoutOperations)) {
     ];
     const { id } = storeRun([...history(), { ...expiry, time: 60e9 }], { outcome: "violated", verdicts });
     await served({ hash: `#/run/${id}` }, async ({ page, text }) => {
-      expect(await text("The last fault before it: kill")).toContain("0 of 72 acknowledged");
+      expect(await text("The last fault before the incident: kill")).toContain("0 of 72 acknowledged");
       await expect.poll(async () => Number((await parameters(page)).get("to") ?? 60)).toBeLessThan(11);
       const { from, to } = Object.fromEntries(await parameters(page));
       expect([Number(from) < 2.5, Number(to) > 2.5]).toEqual([true, true]);

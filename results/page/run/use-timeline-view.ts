@@ -3,12 +3,12 @@ import type { Verdict } from "../../../checkers/verdicts/verdict.ts";
 import { useLoaded } from "../common/loading.tsx";
 import { setParameters } from "../common/route.ts";
 import { applicationIn } from "./election/counterexample.tsx";
-import { focusOf, numbersOf, periodAround, violationInFocus } from "./evidence/evidence-of.ts";
+import { periodAround, type Proof } from "./evidence/proof.ts";
 import type { History } from "./history/history.ts";
 import { type Moment, readMoment, selectedRow } from "./history/moment.ts";
 import { type RunFiles, type Servers, useServers } from "./servers/use-servers.ts";
 import { type Band, faultBands, roleBands } from "./timeline/bands.ts";
-import { countWorkers, type Grouping, groupings } from "./timeline/groups.ts";
+import { clientOfEvent, countWorkers, type Grouping, groupings } from "./timeline/groups.ts";
 import { arrangeLanes, type Filter, outcomes } from "./timeline/lanes.ts";
 import { type Search, useSearch } from "./timeline/search.tsx";
 import { type Period, TimeWindow } from "./timeline/time-window.ts";
@@ -21,11 +21,13 @@ export interface RunProps {
   readonly verdicts: readonly Verdict[];
   readonly parameters: URLSearchParams;
   readonly files: RunFiles;
+  /** Undefined for a run without incidents. */
+  readonly proof: Proof | undefined;
+  /** True if the address had a period of its own when the proof was opened, as after the back button. */
+  readonly keepsPeriod: boolean;
 }
 
 interface RunView extends TimelineView {
-  /** The violation that the page shows. */
-  readonly verdict: Verdict | undefined;
   /** Undefined if the clients were not workers of zabcheck. */
   readonly clients: number | undefined;
   readonly grouping: Grouping;
@@ -34,12 +36,12 @@ interface RunView extends TimelineView {
   readonly servers: Servers;
 }
 
+const noNumbers: ReadonlyMap<number, number> = new Map();
+
 /** Derives everything that the timeline and its panes show from the run and the address. */
 export function useTimelineView(run: RunProps): RunView {
-  const { history, verdicts, parameters, files } = run;
-  const verdict = violationInFocus(verdicts, parameters.get("verdict"));
-  const marked = useMemo(() => numbersOf(verdict, history), [verdict, history]);
-  const focus = useMemo(() => focusOf(verdict, history), [verdict, history]);
+  const { history, proof, parameters, files } = run;
+  const { numbers: marked = noNumbers, focus, rowsInView } = proof ?? {};
 
   const moment = useMemo(() => readMoment(parameters, history, focus), [parameters, history, focus]);
   const selected = selectedRow(parameters, history);
@@ -47,19 +49,20 @@ export function useTimelineView(run: RunProps): RunView {
   const period = selected === noRow ? focus : periodAround([start[selected]!, end[selected]!]);
   const window = useTimeWindow(history.read.spanNs, parameters);
   useMomentInView(window, moment, period, parameters);
+  useProofInView(window, run);
 
   const grouping = groupings.find((name) => name === parameters.get("by")) ?? "process";
   const filter = readFilter(parameters);
   const clients = countWorkers(files.manifest);
   const lanes = useMemo(
-    () => arrangeLanes(history, grouping, filter, clients),
+    () => arrangeLanes(history, grouping, filter, clients, rowsInView),
     // `filter` is a new object in each render, so its fields are listed instead.
-    [history, clients, grouping, filter.process, filter.key, filter.server, filter.outcome],
+    [history, clients, rowsInView, grouping, filter.process, filter.key, filter.server, filter.outcome],
   );
   const search = useSearch(history, parameters.get("find") ?? "");
 
   const servers = useServers(files, history);
-  const bands = useBands(run, servers);
+  const { bands, bandsBelow } = useBands(run, servers, clients);
   const shades = useMemo(
     () => bands.flatMap(({ spans }) => spans.filter(({ isShading }) => isShading)),
     [bands],
@@ -67,7 +70,6 @@ export function useTimelineView(run: RunProps): RunView {
 
   return {
     history,
-    verdict,
     marked,
     focus,
     moment,
@@ -82,12 +84,20 @@ export function useTimelineView(run: RunProps): RunView {
     servers,
     messages: servers.messages,
     bands,
+    bandsBelow,
     shades,
   };
 }
 
-/** The rows above the operations: the faults, the clients' roles, and the servers. */
-function useBands({ history, verdicts, files }: RunProps, servers: Servers): readonly Band[] {
+/** More rows of roles than this would push the operations of a proof out of view. */
+const rolesAboveMax = 3;
+
+/** The rows around the operations: the faults, the clients' roles, and the servers. */
+function useBands(
+  { history, verdicts, files, proof }: RunProps,
+  servers: Servers,
+  clients: number | undefined,
+): Pick<TimelineView, "bands" | "bandsBelow"> {
   const { read } = history;
   // An application does not record when it leads, so the worker infers these claims from its requests.
   const implied = useLoaded(async () => {
@@ -95,14 +105,17 @@ function useBands({ history, verdicts, files }: RunProps, servers: Servers): rea
     return application && history.file.claims(application);
   }, [history]);
   const claims = implied.state === "loaded" ? implied.value : undefined;
-  return useMemo(
-    () => [
-      ...faultBands(read.others, read.originNs, read.spanNs, files.manifest?.cluster.servers),
-      ...roleBands(history, claims),
-      ...servers.bands,
-    ],
-    [history, servers, claims],
-  );
+  return useMemo(() => {
+    const roles = roleBands(history, claims);
+    const involved = new Set(proof?.steps.map(({ events }) => clientOfEvent(events.at(-1)!, clients)));
+    const isAbove = ({ client = "" }: Band): boolean =>
+      involved.size === 0 || roles.length <= rolesAboveMax || involved.has(client);
+    const faults = faultBands(read.others, read.originNs, read.spanNs, files.manifest?.cluster.servers);
+    return {
+      bands: [...faults, ...roles.filter(isAbove), ...servers.bands],
+      bandsBelow: roles.filter((band) => !isAbove(band)),
+    };
+  }, [history, servers, claims, proof]);
 }
 
 function readFilter(parameters: URLSearchParams): Filter {
@@ -188,4 +201,14 @@ function useMomentInView(
       window.glideTo(timeNs - halfNs, timeNs + halfNs);
     }
   }, [timeNs]);
+}
+
+/** Zooms to the evidence that the reader opens. */
+function useProofInView(window: TimeWindow, { proof, keepsPeriod }: RunProps): void {
+  const shown = useRef(proof);
+  useEffect(() => {
+    if (proof === shown.current) return;
+    shown.current = proof;
+    if (proof?.focus !== undefined && !keepsPeriod) window.glideTo(proof.focus.from, proof.focus.to);
+  }, [proof]);
 }

@@ -11,19 +11,15 @@ import type { DiagramRow } from "../../workspace/path.ts";
 import type { History } from "../history/history.ts";
 
 interface Props {
-  readonly verdict: Verdict;
+  /** What was seen. It ends the steps. */
+  readonly sentence: string;
   readonly parameters: URLSearchParams;
 }
 
-/**
- * The finding of a verdict that `Counterexample` can show, if the verdicts are about an election or a lock.
- */
-export function electionFindingOf(
-  verdict: Verdict | undefined,
-  allVerdicts: readonly Verdict[],
-): Finding | undefined {
-  const isElection = allVerdicts.some(({ name }) => name === oneLeader.name || name === exclusion.name);
-  return isElection ? verdict?.findings?.find(isAboutElection) : undefined;
+/** True if `Counterexample` can show this finding: it and the verdicts are about an election or a lock. */
+export function hasCounterexample(finding: Finding, verdicts: readonly Verdict[]): boolean {
+  const isElection = verdicts.some(({ name }) => name === oneLeader.name || name === exclusion.name);
+  return isElection && isAboutElection(finding);
 }
 
 /** The election that the user has named in an application's traffic, if any. */
@@ -61,11 +57,11 @@ export function Counterexample({
   );
 }
 
-function Loaded({ board, verdict, parameters }: Props & { readonly board: Storyboard }): ComponentChild {
+function Loaded({ board, sentence, parameters }: Props & { readonly board: Storyboard }): ComponentChild {
   const { frames, marked } = board;
   const step = stepOf(board, parameters);
   const rows: DiagramRow[] = frames.map((_, index) => ({ step: index }));
-  rows.push({ remark: `${verdict.violation?.summary ?? verdict.detail}.`, tone: "bad" });
+  rows.push({ remark: `${sentence}.`, tone: "bad" });
   const content = (): ComponentChild => (
     <>
       <StatePicture

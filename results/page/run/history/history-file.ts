@@ -46,6 +46,11 @@ export class HistoryInWorker implements HistoryDetails {
     return response.events;
   }
 
+  async seek(index: number, from: number): Promise<Event | undefined> {
+    const response = await this.#ask({ kind: "seek", index, from });
+    return response.event;
+  }
+
   async find(text: string, { count, invokedAt, completedAt }: OperationTable): Promise<Int32Array> {
     // Without `slice`, the worker would get a copy of all columns that share their memory.
     const lines = { count, invokedAt: invokedAt.slice(), completedAt: completedAt.slice() };

@@ -11,6 +11,8 @@ import { type OperationTable, type ReadHistory, noRow } from "../../../columns/o
 export interface HistoryDetails {
   /** The events whose lines begin at these bytes. A line that is not valid JSON is given as text. */
   events(positions: readonly number[]): Promise<readonly (Event | string)[]>;
+  /** The event with this index, whose line begins at the byte `from` or later. Undefined if there is none. */
+  seek(index: number, from: number): Promise<Event | undefined>;
   /** The operations whose request or answer contains a text, as rows in ascending order. */
   find(text: string, operations: OperationTable): Promise<Int32Array>;
   /** What clients saw of the znodes. */
@@ -60,6 +62,15 @@ export class History {
       if (end[row] === at && indexes[row]! < index && this.processes.at(processes[row]!) === name) return row;
     }
     return noRow;
+  }
+
+  /** The events with these indexes. One that the file lacks is left out. */
+  async eventsWith(indexes: readonly number[]): Promise<readonly Event[]> {
+    const { index: invocations, invokedAt } = this.operations;
+    // The columns know only where invocations are, so each search begins at the last one before its event.
+    const seek = (index: number): Promise<Event | undefined> =>
+      this.file.seek(index, invokedAt[firstAtLeast(invocations, index + 1) - 1] ?? 0);
+    return (await Promise.all(indexes.map(seek))).filter((event) => event !== undefined);
   }
 
   /** The operation whose invocation has this index in the history; `noRow` if there is none. */

@@ -50,6 +50,15 @@ async function eventsAt(positions: readonly number[]): Promise<readonly (Event |
   return positions.map((position) => parseEvent(lines.get(position)!));
 }
 
+async function seek(index: number, from: number): Promise<Event | undefined> {
+  for await (const line of file.linesFrom(from)) {
+    const event = parseEvent(line);
+    // The file's header has no index, and so is passed over.
+    if (typeof event !== "string" && event.index >= index) return event.index === index ? event : undefined;
+  }
+  return undefined;
+}
+
 /** Reads the file once more, because the columns do not hold the responses. */
 async function forEachEvent(take: (event: Event) => void): Promise<void> {
   const lines = new HistoryLines({ file: "history.jsonl", isLenient: true }, { take });
@@ -116,6 +125,8 @@ async function handleRequest(request: WorkerRequest): Promise<WorkerResult> {
       return { history: intake.history };
     case "events":
       return { events: await eventsAt(request.positions) };
+    case "seek":
+      return { event: await seek(request.index, request.from) };
     case "tree":
       return { tree: await readTree() };
     case "storyboard":

@@ -13,6 +13,7 @@ export type WorkerRequest =
   | { readonly kind: "more"; readonly isGrowing: boolean }
   /** Reads the lines that begin at these bytes. */
   | { readonly kind: "events"; readonly positions: readonly number[] }
+  | { readonly kind: "seek"; readonly index: number; readonly from: number }
   | { readonly kind: "find"; readonly text: string; readonly lines: LineOffsets }
   /** What clients saw of the znodes. */
   | { readonly kind: "tree" }
@@ -28,6 +29,7 @@ export interface WorkerResults {
   readonly open: { readonly isOpen: true };
   readonly more: { readonly history: ReadHistory };
   readonly events: { readonly events: readonly (Event | string)[] };
+  readonly seek: { readonly event: Event | undefined };
   /** The rows of the operations that contain the text. */
   readonly find: { readonly rows: Int32Array<ArrayBuffer> };
   readonly tree: { readonly tree: Pick<TreeHistory, "changes" | "watches"> };

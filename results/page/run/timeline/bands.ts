@@ -9,6 +9,8 @@ import type { History } from "../history/history.ts";
  */
 export interface Band {
   readonly label: string;
+  /** For the roles of a client: its name. */
+  readonly client?: string;
   readonly spans: readonly Span[];
   readonly moments: readonly { readonly at: number; readonly label: string }[];
 }
@@ -114,6 +116,7 @@ export function roleBands(history: History, implied: readonly Event[] = []): rea
   spans.sort((a, b) => a.client.localeCompare(b.client, "en", { numeric: true }) || a.from - b.from);
   return [...Map.groupBy(spans, ({ client }) => client)].map(([client, own]) => ({
     label: `role of ${client}`,
+    client,
     spans: own,
     moments: [],
   }));

@@ -5,7 +5,8 @@
  * the process of operation 7 has the name `history.processes.at(history.operations.process[7])`. That name
  * may itself be a number, such as "12", for a process that sends requests.
  */
-import { nameOfProcess, nameOfClient, workerOf } from "../../../../model/history/index.ts";
+import { type Event, nameOfProcess, nameOfClient, workerOf } from "../../../../model/history/index.ts";
+import { fieldsOf } from "../../../../model/index.ts";
 import type { RunManifest } from "../../../store/manifest.ts";
 import type { History } from "../history/history.ts";
 import { noName } from "../../../columns/operation-table.ts";
@@ -49,6 +50,12 @@ export function clientName(process: number | string, clients: number | undefined
   if (clients === undefined) return session === "" ? nameOfProcess(Number(process)) : shortenSession(session);
   const worker = workerOf(Number(process), clients);
   return worker === undefined ? "harness" : nameOfClient(worker);
+}
+
+/** The client that an event is about. An event of a watch or a session names its process in its value. */
+export function clientOfEvent({ process, session, value }: Event, clients: number | undefined): string {
+  const named = process === "watches" || process === "sessions" ? fieldsOf(value)["process"] : undefined;
+  return clientName(typeof named === "number" ? named : process, clients, session);
 }
 
 /**

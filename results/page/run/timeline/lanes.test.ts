@@ -110,3 +110,15 @@ test("no operation covers another one in its row, and each is found where it is 
     }),
   );
 });
+
+test("among many rows, those of a proof come first, and every group keeps a label", () => {
+  const builder = new HistoryBuilder();
+  // The rows 0 to 8 are on /0 to /8, and row 9 is the second one on /7.
+  for (let process = 0; process < 10; process++)
+    builder.invoke(process, "getData", { path: `/${process === 9 ? 7 : process}` });
+  const history = historyOf(builder.at(1e9).ok(0).events);
+  const { labels, laneOf, raisedCount } = arrangeLanes(history, "key", {}, undefined, [9, 3]);
+  expect(labels).toEqual(["/3", "/7", "/0", "/1", "/2", "/4", "/5", "/6", "/7", "/8"]);
+  expect([raisedCount, laneOf[3], laneOf[9], laneOf[7]]).toEqual([2, 0, 1, 8]);
+  expect(arrangeLanes(history, "key", { key: "/7" }, undefined, [9, 3]).labels).toEqual(["/7", ""]);
+});

@@ -33,6 +33,8 @@ export function outcomeOf(kind: Kind): OperationEnding {
  */
 export interface Lanes {
   readonly labels: readonly string[];
+  /** This many lanes were moved to the top, because they have the operations of a proof. */
+  readonly raisedCount: number;
   /** The position at which each lane begins, followed by the end of the last lane. */
   readonly begins: Int32Array;
   /** For each position: the operation's row in the operation table, and copies of three of its columns. */
@@ -52,12 +54,19 @@ export const noLane = -1;
 /** The maximum number of lanes for one client, znode or server. Further concurrent operations overlap. */
 const lanesOfGroupMax = 24;
 
-/** `clients`: how many the run had; undefined for a history that somebody else recorded. */
+/** This many lanes are in view at once, even on a small screen. */
+export const fewLanesMax = 8;
+
+/**
+ * `clients`: how many the run had; undefined for a history that somebody else recorded. If there are many
+ * lanes, those with the operations `inView` come first.
+ */
 export function arrangeLanes(
   history: History,
   grouping: Grouping,
   filter: Filter = {},
   clients?: number,
+  inView: readonly number[] = [],
 ): Lanes {
   const { count, start, end } = history.operations;
   const passes = compileFilter(history, filter);
@@ -72,17 +81,35 @@ export function arrangeLanes(
     laneWithinGroup[operation] = occupyLane(laneEnds, start[operation]!, end[operation]!);
   }
 
-  // Now each group's number of lanes is known, and the groups can be stacked. Only a first lane has a label.
-  const laneLabels: string[] = [];
+  // Now each group's number of lanes is known, and the groups can be stacked.
+  const groupOfLane: number[] = [];
   const firstLanes: number[] = [];
   for (const [group, laneEnds] of laneEndsByGroup.entries()) {
-    firstLanes.push(laneLabels.length);
-    laneLabels.push(...laneEnds.map((_, lane) => (lane === 0 ? labels[group]! : "")));
+    firstLanes.push(groupOfLane.length);
+    groupOfLane.push(...laneEnds.map(() => group));
   }
-  const laneOf = laneWithinGroup.map((lane, operation) =>
+  const stacked = laneWithinGroup.map((lane, operation) =>
     lane === noLane ? noLane : firstLanes[groupOf(operation)]! + lane,
   );
-  return { labels: laneLabels, laneOf, ...sortByLane(history, laneOf, laneLabels.length) };
+
+  const raised = new Set(groupOfLane.length > fewLanesMax ? inView.map((row) => stacked[row]!) : []);
+  raised.delete(noLane);
+  const order = [...groupOfLane.keys()].sort((a, b) => Number(raised.has(b)) - Number(raised.has(a)));
+  const positions = new Int32Array(order.length);
+  for (const [position, lane] of order.entries()) positions[lane] = position;
+  const laneOf = stacked.map((lane) => positions[lane] ?? noLane);
+  // A lane has no label if it continues the group above it.
+  const laneLabels = order.map((lane, position) => {
+    const continues =
+      position !== raised.size && groupOfLane[order[position - 1] ?? noLane] === groupOfLane[lane];
+    return continues ? "" : labels[groupOfLane[lane]!]!;
+  });
+  return {
+    labels: laneLabels,
+    raisedCount: raised.size,
+    laneOf,
+    ...sortByLane(history, laneOf, order.length),
+  };
 }
 
 /**
@@ -98,7 +125,11 @@ function occupyLane(laneEnds: number[], start: number, end: number): number {
 }
 
 /** A counting sort of the operations by lane. Those of a lane keep their order. */
-function sortByLane(history: History, laneOf: Int32Array, lanes: number): Omit<Lanes, "labels" | "laneOf"> {
+function sortByLane(
+  history: History,
+  laneOf: Int32Array,
+  lanes: number,
+): Omit<Lanes, "labels" | "raisedCount" | "laneOf"> {
   const { start, end, kind } = history.operations;
   const sizes = new Int32Array(lanes);
   for (const lane of laneOf) if (lane !== noLane) sizes[lane]!++;

@@ -11,7 +11,7 @@ import { axisHeight, bandHeight, drawBands, drawGrid, drawMoment, drawViolation 
 import { drawOperations, lanesInView, type VisibleRows } from "./draw-operations.ts";
 import { axisOf, drawText, gutterOf, type Sheet, useDrawing } from "./drawing.ts";
 import { useGestures, type CanvasPoint, type PixelRange } from "./gestures.ts";
-import { type Lanes, operationAt, noLane } from "./lanes.ts";
+import { fewLanesMax, type Lanes, operationAt, noLane } from "./lanes.ts";
 import { Overview } from "./overview.tsx";
 import { lengthText, timeText, type Focus, type TimeWindow } from "./time-window.ts";
 import { type Moment, selectOperation, selectTime } from "../history/moment.ts";
@@ -22,7 +22,6 @@ import "./timeline.css";
 const heightMax = 232;
 /** Up to `fewLanesMax` lanes fit into that height with more room. */
 const laneHeights = { few: 26, many: 19 };
-const fewLanesMax = 8;
 /** The room beside a lane's name, for the number of an operation. */
 const badgeRoom = 20;
 /** A tooltip lists this many messages. */
@@ -35,6 +34,8 @@ export interface TimelineView {
   readonly history: History;
   readonly lanes: Lanes;
   readonly bands: readonly Band[];
+  /** The roles of clients that have no part in the proof. Above the lanes, they would push it out of view. */
+  readonly bandsBelow: readonly Band[];
   /** Messages between the servers among the bands, in order of time. */
   readonly messages: readonly Arrow[];
   /** The faults, which shade everything below. */
@@ -75,6 +76,13 @@ export function Timeline(view: TimelineView): ComponentChild {
       <BandCanvas view={view} markRange={markRange} setTip={setTip} />
       {lanes.labels.length === 0 ? <p class="none">No operation matches.</p> : null}
       <OperationCanvas view={view} markRange={markRange} setTip={setTip} texts={texts} redraw={redraw} />
+      {view.bandsBelow.length === 0 ? null : (
+        <BandCanvas
+          view={{ ...view, bands: view.bandsBelow, messages: [] }}
+          markRange={markRange}
+          setTip={setTip}
+        />
+      )}
       <div class="choice" ref={rangeBox} />
       <Overview {...view} />
       {tip === undefined ? null : <TipBox tip={tip} history={history} texts={texts} />}
@@ -190,6 +198,8 @@ function drawLanes(sheet: Sheet, view: TimelineView, rows: VisibleRows, texts: O
     const label = lanes.labels[lane]!.replace(/^\/.*\//s, "…/");
     drawText(context, visible(label), 0, y + laneHeight / 2, gutterOf(sheet.width) - badgeRoom);
   }
+  if (lanes.raisedCount > rows.first)
+    context.fillRect(0, rows.top + (lanes.raisedCount - rows.first) * laneHeight - 0.5, sheet.width, 1);
   drawOperations(sheet, { ...view, textOf: (operation) => texts.textOf(operation) }, rows);
   drawMoment(sheet, window, moment);
 }
@@ -209,8 +219,9 @@ function useLaneScroller(view: TimelineView, laneHeight: number): RefObject<HTML
   const { lanes, selected } = view;
   const scroller = useRef<HTMLDivElement>(null);
   useEffect(() => {
+    const isAtProof = selected === noRow && lanes.raisedCount > 0;
     // `noRow` has no entry in `laneOf`.
-    const lane = lanes.laneOf[operationToReveal(view)] ?? noLane;
+    const lane = isAtProof ? 0 : (lanes.laneOf[operationToReveal(view)] ?? noLane);
     const box = scroller.current;
     if (lane === noLane || box === null) return;
     const y = lane * laneHeight;
