@@ -5,6 +5,7 @@ import {
   type InlinedData,
   type Listing,
   type StoreIndex,
+  hrefOf,
   hrefOfEntry,
 } from "./data.ts";
 import { followConnection, followServer } from "./server-changes.ts";
@@ -164,9 +165,9 @@ function inlinedStore({ index, listings, files }: InlinedData): Store {
       return files[name] === undefined ? pathOnDisk(name) : url(id, path);
     },
     hrefOf(entry, parameters) {
-      const hash = hrefOfEntry(entry, parameters);
-      if (listings[entry.id] !== undefined) return hash;
-      return pathOnDisk(`${entry.id}/${pageFile[entry.kind]}`) + hash;
+      if (listings[entry.id] !== undefined) return hrefOfEntry(entry, parameters);
+      // The other file has its own id for its entry, and opens that if the address names none.
+      return pathOnDisk(`${entry.id}/${pageFile[entry.kind]}`) + hrefOf("", "", parameters);
     },
     follow: followNothing,
     followConnection: followNothing,

@@ -10,7 +10,7 @@ import { Data } from "../common/text.tsx";
 import { JobLinks } from "./jobs.tsx";
 import type { ShownNightlyRun } from "./nightly.ts";
 
-/** One entry for each incident or other failure, the worst first; and what is gone since the nightly run before. */
+/** One entry for each incident or other failure, the worst first; and what is gone since the last run. */
 export function Failures({
   nightlyRun: { failures, gone, comparedWith, summary },
   listing,
@@ -69,17 +69,18 @@ interface FailureProps {
 
 function FailureEntry(props: FailureProps): ComponentChild {
   const { listing, failure, nightlyRun } = props;
-  // `baseline` says what a stock release did, and `shrunk` is the command of a smaller run with this incident.
+  // `baseline` says what a stock release did, and `shrunk` is the command of a smaller run that fails.
   const { jobs, where, verdict, summary, meaning, baseline, shrunk } = failure;
   const seen = describeFailure(failure);
   const advice = nightlyRun === null ? undefined : triageAdvice(nightlyRun, failure);
   return (
     <div class="failure">
       <FailureHead {...props} />
-      <p class="note">
+      <p>
         <Data text={seen === undefined ? where : `${where}: ${seen}`} max={600} />
       </p>
-      <p class={verdict === "violated" ? "what" : ""}>
+      <p>
+        {verdict === "violated" ? <span class="note">Observed: </span> : null}
         <Data text={summary} max={400} isSentence />
       </p>
       {meaning === undefined ? null : (

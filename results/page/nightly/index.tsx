@@ -94,10 +94,7 @@ function Overview({ listing, parameters, nightlyRun }: TabProps): ComponentChild
 
   return (
     <div class="nightly-overview">
-      <div>
-        <Matrices nightlyRun={nightlyRun} listing={listing} chosen={parameters.get("cell")} />
-      </div>
-      <div>
+      <div class="outcomes">
         {running.length === 0 ? null : (
           <section id="running">
             <h2>{listing.entry.state === "going on" ? "Running now" : "Interrupted"}</h2>
@@ -105,16 +102,23 @@ function Overview({ listing, parameters, nightlyRun }: TabProps): ComponentChild
           </section>
         )}
         <Failures nightlyRun={nightlyRun} listing={listing} />
+      </div>
+      <div class="matrices">
+        <Matrices nightlyRun={nightlyRun} listing={listing} chosen={parameters.get("cell")} />
+      </div>
+      <div class="remarks">
         {remarksOn(ended).map((sentence) => (
           <p key={sentence}>
             <Data text={sentence} max={600} isSentence />
           </p>
         ))}
         {repairs === undefined ? null : (
-          <details>
-            <summary>{repairs.sentence}</summary>
-            <Data text={repairs.names} max={2000} />
-          </details>
+          <section id="repairs">
+            <details>
+              <summary>{repairs.sentence}</summary>
+              <Data text={repairs.names} max={2000} />
+            </details>
+          </section>
         )}
         {summary === null ? null : <NotCovered coverage={summary.coverage} />}
       </div>

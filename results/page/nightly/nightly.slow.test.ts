@@ -1,11 +1,13 @@
-import { readdirSync, utimesSync, writeFileSync } from "node:fs";
-import { basename, join } from "node:path";
+import { readdirSync, symlinkSync, utimesSync, writeFileSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
 import { expect } from "vitest";
 import type { NightlySummary } from "../../nightly/index.ts";
+import { inlineEntry, renderRun, StoreReader } from "../../site/index.ts";
+import { manifestFor } from "../testing/store.ts";
 import { beginNightlyRun, topics, type WrittenNightlyRun } from "../testing/nightly.ts";
-import { pageTests } from "../testing/index.ts";
+import { pageTests, type Seen } from "../testing/index.ts";
 
-const { store, served, inlined, test } = pageTests();
+const { store, served, inlined, reported, test } = pageTests();
 
 const hostile = `</script><script>document.title = "owned"</script>\u202Egnp`;
 const idOf = ({ directory }: WrittenNightlyRun): string => `nightly-release/${basename(directory)}`;
@@ -74,7 +76,12 @@ test("a nightly run shows its matrix, what broke, what is new, and each cell's h
     await text("What failed");
     expect(await page.title()).toBe('nightly run of the plan "release": violated');
     const report = await page.getByRole("link", { name: "report" }).first().getAttribute("href");
-    expect(report).toMatch(/^runs\/register.*\/report\.html/);
+    expect(report).toMatch(/^runs\/register.*\/report\.html#\/\?incident=session-order$/);
+    await page.setViewportSize({ width: 390, height: 900 });
+    const topOf = async (selector: string): Promise<number> =>
+      (await page.locator(selector).first().boundingBox())!.y;
+    expect(await topOf("#failures")).toBeLessThan(await topOf(".matrix"));
+    expect(await topOf(".matrix")).toBeLessThan(await topOf("#never"));
     expect(readdirSync(nightlyRun.directory)).toContain("runs");
   });
 });
@@ -117,4 +124,27 @@ test("the Coverage tab is left out if no job was a run with verdicts", async () 
     await text("Nothing has failed");
     expect(await page.getByRole("tab").allInnerTexts()).toEqual(["Overview", "Jobs", "Repeat and files"]);
   });
+});
+
+test("the link of a failure opens its run at that incident, from disk and from the server", async () => {
+  const nightlyRun = beginNightlyRun(store, "2026-04-01T22:00:00.000Z");
+  const { id } = nightlyRun.plan.jobs[0]!;
+  for (const job of nightlyRun.plan.jobs) nightlyRun.end(job.id, job.id === id ? "violated" : "holds");
+  const run = join(nightlyRun.directory, nightlyRun.finish().jobs[0]!.directory!);
+  const verdicts = ["staleness", "session-order"].map((name, time) => {
+    const violation = { summary: `${name} is broken`, events: [], time };
+    return { name, verdict: "violated", detail: "", violation } as const;
+  });
+  writeFileSync(join(run, "manifest.json"), JSON.stringify(manifestFor({ outcome: "violated", verdicts })));
+  await renderRun(run);
+
+  const followLink = async ({ page, text }: Seen): Promise<void> => {
+    await page.locator(".failure-head").getByRole("link", { name: "report" }).click();
+    await text("Incident 2 of 2, session-order is broken");
+  };
+  await served({ hash: `#/nightly/${idOf(nightlyRun)}` }, followLink);
+  await reported(async (path) => {
+    writeFileSync(path, inlineEntry(new StoreReader(store, "0.0.0"), idOf(nightlyRun), {}));
+    symlinkSync(join(nightlyRun.directory, "runs"), join(dirname(path), "runs"));
+  }, followLink);
 });
