@@ -1,4 +1,4 @@
-import { realpathSync } from "node:fs";
+import { realpathSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { expect } from "vitest";
 import { pageTests } from "../../results/page/testing/index.ts";
@@ -14,9 +14,13 @@ test("the page of a run shows what its servers did, and a lost write in the tree
   expect(await main([...run.split(" "), "--json", "--results", store])).toBe(1);
   const { directory } = JSON.parse(stdout) as { readonly directory: string };
   await served({ hash: `#/run/${relative(store, directory)}` }, async ({ page, text, flaws }) => {
-    const [, lost = ""] = /writes were lost:\s+setData \S+ "([\d.]+)"/.exec(
-      await text("Why this is a violation"),
-    )!;
+    await page.getByRole("tab", { name: "Verdicts" }).click();
+    await page
+      .locator(".verdict", { hasText: "writes were lost" })
+      .locator(".incident-buttons button")
+      .first()
+      .click();
+    const [, lost = ""] = /lost:\s+setData \S+ "([\d.]+)"/.exec(await text("Why this is a violation"))!;
     await page.waitForURL(/from=/);
     expect(await page.locator(".figures .bad").innerText()).toMatch(/^Lost writes\s+[1-9]/);
     expect(await flaws(".figures", "#timeline .rows", "#evidence li", ".log-lines")).toEqual([]);
@@ -75,6 +79,22 @@ test("the page of a capture counts its sessions, and has no empty figure", async
   await reported(check, async ({ page, text }) => {
     expect(await text("Latency, p99")).toMatch(/Sessions\s+13 /);
     expect(await page.locator(".figures dt").allInnerTexts()).toEqual(["Sessions", "Latency, p99"]);
+  });
+});
+
+test("the page of a history without a clock or indexes shows the events that its sentence names", async () => {
+  const lines = ["invoke write 1", "ok write 1", "invoke read nil", "ok read 2"].map((line) => {
+    const [type, f, value] = line.split(" ");
+    return `{:process 0 :type :${type} :f :${f} :value ${value}}`;
+  });
+  const check = (file: string): Promise<number> => {
+    writeFileSync(`${file}.edn`, ["; a comment", ...lines].join("\n"));
+    return main(["check", `${file}.edn`, "--as", "register", "--report", file]);
+  };
+  await reported(check, async ({ page, text }) => {
+    await text("At the violation, 0.003 s");
+    expect(await page.innerText("#evidence .earliest")).toMatch(/line 4\s+read\s+→ ok 2/);
+    expect(await page.innerText("h1")).not.toContain("0.003");
   });
 });
 

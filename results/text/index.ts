@@ -9,3 +9,4 @@ export {
 export { cut, formatEvent } from "./event-text.ts";
 export { duration, describeSearch, describeTrials, describeUnchecked, workSentence } from "./run-words.ts";
 export { describeMachineLimits } from "./machine-limits.ts";
+export { headlineOf } from "./first-sentence.ts";

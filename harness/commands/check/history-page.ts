@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import type { FileHistory, Verdict, Observation } from "../../../checkers/index.ts";
 import { OperationError } from "../../../model/errors.ts";
-import type { Event } from "../../../model/index.ts";
+import type { Event, Finding } from "../../../model/index.ts";
 import { plural } from "../../../model/plural.ts";
 
 type ShownHistory = Pick<FileHistory, "file" | "format" | "events" | "lineOf">;
@@ -15,6 +15,12 @@ function hasClock(events: readonly Event[]): boolean {
   return events.some(({ time }, index) => index > 0 && time - events[index - 1]!.time > counterStepMaxNs);
 }
 
+/** Maps an event's index to the time at which it is drawn. */
+function drawnTimes(events: readonly Event[]): (index: number) => number {
+  const positions = new Map(events.map(({ index }, position) => [index, position]));
+  return (index) => (positions.get(index) ?? 0) * spacingNs;
+}
+
 /**
  * Maps an event's index to its line in the file. Undefined unless the lines increase from event to event. In
  * an excerpt they may not, because an invocation that began before the file has no line of its own.
@@ -25,15 +31,49 @@ function lineNumbers({ events, lineOf }: ShownHistory): FileHistory["lineOf"] {
   return lines.every((line, index) => index === 0 || line > lines[index - 1]!) ? lineOf : undefined;
 }
 
-type Renumber = <Item extends Event>(event: Item) => Item;
+/** The page's numbers and times of the events, by their index in the history. */
+interface Placement {
+  readonly numberOf: (index: number) => number;
+  /** Undefined if the events keep their times. */
+  readonly timeOf: ((index: number) => number) | undefined;
+}
 
-/** A violation has its own list of events, which must get the same numbers as those of the history. */
-function renumberViolation({ violation, ...verdict }: Verdict, renumber: Renumber): Verdict {
-  if (violation === undefined) return verdict;
-  const { earliest } = violation;
-  const renumbered = { ...violation, events: violation.events.map(renumber) };
-  if (earliest === undefined) return { ...verdict, violation: renumbered };
-  return { ...verdict, violation: { ...renumbered, earliest: renumber(earliest) } };
+function placedEvent<Item extends Event>(event: Item, { numberOf, timeOf }: Placement): Item {
+  return { ...event, index: numberOf(event.index), time: timeOf?.(event.index) ?? event.time };
+}
+
+/** Findings and violations refer to events, and so must get the same numbers and times. */
+function placedVerdict(verdict: Verdict, placement: Placement, events: readonly Event[]): Verdict {
+  const { violation, findings } = verdict;
+  const place = (event: Event): Event => placedEvent(event, placement);
+  return {
+    ...verdict,
+    ...(findings && { findings: findings.map((finding) => placedFinding(finding, placement, events)) }),
+    ...(violation && {
+      violation: {
+        ...violation,
+        events: violation.events.map(place),
+        ...(violation.earliest && { earliest: place(violation.earliest) }),
+      },
+    }),
+  };
+}
+
+function placedFinding(finding: Finding, { numberOf, timeOf }: Placement, events: readonly Event[]): Finding {
+  const { timeNs, details } = finding;
+  const placed = { ...finding, events: finding.events.map(numberOf) };
+  if (details !== undefined) {
+    // Details name an event by a field `index`, at any depth.
+    const renumber = (name: string, value: unknown): unknown =>
+      name === "index" && typeof value === "number" ? numberOf(value) : value;
+    placed.details = JSON.parse(JSON.stringify(details, renumber)) as typeof details;
+  }
+  if (timeOf === undefined || timeNs === undefined) return placed;
+  // Without a clock, many events can have one time. Those of the finding's own proof are the best guess.
+  const own = new Set(finding.events);
+  const atThatTime = events.filter(({ time }) => time === timeNs);
+  const shown = atThatTime.findLast(({ index }) => own.has(index)) ?? atThatTime.at(-1) ?? events.at(-1)!;
+  return { ...placed, timeNs: timeOf(shown.index) };
 }
 
 /** Writes an HTML page about a checked history. Throws OperationError if it cannot be written. */
@@ -45,24 +85,23 @@ export async function writeHistoryPage(
   observations?: readonly Observation[],
 ): Promise<void> {
   // The page's code is imported only now, so that a check without a report starts fast.
-  const { renderHistory } = await import("../../../results/index.ts");
-  let { events } = history;
+  const { headlineOf, renderHistory } = await import("../../../results/index.ts");
+  const { events } = history;
   const facts = [`${plural(events.length, "event")}, ${history.format}`, ...notes];
-  if (!hasClock(events)) {
-    events = events.map((event, index) => ({ ...event, time: index * spacingNs }));
-    facts.push("The history has no clock, so events are drawn one millisecond apart");
-  }
+  const timeOf = hasClock(events) ? undefined : drawnTimes(events);
+  if (timeOf !== undefined) facts.push("The history has no clock, so events are drawn one millisecond apart");
   const lineOf = lineNumbers(history);
   if (lineOf !== undefined) facts.push("Events are numbered by their lines");
-  const byLine = <Item extends Event>(event: Item): Item =>
-    lineOf === undefined ? event : { ...event, index: lineOf(event.index) };
+  const placement = { numberOf: lineOf ?? ((index: number): number => index), timeOf };
 
   const page = renderHistory({
     title: history.file,
     observations,
     notes: facts.map((note) => `${note}.`),
-    verdicts: verdicts.map((verdict) => renumberViolation(verdict, byLine)),
-    events: events.map(byLine),
+    // The headline must not name a time that is only drawn.
+    headline: headlineOf(verdicts),
+    verdicts: verdicts.map((verdict) => placedVerdict(verdict, placement, events)),
+    events: events.map((event) => placedEvent(event, placement)),
   });
   writeReport(path, page);
 }
