@@ -119,7 +119,7 @@ export function triageAdvice(
   );
   if (triage === undefined || verdict !== "violated" || entries.length === 0) return undefined;
   return {
-    sentence: `To accept only this incident for a while, name your issue, and add to ${triage.file}:`,
+    sentence: `To accept only this for a while, name your issue, and add to ${triage.file}:`,
     entries: entries.map((entry) => JSON.stringify(entry)).join(",\n"),
   };
 }

@@ -46,7 +46,7 @@ function adviceLines(summary: NightlySummary, failure: FailureGroup): readonly s
   const advice = triageAdvice(summary, failure);
   if (advice === undefined) return [];
   // An entry breaks only between its values, so that it can be pasted.
-  const pieces = advice.entries.match(/.{1,87}(?:",|},?$)|.+/gm)!;
+  const pieces = advice.entries.match(/.{1,86}(?:",|},?$)|.+/gm)!;
   return [...marked(noMark, advice.sentence), ...pieces.map((line) => `${indent}  ${line}`)];
 }
 
@@ -111,9 +111,9 @@ function briefLines(summary: NightlySummary): readonly string[] {
   lines.push(...namesLine("skipped", "not covered yet: ", distinctNames(notCovered(coverage))));
   lines.push(...namesLine("gone", "", failureLabels(gone)));
 
-  for (const failure of failures.slice(0, failuresMax)) {
-    lines.push(...linesOfFailure(failure));
-    if (failure === failures[0]) lines.push(...adviceLines(summary, failure));
+  for (const [position, failure] of failures.slice(0, failuresMax).entries()) {
+    lines.push(...linesOfFailure(failure, position === 0));
+    if (position === 0) lines.push(...adviceLines(summary, failure));
   }
   // The remaining failures are only named, on one line for each outcome.
   for (const outcome of ["violated", "unknown", "known-defect"] as const) {
@@ -123,13 +123,14 @@ function briefLines(summary: NightlySummary): readonly string[] {
   return lines;
 }
 
-function linesOfFailure(failure: FailureGroup): readonly string[] {
+/** A later incident leaves its evidence to the page. */
+function linesOfFailure(failure: FailureGroup, isFirst: boolean): readonly string[] {
   const { verdict, summary, baseline } = failure;
   const seen = describeFailure(failure);
   return [
     ...marked(verdictMarks[verdict], headingOf(failure)),
     ...(seen === undefined ? [] : marked(noMark, seen, { linesMax: 2 })),
-    ...marked(noMark, summary, { linesMax: 2 }),
+    ...(isFirst || seen === undefined ? marked(noMark, summary, { linesMax: 2 }) : []),
     ...(baseline === undefined ? [] : marked(noMark, baseline, { linesMax: 1 })),
   ];
 }
