@@ -1,4 +1,9 @@
-import { type ScriptedOperation, type ScriptedOperations, readingClient } from "./scripted-operations.ts";
+import {
+  type ScriptedOperation,
+  type ScriptedOperations,
+  isOfMover,
+  readingClient,
+} from "./scripted-operations.ts";
 import { Session } from "./session.ts";
 import type { Worker } from "./worker.ts";
 
@@ -10,9 +15,9 @@ const pollMs = 2;
 const handshakeMs = 4000;
 
 /**
- * The work of a client that does only what a step of the schedule asks for. It never closes its session,
- * because that would be a transaction, too. With `readOnly`, the reader accepts a server without a leader.
- * `ScriptedOperation` describes the roles of the clients. Client n owns the znode `pathOf(n)`.
+ * The work of a client that does only what a step of the schedule asks for. It does not close its session
+ * at the end, because that would be a transaction, too. With `readOnly`, the reader accepts a server without
+ * a leader. `ScriptedOperation` describes the roles of the clients. Client n owns the znode `pathOf(n)`.
  */
 export async function performScripted(
   { number, context, session: openSession }: Worker,
@@ -34,19 +39,8 @@ export async function performScripted(
     if (isOk) scripted.markDone(operation);
   };
 
-  /** `ordinal` counts this client's operations from 1. It makes the data of each `send` unique. */
-  const connectOrSend = async (operation: ScriptedOperation, ordinal: number): Promise<void> => {
-    if (operation.do === "connect") {
-      if (await session.connectOnce(operation.server, handshakeMs)) scripted.markDone(operation);
-      return;
-    }
-    const data = `${moverPrefix}${ordinal}`;
-    const request = { op: "setData", path: pathOf(number), data, version: -1 } as const;
-    const [written] = await Promise.all([
-      session.post(request),
-      session.post({ op: "exists", path: request.path }),
-    ]);
-    if (written.type === "ok") scripted.markDone(operation);
+  const move = async (operation: ScriptedOperation, ordinal: number): Promise<void> => {
+    if (await performAsMover(session, operation, pathOf(number), ordinal)) scripted.markDone(operation);
   };
 
   // The loop only starts operations, so one that hangs does not keep the client from taking the next step.
@@ -56,9 +50,9 @@ export async function performScripted(
   while (!context.stopping) {
     for (const operation of scripted.assignedTo(number).slice(taken)) {
       taken++;
-      if (operation.do === "connect" || operation.do === "send") {
+      if (isOfMover(operation.do)) {
         // These begin at once, and overlap with earlier operations.
-        inProgress = Promise.all([inProgress, connectOrSend(operation, taken)]);
+        inProgress = Promise.all([inProgress, move(operation, taken)]);
         continue;
       }
       // A read or write begins after the earlier operations, but the session moves at once. If an earlier
@@ -73,6 +67,37 @@ export async function performScripted(
   await inProgress;
   // A handshake that was under way may have succeeded since, so hang up again.
   session.move();
+}
+
+/**
+ * Returns true if the operation has succeeded. `ordinal` counts the mover's operations from 1, and makes its
+ * data and its ephemeral znodes unique.
+ */
+async function performAsMover(
+  session: Session,
+  operation: ScriptedOperation,
+  path: string,
+  ordinal: number,
+): Promise<boolean> {
+  if (operation.do === "connect") return session.connectOnce(operation.server, handshakeMs);
+  if (operation.do === "close") {
+    const closed = await session.performConnected({ op: "closeSession" });
+    // Without a connection, `close` only forgets the session.
+    session.move();
+    await session.close();
+    return closed.type === "ok";
+  }
+  if (operation.do === "open") {
+    await session.close();
+    session.moveTo(operation.server);
+    const create = { op: "create", path: `${path}-${ordinal}`, data: "", mode: "ephemeral" } as const;
+    return (await session.perform(create)).type === "ok";
+  }
+  const [written] = await Promise.all([
+    session.post({ op: "setData", path, data: `${moverPrefix}${ordinal}`, version: -1 }),
+    session.post({ op: "exists", path }),
+  ]);
+  return written.type === "ok";
 }
 
 async function write(session: Session, path: string): Promise<boolean> {

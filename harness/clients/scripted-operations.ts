@@ -1,5 +1,7 @@
 import type { ServerName } from "../../model/index.ts";
 
+export const clientOperations = ["write", "overwrite", "read", "open", "connect", "send", "close"] as const;
+
 /**
  * What a step of a schedule asks a client to do at a server.
  *
@@ -7,14 +9,21 @@ import type { ServerName } from "../../model/index.ts";
  *     read        0, the reader          reads the znodes of all other clients
  *     write       the next writer        writes its own znode
  *     overwrite   the next writer        writes the znode of the previous writer
+ *     open        the last, the mover    opens a new session, and makes it global by an ephemeral znode
  *     connect     the last, the mover    moves its session to the server
  *     send        the last, the mover    writes and reads its own znode on its current connection
+ *     close       the last, the mover    closes its session on its current connection
  *
  * Each write or overwrite has a writer of its own: the n-th goes to client n.
  */
 export interface ScriptedOperation {
-  readonly do: "write" | "overwrite" | "read" | "connect" | "send";
+  readonly do: (typeof clientOperations)[number];
   readonly server: ServerName;
+}
+
+/** Whether a step of this kind is for the mover. */
+export function isOfMover(kind: string): boolean {
+  return ["open", "connect", "send", "close"].includes(kind);
 }
 
 /** The number of the client that does all reads. */
@@ -53,7 +62,7 @@ export class ScriptedOperations {
 
   #clientFor(operation: ScriptedOperation): number {
     if (operation.do === "read") return readingClient;
-    if (!isWrite(operation)) return this.clients - 1;
+    if (isOfMover(operation.do)) return this.clients - 1;
     const earlierWrites = this.#assignments.filter((each) => isWrite(each.operation)).length;
     return earlierWrites + 1;
   }

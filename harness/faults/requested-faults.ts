@@ -4,10 +4,11 @@ import { OperationError, type Fault, InputError } from "../../model/index.ts";
 import { Script } from "./script.ts";
 import type { SeenMessages } from "./seen-messages.ts";
 import { parseStep, formatStep } from "./step-text.ts";
+import { clientOperations } from "../clients/scripted-operations.ts";
 import { needsInterposer } from "./step.ts";
 
 /** These steps direct the clients of a run. A served ensemble has no such clients. */
-const stepsOfClients: readonly string[] = ["write", "overwrite", "read", "connect", "send", "program"];
+const stepsOfClients: readonly string[] = [...clientOperations, "program"];
 
 /** The state of a served ensemble, as the control port shows it. */
 export interface ServedState {

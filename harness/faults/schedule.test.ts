@@ -120,6 +120,13 @@ test("a client sends only to the server to which it has last connected", () => {
   );
 });
 
+test("a client closes its session where it is connected, and then needs a new one", () => {
+  const steps = ["open at A", "send at A", "connect at B", "close at B"];
+  expect(parseSchedule(steps, "x").steps).toHaveLength(4);
+  expect(() => parseSchedule(["open at A", "close at B"], "x")).toThrow("the client is not connected to B");
+  expect(() => parseSchedule([...steps, "send at B"], "x")).toThrow("the client is not connected to B");
+});
+
 function cuts(plan: FaultPlan, of: EnsembleView): readonly (readonly [string, string])[] {
   const fault = partition.resolve(plan, of);
   return fault?.kind === "partition" ? fault.cuts : [];

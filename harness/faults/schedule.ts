@@ -2,6 +2,7 @@ import { join } from "node:path";
 import { z } from "zod";
 import { type FaultKind, InputError, locatingErrors } from "../../model/index.ts";
 import { type RunManifest, runFiles } from "../../results/index.ts";
+import { isOfMover } from "../clients/scripted-operations.ts";
 import { firstIssue } from "../input/json-file.ts";
 import { lookUpByName } from "../terminal/named.ts";
 import { isClientFault } from "./client-faults.ts";
@@ -75,7 +76,7 @@ export function needsMessages({ faults, steps }: Schedule): boolean {
  */
 export function scriptedClientsIn({ steps }: Schedule): number {
   const writes = steps.filter((step) => step.do === "write" || step.do === "overwrite").length;
-  const movers = steps.some((step) => step.do === "connect" || step.do === "send") ? 1 : 0;
+  const movers = steps.some((step) => isOfMover(step.do)) ? 1 : 0;
   const isScripted = writes + movers > 0 || steps.some((step) => step.do === "read");
   return isScripted ? 1 + writes + movers : 0;
 }
@@ -131,14 +132,14 @@ export function kindsOfFaults({ faults, steps }: Schedule): readonly FaultKind[]
   return [...new Set([...timed, ...steps.flatMap((step) => kindOfStep(step) ?? [])])];
 }
 
-/** A `send` does not connect by itself, so the last `connect` before it must name the same server. */
+/** `send` and `close` do not connect, so the last `open` or `connect` before them must name their server. */
 function validateStepOrder(earlierSteps: readonly ScheduleStep[], step: ScheduleStep): ScheduleStep {
-  if (step.do !== "send") return step;
-  const connection = earlierSteps.findLast((earlier) => earlier.do === "connect");
-  if (connection?.do === "connect" && connection.server === step.server) return step;
+  if (step.do !== "send" && step.do !== "close") return step;
+  const last = earlierSteps.findLast((earlier) => isOfMover(earlier.do) && earlier.do !== "send");
+  if ((last?.do === "open" || last?.do === "connect") && last.server === step.server) return step;
   throw new InputError(
     `the client is not connected to ${step.server}`,
-    `put 'connect at ${step.server}' before this step`,
+    `put '${last?.do === "close" ? "open" : "connect"} at ${step.server}' before this step`,
   );
 }
 

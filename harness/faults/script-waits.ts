@@ -5,6 +5,7 @@ import { isSentOn } from "./links.ts";
 import { type Poller, type Probe, pollMs, stepError } from "./script-poller.ts";
 import { type ScriptServers, matchesRole } from "./script-servers.ts";
 import type { MessageLog, SeenMessages } from "./seen-messages.ts";
+import { clientOperations } from "../clients/scripted-operations.ts";
 import { type MessageSelection, type ScheduleStep, isSelected } from "./step.ts";
 
 /**
@@ -20,11 +21,7 @@ const resetsMessageLog: ReadonlySet<ScheduleStep["do"]> = new Set([
   "hold",
   "hold thread",
   "break",
-  "write",
-  "overwrite",
-  "connect",
-  "send",
-  "read",
+  ...clientOperations,
 ]);
 
 type WaitingStep = Extract<ScheduleStep, { do: `await ${string}` }>;

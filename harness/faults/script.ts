@@ -127,6 +127,8 @@ export class Script {
       case "overwrite":
       case "connect":
       case "send":
+      case "open":
+      case "close":
       case "read":
         this.#context.scripted?.give({ do: step.do, server: await this.#servers.resolveOne(step.server) });
         return;

@@ -5,6 +5,7 @@ import {
   type MessageType,
   faultKinds,
 } from "../../model/index.ts";
+import { clientOperations } from "../clients/scripted-operations.ts";
 import { formatDuration } from "../terminal/command-line.ts";
 import { nearest } from "../terminal/names.ts";
 import { formatProgramStep, parseProgramStep } from "./program-steps.ts";
@@ -138,11 +139,9 @@ const stepForms: readonly StepForm[] = [
   form("wait 200ms", String.raw`wait (\S+)`, ([time]) => build.sleep(parseTime(time))),
 
   // Clients and their sessions.
-  form("write at A", `write at ${server}`, ([target]) => ({ do: "write", server: target })),
-  form("overwrite at A", `overwrite at ${server}`, ([target]) => ({ do: "overwrite", server: target })),
-  form("read at A", `read at ${server}`, ([target]) => ({ do: "read", server: target })),
-  form("connect at A", `connect at ${server}`, ([target]) => ({ do: "connect", server: target })),
-  form("send at A", `send at ${server}`, ([target]) => ({ do: "send", server: target })),
+  ...clientOperations.map((operation) =>
+    form(`${operation} at A`, `${operation} at ${server}`, ([target]) => ({ do: operation, server: target })),
+  ),
   form("expire all", "expire (all|0x[0-9a-f]{1,16})", ([session]) => ({ do: "expire", session })),
   form("disconnect all", "disconnect (all|0x[0-9a-f]{1,16})", ([session]) => ({ do: "disconnect", session })),
   form("lose-reply all", "lose-reply (all|0x[0-9a-f]{1,16})", ([session]) => ({ do: "lose-reply", session })),
@@ -255,6 +254,8 @@ export function formatStep(step: ScheduleStep): string {
     case "overwrite":
     case "connect":
     case "send":
+    case "open":
+    case "close":
     case "read":
       return `${step.do} at ${step.server}`;
     case "await answer":

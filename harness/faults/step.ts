@@ -1,3 +1,4 @@
+import type { ScriptedOperation } from "../clients/scripted-operations.ts";
 import type { Cluster } from "../../clusters/cluster.ts";
 import type {
   Breakpoint,
@@ -29,7 +30,7 @@ export type ScheduleStep =
   | ({ readonly do: "await break"; readonly server: string } & WaitLimit)
   | { readonly do: "continue"; readonly server: string }
   | ({ readonly do: "await role"; readonly server: string; readonly role: AwaitedRole } & WaitLimit)
-  | { readonly do: "write" | "overwrite" | "read" | "connect" | "send"; readonly server: string }
+  | { readonly do: ScriptedOperation["do"]; readonly server: string }
   | ({ readonly do: "await answer"; readonly number: number } & WaitLimit)
   | ({ readonly do: "await quiet" } & WaitLimit)
   /** `session` is in hex, or `all`. */

@@ -1,19 +1,11 @@
 import * as step from "../faults/build-steps.ts";
 import type { Server } from "../../model/index.ts";
-import type { ScriptedOperation } from "../clients/scripted-operations.ts";
+import { type ScriptedOperation, clientOperations } from "../clients/scripted-operations.ts";
 import type { ScheduleStep } from "../faults/step.ts";
 import type { Letters } from "./letters.ts";
 import { SlowThreads } from "./slow-threads.ts";
 
 const firstOfSynchronization = ["DIFF", "TRUNC", "SNAP"] as const;
-
-const clientOperations: readonly string[] = [
-  "write",
-  "overwrite",
-  "read",
-  "connect",
-  "send",
-] satisfies ScriptedOperation["do"][];
 
 /** A schedule while it is written, and what its steps have done to the servers so far. */
 export class ScheduleWriter {
@@ -40,7 +32,7 @@ export class ScheduleWriter {
 
   /** The number of the last client operation so far, as in "wait for answer 3". The first is 1. */
   get lastOperation(): number {
-    return this.steps.filter((each) => clientOperations.includes(each.do)).length;
+    return this.steps.filter((each) => clientOperations.some((kind) => kind === each.do)).length;
   }
 
   /**

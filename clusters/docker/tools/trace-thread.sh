@@ -20,8 +20,8 @@ for injection; do
 done
 
 # Finds the newest thread with that name, and the open log files: the thread's writes to sockets and standard output must not
-# fail. Thread names are truncated to 15 characters.
-thread() { grep -lx "$(printf %.15s "$name")\(:.*\)\?" /proc/1/task/*/comm 2>/dev/null | cut -d/ -f5 | sort -n | tail -n 1; }
+# fail. Thread names are truncated to 15 characters, and may have a suffix: SyncThread:1, Sender-/10.0.0.2.
+thread() { grep -lx "$(printf %.15s "$name")\([:-].*\)\?" /proc/1/task/*/comm 2>/dev/null | cut -d/ -f5 | sort -n | tail -n 1; }
 logs() { ls -l /proc/1/fd 2>/dev/null | sed -n 's/.* -> \(.*\/version-2\/log\.[0-9a-f]*\)$/\1/p'; }
 untraced() { grep -q '^TracerPid:[^0-9]*0$' $1 2>/dev/null; }
 
