@@ -16,17 +16,12 @@ test.each([
   expect(verdictOf(printed)).not.toBe(verdictOf(shown));
 });
 
-test.each([
-  ["FileTxnLog.truncate", "", "holds:"],
-  ["FileTxnLog.append", "", "violated:"],
-  ["FileTxnLog.truncate", "VIOLATED  watches", "violated:"],
-])("a night with a crash in %s and %j counts as %s", (method, other, expected) => {
+test("a guide that shows holds does not accept a crash state that fails", () => {
   const printed = [
     "VIOLATED  crash-states, api on zookeeper 3.10.0: 1 job, new",
-    `          if s2 dies in ${method} after RandomAccessFile.setLength, it cannot start:`,
+    "          if s2 dies in FileTxnLog.truncate after RandomAccessFile.setLength, it cannot start:",
     '  {"findings":["crash-prevents-start"]}',
-    other,
     "violated: nightly docker: 0 of 1 job holds, 1 violated.",
   ];
-  expect(verdictOf(printed.join("\n"))).toBe(expected);
+  expect(verdictOf(printed.join("\n"))).toBe("violated:");
 });

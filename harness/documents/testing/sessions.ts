@@ -66,12 +66,6 @@ function wordsOf(output: string): string {
 export function verdictOf(output: string): string | undefined {
   // Stock servers may hit a known defect with any seed, and the nightly run still passes.
   if (/^known-defect: nightly docker:/m.test(output)) return "holds:";
-  // The guide also warns of this defect, which has no record. Timing decides whether a run meets it.
-  const crashesInTruncate = /^VIOLATED +crash-states\b.*\n +if s\d dies in FileTxnLog\.truncate /m.test(
-    output,
-  );
-  const hasNoOther = output.match(/^VIOLATED/gm)?.length === 1 && output.includes('["crash-prevents-start"]');
-  if (crashesInTruncate && hasNoOther) return "holds:";
   return /^(?:holds|violated|known-defect|unknown):/m.exec(output)?.[0];
 }
 
