@@ -36,6 +36,8 @@ export const triggerKinds = [
   "open-proposals-truncated",
   /** The server was told to truncate a part of what it had only received as a snapshot. */
   "trunc-into-snap",
+  /** The server died in a truncation, and then found a hole right after the zxid of that TRUNC. */
+  "hole-at-truncation",
   /** The server refuses its leader, because it has accepted a newer epoch. */
   "newer-epoch-accepted",
   /** As a new leader, it could not write the epoch that it had chosen. */

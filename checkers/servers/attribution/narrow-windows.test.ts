@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { Finding } from "../../../model/index.ts";
-import { type Scene, causeOfLast, found, logs } from "./testing/scene.ts";
+import { attribute } from "./index.ts";
+import { type Scene, causeOfLast, evidenceOf, found, logs, verdictOn } from "./testing/scene.ts";
 
 /* The first row of each table has the defect's trigger. Each other row lacks one part of the evidence. */
 
@@ -28,6 +29,51 @@ table("truncated-snapshot", [
   ["TRUNC into what a SNAP brought", log(votes("1:2"), snap("1:7"), cut), exits],
   ["into its own log", log(votes("1:5"), snap("1:7"), cut), exits],
   ["behind the snapshot", log(votes("1:2"), snap("1:4"), cut), exits],
+]);
+
+const { starts } = logs;
+const skipsFrom = (zxid: string): string =>
+  `Committed proposal cached out of order: 0x100000008 is not the next proposal of 0x${zxid}`;
+const reloads = "Reading snapshot /data/version-2/snapshot.100000002";
+const [holeAtCut, holeElsewhere] = [skipsFrom("100000005"), skipsFrom("100000003")];
+const crashed = log(cut, starts, reloads, holeAtCut);
+const refusal = (at: number, on = "s3"): Finding => found("refuses-hole", on, { at });
+table("crash-in-truncate", [
+  ["a hole where an unfinished truncation has cut the log", crashed, refusal(4)],
+  ["a hole elsewhere", log(cut, starts, reloads, holeElsewhere), refusal(4)],
+  ["the truncation had finished", log(cut, reloads, starts, holeAtCut), refusal(4)],
+  ["a truncation that leaves a hole without a crash", log(cut, holeAtCut), refusal(2)],
+  ["the server has started well since", log(cut, starts, looks, starts, holeAtCut), refusal(5)],
+  ["no truncation", log(starts, reloads, holeAtCut), refusal(3)],
+  ["another server", crashed, refusal(4, "s1")],
+  ["a later hole, on a new disk", log(cut, starts, holeAtCut, starts, looks, holeElsewhere), refusal(6)],
+  ["servers with the repair", { ...crashed, fixed: ["crash-in-truncate"] }, refusal(4)],
+  ["another exception in a crash state", crashed, found("crash-prevents-start", "s3", { at: 4 })],
+]);
+table("crash-in-truncate", [
+  ["that hole on the disk", crashed, hole("1:6-1:7")],
+  ["an earlier hole", crashed, hole("1:3")],
+  ["a later hole", crashed, hole("1:9")],
+]);
+
+// A leader does not log what it has discarded, so nothing tells this defect from a leader that skips a COMMIT.
+test.for(["commit-skips-proposal", "commit-out-of-order"] as const)(
+  "%s only resembles cleared-queue, even when the leader has just dropped that follower",
+  async (kind) => {
+    const evidence = await evidenceOf({
+      s1: { 3: "Closing connection to peer due to transaction timeout." },
+    });
+    const [verdict] = attribute([verdictOn(found(kind, "s3", { at: 3 }))], evidence);
+    expect(verdict).toMatchObject({ verdict: "violated" });
+    expect(verdict!.findings![0]!.causes).toBeUndefined();
+    expect(verdict!.resembles!.map(({ issue }) => issue)).toContain("cleared-queue");
+  },
+);
+
+const lateWrite = found("late-write-after-end", "s3");
+table("write-after-end", [
+  ["a late write of a session that has ended", {}, lateWrite],
+  ["servers with the repair", { fixed: ["write-after-end"] }, lateWrite],
 ]);
 
 const runs = "Configuring CommitProcessor with 2 worker threads";

@@ -15,6 +15,7 @@ export function createTriggerDetectors(): readonly TriggerDetector[] {
   return [
     new TermTriggers(),
     new TruncatedProposals(),
+    new UnfinishedTruncations(),
     new LateAppends(),
     new RelayedSessions(),
     new RefusedSessions(),
@@ -51,6 +52,48 @@ class TruncatedProposals {
     // They can only be open proposals of this leader if they are of its own epoch.
     if (message === `Set the current epoch to ${epochOf(to)}`) this.#awaitsUpToDate = true;
     if (message.startsWith("Learner received UPTODATE")) this.#awaitsUpToDate = false;
+  }
+}
+
+/**
+ * Finds a hole that a crash in a truncation has left. A crash logs nothing, and a hole has many causes. So
+ * the hole must begin exactly where the log was cut:
+ *
+ *     Truncating log to get in sync with the leader 0x5
+ *     Starting quorum peer                     no "Reading snapshot" came between, so it had not finished
+ *     ... 0x8 is not the next proposal of 0x5  a trigger for 6 and 7, until the server can vote again
+ */
+class UnfinishedTruncations {
+  readonly triggers: LoggedTrigger[] = [];
+  #truncation: { readonly to: Zxid; readonly timeMs: number | undefined; hasCrashed: boolean } | undefined;
+  /** The trigger of that truncation, once the server has found the hole. */
+  #trigger: (LoggedTrigger & { untilMs?: number | undefined }) | undefined;
+
+  read({ message }: LogEntry, events: readonly ServerEvent[]): void {
+    for (const event of events) this.#takeEvent(event);
+    const truncation = this.#truncation;
+    if (truncation === undefined || this.#trigger !== undefined) return;
+    if (!truncation.hasCrashed) {
+      if (message.startsWith("Reading snapshot ")) this.#truncation = undefined;
+      return;
+    }
+
+    const next = hexIn(message, /\b0x([0-9a-f]+) is not the next proposal of /);
+    const last = hexIn(message, / is not the next proposal of 0x([0-9a-f]+)/);
+    if (next === undefined || last !== truncation.to) return;
+    const zxids = { after: last, to: next - 1 };
+    this.#trigger = { kind: "hole-at-truncation", timeMs: truncation.timeMs, zxids };
+    this.triggers.push(this.#trigger);
+  }
+
+  #takeEvent({ kind, timeMs, zxids }: ServerEvent): void {
+    if (kind === "starts" && this.#truncation !== undefined) this.#truncation.hasCrashed = true;
+    if (kind === "TRUNC" && zxids !== undefined)
+      this.#truncation = { to: zxids.to, timeMs, hasCrashed: false };
+    if (kind !== "looks for a leader") return;
+    if (this.#trigger !== undefined) this.#trigger.untilMs = timeMs;
+    this.#trigger = undefined;
+    this.#truncation = undefined;
   }
 }
 

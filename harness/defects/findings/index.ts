@@ -1,5 +1,7 @@
 // To explain a defect, create its file in this folder and add its row here.
 export * from "./accepted-epoch.ts";
+export * from "./cleared-queue.ts";
+export * from "./crash-in-truncate.ts";
 export * from "./expired-session.ts";
 export * from "./growing-snapshot.ts";
 export * from "./kept-ack.ts";

@@ -1,7 +1,9 @@
 // To add a defect, create its file in this folder and add its row here.
 export * from "./accepted-epoch.ts";
+export * from "./cleared-queue.ts";
 export * from "./consul-lock-delay.ts";
 export * from "./consul-stale-reads.ts";
+export * from "./crash-in-truncate.ts";
 export * from "./curator-696.ts";
 export * from "./curator-724.ts";
 export * from "./curator-lag.ts";

@@ -1,14 +1,6 @@
 import type { ServerDefect } from "../defect.ts";
 import { selfEvident } from "../triggers.ts";
 
-/**
- * Clients of the follower time out, write through another server, and close their sessions before their first
- * writes arrive.
- */
-function delayRequests(follower: string): readonly string[] {
-  return ["wait 700ms", `hold REQUEST from ${follower} to L`, "wait 2500ms", "release all"];
-}
-
 export const writeAfterEnd: ServerDefect = {
   id: "write-after-end",
   summary:
@@ -18,15 +10,37 @@ export const writeAfterEnd: ServerDefect = {
   method: "LeaderSessionTracker.checkSession",
   since: ["3.5.0"],
   fixedIn: [],
+  repair: {
+    rules: "write-after-end",
+    does: "a leader refuses the requests of a global session that it has seen end",
+  },
   mechanisms: [selfEvident("late-write-after-end")],
   reproductions: [
     {
       affected: ["3.9.6"],
       shows: [{ finds: ["late-write-after-end"] }, { causes: "violation" }],
-      run: { workload: "api", clients: 20, rate: 1000, sessionTimeout: "2s" },
       steps: [
-        ...Array.from({ length: 10 }, (_, round) => delayRequests(round % 2 === 0 ? "A" : "B")).flat(),
-        "wait 1s",
+        "wait until quiet",
+        // Request 1: a client gets a global session, whose id names A.
+        "open at A",
+        "wait for answer 1",
+        // Request 2: A forwards its write, but L does not get it yet.
+        "hold REQUEST from A to L",
+        "send at A",
+        "wait for REQUEST from A to L",
+        // Requests 3 to 5: the client moves to B, writes again, and closes its session.
+        "connect at B",
+        "wait for answer 3",
+        "send at B",
+        "wait for answer 4",
+        "close at B",
+        "wait for answer 5",
+        // When L answers a later write, it has applied the close, and forgotten the session.
+        "write at L",
+        "wait for answer 6",
+        // L commits the first write. Without local sessions, it commits a refusal.
+        "release all",
+        "wait for COMMIT from L to B",
         "end",
       ],
       decisiveOptions: { set: { localSessionsEnabled: true, localSessionsUpgradingEnabled: true } },
