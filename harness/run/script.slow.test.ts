@@ -114,6 +114,28 @@ test("clients write and read only where steps ask for it", async () => {
   ]);
 });
 
+test("the client that moves opens a session, and closes it on another server", async () => {
+  const requests = ["open at A", "connect at B", "send at B", "close at B", "open at L"];
+  const result = await runSteps([
+    ...requests.flatMap((step, i) => [step, `wait for answer ${i + 1}`]),
+    "end",
+  ]);
+  expect(result.manifest.outcome).toBe("holds");
+  const { events } = await readHistory(result.history);
+  const [first, second] = events.filter(
+    ({ type, value }) => type === "invoke" && Object(value).mode === "ephemeral",
+  );
+  const writes = events.filter(
+    ({ type, f, session }) => type === "ok" && f !== "exists" && session === first!.session,
+  );
+  expect(writes.map(({ f, server }) => [f, server === first!.server])).toEqual([
+    ["create", true],
+    ["setData", false],
+    ["closeSession", false],
+  ]);
+  expect(second!.session).not.toBe(first!.session);
+});
+
 test.each([
   [["hold PROPOSAL from L to A", "wait 500ms"], "applied", "holds"],
   [["hold PROPOSAL from A to L", "wait 500ms"], "unfired", "unknown"],

@@ -56,7 +56,7 @@ table("crash-in-truncate", [
   ["a later hole", crashed, hole("1:9")],
 ]);
 
-// A leader does not log what it has discarded, so nothing tells this defect from a leader that skips a COMMIT.
+// A leader does not log what it discards, so nothing tells this defect from a bug that skips a COMMIT.
 test.for(["commit-skips-proposal", "commit-out-of-order"] as const)(
   "%s only resembles cleared-queue, even when the leader has just dropped that follower",
   async (kind) => {

@@ -64,7 +64,7 @@ export const refusalKinds: { readonly [name in RefusalName]: RefusalKind } = {
     logPattern: /Committed proposal cached out of order/,
     remedy: noRemedy,
     causes:
-      "a deleted or truncated log file; an earlier disk error (ZOOKEEPER-4882) or synchronization (ZOOKEEPER-4925)",
+      "a deleted or truncated log file; an earlier disk error (ZOOKEEPER-4882) or synchronization (ZOOKEEPER-4925, crash-in-truncate); a leader that dropped it (cleared-queue)",
   },
   replay: {
     logPattern: /Failed to fetch acls for/,

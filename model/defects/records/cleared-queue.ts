@@ -27,7 +27,7 @@ const followerIsSlow: Steps = [
   "wait 7s",
 ];
 
-/** The queue with the messages about write 2 is cleared. Those about write 3 follow, and L sends them to A. */
+/** L clears the queue with the messages about write 2. It then queues those about write 3, and sends them. */
 const laterWriteIsSent: Steps = [
   "wait for answer 2",
   "wait for break",
