@@ -20,7 +20,6 @@ test("a guide that shows holds does not accept a crash state that fails", () => 
   const printed = [
     "VIOLATED  crash-states, api on zookeeper 3.10.0: 1 job, new",
     "          if s2 dies in FileTxnLog.truncate after RandomAccessFile.setLength, it cannot start:",
-    '  {"findings":["crash-prevents-start"]}',
     "violated: nightly docker: 0 of 1 job holds, 1 violated.",
   ];
   expect(verdictOf(printed.join("\n"))).toBe("violated:");

@@ -61,6 +61,8 @@ export interface Finding {
   readonly blame: Blame;
   /** Other servers whose disks prove it: those that have a missing transaction, or lack a surplus one. */
   readonly witnesses?: readonly ServerName[];
+  /** If it blames no server: the one that led then, and so decided the results of writes. */
+  readonly leader?: ServerName;
   /** When it showed, in the history's time. A check of disks leaves it out, and `attribute` adds it. */
   readonly timeNs?: number;
   /** The transaction that it is about, or the zxid of the wrong response. */

@@ -76,7 +76,7 @@ export function describeRepairs({
   const loaded = new Set(jobs.flatMap(({ repairs }) => repairs?.loaded ?? []));
   if (loaded.size === 0) return undefined;
   return {
-    sentence: `The servers had ${plural(loaded.size, "repair")} (--no-repairs turns them off)`,
+    sentence: `The servers had ${plural(loaded.size, "repair")} of known defects (--no-repairs turns them off)`,
     names: [...loaded].join(", "),
   };
 }

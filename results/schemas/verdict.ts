@@ -29,6 +29,7 @@ const findingFields = {
     .union([z.object({ all: servers }), z.object({ oneOf: servers })])
     .describe("the servers at fault; an empty oneOf if the check cannot tell"),
   witnesses: servers.exactOptional().describe("other servers whose disks prove it"),
+  leader: z.string().exactOptional().describe("if it blames no server: the one that led then"),
   timeNs: z.number().exactOptional(),
   zxid: z.number().exactOptional(),
   lastZxid: z.number().exactOptional(),

@@ -96,3 +96,14 @@ test("a stored verdict keeps a new finding behind a thousand explained ones", as
   expect(findings).toHaveLength(21);
   expect(findings.at(-1)).toMatchObject(fresh("violation"));
 });
+
+test("a finding that blames nobody names the leader of its epoch, or of its time", async () => {
+  const leads = (epoch: number): string =>
+    `Have quorum of supporters, sids: [[1, 2]]; starting up and setting last processed zxid: 0x${epoch}00000000`;
+  const leaderOf = async (finding: Finding): Promise<string | undefined> =>
+    (await checked(verdictOn(finding), { s1: { 1: leads(1) }, s2: { 10: leads(2) } })).findings?.[0]?.leader;
+  expect(await leaderOf(found("wrong-write-result", "", { zxids: "1:7", at: 11 }))).toBe("s1");
+  expect(await leaderOf(found("live-session-expired", "", { at: 11 }))).toBe("s2");
+  expect(await leaderOf(found("wrong-write-result", "", { zxids: "3:7" }))).toBeUndefined();
+  expect(await leaderOf(found("wrong-read", "s3", { zxids: "1:7" }))).toBeUndefined();
+});

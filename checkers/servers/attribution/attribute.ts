@@ -1,5 +1,6 @@
 import { type KnownIssue, asIssue, isFixedIn, serverDefect } from "../../../model/defects/index.ts";
 import { type Event, type Finding, blamedServers } from "../../../model/index.ts";
+import { sourceOf } from "../../../model/findings/index.ts";
 import { withIncidents, withTimes } from "../../verdicts/incidents/index.ts";
 import { isPossibleIn } from "../../verdicts/known-issues.ts";
 import { type Verdict, type Violation, outcomeOfSeverity } from "../../verdicts/verdict.ts";
@@ -37,7 +38,8 @@ export function attribute(verdicts: readonly Verdict[], evidence: CauseEvidence 
   const resembledBy = (finding: Finding): readonly KnownIssue[] =>
     evidence.isEmbedded === true ? [] : causes.resembledBy(finding);
   const attributed = (finding: Finding): Finding => {
-    const { causes: _causes, isUnchecked: _isUnchecked, incident: _incident, ...plain } = finding;
+    const { causes: _causes, isUnchecked: _isUnchecked, incident: _incident, ...own } = finding;
+    const plain = withLeader(own, facts);
     if (cutoff?.hides(finding) === true) return { ...plain, isUnchecked: true };
     const ids = causes.explain(finding);
     return ids.length === 0 ? plain : { ...plain, causes: [...new Set(ids)] };
@@ -51,6 +53,13 @@ export function attribute(verdicts: readonly Verdict[], evidence: CauseEvidence 
   // The times come last, because the cutoff must know which findings the disks show only at the end.
   const grouped = withIncidents(withTimes(concluded, facts.events));
   return cutoff === undefined ? grouped : [cutoff.verdict(allFindings), ...grouped];
+}
+
+/** A response does not show who decided it. The servers' logs do. */
+function withLeader(finding: Finding, facts: Facts): Finding {
+  const blamesNobody = blamedServers(finding.blame).length === 0 && sourceOf(finding.kind) === "responses";
+  const leader = blamesNobody ? facts.leaderAt(finding) : undefined;
+  return leader === undefined ? finding : { ...finding, leader };
 }
 
 /** A symptom that more defects share points to none of them. */

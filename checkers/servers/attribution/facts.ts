@@ -1,5 +1,7 @@
 import { type Event, faultEvents } from "../../../model/history/index.ts";
-import type { Repair, ServerDisk, ServerName, Zxid } from "../../../model/index.ts";
+import { epochOf } from "../../../model/zxid.ts";
+import { maxBy } from "../../support/collections.ts";
+import type { Finding, Repair, ServerDisk, ServerName, Zxid } from "../../../model/index.ts";
 import type { ReadServerLog } from "../server-logs/index.ts";
 import { type LogClock, logClock } from "../server-logs/log-clock.ts";
 import { endOfTime } from "../../support/time-units.ts";
@@ -38,6 +40,7 @@ export class Facts {
   readonly clock: LogClock;
   readonly #release: string | undefined;
   readonly #repairs: readonly Repair[];
+  #terms: readonly { server: ServerName; epoch: number | undefined; fromNs: number }[] | undefined;
 
   constructor(evidence: CauseEvidence) {
     const { events = [], logs = [], zeroMs = 0, disks = [], repairs = [], release, fixed = [] } = evidence;
@@ -83,6 +86,20 @@ export class Facts {
       }
     }
     return endOfTime;
+  }
+
+  /** The leader of this zxid's epoch, or else the newest one at that time. Undefined if no log shows one. */
+  leaderAt({ zxid, timeNs = endOfTime }: Pick<Finding, "zxid" | "timeNs">): ServerName | undefined {
+    this.#terms ??= this.logs.flatMap(({ server, events }) =>
+      events
+        .filter(({ kind }) => kind === "leads")
+        .map(({ epoch, timeMs }) => ({ server, epoch, fromNs: this.clock(server, timeMs) ?? endOfTime })),
+    );
+    if (zxid !== undefined) return this.#terms.find(({ epoch }) => epoch === epochOf(zxid))?.server;
+    return maxBy(
+      this.#terms.filter(({ fromNs }) => fromNs < timeNs),
+      ({ fromNs }) => fromNs,
+    )?.server;
   }
 
   /** When the server last looked for a leader before `timeNs`; `timeNs` itself if its log does not say. */

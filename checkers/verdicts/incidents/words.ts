@@ -15,7 +15,8 @@ export function describeSighting(incident: Incident): string {
   const deepest = evidence[0]!;
   const owners =
     servers.length === 0 || sourceOf(deepest.kind) === "recipes" ? "" : ` of ${serversOf(incident)}`;
-  return `first seen${momentOf(incident)} in the ${placeOf(deepest)}${owners}`;
+  const leader = owners === "" && deepest.leader !== undefined ? `, while ${deepest.leader} led` : "";
+  return `first seen${momentOf(incident)} in the ${placeOf(deepest)}${owners}${leader}`;
 }
 
 /** "it may be a consequence of ..."; undefined for an incident that nothing earlier can cause. */

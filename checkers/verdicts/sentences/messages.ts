@@ -51,8 +51,8 @@ export interface MessageDetails {
 export const messageSentences: Sentences<MessageDetails> = {
   "unsynced-ack": ({ sender, zxid }) => `${who(sender)} acknowledges ${show(zxid)}, which it has not synced`,
   "commit-out-of-order": ({ sender, zxid, first }) =>
-    `${who(sender)} commits ${show(zxid)}, where ` +
-    `${first === undefined ? "nothing" : `${show(first)} is the first that`} waits`,
+    `${who(sender)} sends the COMMIT of ${show(zxid)}, but on that connection ` +
+    (first === undefined ? "no PROPOSAL awaits one" : `the PROPOSAL of ${show(first)} awaits the next one`),
   "ack-out-of-order": ({ sender, zxid, next }) =>
     `${who(sender)} acknowledges ${show(zxid)}, where ${next === undefined ? "nothing" : show(next)} is next`,
   "sync-keeps-transactions": ({ sender, zxid, learner, mode }) =>

@@ -154,7 +154,9 @@ function presence(isPresent: boolean): string {
 /** Adds the fields of the response that the rows do not show. */
 function withRest(comparison: Comparison, details: ComparedDetails, steps: readonly ProofStep[]): Comparison {
   const isShown = ([name, value]: Field): boolean =>
-    comparison.rows.some(({ field, values }) => field === name && values.at(-1) === value);
+    comparison.rows.some(
+      ({ field, values }) => field === (name === "error" ? "outcome" : name) && values.at(-1) === value,
+    );
   const results = resultsOf(details.operation, details.path, steps);
   // A multi can have several operations on one znode. The wrong one has the observed value.
   const fields = results.find((each) => each.some(isShown)) ?? (results.length === 1 ? results[0]! : []);
