@@ -12,6 +12,8 @@ export const sessionMs = Number(process.env.ZABCHECK_SESSION_MS);
 export const has = (mistake) => process.argv.includes(mistake);
 const write = has("late-output") ? (line) => setTimeout(console.log, 400, line) : console.log;
 export const say = (line) => write(JSON.stringify(line));
+/** Resolves when all that was said so far has been written. */
+export const written = () => (has("late-output") ? new Promise((done) => setTimeout(done, 400)) : undefined);
 export const lost = new Error("connection lost");
 
 /** `silenceMs`: when it drops a silent connection. `abandonMs`: when it gives up a session that it cannot reach. */

@@ -16,7 +16,7 @@
 // Nor is `quiet-release`: it does not report the end of a claim that `release` has ended.
 // The others have the names of the variants of `zabcheck explore leader-election` and `lock`.
 import { createInterface } from "node:readline";
-import { has, lost, open, root, say, sessionMs } from "./session.mjs";
+import { has, lost, open, root, say, sessionMs, written } from "./session.mjs";
 const parent = `${root}/queue`;
 const newTag = () => `${parent}/${Math.random().toString(36).slice(2, 8)}-`;
 let zk,
@@ -65,6 +65,8 @@ async function step() {
     isUnsure = false;
   }
   if (!wants) {
+    // A leader must have said that it steps down before it lets go.
+    if (request?.op === "leave") await written();
     isBroken = has("release-fails");
     if (mine && !["never-resigns", "never-released"].some(has)) await zk.remove(mine);
     [mine, isBroken] = [undefined, false];
