@@ -158,7 +158,7 @@ const rules: { readonly [kind in keyof typeof ensembleKinds]: readonly [Row, Row
     ],
   ],
   "cannot-start": [
-    ["only one lacks its myid", "cannot-start s1", { disk }, { disk: { ...disk, id: 2 } }],
+    ["only one lacks its myid", "cannot-start s1 1:1", { disk }, { disk: { ...disk, id: 2 } }],
     ["no myid was given", "", { disk }, { disk }],
     ["only one was given", "", { disk }, { disk }, { disk: { ...disk, id: 3 } }],
   ],
@@ -174,7 +174,7 @@ const rules: { readonly [kind in keyof typeof ensembleKinds]: readonly [Row, Row
   "standalone-server": [
     ["beside another", "standalone-server s1", role("standalone"), role("leader")],
     ["alone", "", role("standalone")],
-    ["by its disk", "standalone-server s1", { disk: s1([1]) }, {}],
+    ["by its disk", "standalone-server s1 0:1", { disk: s1([1]) }, {}],
     ["one that has joined since", "", { disk: s1([1], { currentEpoch: 1, acceptedEpoch: 1 }) }, {}],
     ["an empty disk", "", { disk: s1([]) }, {}],
     ["logs alone", "", { disk: s1([1], { snapshots: [] }) }, {}],

@@ -21,8 +21,7 @@ export function withMoments(
     const timeMs = details["timeMs"] ?? details["sinceMs"] ?? server?.now.sinceMs;
     const moment = typeof timeMs === "number" ? { timeNs: (timeMs - zeroMs) * nsPerMs } : undefined;
     if (moment !== undefined && sourceOf(kind) === "logs") return { ...finding, ...moment };
-    const newest =
-      server?.disk === undefined ? (server?.status?.zxid ?? server?.newestZxid) : newestOnDisk(server.disk);
+    const newest = server?.disk === undefined ? server?.status?.zxid : newestOnDisk(server.disk);
     return { ...finding, ...(newest === undefined ? moment : { zxid: newest }) };
   };
   return verdicts.map((verdict) =>
