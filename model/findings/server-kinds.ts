@@ -130,6 +130,8 @@ export const logKinds = {
   "zxid-order-warning": "conduct",
   /** After TRUNC, the server read a snapshot with the truncated transactions. */
   "snapshot-survives-truncation": "data",
+  /** The server drops the connection of a session whose request is longer than jute.maxbuffer. */
+  "request-too-long": "conduct",
   /** The server exits, because it cannot truncate its log. */
   "cannot-truncate": "conduct",
   /** The server refused a client for a transaction that its synchronization had brought. */

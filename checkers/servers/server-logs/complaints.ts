@@ -80,6 +80,11 @@ function findsUnfinishedLog(exception: string, { message }: LogEntry): boolean {
   );
 }
 
+/** Such a request can never succeed. A port scanner causes the same exception, but has no session. */
+function refusesLongRequest(exception: string, { message }: LogEntry): boolean {
+  return /^java\.io\.IOException: Len error/.test(exception) && /\bof session 0x0*[1-9a-f]/.test(message);
+}
+
 /** A server that cannot load its database logs the exception, and then again as the cause of this one. */
 const failedStart = /^java\.lang\.RuntimeException: Unable to run quorum server\b.*?; caused by ([^;]+)/;
 
@@ -167,7 +172,10 @@ export class Complaints {
     if (!this.#tryRecordUserPattern(text, entry)) this.#recordMessage(entry);
     for (const exception of exceptions) {
       const line = textOfException(exception);
-      const isRecorded = this.#tryRecordUserPattern(line, entry) || this.#tryRecordSymptom(line, entry);
+      const isRecorded =
+        this.#tryRecordUserPattern(line, entry) ||
+        this.#tryRecordSymptom(line, entry) ||
+        this.#tryRecordLongRequest(line, entry);
       if (!isRecorded) this.#recordError(line, entry);
     }
     // The log does not say which entry an exception belongs to. We match it with an earlier announcement if
@@ -278,6 +286,14 @@ export class Complaints {
     this.#complaints.add(key, { kind, severity }, text, entry);
     this.#complaints.noteZxid(key, text);
     if (kind === "refuses-hole") this.#repeatedHole.note(key, text);
+    return true;
+  }
+
+  /** In a run, the history shows what became of such a request. Elsewhere only the log does. */
+  #tryRecordLongRequest(exception: string, entry: LogEntry): boolean {
+    if (this.#isQuiet !== undefined || !refusesLongRequest(exception, entry)) return false;
+    const kind = "request-too-long";
+    this.#complaints.add(kind, { kind, severity: "undecided" }, exception, entry);
     return true;
   }
 

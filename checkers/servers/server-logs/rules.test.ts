@@ -154,6 +154,13 @@ const rules: { readonly [kind in LogFindingKind]: readonly [Row, Row, ...Row[]] 
     ["refuses-hole", commits, termEnds, "New election. My id = 1", skipsTo(3)],
     ["refuses-hole", diskFull, ...race],
   ],
+  "request-too-long": [
+    [
+      "request-too-long undecided",
+      "Close of session 0x1000043918b0001\njava.io.IOException: Len error 1500051",
+    ],
+    ["", "Close of session 0x0\njava.io.IOException: Len error 1195725856"],
+  ],
   "cannot-truncate": [
     ["cannot-truncate undecided", trunc, "!Not able to truncate the log 0x10", exits],
     ["", trunc],
@@ -179,9 +186,12 @@ const rules: { readonly [kind in LogFindingKind]: readonly [Row, Row, ...Row[]] 
   ],
 };
 
-describe.each(Object.entries(rules))("%s", (_, rows) => {
+/** The rows are logs of a run, except for the one rule that counts only outside of runs. */
+const optionsFor = (rule: string) => (rule === "request-too-long" ? {} : { isQuiet: () => true });
+
+describe.each(Object.entries(rules))("%s", (rule, rows) => {
   test.for(rows)("row %$ finds '%s'", async ([expected, ...entries]) => {
-    const verdict = analyzeServerLogs([await read(entries, { isQuiet: () => true })]);
+    const verdict = analyzeServerLogs([await read(entries, optionsFor(rule))]);
     const { findings = [] } = verdict;
     expectReadable([verdict]);
     expect(verdict.evidence === undefined).toBe(findings.every(({ severity }) => severity === "warning"));
@@ -490,11 +500,11 @@ test.for<readonly [string, ...string[]]>([
 });
 
 test("the findings of all rows have their details", async () => {
-  const rows = Object.values(rules)
-    .flat()
-    .map(async ([expected, ...entries]): Promise<RowFindings> => [
+  const rows = Object.entries(rules).flatMap(([rule, ofRule]) =>
+    ofRule.map(async ([expected, ...entries]): Promise<RowFindings> => [
       expected,
-      analyzeServerLogs([await read(entries, { isQuiet: () => true })]).findings!,
-    ]);
+      analyzeServerLogs([await read(entries, optionsFor(rule))]).findings!,
+    ]),
+  );
   await expectDetails("rules", await Promise.all(rows));
 });

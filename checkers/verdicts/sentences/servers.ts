@@ -75,6 +75,7 @@ export const serverSentences: Sentences<ServerDetails> = {
   "replay-overtakes-commit": logs(
     "It could not replay its log at the end of a term, while the thread that applies commits still ran.",
   ),
+  "request-too-long": logs("It refused a request above jute.maxbuffer."),
   "cannot-truncate": logs("It could not truncate its log as its leader asked, and exits."),
   "zxid-order-warning": logs("It warns that its log has transactions twice or out of order."),
   "snapshot-survives-truncation": logs(

@@ -32,11 +32,15 @@ test.each<[string, RegExp]>([
 test.each<[string, RegExp]>([
   ["client-without-tls", /not an SSL\/TLS record/],
   ["wrong-password", /failed to SASL authenticate/],
-  ["long-request", /12 times.*jute\.maxbuffer/],
 ])("the refused clients of %s are named, and decide nothing", async (name, cause) => {
   expect(await main(["diagnose", join(cases, name)])).toBe(0);
   expect(firstSentence()).toMatch(cause);
   expect(stdout).toMatch(/^observed /m);
+});
+
+test("a session's request that is too long is a sign of harm", async () => {
+  expect(await main(["diagnose", join(cases, "long-request")])).toBe(2);
+  expect(firstSentence()).toMatch(/12 times.*jute\.maxbuffer/);
 });
 
 test.each(["restarts-3.4", "restarts-3.9"])(
