@@ -153,7 +153,10 @@ function incidentLines(
     const { title, summary, meaning, checks } = incident;
     const [check, ...otherChecks] = checks;
     const head = isBareVerdict(incident) ? [] : marked("incident", incidentSentence(incident));
-    const seen = marked(verdictMarks.violated, `${check}  ${summary}`, { linesMax: at === 0 ? 7 : 2 });
+    const firstLinesMax = head.length === 0 ? 7 : 5;
+    const seen = marked(verdictMarks.violated, `${check}  ${summary}`, {
+      linesMax: at === 0 ? firstLinesMax : 2,
+    });
     const also = namesLine(
       verdictMarks.violated,
       "also: ",
