@@ -82,7 +82,7 @@ function findsUnfinishedLog(exception: string, { message }: LogEntry): boolean {
 
 /** Such a request can never succeed. A port scanner causes the same exception, but has no session. */
 function refusesLongRequest(exception: string, { message }: LogEntry): boolean {
-  return /^java\.io\.IOException: Len error/.test(exception) && /\bof session 0x0*[1-9a-f]/.test(message);
+  return exception.startsWith("java.io.IOException: Len error") && /\bof session 0x0*[1-9a-f]/.test(message);
 }
 
 /** A server that cannot load its database logs the exception, and then again as the cause of this one. */
