@@ -92,7 +92,7 @@ test("few lines still say what was not tested, not decided, or checked only in p
   ]);
 });
 
-test("of several violations, the earliest is told, last, and the others are named", () => {
+test("the summary ends with the earliest violation, and only names the others", () => {
   const broken = (name: string, time: number): Verdict => ({
     ...{ name, verdict: "violated", detail: "broken", meaning: "Nothing is lost." },
     violation: { summary: "1:2 is gone", events: [], time },

@@ -27,7 +27,11 @@ it("counts only properties that were tested", () => {
 
 it("names the incident that began first, without a line of a log", () => {
   const logged = (timeNs: number, quote: string): Finding => ({
-    ...{ kind: "unknown-error", severity: "anomaly", blame: { all: ["s2"] }, events: [], timeNs },
+    kind: "unknown-error",
+    severity: "anomaly",
+    blame: { all: ["s2"] },
+    events: [],
+    timeNs,
     details: { server: "s2", count: 1, quote },
   });
   const findings = [

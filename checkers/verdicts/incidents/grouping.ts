@@ -69,7 +69,7 @@ function nextToJoin(incidents: readonly Group[][]): { joining: Group[]; into: Gr
   return undefined;
 }
 
-/** The order of the groups that could name an incident: telling, deep, early, and certain of its server. */
+/** The order of the groups that could name an incident: specific, deep, early, and certain of its server. */
 function rankOf(group: Group): readonly number[] {
   const { first } = group;
   return [
@@ -94,7 +94,7 @@ function toGroup(subject: Subject, findings: readonly Finding[]): Group {
 function accountsFor(incident: readonly Group[], group: Group): boolean {
   if (incident.some((other) => followsFromField(group, other))) return true;
   const { first } = group;
-  // A vague title would hide a telling one.
+  // A vague title would hide a specific one.
   if (isVague(incident[0]!, incident[0]!.first) && !isVague(group, first)) return false;
   // The first sign of a bug keeps its title, unless deeper evidence says more.
   const isFirstSign = incident.every(

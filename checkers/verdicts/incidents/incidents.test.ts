@@ -19,7 +19,10 @@ function found(
   const servers = on.match(/s\d/g) ?? [];
   const [zxid, lastZxid] = zxids?.split("-").map(parseZxid) ?? [];
   return {
-    ...{ kind, severity: "violation", timeNs: second * 1e9, events: [] },
+    kind,
+    severity: "violation",
+    timeNs: second * 1e9,
+    events: [],
     blame: servers.length === 1 ? { all: servers } : { oneOf: servers },
     ...(zxid !== undefined && { zxid }),
     ...(lastZxid !== undefined && { lastZxid }),

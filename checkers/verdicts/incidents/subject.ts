@@ -28,7 +28,7 @@ const existence = "existence";
 export const commonFields: ReadonlySet<string> = new Set([existence, "data", "version", "mzxid", "czxid"]);
 
 /** The details that can name a subject. Their types are the same in all kinds. */
-interface TellingDetails {
+interface SubjectDetails {
   readonly exception?: string;
   readonly quote?: string;
   readonly invariant?: string;
@@ -59,7 +59,7 @@ export function subjectOf(finding: Finding, check: string): Subject {
   const { kind, causes } = finding;
   if (causes?.[0] !== undefined) return { title: causes[0] };
   if (kind === "other") return { title: check };
-  const details = (finding.details ?? {}) as TellingDetails;
+  const details = (finding.details ?? {}) as SubjectDetails;
   const text = details.exception ?? details.quote;
   if (text !== undefined) return { title: exceptionIn(text) ?? `logged "${beginningOf(text)}"` };
   if (details.applied !== undefined) return { title: "refused write took effect", field: existence };
@@ -116,7 +116,7 @@ function rankOfOutcome(outcome: string): number {
   return position !== -1 ? position : testedFields.size + Number(outcome === "ok");
 }
 
-function outcomeSubject(details: TellingDetails): Subject | undefined {
+function outcomeSubject(details: SubjectDetails): Subject | undefined {
   const parts = partsOf(details);
   if (parts.some((part) => "created" in part))
     return { title: "wrong name of a new znode", dependsOn: "cversion" };
@@ -129,12 +129,12 @@ function outcomeSubject(details: TellingDetails): Subject | undefined {
 }
 
 /** What a response should show and what it shows; for a multi, in its first wrong operation. */
-function partsOf({ expected, found }: TellingDetails): readonly ResponsePart[] {
+function partsOf({ expected, found }: SubjectDetails): readonly ResponsePart[] {
   if (found === undefined) return [];
   return [expected as ResponsePart, found].map((part) => ("op" in part ? part.result : part));
 }
 
-function fieldOf(details: TellingDetails): string | undefined {
+function fieldOf(details: SubjectDetails): string | undefined {
   const { difference } = details;
   if (difference !== undefined) return differingField(difference);
   const [expected, found] = partsOf(details);
@@ -186,7 +186,7 @@ function fieldNamed(name: string): string {
 function exceptionIn(text: string): string | undefined {
   const [, name, rest = ""] = /\b(?:[a-z][\w$]*\.)+([\w$]*(?:Exception|Error))\b(.*)/s.exec(text) ?? [];
   const frame = / at ([A-Z][\w$]*\.[\w$<>]+)/.exec(rest)?.[1];
-  // The compiler numbers lambdas and anonymous classes anew in each build.
+  // The numbers of lambdas and anonymous classes can change with each build.
   return frame === undefined ? name : `${name} in ${frame.replaceAll(/\$\d+/g, "")}`;
 }
 
