@@ -74,9 +74,9 @@ export type Fault =
   | { readonly kind: "rolling-restart"; readonly servers: readonly ServerName[] }
   /**
    * The servers switch to the other release one at a time, in this order. Undoing the fault does not restore
-   * the old release.
+   * the old release. With `andBack`, they then return to it in the same way.
    */
-  | { readonly kind: "upgrade"; readonly servers: readonly ServerName[] }
+  | { readonly kind: "upgrade"; readonly servers: readonly ServerName[]; readonly andBack?: true }
   /** Servers leave the ensemble, and spares join it. */
   | {
       readonly kind: "reconfig";

@@ -110,3 +110,8 @@ export function includesChange(release: string, firsts: readonly string[]): bool
   const deciding = inLine.length > 0 ? inLine : firsts;
   return deciding.length > 0 && deciding.every((first) => compareReleases(release, first) >= 0);
 }
+
+/** The newest known release before this one; undefined if there is none. */
+export function releaseBefore(release: string): string | undefined {
+  return releases.findLast((each) => compareReleases(each, release) < 0);
+}

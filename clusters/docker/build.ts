@@ -40,7 +40,7 @@ export async function withAllSettings(
   const byteman = bytemanAgent(options);
   // The user's flags come last, so that they win.
   const jvmFlags = [ofImage, drawn, byteman, options].flatMap((source) => source?.jvmFlags ?? []);
-  return { ...options, configuration, settings, jvmFlags, bytemanRules: byteman?.rules };
+  return { ...options, drawn, configuration, settings, jvmFlags, bytemanRules: byteman?.rules };
 }
 
 /** Undefined if the servers need no agent. The rules of failpoints differ by server, and are added later. */

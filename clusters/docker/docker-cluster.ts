@@ -56,9 +56,7 @@ import {
   type Preparation,
 } from "./faults/index.ts";
 import { repairAll } from "./faults/repair.ts";
-import { findImage } from "./images/local-images.ts";
-import { releaseLabel, releaseOfTag } from "./images/names.ts";
-import { type Images, imagesOf } from "./images/of-ensemble.ts";
+import { type Images, imagesOf, releaseOfImage } from "./images/of-ensemble.ts";
 import { type DockerClusterOptions, validate } from "./options.ts";
 import { temporaryLabels } from "./owner.ts";
 import { planMembers } from "./plans.ts";
@@ -153,7 +151,8 @@ export class DockerCluster implements Cluster {
     for (const { name, reason } of fitted?.unfit ?? [])
       progress(`the repair of ${name} does not fit: ${reason}`);
     const bytemanRules = [fitted?.rules, options.bytemanRules].filter(Boolean).join("\n");
-    const completed = await withAllSettings(engine, { ...options, bytemanRules }, images.servers[0]!);
+    const tested = options.upgradeFrom === undefined ? images.servers[0] : images.upgrade;
+    const completed = await withAllSettings(engine, { ...options, bytemanRules }, tested!);
     return new DockerCluster(engine, completed, images, bytemanRules, fitted);
   }
 
@@ -432,11 +431,7 @@ export class DockerCluster implements Cluster {
 
   async #createProbeEnvironment(): Promise<ProbeEnvironment> {
     const { servers: images, upgrade, tools } = this.#images;
-    const releases = await Promise.all(
-      images.map(
-        async (image) => (await findImage(this.#engine, image))?.labels[releaseLabel] ?? releaseOfTag(image),
-      ),
-    );
+    const releases = await Promise.all(images.map((image) => releaseOfImage(this.#engine, image)));
     return {
       engine: this.#engine,
       labels: temporaryLabels(this.run),

@@ -8,7 +8,8 @@ export function ensembleVersion(lives: readonly (readonly string[])[]): string {
   const start = `zookeeper ${first.join(" and ")}${first.length === 1 ? "" : " (mixed)"}`;
   const changed = lives.filter((releases) => releases.length > 1);
   if (changed.length === 0) return start;
-  const now = new Set(lives.map((releases) => releases.at(-1)));
-  const last = [...new Set(changed.map((releases) => releases.at(-1)))].join(" and ");
-  return `${start}, ${now.size === 1 ? "" : "partly "}upgraded to ${last}`;
+  const upgraded = new Set(lives.map((releases) => releases[1] ?? releases[0]));
+  const targets = [...new Set(changed.map((releases) => releases[1]))].join(" and ");
+  const back = changed.some((releases) => releases.length > 2) ? ", and back" : "";
+  return `${start}, ${upgraded.size === 1 ? "" : "partly "}upgraded to ${targets}${back}`;
 }

@@ -1,6 +1,7 @@
 import { type Breakpoint, InputError, type ServerDefect } from "../../model/index.ts";
 import type { FailpointOptions } from "../failpoints.ts";
 import type { Settings } from "./configuration.ts";
+import type { Deployment } from "./deployment.ts";
 import { requireRelease } from "./images/names.ts";
 import type { System } from "../systems/index.ts";
 import type { ProgressListener } from "../host-tools/tool.ts";
@@ -11,6 +12,13 @@ export interface RepairRules {
   readonly rules: string;
   /** Only a release with this defect gets them. Absent for the user's own. */
   readonly defect?: ServerDefect;
+}
+
+/** The part of a run's dimensions that changes its servers. */
+export interface DrawnSetup {
+  readonly settings: Settings;
+  readonly jvmFlags: readonly string[];
+  readonly deployment: Deployment;
 }
 
 export interface DockerClusterOptions {
@@ -35,16 +43,18 @@ export interface DockerClusterOptions {
   readonly firstId?: number | undefined;
   /** The release that the `upgrade` fault upgrades to. */
   readonly upgradeTo?: string | undefined;
+  /** The servers start on this release, and `upgrade` moves them to `release`, `image` or `distribution`. */
+  readonly upgradeFrom?: string | undefined;
   /** A whole zoo.cfg. By default that of `image`; if it has none, settings with short times. */
   readonly configuration?: Settings | undefined;
   /** Single settings, on top of that. */
   readonly settings?: Settings | undefined;
   readonly jvmFlags?: readonly string[] | undefined;
   /**
-   * Settings and JVM options that were drawn at random. They apply only if neither `configuration` nor
-   * `image` has a zoo.cfg. `settings` and `jvmFlags` win over them.
+   * What was drawn at random. It applies only if neither `configuration` nor `image` has a zoo.cfg.
+   * `settings` and `jvmFlags` win over it.
    */
-  readonly drawn?: { readonly settings: Settings; readonly jvmFlags: readonly string[] } | undefined;
+  readonly drawn?: DrawnSetup | undefined;
   /** The text of Byteman rules that change what the servers do. */
   readonly bytemanRules?: string | undefined;
   /** The servers get those that they need, and that fit them. */
@@ -74,7 +84,8 @@ export function validate(options: DockerClusterOptions): void {
     throw new InputError("a single server cannot have observers", "use --servers 3");
   }
   const all = servers + observers;
-  for (const each of [release ?? [], options.upgradeTo ?? []].flat()) requireRelease(each);
+  for (const each of [release ?? [], options.upgradeTo ?? [], options.upgradeFrom ?? []].flat())
+    requireRelease(each);
   const sources = [image, release, options.distribution].filter((source) => source !== undefined);
   if (system === undefined && sources.length !== 1) {
     throw new InputError(

@@ -1,7 +1,7 @@
 import { type Command, Option } from "commander";
 import { tryFamilies } from "../faults/choose-faults.ts";
 import { allFamilies } from "../faults/families/index.ts";
-import { makeCluster, withReadyUpgrade } from "../run/clusters.ts";
+import { makeCluster } from "../run/clusters.ts";
 import { parseRunSpec } from "../run/parse-spec.ts";
 import { printJson, print, printNote } from "../terminal/command-line.ts";
 import { addRunFlags, serverOptions } from "./run/flags.ts";
@@ -20,8 +20,9 @@ export function defineFaults(command: Command): void {
     )
     .option("--json", "print one JSON object")
     .action(async ({ cluster: kind, json }: { readonly cluster: string; readonly json?: boolean }) => {
-      const spec = await withReadyUpgrade(parseRunSpec("register", { ...given(), cluster: kind }));
-      const cluster = await makeCluster(spec, printNote);
+      const spec = parseRunSpec("register", { ...given(), cluster: kind });
+      // A run gets its second release when it needs one. For this list, any release will do.
+      const cluster = await makeCluster({ ...spec, upgradeTo: spec.release?.split("+")[0] }, printNote);
       try {
         const tried = await tryFamilies(cluster, allFamilies);
         const faults = tried.map(({ family: { name, summary }, support }) => ({ name, summary, ...support }));

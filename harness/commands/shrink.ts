@@ -3,6 +3,7 @@ import { type Incident, incidentsOf, worst } from "../../checkers/index.ts";
 import { nsPerMs } from "../../checkers/support/time-units.ts";
 import { InputError, plural } from "../../model/index.ts";
 import { type RunManifest, findRun, readRunManifest, renderRun } from "../../results/index.ts";
+import { dimensionsIn } from "../dimensions/choose.ts";
 import { scheduleOfRun } from "../faults/schedule.ts";
 import type { RunOptions } from "../run/spec.ts";
 import { specOfRun, secretOptions } from "../run/stored-spec.ts";
@@ -84,6 +85,7 @@ async function shrinkCommand(name: string, flags: ShrinkFlags, supplied: RunOpti
   const original = effective({
     durationMs: spec.time,
     clients: spec.clients,
+    dimensions: dimensionsIn(spec.dimensions).map((dimension) => dimension.name),
     ...scheduleOfRun(manifest, directory),
   });
   const { title: incident, startNs } = chosenIncident(manifest, directory, flags.incident);

@@ -6,6 +6,7 @@ import { startProcess } from "../../results/testing/index.ts";
 import { installed } from "../testing/index.ts";
 import { checkList } from "./testing/check-list.ts";
 import { checksPage, declaredChecks } from "./testing/checks-page.ts";
+import { dimensionsPage } from "./testing/dimensions-page.ts";
 import { commandsPage, libraryPage } from "./testing/reference.ts";
 import { repository } from "./testing/sessions.ts";
 
@@ -17,6 +18,10 @@ test("the reference of checks has every check that the code declares", async () 
   const listed = Object.values(checkList).flatMap((rows) => rows.flatMap(([names]) => names.split(" ")));
   expect(listed.toSorted()).toEqual([...declaredChecks().keys()].toSorted());
   await expect(checksPage()).toMatchFileSnapshot("../../docs/reference/checks.md");
+});
+
+test("the reference of dimensions is their table", async () => {
+  await expect(dimensionsPage()).toMatchFileSnapshot("../../docs/reference/dimensions.md");
 });
 
 test("the reference of the library is its declarations", async () => {

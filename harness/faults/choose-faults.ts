@@ -2,7 +2,6 @@ import type { Cluster, Support } from "../../clusters/index.ts";
 import { InputError } from "../../model/index.ts";
 import { lookUpByName } from "../terminal/named.ts";
 import { type ClientFault, clientFaults } from "./client-faults.ts";
-import { failpointFamily } from "./families/failpoints.ts";
 import { targetedFamilies } from "./families/targeted.ts";
 import { type Family, kindsOf } from "./families/fault-family.ts";
 import { allFamilies, families } from "./families/index.ts";
@@ -22,7 +21,8 @@ export interface ChosenFaults {
  * Every release has open defects that these faults provoke. Those could hide other findings, so these faults
  * form a group that can be run separately.
  */
-const breaksDisks = ({ name }: Family): boolean => ["disk-full", "disk-error", "corrupt-log"].includes(name);
+export const breaksDisks = ({ name }: Family): boolean =>
+  ["disk-full", "disk-error", "corrupt-log"].includes(name);
 
 /** Words that stand for several families. */
 const groups: ReadonlyMap<string, readonly Family[]> = new Map<string, readonly Family[]>([
@@ -45,8 +45,6 @@ export function chooseFaults(list: string): ChosenFaults {
   // A plain "all" includes all of them.
   const ofClients = clientFaults.filter((name) => list === "all" || names.has(name));
   for (const name of ofClients) names.delete(name);
-  if (names.has(failpointFamily.name) && list !== failpointFamily.name)
-    throw new InputError("failpoints cannot be part of a list", "use --faults failpoints alone");
 
   const group = [...groups.keys()].find((name) => names.has(name));
   if (group === undefined)
@@ -114,7 +112,7 @@ export interface ScheduleBounds {
 
 /**
  * Generates schedules within bounds, for fast-check. The families take turns: each comes once in every round,
- * in random order. A family that may come only once is in the first round. A schedule begins with a quiet
+ * in random order. A family that may come only once begins the first round. A schedule begins with a quiet
  * time, and the last fault ends before the duration does.
  */
 export function schedules(
@@ -133,8 +131,12 @@ export function schedules(
   const rounds = exactly(Math.ceil(faultCount / plans.length), arbitraryRound(plans));
   return fc.tuple(timings, rounds).map(([timing, [firstRound = [], ...laterRounds]]) => {
     const laterFaults = laterRounds.flat().filter(({ family }) => !onceOnly.has(family));
+    // Such a fault changes the ensemble for good, and the others should meet that ensemble.
+    const opening = firstRound.toSorted(
+      (a, b) => Number(onceOnly.has(b.family)) - Number(onceOnly.has(a.family)),
+    );
     const fittedTiming = bounds.wholeRound === true ? fitFirstRound(timing, plans.length, bounds) : timing;
-    return placeInTime([...firstRound, ...laterFaults], fittedTiming, bounds.durationMs);
+    return placeInTime([...opening, ...laterFaults], fittedTiming, bounds.durationMs);
   });
 }
 

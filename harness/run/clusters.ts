@@ -1,33 +1,26 @@
 import {
   type Cluster,
   ConnectedCluster,
+  type DrawnSetup,
   EmbeddedCluster,
   type FailpointOptions,
   type RepairRules,
   ServedCluster,
   type ServerVariant,
-  connectEngine,
   createDockerCluster,
-  hasImageOfRelease,
   serverVariants,
   systems,
   packagePath,
   parseSettings,
 } from "../../clusters/index.ts";
-import {
-  type Breakpoint,
-  defaultRelease,
-  defectIdsIn,
-  serverDefect,
-  serverDefects,
-} from "../../model/index.ts";
+import { type Breakpoint, defectIdsIn, serverDefect, serverDefects } from "../../model/index.ts";
+import { effectOfRun } from "../dimensions/choose.ts";
+import { drawActions } from "../dimensions/styles.ts";
 import { findMutant } from "../faults/mutant-files.ts";
 import { readTextFile } from "../input/json-file.ts";
 import { lookUpByName } from "../terminal/named.ts";
 import { askBefore, parseServers, readCredentials } from "./connected.ts";
-import { drawSettings } from "./drawn-settings.ts";
-import { drawActions } from "./failpoints.ts";
-import { type RunSpec, canUpgrade, clusterKindOf, onlyRecords } from "./spec.ts";
+import { type RunSpec, clusterKindOf, hasFailpoints, onlyRecords } from "./spec.ts";
 
 /**
  * Creates an ensemble without starting it. Throws InputError, and OperationError if there is no Docker Engine
@@ -61,7 +54,7 @@ export async function makeCluster(
     return needsPorts ? new ServedCluster({ ...options, port: 0 }) : new EmbeddedCluster(options);
   }
 
-  const drawn = spec.vary ? drawnFor(spec) : undefined;
+  const drawn = spec.dimensions === undefined ? undefined : drawnFor(spec);
   return createDockerCluster({
     drawn,
     breakpoints,
@@ -73,6 +66,7 @@ export async function makeCluster(
     observers,
     image,
     upgradeTo,
+    upgradeFrom: spec.upgradeFrom,
     release: release?.split("+"),
     distribution,
     settings: spec.set,
@@ -100,13 +94,17 @@ function repairRulesOf({ repairs = "none", fixed = "", ownRepair = [] }: RunSpec
   return [...builtIn, ...ownRepair.map((name) => ({ name, rules: readRules(name) }))];
 }
 
-/** Delaying threads finds races with snapshots only if the servers take many snapshots. */
-const snapCountWithDelays = 30;
+/** Failpoints must meet snapshots. Delays find races with them only if the servers take very many. */
+const snapCountOfSearch = { usual: 100, withDelays: 30 };
 
-function drawnFor({ seed, servers, faults }: RunSpec): ReturnType<typeof drawSettings> {
-  const drawn = drawSettings(seed);
-  if (faults !== "failpoints" || !drawActions(seed, servers).includes("delay")) return drawn;
-  return { ...drawn, settings: { ...drawn.settings, snapCount: snapCountWithDelays } };
+function drawnFor(spec: RunSpec): DrawnSetup {
+  const { settings, jvmFlags, deployment } = effectOfRun(spec);
+  if (!hasFailpoints(spec)) return { settings, jvmFlags, deployment };
+  const hasDelays = drawActions(spec.seed, spec.servers).includes("delay");
+  const snapCount = hasDelays
+    ? snapCountOfSearch.withDelays
+    : (settings["snapCount"] ?? snapCountOfSearch.usual);
+  return { settings: { ...settings, snapCount }, jvmFlags, deployment };
 }
 
 /** True for the name of a bug that can be seeded into embedded servers. */
@@ -125,15 +123,4 @@ async function createConnectedCluster(spec: RunSpec, connect: string): Promise<C
     ...logins,
     ...(faultCommand === undefined ? {} : { faultCommand }),
   });
-}
-
-/**
- * Adds an upgrade to the default release. The user has not asked for this upgrade, so it is added only if the
- * image of that release exists and need not be built.
- */
-export async function withReadyUpgrade(spec: RunSpec): Promise<RunSpec> {
-  if (spec.upgradeTo !== undefined || !canUpgrade(spec.release)) return spec;
-  return (await hasImageOfRelease(await connectEngine(), defaultRelease))
-    ? { ...spec, upgradeTo: defaultRelease }
-    : spec;
 }

@@ -4,10 +4,10 @@ import { dockerForTests } from "../../clusters/testing/index.ts";
 import { largeTest } from "../../model/testing/index.ts";
 import { readManifest } from "../../results/index.ts";
 import { startProcess } from "../../results/testing/index.ts";
+import { dimensionsIn, effectOf } from "../dimensions/choose.ts";
 import { installed } from "../testing/index.ts";
 import { passingRun } from "../testing/passing-run.ts";
 import { resultsFolder } from "../testing/results-folder.ts";
-import { drawEnsemble, drawSettings, settingNames, settingsOf } from "./drawn-settings.ts";
 
 const docker = await dockerForTests();
 
@@ -37,20 +37,12 @@ async function causesFound(workload: string, options: readonly string[]): Promis
   return verdicts.flatMap(({ findings = [] }) => findings.map(({ causes }) => causes?.join()));
 }
 
-/** A few seeds that between them draw every setting. */
-function coveringSeeds(): readonly number[] {
-  const candidates = Array.from({ length: 200 }, (_, seed) => seed);
-  const missing = new Set(settingNames);
-  const gain = (seed: number): number => settingsOf(seed).filter((name) => missing.has(name)).length;
-  const seeds: number[] = [];
-  while (missing.size > 0 && seeds.length < settingNames.length) {
-    const best = candidates.reduce((one, other) => (gain(other) > gain(one) ? other : one));
-    for (const name of settingsOf(best)) missing.delete(name);
-    seeds.push(best);
-  }
-  expect(missing).toEqual(new Set());
-  return seeds;
-}
+/** Between them, they have every dimension that is a setting. */
+const settingGroups = [
+  "observer,frequent-snapshots,purge,netty,flow-control,observer-master,few-outstanding,async-sockets",
+  "short-commit-log,compression,local-sessions,small-batches,throttling,small-logs,read-only-mode",
+  "optimized-watches",
+];
 
 describe.skipIf(docker.reason !== undefined)(docker.title("--connect to healthy stock servers"), () => {
   test("finds out that sessions are local, and that ACLs are skipped", async () => {
@@ -63,12 +55,13 @@ describe.skipIf(docker.reason !== undefined)(docker.title("--connect to healthy 
     for (const workload of ["register", "api"]) expect(await pass(workload, options)).toBeUndefined();
   });
 
-  for (const seed of coveringSeeds())
-    largeTest(`raises no false alarm with ${settingsOf(seed).join(", ")}`, async () => {
-      const options = await start({ observers: drawEnsemble(seed).observers, drawn: drawSettings(seed) });
+  for (const group of settingGroups)
+    largeTest(`raises no false alarm with ${group}`, async () => {
+      const drawn = effectOf(dimensionsIn(group), 1);
+      const options = await start({ observers: drawn.options.observers, drawn });
       await pass("register", options);
       // The optimized manager has a true defect, which `api` often meets.
-      if (!settingsOf(seed).includes("watchManagerName")) await pass("api", options);
+      if (group !== "optimized-watches") await pass("api", options);
       else for (const cause of await causesFound("api", options)) expect(cause).toBe("optimized-watches");
     });
 });

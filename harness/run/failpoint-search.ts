@@ -7,16 +7,16 @@ import { wholeRun } from "../analysis/run-coverage.ts";
 import type { FaultContext } from "../clients/run-context.ts";
 import { StrikeCounts } from "../faults/failpoints/counts.ts";
 import { FailpointSearch } from "../faults/failpoints/search.ts";
-import type { StrikeAction } from "../faults/failpoints/strike.ts";
 import type { Striker } from "../faults/failpoints/striker.ts";
 import { type TimedFault, type WrittenSchedule, faultsMax, formatSchedule } from "../faults/schedule.ts";
+import type { PreparedRun } from "./prepare.ts";
 
 /**
- * Strikes failpoints (see `failpoints.ts`) until the run ends. The run's manifest gets the strikes as its
- * schedule, and how many points they have covered.
+ * Strikes failpoints (see `failpoints.ts`) until the run ends. The run's manifest gets the strikes at the end
+ * of its schedule, and how many points they have covered.
  */
 export async function searchFailpoints(
-  actions: readonly StrikeAction[],
+  { searchActions: actions, schedule }: Pick<PreparedRun, "searchActions" | "schedule">,
   context: FaultContext,
   striker: Striker,
   directory: RunDirectory,
@@ -25,7 +25,7 @@ export async function searchFailpoints(
   // a new image each day, but mostly the same sites.
   const build = createHash("sha256").update(JSON.stringify(context.cluster.failpoints?.sites)).digest("hex");
   const counts = new StrikeCounts(join(cacheDirectory(), "failpoints", `${build.slice(0, 16)}.json`));
-  const struck: TimedFault[] = [];
+  const struck = [...schedule.faults];
   const written = (): WrittenSchedule => formatSchedule({ faults: struck, steps: [] });
   /** Returns the strike's position in the schedule. */
   const recordStrike = (fault: TimedFault): number => {

@@ -1,9 +1,10 @@
 import { type FailpointOptions, breakpointAt, isInputOutput } from "../../clusters/index.ts";
 import { Random, placeOf } from "../../model/index.ts";
+import { drawActions } from "../dimensions/styles.ts";
 import type { StrikeAction } from "../faults/failpoints/strike.ts";
 import { failpointFamily } from "../faults/families/failpoints.ts";
 import type { Schedule } from "../faults/schedule.ts";
-import type { RunSpec } from "./spec.ts";
+import { type RunSpec, hasFailpoints } from "./spec.ts";
 
 /*
  * A *failpoint* is a place (*site*) in the servers' code at which we can stop a thread. A *strike* is what we
@@ -23,7 +24,7 @@ const periodMs = { inputOutput: 2000, threads: 10_000, schedule: 1000 };
 /** The failpoints that a run's servers need; undefined if they need none. */
 export function failpointsOf(spec: RunSpec, schedule: Schedule | undefined): FailpointOptions | undefined {
   if (schedule !== undefined) return failpointsOfSchedule(schedule);
-  return spec.faults === failpointFamily.name ? failpointsOfSearch(spec) : undefined;
+  return hasFailpoints(spec) ? failpointsOfSearch(spec) : undefined;
 }
 
 /** Only the sites that the schedule strikes; undefined if it strikes none. */
@@ -54,24 +55,4 @@ const threadShares = { onlyDelays: 1, someDelays: 0.6, noDelays: 0.15 };
 function threadSitesShare(actions: readonly StrikeAction[]): number {
   if (actions.every((action) => action === "delay")) return threadShares.onlyDelays;
   return actions.includes("delay") ? threadShares.someDelays : threadShares.noDelays;
-}
-
-/**
- * A run takes only one of these mixes of actions (swarm testing; Groce et al., ISSTA 2012). Each mix provokes
- * open defects of every release, which would hide what the other mixes find. Delays alone let the clients do
- * the most work.
- */
-const mixes: readonly (readonly StrikeAction[])[] = [
-  ["delay"],
-  ["delay", "reset", "kill"],
-  ["reset", "power-cut"],
-  ["reset", "kill", "io-error", "short-write"],
-];
-
-/**
- * The actions with which a run's search may strike. With fewer than three servers, they spare the disks,
- * because no quorum would have the data that one disk loses.
- */
-export function drawActions(seed: number, servers: number = 3): readonly StrikeAction[] {
-  return servers < 3 ? ["delay", "kill"] : new Random(seed).fork("failpoint actions").pick(mixes);
 }

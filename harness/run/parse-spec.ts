@@ -3,6 +3,7 @@ import { InputError, isRecord, learnSecrets, redactionMark } from "../../model/i
 import type { RunManifest } from "../../results/index.ts";
 import { fields, firstIssue } from "../input/json-file.ts";
 import { flagOf } from "../terminal/command-line.ts";
+import { type GivenSpec, withDrawnOptions } from "./drawn-options.ts";
 import type { DecidingOptions, DerivedDefault, RunOption } from "./option-kinds.ts";
 import { refuseConflicts } from "./spec-conflicts.ts";
 import { type RunOptionName, RunOptionTable, type RunSpec, clusterKindOf } from "./spec.ts";
@@ -10,9 +11,11 @@ import { type RunOptionName, RunOptionTable, type RunSpec, clusterKindOf } from 
 /** A row of the table, whatever its type. */
 export type AnyRunOption = RunOption<unknown, unknown>;
 
+const optionTable = new RunOptionTable();
+
 /** The rows of the table with their names, in its order. */
 export const runOptions: readonly (readonly [name: RunOptionName, option: AnyRunOption])[] = Object.entries(
-  new RunOptionTable(),
+  optionTable,
 ) as [RunOptionName, AnyRunOption][];
 
 const givenSchema = fields(
@@ -29,10 +32,10 @@ const clusterWords: { readonly [kind in Cluster["kind"]]: string } = {
 /**
  * Checks the options of a run, and adds the defaults. Throws InputError for an option that is unknown, has a
  * wrong value, or does not fit the others. `spell` gives an option's name as the user wrote it; by default,
- * as a flag.
+ * as a flag. With `vary`, the seed draws a workload that is undefined.
  */
 export function parseRunSpec(
-  workload: string,
+  workload: string | undefined,
   options: unknown,
   spell: (name: string) => string = flagOf,
 ): RunSpec {
@@ -43,9 +46,11 @@ export function parseRunSpec(
   learnSecrets(parsed.data);
   refuseRedacted(parsed.data);
 
-  const spec: { [name: string]: unknown } = { ...parsed.data, workload };
-  const kind = clusterKindOf(spec);
-  refuseInapplicable(spec, kind, spell);
+  const given: { [name: string]: unknown } = { ...parsed.data, workload };
+  const kind = clusterKindOf(given);
+  refuseInapplicable(given, kind, spell);
+  given["seed"] ??= defaultOf(optionTable.seed, given as DecidingOptions, kind);
+  const spec: { [name: string]: unknown } = { ...withDrawnOptions(given as GivenSpec) };
   // The order of the table matters: a derived default sees only the defaults of the rows above it.
   for (const [name, option] of runOptions) spec[name] ??= defaultOf(option, spec as DecidingOptions, kind);
   refuseConflicts(spec as RunSpec, spell);

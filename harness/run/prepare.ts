@@ -1,10 +1,10 @@
 import type { Trace } from "../../checkers/models/exploration/index.ts";
 import type { Cluster } from "../../clusters/cluster.ts";
 import { prepareProgramImage } from "../../clusters/index.ts";
-import { InputError, Random } from "../../model/index.ts";
+import { InputError, plural } from "../../model/index.ts";
 import type { MachineLimit, RunManifest } from "../../results/index.ts";
 import { drawTargetedPace } from "../faults/targeted-schedule.ts";
-import { chooseFaults } from "../faults/choose-faults.ts";
+import type { ChosenFaults } from "../faults/choose-faults.ts";
 import { drawClientFaults } from "../faults/client-faults.ts";
 import type { StrikeAction } from "../faults/failpoints/strike.ts";
 import { type Schedule, scriptedClientsIn } from "../faults/schedule.ts";
@@ -14,11 +14,18 @@ import { type Progress, duration } from "../terminal/progress.ts";
 import { loadWorkload } from "../workloads/index.ts";
 import type { PreparedWorkload } from "../workloads/prepare.ts";
 import type { Workload } from "../workloads/workload.ts";
-import { makeCluster, withReadyUpgrade } from "./clusters.ts";
+import { makeCluster } from "./clusters.ts";
 import { failpointsOf } from "./failpoints.ts";
+import { fitToRelease } from "./fit-to-release.ts";
 import { requireMemory } from "./memory.ts";
 import { prepareClients } from "./prepare-clients.ts";
-import { type LeaveOut, type ServerFaults, drawServerFaults, prepareSchedule } from "./server-faults.ts";
+import {
+  type LeaveOut,
+  type ServerFaults,
+  drawServerFaults,
+  faultsOfRun,
+  prepareSchedule,
+} from "./server-faults.ts";
 import { type RunSpec, hasPrograms } from "./spec.ts";
 
 /** A run that can begin. Its cluster exists, but has not started. */
@@ -48,9 +55,6 @@ export interface Overrides {
   readonly workload?: Workload;
 }
 
-/** The share of runs with all faults that upgrade their servers. The others test their release to the end. */
-const upgradeShare = 0.25;
-
 /**
  * Longer than a schedule with steps takes: the end of a session would be a transaction that the schedule does
  * not have.
@@ -78,23 +82,25 @@ export async function prepareRun(
 ): Promise<PreparedRun> {
   const workload = overrides.workload ?? (await loadWorkload(requested.workload));
   const fixedSchedule = overrides.schedule ?? requested.schedule;
-  const spec = await completeSpec(requested, workload, fixedSchedule);
-  const hasProgramSteps = programCopiesIn(fixedSchedule) > 0;
-  const clients = prepareClients(spec, workload, { isDirected: hasProgramSteps, note: progress.note });
-  if (hasProgramSteps || spec.faults === "systematic") requireScenarios(spec, workload);
-  requireMemory(spec, fixedSchedule);
-  const choice = chooseFaults(spec.faults);
-
-  if (spec.programImage !== undefined) await prepareProgramImage(spec.programImage, progress.note);
-  const breakpoints = fixedSchedule?.steps.flatMap((step) => (step.do === "break" ? [step.breakpoint] : []));
-  const cluster = await makeCluster(spec, progress.note, breakpoints, failpointsOf(spec, fixedSchedule));
-  progress.note(`seed ${spec.seed}`);
-
   const machineLimits: MachineLimit[] = [];
   const leaveOut: LeaveOut = (name, { reason, isMachineLimit }) => {
     progress.note(`without ${name}: ${reason}`);
     if (isMachineLimit === true) machineLimits.push({ name, reason });
   };
+  const completed = completeSpec(requested, workload, fixedSchedule);
+  const spec = await fitToRelease(completed, fixedSchedule, leaveOut, progress.note);
+  const hasProgramSteps = programCopiesIn(fixedSchedule) > 0;
+  const clients = prepareClients(spec, workload, { isDirected: hasProgramSteps, note: progress.note });
+  if (hasProgramSteps || spec.faults === "systematic") requireScenarios(spec, workload);
+  requireMemory(spec, fixedSchedule);
+  const choice = faultsOfRun(spec);
+
+  if (spec.programImage !== undefined) await prepareProgramImage(spec.programImage, progress.note);
+  const breakpoints = fixedSchedule?.steps.flatMap((step) => (step.do === "break" ? [step.breakpoint] : []));
+  const cluster = await makeCluster(spec, progress.note, breakpoints, failpointsOf(spec, fixedSchedule));
+  progress.note(`seed ${spec.seed}`);
+  if (spec.dimensions !== undefined) progress.note(describeDrawn(spec));
+
   try {
     const serverFaults = await (fixedSchedule === undefined
       ? drawServerFaults(cluster, spec, leaveOut)
@@ -111,13 +117,13 @@ export async function prepareRun(
   }
 }
 
+function describeDrawn({ workload, faults, clients, dimensions }: RunSpec): string {
+  return `${workload} with ${plural(clients, "client")}; faults: ${faults}; dimensions: ${dimensions}`;
+}
+
 /** Adapts the options to a fixed schedule. Without one, adds those that the seed decides. */
-async function completeSpec(
-  requested: RunSpec,
-  workload: Workload,
-  fixedSchedule: Schedule | undefined,
-): Promise<RunSpec> {
-  if (fixedSchedule === undefined) return withDrawnOptions(requested, workload);
+function completeSpec(requested: RunSpec, workload: Workload, fixedSchedule: Schedule | undefined): RunSpec {
+  if (fixedSchedule === undefined) return withTargetedKeys(requested, workload);
 
   const spec = withScriptedClients(requested, fixedSchedule);
   return {
@@ -133,19 +139,10 @@ function programCopiesIn(schedule: Schedule | undefined): number {
   return copiesIn(schedule?.steps.filter((step) => step.do === "program") ?? []);
 }
 
-/** Adds the options that the seed decides: the number of keys, and whether the servers are upgraded. */
-async function withDrawnOptions(requested: RunSpec, workload: Workload): Promise<RunSpec> {
-  const spec = withTargetedKeys(requested, workload);
-  const drawsUpgrade =
-    ["all", "all-but-disk"].includes(spec.faults) &&
-    new Random(spec.seed).fork("upgrade").chance(upgradeShare);
-  return drawsUpgrade ? withReadyUpgrade(spec) : spec;
-}
-
 /** Draws the faults of a program's copies, adds them to the schedule, and says which must take effect. */
 function withClientFaults(
   { families, schedule, searchActions }: ServerFaults,
-  { clientFaults, isOpen }: ReturnType<typeof chooseFaults>,
+  { clientFaults, isOpen }: ChosenFaults,
   spec: RunSpec,
 ): Pick<PreparedRun, "schedule" | "searchActions" | "requestedFaults"> {
   // `lose-reply` is never required, because a program may never send a write. For other systems it is not
@@ -154,12 +151,12 @@ function withClientFaults(
   const drawnFaults = drawClientFaults(spec.system === undefined ? clientFaults : required, spec);
   const faults = [...schedule.faults, ...drawnFaults].toSorted((a, b) => a.startMs - b.startMs);
   const names = [...families.map(({ name }) => name), ...required];
-  return {
-    schedule: { ...schedule, faults },
-    searchActions,
-    // For a group such as "all", one fault that takes effect is enough. Named faults must each take effect.
-    requestedFaults: isOpen && families.length > 0 ? "any" : names,
-  };
+  // For a group such as "all", one fault that takes effect is enough. Named faults must each take effect.
+  // So must an upgrade to the build under test, because the run would otherwise test only another release.
+  const upgrades = families.filter(({ needs }) => needs === "upgrade").map(({ name }) => name);
+  const ofGroup = spec.upgradeFrom === undefined ? "any" : upgrades;
+  const requestedFaults = isOpen && families.length > 0 ? ofGroup : names;
+  return { schedule: { ...schedule, faults }, searchActions, requestedFaults };
 }
 
 /** Throws InputError unless the run can play scenarios, which say when each copy joins and leaves. */

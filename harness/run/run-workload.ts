@@ -4,6 +4,7 @@ import { monitor } from "../clients/monitor.ts";
 import { RunContext, type FaultContext } from "../clients/run-context.ts";
 import { writeSteadily } from "../clients/steady-writes.ts";
 import { makeWorker } from "../clients/worker.ts";
+import { effectOfRun } from "../dimensions/choose.ts";
 import type { StrikeCounts } from "../faults/failpoints/counts.ts";
 import { FaultRunner } from "../faults/fault-runner.ts";
 import { SeenMessages } from "../faults/seen-messages.ts";
@@ -72,12 +73,11 @@ export async function runWorkload(
       faults.run(),
       // A run with a search has servers with failpoints, and so it has a striker.
       searchActions.length > 0
-        ? searchFailpoints(searchActions, faultContext, faults.striker!, directory)
+        ? searchFailpoints(request, faultContext, faults.striker!, directory)
         : undefined,
     ]);
     const isSteady = needsSteadyWrites(request, context);
-    const background = isSteady ? [writeSteadily(context)] : [];
-    if (isSteady && spec.vary) background.push(monitor(context));
+    const background = isSteady ? startBackground(request, context) : [];
 
     const failure = firstFailure([...workers, ...background, faulting]);
     const endNs = runsUntilStopped(spec) ? Infinity : startNs + spec.time * 1e6;
@@ -95,6 +95,12 @@ export async function runWorkload(
   } finally {
     clearInterval(progressTimer);
   }
+}
+
+/** The clients that work beside those of the workload. */
+function startBackground({ spec }: PreparedRun, context: RunContext): readonly Promise<void>[] {
+  const loads = effectOfRun(spec).loads.flatMap((load) => load.work?.(context) ?? []);
+  return [writeSteadily(context), ...(spec.vary ? [monitor(context)] : []), ...loads];
 }
 
 /** A trace ends with its last step, whatever the time limit is. */

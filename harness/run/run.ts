@@ -17,6 +17,7 @@ import { saveWatchLists } from "../clients/monitor.ts";
 import { RunContext } from "../clients/run-context.ts";
 import { ScriptedOperations } from "../clients/scripted-operations.ts";
 import { Session } from "../clients/session.ts";
+import { effectOfRun } from "../dimensions/choose.ts";
 import type { StrikeCounts } from "../faults/failpoints/counts.ts";
 import { repairsOf } from "../faults/fault-injector.ts";
 import { needsMessages, formatSchedule, scriptedClientsIn } from "../faults/schedule.ts";
@@ -38,7 +39,7 @@ import { recover, recoveryMs } from "./recovery.ts";
 import { restoreCollected } from "./restore.ts";
 import { runWorkload } from "./run-workload.ts";
 import { wordsOfRun } from "./spec-flags.ts";
-import { type RunSpec, onlyRecords, runsUntilStopped } from "./spec.ts";
+import { type RunSpec, hasFailpoints, onlyRecords, runsUntilStopped } from "./spec.ts";
 
 export interface RunResult {
   readonly directory: string;
@@ -155,7 +156,7 @@ function repeatingCommand(spec: RunSpec, { path, manifest: { origin } }: RunDire
   const replay = `zabcheck replay ${shellQuote(path)}${spec.repairs === undefined ? "" : ` --repairs ${spec.repairs}`}`;
   // What a search for failpoints strikes depends on earlier runs and on timing, so its seed does not repeat
   // it.
-  if (origin?.kind === "trace" || spec.faults === "failpoints") return replay;
+  if (origin?.kind === "trace" || hasFailpoints(spec)) return replay;
   const hasNamedWorkload =
     workloadNames.includes(spec.workload) || isModule(spec.workload) || spec.workload === "app";
   if (!hasNamedWorkload) return null;
@@ -273,6 +274,7 @@ async function setUp(request: PreparedRun, context: RunContext): Promise<void> {
     untilNs: context.cluster.clock.now() + recoveryMs * 1e6,
   });
   await request.clients.setup(session);
+  for (const load of effectOfRun(request.spec).loads) await load.setup?.(session);
   await session.close();
 }
 

@@ -2,7 +2,9 @@
 import type { Cluster, Support } from "../../clusters/cluster.ts";
 import { ServedCluster } from "../../clusters/index.ts";
 import { InputError } from "../../model/index.ts";
-import { chooseFaults, drawSchedule, tryFamilies } from "../faults/choose-faults.ts";
+import { effectOfRun } from "../dimensions/choose.ts";
+import { drawActions } from "../dimensions/styles.ts";
+import { type ChosenFaults, chooseFaults, drawSchedule, tryFamilies } from "../faults/choose-faults.ts";
 import { type StrikeAction, parseStrike } from "../faults/failpoints/strike.ts";
 import { failpointFamily } from "../faults/families/failpoints.ts";
 import { type Family, kindsOf } from "../faults/families/fault-family.ts";
@@ -11,7 +13,6 @@ import { type Schedule, kindsOfFaults } from "../faults/schedule.ts";
 import { formatStep } from "../faults/step-text.ts";
 import { type ScheduleStep, needsInterposer } from "../faults/step.ts";
 import { drawTargetedSchedule } from "../faults/targeted-schedule.ts";
-import { drawActions } from "./failpoints.ts";
 import type { RunSpec } from "./spec.ts";
 
 /** The faults of a run that hit its servers. */
@@ -30,13 +31,19 @@ const refuse: LeaveOut = (name, { reason }) => {
   throw new InputError(`the fault ${name} cannot be injected: ${reason}`, "leave it out of --faults");
 };
 
+/** With `--vary`, the seed may have drawn a fault that does not work here, so every choice is open. */
+export function faultsOfRun({ faults, vary }: RunSpec): ChosenFaults {
+  const choice = chooseFaults(faults);
+  return vary && choice.families.length > 0 ? { ...choice, isOpen: true } : choice;
+}
+
 /** Draws a schedule from the seed. Throws InputError if a fault that was chosen by name is not supported. */
 export async function drawServerFaults(
   cluster: Cluster,
   spec: RunSpec,
   leaveOut: LeaveOut,
 ): Promise<ServerFaults> {
-  const { families, isOpen } = chooseFaults(spec.faults);
+  const { families, isOpen } = faultsOfRun(spec);
   // A group such as "all" is open: it may lose the families that do not work here. A named family must work,
   // and must get its turn (`wholeRound`).
   const usableFamilies = await prepareFaults(cluster, families, isOpen ? leaveOut : refuse);
@@ -50,12 +57,13 @@ export async function drawServerFaults(
     durationMs: spec.time,
     servers: cluster.voters.length,
     observers: cluster.servers.length - cluster.voters.length,
-    wholeRound: !isOpen,
-    ...paceOf(cluster),
+    wholeRound: !chooseFaults(spec.faults).isOpen,
+    ...paceOf(cluster, isSearch ? paceBesideSearch : effectOfRun(spec).pace),
   };
   const draw = spec.faults === "targeted" ? drawTargetedSchedule : drawSchedule;
-  // A search begins with an empty schedule, and chooses its strikes while the servers run.
-  return { families, searchActions, schedule: draw(spec.seed, isSearch ? [] : usableFamilies, bounds) };
+  // A search chooses its strikes while the servers run.
+  const timedFamilies = usableFamilies.filter((family) => family !== failpointFamily);
+  return { families, searchActions, schedule: draw(spec.seed, timedFamilies, bounds) };
 }
 
 /** Throws InputError unless the cluster supports every fault and step of the schedule. */
@@ -84,8 +92,14 @@ const pace = {
 /** The servers for which `pace` was chosen give up on each other after this time. */
 const usualDetectionMs = 2000;
 
+/** A search strikes a healthy ensemble, so other faults must leave it time. */
+const paceBesideSearch = { hold: 1, gap: 3 };
+
 /** Slower servers need longer faults to notice them, and longer to recover. */
-function paceOf({ kind, timing }: Cluster): {
+function paceOf(
+  { kind, timing }: Cluster,
+  { hold, gap }: typeof paceBesideSearch,
+): {
   readonly [part in "holdMs" | "gapMs"]: readonly [number, number];
 } {
   const factor = Math.max(1, (timing?.detectionMs ?? 0) / usualDetectionMs);
@@ -94,7 +108,10 @@ function paceOf({ kind, timing }: Cluster): {
     Math.round(max * by),
   ];
   // An election and a synchronization take no longer with a longer tick, so the gaps grow less.
-  return { holdMs: scaled(pace[kind].holdMs, factor), gapMs: scaled(pace[kind].gapMs, Math.sqrt(factor)) };
+  return {
+    holdMs: scaled(pace[kind].holdMs, hold * factor),
+    gapMs: scaled(pace[kind].gapMs, gap * Math.sqrt(factor)),
+  };
 }
 
 /** Throws InputError if a step cannot be taken here. */

@@ -1,6 +1,6 @@
 import { InputError } from "../../model/index.ts";
 import { chooseFaults } from "../faults/choose-faults.ts";
-import { type RunSpec, hasPrograms } from "./spec.ts";
+import { type RunSpec, hasFailpoints, hasPrograms } from "./spec.ts";
 
 /** An option's name as the user wrote it: as a flag, or as a key of a plan. */
 type Spell = (name: string) => string;
@@ -30,6 +30,8 @@ function refuseSeveralBuilds(spec: RunSpec, spell: Spell): void {
     (name) => spec[name] !== undefined,
   );
   if (build !== undefined && otherBuild !== undefined) throw exclusionError(build, otherBuild, spell);
+  if (spec.upgradeFrom !== undefined && spec.upgradeTo !== undefined)
+    throw exclusionError("upgradeFrom", "upgradeTo", spell);
 }
 
 /** A path fixes the clients, the faults and the ensemble, and its model has no repairs. */
@@ -42,6 +44,7 @@ function refusePathConflicts(spec: RunSpec, spell: Spell): void {
     servers: 3,
     observers: 0,
     vary: false,
+    dimensions: "none",
     schedule: null,
     program: null,
   };
@@ -80,7 +83,7 @@ function refuseFaultConflicts(
 ): void {
   // "failpoints" may stand beside a schedule. That replays a search: the schedule has its strikes, and the
   // option makes the run draw the same settings for the servers.
-  const drawsFaults = families.length > 0 && spec.faults !== "failpoints";
+  const drawsFaults = families.length > 0 && !hasFailpoints(spec);
   if (spec.schedule !== undefined && drawsFaults) throw exclusionError("schedule", "faults", spell);
 
   // An open choice, such as "all", leaves out the faults that do not fit.

@@ -18,9 +18,7 @@ export function flagsOfRun(spec: RunSpec, only?: readonly RunOptionName[]): read
     // Switches and observers are left out while they have their default.
     const isSwitch = placeholder === undefined;
     if (isSwitch && value === defaultValue) return [];
-    // With --vary, the default is drawn, so even 0 observers must be spelled out.
-    const hasNoObservers = name === "observers" && value === 0;
-    if (hasNoObservers && !spec.vary) return [];
+    if (name === "observers" && value === 0) return [];
 
     // A list that stands for a file is one argument.
     if (placeholder === "file" && Array.isArray(value)) return [flag, JSON.stringify(value)];

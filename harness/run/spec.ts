@@ -1,17 +1,17 @@
 import { randomBytes } from "node:crypto";
 import { z } from "zod";
 import type { Cluster } from "../../clusters/cluster.ts";
-import { compareReleases, defaultRelease, previousRelease, serverDefectNamed } from "../../model/index.ts";
+import { type FaultKind, defaultRelease, previousRelease, serverDefectNamed } from "../../model/index.ts";
 import { drawTargetedPace } from "../faults/targeted-schedule.ts";
 import { chooseFaults } from "../faults/choose-faults.ts";
+import { failpointFamily } from "../faults/families/failpoints.ts";
+import { kindsOf } from "../faults/families/fault-family.ts";
 import { type Schedule, type WrittenSchedule, formatSchedule, kindsOfFaults } from "../faults/schedule.ts";
 import { type WrittenLogPattern, readLogPatterns } from "../analysis/log-patterns.ts";
 import { durationMsMax, formatDuration } from "../terminal/command-line.ts";
-import { drawEnsemble } from "./drawn-settings.ts";
 import { readConfiguration, readSchedule } from "./option-files.ts";
 import {
   type Assignments,
-  type DecidingOptions,
   type RunOption,
   assignments,
   listOrFile,
@@ -29,6 +29,8 @@ const zookeeperInDocker = ["docker"] as const;
 const startedClusters = ["embedded", "docker", "system"] as const;
 const connectedClusters = ["connected"] as const;
 
+const oneRelease = z.string().regex(/^[\w.-]+$/, "expected one release");
+
 /**
  * Every option of a run, with its default. The flags of `zabcheck run`, the keys of a plan, the options of
  * the library's `run`, the manifest and the command that repeats a run all derive from this table. To add an
@@ -39,7 +41,7 @@ const connectedClusters = ["connected"] as const;
  * options has `derive`, which computes it, and `described`, which the help shows.
  *
  * The order of the rows matters, because `derive` sees only the defaults of the rows above it. For example,
- * `time` must come after `faults`, and `servers` after `seed` and `vary`.
+ * `time` must come after `faults`. What `vary` and `dimensions` draw counts as given.
  *
  * It is a class only because that lets each row declare its own type.
  */
@@ -201,10 +203,17 @@ export class RunOptionTable {
   readonly vary: RunOption<boolean> = {
     ...onOrOff,
     group: "Servers",
-    help: "let the seed also draw the size of the ensemble and its settings, such as snapCount or Netty",
+    help: "let the seed draw what you leave out: the workload, the faults and the dimensions",
     isHarmless: true,
     clusters: zookeeperInDocker,
     default: false,
+  };
+  readonly dimensions: RunOption<string | undefined> = {
+    ...text("list"),
+    group: "Servers",
+    help: "such as netty,observer,upgrade, or none (docs/reference/dimensions.md)",
+    isHarmless: true,
+    clusters: zookeeperInDocker,
   };
   readonly servers: RunOption<number | undefined> = {
     ...wholeNumber(1, 9),
@@ -212,7 +221,7 @@ export class RunOptionTable {
     help: "number of voting servers",
     isHarmless: true,
     clusters: startedClusters,
-    default: { described: "3", derive: ({ vary, seed }) => (vary === true ? drawEnsemble(seed).servers : 3) },
+    default: { described: "3", derive: () => 3 },
   };
   readonly observers: RunOption<number | undefined> = {
     ...wholeNumber(0, 9),
@@ -220,11 +229,7 @@ export class RunOptionTable {
     help: "number of observers",
     isHarmless: true,
     clusters: ["embedded", "docker"],
-    default: {
-      described: "0",
-      derive: ({ vary, seed, servers }) =>
-        vary === true && servers !== 1 ? drawEnsemble(seed).observers : 0,
-    },
+    default: { described: "0", derive: () => 0 },
   };
   readonly firstId: RunOption<number | undefined> = {
     // With TTL znodes, ZooKeeper allows ids up to 254. That leaves room for 9 voters and 9 observers.
@@ -249,25 +254,27 @@ export class RunOptionTable {
     isHarmless: true,
     clusters: zookeeperInDocker,
     default: {
-      described: `${defaultRelease}; ${previousRelease} before an upgrade`,
-      derive(spec) {
-        if ((spec["image"] ?? spec["distribution"]) !== undefined) return undefined;
+      described: defaultRelease,
+      derive({ image, distribution, upgradeTo }) {
+        if ((image ?? distribution) !== undefined) return undefined;
         // An upgrade to the default release needs an older one to start from.
-        const target = spec["upgradeTo"] ?? defaultRelease;
-        return asksForUpgrade(spec) && target === defaultRelease ? previousRelease : defaultRelease;
+        return upgradeTo === defaultRelease ? previousRelease : defaultRelease;
       },
     },
   };
-  readonly upgradeTo: RunOption<string | undefined> = {
-    ...text("version", z.string().regex(/^[\w.-]+$/, "expected one release")),
+  readonly upgradeFrom: RunOption<string | undefined> = {
+    ...text("version", oneRelease),
     group: "Servers",
-    help: "the release that the fault 'upgrade' installs",
+    help: "with the fault upgrade, the servers start on this release (default: the one before theirs)",
     isHarmless: true,
     clusters: zookeeperInDocker,
-    default: {
-      described: defaultRelease,
-      derive: (spec) => (asksForUpgrade(spec) && canUpgrade(spec["release"]) ? defaultRelease : undefined),
-    },
+  };
+  readonly upgradeTo: RunOption<string | undefined> = {
+    ...text("version", oneRelease),
+    group: "Servers",
+    help: "with the fault upgrade, the servers start as they are, and move to this release",
+    isHarmless: true,
+    clusters: zookeeperInDocker,
   };
   readonly image: RunOption<string | undefined> = {
     ...text("name"),
@@ -447,23 +454,14 @@ export function hasPrograms({ program, system }: RunSpec): boolean {
   return (program ?? system) !== undefined;
 }
 
-/**
- * True if a server runs a release before the default one. The release in an image is only known when it runs.
- */
-export function canUpgrade(release: unknown): boolean {
-  return (
-    typeof release === "string" &&
-    release.split("+").some((each) => compareReleases(each, defaultRelease) < 0)
-  );
+/** The kinds of faults that a run may have. */
+export function kindsOfRun({ faults, schedule }: Pick<RunSpec, "faults" | "schedule">): readonly FaultKind[] {
+  return schedule === undefined ? chooseFaults(faults).families.flatMap(kindsOf) : kindsOfFaults(schedule);
 }
 
-/**
- * True if the faults or the schedule name an upgrade. An open choice, such as "all", does not ask for one.
- */
-function asksForUpgrade({ faults, schedule }: DecidingOptions): boolean {
-  const { families, isOpen } = chooseFaults(faults);
-  const kinds = schedule === undefined ? [] : kindsOfFaults(schedule);
-  return (!isOpen && families.some(({ needs }) => needs === "upgrade")) || kinds.includes("upgrade");
+/** True if the run searches for failpoints, or repeats such a search by its schedule. */
+export function hasFailpoints({ faults }: { readonly faults: string }): boolean {
+  return faults.split(",").includes(failpointFamily.name);
 }
 
 function namesDefects(list: string): boolean {

@@ -8,9 +8,9 @@ import { ddmin, smallestFailing } from "./minimize.ts";
 const stepMs = 500;
 
 /**
- * Looks for a smaller candidate that fails. Trials are expensive, so it first finds the necessary faults by
- * delta debugging. Then it uses binary search for the start of each fault, the duration of the run and of
- * each fault, and the number of clients.
+ * Looks for a smaller candidate that fails. Trials are expensive, so it first finds the necessary dimensions
+ * and faults by delta debugging. Then it uses binary search for the start of each fault, the duration of the
+ * run and of each fault, and the number of clients.
  */
 export async function shrinkByDeltaDebugging(
   failing: Candidate,
@@ -18,6 +18,7 @@ export async function shrinkByDeltaDebugging(
   isOver: () => boolean,
 ): Promise<Candidate> {
   const shrinker = new Shrinker(failing, fails, isOver);
+  await shrinker.removeDimensions();
   await shrinker.removeFaultsAndSteps();
   await shrinker.startFaultsSooner();
   await shrinker.shortenRun();
@@ -36,6 +37,16 @@ class Shrinker {
     this.smallest = failing;
     this.#fails = fails;
     this.#isOver = isOver;
+  }
+
+  /** A dimension that has added faults takes them with it. */
+  async removeDimensions(): Promise<void> {
+    const { dimensions: all = [], faults } = this.smallest;
+    const keepOnly = (dimensions: readonly string[]): Promise<boolean> => {
+      const isRemoved = (name: string): boolean => all.includes(name) && !dimensions.includes(name);
+      return this.#tryChange({ dimensions, faults: faults.filter(({ family }) => !isRemoved(family)) });
+    };
+    await ddmin(all, keepOnly, this.#isOver);
   }
 
   async removeFaultsAndSteps(): Promise<void> {
@@ -104,16 +115,10 @@ class Shrinker {
 /**
  * Starts the fault at this position and all later ones earlier, and ends the run earlier by the same time.
  */
-function sooner(
-  { durationMs, clients, faults, steps }: Candidate,
-  position: number,
-  startMs: number,
-): Candidate {
+function sooner({ durationMs, faults }: Candidate, position: number, startMs: number): Partial<Candidate> {
   const byMs = faults[position]!.startMs - startMs;
   return {
     durationMs: durationMs - byMs,
-    clients,
-    steps,
     faults: faults.map((fault, i) => (i < position ? fault : { ...fault, startMs: fault.startMs - byMs })),
   };
 }

@@ -3,6 +3,7 @@ import { join, resolve } from "node:path";
 import { incidentsOf } from "../../checkers/index.ts";
 import { OperationError } from "../../model/index.ts";
 import { RunDirectory, type RunManifest, unwritable } from "../../results/index.ts";
+import { withOnlyDimensions } from "../run/drawn-options.ts";
 import { prepareRun } from "../run/prepare.ts";
 import { performRun } from "../run/run.ts";
 import type { RunSpec } from "../run/spec.ts";
@@ -104,9 +105,10 @@ export class Trials {
   async #run(candidate: Candidate): Promise<string | undefined> {
     const { originalSpec, over, original, incident, log } = this.#options;
     this.#runs++;
-    const { durationMs: time, clients, faults, steps } = candidate;
+    const { durationMs: time, clients, faults, steps, dimensions = [] } = candidate;
+    const spec = withOnlyDimensions(originalSpec, dimensions);
     try {
-      const prepared = await prepareRun({ ...originalSpec, time, clients }, noProgress, {
+      const prepared = await prepareRun({ ...spec, time, clients }, noProgress, {
         schedule: { faults, steps },
       });
       const origin = { kind: "shrink", of: original } as const;

@@ -197,7 +197,7 @@ export interface NightlyCoverage {
   readonly failpoints?: readonly { readonly where: string; readonly struck: number; readonly seen: number }[];
   /** Rare things that real servers have logged. */
   readonly milestones?: readonly string[];
-  /** For each run in which a server restarted: its drawn settings. */
+  /** For each run in which a server restarted: its dimensions. */
   readonly restartedWith?: readonly (readonly string[])[];
   /** Workloads and faults that the plan does not contain. */
   readonly unplanned: readonly string[];
@@ -361,7 +361,7 @@ export const nightlySummarySchema: z.ZodType<NightlySummary> = z.object({
     restartedWith: z
       .array(z.array(z.string()))
       .exactOptional()
-      .describe("the drawn settings of runs with a restart"),
+      .describe("the dimensions of runs with a restart"),
     unplanned: z.array(z.string()),
   }),
   triage: z

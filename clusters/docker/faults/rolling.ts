@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import type { ServerName } from "../../../model/server-names.ts";
 import type { DockerServer } from "../docker-server.ts";
 import { type FaultEntry, hits } from "./effect.ts";
@@ -12,13 +13,16 @@ export const rollingRestart: FaultEntry = {
   },
 };
 
+/** How long clients write to the upgraded servers before a rollback. */
+const upgradedMs = 3000;
+
 /** A rolling upgrade to the other release. Undoing the fault does not restore the old release. */
 export const upgrade: FaultEntry = {
   how: "containers from another image on the same volumes",
   mechanisms: [],
   whyUnsupported({ upgradeImage, releases }) {
     if (upgradeImage === undefined) {
-      return "there is no release to upgrade to: give --upgrade-to, such as 3.9.5";
+      return "the servers have only one release: name the fault, or give --upgrade-from";
     }
     const old = releases.find((release) => release?.startsWith("3.4.") === true);
     if (old === undefined) return undefined;
@@ -40,6 +44,10 @@ export const upgrade: FaultEntry = {
       for (const server of outdated) await replaceImage(ensemble.member(server));
       return;
     }
-    await rollingRestarts(outdated, ensemble, () => ensemble.inForce().includes(fault), replaceImage);
+    const isWanted = (): boolean => ensemble.inForce().includes(fault);
+    await rollingRestarts(outdated, ensemble, isWanted, replaceImage);
+    if (!("andBack" in fault)) return;
+    await sleep(upgradedMs);
+    await rollingRestarts(outdated, ensemble, isWanted, (member) => member.replaceServer(member.plan.image));
   },
 };

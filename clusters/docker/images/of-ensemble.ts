@@ -2,6 +2,8 @@ import type { ProgressListener } from "../../host-tools/tool.ts";
 import type { Engine } from "../engine.ts";
 import type { DockerClusterOptions } from "../options.ts";
 import { imageOfDistribution } from "./distribution.ts";
+import { findImage } from "./local-images.ts";
+import { releaseLabel, releaseOfTag } from "./names.ts";
 import { requireImage } from "./pull.ts";
 import { imageOfRelease } from "./server-image.ts";
 import { imageOfSystem } from "./system-image.ts";
@@ -11,7 +13,7 @@ import { stageImage } from "./tools-image.ts";
 export interface Images {
   /** One for each server, in order. */
   readonly servers: readonly string[];
-  /** The ids of those images, each once. */
+  /** The ids of those images and of the build under test, each once. */
   readonly ids: readonly string[];
   readonly upgrade: string | undefined;
   readonly tools: string;
@@ -26,20 +28,45 @@ export async function imagesOf(
   progress: ProgressListener,
 ): Promise<Images> {
   const count = options.servers + (options.observers ?? 0);
-  const chosen = await serverImages(engine, options, progress);
-  const servers = Array.from({ length: count }, (_, i) => chosen[i % chosen.length]!);
-  const distinct = [...new Set(servers)];
-  for (const image of distinct) await requireImage(engine, image, progress);
-  const upgrade =
-    options.upgradeTo === undefined ? undefined : await imageOfRelease(engine, options.upgradeTo, progress);
+  const { upgradeFrom, upgradeTo } = options;
+  const tested = await serverImages(engine, options, progress);
+  for (const image of new Set(tested)) await requireImage(engine, image, progress);
+  const first = upgradeFrom === undefined ? tested : [await imageOfRelease(engine, upgradeFrom, progress)];
+  const servers = Array.from({ length: count }, (_, i) => first[i % first.length]!);
+  const otherRelease =
+    upgradeTo === undefined ? undefined : await imageOfRelease(engine, upgradeTo, progress);
+  const upgrade = upgradeFrom === undefined ? otherRelease : tested[0];
+  const distinct = [...new Set([...servers, ...tested])];
   const ids = await Promise.all(distinct.map(async (image) => (await engine.getImage(image).inspect()).Id));
   return { servers, ids, upgrade, tools: await stageImage(engine, "tools", progress) };
 }
 
+/**
+ * The releases of the servers that the options name, as far as their images say. It builds the image of a
+ * distribution. Throws like `imagesOf`.
+ */
+export async function releasesOf(
+  engine: Engine,
+  build: BuildOptions,
+  progress: ProgressListener,
+): Promise<readonly string[]> {
+  if (build.release !== undefined) return [build.release].flat();
+  const images = await serverImages(engine, build, progress);
+  const releases = await Promise.all(images.map((image) => releaseOfImage(engine, image)));
+  return releases.filter((release) => release !== undefined);
+}
+
+/** The release in an image's label or name; undefined if neither has one. */
+export async function releaseOfImage(engine: Engine, image: string): Promise<string | undefined> {
+  return (await findImage(engine, image))?.labels[releaseLabel] ?? releaseOfTag(image);
+}
+
+type BuildOptions = Pick<DockerClusterOptions, "system" | "distribution" | "image" | "release">;
+
 /** The images that the options name. The servers get them in turn. */
 async function serverImages(
   engine: Engine,
-  { system, distribution, image, release = [] }: DockerClusterOptions,
+  { system, distribution, image, release = [] }: BuildOptions,
   progress: ProgressListener,
 ): Promise<readonly string[]> {
   if (system !== undefined) return [await imageOfSystem(engine, system, progress)];

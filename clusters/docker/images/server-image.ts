@@ -68,11 +68,6 @@ async function removeNameless(engine: Engine, id: string): Promise<void> {
   }
 }
 
-/** True if there is an image of a release, official or built here. */
-export async function hasImageOfRelease(engine: Engine, release: string): Promise<boolean> {
-  return (await localImageOf(engine, requireRelease(release))) !== undefined;
-}
-
 function localImageOf(engine: Engine, release: string): Promise<string | undefined> {
   return firstLocal(engine, [officialImageTag(release), ownImageTag(release)]);
 }

@@ -1,15 +1,13 @@
 import type { Command } from "commander";
 import { defaultRelease, previousRelease, InputError } from "../../../model/index.ts";
 import { findRun } from "../../../results/index.ts";
-import { chooseFaults } from "../../faults/choose-faults.ts";
-import { kindsOf } from "../../faults/families/fault-family.ts";
-import { formatSchedule, kindsOfFaults } from "../../faults/schedule.ts";
+import { formatSchedule } from "../../faults/schedule.ts";
 import { runOutputOf } from "../../run/library.ts";
 import { heapBytesMax } from "../../run/memory.ts";
 import { parseRunSpec } from "../../run/parse-spec.ts";
 import { prepareRun } from "../../run/prepare.ts";
 import { runOrSearch } from "../../run/search.ts";
-import { type RunOptions, type RunSpec, runsUntilStopped } from "../../run/spec.ts";
+import { type RunOptions, type RunSpec, kindsOfRun, runsUntilStopped } from "../../run/spec.ts";
 import { exitWith, printJson, resultsOption, print } from "../../terminal/command-line.ts";
 import { GivenOptions } from "../../terminal/given-options.ts";
 import { withInterruption } from "../../terminal/interruption.ts";
@@ -49,8 +47,9 @@ export async function defineRun(command: Command, isHelp: boolean): Promise<void
     full: () => fullHelp(workloads),
   });
   command.action((workload: string | undefined, flags: RunFlags) => {
-    const { app, listen } = readRunOptions();
-    if (workload === undefined && (app ?? listen) === undefined)
+    const { app, listen, vary } = readRunOptions();
+    const isApp = (app ?? listen) !== undefined;
+    if (workload === undefined && !isApp && vary !== true)
       throw new InputError(
         "missing required argument 'workload'",
         "name one, such as register, or give --app; see zabcheck run --help",
@@ -62,7 +61,7 @@ export async function defineRun(command: Command, isHelp: boolean): Promise<void
     if (isSchedule) givenOptions.refuse(["--schedule"], `${workload}, which is a schedule itself`);
     return isSchedule
       ? runCommand("register", { ...readRunOptions(), schedule: workload }, flags)
-      : runCommand(workload ?? "app", readRunOptions(), flags);
+      : runCommand(workload ?? (isApp ? "app" : undefined), readRunOptions(), flags);
   });
 }
 
@@ -104,6 +103,7 @@ Examples:
   zabcheck run register --faults partition,kill,pause --time 60s --seed 7
   zabcheck run register --servers 5 --observers 2 --faults all
   zabcheck run leader-election --cluster docker --release ${previousRelease}+${defaultRelease} --faults disk-full,power-cut
+  zabcheck run --cluster docker --vary
   zabcheck run register --variant commit-without-quorum --faults partition
   zabcheck run leader-election --program 'python my_election.py'
   zabcheck run --app './start-my-cluster.sh' --cluster docker --faults kill,partition
@@ -111,7 +111,7 @@ Examples:
   zabcheck run ./my-workload.ts --faults all`;
 }
 
-async function runCommand(workload: string, options: RunOptions, flags: RunFlags): Promise<void> {
+async function runCommand(workload: string | undefined, options: RunOptions, flags: RunFlags): Promise<void> {
   const { results } = flags;
   const schedule = options.schedule === "latest" ? findRun("latest", results) : options.schedule;
   const progress = await makeProgress(flags);
@@ -150,12 +150,12 @@ async function runCommand(workload: string, options: RunOptions, flags: RunFlags
  * Throws InputError for an option that the faults leave unused. `parseRunSpec` cannot do this, because it
  * must also accept stored runs, which may have such an option.
  */
-function refuseIgnored({ faults, schedule }: RunSpec, { upgradeTo, faultCommand }: RunOptions): void {
-  const kinds =
-    schedule === undefined ? chooseFaults(faults).families.flatMap(kindsOf) : kindsOfFaults(schedule);
-  if (upgradeTo !== undefined && !kinds.includes("upgrade"))
+function refuseIgnored(spec: RunSpec, { upgradeTo, upgradeFrom, faultCommand }: RunOptions): void {
+  const kinds = kindsOfRun(spec);
+  // With --vary, the release is for the seeds that draw an upgrade.
+  if ((upgradeTo ?? upgradeFrom) !== undefined && !kinds.includes("upgrade") && !spec.vary)
     throw new InputError(
-      "--upgrade-to does not apply to a run without the fault upgrade",
+      `--upgrade-${upgradeTo === undefined ? "from" : "to"} does not apply to a run without the fault upgrade`,
       "add it to --faults",
     );
   if (faultCommand !== undefined && !kinds.includes("command"))

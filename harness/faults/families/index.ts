@@ -18,7 +18,7 @@ import { reset } from "./reset.ts";
 import { rollingRestart } from "./rolling-restart.ts";
 import { slowDisk } from "./slow-disk.ts";
 import { cpuThrottle } from "./cpu-throttle.ts";
-import { upgrade } from "./upgrade.ts";
+import { rollback, upgrade } from "./upgrade.ts";
 
 /** The kinds of faults in `--faults all`. To add one, create a file in this folder and list it here. */
 export const families: readonly FaultFamily[] = [
@@ -41,8 +41,8 @@ export const families: readonly FaultFamily[] = [
   reconfig,
 ];
 
-/** Also includes the family that only a user's own ensemble has. */
-export const plainFamilies: readonly FaultFamily[] = [...families, command];
+/** Also includes those that must be named: `rollback` repeats `upgrade`, and `command` is the user's own. */
+export const plainFamilies: readonly FaultFamily[] = [...families, rollback, command];
 
 /** Also includes the families that aim at a moment in the protocol, or in the code. */
 export const allFamilies: readonly Family[] = [...plainFamilies, ...targetedFamilies, failpointFamily];

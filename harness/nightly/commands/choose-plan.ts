@@ -14,6 +14,8 @@ export interface PlanFlags {
   readonly time?: number;
   /** The releases for the plan `docker`, separated by commas. */
   readonly release?: string;
+  /** The release that repeats failures, and on which upgrades start. */
+  readonly baseline?: string;
   readonly processors?: number;
   /** False after `--no-repairs`. */
   readonly repairs?: boolean;
@@ -42,6 +44,7 @@ export async function choosePlan(
   if (flags.logPatterns !== undefined)
     written = { ...written, logPatterns: readLogPatterns(flags.logPatterns) as unknown as readonly Json[] };
   if (Object.keys(build).length > 0) written = withBuild(written, build);
+  if (flags.baseline !== undefined) written = withUpgradesFrom(written, flags.baseline);
   written = flags.repairs === false ? withoutRepairs(written) : withRepairs(written, ownRepairs);
   if (flags.record === true) written = { ...written, record: true };
   return { name: loadedPlan.name, written };
@@ -111,6 +114,11 @@ function runWithBuild(run: JsonObject, build: RunOptions): JsonObject {
   if (build.set !== undefined) options["set"] = { ...fieldsOf(run["set"]), ...fieldsOf(build.set) };
   if (build.jvm !== undefined) options["jvm"] = [run["jvm"] ?? [], build.jvm as Json].flat();
   return options;
+}
+
+/** A run that names either end of its upgrade keeps it. */
+function withUpgradesFrom(plan: WrittenPlan, upgradeFrom: string): WrittenPlan {
+  return changeDockerRuns(plan, (run) => (run["upgradeTo"] === undefined ? { upgradeFrom, ...run } : run));
 }
 
 /** A run's own choice of `repairs` wins. */

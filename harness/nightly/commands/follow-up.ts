@@ -1,7 +1,7 @@
 import type { FailureGroup, JobFailure, JobResult } from "../../../results/nightly/index.ts";
 import { readSchedule } from "../../run/option-files.ts";
 import { flagsOfRun } from "../../run/spec-flags.ts";
-import { type RunSpec, clusterKindOf } from "../../run/spec.ts";
+import { type RunSpec, clusterKindOf, hasFailpoints } from "../../run/spec.ts";
 import { secretOptions } from "../../run/stored-spec.ts";
 import { formatDuration } from "../../terminal/command-line.ts";
 import { ownCommand } from "../../terminal/own-command.ts";
@@ -105,7 +105,7 @@ async function investigate(
 
 /** A seed does not repeat what a search for failpoints has struck. The run's schedule does. */
 function withStrikes({ spec, directory }: Violation): RunSpec {
-  return spec.faults === "failpoints" ? { ...spec, schedule: readSchedule(directory) } : spec;
+  return hasFailpoints(spec) ? { ...spec, schedule: readSchedule(directory) } : spec;
 }
 
 /** The sentence that says whether the stock release has the same incident. */
@@ -121,6 +121,8 @@ export async function compareWithBaseline(
     release,
     image: undefined,
     distribution: undefined,
+    // The baseline cannot be upgraded from itself, so it takes the release before.
+    upgradeFrom: undefined,
     fixed: undefined,
     mutant: undefined,
   });

@@ -40,7 +40,6 @@ export interface NightlyFlags extends PlanFlags, Verbosity {
   readonly seed?: number;
   readonly fresh?: boolean;
   readonly queue?: QueueAddress;
-  readonly baseline?: string;
   readonly mutants?: string;
   readonly triage?: string;
   readonly knownDefects?: KnownDefects;
@@ -122,15 +121,7 @@ function repeatCommand(planName: string, seed: number, flags: NightlyFlags, give
 }
 
 /** The options that matter only when jobs run. */
-const optionsOfExecution = [
-  "--seed",
-  "--fresh",
-  "--queue",
-  "--baseline",
-  "--known-defects",
-  "--memory",
-  "--mutants",
-];
+const optionsOfExecution = ["--seed", "--fresh", "--queue", "--known-defects", "--memory", "--mutants"];
 
 const optionsOfMutants = [
   "--mutants",

@@ -1,10 +1,7 @@
 import { probePartitions } from "../../../clusters/index.ts";
 import { OperationError } from "../../../model/index.ts";
-import { chooseFaults } from "../../faults/choose-faults.ts";
-import { kindsOf } from "../../faults/families/fault-family.ts";
-import { kindsOfFaults } from "../../faults/schedule.ts";
 import { parseRunSpec } from "../../run/parse-spec.ts";
-import { clusterKindOf } from "../../run/spec.ts";
+import { clusterKindOf, kindsOfRun } from "../../run/spec.ts";
 import type { Combination, NightlyPlan } from "../plan/plan.ts";
 
 /**
@@ -27,9 +24,9 @@ export async function requirePartitions(
 }
 
 function cutsRealLinks({ workload, options }: Combination): boolean {
-  const { faults, schedule } = parseRunSpec(workload, options);
-  const kinds =
-    schedule === undefined ? chooseFaults(faults).families.flatMap(kindsOf) : kindsOfFaults(schedule);
+  // A seed that draws the faults may draw a partition.
+  if (options.vary === true && (options.faults ?? options.schedule) === undefined) return true;
+  const kinds = kindsOfRun(parseRunSpec(workload, options));
   const isReal = ["docker", "system"].includes(clusterKindOf(options));
   return isReal && kinds.some((kind) => kind === "partition" || kind === "hold");
 }

@@ -23,3 +23,9 @@ export interface Job extends PlannedJob {
 export function commandOfJob({ words }: Job): string {
   return ["zabcheck", ...words.map(redact)].map(shellQuote).join(" ");
 }
+
+/** The names of the dimensions that a job's run has. */
+export function dimensionsOfJob({ words }: Job): readonly string[] {
+  const list = words.find((_, at) => words[at - 1] === "--dimensions") ?? "none";
+  return list === "none" ? [] : list.split(",");
+}

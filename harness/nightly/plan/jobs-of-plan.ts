@@ -1,19 +1,18 @@
 import { isDeepStrictEqual } from "node:util";
+import { getOrCreate } from "../../../checkers/support/collections.ts";
 import { Random } from "../../../model/random.ts";
 import { redact } from "../../../model/secrets.ts";
 import type { JobTopic } from "../../../results/nightly/index.ts";
-import { drawActions } from "../../run/failpoints.ts";
+import { drawActions, drawStyle, drawWorkload, styleOf, stylesInTurn } from "../../dimensions/styles.ts";
 import { parseRunSpec } from "../../run/parse-spec.ts";
 import { wordsOfRun } from "../../run/spec-flags.ts";
-import type { RunSpec } from "../../run/spec.ts";
+import { type RunSpec, hasFailpoints } from "../../run/spec.ts";
 import type { Job } from "./job.ts";
 import { dockerOverheadMs, explorationJob, reproductionJob, runJob } from "./make-job.ts";
-import { PairwiseSeeds } from "./pairwise.ts";
-import type { NightlyPlan, RunMatrix } from "./plan.ts";
+import { PairwiseSeeds, seedsThatFit } from "./pairwise.ts";
+import type { Combination, NightlyPlan, RunMatrix } from "./plan.ts";
 
 const smokeTestMsMax = 10_000;
-/** Failpoints find the most, so one run for each mix of their actions comes before all other jobs. */
-const firstFailpointRuns = 4;
 
 /** A run that the plan allows, before the runs are put in order. */
 interface PossibleRun {
@@ -23,11 +22,10 @@ interface PossibleRun {
   readonly exercisedShare: number;
   readonly seed: number;
   readonly job: Job;
-  /**
-   * Makes the same job with another seed. Present if the plan leaves the seed open, and if the seed decides
-   * the servers' settings (`vary`).
-   */
-  readonly withSeed: ((seed: number) => Job) | undefined;
+  readonly combination: Combination;
+  readonly limitMs: number | undefined;
+  /** True if the plan leaves the seed open, and the seed decides the dimensions (`vary`). */
+  readonly isSeedFree: boolean;
 }
 
 /**
@@ -42,13 +40,10 @@ export function jobsOf(
   nightlySeed: number,
   exercised: (topic: JobTopic) => number = () => 0,
 ): readonly Job[] {
-  const runs = withPairwiseSettings(interleave(groupRuns(plan, nightlySeed, exercised)));
-  const first = runs.filter(({ topic }) => topic.faults === "failpoints").slice(0, firstFailpointRuns);
   return withUniqueIds([
-    ...first,
     ...plan.explorations.map((plannedExploration) => explorationJob(plannedExploration, nightlySeed)),
     ...plan.reproductions.map((name) => reproductionJob(name, plan)),
-    ...runs.filter((job) => !first.includes(job)),
+    ...withPairwiseSeeds(interleave(groupRuns(plan, nightlySeed, exercised))),
   ]);
 }
 
@@ -80,63 +75,92 @@ function expandMatrix(
   nightlySeed: number,
   exercised: (topic: JobTopic) => number,
 ): readonly PossibleRun[] {
-  return matrix.combinations.flatMap(({ workload, name, options }, k) => {
-    const withSeed = (chosen: number): Job =>
-      runJob(name, parseRunSpec(workload, { ...options, seed: chosen }), matrix.limit);
-    const isSeedFree = options.vary === true && typeof matrix.seeds === "number";
-    return seedsOf(matrix, nightlySeed, `${position}/${k}`).map((seed, round) => {
-      const job = withSeed(seed);
-      return {
-        round,
-        exercisedShare: exercised(job.topic),
-        seed,
-        job,
-        withSeed: isSeedFree ? withSeed : undefined,
-      };
+  const { limit: limitMs } = matrix;
+  return matrix.combinations.flatMap((combination, k) => {
+    const { vary, faults, schedule } = combination.options;
+    const isSeedFree = vary === true && typeof matrix.seeds === "number";
+    const seeds = seedsOf(matrix, nightlySeed, `${position}/${k}`);
+    const drawsFaults = isSeedFree && (faults ?? schedule) === undefined;
+    return (drawsFaults ? withStylesInTurn(seeds) : seeds).map((seed, round) => {
+      const job = jobOf(combination, seed, limitMs);
+      return { round, exercisedShare: exercised(job.topic), seed, job, combination, limitMs, isSeedFree };
     });
+  });
+}
+
+function specOf({ workload, options }: Combination, seed: number | null): RunSpec {
+  return parseRunSpec(workload, { ...options, seed });
+}
+
+function jobOf(combination: Combination, seed: number, limitMs: number | undefined): Job {
+  const spec = specOf(combination, seed);
+  return runJob(combination.name ?? spec.workload, spec, limitMs);
+}
+
+/** Replaces each seed by one whose style of faults has its turn. The plan has counted on their lengths. */
+function withStylesInTurn(seeds: readonly number[]): readonly number[] {
+  const styles = stylesInTurn();
+  return seeds.map((seed) => {
+    const style = styles.next().value;
+    return seedsThatFit(seed, 1, (each) => drawStyle(each) === style)[0] ?? seed;
   });
 }
 
 /**
  * Spreads the runs of each group evenly over the whole order. A group of two gets the turns 0 and 1/2, and
- * a group of three 0, 1/3 and 2/3. Smoke tests come first.
+ * a group of three 0, 1/3 and 2/3. The first smoke test of each group comes before all.
  */
 function interleave(groups: readonly (readonly PossibleRun[])[]): readonly PossibleRun[] {
   const beforeAllTurns = -1;
-  const turns = groups.flatMap((group) =>
-    group.toSorted(byNeed).map((run, index) => {
-      const turn = isSmokeTest(run.job) ? beforeAllTurns : index / group.length;
-      return { run, turn };
-    }),
-  );
+  const turns = groups.flatMap((group) => {
+    const runs = group.toSorted(byNeed);
+    const smokeTest = runs.find(({ job }) => isSmokeTest(job));
+    return runs.map((run, index) => ({
+      run,
+      turn: run === smokeTest ? beforeAllTurns : index / runs.length,
+    }));
+  });
   return turns.toSorted((a, b) => a.turn - b.turn).map(({ run }) => run);
 }
 
-/** Every pair of settings is covered long before this many runs, and choosing a seed takes time. */
+/** Later runs keep their seeds, and so the dimensions have their own shares. Choosing also takes time. */
 const pairwiseRunsMax = 60;
 
 /**
- * Chooses seeds so that every two values of different settings occur together in some run (pairwise testing).
- * Each list of faults has its own chooser. Otherwise a pair might be covered only by a run without restarts.
+ * Chooses seeds so that every dimension occurs, and then every two together (pairwise testing). Each style of
+ * faults has its own chooser. Otherwise a pair might be covered only by a run without restarts.
  */
-function withPairwiseSettings(runs: readonly PossibleRun[]): readonly Job[] {
-  const choosers = new Map(runs.map(({ job }) => [job.topic.faults, new PairwiseSeeds()]));
-  return runs.map(({ job, seed, withSeed }, index) => {
-    if (withSeed === undefined || index >= pairwiseRunsMax) return job;
-    const { faults } = job.topic;
-    // With failpoints, the seed also decides the actions of the strikes, so they count as one more setting.
-    const traitsOf = (each: number): readonly string[] =>
-      faults === "failpoints" ? [drawActions(each).join()] : [];
-    return withSeed(choosers.get(faults)!.choose(seed, traitsOf));
+function withPairwiseSeeds(runs: readonly PossibleRun[]): readonly Job[] {
+  const choosers = new Map<unknown, PairwiseSeeds>();
+  return runs.map(({ job, seed, combination, limitMs, isSeedFree }, index) => {
+    if (!isSeedFree || index >= pairwiseRunsMax) return job;
+    const chooser = getOrCreate(
+      choosers,
+      styleOf(specOf(combination, seed).faults),
+      () => new PairwiseSeeds(),
+    );
+    // What is rare would always win. So the choice keeps the style, and whether the workload is `api`.
+    const style = drawStyle(seed);
+    const isApi = (each: number): boolean => drawWorkload(each, style) === "api";
+    const fits = (each: number): boolean => drawStyle(each) === style && isApi(each) === isApi(seed);
+    const chosen = chooser.choose(seed, fits, (each) => traitsOf(specOf(combination, each)));
+    return jobOf(combination, chosen, limitMs);
   });
+}
+
+/** All that a seed switches on in a run. */
+function traitsOf(spec: RunSpec): readonly string[] {
+  const { workload, faults, dimensions = "none", seed, servers } = spec;
+  const actions = hasFailpoints(spec) ? drawActions(seed, servers).map((action) => `strike ${action}`) : [];
+  return [...new Set([workload, ...faults.split(","), ...actions, ...dimensions.split(",")])];
 }
 
 /** The run of a job, with the secrets that a stored job lacks; undefined if the plan has no such run. */
 export function specOfJob({ runs }: NightlyPlan, { topic, words }: Job): RunSpec | undefined {
   return runs
     .flatMap(({ combinations }) => combinations)
-    .filter(({ name }) => topic.kind === "run" && name === topic.name)
-    .map(({ workload, options }) => parseRunSpec(workload, { ...options, seed: topic.seed }))
+    .filter(({ name }) => topic.kind === "run" && (name ?? topic.name) === topic.name)
+    .map((combination) => specOf(combination, topic.seed))
     .find((spec) => isDeepStrictEqual(wordsOfRun(spec).map(redact), words.map(redact)));
 }
 

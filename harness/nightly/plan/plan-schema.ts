@@ -26,9 +26,12 @@ interface ParsedPlan extends Omit<NightlyPlan, "runs"> {
   readonly logPatterns?: readonly WrittenLogPattern[];
 }
 
+/** The most seeds of one combination. That is more than a day of runs on a hundred processors. */
+export const seedsMax = 100_000;
+
 const time = parsedText(parseDurationMs);
 const size = parsedText(parseSizeBytes);
-const seedCount = z.int().min(1).max(1000);
+const seedCount = z.int().min(1).max(seedsMax);
 const seedValue = z
   .int()
   .min(0)

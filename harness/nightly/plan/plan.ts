@@ -48,10 +48,10 @@ export interface RunMatrix {
 
 /** One workload with one release and one list of faults. */
 export interface Combination {
-  /** A built-in workload's name, or the path of a module. */
-  readonly workload: string;
+  /** A built-in workload's name, or the path of a module. Undefined if each seed draws one. */
+  readonly workload: string | undefined;
   /** The name that the workload gives itself. */
-  readonly name: string;
+  readonly name: string | undefined;
   /** Valid, and without a seed. */
   readonly options: RunOptions;
 }

@@ -1,4 +1,4 @@
-import { InputError } from "../../../model/index.ts";
+import { type FaultKind, InputError } from "../../../model/index.ts";
 import type { WrittenLogPattern } from "../../analysis/log-patterns.ts";
 import { chooseFaults } from "../../faults/choose-faults.ts";
 import { parseRunSpec } from "../../run/parse-spec.ts";
@@ -8,7 +8,7 @@ import { loadWorkload, workloadNames } from "../../workloads/index.ts";
 import type { WrittenMatrix } from "./plan-schema.ts";
 import type { Combination, RunMatrix } from "./plan.ts";
 
-/** A run without a list of faults gets the default of `zabcheck run`. */
+/** A run without a workload or a list of faults gets the default of `zabcheck run`. */
 const notGiven = undefined;
 /** The real seeds are drawn later. Any seed will do to validate the other options. */
 const placeholderSeed = 0;
@@ -24,7 +24,7 @@ export async function parseMatrix(
   refuseSingularAndPlural(matrix);
   const { workload, workloads, release, releases, faults, seed, seeds, limit, runsMax, ...shared } = matrix;
   // A workload's source is a built-in name, or the path of a module.
-  const sources = expandWorkloads(workloads ?? workload);
+  const sources = expandWorkloads(workloads ?? workload, shared.vary === true);
   requireUpgradeFault(matrix);
   // `logPatterns` belongs to the whole plan, but only runs in Docker accept that option.
   const patterns = clusterKindOf(shared) === "docker" ? { logPatterns } : {};
@@ -32,7 +32,6 @@ export async function parseMatrix(
   const combinations: Combination[] = [];
   for (const oneRelease of releases ?? [release]) {
     for (const source of sources) {
-      const loadedWorkload = await loadWorkload(source);
       for (const faultList of faults ?? [notGiven]) {
         const options = {
           ...patterns,
@@ -41,12 +40,14 @@ export async function parseMatrix(
           faults: faultList,
           // `zabcheck run` refuses these options without their fault, so only the runs with it get them.
           upgradeTo: mayHaveFault("upgrade", faultList, shared) ? shared.upgradeTo : undefined,
+          upgradeFrom: mayHaveFault("upgrade", faultList, shared) ? shared.upgradeFrom : undefined,
           faultCommand: mayHaveFault("command", faultList, shared) ? shared.faultCommand : undefined,
         };
         // This only validates the run. Its errors name options by their keys, not by their flags.
         const spec = parseRunSpec(source, { ...options, seed: seed ?? placeholderSeed }, (key) => key);
+        const loadedWorkload = await loadWorkload(spec.workload);
         prepareClients(spec, loadedWorkload);
-        combinations.push({ workload: source, name: loadedWorkload.name, options });
+        combinations.push({ workload: source, name: source && loadedWorkload.name, options });
       }
     }
   }
@@ -63,7 +64,11 @@ function refuseSingularAndPlural(matrix: WrittenMatrix): void {
   }
 }
 
-function expandWorkloads(workloads: readonly string[] | undefined): readonly string[] {
+function expandWorkloads(
+  workloads: readonly string[] | undefined,
+  isVaried: boolean,
+): readonly (string | undefined)[] {
+  if (workloads === undefined && isVaried) return [notGiven];
   if (workloads === undefined)
     throw new InputError("workloads: expected a list of workloads", 'such as ["register"], or "all"');
   return workloads.flatMap((name) => (name === "all" ? workloadNames : [name]));
@@ -75,12 +80,12 @@ function requireUpgradeFault({ upgradeTo, schedule, faults = [] }: WrittenMatrix
   if (!hasUpgrade) throw new InputError('upgradeTo: needs the fault "upgrade"', "add it to faults");
 }
 
-/** `list` is a value of `--faults`. The default faults and a schedule may include any family. */
+/** `list` is a value of `--faults`. The default faults and a schedule may include any kind. */
 function mayHaveFault(
-  family: string,
+  kind: FaultKind,
   list: string | undefined,
   { schedule }: Pick<RunOptions, "schedule">,
 ): boolean {
   if (list === undefined || schedule !== undefined) return true;
-  return chooseFaults(list).families.some(({ name }) => name === family);
+  return chooseFaults(list).families.some(({ needs }) => needs === kind);
 }

@@ -6,10 +6,9 @@ import type {
   JobTopic,
   NightlySummary,
 } from "../../../results/nightly/index.ts";
+import { dimensions } from "../../dimensions/index.ts";
 import { chooseFaults } from "../../faults/choose-faults.ts";
 import { allFamilies } from "../../faults/families/index.ts";
-import { settingNames } from "../../run/drawn-settings.ts";
-import { pairsOf } from "../plan/pairwise.ts";
 import { workloadNames } from "../../workloads/index.ts";
 import type { Job } from "../plan/job.ts";
 
@@ -49,7 +48,7 @@ export function exercisedIn(nightlyRuns: readonly NightlySummary[]): (topic: Job
   };
 }
 
-/** True if the job's seed also draws the servers' settings. */
+/** True if the job's seed also draws its dimensions. */
 export function isVaried({ words }: Job): boolean {
   return words.includes("--vary");
 }
@@ -65,18 +64,14 @@ function faultsOf(list: string): readonly string[] {
 
 /**
  * What runs with `--vary` have not reached yet: milestones, which are events that the servers' logs show, and
- * pairs of settings with which a server was restarted.
+ * the dimensions with which a server was restarted.
  */
 function neverVaried(seen: readonly RecordedCoverage[]): readonly string[] {
   const reached = new Set(seen.flatMap((coverage) => coverage.milestones ?? []));
-  const covered = new Set(seen.flatMap(({ restartedWith = [] }) => restartedWith.flatMap(pairsOf)));
-  const pairs = pairsOf(settingNames);
-  const uncovered = pairs.filter((pair) => !covered.has(pair));
+  const covered = new Set(seen.flatMap(({ restartedWith = [] }) => restartedWith.flat()));
+  const uncovered = dimensions.filter(({ name, isQuiet }) => isQuiet !== true && !covered.has(name));
   const gaps = [...milestones.keys()].filter((name) => !reached.has(name));
-  if (uncovered.length > 0)
-    gaps.push(
-      `a restart with ${uncovered.length} of ${pairs.length} pairs of settings, such as ${uncovered[0]}`,
-    );
+  if (uncovered.length > 0) gaps.push(`a restart with ${uncovered.map(({ name }) => name).join(", ")}`);
   return gaps;
 }
 

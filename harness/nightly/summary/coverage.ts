@@ -8,8 +8,7 @@ import type {
   NightlySummary,
   JobResult,
 } from "../../../results/nightly/index.ts";
-import { settingsOf } from "../../run/drawn-settings.ts";
-import type { Job } from "../plan/job.ts";
+import { type Job, dimensionsOfJob } from "../plan/job.ts";
 import { gapsOf, isVaried } from "./coverage-gaps.ts";
 
 /*
@@ -63,8 +62,7 @@ function ofRealServers(
   return {
     failpoints: [...latestByBuild.values()],
     milestones: [...new Set(runs.flatMap(({ result }) => result.evidence?.milestones ?? []))],
-    // With `--vary`, the seed alone decides the settings, so they can be drawn again here.
-    restartedWith: restarted.map(({ job }) => settingsOf(job.topic.seed ?? 0)),
+    restartedWith: restarted.map(({ job }) => dimensionsOfJob(job)),
   };
 }
 

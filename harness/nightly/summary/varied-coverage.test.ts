@@ -1,14 +1,13 @@
 import { expect, test } from "vitest";
 import type { JobResult } from "../../../results/nightly/index.ts";
 import { runEvidence } from "../../analysis/run-evidence.ts";
-import { settingsOf } from "../../run/drawn-settings.ts";
 import { parseRunSpec } from "../../run/parse-spec.ts";
 import { runJob } from "../plan/make-job.ts";
-import { pairsOf } from "../plan/pairwise.ts";
 import { notRun } from "../scheduler/job-result.ts";
 import { coverageOf } from "./coverage.ts";
 
-const job = runJob("api", parseRunSpec("api", { cluster: "docker", vary: true, faults: "kill", seed: 1 }));
+const options = { cluster: "docker", vary: true, faults: "kill", dimensions: "netty", seed: 1 };
+const job = runJob("api", parseRunSpec("api", options));
 const nothing = runEvidence({
   events: [],
   schedule: { faults: [], steps: [] },
@@ -28,7 +27,7 @@ test("lists a purge until a server has logged one", () => {
   expect(neverWith({ ...nothing, milestones: ["a purge"] })).not.toContain("a purge");
 });
 
-test("counts the pairs of a run's settings only if a server has restarted", () => {
+test("counts a run's dimensions only if a server has restarted", () => {
   const kill = {
     id: 0,
     family: "kill",
@@ -38,8 +37,6 @@ test("counts the pairs of a run's settings only if a server has restarted", () =
     watchesPending: 0,
     effects: { restarts: 1 },
   } as const;
-  expect(neverWith(nothing).join()).toContain("120 of 120 pairs");
-  expect(neverWith({ ...nothing, faults: [kill] }).join()).toContain(
-    `${120 - pairsOf(settingsOf(1)).length} of 120 pairs`,
-  );
+  expect(neverWith(nothing).join()).toMatch(/a restart with .*netty/);
+  expect(neverWith({ ...nothing, faults: [kill] }).join()).not.toContain("netty");
 });

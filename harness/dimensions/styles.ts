@@ -1,0 +1,140 @@
+import { Random } from "../../model/index.ts";
+import { breaksDisks, chooseFaults } from "../faults/choose-faults.ts";
+import type { StrikeAction } from "../faults/failpoints/strike.ts";
+import { families } from "../faults/families/index.ts";
+import { workloadNames } from "../workloads/index.ts";
+import { effectOf } from "./choose.ts";
+import { dimensions } from "./index.ts";
+
+/** How a run with `--vary` chooses its faults. That decides its length, its rate and its likely workload. */
+export interface FaultStyle {
+  /** One line for the reference. */
+  readonly summary: string;
+  /** Its part of all runs. */
+  readonly share: number;
+  readonly timeMs: number;
+  /** Operations per second; by default, those of any run. */
+  readonly rate?: number;
+  /** The share of its runs that have the workload `api`, which reaches most of the server's code. */
+  readonly apiShare: number;
+  /** The workloads of its other runs. */
+  readonly workloads: readonly string[];
+  /** A value of `--faults`. */
+  drawFaults(random: Random): string;
+}
+
+/** These show every loss of a write or of a session. */
+const strictWorkloads = ["register", "set", "sessions"];
+
+export const faultStyles: { readonly [name in "quiet" | "failpoints" | "targeted" | "timed"]: FaultStyle } = {
+  // Most defects need no fault. These runs are cheap, and no outage hides a defect in them.
+  quiet: {
+    summary: "no faults",
+    share: 0.3,
+    timeMs: 8000,
+    apiShare: 0.85,
+    workloads: workloadNames,
+    drawFaults: () => "none",
+  },
+  failpoints: {
+    summary: "a search for failpoints with some of its actions, at times beside network faults or pauses",
+    share: 0.35,
+    timeMs: 75_000,
+    rate: 400,
+    apiShare: 0.85,
+    workloads: strictWorkloads,
+    // A search kills servers and breaks disks itself, so only other faults stand beside it.
+    drawFaults: (random) =>
+      ["failpoints", ...subsetOf(["partition", "pause", "loss"], random, 0.1)].join(","),
+  },
+  targeted: {
+    summary: "faults at chosen moments of the protocol",
+    share: 0.1,
+    timeMs: 75_000,
+    apiShare: 0.4,
+    workloads: strictWorkloads,
+    drawFaults: () => "targeted",
+  },
+  timed: {
+    summary: "some families of faults, at random times",
+    share: 0.25,
+    timeMs: 40_000,
+    rate: 1000,
+    apiShare: 0.25,
+    workloads: workloadNames,
+    drawFaults: drawTimedFaults,
+  },
+};
+
+/** The share of timed runs that have a family. A run has time for about five faults. */
+const familyShare = { usual: 0.22, breaksDisks: 0.08 };
+
+function drawTimedFaults(random: Random): string {
+  const addedByDimensions = effectOf(dimensions, 0).faults;
+  const candidates = families.filter(({ name }) => !addedByDimensions.includes(name));
+  const drawn = candidates.filter((family) =>
+    random.chance(breaksDisks(family) ? familyShare.breaksDisks : familyShare.usual),
+  );
+  return (drawn.length > 0 ? drawn : [random.pick(candidates)]).map(({ name }) => name).join(",");
+}
+
+function subsetOf<Item>(items: readonly Item[], random: Random, share: number): readonly Item[] {
+  return items.filter(() => random.chance(share));
+}
+
+/** The style that a seed chooses. */
+export function drawStyle(seed: number): FaultStyle {
+  let left = new Random(seed).fork("style").fraction();
+  return Object.values(faultStyles).find(({ share }) => (left -= share) < 0) ?? faultStyles.timed;
+}
+
+/** The style that a value of `--faults` belongs to. */
+export function styleOf(faults: string): FaultStyle {
+  const names = chooseFaults(faults).families.map(({ name }) => name);
+  if (names.length === 0) return faultStyles.quiet;
+  if (names.includes("failpoints")) return faultStyles.failpoints;
+  return faults === "targeted" ? faultStyles.targeted : faultStyles.timed;
+}
+
+/**
+ * The styles of a series of runs, without end. Each next one is the furthest behind its share, so even a
+ * short series has all styles in their proportions.
+ */
+export function* stylesInTurn(): Generator<FaultStyle, never> {
+  const counts = new Map(Object.values(faultStyles).map((style) => [style, 0]));
+  for (let runs = 1; ; runs++) {
+    const lag = (style: FaultStyle): number => runs * style.share - counts.get(style)!;
+    const next = [...counts.keys()].reduce((one, other) => (lag(other) > lag(one) ? other : one));
+    counts.set(next, counts.get(next)! + 1);
+    yield next;
+  }
+}
+
+/** The workload that a seed chooses for a run of this style. */
+export function drawWorkload(seed: number, { apiShare, workloads }: FaultStyle): string {
+  const random = new Random(seed).fork("workload");
+  return random.chance(apiShare) ? "api" : random.pick(workloads);
+}
+
+/** The share of searches for failpoints that take each action. */
+const actionShares: { readonly [action in StrikeAction]: number } = {
+  delay: 0.5,
+  reset: 0.6,
+  kill: 0.45,
+  "power-cut": 0.3,
+  "io-error": 0.2,
+  "short-write": 0.2,
+};
+
+/**
+ * The actions with which a search for failpoints may strike. Each takes time from the others, so a run has
+ * only some. With fewer than three servers, they spare the disks, because no quorum would have the data that
+ * one disk loses.
+ */
+export function drawActions(seed: number, servers: number = 3): readonly StrikeAction[] {
+  if (servers < 3) return ["delay", "kill"];
+  const random = new Random(seed).fork("failpoint actions");
+  const actions = Object.keys(actionShares) as StrikeAction[];
+  const drawn = actions.filter((action) => random.chance(actionShares[action]));
+  return drawn.length > 0 ? drawn : ["delay"];
+}

@@ -1,0 +1,45 @@
+import type { Dimension } from "../../dimensions/dimension.ts";
+import { dimensions } from "../../dimensions/index.ts";
+import { faultStyles } from "../../dimensions/styles.ts";
+import { formatDuration } from "../../terminal/command-line.ts";
+
+const percent = (share: number): string => `${Math.round(100 * share)} %`;
+
+/** The text of docs/reference/dimensions.md. */
+export function dimensionsPage(): string {
+  const styles = Object.entries(faultStyles).map(
+    ([name, { summary, share, timeMs }]) =>
+      `| ${name} | ${percent(share)} | ${formatDuration(timeMs)} | ${summary} |`,
+  );
+  const rows = dimensions.map(
+    (each) => `| \`${each.name}\` | ${percent(each.share)} | ${each.summary} | ${conditionsOf(each)} |`,
+  );
+  return `# Dimensions
+
+A dimension is one way in which a run on real servers differs from the plain one. With \`--vary\`, the seed draws the faults, the workload and
+the dimensions. \`--dimensions\` names them instead. See [what a seed draws](../builds.md#what-a-seed-draws).
+
+| faults | share of runs | time | |
+|---|---|---|---|
+${styles.join("\n")}
+
+The share of a dimension counts only the runs that it fits.
+
+| dimension | share | | fits |
+|---|---|---|---|
+${rows.join("\n")}
+`;
+}
+
+function conditionsOf({ since, workloads, needs, excludes = [], isQuiet }: Dimension): string {
+  const others = excludes.filter((name) => name !== "none");
+  const conditions = [
+    since !== undefined && `from ${since}`,
+    workloads !== undefined && `only in ${workloads.join(", ")}`,
+    needs !== undefined && `with ${needs.join(", ")}`,
+    isQuiet === true && "without faults",
+    excludes.includes("none") && "with faults",
+    others.length > 0 && `not with ${others.join(", ")}`,
+  ];
+  return conditions.filter((condition) => condition !== false).join("; ");
+}
