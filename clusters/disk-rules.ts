@@ -1,5 +1,5 @@
 import type { ServerRole } from "./cluster.ts";
-import { type Fault, type FaultOf, serversOf } from "../model/fault.ts";
+import { type Fault, type FaultOf, mayLoseRecords, serversOf, traitsOf } from "../model/fault.ts";
 import type { ServerName } from "../model/server-names.ts";
 
 /**
@@ -26,11 +26,6 @@ export function refuseDamageBySize(voters: number): string | undefined {
     : `an ensemble of ${voters} has no minority that may lose its log: use 3 servers or more`;
 }
 
-/** True if the fault may cost a server records that it has logged. */
-function mayLoseRecords({ kind }: Fault): boolean {
-  return kind === "disk-full" || kind === "disk-error" || kind === "corrupt-log";
-}
-
 /**
  * The reason why a server's disk may not fail now; undefined if it may. `unfinishedFaults` contains all
  * faults that are not over, including those that are being undone. A disk that fails may cost its server what
@@ -42,7 +37,7 @@ export function refuseDiskFault(
   voters: readonly ServerName[],
   unfinishedFaults: readonly Fault[],
 ): string | undefined {
-  const faults = [fault, ...unfinishedFaults].filter(mayLoseRecords);
+  const faults = [fault, ...unfinishedFaults].filter(({ kind }) => mayLoseRecords(kind));
   const hit = new Set(faults.flatMap(serversOf).filter((server) => voters.includes(server)));
   const hitsMinority = 2 * hit.size < voters.length;
   // A single fault is always allowed. Otherwise the disk of an ensemble with one server could never fail.
@@ -58,8 +53,8 @@ export function refuseDiskFault(
  */
 export function refuseSharedDisk(fault: Fault, unfinishedFaults: readonly Fault[]): string | undefined {
   const conflicting = unfinishedFaults
-    .filter(mayLoseRecords)
-    .filter((other) => fault.kind === "corrupt-log" || other.kind === "corrupt-log");
+    .filter(({ kind }) => mayLoseRecords(kind))
+    .filter((other) => [fault, other].some(({ kind }) => traitsOf(kind).disk === "corrupted"));
   const shared = conflicting.flatMap(serversOf).find((server) => serversOf(fault).includes(server));
   return shared === undefined ? undefined : `another fault still has the disk of ${shared}`;
 }

@@ -47,6 +47,8 @@ export type Fault =
   | ({ readonly kind: "breakpoint"; readonly servers: readonly ServerName[] } & Breakpoint)
   /** SIGKILL: what the process had written survives. */
   | { readonly kind: "kill"; readonly servers: readonly ServerName[] }
+  /** SIGTERM, as from an operator. A server that does not end within a few seconds is killed. */
+  | { readonly kind: "stop"; readonly servers: readonly ServerName[] }
   | { readonly kind: "pause"; readonly servers: readonly ServerName[] }
   /** The server loses power, and everything that its disk had not synced (fsync). */
   | { readonly kind: "power-cut"; readonly servers: readonly ServerName[] }
@@ -88,55 +90,219 @@ export type Fault =
 
 export type FaultKind = Fault["kind"];
 
-/** All kinds, in listing order. They are the keys of an object so that the compiler notices a missing one. */
-export const faultKinds: readonly FaultKind[] = Object.keys({
-  partition: true,
-  loss: true,
-  delay: true,
-  reset: true,
-  hold: true,
-  "hold-thread": true,
-  breakpoint: true,
-  kill: true,
-  pause: true,
-  "power-cut": true,
-  "cpu-throttle": true,
-  "disk-full": true,
-  "disk-error": true,
-  "slow-disk": true,
-  "corrupt-log": true,
-  clock: true,
-  "clock-rate": true,
-  "rolling-restart": true,
-  upgrade: true,
-  reconfig: true,
-  command: true,
-} satisfies { readonly [kind in FaultKind]: true }) as FaultKind[];
-
 export type FaultOf<K extends FaultKind> = Extract<Fault, { kind: K }>;
 
 export type DiskOperation = "write" | "fsync";
 /** `torn`: the log ends in the middle of its last record. `flipped`: one bit in its middle is changed. */
 export type LogDamage = "torn" | "flipped";
 
-/** The links that a fault affects. */
-export function linksOf(fault: Fault): readonly Link[] {
-  switch (fault.kind) {
-    case "partition":
-      return fault.cuts;
-    case "loss":
-    case "delay":
-    case "reset":
-    case "hold":
-      return fault.links;
-    default:
-      return [];
-  }
+/** The kinds that a schedule writes as a kind and a server, such as "kill L". */
+export type StepFault = Exclude<FaultKind, "hold" | "hold-thread" | "breakpoint">;
+
+/** The fields in which a fault lists its targets, for each sort of target. */
+export const targetFields = {
+  servers: ["servers"],
+  links: ["links"],
+  cuts: ["cuts"],
+  members: ["leaving", "joining"],
+  nothing: [],
+} as const;
+
+type Target = keyof typeof targetFields;
+
+/** What a kind of fault does. */
+export interface FaultTraits {
+  /** A fault that hits `members` changes who belongs to the ensemble. */
+  readonly hits: Target;
+  /**
+   * What becomes of the process of a server that it hits. `frozen`, `killed` (SIGKILL) and `stopped`
+   * (SIGTERM) last until the fault is undone. `restarted`: the fault itself may end it and start it again.
+   */
+  readonly process: "runs" | "frozen" | "killed" | "stopped" | "restarted";
+  /** What becomes of that server's files. */
+  readonly disk: "intact" | "loses-unsynced" | "fails-writes" | "corrupted";
+  /** What a cluster must have. `nothing`: the fault works without knowing which system it hits. */
+  readonly needs: "nothing" | "zookeeper" | "threads" | "releases" | "reconfig" | "command";
+  /** Its step in a schedule. `plain`: only the kind and a server. `own`: it has a grammar of its own. */
+  readonly step: "plain" | "own" | StepArgument<object>;
+  /** It takes effect only when the server writes or syncs its log. */
+  readonly awaitsLogWrite?: true;
+  /** The times in the server's log and transactions are false. */
+  readonly setsWallClock?: true;
 }
 
-/** True if the fault makes writes to a disk fail. */
+/**
+ * What may follow the server in a step: "by 200ms", "to 5%" or a mode. `usual` is the default, in ms or per
+ * cent. `fields` turns the argument into fields of the fault.
+ */
+export type StepArgument<Fields> =
+  | {
+      readonly is: "time";
+      readonly word: "by";
+      readonly usual: number;
+      readonly mayBeNegative?: true;
+      readonly fields: (ms: number) => Fields;
+    }
+  | {
+      readonly is: "percentage";
+      readonly word: "by" | "to";
+      readonly usual: number;
+      readonly range: readonly [min: number, max: number];
+      readonly fields: (share: number) => Fields;
+    }
+  /** The first mode is the default. */
+  | { readonly is: "mode"; readonly modes: { readonly [mode: string]: Fields } };
+
+/** The fields of a fault beside its kind and its targets. */
+type SettingsOf<K extends FaultKind> = Omit<FaultOf<K>, "kind" | (typeof targetFields)[Target][number]>;
+
+/** The compiler demands an argument for each kind that has settings. */
+type TraitsOf<K extends FaultKind> = Omit<FaultTraits, "step"> & {
+  readonly step: K extends StepFault
+    ? keyof SettingsOf<K> extends never
+      ? "plain"
+      : StepArgument<SettingsOf<K>>
+    : "own";
+};
+
+/** What each kind of fault does, in listing order. Other code asks this table, and keeps no list of kinds. */
+const traits: { readonly [K in FaultKind]: TraitsOf<K> } = {
+  partition: { hits: "cuts", process: "runs", disk: "intact", needs: "nothing", step: "plain" },
+  loss: {
+    hits: "links",
+    process: "runs",
+    disk: "intact",
+    needs: "nothing",
+    step: { is: "percentage", word: "by", usual: 20, range: [0, 100], fields: (share) => ({ share }) },
+  },
+  delay: {
+    hits: "links",
+    process: "runs",
+    disk: "intact",
+    needs: "nothing",
+    step: { is: "time", word: "by", usual: 200, fields: (ms) => ({ delayMs: [ms, ms] }) },
+  },
+  reset: { hits: "links", process: "runs", disk: "intact", needs: "nothing", step: "plain" },
+  hold: { hits: "links", process: "runs", disk: "intact", needs: "zookeeper", step: "own" },
+  "hold-thread": { hits: "servers", process: "runs", disk: "intact", needs: "threads", step: "own" },
+  breakpoint: { hits: "servers", process: "runs", disk: "intact", needs: "threads", step: "own" },
+  kill: { hits: "servers", process: "killed", disk: "intact", needs: "nothing", step: "plain" },
+  stop: { hits: "servers", process: "stopped", disk: "intact", needs: "nothing", step: "plain" },
+  pause: { hits: "servers", process: "frozen", disk: "intact", needs: "nothing", step: "plain" },
+  "power-cut": {
+    hits: "servers",
+    process: "killed",
+    disk: "loses-unsynced",
+    needs: "zookeeper",
+    step: "plain",
+  },
+  "cpu-throttle": {
+    hits: "servers",
+    process: "runs",
+    disk: "intact",
+    needs: "nothing",
+    step: { is: "percentage", word: "to", usual: 5, range: [1, 100], fields: (share) => ({ share }) },
+  },
+  "disk-full": { hits: "servers", process: "runs", disk: "fails-writes", needs: "zookeeper", step: "plain" },
+  "disk-error": {
+    hits: "servers",
+    process: "runs",
+    disk: "fails-writes",
+    needs: "zookeeper",
+    step: { is: "mode", modes: { write: { operation: "write" }, fsync: { operation: "fsync" } } },
+    awaitsLogWrite: true,
+  },
+  "slow-disk": {
+    hits: "servers",
+    process: "runs",
+    disk: "intact",
+    needs: "zookeeper",
+    step: { is: "time", word: "by", usual: 5000, fields: (delayMs) => ({ delayMs }) },
+    awaitsLogWrite: true,
+  },
+  "corrupt-log": {
+    hits: "servers",
+    process: "restarted",
+    disk: "corrupted",
+    needs: "zookeeper",
+    step: { is: "mode", modes: { torn: { damage: "torn" }, flipped: { damage: "flipped" } } },
+  },
+  clock: {
+    hits: "servers",
+    process: "runs",
+    disk: "intact",
+    needs: "zookeeper",
+    step: {
+      is: "time",
+      word: "by",
+      usual: 60_000,
+      mayBeNegative: true,
+      fields: (offsetMs) => ({ offsetMs }),
+    },
+    setsWallClock: true,
+  },
+  "clock-rate": {
+    hits: "servers",
+    process: "runs",
+    disk: "intact",
+    needs: "zookeeper",
+    step: { is: "percentage", word: "to", usual: 150, range: [10, 1000], fields: (rate) => ({ rate }) },
+  },
+  "rolling-restart": {
+    hits: "servers",
+    process: "restarted",
+    disk: "intact",
+    needs: "zookeeper",
+    step: "plain",
+  },
+  upgrade: { hits: "servers", process: "restarted", disk: "intact", needs: "releases", step: "plain" },
+  reconfig: { hits: "members", process: "restarted", disk: "intact", needs: "reconfig", step: "plain" },
+  command: { hits: "nothing", process: "runs", disk: "intact", needs: "command", step: "plain" },
+};
+
+export const faultKinds: readonly FaultKind[] = Object.keys(traits) as FaultKind[];
+
+export const stepFaults: readonly StepFault[] = faultKinds.filter(
+  (kind): kind is StepFault => traits[kind].step !== "own",
+);
+
+export function traitsOf(kind: FaultKind): FaultTraits {
+  return traits[kind];
+}
+
+/** True if the servers are dead until the fault is undone. */
+export function keepsDead(kind: FaultKind): boolean {
+  const { process } = traits[kind];
+  return process === "killed" || process === "stopped";
+}
+
+/** True if the servers answer nobody until the fault is undone. */
+export function silences(kind: FaultKind): boolean {
+  return keepsDead(kind) || traits[kind].process === "frozen";
+}
+
+/** True if the fault may end a process, and so tear the files that it was writing. */
+export function endsProcess(kind: FaultKind): boolean {
+  return keepsDead(kind) || traits[kind].process === "restarted";
+}
+
+/** True if the fault may cost a server records that it has synced. ZAB does not tolerate that in a quorum. */
+export function mayLoseRecords(kind: FaultKind): boolean {
+  const { disk } = traits[kind];
+  return disk === "fails-writes" || disk === "corrupted";
+}
+
+/** True if the fault makes writes to a disk fail. A breakpoint does so only if it throws. */
 export function failsDisk(fault: Fault): boolean {
-  return fault.kind === "disk-full" || fault.kind === "disk-error" || "fails" in fault;
+  return traits[fault.kind].disk === "fails-writes" || "fails" in fault;
+}
+
+/** The links that a fault affects. */
+export function linksOf(fault: Fault): readonly Link[] {
+  // A history may have further fields, which nobody has validated. So the table decides which one counts.
+  const { hits } = traits[fault.kind];
+  if (hits === "cuts" && "cuts" in fault) return fault.cuts;
+  return hits === "links" && "links" in fault ? fault.links : [];
 }
 
 /** Every server that a fault affects, without duplicates. It need not serve while the fault is in force. */

@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Fault, FaultKind, Link } from "../../model/fault.ts";
+import { type Fault, type FaultKind, type Link, serversOf, silences, traitsOf } from "../../model/fault.ts";
 import type { ServerName } from "../../model/server-names.ts";
 import {
   type Breakpoint,
@@ -31,7 +31,6 @@ import type { CopiedState, Failpoints } from "../failpoints.ts";
 import type { ProgressListener } from "../host-tools/tool.ts";
 import { type InterposedServer, Interposer } from "../interposer/interposer.ts";
 import { realClock } from "../real-clock.ts";
-import { faultsOfSystems } from "../systems/index.ts";
 import { askAnother } from "./administrator.ts";
 import { inParallel } from "./all.ts";
 import { buildOf, withAllSettings } from "./build.ts";
@@ -230,7 +229,7 @@ export class DockerCluster implements Cluster {
   }
 
   async supports(kind: FaultKind): Promise<Support> {
-    if (this.kind === "system" && !faultsOfSystems.has(kind))
+    if (this.kind === "system" && traitsOf(kind).needs !== "nothing")
       return { supported: false, reason: "it is made for ZooKeeper's servers" };
     if (kind === "hold" && String(this.#settings()["sslQuorum"]) === "true")
       return { supported: false, reason: "TLS hides the messages between the servers" };
@@ -571,9 +570,8 @@ export class DockerCluster implements Cluster {
       needsLeader: this.kind === "docker" && this.voters.length > 1,
       status: (member) => this.#entrance.statusOf(member.name),
       silent: () => {
-        const faults = this.#faults.inForce();
-        const dead = faults.filter(({ kind }) => kind === "kill" || kind === "pause" || kind === "power-cut");
-        return new Set(dead.flatMap((fault) => ("servers" in fault ? fault.servers : [])));
+        const silencing = this.#faults.inForce().filter(({ kind }) => silences(kind));
+        return new Set(silencing.flatMap(serversOf));
       },
       faulty: () => this.#faults.affectedServers(),
     };

@@ -1,5 +1,6 @@
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import type { Container } from "dockerode";
 import { OperationError } from "../../model/index.ts";
 import type { ServerName } from "../../model/server-names.ts";
@@ -38,7 +39,7 @@ export interface ContainerState {
   readonly isLimited: boolean;
 }
 
-const stopGraceSeconds = 5;
+const stopGraceMs = 5000;
 
 /** How much of a server's log is read for an error message, and how much of that is quoted. */
 const logTail = { linesRead: 20, linesQuoted: 5, charsMax: 1000 };
@@ -165,9 +166,19 @@ export class DockerServer {
     this.isKilled = true;
   }
 
-  /** Stops the server like an operator: with SIGTERM, and with SIGKILL if it does not react. */
+  /**
+   * Stops the server like an operator: with SIGTERM, and with SIGKILL if it does not end in time. The
+   * Engine's own `stop` does not do: it thaws a frozen server, and cannot end a thread that a trace delays.
+   */
   async stopServer(): Promise<void> {
-    await this.#changeState("stop", (server) => server.stop({ t: stopGraceSeconds }));
+    const { running, paused } = await this.state();
+    if (running && !paused) {
+      await this.#changeState("stop", async (server) => {
+        await server.kill({ signal: "SIGTERM" });
+        await Promise.race([server.wait(), sleep(stopGraceMs, undefined, { ref: false })]);
+      });
+    }
+    await ((await this.state()).running ? this.killServer() : this.#tracers.endAll());
     this.isKilled = true;
   }
 

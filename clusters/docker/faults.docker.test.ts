@@ -9,6 +9,7 @@ import { largeTest } from "../../model/testing/index.ts";
 import type { Link } from "../../model/fault.ts";
 import type { ServerName } from "../../model/server-names.ts";
 import { createDockerCluster, type DockerCluster } from "./docker-cluster.ts";
+import { connectEngine } from "./engine.ts";
 import { dockerForTests } from "../testing/docker.ts";
 import {
   ask,
@@ -32,6 +33,14 @@ async function expectRecovery(cluster: DockerCluster): Promise<void> {
   for (const server of cluster.servers) {
     expect(await read(cluster, "/kept", server)).toBe("from the beginning");
   }
+}
+
+/** Stops a server, and returns the exit code that the Engine saw: 128 plus the number of the signal. */
+async function exitCodeAfterStop(cluster: DockerCluster, server: ServerName): Promise<number> {
+  await cluster.apply({ kind: "stop", servers: [server] });
+  const { State } = await (await connectEngine()).getContainer(`zabcheck-${cluster.run}-${server}`).inspect();
+  expect(State.Running).toBe(false);
+  return State.ExitCode;
 }
 
 /**
@@ -256,6 +265,35 @@ describe.skipIf(docker.reason !== undefined)(docker.title("held threads of real 
     expect(
       await inside(cluster, server, "server", "cat /proc/[0-9]*/comm 2>/dev/null | grep -c strace"),
     ).toBe("0");
+  });
+
+  test("stop: the JVM is process 1, and SIGTERM ends it", async () => {
+    const server = await followerOf(cluster);
+    expect(await inside(cluster, server, "server", "cat /proc/1/comm")).toBe("java");
+    expect(await exitCodeAfterStop(cluster, server)).toBe(143);
+  });
+
+  largeTest("stop: a server that ignores SIGTERM is killed", async () => {
+    // With -Xrs, the JVM has no handler for the signal. The kernel then does not deliver it to process 1.
+    const deaf = await createDockerCluster({ release: "3.9.5", servers: 1, jvmFlags: ["-Xrs"] });
+    try {
+      await deaf.start();
+      expect(await exitCodeAfterStop(deaf, "s1")).toBe(137);
+    } finally {
+      await deaf.stop();
+    }
+  });
+
+  largeTest("stop: a frozen server is killed, and does not run again first", async () => {
+    const server = await followerOf(cluster);
+    await cluster.apply({ kind: "pause", servers: [server] });
+    expect(await exitCodeAfterStop(cluster, server)).toBe(137);
+  });
+
+  largeTest("stop: a held thread does not keep the process alive", async () => {
+    const server = await followerOf(cluster);
+    await writeWhileHeld(server);
+    expect([137, 143]).toContain(await exitCodeAfterStop(cluster, server));
   });
 
   test("kill: a server does not write what its held thread was about to", async () => {

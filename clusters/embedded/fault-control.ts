@@ -1,7 +1,16 @@
 import { OperationError, type MessageType } from "../../model/index.ts";
 import type { AppliedFault } from "../cluster.ts";
 import { refuseDamage, refuseDamageBySize } from "../disk-rules.ts";
-import { type Fault, type FaultKind, linksOf, serversOf } from "../../model/fault.ts";
+import {
+  type Fault,
+  type FaultKind,
+  type FaultTraits,
+  failsDisk,
+  keepsDead,
+  linksOf,
+  serversOf,
+  traitsOf,
+} from "../../model/fault.ts";
 import type { ServerName } from "../../model/server-names.ts";
 import type { EmbeddedEnsemble } from "./ensemble.ts";
 import type { LinkConditions } from "./network.ts";
@@ -18,23 +27,20 @@ const processorShareMin = 0.001;
 const servingMsMax = 15_000;
 const pollMs = 10;
 
+/** For each thing that a fault may need: why this ensemble lacks it. */
+const whyLacking: { readonly [need in FaultTraits["needs"]]: string | undefined } = {
+  nothing: undefined,
+  zookeeper: undefined,
+  threads: "the embedded ensemble's servers have no threads",
+  releases: "the embedded ensemble has only one release",
+  reconfig: "the embedded ensemble runs Zab as in DSN 2011, which has no reconfiguration",
+  command: "your command is for an ensemble of your own (--connect)",
+};
+
 /** The reason why this ensemble does not support a kind of fault; undefined if it does. */
 export function refusal(kind: FaultKind, voters: number): string | undefined {
-  switch (kind) {
-    case "upgrade":
-      return "the embedded ensemble has only one release";
-    case "reconfig":
-      return "the embedded ensemble runs Zab as in DSN 2011, which has no reconfiguration";
-    case "hold-thread":
-    case "breakpoint":
-      return "the embedded ensemble's servers have no threads";
-    case "command":
-      return "your command is for an ensemble of your own (--connect)";
-    case "corrupt-log":
-      return refuseDamageBySize(voters);
-    default:
-      return undefined;
-  }
+  const { needs, disk } = traitsOf(kind);
+  return whyLacking[needs] ?? (disk === "corrupted" ? refuseDamageBySize(voters) : undefined);
 }
 
 /**
@@ -149,14 +155,16 @@ export class EmbeddedFaults {
 
   #enforceOn(server: EmbeddedServer, inForce: readonly Fault[]): void {
     const { clock } = this.#ensemble;
-    const hits = (kind: FaultKind): boolean => faultsOn(server.name, inForce, kind).length > 0;
+    const kinds = inForce.filter((fault) => serversOf(fault).includes(server.name)).map(({ kind }) => kind);
     server.setConditions(serverConditions(server.name, inForce));
     const throttledNs = throttledEventNs(server.name, inForce);
     if (throttledNs !== server.host.eventNs) clock.throttle(server.host, throttledNs);
 
-    const mustBeDead = hits("kill") || hits("power-cut");
-    if (mustBeDead) server.crash(hits("power-cut") ? "power" : "killed");
-    if (hits("pause")) server.host.paused = true;
+    // ZooKeeper does nothing of its own on SIGTERM, so a stop ends these servers as a kill does.
+    const mustBeDead = kinds.some(keepsDead);
+    const losesUnsynced = kinds.some((kind) => traitsOf(kind).disk === "loses-unsynced");
+    if (mustBeDead) server.crash(losesUnsynced ? "power" : "killed");
+    if (kinds.some((kind) => traitsOf(kind).process === "frozen")) server.host.paused = true;
     else if (server.host.paused) clock.resume(server.host);
 
     if (server.hasCrashed && !mustBeDead && server.canBoot) server.boot();
@@ -198,10 +206,10 @@ function linkConditions(from: ServerName, to: ServerName, inForce: readonly Faul
 }
 
 function serverConditions(server: ServerName, inForce: readonly Fault[]): ServerConditions {
-  const fails = [...faultsOn(server, inForce, "disk-error"), ...faultsOn(server, inForce, "disk-full")];
+  const fails = inForce.some((fault) => failsDisk(fault) && serversOf(fault).includes(server));
   const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
   return {
-    disk: fails.length > 0 ? "failing" : "well",
+    disk: fails ? "failing" : "well",
     slowDiskMs: sum(faultsOn(server, inForce, "slow-disk").map(({ delayMs }) => delayMs)),
     clockOffsetMs: sum(faultsOn(server, inForce, "clock").map(({ offsetMs }) => offsetMs)),
     clockRate: faultsOn(server, inForce, "clock-rate").reduce((product, { rate }) => product * rate, 1),

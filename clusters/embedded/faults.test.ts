@@ -261,6 +261,17 @@ describe("faults of the embedded ensemble", () => {
     expect(livedMs[2]!).toBeLessThan(livedMs[1]! / 1.2);
   });
 
+  it("stop: the process ends, and a new one begins when the fault is undone", async () => {
+    const cluster = await started();
+    const stopped = server(cluster, await leaderOf(cluster));
+    const { incarnation } = stopped.host;
+    const fault = await cluster.apply({ kind: "stop", servers: [stopped.name] });
+    await cluster.clock.sleep(5000);
+    expect(stopped.isUp).toBe(false);
+    await fault.undo();
+    expect([stopped.isUp, stopped.host.incarnation]).toEqual([true, incarnation + 1]);
+  });
+
   it("rolling restart: every server restarts, each when the one before serves again", async () => {
     const cluster = await started();
     const leader = await leaderOf(cluster);

@@ -8,7 +8,7 @@ import { eureka } from "./eureka.ts";
 import { redis } from "./redis.ts";
 import type { System } from "./system.ts";
 
-export { faultsOfSystems, type System } from "./system.ts";
+export type { System } from "./system.ts";
 
 /** The supported systems other than ZooKeeper. */
 export const systems: readonly System[] = [etcd, redis, consul, eureka];

@@ -1,17 +1,5 @@
 import type { Endpoint, ServerRole } from "../cluster.ts";
-import type { FaultKind } from "../../model/fault.ts";
 import type { ServerName } from "../../model/server-names.ts";
-
-/** The faults that work without knowing which system they hit. */
-export const faultsOfSystems: ReadonlySet<FaultKind> = new Set<FaultKind>([
-  "partition",
-  "loss",
-  "delay",
-  "reset",
-  "kill",
-  "pause",
-  "cpu-throttle",
-]);
 
 /** A server of a system, as the others reach it. */
 export interface SystemPeer {

@@ -11,12 +11,13 @@ import {
 import { readServerDisks } from "../../clusters/protocol/index.ts";
 import {
   type Event,
-  type FaultKind,
   type ServerDisk,
   type ServerName,
   type Zxid,
+  endsProcess,
   formatCount,
   messageOf,
+  traitsOf,
 } from "../../model/index.ts";
 import { Missing } from "./missing.ts";
 import { faultSpans } from "./fault-spans.ts";
@@ -85,16 +86,15 @@ export function commonLogOf(compared: ComparedDisks | undefined): CommittedLog |
 
 /** The servers whose logs an injected fault has corrupted. Their unreadable records are not violations. */
 export function damagedOnPurpose(events: readonly Event[]): readonly ServerName[] {
-  return faultSpans(events).flatMap(({ kind, servers }) => (kind === "corrupt-log" ? servers : []));
+  return faultSpans(events).flatMap(({ kind, servers }) =>
+    traitsOf(kind).disk === "corrupted" ? servers : [],
+  );
 }
-
-const endingProcesses: readonly FaultKind[] = ["kill", "rolling-restart", "upgrade", "reconfig"];
-const losingWrites: readonly FaultKind[] = ["power-cut", "disk-error", "corrupt-log"];
 
 function crashesIn(events: readonly Event[]): readonly ServerCrash[] {
   return faultSpans(events).flatMap(({ kind, servers, toNs }) => {
-    const losesWrites = losingWrites.includes(kind);
-    if (!losesWrites && !endingProcesses.includes(kind)) return [];
+    const losesWrites = traitsOf(kind).disk !== "intact";
+    if (!losesWrites && !endsProcess(kind)) return [];
     const upTo = firstWriteAfter(events, toNs);
     return servers.map((server) => ({ server, upTo, losesWrites }));
   });

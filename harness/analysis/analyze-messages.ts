@@ -8,14 +8,15 @@ import {
 import type { Verdict } from "../../checkers/index.ts";
 import { readMessageRecord } from "../../clusters/interposer/index.ts";
 import {
-  InputError,
   type Event,
   type Fault,
   type FaultEvent,
   type MessageEvent,
+  InputError,
   faultEvents,
-  serversOf,
   positionOf,
+  serversOf,
+  traitsOf,
 } from "../../model/index.ts";
 
 /** The record of what a run's servers sent each other. */
@@ -87,11 +88,12 @@ function readDiskRecord(path: string): readonly RecordedDiskEvent[] {
   );
 }
 
-/** For each kind of fault: the reason why the model of Zab does not cover it. */
-const beyondModel: { readonly [kind in Fault["kind"]]?: string } = {
-  reconfig: "the members of the ensemble changed",
-  "corrupt-log": "a transaction log was damaged on purpose",
-};
+/** The reason why the model of Zab does not cover a fault; undefined if it does. */
+function whyBeyondModel({ kind }: Fault): string | undefined {
+  const { hits, disk } = traitsOf(kind);
+  if (hits === "members") return "the members of the ensemble changed";
+  return disk === "corrupted" ? "a transaction log was damaged on purpose" : undefined;
+}
 
 /** A server that a disk fault left with a known defect may be given an empty disk. */
 const repairReason = "a server was repaired after a fault of its disk";
@@ -124,7 +126,7 @@ function endsByFaults(events: readonly Event[], zeroMs: number): readonly Record
     const timeMs = zeroMs + time / 1e6;
     repairDating.observe(event, timeMs);
     if (action === "apply" && fault !== undefined) {
-      const reason = beyondModel[fault.kind];
+      const reason = whyBeyondModel(fault);
       if (reason !== undefined) ends.push({ timeMs, reason });
     } else if (action === "finding") {
       ends.push({ timeMs: repairDating.earliestStartMs(event, timeMs), reason: repairReason });
@@ -148,9 +150,9 @@ class RepairDating {
   /** Takes each event of a fault, in the order of the history. */
   observe({ id, action, fault }: FaultEvent, timeMs: number): void {
     // These faults restart their servers while they are applied, so their first event counts as their undo.
-    const restarts = fault?.kind === "rolling-restart" || fault?.kind === "upgrade";
+    const restarts = fault !== undefined && traitsOf(fault.kind).process === "restarted";
     if ((action === "undo" || restarts) && !this.#undoTimesMs.has(id)) this.#undoTimesMs.set(id, timeMs);
-    if (fault !== undefined && canHarmDisk(fault))
+    if (fault !== undefined && traitsOf(fault.kind).disk !== "intact")
       for (const server of serversOf(fault)) this.#lastDiskFaults.set(server, id);
   }
 
@@ -164,8 +166,4 @@ class RepairDating {
     const diskFaultId = repair === undefined ? undefined : this.#lastDiskFaults.get(repair.server);
     return diskFaultId === undefined ? undoMs(id) : Math.min(undoMs(id), undoMs(diskFaultId));
   }
-}
-
-function canHarmDisk({ kind }: Fault): boolean {
-  return kind.startsWith("disk-") || kind === "power-cut";
 }

@@ -25,7 +25,7 @@ export function faultSpans(events: readonly Event[]): readonly FaultSpan[] {
     // A corruption stops and damages its servers in turn. A skipped one has at most stopped the last.
     return [
       { ...span, kind: "corrupt-log", servers: span.servers.slice(0, -1) },
-      { ...span, kind: "kill", servers: span.servers.slice(-1) },
+      { ...span, kind: "stop", servers: span.servers.slice(-1) },
     ];
   });
 }

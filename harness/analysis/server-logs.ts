@@ -8,22 +8,32 @@ import {
   type LogPattern,
   type ReadServerLog,
 } from "../../checkers/index.ts";
-import type { Event, FaultKind, ServerName } from "../../model/index.ts";
+import {
+  type Event,
+  type FaultKind,
+  type FaultTraits,
+  type ServerName,
+  endsProcess,
+  traitsOf,
+} from "../../model/index.ts";
 import { type FaultSpan, faultSpans } from "./fault-spans.ts";
 
+const causesByDisk: { readonly [disk in FaultTraits["disk"]]: readonly Cause[] } = {
+  intact: [],
+  "loses-unsynced": ["damaged files", "corrupt files"],
+  "fails-writes": ["disk", "damaged files", "corrupt files"],
+  corrupted: ["damaged files", "corrupt files"],
+};
+
 /**
- * The errors that each kind of fault may cause in a server's log. An error can appear long after its fault,
+ * The errors that a kind of fault may cause in a server's log. An error can appear long after its fault,
  * because a server notices lost data only when it reads its disk again.
  */
-const leadsTo: { readonly [kind in FaultKind]?: readonly Cause[] } = {
-  kill: ["damaged files"],
-  "rolling-restart": ["damaged files"],
-  upgrade: ["damaged files"],
-  "power-cut": ["damaged files", "corrupt files"],
-  "disk-error": ["disk", "damaged files", "corrupt files"],
-  "corrupt-log": ["damaged files", "corrupt files"],
-  reconfig: ["reconfiguration"],
-};
+function causesOf(kind: FaultKind): readonly Cause[] {
+  const { hits, disk } = traitsOf(kind);
+  if (hits === "members") return ["reconfiguration"];
+  return endsProcess(kind) ? ["damaged files", ...causesByDisk[disk]] : causesByDisk[disk];
+}
 
 /** The tolerance between a server's clock and ours. */
 const toleranceNs = 1e9;
@@ -81,12 +91,12 @@ function isInTime({ fromNs, toNs }: FaultSpan, cause: Cause, errorNs: number | u
 
 function canCause({ kind, servers }: FaultSpan, server: ServerName, cause: Cause): boolean {
   // A reconfiguration affects every server.
-  return (kind === "reconfig" || servers.includes(server)) && leadsTo[kind]?.includes(cause) === true;
+  return (traitsOf(kind).hits === "members" || servers.includes(server)) && causesOf(kind).includes(cause);
 }
 
 /**
  * What some fault of a history can cause. It is for logs whose servers and clocks the history does not know.
  */
 export function causesOfFaults(events: readonly Event[]): ReadonlySet<Cause> {
-  return new Set(faultSpans(events).flatMap(({ kind }) => leadsTo[kind] ?? []));
+  return new Set(faultSpans(events).flatMap(({ kind }) => causesOf(kind)));
 }

@@ -1,5 +1,5 @@
 import { faultsProcess, workerOf } from "../../model/history/index.ts";
-import { type Event, isResponse, parseFaultEvent, watchesProcess } from "../../model/index.ts";
+import { type Event, isResponse, parseFaultEvent, traitsOf, watchesProcess } from "../../model/index.ts";
 import { clientProcess } from "../../model/recipes/index.ts";
 import { OutageMeter } from "./outages.ts";
 
@@ -37,7 +37,8 @@ export class HistoryTally {
     this.outages.add(event);
     if (isResponse(event)) this.responses++;
     this.hasWatchEvents ||= process === watchesProcess;
-    this.hasClockFaults ||= process === faultsProcess && parseFaultEvent(event)?.fault?.kind === "clock";
+    const fault = process === faultsProcess ? parseFaultEvent(event)?.fault : undefined;
+    this.hasClockFaults ||= fault !== undefined && traitsOf(fault.kind).setsWallClock === true;
     if (!this.#isWorker(process)) return;
 
     const count = this.operations.get(f);

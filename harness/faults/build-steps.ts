@@ -1,5 +1,11 @@
-import type { Breakpoint, MessageType } from "../../model/index.ts";
-import type { AwaitedRole, ScheduleStep, StepFault } from "./step.ts";
+import {
+  type Breakpoint,
+  type MessageType,
+  type StepFault,
+  keepsDead,
+  stepFaults,
+} from "../../model/index.ts";
+import type { AwaitedRole, ScheduleStep } from "./step.ts";
 
 /* Makes steps, for code that writes schedules: `import * as step`, then `step.kill("L")`. */
 
@@ -19,7 +25,7 @@ export function kill(server: string): ScheduleStep {
 }
 
 export function start(server: string): ScheduleStep {
-  return { do: "undo", kinds: ["kill", "power-cut"], server };
+  return { do: "undo", kinds: stepFaults.filter(keepsDead), server };
 }
 
 export function sleep(ms: number): ScheduleStep {

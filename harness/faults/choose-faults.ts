@@ -1,5 +1,5 @@
 import type { Cluster, Support } from "../../clusters/index.ts";
-import { InputError } from "../../model/index.ts";
+import { InputError, mayLoseRecords } from "../../model/index.ts";
 import { lookUpByName } from "../terminal/named.ts";
 import { type ClientFault, clientFaults } from "./client-faults.ts";
 import { failpointFamily } from "./families/failpoints.ts";
@@ -22,7 +22,7 @@ export interface ChosenFaults {
  * Every release has open defects that these faults provoke. Those could hide other findings, so these faults
  * form a group that can be run separately.
  */
-const breaksDisks = ({ name }: Family): boolean => ["disk-full", "disk-error", "corrupt-log"].includes(name);
+const breaksDisks = ({ needs }: Family): boolean => mayLoseRecords(needs);
 
 /** Words that stand for several families. */
 const groups: ReadonlyMap<string, readonly Family[]> = new Map<string, readonly Family[]>([

@@ -76,6 +76,7 @@ test("has many faults of every kind and shape in a minute", () => {
     delay: links,
     reset: links,
     kill: [...parts, "minority"],
+    stop: [...parts, "minority"],
     pause: ["leader", "one", "majority"],
     "power-cut": ["leader", "one", "all", "minority"],
     "cpu-throttle": parts,

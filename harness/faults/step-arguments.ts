@@ -3,8 +3,10 @@ import { omitUndefined } from "../../checkers/support/collections.ts";
 import {
   type Breakpoint,
   type DiskFailure,
-  InputError,
   type MessageType,
+  type StepArgument,
+  type StepFault,
+  InputError,
   counterOf,
   epochOf,
   failingMethods,
@@ -12,69 +14,66 @@ import {
   messageOf,
   messageTypes,
   placeOf,
+  traitsOf,
 } from "../../model/index.ts";
 import { formatDuration, parseDurationMs } from "../terminal/command-line.ts";
-import type { FaultStep, MessageSelection, ScheduleStep, StepFault } from "./step.ts";
+import type { FaultStep, MessageSelection, ScheduleStep } from "./step.ts";
 
 /* Reads and writes the parts of a schedule's step: a fault with its amount, a breakpoint, and messages. */
 
-/** What may follow the server in the step of a fault. `word` stands before an amount. */
-type FaultArgument = { readonly example: string } & (
-  | { readonly is: "time"; readonly word: "by" }
-  | { readonly is: "percentage"; readonly word: "by" | "to"; readonly min: number; readonly max: number }
-  | { readonly is: "mode"; readonly modes: readonly string[] }
-);
+function argumentOf(kind: StepFault): StepArgument<object> | undefined {
+  const { step } = traitsOf(kind);
+  return typeof step === "string" ? undefined : step;
+}
 
-/** The other faults take no argument. */
-const argumentsOfFaults: { readonly [kind in StepFault]?: FaultArgument } = {
-  loss: { is: "percentage", word: "by", min: 0, max: 100, example: "by 20%" },
-  delay: { is: "time", word: "by", example: "by 200ms" },
-  "cpu-throttle": { is: "percentage", word: "to", min: 1, max: 100, example: "to 5%" },
-  "slow-disk": { is: "time", word: "by", example: "by 5s" },
-  clock: { is: "time", word: "by", example: "by -1h" },
-  "clock-rate": { is: "percentage", word: "to", min: 10, max: 1000, example: "to 150%" },
-  "disk-error": { is: "mode", modes: ["write", "fsync"], example: "fsync" },
-  "corrupt-log": { is: "mode", modes: ["torn", "flipped"], example: "flipped" },
-};
+function exampleOf(argument: StepArgument<object>): string {
+  return argument.is === "mode"
+    ? Object.keys(argument.modes).at(-1)!
+    : formatAmount(argument, argument.usual);
+}
+
+function formatAmount({ is, word }: Exclude<StepArgument<object>, { is: "mode" }>, amount: number): string {
+  return `${word} ${is === "time" ? formatDuration(amount) : `${amount}%`}`;
+}
 
 /** Reads a step such as "delay A by 200ms", of which `rest` is the part after the server. */
 export function parseFault(kind: StepFault, target: string, rest: string | undefined): ScheduleStep {
   if (rest === undefined) return build.fault(kind, target);
-  const argument = argumentsOfFaults[kind];
-  if (argument?.is === "mode" && argument.modes.includes(rest))
+  const argument = argumentOf(kind);
+  if (argument?.is === "mode" && Object.hasOwn(argument.modes, rest))
     return { do: "fault", kind, server: target, mode: rest };
   const amount = parseAmount(kind, rest);
   if (amount !== undefined) return build.fault(kind, target, amount);
 
-  const expected = argument === undefined ? "nothing" : `words such as '${argument.example}'`;
+  const expected = argument === undefined ? "nothing" : `words such as '${exampleOf(argument)}'`;
   throw new InputError(`'${kind} ${target} ${rest}' is not a step`, `expected ${expected} after the server`);
 }
 
 /** Reads "by 200ms" as 200, and "to 5%" as 5. Undefined if this kind of fault takes no such amount. */
 function parseAmount(kind: StepFault, text: string): number | undefined {
-  const argument = argumentsOfFaults[kind];
+  const argument = argumentOf(kind);
   if (argument === undefined || argument.is === "mode") return undefined;
   const [, firstWord, amount] = /^(\S+) (\S+)$/.exec(text) ?? [];
   if (amount === undefined || firstWord !== argument.word) return undefined;
   if (argument.is === "time") {
-    const setsClockBack = kind === "clock" && amount.startsWith("-");
-    return setsClockBack ? -parseTime(amount.slice(1)) : parseTime(amount);
+    const isNegative = argument.mayBeNegative === true && amount.startsWith("-");
+    return isNegative ? -parseTime(amount.slice(1)) : parseTime(amount);
   }
 
   // Any other text gives NaN, which fails both comparisons.
   const share = Number(/^(\d+)%$/.exec(amount)?.[1]);
-  return share >= argument.min && share <= argument.max ? share : undefined;
+  const [min, max] = argument.range;
+  return share >= min && share <= max ? share : undefined;
 }
 
 /** The inverse of `parseFault`. */
 export function formatFault({ kind, server: target, amount, mode }: FaultStep): string {
   // The user's own fault command names no server.
-  if (kind === "command") return kind;
-  const argument = argumentsOfFaults[kind];
+  if (traitsOf(kind).hits === "nothing") return kind;
+  const argument = argumentOf(kind);
   const head = `${kind} ${target}`;
-  if (amount !== undefined && argument?.is === "time")
-    return `${head} ${argument.word} ${formatDuration(amount)}`;
-  if (amount !== undefined && argument?.is === "percentage") return `${head} ${argument.word} ${amount}%`;
+  if (amount !== undefined && argument !== undefined && argument.is !== "mode")
+    return `${head} ${formatAmount(argument, amount)}`;
   return mode === undefined ? head : `${head} ${mode}`;
 }
 

@@ -3,7 +3,8 @@ import {
   type DiskFailure,
   InputError,
   type MessageType,
-  faultKinds,
+  type StepFault,
+  stepFaults,
 } from "../../model/index.ts";
 import { clientOperations } from "../clients/scripted-operations.ts";
 import { formatDuration } from "../terminal/command-line.ts";
@@ -18,18 +19,13 @@ import {
   parseSelection,
   parseTime,
 } from "./step-arguments.ts";
-import type { AwaitedRole, MessageSelection, ScheduleStep, StepFault } from "./step.ts";
+import type { AwaitedRole, MessageSelection, ScheduleStep } from "./step.ts";
 import * as build from "./build-steps.ts";
 
 /*
  * The grammar of a schedule's steps, such as "hold ACK from A to L" (docs/schedules.md). A new kind of step
  * needs a row in `stepForms` and a case in `formatStep`.
  */
-
-/** The faults that are written as a kind and a server, such as "kill L". */
-const stepFaults: readonly string[] = faultKinds.filter(
-  (kind) => !["hold", "hold-thread", "breakpoint"].includes(kind),
-);
 
 // Pieces of the patterns below. Each has one capturing group, except `messages`, which has three.
 const faults = `(${stepFaults.join("|")})`;

@@ -1,12 +1,14 @@
 import type { ScriptedOperation } from "../clients/scripted-operations.ts";
 import type { Cluster } from "../../clusters/cluster.ts";
-import type {
-  Breakpoint,
-  Fault,
-  FaultKind,
-  MessageType,
-  ServerName,
-  MessageEvent,
+import {
+  type Breakpoint,
+  type Fault,
+  type FaultKind,
+  type MessageEvent,
+  type MessageType,
+  type ServerName,
+  type StepFault,
+  traitsOf,
 } from "../../model/index.ts";
 import { linksAcross, linksBetween } from "./links.ts";
 import { type ProgramStep, isProgramFault } from "./program-steps.ts";
@@ -42,14 +44,11 @@ export interface FaultStep {
   readonly do: "fault";
   readonly kind: StepFault;
   readonly server: string;
-  /** A time in ms, or a percentage. `faultOfStep` has the defaults. */
+  /** A time in ms, or a percentage. The table in model/fault.ts has the defaults. */
   readonly amount?: number;
   /** One of the kind's `modes`. */
   readonly mode?: string;
 }
-
-/** Held messages, held threads and breakpoints have steps of their own. */
-export type StepFault = Exclude<FaultKind, "hold" | "hold-thread" | "breakpoint">;
 
 /** Messages of these types from one server to another. */
 export interface MessageSelection {
@@ -98,7 +97,7 @@ export function isFaultStep(step: ScheduleStep): boolean {
 
 /** The fault that a step means, once the servers that it hits are known. */
 export function faultOfStep(
-  { kind, amount, mode }: FaultStep,
+  step: FaultStep,
   servers: readonly ServerName[],
   ensemble: Pick<Cluster, "servers" | "spares">,
 ): Fault {
@@ -107,37 +106,23 @@ export function faultOfStep(
   const isAll = ensemble.servers.every((server) => servers.includes(server));
   const links = isAll ? linksBetween(servers, servers) : linksAcross(servers, ensemble.servers);
   const isSpare = (server: ServerName): boolean => ensemble.spares.includes(server);
-  switch (kind) {
-    case "partition":
-      return { kind, cuts: links };
-    case "reset":
-      return { kind, links };
-    case "loss":
-      return { kind, links, share: (amount ?? 20) / 100 };
-    case "delay":
-      return { kind, links, delayMs: [amount ?? 200, amount ?? 200] };
-    case "cpu-throttle":
-      return { kind, servers, share: (amount ?? 5) / 100 };
-    case "slow-disk":
-      return { kind, servers, delayMs: amount ?? 5000 };
-    case "clock":
-      return { kind, servers, offsetMs: amount ?? 60_000 };
-    case "clock-rate":
-      return { kind, servers, rate: (amount ?? 150) / 100 };
-    case "disk-error":
-      return { kind, servers, operation: mode === "fsync" ? mode : "write" };
-    case "corrupt-log":
-      return { kind, servers, damage: mode === "flipped" ? mode : "torn" };
-    case "reconfig":
-      // The step toggles membership: a named member leaves, and a named spare server joins.
-      return {
-        kind,
-        leaving: servers.filter((server) => !isSpare(server)),
-        joining: servers.filter(isSpare),
-      };
-    case "command":
-      return { kind };
-    default:
-      return { kind, servers };
-  }
+  const targets = {
+    servers: { servers },
+    links: { links },
+    cuts: { cuts: links },
+    // The step toggles membership: a named member leaves, and a named spare server joins.
+    members: { leaving: servers.filter((server) => !isSpare(server)), joining: servers.filter(isSpare) },
+    nothing: {},
+  };
+  // The type of the table ensures that the settings fit the kind.
+  return { kind: step.kind, ...targets[traitsOf(step.kind).hits], ...settingsOf(step) } as Fault;
+}
+
+/** The fields of a fault that the argument of its step decides. */
+function settingsOf({ kind, amount, mode = "" }: FaultStep): object {
+  const argument = traitsOf(kind).step;
+  if (typeof argument === "string") return {};
+  if (argument.is === "mode") return argument.modes[mode] ?? Object.values(argument.modes)[0]!;
+  const value = amount ?? argument.usual;
+  return argument.fields(argument.is === "percentage" ? value / 100 : value);
 }

@@ -1,5 +1,5 @@
 import type { Cluster } from "../../clusters/index.ts";
-import type { FaultOf } from "../../model/fault.ts";
+import { type FaultOf, serversOf, traitsOf } from "../../model/fault.ts";
 import { type Fault, OperationError, type ServerName, placeOf } from "../../model/index.ts";
 import { isSentOn } from "./links.ts";
 import type { SeenMessages } from "./seen-messages.ts";
@@ -22,7 +22,7 @@ export function watchTrigger(
   seenMessages?: SeenMessages,
 ): Trigger | undefined {
   if (fault.kind === "hold" && seenMessages !== undefined) return watchMessages(fault, cluster, seenMessages);
-  if (fault.kind === "disk-error" || fault.kind === "slow-disk") return watchLogs(fault, cluster);
+  if (traitsOf(fault.kind).awaitsLogWrite === true) return watchLogs(fault, cluster);
   if (fault.kind === "breakpoint")
     return askServers(
       fault,
@@ -38,17 +38,17 @@ export function watchTrigger(
   return undefined;
 }
 
-function watchLogs(fault: FaultOf<"disk-error" | "slow-disk">, cluster: Cluster): Trigger {
+function watchLogs(fault: Fault, cluster: Cluster): Trigger {
   const hits = async (server: ServerName): Promise<number> => (await cluster.diskFaultHits?.(server)) ?? 0;
   // Without the first count, no later one proves anything.
-  const before = new Map(fault.servers.map((server) => [server, hits(server).catch(() => Infinity)]));
+  const before = new Map(serversOf(fault).map((server) => [server, hits(server).catch(() => Infinity)]));
   const hasFired = async (server: ServerName): Promise<boolean> =>
     (await hits(server)) > (await before.get(server)!);
   return askServers(fault, hasFired, "nothing was logged");
 }
 
 function askServers(
-  fault: Extract<Fault, { readonly servers: readonly ServerName[] }>,
+  fault: Fault,
   hasFired: (server: ServerName) => Promise<boolean> | undefined,
   otherwise: string,
 ): Trigger {
@@ -56,8 +56,8 @@ function askServers(
     fault,
     async conclude() {
       try {
-        for (const server of fault.servers) if (await hasFired(server)) return undefined;
-        return `${otherwise} on ${fault.servers.join(", ")}`;
+        for (const server of serversOf(fault)) if (await hasFired(server)) return undefined;
+        return `${otherwise} on ${serversOf(fault).join(", ")}`;
       } catch (error) {
         if (!(error instanceof OperationError)) throw error;
         return `nothing shows that it fired: ${error.message}`;

@@ -1,4 +1,4 @@
-import { faultKinds, type Fault } from "../fault.ts";
+import { type Fault, faultKinds, targetFields, traitsOf } from "../fault.ts";
 import type { ServerName } from "../server-names.ts";
 import { isRecord, type Json, type JsonObject } from "../json.ts";
 import type { Event } from "./events.ts";
@@ -117,14 +117,7 @@ export function faultEvents(history: readonly Event[]): readonly (FaultEvent & {
 
 /** Checks what readers rely on: the kind, and the lists that name its servers. */
 function isFault(value: Json | undefined): value is Fault & Json {
-  if (!isRecord(value) || !faultKinds.some((kind) => kind === value["kind"])) return false;
-  return listFields(String(value["kind"])).every((name) => Array.isArray(value[name]));
-}
-
-/** The fields in which a fault of this kind lists its targets. They must agree with the type `Fault`. */
-function listFields(kind: string): readonly string[] {
-  if (kind === "partition") return ["cuts"];
-  if (kind === "reconfig") return ["leaving", "joining"];
-  if (kind === "command") return [];
-  return ["loss", "delay", "reset", "hold"].includes(kind) ? ["links"] : ["servers"];
+  if (!isRecord(value)) return false;
+  const kind = faultKinds.find((each) => each === value["kind"]);
+  return kind !== undefined && targetFields[traitsOf(kind).hits].every((name) => Array.isArray(value[name]));
 }

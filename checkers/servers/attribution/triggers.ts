@@ -1,6 +1,6 @@
 import { type TriggerKind, serverDefects } from "../../../model/defects/index.ts";
 import { type Finding, blamedServers } from "../../../model/findings/index.ts";
-import { type ServerName, type Zxid, makeZxid } from "../../../model/index.ts";
+import { type ServerName, type Zxid, makeZxid, serversOf, traitsOf } from "../../../model/index.ts";
 import type { DetailsOf } from "../../verdicts/sentences/index.ts";
 import type { ReadServerLog, ZxidRange } from "../server-logs/index.ts";
 import { startOfTime } from "../../support/time-units.ts";
@@ -176,7 +176,12 @@ function zxidsAtRisk(server: ServerName, timeNs: number, facts: Facts): ZxidRang
 
 function powerCuts(server: ServerName, { faults }: Facts): readonly MetTrigger[] {
   return faults
-    .filter(({ fault }) => fault?.kind === "power-cut" && fault.servers.includes(server))
+    .filter(
+      ({ fault }) =>
+        fault !== undefined &&
+        traitsOf(fault.kind).disk === "loses-unsynced" &&
+        serversOf(fault).includes(server),
+    )
     .map(({ time }) => ({ kind: "power-cut", server, timeNs: time }));
 }
 

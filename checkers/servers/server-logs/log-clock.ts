@@ -1,4 +1,4 @@
-import { serversOf } from "../../../model/fault.ts";
+import { serversOf, traitsOf } from "../../../model/fault.ts";
 import { type Event, faultEvents } from "../../../model/history/index.ts";
 import type { ServerName } from "../../../model/server-names.ts";
 import { nsPerMs } from "../../support/time-units.ts";
@@ -12,7 +12,9 @@ export type LogClock = (server: ServerName, timeMs: number | undefined) => numbe
  */
 export function logClock(events: readonly Event[], zeroMs: number): LogClock {
   const skewed = new Set(
-    faultEvents(events).flatMap(({ fault }) => (fault?.kind === "clock" ? serversOf(fault) : [])),
+    faultEvents(events).flatMap(({ fault }) =>
+      fault !== undefined && traitsOf(fault.kind).setsWallClock === true ? serversOf(fault) : [],
+    ),
   );
   return (server, timeMs) =>
     timeMs === undefined || skewed.has(server) ? undefined : (timeMs - zeroMs) * nsPerMs;

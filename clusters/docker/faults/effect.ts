@@ -1,4 +1,4 @@
-import type { Fault, FaultKind, FaultOf } from "../../../model/fault.ts";
+import { type Fault, type FaultKind, type FaultOf, keepsDead, serversOf } from "../../../model/fault.ts";
 import type { ServerName } from "../../../model/server-names.ts";
 import type { Repair, ZnodeResponse, ZnodeRequest } from "../../../model/index.ts";
 import type { ServerRole } from "../../cluster.ts";
@@ -114,7 +114,7 @@ export function hits<Kind extends FaultKind>(
 
 /** True if a current fault requires that the server is dead. */
 export function heldDead(server: ServerName, inForce: readonly Fault[]): boolean {
-  return hits(server, inForce, "kill", "power-cut").length > 0;
+  return inForce.some((fault) => keepsDead(fault.kind) && serversOf(fault).includes(server));
 }
 
 /**

@@ -8,7 +8,7 @@ import { diskSpace } from "./disk-space.ts";
 import type { FaultEntry, Mechanism } from "./effect.ts";
 import { hold } from "./hold.ts";
 import { holdThread, threads } from "./hold-thread.ts";
-import { kill, lifecycle, pause } from "./lifecycle.ts";
+import { kill, lifecycle, pause, stop } from "./lifecycle.ts";
 import { logWrites } from "./log-writes.ts";
 import { reconfig } from "./membership.ts";
 import { relayResets } from "./message-rules.ts";
@@ -33,6 +33,7 @@ export const faultEntries: { readonly [kind in FaultKind]: FaultEntry } = {
   "hold-thread": holdThread,
   breakpoint,
   kill,
+  stop,
   pause,
   "power-cut": powerCut,
   "cpu-throttle": cpuThrottle,

@@ -1,11 +1,10 @@
-import { OperationError } from "../../../model/index.ts";
+import { OperationError, serversOf, traitsOf } from "../../../model/index.ts";
 import type { DockerServer } from "../docker-server.ts";
 import { tryOut } from "../try-out.ts";
 import {
   type DockerEnsemble,
   type FaultEntry,
   heldDead,
-  hits,
   isRemoved,
   type Mechanism,
   oneLine,
@@ -20,10 +19,13 @@ export const lifecycle: Mechanism = {
     { step: "start", container: member.serverContainer },
   ],
   async reconcile(member, inForce, ensemble) {
+    const traits = inForce
+      .filter((fault) => serversOf(fault).includes(member.name))
+      .map(({ kind }) => traitsOf(kind));
     if (heldDead(member.name, inForce)) {
       if (member.isKilled) return;
-      if (hits(member.name, inForce, "power-cut").length > 0) await cutPower(member, ensemble);
-      await member.killServer();
+      if (traits.some(({ disk }) => disk === "loses-unsynced")) await cutPower(member, ensemble);
+      await (traits.some(({ process }) => process === "killed") ? member.killServer() : member.stopServer());
       // This does nothing unless the power was cut.
       await replaceDisk(member, ensemble);
       return;
@@ -31,7 +33,7 @@ export const lifecycle: Mechanism = {
     // A server that exited by itself stays dead, because that is a finding and not a fault.
     if (member.isKilled) await start(member, ensemble);
     const state = await member.state();
-    const shouldBePaused = hits(member.name, inForce, "pause").length > 0;
+    const shouldBePaused = traits.some(({ process }) => process === "frozen");
     if (!state.running || state.paused === shouldBePaused) return;
     await (shouldBePaused ? member.pauseServer() : member.unpauseServer());
   },
@@ -98,6 +100,10 @@ export const lifeMechanisms: readonly Mechanism[] = [lifecycle, logWrites];
 
 export const kill: FaultEntry = {
   how: "the Engine sends SIGKILL",
+  mechanisms: lifeMechanisms,
+};
+export const stop: FaultEntry = {
+  how: "the Engine sends SIGTERM, and SIGKILL if the server does not end",
   mechanisms: lifeMechanisms,
 };
 export const pause: FaultEntry = {

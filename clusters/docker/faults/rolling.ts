@@ -1,6 +1,6 @@
 import type { ServerName } from "../../../model/server-names.ts";
 import type { DockerServer } from "../docker-server.ts";
-import { type FaultEntry, hits } from "./effect.ts";
+import { type FaultEntry, heldDead } from "./effect.ts";
 import { rollingRestarts } from "./repair.ts";
 
 export const rollingRestart: FaultEntry = {
@@ -35,8 +35,8 @@ export const upgrade: FaultEntry = {
     const replaceImage = (member: DockerServer): Promise<void> => member.replaceServer(upgradeImage);
 
     // A schedule can upgrade one dead server. It then starts with the new image when its kill is undone.
-    const isKilled = (server: ServerName): boolean => hits(server, ensemble.inForce(), "kill").length > 0;
-    if (fault.servers.length === 1 && outdated.every(isKilled)) {
+    const isDead = (server: ServerName): boolean => heldDead(server, ensemble.inForce());
+    if (fault.servers.length === 1 && outdated.every(isDead)) {
       for (const server of outdated) await replaceImage(ensemble.member(server));
       return;
     }

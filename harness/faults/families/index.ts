@@ -18,6 +18,7 @@ import { reset } from "./reset.ts";
 import { rollingRestart } from "./rolling-restart.ts";
 import { slowDisk } from "./slow-disk.ts";
 import { cpuThrottle } from "./cpu-throttle.ts";
+import { stop } from "./stop.ts";
 import { upgrade } from "./upgrade.ts";
 
 /** The kinds of faults in `--faults all`. To add one, create a file in this folder and list it here. */
@@ -27,6 +28,7 @@ export const families: readonly FaultFamily[] = [
   delay,
   reset,
   kill,
+  stop,
   pause,
   powerCut,
   cpuThrottle,

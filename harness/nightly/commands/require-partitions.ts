@@ -1,5 +1,5 @@
 import { probePartitions } from "../../../clusters/index.ts";
-import { OperationError } from "../../../model/index.ts";
+import { OperationError, traitsOf } from "../../../model/index.ts";
 import { chooseFaults } from "../../faults/choose-faults.ts";
 import { kindsOf } from "../../faults/families/fault-family.ts";
 import { kindsOfFaults } from "../../faults/schedule.ts";
@@ -8,7 +8,7 @@ import { clusterKindOf } from "../../run/spec.ts";
 import type { Combination, NightlyPlan } from "../plan/plan.ts";
 
 /**
- * Throws OperationError if a plan cuts the links between real servers, and this machine cannot. It would test
+ * Throws OperationError if a plan hits the links between real servers, and this machine cannot. It would test
  * little all night. This also builds the tools image, where the user sees the progress.
  */
 export async function requirePartitions(
@@ -16,7 +16,7 @@ export async function requirePartitions(
   progress: (line: string) => void,
 ): Promise<void> {
   const combinations = runs.flatMap((matrix) => matrix.combinations);
-  if (reproductions.length === 0 && !combinations.some(cutsRealLinks)) return;
+  if (reproductions.length === 0 && !combinations.some(hitsRealLinks)) return;
   const reason = await probePartitions(progress);
   if (reason === undefined) return;
   throw new OperationError(
@@ -26,10 +26,10 @@ export async function requirePartitions(
   );
 }
 
-function cutsRealLinks({ workload, options }: Combination): boolean {
+function hitsRealLinks({ workload, options }: Combination): boolean {
   const { faults, schedule } = parseRunSpec(workload, options);
   const kinds =
     schedule === undefined ? chooseFaults(faults).families.flatMap(kindsOf) : kindsOfFaults(schedule);
   const isReal = ["docker", "system"].includes(clusterKindOf(options));
-  return isReal && kinds.some((kind) => kind === "partition" || kind === "hold");
+  return isReal && kinds.some((kind) => ["cuts", "links"].includes(traitsOf(kind).hits));
 }

@@ -3,7 +3,7 @@ import {
   readServerLines,
   type ServerEvent,
 } from "../../../../checkers/servers/server-logs/index.ts";
-import { serversOf } from "../../../../model/fault.ts";
+import { keepsDead, serversOf, silences } from "../../../../model/fault.ts";
 import { type Event, faultEvents } from "../../../../model/history/index.ts";
 import { epochOf } from "../../../../model/zxid.ts";
 import { faultIntervals } from "../../../text/fault-intervals.ts";
@@ -141,12 +141,6 @@ function spanOf(state: ServerState, from: number, to: number, epoch?: number): S
   return { from, to, label, colour: `--${state}`, state, epoch };
 }
 
-const stateByFaultKind: { readonly [kind: string]: Downtime["state"] } = {
-  kill: "down",
-  "power-cut": "down",
-  pause: "paused",
-};
-
 /** The faults that stopped a server, according to the history. */
 function findDowntimes(
   server: string,
@@ -158,9 +152,8 @@ function findDowntimes(
   // two.
   const stateByFaultId = new Map<number, Downtime["state"]>();
   for (const { id, fault } of faultEvents(events)) {
-    if (fault === undefined) continue;
-    const state = stateByFaultKind[fault.kind];
-    if (state !== undefined && serversOf(fault).includes(server)) stateByFaultId.set(id, state);
+    if (fault !== undefined && silences(fault.kind) && serversOf(fault).includes(server))
+      stateByFaultId.set(id, keepsDead(fault.kind) ? "down" : "paused");
   }
   return faultIntervals(events, originNs + spanNs).flatMap(({ id, startNs, endNs }) => {
     const state = stateByFaultId.get(id);
