@@ -155,10 +155,13 @@ export class DockerServer {
 
   /** Also stops any tracers. A system call that a trace is delaying is never made. */
   async killServer(): Promise<void> {
-    // A thread whose system call is being delayed dies only when its trace ends, so the kill and the end of
-    // the traces run together. The server is frozen first, or the released thread could make its call before
-    // the signal arrives.
+    // The server is frozen first, or a released thread could make its call before the signal arrives.
     if (this.#tracers.size > 0) await this.pauseServer();
+    await this.#endProcess();
+  }
+
+  /** A thread whose system call is being delayed dies only when its trace ends, so both are done together. */
+  async #endProcess(): Promise<void> {
     await Promise.all([
       this.#changeState("kill", (server) => server.kill({ signal: "SIGKILL" }).then(() => server.wait())),
       this.#tracers.endAll(),
@@ -168,7 +171,7 @@ export class DockerServer {
 
   /**
    * Stops the server like an operator: with SIGTERM, and with SIGKILL if it does not end in time. The
-   * Engine's own `stop` does not do: it thaws a frozen server, and cannot end a thread that a trace delays.
+   * Engine's own `stop` would thaw a frozen server, and would not end the traces.
    */
   async stopServer(): Promise<void> {
     const { running, paused } = await this.state();
@@ -178,8 +181,7 @@ export class DockerServer {
         await Promise.race([server.wait(), sleep(stopGraceMs, undefined, { ref: false })]);
       });
     }
-    await ((await this.state()).running ? this.killServer() : this.#tracers.endAll());
-    this.isKilled = true;
+    await this.#endProcess();
   }
 
   async pauseServer(): Promise<void> {
