@@ -1,5 +1,5 @@
 import { appendFileSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
-import { basename, join } from "node:path";
+import { join } from "node:path";
 import { faultOfCrashState, planRestores } from "../../checkers/index.ts";
 import {
   type Cluster,
@@ -8,13 +8,17 @@ import {
   filesBelow,
   readCopies,
   readServerDisks,
+  zxidOfSnapshot,
 } from "../../clusters/index.ts";
-import { type CrashState, messageOf, plural, redact } from "../../model/index.ts";
+import { type CrashState, makeZxid, messageOf, plural, redact } from "../../model/index.ts";
 import { type RunDirectory, writeAtomically } from "../../results/index.ts";
 import type { Progress } from "../terminal/progress.ts";
 
 /** Servers write the snapshots of 0:0 and 1:0 before their first transaction. */
-const laterSnapshot = /^snapshot\.(?!(0|100000000)\b)/;
+function isLaterSnapshot(path: string): boolean {
+  const zxid = zxidOfSnapshot(path);
+  return zxid !== undefined && zxid !== 0 && zxid !== makeZxid(1, 0);
+}
 
 /**
  * Lets the build restore the collected snapshots and crash states. If it cannot, their checks are `unknown`,
@@ -39,7 +43,7 @@ export async function restoreCollected(
         directory,
       );
     for (const name of names) rmSync(join(servers, name, copiesFolder), { recursive: true, force: true });
-    const hasSnapshots = [...filesBelow(servers)].some((path) => laterSnapshot.test(basename(path)));
+    const hasSnapshots = [...filesBelow(servers)].some(isLaterSnapshot);
     const plans = hasSnapshots
       ? readServerDisks(names.map((name) => join(servers, name))).flatMap(planRestores)
       : [];

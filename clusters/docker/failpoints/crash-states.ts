@@ -2,6 +2,7 @@ import { existsSync, readFileSync, readdirSync } from "node:fs";
 import { basename, join } from "node:path";
 import type { ServerName } from "../../../model/index.ts";
 import type { CopiedState } from "../../failpoints.ts";
+import { zxidOfLog, zxidOfSnapshot } from "../../protocol/index.ts";
 
 /*
  * A *crash state* is a server's data as a kill at a failpoint would leave it. The server copies it and goes
@@ -41,16 +42,13 @@ type NamedFile = readonly [name: string, bytes: Buffer];
  * recent snapshots, so empty ones do not count.
  */
 export function afterPurge(files: readonly NamedFile[]): readonly NamedFile[] {
-  const zxidOf = (name: string): number => Number.parseInt(name.split(".")[1]!, 16);
-  const newestFirst = (prefix: string): readonly number[] =>
-    files
-      .filter(([name, bytes]) => name.startsWith(prefix) && bytes.length > 0)
-      .map(([name]) => zxidOf(name))
-      .sort((a, b) => b - a);
-  const firstSnapshot = newestFirst("snapshot.")[snapshotsKept - 1] ?? 0;
-  const firstLog = newestFirst("log.").find((zxid) => zxid <= firstSnapshot) ?? 0;
-  return files.filter(([name]) => {
-    if (name.startsWith("snapshot.")) return zxidOf(name) >= firstSnapshot;
-    return !name.startsWith("log.") || zxidOf(name) >= firstLog;
-  });
+  const newestFirst = (zxidOf: typeof zxidOfLog): readonly number[] =>
+    files.flatMap(([name, bytes]) => (bytes.length > 0 ? (zxidOf(name) ?? []) : [])).sort((a, b) => b - a);
+  const firstSnapshot = newestFirst(zxidOfSnapshot)[snapshotsKept - 1] ?? 0;
+  const firstLog = newestFirst(zxidOfLog).find((zxid) => zxid <= firstSnapshot) ?? 0;
+  // Other files stay, such as the epochs and a snapshot that is not renamed yet.
+  return files.filter(
+    ([name]) =>
+      (zxidOfSnapshot(name) ?? Infinity) >= firstSnapshot && (zxidOfLog(name) ?? Infinity) >= firstLog,
+  );
 }

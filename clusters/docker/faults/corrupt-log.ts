@@ -2,7 +2,7 @@ import { OperationError } from "../../../model/index.ts";
 import { refuseDamage, refuseDamageBySize, refuseSharedDisk } from "../../disk-rules.ts";
 import type { LogDamage } from "../../../model/fault.ts";
 import type { ServerName } from "../../../model/server-names.ts";
-import { bufferSource, readLog } from "../../protocol/index.ts";
+import { bufferSource, readLog, zxidOfLog } from "../../protocol/index.ts";
 import type { DockerServer } from "../docker-server.ts";
 import { type DockerEnsemble, type FaultEntry } from "./effect.ts";
 import { restart, servingMsMax, startDead } from "./repair.ts";
@@ -43,10 +43,8 @@ export const corruptLog: FaultEntry = {
 };
 
 async function damageLog(member: DockerServer, damage: LogDamage): Promise<void> {
-  const logs = await member.files.readData(member.logFolder, (name) =>
-    /\/version-2\/log\.[0-9a-f]+$/.test(name),
-  );
-  const newestFirst = Object.keys(logs).toSorted((a, b) => firstZxid(b) - firstZxid(a));
+  const logs = await member.files.readData(member.logFolder, (name) => zxidOfLog(name) !== undefined);
+  const newestFirst = Object.keys(logs).toSorted((a, b) => zxidOfLog(b)! - zxidOfLog(a)!);
   for (const name of newestFirst) {
     const damaged = damagedLog(logs[name]!, damage);
     if (damaged === undefined) continue;
@@ -64,10 +62,6 @@ async function repairLog(server: ServerName, ensemble: DockerEnsemble): Promise<
   if ((await member.state()).running) return;
   if (copy !== undefined) await member.files.write(copy);
   await startDead(member, ensemble);
-}
-
-function firstZxid(name: string): number {
-  return Number.parseInt(name.slice(name.lastIndexOf(".") + 1), 16);
 }
 
 /**

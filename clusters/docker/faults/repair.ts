@@ -2,6 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type Fault, serversOf } from "../../../model/fault.ts";
 import type { ServerName } from "../../../model/server-names.ts";
 import { OperationError, type Zxid, inWords, knownRefusal } from "../../../model/index.ts";
+import { zxidOfLog, zxidOfSnapshot } from "../../protocol/index.ts";
 import type { DockerServer } from "../docker-server.ts";
 import { type DockerEnsemble, heldDead, isRemoved } from "./effect.ts";
 import { hasForgottenItself, start } from "./lifecycle.ts";
@@ -179,8 +180,8 @@ async function snapshotZxids(member: DockerServer): Promise<Zxid[]> {
   const snapshots: Zxid[] = [];
   // Only the names of the snapshots matter, so none is read.
   await member.files.readData("/data", (name) => {
-    const zxid = /\/version-2\/snapshot\.([0-9a-f]+)$/.exec(name)?.[1];
-    if (zxid !== undefined) snapshots.push(Number.parseInt(zxid, 16));
+    const zxid = zxidOfSnapshot(name);
+    if (zxid !== undefined) snapshots.push(zxid);
     return false;
   });
   return snapshots;
@@ -188,8 +189,7 @@ async function snapshotZxids(member: DockerServer): Promise<Zxid[]> {
 
 /** Deletes the data of a dead server that has lost records without knowing it, if all others serve. */
 async function wipeIfRecordsLost(member: DockerServer, ensemble: DockerEnsemble): Promise<void> {
-  const isLog = (name: string): boolean => /\/version-2\/log\.[0-9a-f]+$/.test(name);
-  const logs = await member.files.readData(member.logFolder, isLog);
+  const logs = await member.files.readData(member.logFolder, (name) => zxidOfLog(name) !== undefined);
   const lost = lostRecords(logs, await snapshotZxids(member));
   if (lost === undefined) return;
   const emptied = await awaitOthersServing(member.name, ensemble);

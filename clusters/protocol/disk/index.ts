@@ -3,5 +3,13 @@ export { readLog } from "./log-reader.ts";
 export { bufferSource } from "./byte-source.ts";
 export { readLogRecords, readServerDisks } from "./read-server-disk.ts";
 
-export { configurationName, distinctNames, filesBelow, isDiskFile, placeOfServer } from "./server-folders.ts";
+export {
+  configurationName,
+  distinctNames,
+  filesBelow,
+  isDiskFile,
+  placeOfServer,
+  zxidOfLog,
+  zxidOfSnapshot,
+} from "./server-folders.ts";
 export { readRestoreResult, restoreFiles } from "./restore-files.ts";

@@ -1,6 +1,6 @@
 import { readdirSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname, resolve } from "node:path";
-import { InputError, messageOf } from "../../../model/index.ts";
+import { InputError, type Zxid, messageOf } from "../../../model/index.ts";
 
 /*
  * Finds out which files belong to which server. A server's files may lie in several folders, such as
@@ -15,6 +15,21 @@ export const logName: RegExp = /^log\.([0-9a-f]{1,16})(\.gz)?$/;
 /** "zoo.cfg", "zoo.cfg.dynamic.100000000" or "zookeeper.properties". */
 export const configurationName: RegExp = /^(zoo.*\.cfg|zookeeper\.properties)(\.dynamic.*)?$/;
 const epochName = /^(current|accepted)Epoch(\.tmp)?$/;
+
+/** The zxid in the name of a snapshot, compressed or not; undefined for any other file. */
+export function zxidOfSnapshot(path: string): Zxid | undefined {
+  return zxidIn(path, snapshotName);
+}
+
+/** The zxid in the name of a transaction log; undefined for any other file. */
+export function zxidOfLog(path: string): Zxid | undefined {
+  return zxidIn(path, logName);
+}
+
+function zxidIn(path: string, name: RegExp): Zxid | undefined {
+  const hex = name.exec(basename(path))?.[1];
+  return hex === undefined ? undefined : Number.parseInt(hex, 16);
+}
 
 /** True for the files of which a disk consists. Rotated message logs can be named log.1, too. */
 export function isDiskFile(path: string): boolean {
