@@ -10,7 +10,7 @@ import {
 } from "./configuration.ts";
 
 const peers = (...addresses: readonly string[]): readonly Peer[] =>
-  addresses.map((address, i) => ({ id: i + 1, address, type: i < 3 ? "participant" : "observer" }));
+  addresses.map((address, i) => ({ id: i + 1, hosts: [address], type: i < 3 ? "participant" : "observer" }));
 const lines = (text: string): readonly string[] => text.trimEnd().split("\n");
 
 test("every server's configuration names all servers by address", () => {

@@ -1,6 +1,8 @@
 import { createHash } from "node:crypto";
 import { InputError } from "../../model/errors.ts";
 import type { ServerTiming } from "../cluster.ts";
+import type { Grouping } from "./deployment.ts";
+import { weightLines } from "./weights.ts";
 
 /** The ports of every server, as in the official image. */
 export const clientPort = 2181;
@@ -155,13 +157,27 @@ export type PeerType = "participant" | "observer";
 /** A server in zoo.cfg. */
 export interface Peer {
   readonly id: number;
-  readonly address: string;
+  /** Its name or address on each network. */
+  readonly hosts: readonly string[];
   readonly type: PeerType;
 }
 
+function withPorts(hosts: readonly string[]): string {
+  return hosts.map((host) => `${host}:${learnerPort}:${electionPort}`).join("|");
+}
+
 /** The line of one server with its client port, as reconfig needs it (3.5 and later). */
-export function memberLine(id: number, address: string, type: PeerType): string {
-  return `server.${id}=${address}:${learnerPort}:${electionPort}:${type};0.0.0.0:${clientPort}`;
+export function memberLine({ id, hosts, type }: Peer): string {
+  return `server.${id}=${withPorts(hosts)}:${type};0.0.0.0:${clientPort}`;
+}
+
+/** The lines that say who the members are, and which of them make a quorum. */
+export function memberLines(peers: readonly Peer[], grouping: Grouping | undefined): readonly string[] {
+  return [...peers.map(memberLine), ...weightLines(voterIds(peers), grouping)];
+}
+
+function voterIds(peers: readonly Peer[]): readonly number[] {
+  return peers.filter(({ type }) => type === "participant").map(({ id }) => id);
 }
 
 function textOf(settings: Settings): readonly string[] {
@@ -169,21 +185,23 @@ function textOf(settings: Settings): readonly string[] {
 }
 
 /**
- * The text of zoo.cfg. It is the same on every server except for `peerType`, which observers need. A single
- * server is not an ensemble and gets no `server.` lines.
+ * The text of zoo.cfg. Observers need `peerType`. A single server is not an ensemble and gets no `server.`
+ * lines.
  */
 export function configurationOf(
   peers: readonly Peer[],
   settings: Settings,
   peerType: PeerType = "participant",
+  grouping?: Grouping,
 ): string {
   const lines = [...textOf(settings)];
   if (peerType === "observer") lines.push("peerType=observer");
   if (peers.length > 1) {
-    for (const { id, address, type } of peers) {
+    for (const { id, hosts, type } of peers) {
       const suffix = type === "observer" ? ":observer" : "";
-      lines.push(`server.${id}=${address}:${learnerPort}:${electionPort}${suffix}`);
+      lines.push(`server.${id}=${withPorts(hosts)}${suffix}`);
     }
+    lines.push(...weightLines(voterIds(peers), grouping));
   }
   return `${lines.join("\n")}\n`;
 }
@@ -202,6 +220,7 @@ export function dynamicConfigurationOf(
   peers: readonly Peer[],
   settings: Settings,
   peerType: PeerType = "participant",
+  grouping?: Grouping,
 ): Record<string, string> {
   // The client port is left out here, because each line of the members file has it.
   const { clientPort: _, ...fixed } = settings;
@@ -213,7 +232,7 @@ export function dynamicConfigurationOf(
     "DigestAuthenticationProvider.superDigest": `super:${createHash("sha1").update(superuser).digest("base64")}`,
     dynamicConfigFile: `/${membersFile}`,
   });
-  const members = peers.map(({ id, address, type }) => memberLine(id, address, type));
+  const members = memberLines(peers, grouping);
   return { "conf/zoo.cfg": `${lines.join("\n")}\n`, [membersFile]: `${members.join("\n")}\n` };
 }
 

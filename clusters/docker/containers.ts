@@ -21,6 +21,7 @@ export interface MemberPlan {
   readonly run: string;
   readonly labels: Record<string, string>;
   readonly network: string;
+  /** The address that the Engine gives it. Other servers may use others (address-book.ts). */
   readonly address: string;
   readonly image: string;
   /** The image of the containers beside the server. */

@@ -1,2 +1,14 @@
 /** What an ensemble needs beyond settings, such as keys or host names. An empty one is the plain ensemble. */
-export interface Deployment {}
+export interface Deployment {
+  /** The servers know each other by the names of `hostNamesOf`. */
+  readonly hasHostNames?: boolean;
+  /** Each server has two addresses, as if it were on two networks. */
+  readonly hasTwoAddresses?: boolean;
+  /** In its own zoo.cfg, each server has the address 0.0.0.0. */
+  readonly hasWildcard?: boolean;
+  /** The voters have weights, and are in these groups. */
+  readonly grouping?: Grouping;
+}
+
+/** All voters are in one group, or each is alone in its own. */
+export type Grouping = "together" | "apart";

@@ -31,10 +31,13 @@ import type { CopiedState, Failpoints } from "../failpoints.ts";
 import type { ProgressListener } from "../host-tools/tool.ts";
 import { type InterposedServer, Interposer } from "../interposer/interposer.ts";
 import { realClock } from "../real-clock.ts";
+import { AddressBook } from "./address-book.ts";
+import { addAddresses, publishNames } from "./addressing.ts";
 import { askAnother } from "./administrator.ts";
 import { inParallel } from "./all.ts";
 import { buildOf, withAllSettings } from "./build.ts";
 import { type Settings, ensembleSettings, timingOf } from "./configuration.ts";
+import type { Deployment } from "./deployment.ts";
 import { DiskWatch } from "./disk-watch.ts";
 import { Disks } from "./disks.ts";
 import { DockerServer } from "./docker-server.ts";
@@ -65,7 +68,7 @@ import { type FittedRepairs, fitRepairs } from "./repair-rules.ts";
 import { restoreSnapshots } from "./restore.ts";
 import { makeScratch, removeScratch } from "./scratch.ts";
 import { attachTo } from "./shell.ts";
-import { addressIn, createNetwork } from "./subnet.ts";
+import { createNetwork } from "./subnet.ts";
 import { UndoJournal } from "./undo-journal.ts";
 import { sweep } from "./undo-killed-runs.ts";
 
@@ -134,6 +137,7 @@ export class DockerCluster implements Cluster {
   /** Exists if the options ask for failpoints. */
   #failpoints: DockerFailpoints | undefined;
   #network: string | undefined;
+  #addresses: AddressBook | undefined;
   /** Exists if "disks" is among the preparations. */
   #disks: Disks | undefined;
   /** The servers, then the spares. */
@@ -209,6 +213,10 @@ export class DockerCluster implements Cluster {
     const { configuration, settings } = this.#options;
     const holdsMessages = this.#preparations.has("messages");
     return ensembleSettings(configuration, settings, { holdsMessages }).inForce;
+  }
+
+  get #deployment(): Deployment {
+    return this.#options.drawn?.deployment ?? {};
   }
 
   get spares(): readonly ServerName[] {
@@ -328,26 +336,32 @@ export class DockerCluster implements Cluster {
   async #startServers(): Promise<void> {
     await inParallel(this.#members, async (member) => {
       await member.openSide();
+      await addAddresses(member, this.#addresses!);
       const { clocksAhead } = this.#entrance.requireTunnel();
       if (this.#diskRecord !== undefined)
         member.diskWatch = new DiskWatch(this.#engine, member.plan, this.#diskRecord, clocksAhead);
     });
+    await publishNames(this.#members, this.#addresses!);
     // A connection that is made before the interposer exists would bypass it.
     await this.#interposer?.start(this.#interposedServers());
-    const holdsMessages = this.#preparations.has("messages");
-    if (holdsMessages) await this.#startLastVoterFirst();
+    for (const server of this.#earlyStarters()) await this.#startAlone(this.#member(server));
     const waitingServers = this.servers
       .map((name) => this.#member(name))
       .filter(({ wasStarted }) => !wasStarted);
     await inParallel(waitingServers, (member) => member.startServer());
   }
 
-  /**
-   * Of two equal servers, the one with the higher number wins an election. Schedules rely on that, so their
-   * first leader must be the last voter, even on a busy machine.
-   */
-  async #startLastVoterFirst(): Promise<void> {
-    const member = this.#member(this.voters.at(-1)!);
+  /** The servers that start one after the other, before the rest. */
+  #earlyStarters(): readonly ServerName[] {
+    // Of two equal servers, the one with the higher number wins an election. Schedules rely on that, so their
+    // first leader must be the last voter, even on a busy machine.
+    if (this.#preparations.has("messages")) return this.voters.slice(-1);
+    // Before 3.5.8, a server with a wildcard address cannot join servers with higher numbers
+    // (ZOOKEEPER-2164). A run should show that after a fault, and not fail to start.
+    return this.#deployment.hasWildcard === true ? this.voters.slice(0, -1) : [];
+  }
+
+  async #startAlone(member: DockerServer): Promise<void> {
     await member.startServer();
     const deadline = performance.now() + startTimeoutDefaultMs;
     const isStarting = async (): Promise<boolean> =>
@@ -366,9 +380,8 @@ export class DockerCluster implements Cluster {
     this.#network = name;
     const names = [...this.servers, ...this.spares];
     const network = await this.#createNetworkAndDisks(name, labels, names);
-    // The gateway has the first address. The members follow, and then the entrance.
-    const addressOf = (index: number): string => addressIn(network.subnet, index + 2);
-    const entrance = addressOf(names.length);
+    this.#addresses = new AddressBook(network.subnet, names, this.#deployment);
+    const { entrance } = this.#addresses;
     const copyRules =
       this.#failpoints && this.#loadedRepairs?.survivesCrashes ? crashStateRules(this.#failpoints.sites) : "";
     const plannedMembers = await planMembers({
@@ -381,7 +394,7 @@ export class DockerCluster implements Cluster {
       names,
       voters: this.voters.length,
       spares: this.spares.length,
-      addressOf,
+      addresses: this.#addresses,
       ownRules: (server) => copyRules + (this.#failpoints?.rulesOf(server, entrance) ?? ""),
       disks: this.#disks,
       preparations: this.#preparations,
@@ -418,7 +431,7 @@ export class DockerCluster implements Cluster {
     return this.#members.map((member) => ({
       name: member.name,
       number: member.plan.number,
-      address: member.plan.address,
+      addresses: this.#addresses!.addressesOf(member.name),
       execute: (command) => attachTo(this.#engine, member.sideContainer, command),
       redirect: () => member.redirectMessages(),
     }));
@@ -438,6 +451,7 @@ export class DockerCluster implements Cluster {
       images,
       upgradeImage: upgrade,
       voters: this.voters.length,
+      deployment: this.#deployment,
       releases,
     };
   }
@@ -573,16 +587,20 @@ export class DockerCluster implements Cluster {
   }
 
   #createFaultView(): DockerEnsemble {
-    // The disks are made after this view, so it looks them up on each use.
+    // The disks and the addresses are made after this view, so it looks them up on each use.
     const disks = (): Disks | undefined => this.#disks;
+    const addresses = (): AddressBook => this.#addresses!;
     return {
       get disks() {
         return disks();
       },
+      get addresses() {
+        return addresses();
+      },
+      deployment: this.#deployment,
       voters: this.voters,
       upgradeImage: this.#images.upgrade,
       member: (server) => this.#member(server),
-      addressOf: (server) => this.#member(server).plan.address,
       inForce: () => this.#faults.inForce(),
       unfinished: () => this.#faults.unfinished(),
       setMessageRules: async (rules) => this.#interposer?.setRules(rules),

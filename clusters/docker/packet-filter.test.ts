@@ -5,13 +5,14 @@ import type { Fault, Link } from "../../model/fault.ts";
 import { filterOf, openFilter, tableOf } from "./packet-filter.ts";
 
 const addressOf = (server: string): string => `10.0.0.${positionOf(server) + 1}`;
+const book = { addressesOf: (server: string) => [addressOf(server)] };
 const link: Link = ["s1", "s2"];
 
 test("a cut drops the sender's packets only at the receiver", () => {
   const cut: Fault = { kind: "partition", cuts: [link] };
-  expect(filterOf("s2", [cut], addressOf)).toEqual({ ...openFilter, dropFrom: ["10.0.0.2"] });
-  expect(filterOf("s1", [cut], addressOf)).toEqual(openFilter);
-  expect(filterOf("s3", [cut], addressOf)).toEqual(openFilter);
+  expect(filterOf("s2", [cut], book)).toEqual({ ...openFilter, dropFrom: ["10.0.0.2"] });
+  expect(filterOf("s1", [cut], book)).toEqual(openFilter);
+  expect(filterOf("s3", [cut], book)).toEqual(openFilter);
 });
 
 test("resets and losses act where packets arrive, delays where they are sent", () => {
@@ -19,12 +20,12 @@ test("resets and losses act where packets arrive, delays where they are sent", (
   const loss: Fault = { kind: "loss", links: [link], share: 0.25 };
   const delay: Fault = { kind: "delay", links: [link], delayMs: [1, 2] };
   const loseFrom = [{ address: "10.0.0.2", share: 0.25 }];
-  expect(filterOf("s2", [reset, loss, delay], addressOf)).toEqual({
+  expect(filterOf("s2", [reset, loss, delay], book)).toEqual({
     ...openFilter,
     resetFrom: ["10.0.0.2"],
     loseFrom,
   });
-  expect(filterOf("s1", [reset, loss, delay], addressOf)).toEqual({
+  expect(filterOf("s1", [reset, loss, delay], book)).toEqual({
     ...openFilter,
     slowTo: ["10.0.0.3"],
   });
@@ -32,7 +33,7 @@ test("resets and losses act where packets arrive, delays where they are sent", (
 
 test("two losses on one link are independent", () => {
   const half: Fault = { kind: "loss", links: [link], share: 0.5 };
-  expect(filterOf("s2", [half, half], addressOf).loseFrom).toEqual([{ address: "10.0.0.2", share: 0.75 }]);
+  expect(filterOf("s2", [half, half], book).loseFrom).toEqual([{ address: "10.0.0.2", share: 0.75 }]);
 });
 
 test("the table replaces the whole filter", () => {
@@ -73,7 +74,7 @@ test("any list of cuts drops exactly its packets", () => {
         cuts: cuts.filter((_cut, at) => at % faults === i),
       }));
       for (const to of servers) {
-        const { dropFrom } = filterOf(to, inForce, addressOf);
+        const { dropFrom } = filterOf(to, inForce, book);
         for (const from of servers) {
           const isCut = cuts.some(([sender, receiver]) => sender === from && receiver === to);
           expect(dropFrom.filter((address) => address === addressOf(from))).toHaveLength(isCut ? 1 : 0);

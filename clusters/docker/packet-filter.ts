@@ -1,6 +1,7 @@
 import { OperationError } from "../../model/index.ts";
-import type { Fault } from "../../model/fault.ts";
+import type { Fault, Link } from "../../model/fault.ts";
 import type { ServerName } from "../../model/server-names.ts";
+import type { AddressBook } from "./address-book.ts";
 import type { Shell } from "./shell.ts";
 
 /**
@@ -22,33 +23,32 @@ export const openFilter: PacketFilter = { dropFrom: [], resetFrom: [], loseFrom:
 export function filterOf(
   server: ServerName,
   inForce: readonly Fault[],
-  addressOf: (server: ServerName) => string,
+  book: Pick<AddressBook, "addressesOf">,
 ): PacketFilter {
-  const dropFrom = new Set<string>();
-  const resetFrom = new Set<string>();
-  const slowTo = new Set<string>();
+  const senders = (links: readonly Link[]): readonly string[] =>
+    links.flatMap(([from, to]) => (to === server ? book.addressesOf(from) : []));
+  const receivers = (links: readonly Link[]): readonly string[] =>
+    links.flatMap(([from, to]) => (from === server ? book.addressesOf(to) : []));
+  const dropFrom: string[] = [];
+  const resetFrom: string[] = [];
+  const slowTo: string[] = [];
   // By address: the share of its packets that no fault drops.
   const passing = new Map<string, number>();
   for (const fault of inForce) {
-    if (fault.kind === "partition") {
-      for (const [from, to] of fault.cuts) if (to === server) dropFrom.add(addressOf(from));
-    } else if (fault.kind === "reset") {
-      for (const [from, to] of fault.links) if (to === server) resetFrom.add(addressOf(from));
-    } else if (fault.kind === "delay") {
-      for (const [from, to] of fault.links) if (from === server) slowTo.add(addressOf(to));
-    } else if (fault.kind === "loss") {
-      for (const [from, to] of fault.links) {
-        if (to !== server) continue;
-        passing.set(addressOf(from), (passing.get(addressOf(from)) ?? 1) * (1 - fault.share));
-      }
+    if (fault.kind === "partition") dropFrom.push(...senders(fault.cuts));
+    else if (fault.kind === "reset") resetFrom.push(...senders(fault.links));
+    else if (fault.kind === "delay") slowTo.push(...receivers(fault.links));
+    else if (fault.kind === "loss") {
+      for (const address of senders(fault.links))
+        passing.set(address, (passing.get(address) ?? 1) * (1 - fault.share));
     }
   }
   // The lists are sorted, so that equal filters give equal tables, and an unchanged one is not set again.
   return {
-    dropFrom: [...dropFrom].toSorted(),
-    resetFrom: [...resetFrom].toSorted(),
+    dropFrom: [...new Set(dropFrom)].toSorted(),
+    resetFrom: [...new Set(resetFrom)].toSorted(),
     loseFrom: [...passing].map(([address, share]) => ({ address, share: 1 - share })).toSorted(byAddress),
-    slowTo: [...slowTo].toSorted(),
+    slowTo: [...new Set(slowTo)].toSorted(),
   };
 }
 

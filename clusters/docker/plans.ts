@@ -1,6 +1,8 @@
 import type { ServerName } from "../../model/server-names.ts";
 import { bundleProgram } from "../bundle-program.ts";
 import { relayPath } from "../interposer/interposer.ts";
+import type { AddressBook } from "./address-book.ts";
+import { hostNameFiles, hostNameFlags } from "./addressing.ts";
 import { inParallel } from "./all.ts";
 import { archiveOf } from "./archive.ts";
 import { keyStoresOf } from "./build.ts";
@@ -37,8 +39,7 @@ export interface MembersRequest {
   readonly names: readonly ServerName[];
   readonly voters: number;
   readonly spares: number;
-  /** The IP address of the server at this index of `names`. */
-  addressOf(position: number): string;
+  readonly addresses: AddressBook;
   /** The Byteman rules that only this server has. */
   ownRules(server: ServerName): string;
   readonly disks: Disks | undefined;
@@ -67,7 +68,7 @@ export async function planMembers(request: MembersRequest): Promise<PlannedMembe
   const needsServerTools = preparations.has("false-clock") || loadsByteman(options);
   const toolFiles = needsServerTools ? await serverTools(engine, environment.toolsImage) : {};
 
-  const peers = names.map((name, index) => ({ name, address: request.addressOf(index) }));
+  const peers = names.map((name) => ({ name, address: request.addresses.engineAddressOf(name) }));
   const planned = names.map((_, index) => {
     // A system other than ZooKeeper, such as etcd, brings its own command and files.
     const systemServer = options.system?.server(index, peers);
@@ -97,17 +98,24 @@ function planMember(request: MembersRequest, index: number): Omit<MemberPlan, "m
     run: request.run,
     labels: environment.labels,
     network: request.network,
-    address: request.addressOf(index),
+    address: request.addresses.engineAddressOf(name),
     // A spare has no image of its own. It gets that of the first server.
     image: environment.images[index] ?? environment.images[0]!,
     toolsImage: environment.toolsImage,
-    jvmFlags: options.jvmFlags ?? [],
+    jvmFlags: [...addressFlags(request), ...(options.jvmFlags ?? [])],
     environment: hasFalseClock ? falseClockEnvironment : [],
     user: hasFalseClock ? falseClockUser : undefined,
     slowLinks: preparations.has("slow-links"),
     messages: request.messages,
     disk: request.disks?.deviceOf(name),
   };
+}
+
+function addressFlags({ addresses, options }: MembersRequest): readonly string[] {
+  const flags = addresses.hasHostNames ? [...hostNameFlags] : [];
+  // A server that finds this only in zoo.cfg refuses a second address.
+  if (options.drawn?.deployment.hasTwoAddresses === true) flags.push("-Dzookeeper.multiAddress.enabled=true");
+  return flags;
 }
 
 /** `withAllSettings` sets `bytemanRules` if the servers load the agent. With only failpoints, it is "". */
@@ -135,11 +143,13 @@ function serverFiles(request: MembersRequest, member: DockerServer): Record<stri
   const settings = disk === undefined ? request.settings : { ...request.settings, dataLogDir: "/data" };
   const peers = peersKnownTo(id, request);
   const { type } = peers.find((peer) => peer.id === id)!;
+  const grouping = options.drawn?.deployment.grouping;
 
   // A spare exists only for reconfig, which needs the members in a file of their own.
   const files = preparations.has("spare")
-    ? dynamicConfigurationOf(peers, settings, type)
-    : { "conf/zoo.cfg": configurationOf(peers, settings, type) };
+    ? dynamicConfigurationOf(peers, settings, type, grouping)
+    : { "conf/zoo.cfg": configurationOf(peers, settings, type, grouping) };
+  if (request.addresses.hasHostNames) Object.assign(files, hostNameFiles);
   if (preparations.has("false-clock")) Object.assign(files, falseClockFiles);
   if (loadsByteman(options))
     files[bytemanRulesFile] = `${options.bytemanRules}\n${request.ownRules(member.name)}`;
@@ -149,11 +159,12 @@ function serverFiles(request: MembersRequest, member: DockerServer): Record<stri
 
 /** A spare's configuration contains itself, so that it knows its ports. The others do not know it yet. */
 function peersKnownTo(id: number, request: MembersRequest): readonly Peer[] {
-  const { names, voters, spares, options } = request;
+  const { names, voters, spares, options, addresses } = request;
   const firstSpare = names.length - spares;
-  const peers = names.map((_, i): Peer => ({
+  const ownHosts = options.drawn?.deployment.hasWildcard === true ? ["0.0.0.0"] : undefined;
+  const peers = names.map((name, i): Peer => ({
     id: myidOf(i, options),
-    address: request.addressOf(i),
+    hosts: (myidOf(i, options) === id ? ownHosts : undefined) ?? addresses.hostsOf(name),
     type: i >= voters && i < firstSpare ? "observer" : "participant",
   }));
   return peers.filter((peer, i) => i < firstSpare || peer.id === id);

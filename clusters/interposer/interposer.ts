@@ -10,7 +10,8 @@ export interface InterposedServer {
   readonly name: ServerName;
   /** As in `server.N` of zoo.cfg. */
   readonly number: number;
-  readonly address: string;
+  /** Every address from which it may connect. */
+  readonly addresses: readonly string[];
   /** Starts a command in the server's network namespace. */
   execute(command: readonly string[]): Promise<AttachedProcess>;
   /** Makes the kernel redirect the peers' connections to the relay. */
@@ -64,14 +65,16 @@ export class Interposer {
 
   /** Starts beside every server, before any of them is started. */
   async start(servers: readonly InterposedServer[]): Promise<void> {
-    const peers = Object.fromEntries(servers.map(({ address, number }) => [address, number]));
+    const peers = Object.fromEntries(
+      servers.flatMap(({ addresses, number }) => addresses.map((address) => [address, number])),
+    );
     await Promise.all(
-      servers.map(async ({ name, number, address, execute, redirect }) => {
+      servers.map(async ({ name, number, execute, redirect }) => {
         const relay = await execute([
           "node",
           ...relayFlags,
           relayPath,
-          JSON.stringify({ own: number, address, peers } satisfies RelayOptions),
+          JSON.stringify({ own: number, peers } satisfies RelayOptions),
         ]);
         this.#taps.set(number, await Tap.open(name, relay, (lines) => this.#onLines(lines)));
         await redirect();

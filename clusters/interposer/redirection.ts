@@ -5,14 +5,16 @@
  * retries work. Packets that do not match go to a port on which nothing ever listens. Otherwise a server that
  * starts listening just after the rule was evaluated would accept a connection that the interposer never
  * sees. The interposer's connections come from the server's own address, not from eth0, and pass.
+ *
+ * Only the port changes. REDIRECT would also replace the address, of which a server may have several.
  */
 export const redirection: string = [
   "*nat",
   ...[2888, 3888].flatMap((port) => {
     const arriving = `-A PREROUTING -i eth0 -p tcp -m tcp --dport ${port}`;
     return [
-      `${arriving} -m socket --nowildcard -j REDIRECT --to-ports ${port + 10_000}`,
-      `${arriving} -j REDIRECT --to-ports ${port + 20_000}`,
+      `${arriving} -m socket --nowildcard -j DNAT --to-destination :${port + 10_000}`,
+      `${arriving} -j DNAT --to-destination :${port + 20_000}`,
     ];
   }),
   "COMMIT",

@@ -20,7 +20,7 @@ async function connected() {
   const server = createServer().listen(0, "127.0.0.1");
   await once(server, "listening");
   const events: MessageEvent[] = [];
-  const relay = new Relay({ own: 2, address: "127.0.0.1", peers: { "127.0.0.1": 1 } }, (event) =>
+  const relay = new Relay({ own: 2, peers: { "127.0.0.1": 1 } }, (event) =>
     events.push(parseMessageLine(formatMessageLine(event))),
   );
   const entrance = await relay.listen(2888, 0, portOf(server));

@@ -13,9 +13,8 @@ import { actionFor, type MessageRule } from "./rules.ts";
 
 /** The server beside which a relay runs, and its peers. */
 export interface RelayOptions {
-  /** The number and the address of its own server. */
+  /** The number of its own server. */
   readonly own: number;
-  readonly address: string;
   /** The number of the server at each address. */
   readonly peers: { readonly [address: string]: number };
 }
@@ -100,8 +99,8 @@ export class Relay {
     const options = { allowHalfOpen: true, noDelay: true };
     const listening = createServer({ ...options, pauseOnConnect: true }, (peer) => {
       const from = this.#options.peers[peer.remoteAddress ?? ""] ?? unknownPeer;
-      // This goes from the server's own address to itself, so iptables does not redirect it.
-      const server = connect({ ...options, host: this.#options.address, port: serverPort });
+      // This goes to the address that the peer has called. It is local, so iptables does not redirect it.
+      const server = connect({ ...options, host: peer.localAddress, port: serverPort });
       // If the server is down, the peer gets a reset. Errors are ignored, because a "close" follows each of
       // them.
       const refuse = (): void => void peer.resetAndDestroy();

@@ -1,4 +1,44 @@
 import type { Dimension } from "./dimension.ts";
 
 /** How servers find each other, and which of them make a quorum. */
-export const addressDimensions: readonly Dimension[] = [];
+export const addressDimensions: readonly Dimension[] = [
+  {
+    name: "host-names",
+    summary: "the servers know each other by name",
+    share: 0.15,
+    // The official images of older releases have Java 8, which cannot read a hosts file of ours.
+    since: "3.5.7",
+    excludes: ["standalone"],
+    draw: () => ({ deployment: { hasHostNames: true } }),
+  },
+  {
+    name: "two-addresses",
+    summary: "each server has an address on each of two networks (multiAddress)",
+    share: 0.15,
+    since: "3.6.0",
+    excludes: ["standalone"],
+    draw: () => ({ deployment: { hasTwoAddresses: true } }),
+  },
+  {
+    name: "wildcard",
+    summary: "in its own zoo.cfg, each server has the address 0.0.0.0",
+    share: 0.2,
+    // With reconfig, all servers take over the leader's list, and then look for that server at 0.0.0.0.
+    excludes: ["standalone", "reconfig"],
+    draw: () => ({ deployment: { hasWildcard: true } }),
+  },
+  {
+    name: "listen-on-all",
+    summary: "the servers listen for each other on all their addresses (quorumListenOnAllIPs)",
+    share: 0.15,
+    excludes: ["standalone"],
+    draw: () => ({ settings: { quorumListenOnAllIPs: true } }),
+  },
+  {
+    name: "weights",
+    summary: "the voters have groups and unequal weights, whose quorums are still the majorities",
+    share: 0.15,
+    excludes: ["standalone"],
+    draw: (random) => ({ deployment: { grouping: random.pick(["together", "apart"] as const) } }),
+  },
+];

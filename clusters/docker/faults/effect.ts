@@ -3,6 +3,8 @@ import type { ServerName } from "../../../model/server-names.ts";
 import type { Repair, ZnodeResponse, ZnodeRequest } from "../../../model/index.ts";
 import type { ServerRole } from "../../cluster.ts";
 import type { MessageRule } from "../../interposer/rules.ts";
+import type { AddressBook } from "../address-book.ts";
+import type { Deployment } from "../deployment.ts";
 import type { Disks } from "../disks.ts";
 import type { DockerServer } from "../docker-server.ts";
 import type { Engine } from "../engine.ts";
@@ -11,14 +13,14 @@ import type { UndoStep } from "../undo-journal.ts";
 /** The ensemble, as faults use it. */
 export interface DockerEnsemble {
   readonly voters: readonly ServerName[];
+  readonly deployment: Deployment;
+  readonly addresses: AddressBook;
   /** Exists if disks were prepared. */
   readonly disks: Disks | undefined;
   /** The image of the other release, for upgrades. */
   readonly upgradeImage: string | undefined;
   /** The server's containers. Throws InputError if the ensemble has no such server. */
   member(server: ServerName): DockerServer;
-  /** The IP address by which the other servers know it. */
-  addressOf(server: ServerName): string;
   /** The faults that should have an effect now. */
   inForce(): readonly Fault[];
   /** The faults in force, and also those that are being undone. */
@@ -76,6 +78,7 @@ export interface ProbeEnvironment {
   readonly images: readonly string[];
   readonly upgradeImage: string | undefined;
   readonly voters: number;
+  readonly deployment: Deployment;
   /** The releases, if the images show them. */
   readonly releases: readonly (string | undefined)[];
 }

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { OperationError } from "../../../model/index.ts";
+import { OperationError, type ZnodeRequest } from "../../../model/index.ts";
 import type { ServerName } from "../../../model/server-names.ts";
-import { memberLine } from "../configuration.ts";
+import { type Peer, memberLine, memberLines } from "../configuration.ts";
 import { type DockerEnsemble, type FaultEntry } from "./effect.ts";
 import { restart, servingMsMax } from "./repair.ts";
 
@@ -18,7 +18,8 @@ export const reconfig: FaultEntry = {
   how: "requests of an administrator's session, and a spare server",
   mechanisms: [],
   needs: "spare",
-  whyUnsupported({ voters, releases }) {
+  whyUnsupported({ voters, releases, deployment }) {
+    if (deployment.hasWildcard === true) return "all servers would take over the leader's wildcard address";
     if (voters < 3) {
       return `an ensemble of ${voters} is too small to lose a server: --servers 3 or more`;
     }
@@ -68,26 +69,18 @@ async function changeMembership(
   change: "add" | "remove",
   ensemble: DockerEnsemble,
 ): Promise<void> {
-  const { id, address } = ensemble.member(server).plan;
+  const { id } = ensemble.member(server).plan;
   const isJoining = change === "add";
-  // An incremental reconfig names a joining server by its line in zoo.cfg, and a leaving one by its id.
-  const request = {
-    op: "reconfig",
-    joining: isJoining ? memberLine(id, address, "participant") : null,
-    leaving: isJoining ? null : String(id),
-    members: null,
-    version: -1,
-  } as const;
-
   const deadline = performance.now() + changeMsMax;
   let lastResponse = "no server answered";
   while (performance.now() < deadline) {
     const members = await membersNow(server, ensemble);
     // Both requests go to other servers than this one. If none answers, `members` is undefined.
-    const isDone = members !== undefined && members.has(id) === isJoining;
-    if (isDone) return;
-    const response = await ensemble.requestAsAdmin(request, [server], askMs);
-    if (response !== undefined) lastResponse = response.error ?? "it was granted";
+    if (members !== undefined) {
+      if (members.has(id) === isJoining) return;
+      const response = await ensemble.requestAsAdmin(requestFor(server, members, ensemble), [server], askMs);
+      if (response !== undefined) lastResponse = response.error ?? "it was granted";
+    }
     await sleep(pollMs);
   }
   throw new OperationError(
@@ -97,11 +90,30 @@ async function changeMembership(
   );
 }
 
-/** The ids of the servers in the ensemble's configuration. */
-async function membersNow(
-  server: ServerName,
-  ensemble: DockerEnsemble,
-): Promise<ReadonlySet<number> | undefined> {
+/** The request that removes a server if it is among these members, and adds it otherwise. */
+function requestFor(server: ServerName, members: Members, ensemble: DockerEnsemble): ZnodeRequest {
+  const { addresses, deployment } = ensemble;
+  const peerOf = (name: ServerName): Peer => {
+    const { id } = ensemble.member(name).plan;
+    return { id, hosts: addresses.hostsOf(name), type: members.get(id) ?? "participant" };
+  };
+  const isMember = (name: ServerName): boolean => members.has(peerOf(name).id);
+  const request = { op: "reconfig", joining: null, leaving: null, members: null, version: -1 } as const;
+  // Servers with weights refuse an incremental change, so they get the whole list.
+  if (deployment.grouping !== undefined) {
+    const next = addresses.servers.filter((name) => (name === server ? !isMember(name) : isMember(name)));
+    return { ...request, members: memberLines(next.map(peerOf), deployment.grouping).join(",") };
+  }
+  const peer = peerOf(server);
+  return isMember(server)
+    ? { ...request, leaving: String(peer.id) }
+    : { ...request, joining: memberLine(peer) };
+}
+
+/** The servers in the ensemble's configuration, by id. */
+type Members = ReadonlyMap<number, Peer["type"]>;
+
+async function membersNow(server: ServerName, ensemble: DockerEnsemble): Promise<Members | undefined> {
   const response = await ensemble.requestAsAdmin(
     { op: "getData", path: "/zookeeper/config" },
     [server],
@@ -109,5 +121,8 @@ async function membersNow(
   );
   if (response === undefined || response.error !== null) return undefined;
   const text = response.result.data ?? "";
-  return new Set([...text.matchAll(/^server\.(\d+)=/gm)].map(([, number]) => Number(number)));
+  const lines = [...text.matchAll(/^server\.(\d+)=.*/gm)];
+  return new Map(
+    lines.map(([line, id]) => [Number(id), line.includes(":observer") ? "observer" : "participant"]),
+  );
 }

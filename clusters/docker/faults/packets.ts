@@ -16,8 +16,8 @@ import { type FaultEntry, type Mechanism, oneLine, type ProbeEnvironment } from 
 /** Keeps a server's packet filter equal to what all faults in force demand together. */
 export const packetFiltering: Mechanism = {
   undo: (member) => [{ step: "open-network", container: member.sideContainer }],
-  async reconcile(member, inForce, { addressOf }) {
-    await member.setFilter(filterOf(member.name, inForce, addressOf));
+  async reconcile(member, inForce, { addresses }) {
+    await member.setFilter(filterOf(member.name, inForce, addresses));
   },
   async findLeftover(member) {
     return (await member.isFiltered()) ? "still has a packet filter" : undefined;

@@ -1,6 +1,7 @@
 import { OperationError } from "../../../model/index.ts";
 import type { Fault } from "../../../model/fault.ts";
 import type { ServerName } from "../../../model/server-names.ts";
+import type { AddressBook } from "../address-book.ts";
 import { sideHost } from "../containers.ts";
 import { toolText } from "../data-files.ts";
 import type { DockerServer } from "../docker-server.ts";
@@ -25,8 +26,8 @@ const processes = new WeakMap<DockerServer, { readonly pid: string; readonly del
 export const slowLinks: Mechanism = {
   // The process, its device and its route belong to the container.
   undo: (member) => [{ step: "remove", container: member.sideContainer }],
-  async reconcile(member, inForce, { addressOf }) {
-    const delays = delayArguments(member.name, inForce, addressOf);
+  async reconcile(member, inForce, { addresses }) {
+    const delays = delayArguments(member.name, inForce, addresses);
     const oldProcess = processes.get(member);
     if ((oldProcess?.delays ?? "") === delays) return;
 
@@ -42,18 +43,16 @@ export const slowLinks: Mechanism = {
  * The range of the delay in ms for each receiver, such as "10.0.0.2=50-200 10.0.0.3=10-20". Delays on the
  * same link add up. Empty if no link from this server is slow.
  */
-function delayArguments(
-  from: ServerName,
-  inForce: readonly Fault[],
-  addressOf: (server: ServerName) => string,
-): string {
+function delayArguments(from: ServerName, inForce: readonly Fault[], book: AddressBook): string {
   const delays = new Map<string, [min: number, max: number]>();
   for (const fault of inForce) {
     if (fault.kind !== "delay") continue;
     for (const [sender, to] of fault.links) {
       if (sender !== from) continue;
-      const [min, max] = delays.get(addressOf(to)) ?? [0, 0];
-      delays.set(addressOf(to), [min + fault.delayMs[0], max + fault.delayMs[1]]);
+      for (const address of book.addressesOf(to)) {
+        const [min, max] = delays.get(address) ?? [0, 0];
+        delays.set(address, [min + fault.delayMs[0], max + fault.delayMs[1]]);
+      }
     }
   }
   return [...delays]
