@@ -49,6 +49,11 @@ export type Fault =
   | { readonly kind: "kill"; readonly servers: readonly ServerName[] }
   /** SIGTERM, as from an operator. A server that does not end within a few seconds is killed. */
   | { readonly kind: "stop"; readonly servers: readonly ServerName[] }
+  /**
+   * The servers are killed, and return with new addresses. Meanwhile, a lookup of their names fails, or gives
+   * the old addresses.
+   */
+  | { readonly kind: "move"; readonly servers: readonly ServerName[]; readonly lookup: "fails" | "stale" }
   | { readonly kind: "pause"; readonly servers: readonly ServerName[] }
   /** The server loses power, and everything that its disk had not synced (fsync). */
   | { readonly kind: "power-cut"; readonly servers: readonly ServerName[] }
@@ -122,7 +127,7 @@ export interface FaultTraits {
   /** What becomes of that server's files. */
   readonly disk: "intact" | "loses-unsynced" | "fails-writes" | "corrupted";
   /** What a cluster must have. `nothing`: the fault works without knowing which system it hits. */
-  readonly needs: "nothing" | "zookeeper" | "threads" | "releases" | "reconfig" | "command";
+  readonly needs: "nothing" | "zookeeper" | "threads" | "addresses" | "releases" | "reconfig" | "command";
   /** Its step in a schedule. `plain`: only the kind and a server. `own`: it has a grammar of its own. */
   readonly step: "plain" | "own" | StepArgument<object>;
   /** It takes effect only when the server writes or syncs its log. */
@@ -188,6 +193,13 @@ const traits: { readonly [K in FaultKind]: TraitsOf<K> } = {
   breakpoint: { hits: "servers", process: "runs", disk: "intact", needs: "threads", step: "own" },
   kill: { hits: "servers", process: "killed", disk: "intact", needs: "nothing", step: "plain" },
   stop: { hits: "servers", process: "stopped", disk: "intact", needs: "nothing", step: "plain" },
+  move: {
+    hits: "servers",
+    process: "killed",
+    disk: "intact",
+    needs: "addresses",
+    step: { is: "mode", modes: { unlisted: { lookup: "fails" }, stale: { lookup: "stale" } } },
+  },
   pause: { hits: "servers", process: "frozen", disk: "intact", needs: "nothing", step: "plain" },
   "power-cut": {
     hits: "servers",

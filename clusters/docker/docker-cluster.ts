@@ -216,7 +216,8 @@ export class DockerCluster implements Cluster {
   }
 
   get #deployment(): Deployment {
-    return this.#options.drawn?.deployment ?? {};
+    const drawn = this.#options.drawn?.deployment ?? {};
+    return this.#preparations.has("host-names") ? { ...drawn, hasHostNames: true } : drawn;
   }
 
   get spares(): readonly ServerName[] {
@@ -597,7 +598,7 @@ export class DockerCluster implements Cluster {
       get addresses() {
         return addresses();
       },
-      deployment: this.#deployment,
+      grouping: this.#deployment.grouping,
       voters: this.voters,
       upgradeImage: this.#images.upgrade,
       member: (server) => this.#member(server),

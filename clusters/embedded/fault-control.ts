@@ -32,6 +32,7 @@ const whyLacking: { readonly [need in FaultTraits["needs"]]: string | undefined 
   nothing: undefined,
   zookeeper: undefined,
   threads: "the embedded ensemble's servers have no threads",
+  addresses: "the embedded ensemble's servers have no addresses",
   releases: "the embedded ensemble has only one release",
   reconfig: "the embedded ensemble runs Zab as in DSN 2011, which has no reconfiguration",
   command: "your command is for an ensemble of your own (--connect)",

@@ -12,6 +12,15 @@ export const addressDimensions: readonly Dimension[] = [
     draw: () => ({ deployment: { hasHostNames: true } }),
   },
   {
+    name: "move",
+    summary: "servers with host names return under new addresses, as in Kubernetes",
+    share: 0.2,
+    since: "3.5.7",
+    // The steps of targeted faults need the ensemble to stay as they have found it.
+    excludes: ["standalone", "targeted"],
+    draw: () => ({ faults: ["move"], deployment: { hasHostNames: true } }),
+  },
+  {
     name: "two-addresses",
     summary: "each server has an address on each of two networks (multiAddress)",
     share: 0.15,

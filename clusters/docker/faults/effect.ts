@@ -4,7 +4,7 @@ import type { Repair, ZnodeResponse, ZnodeRequest } from "../../../model/index.t
 import type { ServerRole } from "../../cluster.ts";
 import type { MessageRule } from "../../interposer/rules.ts";
 import type { AddressBook } from "../address-book.ts";
-import type { Deployment } from "../deployment.ts";
+import type { Deployment, Grouping } from "../deployment.ts";
 import type { Disks } from "../disks.ts";
 import type { DockerServer } from "../docker-server.ts";
 import type { Engine } from "../engine.ts";
@@ -13,7 +13,7 @@ import type { UndoStep } from "../undo-journal.ts";
 /** The ensemble, as faults use it. */
 export interface DockerEnsemble {
   readonly voters: readonly ServerName[];
-  readonly deployment: Deployment;
+  readonly grouping: Grouping | undefined;
   readonly addresses: AddressBook;
   /** Exists if disks were prepared. */
   readonly disks: Disks | undefined;
@@ -67,7 +67,14 @@ export interface Mechanism {
 }
 
 /** Features that an ensemble gets at its start only if the run's faults need them. */
-export type Preparation = "disks" | "slow-links" | "false-clock" | "spare" | "messages" | "breakpoints";
+export type Preparation =
+  | "disks"
+  | "slow-links"
+  | "false-clock"
+  | "spare"
+  | "messages"
+  | "breakpoints"
+  | "host-names";
 
 /** Where probes test whether a fault is possible. */
 export interface ProbeEnvironment {

@@ -12,6 +12,7 @@ import { kill, lifecycle, pause, stop } from "./lifecycle.ts";
 import { logWrites } from "./log-writes.ts";
 import { reconfig } from "./membership.ts";
 import { relayResets } from "./message-rules.ts";
+import { move, whereabouts } from "./move.ts";
 import { loss, packetFiltering, partition, reset } from "./packets.ts";
 import { processor, cpuThrottle } from "./processor.ts";
 import { rollingRestart, upgrade } from "./rolling.ts";
@@ -34,6 +35,7 @@ export const faultEntries: { readonly [kind in FaultKind]: FaultEntry } = {
   breakpoint,
   kill,
   stop,
+  move,
   pause,
   "power-cut": powerCut,
   "cpu-throttle": cpuThrottle,
@@ -57,6 +59,7 @@ export const mechanismsInOrder: readonly Mechanism[] = [
   processor,
   wallClock,
   diskSpace,
+  whereabouts,
   lifecycle,
   logWrites,
   threads,

@@ -92,7 +92,7 @@ async function changeMembership(
 
 /** The request that removes a server if it is among these members, and adds it otherwise. */
 function requestFor(server: ServerName, members: Members, ensemble: DockerEnsemble): ZnodeRequest {
-  const { addresses, deployment } = ensemble;
+  const { addresses, grouping } = ensemble;
   const peerOf = (name: ServerName): Peer => {
     const { id } = ensemble.member(name).plan;
     return { id, hosts: addresses.hostsOf(name), type: members.get(id) ?? "participant" };
@@ -100,9 +100,9 @@ function requestFor(server: ServerName, members: Members, ensemble: DockerEnsemb
   const isMember = (name: ServerName): boolean => members.has(peerOf(name).id);
   const request = { op: "reconfig", joining: null, leaving: null, members: null, version: -1 } as const;
   // Servers with weights refuse an incremental change, so they get the whole list.
-  if (deployment.grouping !== undefined) {
+  if (grouping !== undefined) {
     const next = addresses.servers.filter((name) => (name === server ? !isMember(name) : isMember(name)));
-    return { ...request, members: memberLines(next.map(peerOf), deployment.grouping).join(",") };
+    return { ...request, members: memberLines(next.map(peerOf), grouping).join(",") };
   }
   const peer = peerOf(server);
   return isMember(server)

@@ -10,6 +10,7 @@ import { diskFull } from "./disk-full.ts";
 import type { Family, FaultFamily } from "./fault-family.ts";
 import { kill } from "./kill.ts";
 import { loss } from "./loss.ts";
+import { move } from "./move.ts";
 import { partition } from "./partition.ts";
 import { pause } from "./pause.ts";
 import { powerCut } from "./power-cut.ts";
@@ -43,8 +44,11 @@ export const families: readonly FaultFamily[] = [
   reconfig,
 ];
 
-/** Also includes those that must be named: `rollback` repeats `upgrade`, and `command` is the user's own. */
-export const plainFamilies: readonly FaultFamily[] = [...families, rollback, command];
+/**
+ * Also includes those that must be named: `rollback` repeats `upgrade`, `command` is the user's own, and the
+ * others change how the servers are deployed.
+ */
+export const plainFamilies: readonly FaultFamily[] = [...families, rollback, command, move];
 
 /** Also includes the families that aim at a moment in the protocol, or in the code. */
 export const allFamilies: readonly Family[] = [...plainFamilies, ...targetedFamilies, failpointFamily];
