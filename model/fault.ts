@@ -9,6 +9,8 @@ export type Link = readonly [from: ServerName, to: ServerName];
 export type Fault =
   /** No packet passes from the first to the second server of each pair. */
   | { readonly kind: "partition"; readonly cuts: readonly Link[] }
+  /** Each server has an address on two networks. No packet passes these links on one of them. */
+  | { readonly kind: "cut-address"; readonly links: readonly Link[]; readonly network: 0 | 1 }
   /** This share of the packets is lost. */
   | { readonly kind: "loss"; readonly links: readonly Link[]; readonly share: number }
   /** Every packet has a random additional delay. Packets stay in order. */
@@ -173,6 +175,13 @@ type TraitsOf<K extends FaultKind> = Omit<FaultTraits, "step"> & {
 /** What each kind of fault does, in listing order. Other code asks this table, and keeps no list of kinds. */
 const traits: { readonly [K in FaultKind]: TraitsOf<K> } = {
   partition: { hits: "cuts", process: "runs", disk: "intact", needs: "nothing", step: "plain" },
+  "cut-address": {
+    hits: "links",
+    process: "runs",
+    disk: "intact",
+    needs: "addresses",
+    step: { is: "mode", modes: { first: { network: 0 }, second: { network: 1 } } },
+  },
   loss: {
     hits: "links",
     process: "runs",

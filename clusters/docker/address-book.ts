@@ -35,15 +35,17 @@ export class AddressBook {
   /** The address of the container through which clients enter. */
   readonly entrance: string;
   readonly hasHostNames: boolean;
+  readonly hasTwoAddresses: boolean;
   /** True if the servers use only the Engine's addresses. */
   readonly isPlain: boolean;
   readonly #entries = new Map<ServerName, Entry>();
 
   /** Throws InputError if the subnet is too small. */
   constructor(subnet: Subnet, servers: readonly ServerName[], deployment: Deployment) {
-    const networks = deployment.hasTwoAddresses === true ? 2 : 1;
+    this.hasTwoAddresses = deployment.hasTwoAddresses === true;
+    const networks = this.hasTwoAddresses ? 2 : 1;
     this.hasHostNames = deployment.hasHostNames === true;
-    this.isPlain = !this.hasHostNames && networks === 1;
+    this.isPlain = !this.hasHostNames && !this.hasTwoAddresses;
     // The gateway has the first address. The servers follow, then the entrance, and then the rings.
     this.entrance = addressIn(subnet, servers.length + 2);
     let next = servers.length + 3;

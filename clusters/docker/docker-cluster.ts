@@ -215,9 +215,14 @@ export class DockerCluster implements Cluster {
     return ensembleSettings(configuration, settings, { holdsMessages }).inForce;
   }
 
+  /** What was drawn, and what the prepared faults need. */
   get #deployment(): Deployment {
     const drawn = this.#options.drawn?.deployment ?? {};
-    return this.#preparations.has("host-names") ? { ...drawn, hasHostNames: true } : drawn;
+    return {
+      ...drawn,
+      hasHostNames: drawn.hasHostNames === true || this.#preparations.has("host-names"),
+      hasTwoAddresses: drawn.hasTwoAddresses === true || this.#preparations.has("two-addresses"),
+    };
   }
 
   get spares(): readonly ServerName[] {

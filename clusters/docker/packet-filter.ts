@@ -25,8 +25,8 @@ export function filterOf(
   inForce: readonly Fault[],
   book: Pick<AddressBook, "addressesOf">,
 ): PacketFilter {
-  const senders = (links: readonly Link[]): readonly string[] =>
-    links.flatMap(([from, to]) => (to === server ? book.addressesOf(from) : []));
+  const senders = (links: readonly Link[], network?: number): readonly string[] =>
+    links.flatMap(([from, to]) => (to === server ? book.addressesOf(from, network) : []));
   const receivers = (links: readonly Link[]): readonly string[] =>
     links.flatMap(([from, to]) => (from === server ? book.addressesOf(to) : []));
   const dropFrom: string[] = [];
@@ -36,6 +36,7 @@ export function filterOf(
   const passing = new Map<string, number>();
   for (const fault of inForce) {
     if (fault.kind === "partition") dropFrom.push(...senders(fault.cuts));
+    else if (fault.kind === "cut-address") dropFrom.push(...senders(fault.links, fault.network));
     else if (fault.kind === "reset") resetFrom.push(...senders(fault.links));
     else if (fault.kind === "delay") slowTo.push(...receivers(fault.links));
     else if (fault.kind === "loss") {

@@ -111,10 +111,10 @@ function planMember(request: MembersRequest, index: number): Omit<MemberPlan, "m
   };
 }
 
-function addressFlags({ addresses, options }: MembersRequest): readonly string[] {
+function addressFlags({ addresses }: MembersRequest): readonly string[] {
   const flags = addresses.hasHostNames ? [...hostNameFlags] : [];
   // A server that finds this only in zoo.cfg refuses a second address.
-  if (options.drawn?.deployment.hasTwoAddresses === true) flags.push("-Dzookeeper.multiAddress.enabled=true");
+  if (addresses.hasTwoAddresses) flags.push("-Dzookeeper.multiAddress.enabled=true");
   return flags;
 }
 

@@ -1,4 +1,5 @@
 import type { Dimension } from "./dimension.ts";
+import { scripted } from "./ensemble.ts";
 
 /** How servers find each other, and which of them make a quorum. */
 export const addressDimensions: readonly Dimension[] = [
@@ -16,8 +17,7 @@ export const addressDimensions: readonly Dimension[] = [
     summary: "servers with host names return under new addresses, as in Kubernetes",
     share: 0.2,
     since: "3.5.7",
-    // The steps of targeted faults need the ensemble to stay as they have found it.
-    excludes: ["standalone", "targeted"],
+    excludes: ["standalone", ...scripted],
     draw: () => ({ faults: ["move"], deployment: { hasHostNames: true } }),
   },
   {
@@ -27,6 +27,14 @@ export const addressDimensions: readonly Dimension[] = [
     since: "3.6.0",
     excludes: ["standalone"],
     draw: () => ({ deployment: { hasTwoAddresses: true } }),
+  },
+  {
+    name: "cut-address",
+    summary: "one of those two networks fails between some servers",
+    share: 0.5,
+    needs: ["two-addresses"],
+    excludes: scripted,
+    draw: () => ({ faults: ["cut-address"] }),
   },
   {
     name: "wildcard",

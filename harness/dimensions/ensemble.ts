@@ -1,7 +1,7 @@
 import type { Dimension } from "./dimension.ts";
 
 /** Their steps need the ensemble to stay as they have found it. */
-const scripted = ["targeted"];
+export const scripted: readonly string[] = ["targeted"];
 /** A failpoint is a line in one build, so it means nothing in another. */
 const boundToOneBuild = [...scripted, "failpoints"];
 

@@ -74,7 +74,8 @@ export type Preparation =
   | "spare"
   | "messages"
   | "breakpoints"
-  | "host-names";
+  | "host-names"
+  | "two-addresses";
 
 /** Where probes test whether a fault is possible. */
 export interface ProbeEnvironment {

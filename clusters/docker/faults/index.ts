@@ -13,7 +13,7 @@ import { logWrites } from "./log-writes.ts";
 import { reconfig } from "./membership.ts";
 import { relayResets } from "./message-rules.ts";
 import { move, whereabouts } from "./move.ts";
-import { loss, packetFiltering, partition, reset } from "./packets.ts";
+import { cutAddress, loss, packetFiltering, partition, reset } from "./packets.ts";
 import { processor, cpuThrottle } from "./processor.ts";
 import { rollingRestart, upgrade } from "./rolling.ts";
 import { delay, slowLinks } from "./slow-links.ts";
@@ -27,6 +27,7 @@ export { falseClockEnvironment, falseClockFiles, falseClockUser } from "./clock.
 /** Every kind of fault for real servers. To add one, create a file in this folder and list it here. */
 export const faultEntries: { readonly [kind in FaultKind]: FaultEntry } = {
   partition,
+  "cut-address": cutAddress,
   loss,
   delay,
   reset,

@@ -3,6 +3,7 @@
  * probe, which installs a sample filter in a temporary container to see whether this machine's kernel has
  * the modules for it. A probe returns the reason for a failure, or undefined after a success.
  */
+import { compareReleases } from "../../../model/index.ts";
 import type { ProgressListener } from "../../host-tools/tool.ts";
 import { sideHost } from "../containers.ts";
 import { connectEngine } from "../engine.ts";
@@ -34,6 +35,15 @@ export const partition: FaultEntry = {
   how: "iptables in a sidecar drops incoming packets",
   mechanisms: [packetFiltering],
   probe: (environment) => probeFilter(environment, dropping),
+};
+
+export const cutAddress: FaultEntry = {
+  ...partition,
+  needs: "two-addresses",
+  whyUnsupported({ releases }) {
+    const old = releases.find((release) => release !== undefined && compareReleases(release, "3.6.0") < 0);
+    return old === undefined ? undefined : `a server of ZooKeeper ${old} has only one address`;
+  },
 };
 
 export const reset: FaultEntry = {

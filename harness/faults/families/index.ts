@@ -4,6 +4,7 @@ import { clock } from "./clock.ts";
 import { clockRate } from "./clock-rate.ts";
 import { command } from "./command.ts";
 import { corruptLog } from "./corrupt-log.ts";
+import { cutAddress } from "./cut-address.ts";
 import { delay } from "./delay.ts";
 import { diskError } from "./disk-error.ts";
 import { diskFull } from "./disk-full.ts";
@@ -48,7 +49,7 @@ export const families: readonly FaultFamily[] = [
  * Also includes those that must be named: `rollback` repeats `upgrade`, `command` is the user's own, and the
  * others change how the servers are deployed.
  */
-export const plainFamilies: readonly FaultFamily[] = [...families, rollback, command, move];
+export const plainFamilies: readonly FaultFamily[] = [...families, rollback, command, move, cutAddress];
 
 /** Also includes the families that aim at a moment in the protocol, or in the code. */
 export const allFamilies: readonly Family[] = [...plainFamilies, ...targetedFamilies, failpointFamily];
