@@ -314,14 +314,12 @@ export class DockerCluster implements Cluster {
       this.#progress(`${this.#members.length} servers' containers made after ${seconds()} s`);
       await this.#startServers();
       this.#progress(`servers started after ${seconds()} s`);
-      const { system, startTimeoutMs } = this.#options;
-      const timeoutMs = startTimeoutMs ?? system?.startTimeoutMs ?? startTimeoutDefaultMs;
-      await this.#awaitQuorumAndLearnReleases(timeoutMs, { isStarting: true });
+      await this.#awaitQuorumAndLearnReleases(this.#startTimeoutMs, { isStarting: true });
       // ZooKeeper does not sync its first snapshot (ZOOKEEPER-2310), so an early power cut would lose it. The
       // operating system would write it only after half a minute, so the disks are flushed now.
       for (const server of this.servers) await this.#disks?.flush(server);
       this.#progress(`a quorum serves after ${seconds()} s`);
-      const zookeeperReleases = system === undefined ? this.#releases.values() : [];
+      const zookeeperReleases = this.#options.system === undefined ? this.#releases.values() : [];
       for (const release of new Set(zookeeperReleases)) {
         const note = describeSubstitution(release);
         if (note !== undefined) this.#progress(note);
@@ -350,24 +348,38 @@ export class DockerCluster implements Cluster {
     await publishNames(this.#members, this.#addresses!);
     // A connection that is made before the interposer exists would bypass it.
     await this.#interposer?.start(this.#interposedServers());
-    for (const server of this.#earlyStarters()) await this.#startAlone(this.#member(server));
+    const holdsMessages = this.#preparations.has("messages");
+    if (holdsMessages) await this.#startLastVoterFirst();
+    else if (this.#deployment.hasWildcard === true) await this.#startLowestQuorumFirst();
     const waitingServers = this.servers
       .map((name) => this.#member(name))
       .filter(({ wasStarted }) => !wasStarted);
     await inParallel(waitingServers, (member) => member.startServer());
   }
 
-  /** The servers that start one after the other, before the rest. */
-  #earlyStarters(): readonly ServerName[] {
-    // Of two equal servers, the one with the higher number wins an election. Schedules rely on that, so their
-    // first leader must be the last voter, even on a busy machine.
-    if (this.#preparations.has("messages")) return this.voters.slice(-1);
-    // Before 3.5.8, a server with a wildcard address cannot join servers with higher numbers
-    // (ZOOKEEPER-2164). A run should show that after a fault, and not fail to start.
-    return this.#deployment.hasWildcard === true ? this.voters.slice(0, -1) : [];
+  /**
+   * With ZOOKEEPER-2164, a server with a wildcard address cannot join a leader with a higher number. A run
+   * should show that after a fault, and not fail to start. So the lowest numbers elect the first leader.
+   */
+  async #startLowestQuorumFirst(): Promise<void> {
+    const quorum = this.voters
+      .slice(0, Math.floor(this.voters.length / 2) + 1)
+      .map((name) => this.#member(name));
+    await inParallel(quorum, (member) => member.startServer());
+    await awaitQuorum({ ...this.#quorumView, members: () => quorum }, this.#startTimeoutMs, true);
   }
 
-  async #startAlone(member: DockerServer): Promise<void> {
+  get #startTimeoutMs(): number {
+    const { system, startTimeoutMs } = this.#options;
+    return startTimeoutMs ?? system?.startTimeoutMs ?? startTimeoutDefaultMs;
+  }
+
+  /**
+   * Of two equal servers, the one with the higher number wins an election. Schedules rely on that, so their
+   * first leader must be the last voter, even on a busy machine.
+   */
+  async #startLastVoterFirst(): Promise<void> {
+    const member = this.#member(this.voters.at(-1)!);
     await member.startServer();
     const deadline = performance.now() + startTimeoutDefaultMs;
     const isStarting = async (): Promise<boolean> =>

@@ -1,6 +1,6 @@
 import { type Fault, type FaultKind, type FaultOf, keepsDead, serversOf } from "../../../model/fault.ts";
 import type { ServerName } from "../../../model/server-names.ts";
-import type { Repair, ZnodeResponse, ZnodeRequest } from "../../../model/index.ts";
+import { type Repair, type ZnodeResponse, type ZnodeRequest, compareReleases } from "../../../model/index.ts";
 import type { ServerRole } from "../../cluster.ts";
 import type { MessageRule } from "../../interposer/rules.ts";
 import type { AddressBook } from "../address-book.ts";
@@ -134,6 +134,11 @@ export function heldDead(server: ServerName, inForce: readonly Fault[]): boolean
  */
 export function isRemoved(server: ServerName, inForce: readonly Fault[]): boolean {
   return inForce.some((fault) => fault.kind === "reconfig" && fault.leaving.includes(server));
+}
+
+/** A release of the servers that is older than this one; undefined if none is known to be. */
+export function releaseOlderThan(first: string, { releases }: ProbeEnvironment): string | undefined {
+  return releases.find((release) => release !== undefined && compareReleases(release, first) < 0);
 }
 
 const outputCharsMax = 300;

@@ -1,6 +1,6 @@
 import { addAddresses, publishNames, removeAddresses } from "../addressing.ts";
 import type { DockerServer } from "../docker-server.ts";
-import { type FaultEntry, type Mechanism, hits } from "./effect.ts";
+import { type FaultEntry, type Mechanism, hits, releaseOlderThan } from "./effect.ts";
 import { lifeMechanisms, lifecycle } from "./lifecycle.ts";
 
 /** Servers that have lost their addresses, and have no new ones yet. */
@@ -32,4 +32,10 @@ export const move: FaultEntry = {
   how: "a sidecar replaces the address of a killed server, and each JVM's hosts file follows",
   mechanisms: [whereabouts, ...lifeMechanisms],
   needs: "host-names",
+  whyUnsupported(environment) {
+    const old = releaseOlderThan("3.5.7", environment);
+    return old === undefined
+      ? undefined
+      : `an image of ZooKeeper ${old} may have Java 8, which ignores our hosts file`;
+  },
 };

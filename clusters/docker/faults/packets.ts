@@ -3,7 +3,6 @@
  * probe, which installs a sample filter in a temporary container to see whether this machine's kernel has
  * the modules for it. A probe returns the reason for a failure, or undefined after a success.
  */
-import { compareReleases } from "../../../model/index.ts";
 import type { ProgressListener } from "../../host-tools/tool.ts";
 import { sideHost } from "../containers.ts";
 import { connectEngine } from "../engine.ts";
@@ -12,7 +11,13 @@ import { temporaryLabels } from "../owner.ts";
 import { tryOut } from "../try-out.ts";
 import { filterOf, filterPrograms, openFilter, type PacketFilter, tableOf } from "../packet-filter.ts";
 import { relayResets } from "./message-rules.ts";
-import { type FaultEntry, type Mechanism, oneLine, type ProbeEnvironment } from "./effect.ts";
+import {
+  type FaultEntry,
+  type Mechanism,
+  oneLine,
+  type ProbeEnvironment,
+  releaseOlderThan,
+} from "./effect.ts";
 
 /** Keeps a server's packet filter equal to what all faults in force demand together. */
 export const packetFiltering: Mechanism = {
@@ -40,8 +45,8 @@ export const partition: FaultEntry = {
 export const cutAddress: FaultEntry = {
   ...partition,
   needs: "two-addresses",
-  whyUnsupported({ releases }) {
-    const old = releases.find((release) => release !== undefined && compareReleases(release, "3.6.0") < 0);
+  whyUnsupported(environment) {
+    const old = releaseOlderThan("3.6.0", environment);
     return old === undefined ? undefined : `a server of ZooKeeper ${old} has only one address`;
   },
 };

@@ -21,6 +21,7 @@ export * from "./late-collection.ts";
 export * from "./late-proposal.ts";
 export * from "./leader-zxid.ts";
 export * from "./lost-child.ts";
+export * from "./observer-master-address.ts";
 export * from "./observer-sync.ts";
 export * from "./optimized-watches.ts";
 export * from "./padded-log.ts";
