@@ -46,6 +46,7 @@ test.each([
   ["run STEPS", "--schedule STEPS"],
   ["run register --print-schedule", "--known-defects report"],
   ["run register --cluster docker --faults kill", "--upgrade-to 3.9.6"],
+  ["run register --cluster docker --faults kill", "--upgrade-from 3.9.6"],
   ["run register --connect 127.0.0.1:1 --faults none", "--fault-command true"],
   ["run register --cluster embedded", "--system etcd"],
   ["run register", "--pairs all"],

@@ -32,9 +32,10 @@ export function drawDimensions(
   isOpen: (dimension: Dimension) => boolean,
 ): readonly Dimension[] {
   const faults = faultNamesOf(situation);
+  const random = new Random(seed);
   const chosen: Dimension[] = [];
   for (const dimension of dimensions) {
-    const isOn = new Random(seed).fork(`has ${dimension.name}`).chance(dimension.share);
+    const isOn = random.fork(`has ${dimension.name}`).chance(dimension.share);
     if (isOn && isOpen(dimension) && misfitOf(dimension, chosen, situation.workload, faults) === undefined)
       chosen.push(dimension);
   }

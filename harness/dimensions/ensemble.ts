@@ -48,7 +48,7 @@ export const ensembleDimensions: readonly Dimension[] = [
     summary: "members leave and join",
     share: 0.2,
     since: "3.5.3",
-    excludes: [...scripted, "upgrade", "rollback"],
+    excludes: scripted,
     draw: () => ({ faults: ["reconfig"] }),
   },
   {

@@ -26,6 +26,9 @@ export interface FaultStyle {
 /** These show every loss of a write or of a session. */
 const strictWorkloads = ["register", "set", "sessions"];
 
+/** A search kills servers and breaks disks itself, so only other faults stand beside it. */
+const besideSearch = ["partition", "pause", "loss"];
+
 export const faultStyles: { readonly [name in "quiet" | "failpoints" | "targeted" | "timed"]: FaultStyle } = {
   // Most defects need no fault. These runs are cheap, and no outage hides a defect in them.
   quiet: {
@@ -43,9 +46,7 @@ export const faultStyles: { readonly [name in "quiet" | "failpoints" | "targeted
     rate: 400,
     apiShare: 0.85,
     workloads: strictWorkloads,
-    // A search kills servers and breaks disks itself, so only other faults stand beside it.
-    drawFaults: (random) =>
-      ["failpoints", ...subsetOf(["partition", "pause", "loss"], random, 0.1)].join(","),
+    drawFaults: (random) => ["failpoints", ...besideSearch.filter(() => random.chance(0.1))].join(","),
   },
   targeted: {
     summary: "faults at chosen moments of the protocol",
@@ -69,17 +70,14 @@ export const faultStyles: { readonly [name in "quiet" | "failpoints" | "targeted
 /** The share of timed runs that have a family. A run has time for about five faults. */
 const familyShare = { usual: 0.22, breaksDisks: 0.08 };
 
+const addedByDimensions = effectOf(dimensions, 0).faults;
+
 function drawTimedFaults(random: Random): string {
-  const addedByDimensions = effectOf(dimensions, 0).faults;
   const candidates = families.filter(({ name }) => !addedByDimensions.includes(name));
   const drawn = candidates.filter((family) =>
     random.chance(breaksDisks(family) ? familyShare.breaksDisks : familyShare.usual),
   );
   return (drawn.length > 0 ? drawn : [random.pick(candidates)]).map(({ name }) => name).join(",");
-}
-
-function subsetOf<Item>(items: readonly Item[], random: Random, share: number): readonly Item[] {
-  return items.filter(() => random.chance(share));
 }
 
 /** The style that a seed chooses. */

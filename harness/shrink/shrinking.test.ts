@@ -163,3 +163,23 @@ test("faults after the end make no difference, and faults end with the run", () 
   expect(cut.faults).toEqual([fault(2500, 500, 1)]);
   expect(sizeOf(cut)).toBe("1 fault held for 500 ms, 3.0 s, 1 client");
 });
+
+test("takes dimensions away first, each with the faults that it has added", async () => {
+  const faults = [{ startMs: 0, holdMs: 500, family: "upgrade", plan: {} }, fault(1000, 500, 0)];
+  const failing = {
+    durationMs: 2000,
+    clients: 1,
+    dimensions: ["upgrade", "netty", "purge"],
+    faults,
+    steps: [],
+  };
+  const tried: Candidate[] = [];
+  const fails = (candidate: Candidate): Promise<boolean> => {
+    tried.push(candidate);
+    const hasKill = candidate.faults.some(({ family }) => family === "kill");
+    return Promise.resolve(hasKill && candidate.dimensions?.includes("netty") === true);
+  };
+  const smallest = await shrinkByDeltaDebugging(failing, fails, never);
+  expect(tried[0]).toMatchObject({ dimensions: [], faults: [{ family: "kill" }] });
+  expect(sizeOf(smallest)).toMatch(/^1 fault .* with netty$/);
+});

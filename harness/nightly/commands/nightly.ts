@@ -59,7 +59,7 @@ function addPlanOptions(command: Command): void {
     )
     .option(
       "--baseline <release>",
-      "repeat each failing job on this stock release, to see whether it fails too",
+      "upgrades start on this stock release, and it repeats each failing job",
       (given) => (knownRelease(given) === undefined ? oneOf("release", releases)(given) : given),
     )
     .option(

@@ -3,10 +3,10 @@ import { getOrCreate } from "../../../checkers/support/collections.ts";
 import { Random } from "../../../model/random.ts";
 import { redact } from "../../../model/secrets.ts";
 import type { JobTopic } from "../../../results/nightly/index.ts";
-import { drawActions, drawStyle, drawWorkload, styleOf, stylesInTurn } from "../../dimensions/styles.ts";
+import { drawStyle, drawWorkload, styleOf, stylesInTurn } from "../../dimensions/styles.ts";
 import { parseRunSpec } from "../../run/parse-spec.ts";
 import { wordsOfRun } from "../../run/spec-flags.ts";
-import { type RunSpec, hasFailpoints } from "../../run/spec.ts";
+import type { RunSpec } from "../../run/spec.ts";
 import type { Job } from "./job.ts";
 import { dockerOverheadMs, explorationJob, reproductionJob, runJob } from "./make-job.ts";
 import { PairwiseSeeds, seedsThatFit } from "./pairwise.ts";
@@ -148,11 +148,9 @@ function withPairwiseSeeds(runs: readonly PossibleRun[]): readonly Job[] {
   });
 }
 
-/** All that a seed switches on in a run. */
-function traitsOf(spec: RunSpec): readonly string[] {
-  const { workload, faults, dimensions = "none", seed, servers } = spec;
-  const actions = hasFailpoints(spec) ? drawActions(seed, servers).map((action) => `strike ${action}`) : [];
-  return [...new Set([workload, ...faults.split(","), ...actions, ...dimensions.split(",")])];
+/** Faults do not count. A run with many would win, and none of them would get its time. */
+function traitsOf({ workload, dimensions = "none" }: RunSpec): readonly string[] {
+  return [workload, ...dimensions.split(",")];
 }
 
 /** The run of a job, with the secrets that a stored job lacks; undefined if the plan has no such run. */

@@ -1,7 +1,7 @@
 import { Random } from "../../../model/index.ts";
 
-/** How many seeds compete for a run. */
-const candidateCount = 100;
+/** How many seeds compete for a run. With more, the winners would have too many dimensions at once. */
+const candidateCount = 40;
 /** How many seeds are drawn to find them. */
 const drawsMax = 5000;
 

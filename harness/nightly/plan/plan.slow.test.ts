@@ -7,12 +7,14 @@ import { defaultRelease } from "../../../model/releases.ts";
 import { repairs } from "../../../model/zookeeper/index.ts";
 import type { NightlySummary } from "../../../results/nightly/index.ts";
 import { reproductions } from "../../defects/reproductions.ts";
+import { dimensions } from "../../dimensions/index.ts";
 import { families } from "../../faults/families/index.ts";
 import { makeProgram } from "../../main.ts";
 import { workloadNames } from "../../workloads/index.ts";
+import { choosePlan } from "../commands/choose-plan.ts";
 import { exercisedIn } from "../summary/coverage-gaps.ts";
-import { commandOfJob } from "./job.ts";
-import { jobsOf } from "./jobs-of-plan.ts";
+import { type Job, commandOfJob, dimensionsOfJob } from "./job.ts";
+import { jobsOf, specOfJob } from "./jobs-of-plan.ts";
 import { parsePlan } from "./parse-plan.ts";
 import { formatPlan, readPlan } from "./plan-file.ts";
 import { planJsonSchema } from "./plan-schema.ts";
@@ -212,16 +214,13 @@ test("what earlier nightly runs have exercised least comes first in each round",
   expect(order).toEqual([...round, ...round]);
 });
 
-test("each run has its own faults, and a nightly run begins with failpoints", async () => {
+test("each run has its own faults, and a nightly run begins with a smoke test", async () => {
   const plan = await parsePlan(await shippedPlans["docker"]!(1_800_000, 1, ["3.8.4"]), "shipped");
   const expanded = jobsOf(plan, 1);
   const seeds = new Set(expanded.map(({ topic }) => topic.seed));
   expect(seeds.size).toBe(expanded.length);
   expect(new Set(expanded.map(({ topic }) => topic.where))).toEqual(new Set(["zookeeper 3.8.4"]));
-  expect(expanded.slice(0, 5).map(({ topic }) => topic.faults)).toEqual([
-    ...Array(4).fill("failpoints"),
-    "none",
-  ]);
+  expect(expanded[0]!.topic.faults).toBe("none");
 });
 
 test("every job has a unique and stable name that is valid for a file", async () => {
@@ -315,43 +314,45 @@ test.for([{ system: "etcd" }, { connect: "127.0.0.1:2181" }])(
   },
 );
 
-test("a nightly run of 15 minutes has an observer, even if its seed draws none", async () => {
-  const plan = await parsePlan(await shippedPlans["docker"]!(900_000, 1, ["3.9.6"]), "shipped");
-  const early = jobsOf(plan, 46).slice(0, 5);
-  expect(early.map(commandOfJob).join("\n")).toContain("--observers 1");
+test.each([1, 2])("nightly run %i of 15 minutes has the essentials, and most dimensions", async (seed) => {
+  const plan = await parsePlan(await shippedPlans["docker"]!(900_000, 1), "shipped");
+  const planned = jobsOf(plan, seed);
+  const topics = planned.map(({ topic }) => `${topic.name} ${topic.faults}`);
+  expect(topics).toEqual(
+    expect.arrayContaining(["leader-election partition", "api upgrade,kill", "api none"]),
+  );
+  expect(topics.filter((topic) => topic.includes("failpoints")).length).toBeGreaterThan(2);
+  expect(new Set(planned.flatMap(dimensionsOfJob)).size).toBeGreaterThan(0.85 * dimensions.length);
+  for (const job of planned) expect(specOfJob(plan, job)?.seed).toBe(job.topic.seed);
 });
 
-test("searches for failpoints have three voters, whatever their seeds draw", async () => {
-  const plan = await parsePlan(await shippedPlans["docker"]!(3_600_000, 1), "shipped");
-  const searches = jobsOf(plan, 1).filter(({ topic }) => topic.faults === "failpoints");
-  expect(searches.length).toBeGreaterThan(10);
-  for (const search of searches) expect(commandOfJob(search)).toContain("--servers 3");
-});
-
-test("the docker plan is one release with every workload and every fault, as many rounds as its time has room for", async () => {
-  const of = async (hours: number, parallel = 1): Promise<NightlyPlan> =>
-    parsePlan(await shippedPlans["docker"]!(hours * 3_600_000, parallel), "shipped");
-  const total = (plan: NightlyPlan): number =>
-    jobsOf(plan, 1).reduce((sum, { expectedMs }) => sum + expectedMs, 0) / 3_600_000;
-  for (const hours of [1, 5, 8]) {
-    const plan = await of(hours);
-    const expanded = jobsOf(plan, 1).filter(({ topic }) => topic.kind === "run");
-    const pairs = new Set(expanded.map(({ topic }) => `${topic.name} ${topic.where}`));
-    if (hours > 1) expect(pairs.size).toBe(workloadNames.length);
-    expect(new Set(expanded.map(({ topic }) => topic.faults))).toEqual(
-      new Set(["none", "schedule", "all-but-disk", "disks", "failpoints", "targeted"]),
+test("upgrades start on the baseline, and other runs do not name it", async () => {
+  const { written } = await choosePlan("docker", { time: 900_000, processors: 2, baseline: "3.8.7" }, {});
+  for (const job of jobsOf(await parsePlan(written, "shipped"), 1))
+    expect(commandOfJob(job).includes("--upgrade-from 3.8.7")).toBe(
+      /upgrade|rollback/.test(job.topic.faults),
     );
-    expect(total(plan)).toBeLessThanOrEqual(hours);
-    expect(total(plan)).toBeGreaterThan(0.5 * hours);
-    expect(plan.time).toBe(hours * 3_600_000);
-  }
-  expect(jobsOf(await of(8, 2), 1).length).toBeGreaterThan(1.8 * jobsOf(await of(8), 1).length);
-  // A short nightly run takes as many workloads as fit, and the next one takes others.
-  const short = await of(15 / 60);
-  expect(total(short)).toBeLessThanOrEqual(15 / 60);
-  const first = jobsOf(short, 1).map(({ topic }) => topic.name);
-  const next = jobsOf(short, 2, ({ name }) => Number(first.includes(name))).map(({ topic }) => topic.name);
-  expect(next.filter((name) => !first.includes(name)).length).toBeGreaterThan(0);
+});
+
+test("the docker plan fills its time with one release, every workload and every kind of faults", async () => {
+  const of = async (hours: number, parallel = 1): Promise<readonly Job[]> =>
+    jobsOf(await parsePlan(await shippedPlans["docker"]!(hours * 3_600_000, parallel), "shipped"), 1);
+  const all = await of(8);
+  const topics = all.map(({ topic }) => topic).filter(({ kind }) => kind === "run");
+  expect(new Set(topics.map(({ name, where }) => `${name} ${where}`)).size).toBe(workloadNames.length);
+  expect(topics.flatMap(({ faults }) => faults.split(","))).toEqual(
+    expect.arrayContaining([
+      "none",
+      "schedule",
+      "failpoints",
+      "targeted",
+      ...families.map(({ name }) => name),
+    ]),
+  );
+  const hours = all.reduce((sum, { expectedMs }) => sum + expectedMs, 0) / 3_600_000;
+  expect(hours).toBeLessThanOrEqual(8);
+  expect(hours).toBeGreaterThan(7.9);
+  expect((await of(0.25, 2)).length).toBeGreaterThan(1.8 * (await of(0.25)).length);
 });
 
 test("a longer nightly run explores more models, and begins with walks of a ZooKeeper without known defects", async () => {

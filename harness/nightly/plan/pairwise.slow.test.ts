@@ -12,12 +12,12 @@ async function jobsWith(seeds: number | number[], nightlySeed: number): Promise<
 
 const settingNames = settingDimensions.map(({ name }) => name);
 
-test("a nightly run meets every setting in 6 runs, and nine of ten pairs in 20", async () => {
+test("a nightly run meets every setting in 8 runs, and four of five pairs in 20", async () => {
   const met = (await jobsWith(20, 1)).map(dimensionsOfJob);
-  expect(met.slice(0, 6).flat()).toEqual(expect.arrayContaining(settingNames));
+  expect(met.slice(0, 8).flat()).toEqual(expect.arrayContaining(settingNames));
   const metPairs = new Set(met.flatMap(pairsOf));
   const pairs = pairsOf(settingNames);
-  expect(pairs.filter((pair) => metPairs.has(pair)).length).toBeGreaterThan(0.9 * pairs.length);
+  expect(pairs.filter((pair) => metPairs.has(pair)).length).toBeGreaterThan(0.8 * pairs.length);
 });
 
 test("keeps the seeds that a plan lists", async () => {

@@ -1,0 +1,71 @@
+import { InputError } from "../../../model/index.ts";
+import { effectOf } from "../../dimensions/choose.ts";
+import { dimensions } from "../../dimensions/index.ts";
+import { families } from "../../faults/families/index.ts";
+import { parseRunSpec } from "../parse-spec.ts";
+
+/** A run of the workload `api`, which every dimension fits. */
+export interface DimensionRun {
+  readonly dimensions: readonly string[];
+  readonly faults: readonly string[];
+}
+
+/** More would leave each too little of a run's time, and of two processors. */
+const perRun = { dimensions: 8, faults: 4 };
+
+/** These are not combined with timed faults here. */
+const loneFaults = ["none", "failpoints", "targeted"];
+/** A dimension that adds a family also goes through the others. */
+const addedFamilies = effectOf(dimensions, 0).faults;
+const timedFaults = [...new Set([...families.map(({ name }) => name), ...addedFamilies])];
+
+function fits(run: DimensionRun): boolean {
+  const options = {
+    cluster: "docker",
+    seed: 1,
+    dimensions: run.dimensions.join(),
+    faults: run.faults.join(),
+  };
+  try {
+    parseRunSpec("api", options);
+    return true;
+  } catch (error) {
+    if (error instanceof InputError) return false;
+    throw error;
+  }
+}
+
+function withNeeded(names: readonly string[]): readonly string[] {
+  const needed = dimensions.filter(({ name }) => names.includes(name)).flatMap(({ needs = [] }) => needs);
+  return [...new Set([...names, ...needed])];
+}
+
+/** Every dimension with every family of faults that it fits. */
+export function fittingPairs(): readonly (readonly [dimension: string, fault: string])[] {
+  return dimensions.flatMap(({ name }) =>
+    [...loneFaults, ...timedFaults]
+      .filter((fault) => fault !== name && fits({ dimensions: withNeeded([name]), faults: [fault] }))
+      .map((fault) => [name, fault] as const),
+  );
+}
+
+/** Few runs that have all of `fittingPairs` between them. Each takes the open pairs that fit it, in order. */
+export function dimensionRuns(): readonly DimensionRun[] {
+  const runs: DimensionRun[] = [];
+  let open = fittingPairs();
+  while (open.length > 0) {
+    let run: DimensionRun = { dimensions: [], faults: [] };
+    for (const [dimension, fault] of open) {
+      const faults = [...new Set([...run.faults, fault])];
+      const larger = { dimensions: withNeeded([...run.dimensions, dimension]), faults };
+      const faultsMax = faults.some((each) => loneFaults.includes(each)) ? 1 : perRun.faults;
+      if (faults.length <= faultsMax && larger.dimensions.length <= perRun.dimensions && fits(larger))
+        run = larger;
+    }
+    runs.push(run);
+    open = open.filter(
+      ([dimension, fault]) => !run.dimensions.includes(dimension) || !run.faults.includes(fault),
+    );
+  }
+  return runs;
+}
