@@ -17,10 +17,9 @@ export const observerMasterAddress: ServerDefect = {
     {
       affected: ["3.10.0"],
       shows: { violates: "recovery" },
-      run: { observers: 1 },
+      run: { observers: 1, rate: 50 },
       steps: [
         // Each voter returns under a new address. The observer C runs on, and knows only the old ones.
-        "wait until quiet",
         "move A",
         "move B",
         "move L",
