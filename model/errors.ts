@@ -10,6 +10,7 @@ export type OperationErrorCode =
   /** Something outside of the run keeps the servers from working. */
   | "hindered"
   // The others name the part that failed.
+  | "addresses"
   | "audit-failed"
   | "base-image"
   | "changed"

@@ -116,6 +116,10 @@ function sampleOf(kind: FaultKind, cluster: Cluster, server: ServerName): Fault 
   switch (kind) {
     case "partition":
       return { kind, cuts: links };
+    case "cut-address":
+      return { kind, links, network: 0 };
+    case "move":
+      return { kind, servers, lookup: "fails" };
     case "loss":
       return { kind, links, share: 0.5 };
     case "delay":
