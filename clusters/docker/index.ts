@@ -12,6 +12,7 @@ export { prepareProgramImage, startProgramContainer } from "./program-container.
 export { sweep, type Swept } from "./undo-killed-runs.ts";
 
 export { parseSettings } from "./configuration.ts";
+export { complaintAboutRules } from "./repair-rules.ts";
 export { restoreWithRelease } from "./restore.ts";
 export type { RepairRules } from "./options.ts";
 export { copiesFolder, readCopies } from "./failpoints/crash-states.ts";

@@ -10,11 +10,11 @@ import {
   serverDefects,
 } from "../../model/index.ts";
 import { cachedFolder } from "../host-tools/cache.ts";
-import type { Engine } from "./engine.ts";
+import { type Engine, connectEngine } from "./engine.ts";
 import { oneLine } from "./faults/effect.ts";
 import { releaseOfJars } from "./images/class-path.ts";
 import type { Images } from "./images/of-ensemble.ts";
-import { serverTools } from "./images/tools-image.ts";
+import { serverTools, stageImage } from "./images/tools-image.ts";
 import type { RepairRules } from "./options.ts";
 import { temporaryLabels } from "./owner.ts";
 import { tryOut } from "./try-out.ts";
@@ -62,6 +62,21 @@ export async function fitRepairs(
       .filter(isInBuild)
       .every(({ id }) => fitting.some(({ defect }) => defect?.id === id)),
   };
+}
+
+/** Byteman's first complaint about rules that fit none of the images. Throws OperationError. */
+export async function complaintAboutRules(
+  rules: string,
+  images: readonly string[],
+): Promise<string | undefined> {
+  const engine = await connectEngine();
+  const tools = await stageImage(engine, "tools", () => {});
+  let complaint: string | undefined;
+  for (const image of images) {
+    complaint = complaintIn(await checkRules(engine, image, tools, [rules]), 0);
+    if (complaint === undefined) return undefined;
+  }
+  return complaint;
 }
 
 function distinctRules(repairs: readonly RepairRules[]): readonly string[] {

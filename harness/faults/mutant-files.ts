@@ -1,15 +1,16 @@
-import { readdirSync, statSync } from "node:fs";
-import { basename, resolve } from "node:path";
+import { existsSync, readdirSync, statSync } from "node:fs";
+import { basename, join, resolve } from "node:path";
 import { packagePath } from "../../clusters/index.ts";
 import { InputError } from "../../model/index.ts";
 
+const builtInFolder = (): string => packagePath("harness/nightly/mutants/rules");
+
 /**
  * A *mutant* is a file of Byteman rules that seeds a bug into a server. Returns the mutants that a list
- * names, and all built-in ones by default. Throws InputError.
+ * names. By default, these are the built-in ones that belong to no set. Throws InputError.
  */
 export function findMutants(list: string | undefined): readonly string[] {
-  const builtIn = rulesIn(packagePath("harness/nightly/mutants/rules"));
-  const files = list === undefined ? builtIn : list.split(",").flatMap((word) => filesNamed(word, builtIn));
+  const files = list === undefined ? rulesIn(builtInFolder()) : list.split(",").flatMap(filesNamed);
   const unique = [...new Set(files)];
   const duplicate = unique.map(mutantName).find((name, index, all) => all.indexOf(name) < index);
   if (duplicate !== undefined)
@@ -17,18 +18,42 @@ export function findMutants(list: string | undefined): readonly string[] {
   return unique;
 }
 
-/** `word` is a file, a folder, or the beginning of built-in names. Throws InputError if it names nothing. */
-function filesNamed(word: string, builtIn: readonly string[]): readonly string[] {
+/** `word` is a file, a folder, or names built-in mutants. Throws InputError if it names nothing. */
+function filesNamed(word: string): readonly string[] {
   const entry = statSync(word, { throwIfNoEntry: false });
   if (entry !== undefined && !entry.isDirectory()) return [resolve(word)];
-  // Every name begins with the empty word, which a stray comma gives.
-  const isNamed = (path: string): boolean => word !== "" && basename(path).startsWith(word);
-  const files = entry === undefined ? builtIn.filter(isNamed) : rulesIn(word);
+  const files = entry === undefined ? builtInNamed(word) : rulesIn(word);
   if (files.length > 0) return files;
   throw new InputError(
     `unknown mutant '${word}'`,
-    "expected a .btm file, a folder of them, or a built-in one such as m07",
+    "expected a .btm file, a folder of them, a built-in one such as m07, or the set real",
   );
+}
+
+/** `word` is the name of a set, which is a folder of built-in mutants, or the beginning of their names. */
+function builtInNamed(word: string): readonly string[] {
+  const entries = readdirSync(builtInFolder(), { withFileTypes: true });
+  const sets = entries.filter((entry) => entry.isDirectory()).map(({ name }) => name);
+  if (sets.includes(word)) return rulesIn(join(builtInFolder(), word));
+  const all = ["", ...sets.toSorted()].flatMap((set) => rulesIn(join(builtInFolder(), set)));
+  // Every name begins with the empty word, which a stray comma gives.
+  return all.filter((path) => word !== "" && basename(path).startsWith(word));
+}
+
+/**
+ * The mutants of the set `real` that a list names, and that are not known to harm anybody. What the list
+ * gives by its path is the user's own choice, and needs no witness.
+ */
+export function lackingWitness(list: string | undefined): readonly string[] {
+  const byPath = (list?.split(",") ?? []).filter((word) => existsSync(word)).flatMap(filesNamed);
+  const real = builtInNamed("real");
+  return findMutants(list).filter(
+    (file) => real.includes(file) && !byPath.includes(file) && !existsSync(witnessFileOf(file)),
+  );
+}
+
+export function witnessFileOf(rules: string): string {
+  return rules.replace(/\.btm$/, ".json");
 }
 
 function rulesIn(folder: string): readonly string[] {

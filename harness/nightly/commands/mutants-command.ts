@@ -7,11 +7,11 @@ import { ownCommand } from "../../terminal/own-command.ts";
 import { duration } from "../../terminal/progress.ts";
 import { shortPath, printSummary } from "../../terminal/summary.ts";
 import { printVerdictsAsJson } from "../../terminal/verdicts.ts";
-import { findMutants, mutantName } from "../../faults/mutant-files.ts";
+import { findMutants, lackingWitness, mutantName } from "../../faults/mutant-files.ts";
 import { type MutantScore, scoreMutants } from "../mutants/score.ts";
 import { openScoreSheet } from "../mutants/score-sheet.ts";
 import { linesOfScore, mutantsTerminalSummary } from "../mutants/summary.ts";
-import { trialsIn } from "../mutants/trial.ts";
+import { trialsIn, whyUnfit } from "../mutants/trial.ts";
 import { isSmokeTest, jobsOf } from "../plan/jobs-of-plan.ts";
 import { parsePlan } from "../plan/parse-plan.ts";
 import { formatPlan } from "../plan/plan-file.ts";
@@ -40,7 +40,8 @@ const defaultTimeMs = 15 * 60_000;
  */
 export async function mutantsCommand(flags: MutantsFlags): Promise<void> {
   const { time = defaultTimeMs, processors = availableParallelism() } = flags;
-  const mutants = findMutants(flags.mutants);
+  const uncounted = lackingWitness(flags.mutants);
+  const mutants = findMutants(flags.mutants).filter((file) => !uncounted.includes(file));
   const written = await planForOneMutant(time);
   if (flags.print === true) return print(formatPlan(written));
 
@@ -64,6 +65,7 @@ export async function mutantsCommand(flags: MutantsFlags): Promise<void> {
       parallel: Math.max(1, Math.floor(processors / 2)),
       stop,
       tryMutants: trialsIn({ directory, command: ownCommand() }, stop),
+      whyUnfit,
       onScore(score) {
         sheet.add(score);
         showScore(score, flags);
@@ -72,8 +74,10 @@ export async function mutantsCommand(flags: MutantsFlags): Promise<void> {
   }, note);
 
   const { scores } = sheet;
-  const summary = mutantsTerminalSummary(scores, mutants.length, directory);
-  if (flags.json === true) printVerdictsAsJson({ verdict: summary.outcome, checks: [], directory, scores });
+  const withoutWitness = uncounted.map(mutantName);
+  const summary = mutantsTerminalSummary(scores, mutants.length, directory, withoutWitness);
+  if (flags.json === true)
+    printVerdictsAsJson({ verdict: summary.outcome, checks: [], directory, scores, withoutWitness });
   else printSummary(summary, flags);
   process.exitCode = exitCodeOf(summary.outcome);
 }

@@ -64,7 +64,7 @@ function addPlanOptions(command: Command): void {
     )
     .option(
       "--mutants <list>",
-      "for the plan mutants: names such as m07, or files of Byteman rules (default: all built-in ones)",
+      "for the plan mutants: names such as m07, the set real, or files of Byteman rules (default: m01 to m40)",
     )
     .option(
       "--record",

@@ -40,6 +40,16 @@ const storedSchema: z.ZodType<StoredSheet> = z.object({
       caughtBy: names,
       blamedOn: names,
       excusedBy: names,
+      discounts: z.array(
+        z.object({
+          incident: z.string(),
+          reason: z.string(),
+          run: z.string().nullable(),
+          control: z.string().nullable(),
+        }),
+      ),
+      unfit: z.string().nullable(),
+      skippedJobs: z.int(),
       seconds: z.number(),
       runs: z.int(),
       directory: z.string().nullable(),

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
@@ -11,7 +11,7 @@ import { runJob } from "../plan/make-job.ts";
 import { doJob } from "../scheduler/do-job.ts";
 import { findMutants } from "../../faults/mutant-files.ts";
 import { type MutantScore, scoreMutants } from "./score.ts";
-import { trialsIn } from "./trial.ts";
+import { trialsIn, whyUnfit } from "./trial.ts";
 
 const { zabcheck } = await installed();
 const docker = await dockerForTests();
@@ -42,6 +42,32 @@ describe.skipIf(docker.reason !== undefined)(docker.title("the workload api on r
     );
   });
 
+  largeTest("a rule that does not compile, and one that stops the servers, cost no other score", async () => {
+    const ruleFile = (name: string, className: string, method: string, action: string): string => {
+      const path = join(place.directory, `${name}.btm`);
+      const lines = [`RULE ${name}`, `CLASS org.apache.zookeeper.server.${className}`, `METHOD ${method}`];
+      writeFileSync(path, [...lines, "IF true", `DO ${action}`, "ENDRULE\n"].join("\n"));
+      return path;
+    };
+    const mutants = [
+      ruleFile("halts", "quorum.QuorumPeerMain", "main", "Runtime.getRuntime().halt(9)"),
+      ruleFile("typo", "ZooKeeperServer", "shouldThrottle", "$0.noSuchMethod()"),
+    ];
+    const scores: MutantScore[] = [];
+    await scoreMutants(mutants, [jobFor("2s", { servers: 1 })], {
+      timeMs: 240_000,
+      parallel: 1,
+      stop: signal,
+      tryMutants: trialsIn(place, signal),
+      whyUnfit,
+      onScore: (score) => scores.push(score),
+    });
+    expect(scores.map(({ unfit }) => unfit)).toEqual([
+      expect.stringMatching(/^the servers start only without it: .*exit code 9/),
+      expect.stringMatching(/^Byteman rejects it: .*"typo"/),
+    ]);
+  });
+
   test("a server that checks no ACLs is caught", async () => {
     // On a busy machine, a short run may end before any request that an ACL forbids.
     const jobs = [jobFor("6s"), jobFor("30s")];
@@ -52,6 +78,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("the workload api on r
       parallel: 1,
       stop: signal,
       tryMutants: trialsIn(place, signal),
+      whyUnfit,
       onScore,
     });
     const score = scores[0]!;

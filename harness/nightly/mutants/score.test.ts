@@ -12,12 +12,12 @@ import { trialsIn } from "./trial.ts";
 import { openScoreSheet } from "./score-sheet.ts";
 import { linesOfScore, mutantsTerminalSummary } from "./summary.ts";
 
-test("each of the 40 mutants says what it does, and prints when it takes effect", () => {
+test("each mutant says what it does, and prints when it takes effect", () => {
   const all = findMutants(undefined);
   expect(all).toHaveLength(40);
-  for (const path of all) {
+  for (const path of [...all, ...findMutants("real")]) {
     expect(readFileSync(path, "utf8")).toMatch(/^# [^\n]+\.\n/);
-    expect(readFileSync(path, "utf8")).toContain(`MUTANT ${basename(path).slice(0, 3)} fired`);
+    expect(readFileSync(path, "utf8")).toContain(`MUTANT ${basename(path).split("-")[0]} fired`);
   }
 });
 
@@ -36,6 +36,9 @@ const caught: MutantScore = {
   caughtBy: ["responses"],
   blamedOn: [],
   excusedBy: [],
+  discounts: [],
+  unfit: null,
+  skippedJobs: 0,
   seconds: 40,
   runs: 1,
   directory: "runs/a",
@@ -131,12 +134,21 @@ async function scored(mutants: readonly string[], timeMs: number, replayed?: str
       timeMs,
       parallel: 1,
       stop: new AbortController().signal,
+      whyUnfit: async () => undefined,
       async tryMutants({ id }, group) {
         trials.push(`${id}: ${group.join(" ")}`);
         const hasFailed = group.some((name) => name.includes(id.toUpperCase()));
         const fired = group.filter((name) => name.toLowerCase().includes(id.toLowerCase()));
         const replay = id === replayed ? job(id.toUpperCase(), []) : undefined;
-        return { ...caught, fired, hasFailed, replay, caughtBy: hasFailed ? [id] : [], seconds: 1 };
+        return {
+          ...caught,
+          imageIds: [],
+          fired,
+          hasFailed,
+          replay,
+          caughtBy: hasFailed ? [id] : [],
+          seconds: 1,
+        };
       },
       onScore: ({ mutant, caughtBy, seconds }) =>
         scores.push(`${mutant} ${caughtBy[0] ?? "missed"} ${seconds}`),
@@ -175,8 +187,10 @@ test("says that a mutant took effect, even if it did so only in a group that fai
     timeMs: 1000,
     parallel: 1,
     stop: new AbortController().signal,
+    whyUnfit: async () => undefined,
     tryMutants: async (_, group) => ({
       ...caught,
+      imageIds: [],
       hasFailed: group.length > 1,
       fired: group.length > 1 ? group : [],
     }),

@@ -1,9 +1,11 @@
+import { OperationError } from "../../../model/index.ts";
 import { mutantName } from "../../faults/mutant-files.ts";
 import type { Job } from "../plan/job.ts";
 
 /*
  * A mutant is a defect that is seeded into the servers, and is known here by its file. It fires, or takes
- * effect, when it changes what a server does. It survives until a run in which it fired has a violation.
+ * effect, when it changes what a server does. It survives until a run in which it fired has a violation
+ * that the same job does not have without it (control.ts).
  *
  * Mutants share runs to save time. Suppose that a job fails with A, B, C and D, of which A and B fired for
  * the first time. Either may be the cause, so the run counts for none. The job runs again with A, with B, and
@@ -24,16 +26,32 @@ export interface MutantScore {
    * real cause.
    */
   readonly excusedBy: readonly string[];
+  /** The incidents of its runs that did not count as catches. */
+  readonly discounts: readonly Discount[];
+  /** Why its rules are of no use: the servers do not start with them, or Byteman rejects them. */
+  readonly unfit: string | null;
+  /** The jobs that it has missed because their servers did not start, even without rules. */
+  readonly skippedJobs: number;
   readonly seconds: number;
   readonly runs: number;
   /** The run that caught it, relative to the nightly run's directory. */
   readonly directory: string | null;
 }
 
+/** An incident that does not count for a mutant. */
+export interface Discount {
+  /** Its title. */
+  readonly incident: string;
+  readonly reason: string;
+  /** The run with the mutant and the run without it, relative to the nightly run's directory. */
+  readonly run: string | null;
+  readonly control: string | null;
+}
+
 /** What a job did with some mutants in its servers. */
 export interface MutantTrial extends Pick<
   MutantScore,
-  "caughtBy" | "blamedOn" | "excusedBy" | "seconds" | "directory"
+  "caughtBy" | "blamedOn" | "excusedBy" | "discounts" | "seconds" | "directory"
 > {
   /** The files of the mutants that took effect. */
   readonly fired: readonly string[];
@@ -41,6 +59,10 @@ export interface MutantTrial extends Pick<
   readonly hasFailed: boolean;
   /** The job that repeats this run's faults, if the seed does not. */
   readonly replay?: Job | undefined;
+  /** Present if the servers did not start, in several attempts. */
+  readonly noStart?: { readonly isRulesFault: boolean; readonly reason: string } | undefined;
+  /** The images of its servers. */
+  readonly imageIds: readonly string[];
 }
 
 /** Mutants that wait to be tried together. */
@@ -61,6 +83,8 @@ export interface ScoringOptions {
   readonly parallel: number;
   readonly stop: AbortSignal;
   readonly tryMutants: TryMutants;
+  /** Why a mutant's rules fit none of these images; undefined if they fit one. */
+  whyUnfit(mutant: string, imageIds: readonly string[]): Promise<string | undefined>;
   /** Gets each score when it is final. */
   onScore(score: MutantScore): void;
 }
@@ -68,54 +92,112 @@ export interface ScoringOptions {
 /**
  * Runs a plan's jobs, each with all mutants that have survived so far. If a job fails, it runs again with
  * smaller groups (group testing; Dorfman, 1943). A mutant is caught only by a run in which no other mutant
- * took effect.
+ * took effect. Throws OperationError if no job could start for a mutant; the other scores come first.
  */
 export async function scoreMutants(
   mutants: readonly string[],
   jobs: readonly Job[],
   options: ScoringOptions,
 ): Promise<void> {
-  const { timeMs, parallel, stop, tryMutants, onScore } = options;
-  /** The score so far of each mutant that is not caught yet, by its file. */
-  const survivors = new Map(mutants.map((file) => [file, untried(file)]));
-  /** The mutants that have fired in any run, including the failed runs of groups, which count for none. */
-  const everFired = new Set<string>();
-  /** The mutants that have fired in a run that counted for them. */
-  const firedInCountedRun = new Set<string>();
-  const leftMs = (file: string): number => timeMs - 1000 * survivors.get(file)!.seconds;
-
-  /** Runs one attempt and updates the scores. Returns the smaller attempts that must follow. */
-  const tryGroup = async ({ job, replay, group }: Attempt): Promise<readonly Attempt[]> => {
-    const trial = await tryMutants(replay ?? job, group, Math.min(...group.map(leftMs)));
-    if (stop.aborted) return [];
-    for (const file of trial.fired) everFired.add(file);
-    const { countsFor, again } = splitGroup(group, trial, firedInCountedRun);
-    for (const file of countsFor) {
-      const hasFired = trial.fired.includes(file);
-      if (hasFired) firedInCountedRun.add(file);
-      const score = withTrial(survivors.get(file)!, trial, hasFired);
-      if (score.caughtBy.length === 0) survivors.set(file, score);
-      else {
-        survivors.delete(file);
-        onScore(score);
-      }
-    }
-    // A failure cuts a search for failpoints short. So once its cause is clear, the others get a whole one.
-    const nextReplay = countsFor.length > 0 ? undefined : (trial.replay ?? replay);
-    return again.map((part) => ({ job, replay: nextReplay, group: part }));
-  };
-
+  const { parallel, stop } = options;
+  const scoring = new Scoring(mutants, options);
   for (const job of jobs) {
-    const inTime = [...survivors.keys()].filter((file) => job.expectedMs <= leftMs(file));
-    const waitingAttempts: Attempt[] = inTime.length === 0 ? [] : [{ job, group: inTime }];
+    const group = scoring.withTimeFor(job);
+    const waitingAttempts: Attempt[] = group.length === 0 ? [] : [{ job, group }];
     // The waiting groups never share a mutant, so parallel attempts update different scores.
     while (waitingAttempts.length > 0 && !stop.aborted) {
-      const more = await Promise.all(waitingAttempts.splice(0, parallel).map(tryGroup));
+      const attempts = waitingAttempts.splice(0, parallel);
+      const more = await Promise.all(attempts.map((attempt) => scoring.tryGroup(attempt)));
       waitingAttempts.push(...more.flat());
     }
   }
-  if (!stop.aborted)
-    for (const [file, score] of survivors) onScore({ ...score, tookEffect: everFired.has(file) });
+  if (!stop.aborted) await scoring.scoreSurvivors();
+}
+
+class Scoring {
+  readonly #options: ScoringOptions;
+  /** The score so far of each mutant that is not caught yet, by its file. */
+  readonly #survivors: Map<string, MutantScore>;
+  /** The mutants that have fired in any run, including the failed runs of groups, which count for none. */
+  readonly #everFired = new Set<string>();
+  /** The mutants that have fired in a run that counted for them. */
+  readonly #firedInCountedRun = new Set<string>();
+  readonly #imageIds = new Set<string>();
+  #lastStartFailure = "";
+
+  constructor(mutants: readonly string[], options: ScoringOptions) {
+    this.#options = options;
+    this.#survivors = new Map(mutants.map((file) => [file, untried(file)]));
+  }
+
+  withTimeFor(job: Job): readonly string[] {
+    return [...this.#survivors.keys()].filter((file) => job.expectedMs <= this.#leftMs(file));
+  }
+
+  #leftMs(file: string): number {
+    return this.#options.timeMs - 1000 * this.#survivors.get(file)!.seconds;
+  }
+
+  /** Runs one attempt and updates the scores. Returns the smaller attempts that must follow. */
+  async tryGroup({ job, replay, group }: Attempt): Promise<readonly Attempt[]> {
+    const { tryMutants, stop } = this.#options;
+    const trial = await tryMutants(
+      replay ?? job,
+      group,
+      Math.min(...group.map((file) => this.#leftMs(file))),
+    );
+    if (stop.aborted) return [];
+    if (trial.noStart?.isRulesFault === false) {
+      this.#skip(group, trial.noStart.reason);
+      return [];
+    }
+    for (const file of trial.fired) this.#everFired.add(file);
+    for (const id of trial.imageIds) this.#imageIds.add(id);
+    const { countsFor, again } = splitGroup(group, trial, this.#firedInCountedRun);
+    for (const file of countsFor) this.#count(file, trial);
+    // A failure cuts a search for failpoints short. So once its cause is clear, the others get a whole one.
+    const nextReplay = countsFor.length > 0 ? undefined : (trial.replay ?? replay);
+    return again.map((part) => ({ job, replay: nextReplay, group: part }));
+  }
+
+  /** A job that the machine could not start costs its mutants no time. */
+  #skip(group: readonly string[], reason: string): void {
+    this.#lastStartFailure = reason;
+    for (const file of group) {
+      const score = this.#survivors.get(file)!;
+      this.#survivors.set(file, { ...score, skippedJobs: score.skippedJobs + 1 });
+    }
+  }
+
+  #count(file: string, trial: MutantTrial): void {
+    const hasFired = trial.fired.includes(file);
+    if (hasFired) this.#firedInCountedRun.add(file);
+    const score = withTrial(this.#survivors.get(file)!, trial, hasFired);
+    // A mutant that keeps servers from starting would spoil every later group.
+    if (score.caughtBy.length === 0 && score.unfit === null) this.#survivors.set(file, score);
+    else {
+      this.#survivors.delete(file);
+      this.#options.onScore({ ...score, tookEffect: this.#everFired.has(file) });
+    }
+  }
+
+  async scoreSurvivors(): Promise<void> {
+    const tried = [...this.#survivors].filter(([, { runs, skippedJobs }]) => runs > 0 || skippedJobs === 0);
+    for (const [file, score] of tried) {
+      const tookEffect = this.#everFired.has(file);
+      // In a server, Byteman skips a rule that does not compile without a word.
+      const isDoubtful = !tookEffect && this.#imageIds.size > 0;
+      const complaint = isDoubtful ? await this.#options.whyUnfit(file, [...this.#imageIds]) : undefined;
+      const unfit = complaint === undefined ? null : `Byteman rejects it: ${complaint}`;
+      this.#options.onScore({ ...score, tookEffect, unfit });
+    }
+    if (tried.length === this.#survivors.size) return;
+    throw new OperationError(
+      "not-started",
+      `the servers did not start in any job, even without rules: ${this.#lastStartFailure}`,
+      "remove the cause, and run the same command again to continue",
+    );
+  }
 }
 
 /**
@@ -154,6 +236,9 @@ function untried(file: string): MutantScore {
     caughtBy: [],
     blamedOn: [],
     excusedBy: [],
+    discounts: [],
+    unfit: null,
+    skippedJobs: 0,
     seconds: 0,
     runs: 0,
     directory: null,
@@ -162,15 +247,17 @@ function untried(file: string): MutantScore {
 
 /** Adds a trial that counts for this mutant to its score. */
 function withTrial(score: MutantScore, trial: MutantTrial, hasFired: boolean): MutantScore {
+  if (trial.noStart !== undefined)
+    return { ...score, unfit: `the servers start only without it: ${trial.noStart.reason}` };
   const spent = { ...score, seconds: score.seconds + trial.seconds, runs: score.runs + 1 };
   // A violation in a run in which the mutant did nothing has another cause.
   if (!hasFired) return spent;
   return {
     ...spent,
-    tookEffect: true,
     caughtBy: trial.caughtBy,
     blamedOn: trial.blamedOn,
     excusedBy: [...new Set([...score.excusedBy, ...trial.excusedBy])],
+    discounts: [...score.discounts, ...trial.discounts],
     directory: trial.caughtBy.length === 0 ? null : trial.directory,
   };
 }

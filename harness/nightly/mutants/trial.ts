@@ -1,15 +1,19 @@
-import { createHash } from "node:crypto";
+import { createHash, randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { filesBelow } from "../../../clusters/index.ts";
+import { incidentsOf, subjectOf } from "../../../checkers/verdicts/incidents/index.ts";
+import { type Verdict, outcomeOfSeverity } from "../../../checkers/verdicts/verdict.ts";
+import { complaintAboutRules, filesBelow } from "../../../clusters/index.ts";
 import { OperationError } from "../../../model/index.ts";
 import { writeAtomically } from "../../../results/index.ts";
+import type { JobFailure } from "../../../results/nightly/index.ts";
 import { parseSchedule } from "../../faults/schedule.ts";
 import type { Job } from "../plan/job.ts";
 import { jobId } from "../plan/make-job.ts";
 import { type JobEnvironment, doJob } from "../scheduler/do-job.ts";
 import { mutantName } from "../../faults/mutant-files.ts";
 import { type KeptRun, newestRun } from "../scheduler/job-files.ts";
+import { type NewIncident, type Observe, withControls } from "./control.ts";
 import type { TryMutants } from "./score.ts";
 
 /*
@@ -17,61 +21,94 @@ import type { TryMutants } from "./score.ts";
  * one or several mutants, to see whether they take effect ("fire") and whether a check catches them.
  */
 
-/** Runs jobs with mutants. A trial throws OperationError if the servers do not start with a single mutant. */
+/** Runs jobs with mutants, and their controls. */
 export function trialsIn(environment: JobEnvironment, stop: AbortSignal): TryMutants {
+  return withControls(observerIn(environment, stop), stop);
+}
+
+function observerIn(environment: JobEnvironment, stop: AbortSignal): Observe {
   return async (ordinary, mutants, timeMs) => {
-    const rules = mutants.length === 1 ? mutants[0]! : writeGroup(mutants, environment.directory);
-    const name = mutantName(rules);
-    const job = { ...ordinary, id: jobId(name, ordinary.id), words: [...ordinary.words, "--mutant", rules] };
+    const job = withMutants(ordinary, mutants, environment.directory);
+    const earlierRun = newestRun(environment.directory, job);
     // As in a nightly run, a job ends when the time is up, and what it has done is checked.
     // `AbortSignal.timeout` would not do: Node 20 collects it if only `AbortSignal.any` refers to it.
     const deadline = new AbortController();
-    const timer = setTimeout(() => deadline.abort(), timeMs);
+    const timer = timeMs === undefined ? undefined : setTimeout(() => deadline.abort(), timeMs);
     const end = AbortSignal.any([stop, deadline.signal]);
     const { kind, result } = await doJob(job, environment, end).finally(() => clearTimeout(timer));
-    const run = newestRun(environment.directory, job);
+    // A job that does not start leaves no run, and must not get that of an earlier attempt.
+    const newest = newestRun(environment.directory, job);
+    const run = newest?.directory === earlierRun?.directory ? undefined : newest;
 
-    const isRefused = run === undefined && (kind === "could not start" || result.status === "refused");
-    // In a group, we cannot tell which mutant keeps the servers from starting. The trial then only counts as
-    // failed, and the group is split until one is left.
-    const isMutantToBlame = mutants.length === 1 && !end.aborted;
-    if (isRefused && isMutantToBlame)
-      throw new OperationError(
-        "server-died",
-        `the servers did not start with ${name}: ${result.detail}`,
-        "see docs/mutants.md",
-      );
-
+    const isUnstarted = !end.aborted && (run === undefined || kind === "could not start");
     const verdicts = run?.manifest.verdicts ?? [];
-    const incidents = result.failed.filter(({ verdict }) => verdict === "violated");
-    const caughtBy = [...new Set(incidents.flatMap(({ title, checks }) => checks ?? title))];
-    const blamedIssues = verdicts
-      .filter((verdict) => caughtBy.includes(verdict.name))
-      .flatMap(({ issues = [] }) => issues);
-    const fired = run === undefined ? [] : firedIn(run, mutants);
-    // A violation without any fired mutant has another cause, so it is no reason to split the group.
-    const isCaught = caughtBy.length > 0 && fired.length > 0;
     return {
-      fired,
-      hasFailed: isCaught || run === undefined,
+      startFailure: isUnstarted ? result.detail : undefined,
+      isComplete: run !== undefined && result.status === "done",
+      fired: run === undefined ? [] : firedIn(run, mutants),
       replay: run && replayOf(ordinary, run),
-      caughtBy,
-      blamedOn: [...new Set(blamedIssues.map(({ issue }) => issue))],
+      incidents: run === undefined ? [] : newIncidents(result.failed, verdicts),
+      knownDefects: verdicts.flatMap(({ issues = [] }) => issues.map(({ issue }) => issue)),
+      titles: titlesIn(verdicts),
       excusedBy: verdicts.flatMap(({ causedBy }) => causedBy ?? []),
       seconds: result.seconds,
-      directory: result.directory,
+      directory: run === undefined ? null : result.directory,
+      imageIds: (run?.manifest.kind === "run" ? run.manifest.build?.imageIds : undefined) ?? [],
     };
   };
 }
 
+/** The job gets a folder of its own. Runs without rules may be parallel, so each of them gets a new one. */
+function withMutants(job: Job, mutants: readonly string[], directory: string): Job {
+  if (mutants.length === 0) return { ...job, id: jobId("control", randomBytes(4).toString("hex"), job.id) };
+  const rules = mutants.length === 1 ? mutants[0]! : writeGroup(mutants, directory);
+  return { ...job, id: jobId(mutantName(rules), job.id), words: [...job.words, "--mutant", rules] };
+}
+
+function newIncidents(failures: readonly JobFailure[], verdicts: readonly Verdict[]): readonly NewIncident[] {
+  return failures
+    .filter(({ verdict }) => verdict === "violated")
+    .map(({ title, checks = [title], mayFollow }) => {
+      const issues = verdicts
+        .filter(({ name }) => checks.includes(name))
+        .flatMap(({ issues = [] }) => issues);
+      return { title, checks, mayFollow, blamedOn: issues.map(({ issue }) => issue) };
+    });
+}
+
+/**
+ * The titles of a run's incidents, and those that each of its violations could have in another run. A known
+ * defect gives its own name to what it explains, and hides what comes after it. But the next run may lack the
+ * evidence for that, or group its findings in another way.
+ */
+export function titlesIn(verdicts: readonly Verdict[]): readonly string[] {
+  const subjects = verdicts.flatMap(({ name, findings = [] }) =>
+    findings
+      .filter(({ severity }) => outcomeOfSeverity[severity] === "violated")
+      .map(({ causes: _, ...finding }) => subjectOf(finding, name).title),
+  );
+  return [...new Set([...incidentsOf(verdicts).map(({ title }) => title), ...subjects])];
+}
+
 /** The mutants that took effect in a run, according to what its servers printed. */
-function firedIn(run: KeptRun, mutants: readonly string[]): readonly string[] {
+export function firedIn(run: KeptRun, mutants: readonly string[]): readonly string[] {
   // A defect of recovery may take effect only where the snapshots are restored.
   const logs = filesBelow(run.directory).filter(
     (path) => path.endsWith(".log") || path.endsWith("output.txt"),
   );
   const printed = new Set(logs.flatMap(markersIn));
   return mutants.filter((file) => markersIn(file).some((marker) => printed.has(marker)));
+}
+
+/** Byteman's complaint about a mutant's rules; undefined if they fit one of the images. */
+export async function whyUnfit(mutant: string, imageIds: readonly string[]): Promise<string | undefined> {
+  try {
+    return await complaintAboutRules(readFileSync(mutant, "utf8"), imageIds);
+  } catch (error) {
+    // This only explains a score, so it must not cost one.
+    if (!(error instanceof OperationError)) throw error;
+    return undefined;
+  }
 }
 
 /**

@@ -1,0 +1,127 @@
+import type { Job } from "../plan/job.ts";
+import type { Discount, MutantTrial, TryMutants } from "./score.ts";
+
+/*
+ * What goes wrong in a run with mutants need not be their doing. Stock servers have defects too, and a busy
+ * machine starts them too slowly. So the same job runs without any rule, as a *control*.
+ */
+
+/** A violation in a run that no known defect explains. */
+export interface NewIncident {
+  readonly title: string;
+  readonly checks: readonly string[];
+  /** The known defects that the verdicts of these checks name for other findings. */
+  readonly blamedOn: readonly string[];
+  /** The title of an earlier incident that can cause this one. */
+  readonly mayFollow?: string | undefined;
+}
+
+/** What one run of a job has shown. */
+export interface Observation extends Pick<
+  MutantTrial,
+  "fired" | "replay" | "excusedBy" | "seconds" | "directory" | "imageIds"
+> {
+  /** Why the servers did not start. Undefined if they did, or if the time was up first. */
+  readonly startFailure: string | undefined;
+  /** True if the job has reached its end, and was checked. */
+  readonly isComplete: boolean;
+  /** In the order in which they began. */
+  readonly incidents: readonly NewIncident[];
+  /** The known defects that it has met. */
+  readonly knownDefects: readonly string[];
+  /** Every title that its violations have, or would have if nothing explained them. */
+  readonly titles: readonly string[];
+}
+
+/** Runs a job with the mutants of these files, or with none. By default, it has no limit but its own. */
+export type Observe = (job: Job, mutants: readonly string[], timeMs?: number) => Promise<Observation>;
+
+/** Trials whose catches a control confirms. Each job gets one control at most, and no mutant pays for it. */
+export function withControls(observe: Observe, stop: AbortSignal): TryMutants {
+  /** By the job's command. Two searches of one job strike other failpoints, so their replays differ. */
+  const controls = new Map<string, Promise<Observation>>();
+  const controlOf = (job: Job): Promise<Observation> => {
+    const key = JSON.stringify([job.id, job.words]);
+    if (!controls.has(key)) controls.set(key, observeTwice(observe, job, [], stop));
+    return controls.get(key)!;
+  };
+
+  return async (job, mutants, timeMs) => {
+    const { seen, isRulesFault } = await observeStarted(observe, job, mutants, stop, timeMs);
+    // A violation without any fired mutant has another cause, so it needs neither a control nor a split.
+    const isSuspect = seen.incidents.length > 0 && seen.fired.length > 0 && !stop.aborted;
+    const discounts = isSuspect ? discountsOf(seen, await controlOf(seen.replay ?? job)) : [];
+    const isCounted = ({ title }: NewIncident): boolean =>
+      discounts.every(({ incident }) => incident !== title);
+    const counted = isSuspect ? seen.incidents.filter(isCounted) : [];
+    const { fired, replay, excusedBy, seconds, directory, imageIds, startFailure } = seen;
+    return {
+      fired,
+      replay,
+      excusedBy,
+      seconds,
+      directory,
+      imageIds,
+      hasFailed: counted.length > 0 || directory === null || startFailure !== undefined,
+      caughtBy: [...new Set(counted.flatMap(({ checks }) => checks))],
+      blamedOn: [...new Set(counted.flatMap(({ blamedOn }) => blamedOn))],
+      discounts,
+      noStart: startFailure === undefined ? undefined : { isRulesFault, reason: startFailure },
+    };
+  };
+}
+
+/** How often the servers are tried without rules, before a job is given up. */
+const stockStartsMax = 2;
+
+/**
+ * Runs a job until its servers start. The rules are at fault only if the servers fail with them, then start
+ * without them, and then fail with them again. An earlier control would not do, because the load changes.
+ */
+async function observeStarted(
+  observe: Observe,
+  job: Job,
+  mutants: readonly string[],
+  stop: AbortSignal,
+  timeMs: number,
+): Promise<{ readonly seen: Observation; readonly isRulesFault: boolean }> {
+  let seen = await observeTwice(observe, job, mutants, stop, timeMs);
+  for (let round = 0; round < stockStartsMax && seen.startFailure !== undefined && !stop.aborted; round++) {
+    const stock = await observe(job, []);
+    if (stock.startFailure !== undefined || stop.aborted) continue;
+    seen = await observe(job, mutants, timeMs);
+    return { seen, isRulesFault: seen.startFailure !== undefined };
+  }
+  return { seen, isRulesFault: false };
+}
+
+/** Most slow starts do not repeat. */
+async function observeTwice(
+  observe: Observe,
+  job: Job,
+  mutants: readonly string[],
+  stop: AbortSignal,
+  timeMs?: number,
+): Promise<Observation> {
+  const first = await observe(job, mutants, timeMs);
+  return first.startFailure === undefined || stop.aborted ? first : await observe(job, mutants, timeMs);
+}
+
+/** The incidents of a run that prove nothing about its mutants. */
+function discountsOf(seen: Observation, control: Observation): readonly Discount[] {
+  // Most known defects are races, which the control seldom meets again. So it cannot clear what follows one.
+  const ofStock = new Set(seen.knownDefects);
+  const reasonFor = ({ title, mayFollow }: NewIncident): string | undefined => {
+    if (control.titles.includes(title)) return "it also appears without any rule";
+    if (mayFollow !== undefined && ofStock.has(mayFollow)) return `it may follow from ${mayFollow}`;
+    return control.isComplete ? undefined : "the run without rules did not finish";
+  };
+  const discounts: Discount[] = [];
+  for (const incident of seen.incidents) {
+    const reason = reasonFor(incident);
+    if (reason === undefined) continue;
+    ofStock.add(incident.title);
+    discounts.push({ incident: incident.title, reason, run: seen.directory, control: control.directory });
+  }
+  return discounts;
+}
