@@ -76,9 +76,9 @@ export type Fault =
   | { readonly kind: "rolling-restart"; readonly servers: readonly ServerName[] }
   /**
    * The servers switch to the other release one at a time, in this order. Undoing the fault does not restore
-   * the old release.
+   * the old release. With `andBack`, they then return to it in the same way.
    */
-  | { readonly kind: "upgrade"; readonly servers: readonly ServerName[] }
+  | { readonly kind: "upgrade"; readonly servers: readonly ServerName[]; readonly andBack?: true }
   /** Servers leave the ensemble, and spares join it. */
   | {
       readonly kind: "reconfig";
@@ -156,10 +156,10 @@ export type StepArgument<Fields> =
 /** The fields of a fault beside its kind and its targets. */
 type SettingsOf<K extends FaultKind> = Omit<FaultOf<K>, "kind" | (typeof targetFields)[Target][number]>;
 
-/** The compiler demands an argument for each kind that has settings. */
+/** The compiler demands an argument for each kind whose settings are not all optional. */
 type TraitsOf<K extends FaultKind> = Omit<FaultTraits, "step"> & {
   readonly step: K extends StepFault
-    ? keyof SettingsOf<K> extends never
+    ? Partial<SettingsOf<K>> extends SettingsOf<K>
       ? "plain"
       : StepArgument<SettingsOf<K>>
     : "own";

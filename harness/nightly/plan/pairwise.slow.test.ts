@@ -1,0 +1,25 @@
+import { expect, test } from "vitest";
+import { settingDimensions } from "../../dimensions/settings.ts";
+import { type Job, dimensionsOfJob } from "./job.ts";
+import { jobsOf } from "./jobs-of-plan.ts";
+import { pairsOf } from "./pairwise.ts";
+import { parsePlan } from "./parse-plan.ts";
+
+async function jobsWith(seeds: number | number[], nightlySeed: number): Promise<readonly Job[]> {
+  const runs = [{ workloads: ["api"], faults: ["failpoints"], cluster: "docker", vary: true, seeds }];
+  return jobsOf(await parsePlan({ runs }, "test"), nightlySeed);
+}
+
+const settingNames = settingDimensions.map(({ name }) => name);
+
+test("a nightly run meets every setting in 8 runs, and four of five pairs in 20", async () => {
+  const met = (await jobsWith(20, 1)).map(dimensionsOfJob);
+  expect(met.slice(0, 8).flat()).toEqual(expect.arrayContaining(settingNames));
+  const metPairs = new Set(met.flatMap(pairsOf));
+  const pairs = pairsOf(settingNames);
+  expect(pairs.filter((pair) => metPairs.has(pair)).length).toBeGreaterThan(0.8 * pairs.length);
+});
+
+test("keeps the seeds that a plan lists", async () => {
+  expect((await jobsWith([7, 8], 1)).map(({ topic }) => topic.seed)).toEqual([7, 8]);
+});
