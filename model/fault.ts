@@ -163,10 +163,10 @@ export type StepArgument<Fields> =
 /** The fields of a fault beside its kind and its targets. */
 type SettingsOf<K extends FaultKind> = Omit<FaultOf<K>, "kind" | (typeof targetFields)[Target][number]>;
 
-/** The compiler demands an argument for each kind that has settings. */
+/** The compiler demands an argument for each kind whose settings are not all optional. */
 type TraitsOf<K extends FaultKind> = Omit<FaultTraits, "step"> & {
   readonly step: K extends StepFault
-    ? keyof SettingsOf<K> extends never
+    ? Partial<SettingsOf<K>> extends SettingsOf<K>
       ? "plain"
       : StepArgument<SettingsOf<K>>
     : "own";
