@@ -77,7 +77,7 @@ async function changeMembership(
     const members = await membersNow(server, ensemble);
     // Both requests go to other servers than this one. If none answers, `members` is undefined.
     if (members !== undefined) {
-      if (members.has(id) === isJoining) return;
+      if (members.types.has(id) === isJoining) return;
       const response = await ensemble.requestAsAdmin(requestFor(server, members, ensemble), [server], askMs);
       if (response !== undefined) lastResponse = response.error ?? "it was granted";
     }
@@ -95,14 +95,19 @@ function requestFor(server: ServerName, members: Members, ensemble: DockerEnsemb
   const { addresses, grouping } = ensemble;
   const peerOf = (name: ServerName): Peer => {
     const { id } = ensemble.member(name).plan;
-    return { id, hosts: addresses.hostsOf(name), type: members.get(id) ?? "participant" };
+    return { id, hosts: addresses.hostsOf(name), type: members.types.get(id) ?? "participant" };
   };
-  const isMember = (name: ServerName): boolean => members.has(peerOf(name).id);
+  const isMember = (name: ServerName): boolean => members.types.has(peerOf(name).id);
   const request = { op: "reconfig", joining: null, leaving: null, members: null, version: -1 } as const;
-  // Servers with weights refuse an incremental change, so they get the whole list.
+  // Servers with weights refuse an incremental change, so they get the whole list. The version keeps it from
+  // undoing another change that was made since the list was read.
   if (grouping !== undefined) {
     const next = addresses.servers.filter((name) => (name === server ? !isMember(name) : isMember(name)));
-    return { ...request, members: memberLines(next.map(peerOf), grouping).join(",") };
+    return {
+      ...request,
+      members: memberLines(next.map(peerOf), grouping).join(","),
+      version: members.version,
+    };
   }
   const peer = peerOf(server);
   return isMember(server)
@@ -110,8 +115,12 @@ function requestFor(server: ServerName, members: Members, ensemble: DockerEnsemb
     : { ...request, joining: memberLine(peer) };
 }
 
-/** The servers in the ensemble's configuration, by id. */
-type Members = ReadonlyMap<number, Peer["type"]>;
+/** The ensemble's configuration. */
+interface Members {
+  /** By the id of each member. */
+  readonly types: ReadonlyMap<number, Peer["type"]>;
+  readonly version: number;
+}
 
 async function membersNow(server: ServerName, ensemble: DockerEnsemble): Promise<Members | undefined> {
   const response = await ensemble.requestAsAdmin(
@@ -122,7 +131,11 @@ async function membersNow(server: ServerName, ensemble: DockerEnsemble): Promise
   if (response === undefined || response.error !== null) return undefined;
   const text = response.result.data ?? "";
   const lines = [...text.matchAll(/^server\.(\d+)=.*/gm)];
-  return new Map(
-    lines.map(([line, id]) => [Number(id), line.includes(":observer") ? "observer" : "participant"]),
-  );
+  const [, version = "0"] = /^version=(\w+)/m.exec(text) ?? [];
+  return {
+    types: new Map(
+      lines.map(([line, id]) => [Number(id), line.includes(":observer") ? "observer" : "participant"]),
+    ),
+    version: Number.parseInt(version, 16),
+  };
 }
