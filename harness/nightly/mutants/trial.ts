@@ -85,7 +85,7 @@ export function titlesIn(verdicts: readonly Verdict[]): readonly string[] {
   const subjects = verdicts.flatMap(({ name, findings = [] }) =>
     findings
       .filter(({ severity }) => outcomeOfSeverity[severity] === "violated")
-      .map(({ causes: _, ...finding }) => subjectOf(finding, name).title),
+      .map((finding) => subjectOf({ ...finding, causes: [] }, name).title),
   );
   return [...new Set([...incidentsOf(verdicts).map(({ title }) => title), ...subjects])];
 }
