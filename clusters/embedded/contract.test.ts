@@ -2,7 +2,15 @@ import { clusterContract } from "../testing/contract.ts";
 import { type FaultKind, faultKinds } from "../../model/fault.ts";
 import { EmbeddedCluster } from "./embedded-cluster.ts";
 
-const refused: readonly FaultKind[] = ["upgrade", "reconfig", "hold-thread", "breakpoint", "command"];
+const refused: readonly FaultKind[] = [
+  "upgrade",
+  "reconfig",
+  "hold-thread",
+  "breakpoint",
+  "command",
+  "move",
+  "cut-address",
+];
 
 const options = {
   faults: faultKinds.filter((kind) => !refused.includes(kind)),

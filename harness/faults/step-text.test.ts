@@ -7,7 +7,7 @@ import { faultOfStep } from "./step.ts";
 test.each([
   ["kill leader", { do: "fault", kind: "kill", server: "leader" }],
   ["slow-disk A by 200ms", { do: "fault", kind: "slow-disk", server: "A", amount: 200 }],
-  ["start s2", { do: "undo", kinds: ["kill", "stop", "power-cut"], server: "s2" }],
+  ["start s2", { do: "undo", kinds: ["kill", "stop", "move", "power-cut"], server: "s2" }],
   ["stop L", { do: "fault", kind: "stop", server: "L" }],
   ["undo disk-full B", { do: "undo", kinds: ["disk-full"], server: "B" }],
   ["hold PROPOSAL,COMMIT from L to all", { do: "hold", types: ["PROPOSAL", "COMMIT"], from: "L", to: "all" }],

@@ -1,7 +1,7 @@
 import type { ServerDefect } from "../defect.ts";
 
-export const observerMasterAddress: ServerDefect = {
-  id: "observer-master-address",
+export const oldMasterAddress: ServerDefect = {
+  id: "old-master-address",
   summary:
     "With observer masters, an observer keeps one IP address for each voter, and never finds a voter that listens at another.",
   impact: "unavailable",

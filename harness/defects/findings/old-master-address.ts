@@ -1,7 +1,7 @@
 import type { DefectFinding } from "../../../results/index.ts";
 
-export const observerMasterAddress: DefectFinding = {
-  id: "observer-master-address",
+export const oldMasterAddress: DefectFinding = {
+  id: "old-master-address",
   title: "With observer masters, an observer never looks up a voter's address again",
   narrative: [
     "The servers know each other by name, and observerMasterPort is set.",
