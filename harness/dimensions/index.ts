@@ -15,5 +15,3 @@ export const dimensions: readonly Dimension[] = [
   ...edgeDimensions,
   ...loadDimensions,
 ];
-
-export const dimensionNames: readonly string[] = dimensions.map(({ name }) => name);

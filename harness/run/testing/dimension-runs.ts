@@ -41,7 +41,7 @@ function withNeeded(names: readonly string[]): readonly string[] {
 }
 
 /** Every dimension with every family of faults that it fits. */
-export function fittingPairs(): readonly (readonly [dimension: string, fault: string])[] {
+function fittingPairs(): readonly (readonly [dimension: string, fault: string])[] {
   return dimensions.flatMap(({ name }) =>
     [...loneFaults, ...timedFaults]
       .filter((fault) => fault !== name && fits({ dimensions: withNeeded([name]), faults: [fault] }))
