@@ -23,7 +23,7 @@ export {
 } from "./histories/zookeeper/connection-checks.ts";
 
 export { FaultPeriods } from "./histories/zookeeper/history/fault-periods.ts";
-export { checkAvailability } from "./histories/zookeeper/availability.ts";
+export * from "./histories/zookeeper/availability/index.ts";
 
 export * from "./histories/applications/index.ts";
 

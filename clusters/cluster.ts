@@ -4,6 +4,7 @@ import type { CrashState, PlannedRestore } from "../model/server-disk.ts";
 import type {
   Breakpoint,
   MessageEvent,
+  ProcessFact,
   Repair,
   ServerSettings,
   ServingRole,
@@ -72,6 +73,8 @@ export interface ConnectOptions {
   readonly sessionTimeoutMs: number;
   readonly connectTimeoutMs?: number;
   readonly requestTimeoutMs?: number;
+  /** False for a client that sends nothing while it waits. */
+  readonly pings?: boolean;
   /** Moves an existing session to this server instead of opening a new one. */
   readonly resume?: SessionCredentials;
   readonly readOnly?: boolean;
@@ -192,6 +195,11 @@ export interface Cluster {
    * faults.
    */
   diskFaultHits?(server: ServerName): Promise<number>;
+  /**
+   * Reports when the servers' processes end and listen, and what they get from the machine. Call it after the
+   * start. Returns the function that ends this. Absent if the servers are not our processes.
+   */
+  watchProcesses?(report: (fact: ProcessFact) => void): () => Promise<void>;
   /** Starts every server and waits until a quorum serves. */
   start(): Promise<void>;
   /** Makes one attempt to open or resume a session. A refusal or a timeout is a result, not an error. */

@@ -13,5 +13,5 @@ export { clientCommand, type System, systems } from "./systems/index.ts";
 export { cacheDirectory, cachedFolder } from "./host-tools/cache.ts";
 export type { Settings } from "./docker/configuration.ts";
 
-export { timingOf } from "./docker/configuration.ts";
+export { timeoutsOf, timingOf } from "./docker/configuration.ts";
 export { readClocks } from "./tunnel/clocks.ts";

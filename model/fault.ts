@@ -125,6 +125,8 @@ export interface FaultTraits {
   readonly needs: "nothing" | "zookeeper" | "threads" | "releases" | "reconfig" | "command";
   /** Its step in a schedule. `plain`: only the kind and a server. `own`: it has a grammar of its own. */
   readonly step: "plain" | "own" | StepArgument<object>;
+  /** No message passes its links. */
+  readonly seversLinks?: true;
   /** It takes effect only when the server writes or syncs its log. */
   readonly awaitsLogWrite?: true;
   /** The times in the server's log and transactions are false. */
@@ -167,7 +169,7 @@ type TraitsOf<K extends FaultKind> = Omit<FaultTraits, "step"> & {
 
 /** What each kind of fault does, in listing order. Other code asks this table, and keeps no list of kinds. */
 const traits: { readonly [K in FaultKind]: TraitsOf<K> } = {
-  partition: { hits: "cuts", process: "runs", disk: "intact", needs: "nothing", step: "plain" },
+  partition: { hits: "cuts", process: "runs", disk: "intact", needs: "nothing", step: "plain", seversLinks: true },
   loss: {
     hits: "links",
     process: "runs",
@@ -182,7 +184,7 @@ const traits: { readonly [K in FaultKind]: TraitsOf<K> } = {
     needs: "nothing",
     step: { is: "time", word: "by", usual: 200, fields: (ms) => ({ delayMs: [ms, ms] }) },
   },
-  reset: { hits: "links", process: "runs", disk: "intact", needs: "nothing", step: "plain" },
+  reset: { hits: "links", process: "runs", disk: "intact", needs: "nothing", step: "plain", seversLinks: true },
   hold: { hits: "links", process: "runs", disk: "intact", needs: "zookeeper", step: "own" },
   "hold-thread": { hits: "servers", process: "runs", disk: "intact", needs: "threads", step: "own" },
   breakpoint: { hits: "servers", process: "runs", disk: "intact", needs: "threads", step: "own" },

@@ -10,6 +10,9 @@ export type Tolerance = HistoryTolerance | RecipeTolerance | ServerTolerance | R
 export type HistoryTolerance =
   | "long waits for a write"
   | "outages during faults"
+  | "waits for a retransmission"
+  | "outages on a busy machine"
+  | "slow responses on a busy machine"
   | "expiries near faults"
   | "ends of local sessions"
   | "slightly late expiries"

@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { InputError } from "../../model/errors.ts";
-import type { ServerTiming } from "../cluster.ts";
+import type { EnsembleTimeouts } from "../../model/index.ts";
+import type { ServerBuild, ServerTiming } from "../cluster.ts";
 
 /** The ports of every server, as in the official image. */
 export const clientPort = 2181;
@@ -120,10 +121,32 @@ function describeOverrides(requested: Settings, forced: Settings): readonly stri
   });
 }
 
+/** Reads a setting that is a positive number. */
+function numbersIn(settings: Settings): (name: string, defaultValue: number) => number {
+  return (name, defaultValue) => (Number(settings[name]) > 0 ? Math.ceil(Number(settings[name])) : defaultValue);
+}
+
+/** How long servers can wait. A name in zoo.cfg replaces the system property that a flag has set. */
+export function timeoutsOf(build: ServerBuild): Omit<EnsembleTimeouts, "servers" | "voters"> {
+  const properties = build.jvmFlags.flatMap((flag) => {
+    const [, name, value] = /^-Dzookeeper\.([^=]+)=(.*)$/.exec(flag) ?? [];
+    return name === undefined ? [] : [[name, value!] as const];
+  });
+  const number = numbersIn({ ...Object.fromEntries(properties), ...build.settings });
+  const tickMs = number("tickTime", 3000);
+  return {
+    initLimitMs: tickMs * Math.max(number("initLimit", 10), number("connectToLearnerMasterLimit", 0)),
+    syncLimitMs: tickMs * number("syncLimit", 5),
+    cnxTimeoutMs: number("cnxTimeout", 5000),
+    maxNotificationIntervalMs: number("fastleader.maxNotificationInterval", 60_000),
+    observerDelayMs: number("observer.reconnectDelayMs", 0) + number("observer.election.DelayMs", 200),
+    flushDelayMs: number("flushDelay", 0),
+  };
+}
+
 /** The times that follow from these settings. The defaults are those of QuorumPeerConfig. */
 export function timingOf(settings: Settings): ServerTiming {
-  const number = (name: string, defaultValue: number): number =>
-    Number(settings[name]) > 0 ? Number(settings[name]) : defaultValue;
+  const number = numbersIn(settings);
   const tickMs = number("tickTime", 3000);
   return {
     electionMs: tickMs * (number("initLimit", 10) + number("syncLimit", 5)),

@@ -9,6 +9,7 @@ import {
   type MessageEvent,
   OperationError,
   type PlannedRestore,
+  type ProcessFact,
   type Repair,
   describeSubstitution,
   serverName,
@@ -264,6 +265,14 @@ export class DockerCluster implements Cluster {
 
   watchMessages(see: (event: MessageEvent) => void): void {
     this.#ensureInterposer().listen(see);
+  }
+
+  watchProcesses(report: (fact: ProcessFact) => void): () => Promise<void> {
+    const watches = this.servers.map((server) => {
+      const answers = async (): Promise<boolean> => (await this.status(server)) !== undefined;
+      return this.#member(server).watchProcess(answers, report);
+    });
+    return async () => void (await inParallel(watches, (watch) => watch.stop()));
   }
 
   letPass([from, to]: Link): void {

@@ -2,7 +2,7 @@ import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Container } from "dockerode";
-import { OperationError } from "../../model/index.ts";
+import { OperationError, type ProcessFact } from "../../model/index.ts";
 import type { ServerName } from "../../model/server-names.ts";
 import { inParallel } from "./all.ts";
 import { filesOf } from "./archive.ts";
@@ -22,6 +22,7 @@ import { membersFile } from "./configuration.ts";
 import { type Engine, engineFailure, isConflict } from "./engine.ts";
 import { findPacketFilter, openFilter, type PacketFilter, tableOf } from "./packet-filter.ts";
 import type { DiskWatch } from "./disk-watch.ts";
+import { ProcessWatch } from "./process-watch.ts";
 import { removeContainer, removeVolume } from "./removal.ts";
 import { ServerFilter } from "./server-filter.ts";
 import { Shell } from "./shell.ts";
@@ -81,6 +82,7 @@ export class DockerServer {
    * only one strace. So it pauses while the server has tracers.
    */
   diskWatch: DiskWatch | undefined;
+  #processWatch: ProcessWatch | undefined;
 
   constructor(engine: Engine, plan: MemberPlan) {
     this.#engine = engine;
@@ -141,7 +143,21 @@ export class DockerServer {
     await this.#changeState("start", (server) => server.start());
     this.isKilled = false;
     this.wasStarted = true;
+    this.#processWatch?.begin();
     await this.#watchDisk();
+  }
+
+  /** Watches the running process, and all later ones. `answers` asks the server for its status. */
+  watchProcess(answers: () => Promise<boolean>, report: (fact: ProcessFact) => void): ProcessWatch {
+    const watched = {
+      name: this.name,
+      openShell: () => Shell.open(this.#engine, this.serverContainer),
+      answers,
+      isRunning: async () => (await this.state()).running,
+    };
+    this.#processWatch = new ProcessWatch(watched, report);
+    this.#processWatch.begin();
+    return this.#processWatch;
   }
 
   /** Begins the disk watch again, unless a tracer is attached. */
@@ -155,6 +171,7 @@ export class DockerServer {
 
   /** Also stops any tracers. A system call that a trace is delaying is never made. */
   async killServer(): Promise<void> {
+    await this.#processWatch?.end();
     // The server is frozen first, or a released thread could make its call before the signal arrives.
     if (this.#tracers.size > 0) await this.pauseServer();
     await this.#endProcess();
@@ -174,6 +191,7 @@ export class DockerServer {
    * Engine's own `stop` would thaw a frozen server, and would not end the traces.
    */
   async stopServer(): Promise<void> {
+    await this.#processWatch?.end();
     const { running, paused } = await this.state();
     if (running && !paused) {
       await this.#changeState("stop", async (server) => {
@@ -185,6 +203,7 @@ export class DockerServer {
   }
 
   async pauseServer(): Promise<void> {
+    await this.#processWatch?.settle();
     await this.#changeState("pause", (server) => server.pause());
   }
 

@@ -130,7 +130,7 @@ export class ServerConnection implements ClusterClient {
     socket.on("drain", () => this.#flush());
     socket.on("error", (error) => this.#onSocketEnd(`the connection broke: ${error.message}`));
     socket.on("close", () => this.#onSocketEnd("the server closed the connection"));
-    this.#alarm.set(this.#nextPingTime);
+    this.#setAlarm();
     // Data that arrived with the handshake reply waits until the caller has the client.
     this.#delivery = "deferred";
     socket.pause();
@@ -308,7 +308,7 @@ export class ServerConnection implements ClusterClient {
 
   /** Like Apache's client, it pings after a third of the session's timeout without a request. */
   get #nextPingTime(): number {
-    return this.#lastSent + this.#handshake.timeoutMs / 3;
+    return this.#options.pings === false ? Infinity : this.#lastSent + this.#handshake.timeoutMs / 3;
   }
 
   /** Like Apache's client, it gives up on a server that is silent for two thirds of the session's timeout. */

@@ -246,7 +246,7 @@ function coverageVerdict(run: StoredRun, evidence: AvailableEvidence, byCheck: V
   const { manifest, events, schedule, stoppedNs } = run;
   const { clients, requestedFaults, machineLimits, durationMs } = manifest;
   // A long outage counts against a run only if clients wrote all the time and no step directed the ensemble.
-  const isSteady = evidence.steadyWrites !== undefined && schedule.steps.length === 0;
+  const isSteady = evidence.timeouts !== undefined && schedule.steps.length === 0;
   return checkRunCoverage({
     events,
     clients,

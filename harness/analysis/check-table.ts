@@ -3,6 +3,7 @@ import {
   checkAvailability,
   checkElection,
   checkLeases,
+  checkLoneClient,
   checkReadOnlyMode,
   checkRepairs,
   checkSessionPasswords,
@@ -41,11 +42,6 @@ function row<Needed extends Kind>(name: string, needs: readonly Needed[], evalua
   return { name, needs, evaluate };
 }
 
-/** What a busy machine may add to an election. */
-const busyMachineMs = 10_000;
-/** After a fault, a server gets as long as at the end of a run. */
-const restartMs = 60_000;
-
 /** Every check of a run besides its workload's own, with the evidence that it needs. */
 const table: readonly Row[] = [
   row("OneLeader", ["election"], (events, { election }) => checkElection(readEvents(events), election)),
@@ -58,13 +54,8 @@ const table: readonly Row[] = [
   row("read-only-mode", ["allFaults"], checkReadOnlyMode),
   row("session-passwords", ["requests"], checkSessionPasswords),
   row("wire-protocol", ["wire"], checkWireProtocol),
-  row("availability", ["steadyWrites"], (events, { steadyWrites }) =>
-    checkAvailability(events, {
-      ...steadyWrites,
-      boundMs: steadyWrites.electionMs + busyMachineMs,
-      restartMs,
-    }),
-  ),
+  row("availability", ["timeouts"], (events, { timeouts }) => checkAvailability(events, timeouts)),
+  row("lone-client", ["timeouts"], (events, { timeouts }) => checkLoneClient(events, timeouts)),
   row("disks", ["disks"], (_, { disks }) => summarizeDisks(disks)),
   row("restores", ["disks", "restores"], (_, { disks, restores }) =>
     checkRestores(disks.disks, (plan) => readRestoreResult(restores, plan)),

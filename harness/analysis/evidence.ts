@@ -1,16 +1,18 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { z } from "zod";
-import type {
-  ZookeeperOptions,
-  CauseEvidence,
-  ElectionOptions,
-  ReadServerLog,
-  Verdict,
+import {
+  type ZookeeperOptions,
+  type CauseEvidence,
+  type ElectionOptions,
+  type ReadServerLog,
+  type Verdict,
+  timeoutsIn,
 } from "../../checkers/index.ts";
 import { timingOf } from "../../clusters/index.ts";
 import {
   type CrashState,
+  type EnsembleTimeouts,
   type Event,
   type Repair,
   type ServerName,
@@ -21,7 +23,7 @@ import {
 } from "../../model/index.ts";
 import { programOf } from "../../model/recipes/index.ts";
 import { type RunManifest, runFiles } from "../../results/index.ts";
-import { type Schedule, scriptedClientsIn } from "../faults/schedule.ts";
+import type { Schedule } from "../faults/schedule.ts";
 import { firstIssue, readJsonFile } from "../input/json-file.ts";
 import { findCheckers } from "../workloads/checks.ts";
 import type { Check, Workload } from "../workloads/workload.ts";
@@ -63,13 +65,8 @@ export interface EvidenceKinds {
   readonly startedApplication: true;
   /** The user has named the application's election. */
   readonly election: ElectionOptions;
-  /** A client tried to write through each server all the time. */
-  readonly steadyWrites: {
-    readonly voters: readonly ServerName[];
-    readonly servers: readonly ServerName[];
-    readonly electionMs: number;
-    readonly untilNs: number;
-  };
+  /** How long the servers may wait. A history says so only if a client has written through each server. */
+  readonly timeouts: EnsembleTimeouts;
   /** Whether the servers recovered at the end of the run. */
   readonly recovery: Verdict;
   readonly repairs: readonly Repair[];
@@ -98,7 +95,8 @@ export function evidenceInHistory(
   events: readonly Event[],
   workload: Workload | undefined,
 ): AvailableEvidence {
-  const base = { events, workload: workload && findCheckers(workload, events).checks };
+  const checks = workload && findCheckers(workload, events).checks;
+  const base = { events, workload: checks, timeouts: timeoutsIn(events) };
   const isOfPrograms = programOf(events) !== undefined;
   if (isOfPrograms) return { ...base, programs: true };
   if (workload?.isForeign !== true)
@@ -168,7 +166,6 @@ export function evidenceInRun(
     startedApplication: manifest.spec["app"] === undefined ? undefined : true,
     wire,
     allFaults: isControlled,
-    steadyWrites: isControlled && !workload?.isScripted ? steadyWrites(run) : undefined,
     recovery: manifest.recovery ?? neverEnded(manifest),
     // The manifest of an unfinished run lacks the repairs. Then only those in the history are known.
     repairs: manifest.repairs ?? faultEvents(events).flatMap(({ repair }) => repair ?? []),
@@ -226,20 +223,6 @@ function serversOf({ cluster, build }: RunManifest, disks: ComparedDisks | undef
     traits: ensembleTraits(cluster.version, build),
     log: log && { ...log, isFinal: true, hasRequestOrder: true },
   };
-}
-
-/** Undefined if the schedule directs the clients or programs, because they then do not write all the time. */
-function steadyWrites({
-  manifest: { cluster, build },
-  schedule,
-  stoppedNs,
-}: StoredRun): AvailableEvidence["steadyWrites"] {
-  const directsPrograms = schedule.steps.some((step) => step.do === "program");
-  const directsClients = scriptedClientsIn(schedule) > 0;
-  if (directsPrograms || directsClients) return undefined;
-  if (build === undefined) return undefined;
-  const { voters, servers } = cluster;
-  return { voters, servers, electionMs: timingOf(build.settings).electionMs, untilNs: stoppedNs };
 }
 
 function neverEnded({ error }: RunManifest): Missing {

@@ -1,4 +1,4 @@
-import type { ReadServerLog, ServerEvent, ServerEventKind, Verdict } from "../../checkers/index.ts";
+import { type ReadServerLog, type ServerEvent, type ServerEventKind, type Verdict, recoveriesIn, timeoutsIn } from "../../checkers/index.ts";
 import { omitUndefined } from "../../checkers/support/collections.ts";
 import { nsPerMs } from "../../checkers/support/time-units.ts";
 import { parseSessionEvent, type Event } from "../../model/index.ts";
@@ -31,11 +31,12 @@ export function runEvidence(input: EvidenceInput): RunEvidence {
   const serverEvents = logs.flatMap((log) => log.events);
   // The history lacks the writes of programs, so it cannot show when writes stopped succeeding.
   const outage = programOf(events) === undefined ? longestOutage(events, input.stoppedNs) : undefined;
+  const timeouts = timeoutsIn(events);
   return {
     ...countLeaderEvents(logs),
     ...countSessions(events),
     unanswered: events.filter(isUnanswered).length,
-    ...omitUndefined({ longestOutage: outage }),
+    ...omitUndefined({ longestOutage: outage, recoveries: timeouts && recoveriesIn(events, timeouts) }),
     staleReads: countStaleReads(verdicts),
     staleSyncedReads: countOf(verdicts, "synced-reads", "stale-sync"),
     ...omitUndefined({ milestones: milestonesIn(logs), failpoints }),

@@ -2,15 +2,11 @@
  * An outage is a period in which some client waits, and no write completes. A client waits while its write is
  * open, and after it has lost its connection. Time in which no client wants anything is not an outage.
  */
+import { isWrite, showsAvailability } from "../../checkers/index.ts";
 import { nsPerMs } from "../../checkers/support/time-units.ts";
-import { type Event, isResponse, parseFaultEvent, parseSessionEvent } from "../../model/index.ts";
+import { type Event, parseFaultEvent, parseSessionEvent } from "../../model/index.ts";
 import type { WriteOutage } from "../../results/index.ts";
 import { isOwnDeparture } from "./departures.ts";
-
-const writes: ReadonlySet<string> = new Set(["create", "delete", "setData", "setACL", "multi"]);
-
-/** Only a leader with a quorum gives these errors, so they show that the ensemble is available. */
-const committedErrors: ReadonlySet<string> = new Set(["BadVersion", "NodeExists", "NoNode", "NotEmpty"]);
 
 /** The longest outage up to `untilNs`, in the history's time. Undefined if no client tried to write. */
 export function longestOutage(events: readonly Event[], untilNs: number): WriteOutage | undefined {
@@ -61,7 +57,7 @@ type OutageState =
  * response, the outage that began at 1 s continues.
  */
 export class OutageMeter {
-  readonly #writingProcesses = new Set<number>();
+  readonly #writingProcesses = new Set<Event["process"]>();
   #hasWrites = false;
   #stoppedNs = Infinity;
   #state: OutageState = { kind: "none" };
@@ -86,9 +82,8 @@ export class OutageMeter {
     this.#addFaultEvent(event);
     if (event.time > this.#stoppedNs) return;
 
-    const { process, f, type, time } = event;
-    const isWriteRequest = typeof process === "number" && writes.has(f);
-    if (!isWriteRequest) this.#addSessionEvent(event);
+    const { process, type, time } = event;
+    if (!isWrite(event)) this.#addSessionEvent(event);
     else if (type === "invoke") this.#beginWrite(process, time);
     else this.#endWrite(process, event);
   }
@@ -135,7 +130,7 @@ export class OutageMeter {
     }
   }
 
-  #beginWrite(process: number, timeNs: number): void {
+  #beginWrite(process: Event["process"], timeNs: number): void {
     this.#hasWrites = true;
     this.#writingProcesses.add(process);
     const state = this.#state;
@@ -143,7 +138,7 @@ export class OutageMeter {
     if (state.kind === "reconnected") this.#state = { ...state, kind: "retrying", retriedNs: timeNs };
   }
 
-  #endWrite(process: number, event: Event): void {
+  #endWrite(process: Event["process"], event: Event): void {
     this.#writingProcesses.delete(process);
     if (!showsAvailability(event)) {
       this.#continueOutage();
@@ -200,9 +195,4 @@ export class OutageMeter {
     const afterFaultsNs = untilNs - Math.max(fromNs, recovery.healedNs);
     recovery.longestNs = Math.max(recovery.longestNs, afterFaultsNs);
   }
-}
-
-function showsAvailability(completion: Event): boolean {
-  if (completion.type === "ok") return true;
-  return isResponse(completion) && committedErrors.has(completion.error ?? "");
 }

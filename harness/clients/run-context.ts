@@ -1,4 +1,4 @@
-import { readClocks } from "../../clusters/index.ts";
+import { readClocks, timeoutsOf } from "../../clusters/index.ts";
 import type { ClockReading, Cluster } from "../../clusters/cluster.ts";
 import {
   type ServerName,
@@ -7,6 +7,7 @@ import {
   ensembleTraits,
   redactData,
   serverFactDraft,
+  serviceFactDraft,
 } from "../../model/index.ts";
 import { Random } from "../../model/random.ts";
 import { settlingDraft } from "../../model/recipes/index.ts";
@@ -97,6 +98,17 @@ export class RunContext {
     await this.#roles.askAll();
   }
 
+  /**
+   * Writes the servers' timeouts into the history, and from now on what becomes of their processes. Returns
+   * the function that ends this; undefined if the cluster knows neither.
+   */
+  recordProcesses(): (() => Promise<void>) | undefined {
+    const { build, servers, voters } = this.cluster;
+    if (build === undefined) return undefined;
+    this.record(serviceFactDraft({ f: "timeouts", servers, voters, ...timeoutsOf(build) }));
+    return this.cluster.watchProcesses?.((fact) => this.record(serviceFactDraft(fact)));
+  }
+
   opensLocalSessions(server: ServerName): boolean {
     return this.#settings.get(server)?.localSessions ?? this.traits.localSessions;
   }
@@ -133,10 +145,15 @@ export class RunContext {
     this.record(settlingDraft("settled", hindrance));
   }
 
-  /** Ends the connections that are still open, so that no event arrives later, and closes the history. */
+  /** Ends the connections that are still open. */
+  hangUp(): void {
+    for (const end of this.connections) end();
+  }
+
+  /** Hangs up, so that no event arrives later, and closes the history. */
   close(): void {
     try {
-      for (const end of this.connections) end();
+      this.hangUp();
     } finally {
       this.#isHistoryClosed = true;
       this.#roles.stop();

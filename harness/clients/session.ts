@@ -1,11 +1,13 @@
 import { omitUndefined } from "../../checkers/support/collections.ts";
 import type {
   ClusterClient,
+  ConnectOptions,
   ConnectResult,
   RequestOutcome,
   SessionCredentials,
 } from "../../clusters/index.ts";
 import {
+  serviceFactDraft,
   sessionEventDraft,
   watchEventDraft,
   znodeCompletion,
@@ -49,6 +51,12 @@ export interface SessionOptions {
   readonly pausesAtExpiry?: boolean;
   /** Keep trying to connect until this time, in ns of the cluster's clock, even if the run is ending. */
   readonly untilNs?: number;
+  /** The same until this is true. */
+  readonly givesUp?: () => boolean;
+  /** True for a client that only writes: the history then shows for how long it has tried. */
+  readonly recordsRefusals?: boolean;
+  /** These replace the run's own. */
+  readonly patience?: Pick<ConnectOptions, "sessionTimeoutMs" | "requestTimeoutMs" | "pings">;
   /** "user:password". Each connection begins with an addAuth of the scheme digest. */
   readonly digest?: string | undefined;
   /** Also accept a server without a leader, which only answers reads. That needs local sessions. */
@@ -326,6 +334,9 @@ export class Session {
         this.#onExpired();
         if (this.#options.pausesAtExpiry === true) return undefined;
       } else {
+        const { only: server, recordsRefusals } = this.#options;
+        if (recordsRefusals === true && server !== undefined)
+          this.#context.record(serviceFactDraft({ f: "refuses", server }));
         await this.#context.sleep(this.#drawRetryMs(attempt));
       }
     }
@@ -356,6 +367,7 @@ export class Session {
       sessionTimeoutMs,
       connectTimeoutMs,
       requestTimeoutMs,
+      ...this.#options.patience,
       ...omitUndefined({ resume, readOnly: acceptsReadOnly ? true : undefined }),
       onEvent: (event) => {
         if (connection === undefined) earlyEvents.push(event);
@@ -427,7 +439,8 @@ export class Session {
   }
 
   #givesUp(): boolean {
-    const { untilNs } = this.#options;
+    const { untilNs, givesUp } = this.#options;
+    if (givesUp !== undefined) return givesUp();
     return untilNs === undefined ? this.#context.stopping : this.#context.cluster.clock.now() > untilNs;
   }
 

@@ -1,7 +1,7 @@
 import { firstFinalProcess } from "../../model/history/index.ts";
 import type { ServerName } from "../../model/index.ts";
 import type { RunContext } from "./run-context.ts";
-import { Session } from "./session.ts";
+import { Session, type SessionOptions } from "./session.ts";
 
 /**
  * How long a session rests after a write. A leader takes longer than that to notice that it has lost its
@@ -17,17 +17,49 @@ const firstSteadyRange = 2;
  * few writes may have none at that moment. Lost writes are visible on the servers' disks.
  */
 export async function writeSteadily(context: RunContext): Promise<void> {
-  await Promise.all(context.cluster.servers.map((server, i) => writeAt(context, server, i)));
+  await Promise.all(context.cluster.servers.map((server) => writeAt(context, server)));
 }
 
-async function writeAt(context: RunContext, server: ServerName, serverIndex: number): Promise<void> {
-  const random = context.random(`steady/${server}`);
+/** The sessions that write a server's znode, one after the other. */
+const writers = ["steady", "last", "lone"] as const;
+
+/** The options of such a session, and that znode. */
+export function writerAt(
+  context: RunContext,
+  server: ServerName,
+  writer: (typeof writers)[number],
+): { readonly options: SessionOptions; readonly path: string } {
   // Process numbers are divided into ranges of equal size. The workers use range 0 and the final reads
-  // range 1. Each steady writer gets a range of its own after those.
+  // range 1. The writers of each server share a range of their own after those.
   const rangeSize = firstFinalProcess(context.options.workers);
-  const process = rangeSize * (firstSteadyRange + serverIndex);
-  const session = new Session(context, { process, random, only: server });
-  const path = `/zabcheck-steady-${server}`;
+  const range = firstSteadyRange + context.cluster.servers.indexOf(server);
+  const process = rangeSize * range + Math.floor(rangeSize / writers.length) * writers.indexOf(writer);
+  const random = context.random(`${writer}/${server}`);
+  return { options: { process, random, only: server, recordsRefusals: true }, path: `/zabcheck-steady-${server}` };
+}
+
+/**
+ * Writes once more through each server, after the faults are undone. Otherwise nobody would see how long the
+ * run's last outage takes.
+ */
+export async function writeOnceMore(context: RunContext, givesUp: () => boolean): Promise<void> {
+  const writing = context.cluster.servers.map(async (server) => {
+    const { options, path } = writerAt(context, server, "last");
+    const session = new Session(context, { ...options, givesUp });
+    for (let writes = 0; !givesUp(); writes++) {
+      const performed = await session.perform({ op: "setData", path, data: `last-${writes}`, version: -1 });
+      if (performed.type === "ok" || (performed.type === "fail" && performed.error === "NoNode")) break;
+      await context.sleep(options.random.between(...restMs));
+    }
+    await session.close();
+  });
+  await Promise.all(writing);
+}
+
+async function writeAt(context: RunContext, server: ServerName): Promise<void> {
+  const { options, path } = writerAt(context, server, "steady");
+  const { random } = options;
+  const session = new Session(context, options);
   let isCreated = false;
   for (let writes = 0; !context.stopping; writes++) {
     const data = String(writes);

@@ -6,11 +6,13 @@ import { firstFinalProcess } from "../../model/history/index.ts";
 import { type Finding, type ServerName, OperationError } from "../../model/index.ts";
 import type { RunContext } from "../clients/run-context.ts";
 import { Session } from "../clients/session.ts";
+import { writeOnceMore } from "../clients/steady-writes.ts";
 import type { FaultRunner } from "../faults/fault-runner.ts";
 import { faultsIn } from "../faults/schedule.ts";
 import { duration } from "../terminal/progress.ts";
 import type { Settle } from "../workloads/workload.ts";
 import type { PreparedRun } from "./prepare.ts";
+import { needsSteadyWrites } from "./run-workload.ts";
 import { onlyRecords } from "./spec.ts";
 
 /*
@@ -85,7 +87,7 @@ async function healAndRead(
     return inconclusive(
       `A fault could not be undone, so it is unknown whether the servers recover: ${problem}`,
     );
-  const failure = await awaitService(cluster, context.now());
+  const failure = await whileWriting(request, context, awaitService(cluster, context.now()));
   if (failure !== undefined) return failure;
 
   await settle(context, settles, workload.direct === undefined ? settleMs : settleDirectedMs);
@@ -103,6 +105,22 @@ async function healAndRead(
   // Faults also delay the packets of a user's program, so its waits say nothing about the servers.
   const outage = spec.program === undefined ? describeOutage(context) : "";
   return { verdict: "holds", detail: `Every server served at the end of the run.${outage}` };
+}
+
+/** How long a write may still try to get through once its server serves. */
+const lastWriteMs = 5000;
+
+/** A run with steady writers goes on writing while it waits, so that `availability` sees its last outage. */
+async function whileWriting(
+  request: PreparedRun,
+  context: RunContext,
+  service: Promise<Conclusion | undefined>,
+): Promise<Conclusion | undefined> {
+  if (!needsSteadyWrites(request, context)) return service;
+  let untilNs = Infinity;
+  const waiting = service.finally(() => (untilNs = context.now() + lastWriteMs * nsPerMs));
+  const [failure] = await Promise.all([waiting, writeOnceMore(context, () => context.now() >= untilNs)]);
+  return failure;
 }
 
 /** A sentence to append; empty if no outage was measured. */

@@ -13,6 +13,7 @@ import {
   type ModelPicture,
   writeAtomically,
 } from "../../results/index.ts";
+import { writeAlone } from "../clients/lone-client.ts";
 import { saveWatchLists } from "../clients/monitor.ts";
 import { RunContext } from "../clients/run-context.ts";
 import { ScriptedOperations } from "../clients/scripted-operations.ts";
@@ -36,7 +37,7 @@ import { formatRunSpec } from "./parse-spec.ts";
 import type { PreparedRun } from "./prepare.ts";
 import { recover, recoveryMs } from "./recovery.ts";
 import { restoreCollected } from "./restore.ts";
-import { runWorkload } from "./run-workload.ts";
+import { needsSteadyWrites, runWorkload } from "./run-workload.ts";
 import { wordsOfRun } from "./spec-flags.ts";
 import { type RunSpec, onlyRecords, runsUntilStopped } from "./spec.ts";
 
@@ -229,8 +230,11 @@ async function recordHistory(
   const interrupted = (): void => context.stop();
   interruption.addEventListener("abort", interrupted);
   if (interruption.aborted) context.stop();
+  const isTimed = needsSteadyWrites(request, context);
+  let stopWatching: (() => Promise<void>) | undefined;
   try {
     await context.recordServers();
+    if (isTimed) stopWatching = context.recordProcesses();
     await setUp(request, context);
     const worked = await runWorkload(request, context, { directory, progress, seenMessages });
     const { faults, settles } = worked;
@@ -239,6 +243,10 @@ async function recordHistory(
     const recovery = storedVerdict(await recover(request, context, faults, settles));
     if (cluster.kind === "docker" && recovery.verdict === "holds")
       await saveWatchLists(context, directory.file("servers"));
+    if (isTimed && recovery.verdict === "holds" && !interruption.aborted) {
+      await tryCleanup(() => clients.end?.(), warningsTo(directory));
+      await writeAlone(context, request.spec.time);
+    }
     const { stoppedAt } = faults;
     directory.update({
       recovery,
@@ -253,6 +261,7 @@ async function recordHistory(
   } finally {
     interruption.removeEventListener("abort", interrupted);
     await tryCleanup(() => clients.end?.(), warningsTo(directory));
+    await stopWatching?.();
     context.close();
     // A fault may have changed the servers' release.
     const ran = { ...directory.manifest.cluster, version: cluster.version };

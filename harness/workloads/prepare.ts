@@ -29,7 +29,7 @@ export interface PreparedWorkload {
   begun?(context: RunContext): Promise<void>;
   /** Present if the clients must keep their connections when the history can take no more. */
   stopRecording?(reason: string): void;
-  /** Ends what the workload has started besides sessions. Called no matter how the run ends. */
+  /** Ends what the workload has started besides sessions. Called no matter how the run ends, maybe twice. */
   end?(): Promise<void>;
 }
 

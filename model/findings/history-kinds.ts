@@ -164,8 +164,10 @@ export const guaranteeKinds = {
   "skipped-response": "conduct",
   /** A server sent bytes that cannot be decoded, or a response to no request. */
   "malformed-response": "conduct",
-  /** A server answered no write for too long, although it and a majority had no fault. */
+  /** A server answered no write for too long, although it and a quorum had no fault. */
   unavailable: "conduct",
+  /** The only client of an ensemble without faults waited too long for a response. */
+  "stalled-request": "conduct",
 } as const;
 
 export type GuaranteeKind = keyof typeof guaranteeKinds;

@@ -12,6 +12,8 @@ export {
   headlineSoFar,
   isChecked,
   isInconclusive,
+  recoverySentences,
+  recoveryTable,
   remarksOn,
   triageAdvice,
 } from "./summary-words.ts";

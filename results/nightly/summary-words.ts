@@ -1,6 +1,8 @@
 import { describeGuess } from "../../checkers/verdicts/incidents/index.ts";
+import { describeRecoveries } from "../../checkers/verdicts/recoveries.ts";
+import { seconds } from "../../checkers/verdicts/sentences/words.ts";
 import type { Outcome } from "../../checkers/verdicts/verdict.ts";
-import { plural } from "../../model/plural.ts";
+import { formatCount, plural } from "../../model/plural.ts";
 import { describeSubstitution } from "../../model/releases.ts";
 import { describeMachineLimits } from "../text/machine-limits.ts";
 import type { NightlyState } from "./journal.ts";
@@ -99,6 +101,27 @@ export function remarksOn({ jobs, triage }: Pick<NightlySummary, "jobs" | "triag
     ) ?? []),
   ];
   return [...new Set(remarks)];
+}
+
+/** The recovery times of this nightly run, and of earlier ones, as a table. Undefined if it has none. */
+export function recoveryTable({ recoveries }: NightlySummary): readonly (readonly string[])[] | undefined {
+  if (recoveries === undefined) return undefined;
+  const rows = recoveries.map(({ startedAt, count, medianMs, longestMs, boundMs }, at) => [
+    at === 0 ? "this one" : startedAt.slice(0, "YYYY-MM-DDThh:mm".length).replace("T", " "),
+    formatCount(count),
+    ...[medianMs, longestMs, boundMs].map(seconds),
+  ]);
+  return [["nightly run", "recoveries", "median", "longest", "its bound"], ...rows];
+}
+
+/** The same in one or two sentences. */
+export function recoverySentences({ recoveries = [] }: NightlySummary): readonly string[] {
+  const [own, ...earlier] = recoveries;
+  if (own === undefined) return [];
+  const list = (time: "medianMs" | "longestMs"): string => earlier.map((each) => seconds(each[time])).join(", ");
+  const now = `The servers made ${describeRecoveries(own)}.`;
+  if (earlier.length === 0) return [now];
+  return [now, `Before, the latest first: median ${list("medianMs")}; longest ${list("longestMs")}.`];
 }
 
 /** When and where an incident began, and what it may follow from. Undefined for any other failure. */

@@ -1,5 +1,6 @@
 import { z } from "zod";
 import type { Outcome, Verdict } from "../../checkers/index.ts";
+import type { RecoveryTimes } from "../../checkers/verdicts/recoveries.ts";
 import type { LoadedRepairs } from "../../model/index.ts";
 import { loadedRepairsSchema } from "../schemas/loaded-repairs.ts";
 import { type MachineLimit, machineLimitsSchema } from "../schemas/machine-limits.ts";
@@ -40,9 +41,19 @@ export interface NightlySummary {
    */
   readonly dropped?: readonly JobSummary[];
   readonly coverage: NightlyCoverage;
+  /**
+   * How long real servers took to recover: in this nightly run, and then in the latest earlier ones that
+   * measured it. Absent if no server recovered in this one.
+   */
+  readonly recoveries?: readonly NightlyRecoveries[];
   readonly triage?: TriageReport;
   /** The command that runs the plan again with the same seeds. */
   readonly command: string;
+}
+
+/** The recoveries in all jobs of the nightly run that began then. */
+export interface NightlyRecoveries extends RecoveryTimes {
+  readonly startedAt: string;
 }
 
 /** An entry in the user's triage file (docs/triage.md). */
@@ -364,6 +375,18 @@ export const nightlySummarySchema: z.ZodType<NightlySummary> = z.object({
       .describe("the drawn settings of runs with a restart"),
     unplanned: z.array(z.string()),
   }),
+  recoveries: z
+    .array(
+      z.object({
+        startedAt: z.iso.datetime(),
+        count,
+        medianMs: count,
+        longestMs: count,
+        boundMs: count.describe("the bound of the longest recovery"),
+      }),
+    )
+    .exactOptional()
+    .describe("how long servers took to recover: in this nightly run, and then in earlier ones"),
   triage: z
     .object({ file: z.string(), suggested: entriesSchema, expired: entriesSchema, unmatched: entriesSchema })
     .exactOptional(),

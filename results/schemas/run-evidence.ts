@@ -1,4 +1,5 @@
 import { z } from "zod";
+import type { Recovery } from "../../checkers/verdicts/recoveries.ts";
 
 /**
  * How learners were synchronized with their leaders: they got what they lacked, dropped what the leader
@@ -45,6 +46,8 @@ export interface RunEvidence {
   readonly unanswered: number;
   /** Absent if there were no writes. */
   readonly longestOutage?: WriteOutage;
+  /** One for each time that a server came back. Absent if the run did not measure that. */
+  readonly recoveries?: readonly Recovery[];
   /** Plain reads that missed an acknowledged write, as ZooKeeper allows; null if no checker counted them. */
   readonly staleReads: number | null;
   /** The same for reads after a sync (ZOOKEEPER-1675). */
@@ -114,6 +117,10 @@ export const runEvidenceSchema: z.ZodType<RunEvidence> = z.object({
     .object({ ms: count, fromMs: count })
     .exactOptional()
     .describe("the longest time in which a client waited and no write completed"),
+  recoveries: z
+    .array(z.object({ ms: count, boundMs: count }))
+    .exactOptional()
+    .describe("how long a server took to answer writes again, once it and a quorum had no fault and listened"),
   staleReads: count.nullable(),
   staleSyncedReads: count.nullable(),
   milestones: z.array(z.string()).exactOptional().describe("rare things that a server has logged"),

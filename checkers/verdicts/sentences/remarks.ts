@@ -33,6 +33,8 @@ type PlainDoubt =
   | "session-unseen"
   | "unseen-expiry"
   | "frequent-faults"
+  | "busy-machine"
+  | "unmeasured-machine"
   | "unseen-lag"
   | "unseen-stall"
   | "unseen-move"
@@ -68,6 +70,8 @@ const doubts: { readonly [doubt in PlainDoubt]: string } = {
   "session-unseen": "the history lacks requests or replies that might show it",
   "unseen-expiry": "a session may have expired, but the history does not show that",
   "frequent-faults": "that is the sum of the times between faults, and each fault may have ended an election",
+  "busy-machine": "the machine was too busy to tell whether the servers were slow",
+  "unmeasured-machine": "a busy machine may explain it, because the servers' processor time was not measured",
   "unseen-lag":
     "that is too stale, unless a long syncLimit, read-only mode or an unrecorded fault explains it",
   "unseen-stall": "that is too late, unless the leader stood still or had lost its quorum",

@@ -5,6 +5,9 @@ import { type Sentences, type Pair, type OperationReference, nameOf, seconds } f
 /** Two responses to one session. */
 type StepBack = { session: string; earlier: OperationReference; later: OperationReference };
 
+/** `machineMs` is the part of the wait in which the machine held up the servers. */
+type LongWait = { server: string; waitedMs: number; boundMs: number; machineMs?: number };
+
 /** The details of findings about sessions and connections. */
 export interface SessionDetails {
   "missing-ephemeral": { session: string; path: string; server?: string | undefined };
@@ -31,7 +34,8 @@ export interface SessionDetails {
   "repeated-session-id": { session: string; server: string };
   "unmoved-session": { session: string; operation: OperationReference };
   "mostly-refused": { refused: number; responses: number };
-  unavailable: { server: string; waitedMs: number; boundMs: number };
+  unavailable: LongWait;
+  "stalled-request": LongWait & { f: string };
   "leaderless-session": { server: string; session: string };
   "wrong-password-accepted": { server: string; session: string };
   "live-session-expired": { session: string; timeoutNs: number; afterNs: number; server: string };
@@ -74,9 +78,12 @@ export const sessionSentences: Sentences<SessionDetails> = {
     `${nameOf(operation)} failed with SessionMoved on the first connection of session ${session}`,
   "mostly-refused": ({ refused, responses }) =>
     `${refused} of ${responses} responses are errors of sessions or settings, such as SessionExpired or ThrottledOp`,
-  unavailable: ({ server, waitedMs, boundMs }) =>
-    `${server} answered no write for ${waitedMs} ms, although it and a majority had no fault; ` +
-    `elections take at most ${boundMs} ms`,
+  unavailable: (wait) =>
+    `${wait.server} answered no write for ${seconds(wait.waitedMs)}, although it and a quorum had no fault; ` +
+    describeBound(wait),
+  "stalled-request": (wait) =>
+    `${wait.server} left a ${wait.f} of its only client unanswered for ${seconds(wait.waitedMs)}, ` +
+    `although there was no fault; ${describeBound(wait)}`,
   "leaderless-session": ({ server, session }) =>
     `${server} had no leader, and accepted the global session ${session}`,
   "wrong-password-accepted": ({ server, session }) =>
@@ -96,6 +103,10 @@ export const sessionSentences: Sentences<SessionDetails> = {
     `${operation.server} answered ${nameOf(operation)} at ${formatZxid(operation.zxid)}, ` +
     `although the client had seen ${formatZxid(seen)}`,
 };
+
+function describeBound({ boundMs, machineMs = 0 }: LongWait): string {
+  return `the bound is ${seconds(boundMs)}, and the machine explains ${seconds(machineMs)} more`;
+}
 
 function wentBack({ session, earlier, later }: StepBack): string {
   const before = `session ${session} was at zxid ${formatZxid(earlier.zxid)} with ${nameOf(earlier)}`;

@@ -1,3 +1,4 @@
+import { describeRecoveries, summarizeRecoveries } from "../../../checkers/verdicts/recoveries.ts";
 import { plural } from "../../../model/index.ts";
 import {
   type FaultEvidence,
@@ -13,12 +14,18 @@ import { duration } from "../../terminal/progress.ts";
 export function evidenceLines(evidence: RunEvidence): readonly string[] {
   const lines = [`exercised ${figures(evidence).join(", ")}`];
   if (evidence.longestOutage !== undefined) lines.push(describeOutage(evidence.longestOutage));
+  lines.push(...recoverySentences(evidence));
 
   const idle = withoutEffect(evidence);
   if (idle.length > 0) lines.push(`no effect ${idle.map(nameOf).join(", ")}`);
   for (const fault of notApplied(evidence))
     lines.push(`${fault.outcome}: ${nameOf(fault)}${reasonOf(fault)}`);
   return lines;
+}
+
+function recoverySentences({ recoveries = [] }: RunEvidence): readonly string[] {
+  const times = summarizeRecoveries(recoveries);
+  return times === undefined ? [] : [`The servers made ${describeRecoveries(times)}.`];
 }
 
 /** "The longest write outage was 3.4 s, from 12.3 s on." */
@@ -104,6 +111,7 @@ export function effectSentences(evidence: RunEvidence | undefined): readonly str
   const sentences: string[] = [];
   if (elections !== null) sentences.push(`The servers held ${plural(elections, "election")}.`);
   if (longestOutage !== undefined) sentences.push(describeOutage(longestOutage));
+  sentences.push(...recoverySentences(evidence));
   if (staleSyncedReads)
     sentences.push(`${plural(staleSyncedReads, "read after a sync was", "reads after a sync were")} stale.`);
   return sentences;

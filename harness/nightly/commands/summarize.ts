@@ -1,4 +1,5 @@
 import { type Outcome, worst } from "../../../checkers/index.ts";
+import { summarizeRecoveries } from "../../../checkers/verdicts/recoveries.ts";
 import {
   failuresOf,
   goneSince,
@@ -63,9 +64,24 @@ export function summarize(
     jobs: summaries,
     dropped,
     coverage: coverageOf(jobs, results, earlierSummaries),
+    ...recoveriesOf(results, startedAt, earlierSummaries),
     triage: triage.report(),
     command,
   };
+}
+
+/** So many fit into one line of a terminal. */
+const earlierRecoveriesMax = 4;
+
+function recoveriesOf(
+  results: ReadonlyMap<string, JobResult>,
+  startedAt: string,
+  earlierSummaries: readonly NightlySummary[],
+): Pick<NightlySummary, "recoveries"> {
+  const times = summarizeRecoveries([...results.values()].flatMap(({ evidence }) => evidence?.recoveries ?? []));
+  if (times === undefined) return {};
+  const earlier = earlierSummaries.flatMap(({ recoveries }) => recoveries?.[0] ?? []).toReversed();
+  return { recoveries: [{ startedAt, ...times }, ...earlier.slice(0, earlierRecoveriesMax)] };
 }
 
 function summarizeJob({ id, topic }: Job, result: JobResult, starts: number): JobSummary {

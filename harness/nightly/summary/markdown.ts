@@ -6,6 +6,7 @@ import {
   type CoverageCell,
   type FailureGroup,
   headline,
+  recoveryTable,
   remarksOn,
   triageAdvice,
   notCovered,
@@ -29,8 +30,8 @@ const commandsShown = 2;
  *
  *     32 acknowledged writes were lost: ...
  *
- * Each failure ends with the commands that repeat it. The failures that are gone, the coverage and a footer
- * follow.
+ * Each failure ends with the commands that repeat it. The failures that are gone, the recovery times, the
+ * coverage and a footer follow.
  */
 export function markdownOf(summary: NightlySummary): string {
   const { plan, verdict, failures, gone, coverage, startedAt, seed } = summary;
@@ -43,6 +44,8 @@ export function markdownOf(summary: NightlySummary): string {
   const repairs = describeRepairs(summary);
   if (repairs !== undefined) blocks.push(folded(repairs.sentence, escapeMarkdown(repairs.names)));
   if (gone.length > 0) blocks.push(goneList(gone));
+  const recoveries = recoveryTable(summary);
+  if (recoveries !== undefined) blocks.push(tableOf(recoveries));
   if (coverage.cells.length > 0) blocks.push(coverageTable(coverage.cells));
   const gaps = notCovered(coverage);
   if (gaps.length > 0) blocks.push(notCoveredList(gaps));
@@ -99,14 +102,15 @@ function coverageTable(cells: readonly CoverageCell[]): string {
       const cell = cells.find((cell) => cell.workload === workload && cell.fault === fault);
       return cell === undefined ? "" : `${cell.effective}/${cell.applied}`;
     });
-    return `| ${escapeMarkdown(workload)} | ${counts.join(" | ")} |`;
+    return [workload, ...counts];
   });
-  const table = [
-    `| faults with an effect, of those applied | ${faults.map(escapeMarkdown).join(" | ")} |`,
-    `| --- | ${faults.map(() => "---:").join(" | ")} |`,
-    ...rows,
-  ];
-  return folded("What it exercised", table.join("\n"));
+  return folded("What it exercised", tableOf([["faults with an effect, of those applied", ...faults], ...rows]));
+}
+
+/** The first row is the head. All columns but the first hold numbers. */
+function tableOf([head = [], ...rows]: readonly (readonly string[])[]): string {
+  const rule = head.map((_, column) => (column === 0 ? "---" : "---:"));
+  return [head, rule, ...rows].map((cells) => `| ${cells.map(escapeMarkdown).join(" | ")} |`).join("\n");
 }
 
 /** Escapes Markdown and HTML, on one line. */

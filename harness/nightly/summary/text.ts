@@ -6,6 +6,7 @@ import {
   describeFailpoints,
   type FailureGroup,
   headline,
+  recoverySentences,
   remarksOn,
   triageAdvice,
   nightlyFiles,
@@ -81,7 +82,7 @@ function fullLines(summary: NightlySummary): readonly string[] {
     lines.push(...sentences.map((sentence) => indent + sentence));
     lines.push(`${indent}reproduce: ${commandFor(failure)}`, ...adviceLines(summary, failure));
   }
-  lines.push(...describeFailpoints(coverage), ...remarksOn(summary));
+  lines.push(...describeFailpoints(coverage), ...recoverySentences(summary), ...remarksOn(summary));
   const repairs = describeRepairs(summary);
   if (repairs !== undefined) lines.push(`${repairs.sentence}: ${repairs.names}.`);
   for (const { title, where } of gone) lines.push(`gone      ${title}, ${where}`);
@@ -102,7 +103,7 @@ function fullLines(summary: NightlySummary): readonly string[] {
 function briefLines(summary: NightlySummary): readonly string[] {
   const { failures, gone, coverage, jobs } = summary;
   const holding = jobs.filter(({ verdict }) => verdict === "holds").map(({ topic }) => topic.name);
-  const lines = [...describeFailpoints(coverage)];
+  const lines = [...describeFailpoints(coverage), ...recoverySentences(summary)];
   lines.push(...namesLine("holds", `${plural(holding.length, "job")}: `, distinctNames(holding)));
   lines.push(...namesLine("skipped", "not exercised by any job: ", distinctNames(unexercisedChecks(jobs))));
   for (const sentence of remarksOn(summary)) lines.push(...marked("note", sentence));

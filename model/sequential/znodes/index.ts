@@ -26,6 +26,7 @@ export * from "./spellings.ts";
 export * from "./history-form.ts";
 
 export * from "./server-facts.ts";
+export * from "./service-facts.ts";
 export * from "./server-traits.ts";
 export { ownerOf } from "./new-node.ts";
 export type { PreparedNode } from "./outstanding-changes.ts";

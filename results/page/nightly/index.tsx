@@ -1,7 +1,7 @@
 import type { ComponentChild } from "preact";
 import { plural } from "../../../model/plural.ts";
-import { countsOf, describeRepairs, notCovered, remarksOn } from "../../nightly/summary-words.ts";
-import type { NightlyCoverage } from "../../nightly/summary.ts";
+import { countsOf, describeRepairs, notCovered, recoveryTable, remarksOn } from "../../nightly/summary-words.ts";
+import type { NightlyCoverage, NightlySummary } from "../../nightly/summary.ts";
 import { CommandLine } from "../common/command.tsx";
 import type { Listing } from "../common/data.ts";
 import { EntryHead, EntryPage, Files } from "../common/entry.tsx";
@@ -120,6 +120,7 @@ function Overview({ listing, parameters, nightlyRun }: TabProps): ComponentChild
             </details>
           </section>
         )}
+        {summary === null ? null : <Recoveries summary={summary} />}
         {summary === null ? null : <NotCovered coverage={summary.coverage} />}
       </div>
     </div>
@@ -144,6 +145,41 @@ function RepeatAndFiles({ listing, nightlyRun: { summary, seed, zabcheck } }: Ta
       </section>
       <Files listing={listing} />
     </>
+  );
+}
+
+function Recoveries({ summary }: { readonly summary: NightlySummary }): ComponentChild {
+  const [head, ...rows] = recoveryTable(summary) ?? [];
+  if (head === undefined) return null;
+  const classOf = (column: number): string => (column === 0 ? "short" : "number");
+  return (
+    <section id="recoveries">
+      <h2>Recovery times</h2>
+      <div class="scroll" tabIndex={0}>
+        <table>
+          <thead>
+            <tr>
+              {head.map((title, column) => (
+                <th key={title} class={classOf(column)}>
+                  {title}
+                </th>
+              ))}
+            </tr>
+          </thead>
+          <tbody>
+            {rows.map((cells, row) => (
+              <tr key={row}>
+                {cells.map((cell, column) => (
+                  <td key={column} class={classOf(column)}>
+                    {cell}
+                  </td>
+                ))}
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      </div>
+    </section>
   );
 }
 

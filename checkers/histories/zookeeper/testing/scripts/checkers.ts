@@ -1,4 +1,4 @@
-import { checkAvailability } from "../../availability.ts";
+import { checkAvailability, checkLoneClient, timeoutsIn } from "../../availability/index.ts";
 import { checkZookeeper } from "../../check.ts";
 import { readEvents } from "../../history/read-events.ts";
 import { checkLeases } from "../../lease/lease.ts";
@@ -30,16 +30,8 @@ const checkers: Readonly<Record<string, RuleChecker>> = {
   "all-faults": ({ events }) => [
     checkLeases(readEvents(events), { isWhole: true, hasOneClock: true, hasAllFaults: true }),
   ],
-  availability: ({ events }, { fields: { voters = "s1,s2,s3", servers } }) => [
-    checkAvailability(events, {
-      voters: String(voters).split(","),
-      servers: servers === undefined ? [] : String(servers).split(","),
-      electionMs: 50,
-      boundMs: 100,
-      restartMs: 200,
-      untilNs: 1e9,
-    }),
-  ],
+  availability: ({ events }) => [checkAvailability(events, timeoutsIn(events)!)],
+  "lone-client": ({ events }) => [checkLoneClient(events, timeoutsIn(events)!)],
 };
 
 /** Runs the checks that the option `check` names; by default, those of a whole history. */

@@ -18,6 +18,7 @@ import {
   znodeInvocation,
 } from "../../../../../model/index.ts";
 import { type ScriptedConnection, ScriptedEnsemble } from "./scripted-ensemble.ts";
+import { ServiceSteps } from "./service-steps.ts";
 import { type ScriptWords, parseRequest, parseWords, withFields } from "./words.ts";
 
 interface ScriptedSession extends ScriptedConnection {
@@ -37,6 +38,7 @@ export class ScriptedHistory {
   readonly stepNumbers: number[] = [];
   readonly ensemble: ScriptedEnsemble;
   readonly clients: Map<string, ScriptedSession> = new Map();
+  readonly #serviceSteps = new ServiceSteps();
   #step = 0;
   #isSeen = true;
 
@@ -50,7 +52,9 @@ export class ScriptedHistory {
     this.#isSeen = !step.startsWith("unseen ");
     const [first = "", ...rest] = step.replace(/^unseen /, "").split(" ");
     const fault = { family: "pause", id: 0 };
-    if (first === "wait") this.ensemble.nowMs += Number(rest[0]);
+    const serviceEvents = this.#serviceSteps.eventsOf(step);
+    if (serviceEvents !== undefined) for (const event of serviceEvents) this.#record(event);
+    else if (first === "wait") this.ensemble.nowMs += Number(rest[0]);
     else if (first === "elect") this.ensemble.elect();
     else if (first === "collect") this.ensemble.commit("0x0", { type: "deleteContainer", path: rest[0]! });
     else if (first === "pause")

@@ -1,0 +1,64 @@
+import { type EnsembleTimeouts, type Event, isResponse, parseServiceFact } from "../../../../model/index.ts";
+import { unknownBlame } from "../../../verdicts/blame.ts";
+import { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
+import { seconds } from "../../../verdicts/sentences/words.ts";
+import type { Verdict } from "../../../verdicts/verdict.ts";
+import { MachineDelays, doubtAbout, longWait } from "./machine-delays.ts";
+import { lengthMs } from "./spans.ts";
+
+/**
+ * Only `flushDelay` lets an idle ensemble wait with a request. The rest is work of a few ms. This leaves room
+ * for a full garbage collection on each server.
+ */
+const workMs = 2000;
+
+/**
+ * Checks that each request after the event `alone` is answered in time. A thread that has missed its wake-up
+ * shows only then, because any other request would wake it. O(n).
+ */
+export function checkLoneClient(events: readonly Event[], timeouts: EnsembleTimeouts): Verdict {
+  const check = new GuaranteeCheck("lone-client", "An idle ensemble without faults answers a request at once.");
+  const boundMs = workMs + timeouts.flushDelayMs;
+  const delays = new MachineDelays(events);
+  let longestMs = 0;
+  for (const [request, end] of loneRequestsIn(events)) {
+    const spans = [{ fromNs: request.time, untilNs: end.time }];
+    const ms = lengthMs(spans);
+    const machine = delays.during(spans, timeouts.servers);
+    const isLate = ms > boundMs + machine.measuredMs;
+    if (!isLate && !isResponse(end)) {
+      check.notChecked("the connection ended before the bound");
+      continue;
+    }
+    check.checked();
+    longestMs = Math.max(longestMs, ms);
+    if (isLate) {
+      check.broken({
+        kind: "stalled-request",
+        details: { server: request.server ?? "a server", f: request.f, ...longWait(ms, boundMs, machine) },
+        at: end,
+        with: [request],
+        blame: unknownBlame,
+        doubt: doubtAbout(ms - boundMs, machine),
+      });
+    } else if (ms > boundMs) check.tolerate("slow responses on a busy machine");
+  }
+  const what = `a lone client gets each response within ${seconds(boundMs)}`;
+  return check.verdict(what, "requests", undefined, `; the slowest took ${Math.round(longestMs)} ms`);
+}
+
+/** Each request with its completion, or with the history's last event if it has none. */
+function* loneRequestsIn(events: readonly Event[]): Generator<readonly [request: Event, end: Event]> {
+  const start = events.findIndex((event) => parseServiceFact(event)?.f === "alone");
+  if (start === -1) return;
+  let request: Event | undefined;
+  for (const event of events.slice(start)) {
+    if (typeof event.process !== "number") continue;
+    if (event.type === "invoke") request = event;
+    else if (event.process === request?.process) {
+      yield [request, event];
+      request = undefined;
+    }
+  }
+  if (request !== undefined) yield [request, events.at(-1)!];
+}
