@@ -169,7 +169,14 @@ type TraitsOf<K extends FaultKind> = Omit<FaultTraits, "step"> & {
 
 /** What each kind of fault does, in listing order. Other code asks this table, and keeps no list of kinds. */
 const traits: { readonly [K in FaultKind]: TraitsOf<K> } = {
-  partition: { hits: "cuts", process: "runs", disk: "intact", needs: "nothing", step: "plain", seversLinks: true },
+  partition: {
+    hits: "cuts",
+    process: "runs",
+    disk: "intact",
+    needs: "nothing",
+    step: "plain",
+    seversLinks: true,
+  },
   loss: {
     hits: "links",
     process: "runs",
@@ -184,7 +191,14 @@ const traits: { readonly [K in FaultKind]: TraitsOf<K> } = {
     needs: "nothing",
     step: { is: "time", word: "by", usual: 200, fields: (ms) => ({ delayMs: [ms, ms] }) },
   },
-  reset: { hits: "links", process: "runs", disk: "intact", needs: "nothing", step: "plain", seversLinks: true },
+  reset: {
+    hits: "links",
+    process: "runs",
+    disk: "intact",
+    needs: "nothing",
+    step: "plain",
+    seversLinks: true,
+  },
   hold: { hits: "links", process: "runs", disk: "intact", needs: "zookeeper", step: "own" },
   "hold-thread": { hits: "servers", process: "runs", disk: "intact", needs: "threads", step: "own" },
   breakpoint: { hits: "servers", process: "runs", disk: "intact", needs: "threads", step: "own" },

@@ -6,6 +6,7 @@ import {
   ensembleSettings,
   jvmFlagsWith,
   parseSettings,
+  timeoutsOf,
   timingOf,
 } from "./configuration.ts";
 
@@ -76,4 +77,17 @@ test("refuses what is not a zoo.cfg, and a time that is not a number", () => {
 
 test("a user's collector replaces ours", () => {
   expect(jvmFlagsWith(["-XX:+UseG1GC"]).filter((flag) => flag.endsWith("GC"))).toEqual(["-XX:+UseG1GC"]);
+});
+
+test("a timeout comes from zoo.cfg, or else from a flag, or else from ZooKeeper", () => {
+  const settings = { tickTime: "2000", initLimit: "10", syncLimit: "5", flushDelay: "2" };
+  const jvmFlags = ["-Xmx1g", "-Dzookeeper.cnxTimeout=700", "-Dzookeeper.flushDelay=9"];
+  expect(timeoutsOf({ name: null, imageIds: [], settings, jvmFlags })).toEqual({
+    initLimitMs: 20_000,
+    syncLimitMs: 10_000,
+    cnxTimeoutMs: 700,
+    maxNotificationIntervalMs: 60_000,
+    observerDelayMs: 200,
+    flushDelayMs: 2,
+  });
 });

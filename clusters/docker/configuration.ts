@@ -123,7 +123,8 @@ function describeOverrides(requested: Settings, forced: Settings): readonly stri
 
 /** Reads a setting that is a positive number. */
 function numbersIn(settings: Settings): (name: string, defaultValue: number) => number {
-  return (name, defaultValue) => (Number(settings[name]) > 0 ? Math.ceil(Number(settings[name])) : defaultValue);
+  return (name, defaultValue) =>
+    Number(settings[name]) > 0 ? Math.ceil(Number(settings[name])) : defaultValue;
 }
 
 /** How long servers can wait. A name in zoo.cfg replaces the system property that a flag has set. */

@@ -1,5 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { OperationError, type ProcessFact, type ProcessorSample, type ServerName } from "../../model/index.ts";
+import {
+  OperationError,
+  type ProcessFact,
+  type ProcessorSample,
+  type ServerName,
+} from "../../model/index.ts";
 import type { Shell } from "./shell.ts";
 
 const sampleEveryMs = 500;

@@ -1,4 +1,11 @@
-import { type ReadServerLog, type ServerEvent, type ServerEventKind, type Verdict, recoveriesIn, timeoutsIn } from "../../checkers/index.ts";
+import {
+  type ReadServerLog,
+  type ServerEvent,
+  type ServerEventKind,
+  type Verdict,
+  recoveriesIn,
+  timeoutsIn,
+} from "../../checkers/index.ts";
 import { omitUndefined } from "../../checkers/support/collections.ts";
 import { nsPerMs } from "../../checkers/support/time-units.ts";
 import { parseSessionEvent, type Event } from "../../model/index.ts";

@@ -5,8 +5,8 @@ import { Session } from "./session.ts";
 import { writerAt } from "./steady-writes.ts";
 
 /** The lone client gets this share of the run's time, because every short run pays for it. */
-const timeShare = 0.05;
-const timeMsMax = 3000;
+const timeShare = 0.1;
+const timeMsMax = 4000;
 /** Through each server. More would fill the disks of a fast machine with snapshots. */
 const writesMax = 1000;
 
@@ -33,7 +33,11 @@ export async function writeAlone(context: RunContext, runMs: number): Promise<vo
 async function writeThrough(context: RunContext, server: ServerName, forMs: number): Promise<boolean> {
   const { clock } = context.cluster;
   const { options, path } = writerAt(context, server, "lone");
-  const session = new Session(context, { ...options, patience, untilNs: clock.now() + connectMsMax * nsPerMs });
+  const session = new Session(context, {
+    ...options,
+    patience,
+    untilNs: clock.now() + connectMsMax * nsPerMs,
+  });
   let isAnswered = await session.connect();
   const untilNs = clock.now() + forMs * nsPerMs;
   for (let writes = 0; isAnswered && writes < writesMax && clock.now() < untilNs; writes++) {

@@ -35,7 +35,10 @@ export function writerAt(
   const range = firstSteadyRange + context.cluster.servers.indexOf(server);
   const process = rangeSize * range + Math.floor(rangeSize / writers.length) * writers.indexOf(writer);
   const random = context.random(`${writer}/${server}`);
-  return { options: { process, random, only: server, recordsRefusals: true }, path: `/zabcheck-steady-${server}` };
+  return {
+    options: { process, random, only: server, recordsRefusals: true },
+    path: `/zabcheck-steady-${server}`,
+  };
 }
 
 /**

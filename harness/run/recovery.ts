@@ -87,7 +87,9 @@ async function healAndRead(
     return inconclusive(
       `A fault could not be undone, so it is unknown whether the servers recover: ${problem}`,
     );
-  const failure = await whileWriting(request, context, awaitService(cluster, context.now()));
+  const failure = needsSteadyWrites(request, context)
+    ? await awaitServiceWriting(context)
+    : await awaitService(cluster, context.now());
   if (failure !== undefined) return failure;
 
   await settle(context, settles, workload.direct === undefined ? settleMs : settleDirectedMs);
@@ -110,16 +112,20 @@ async function healAndRead(
 /** How long a write may still try to get through once its server serves. */
 const lastWriteMs = 5000;
 
-/** A run with steady writers goes on writing while it waits, so that `availability` sees its last outage. */
-async function whileWriting(
-  request: PreparedRun,
-  context: RunContext,
-  service: Promise<Conclusion | undefined>,
-): Promise<Conclusion | undefined> {
-  if (!needsSteadyWrites(request, context)) return service;
+/** Like `awaitService`. Its writes let `availability` see how long the run's last outage takes. */
+async function awaitServiceWriting(context: RunContext): Promise<Conclusion | undefined> {
   let untilNs = Infinity;
-  const waiting = service.finally(() => (untilNs = context.now() + lastWriteMs * nsPerMs));
-  const [failure] = await Promise.all([waiting, writeOnceMore(context, () => context.now() >= untilNs)]);
+  const wait = async (): Promise<Conclusion | undefined> => {
+    let graceMs = 0;
+    try {
+      const failure = await awaitService(context.cluster, context.now());
+      if (failure === undefined) graceMs = lastWriteMs;
+      return failure;
+    } finally {
+      untilNs = context.now() + graceMs * nsPerMs;
+    }
+  };
+  const [failure] = await Promise.all([wait(), writeOnceMore(context, () => context.now() >= untilNs)]);
   return failure;
 }
 

@@ -108,7 +108,10 @@ function stageOf({ clients, spec, trace }: PreparedRun): string {
  * workload writes often enough. A user's own ensemble gets only the requested load, and a schedule that
  * directs the clients must have no other writes.
  */
-export function needsSteadyWrites({ cluster, clients, workload }: PreparedRun, { options }: RunContext): boolean {
+export function needsSteadyWrites(
+  { cluster, clients, workload }: PreparedRun,
+  { options }: RunContext,
+): boolean {
   const followsSteps = options.scripted !== undefined || clients.direct !== undefined;
   return cluster.kind === "docker" && !followsSteps && workload.isScripted !== true;
 }

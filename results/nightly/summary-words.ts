@@ -118,7 +118,8 @@ export function recoveryTable({ recoveries }: NightlySummary): readonly (readonl
 export function recoverySentences({ recoveries = [] }: NightlySummary): readonly string[] {
   const [own, ...earlier] = recoveries;
   if (own === undefined) return [];
-  const list = (time: "medianMs" | "longestMs"): string => earlier.map((each) => seconds(each[time])).join(", ");
+  const list = (time: "medianMs" | "longestMs"): string =>
+    earlier.map((each) => seconds(each[time])).join(", ");
   const now = `The servers made ${describeRecoveries(own)}.`;
   if (earlier.length === 0) return [now];
   return [now, `Before, the latest first: median ${list("medianMs")}; longest ${list("longestMs")}.`];

@@ -120,7 +120,9 @@ export const runEvidenceSchema: z.ZodType<RunEvidence> = z.object({
   recoveries: z
     .array(z.object({ ms: count, boundMs: count }))
     .exactOptional()
-    .describe("how long a server took to answer writes again, once it and a quorum had no fault and listened"),
+    .describe(
+      "how long a server took to answer writes again, once it and a quorum had no fault and listened",
+    ),
   staleReads: count.nullable(),
   staleSyncedReads: count.nullable(),
   milestones: z.array(z.string()).exactOptional().describe("rare things that a server has logged"),

@@ -36,6 +36,7 @@ export const checkList: Record<string, readonly Row[]> = {
     ["transactions", "servers", "a history, and an unbroken transaction log"],
     ["watch-leaks", "servers", "the servers' lists of watches at the end"],
     ["availability", "paper", "a run in Docker, with steady writes through every server"],
+    ["lone-client", "paper", "such a run, if its servers have recovered"],
     ["recovery", "paper", "a run that reached its end"],
   ],
   Linearizability: [

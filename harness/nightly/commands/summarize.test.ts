@@ -11,6 +11,8 @@ import { job as jobNamed } from "../testing/jobs.ts";
 import type { Job } from "../plan/job.ts";
 import { notRun } from "../scheduler/job-result.ts";
 import type { NightlyRun } from "../scheduler/nightly.ts";
+import { markdownOf } from "../summary/markdown.ts";
+import { nightlyTerminalSummary } from "../summary/text.ts";
 import { decidingOutcome, summarize } from "./summarize.ts";
 
 const fault: FaultEvidence = {
@@ -335,4 +337,27 @@ test("an entry counts on its last day, and is reported after it or without a mat
     nightlyRun([[job("a"), incidents("lost write")]], [], "finished", "report", [entry, idle]);
   expect(next()).toMatchObject({ verdict: "known-defect", triage: { expired: [], unmatched: [idle] } });
   expect(next()).toMatchObject({ verdict: "violated", triage: { expired: [entry] } });
+});
+
+test("shows the recovery times of all jobs beside those of earlier nightly runs", () => {
+  const recovering = (...timesMs: number[]): JobResult =>
+    done({ evidence: { ...evidence, recoveries: timesMs.map((ms) => ({ ms, boundMs: 15_000 + ms })) } });
+  const first = nightlyRun([[job("a"), recovering(400)]]);
+  const without = nightlyRun([[job("a"), done()]], [first]);
+  const second = nightlyRun([[job("a"), recovering(500, 600, 700)]], [first, without]);
+  const third = nightlyRun(
+    [
+      [job("a"), recovering(900, 4000)],
+      [job("b"), recovering(1000)],
+    ],
+    [first, without, second],
+  );
+  expect(without.recoveries).toBeUndefined();
+  expect(nightlyTerminalSummary(third, "/night").brief().slice(0, 2)).toEqual([
+    "The servers made 3 recoveries: median 1.0 s, longest 4.0 s (bound 19.0 s).",
+    "Before, the latest first: median 0.6 s, 0.4 s; longest 0.7 s, 0.4 s.",
+  ]);
+  expect(markdownOf(third)).toContain(
+    `| this one | 3 | 1.0 s | 4.0 s | 19.0 s |\n| ${second.startedAt.slice(0, 10)} 00:00 | 3 | 0.6 s | 0.7 s | 15.7 s |`,
+  );
 });

@@ -78,7 +78,9 @@ function recoveriesOf(
   startedAt: string,
   earlierSummaries: readonly NightlySummary[],
 ): Pick<NightlySummary, "recoveries"> {
-  const times = summarizeRecoveries([...results.values()].flatMap(({ evidence }) => evidence?.recoveries ?? []));
+  const times = summarizeRecoveries(
+    [...results.values()].flatMap(({ evidence }) => evidence?.recoveries ?? []),
+  );
   if (times === undefined) return {};
   const earlier = earlierSummaries.flatMap(({ recoveries }) => recoveries?.[0] ?? []).toReversed();
   return { recoveries: [{ startedAt, ...times }, ...earlier.slice(0, earlierRecoveriesMax)] };

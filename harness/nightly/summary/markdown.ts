@@ -104,7 +104,10 @@ function coverageTable(cells: readonly CoverageCell[]): string {
     });
     return [workload, ...counts];
   });
-  return folded("What it exercised", tableOf([["faults with an effect, of those applied", ...faults], ...rows]));
+  return folded(
+    "What it exercised",
+    tableOf([["faults with an effect, of those applied", ...faults], ...rows]),
+  );
 }
 
 /** The first row is the head. All columns but the first hold numbers. */

@@ -1,6 +1,12 @@
 import type { ComponentChild } from "preact";
 import { plural } from "../../../model/plural.ts";
-import { countsOf, describeRepairs, notCovered, recoveryTable, remarksOn } from "../../nightly/summary-words.ts";
+import {
+  countsOf,
+  describeRepairs,
+  notCovered,
+  recoveryTable,
+  remarksOn,
+} from "../../nightly/summary-words.ts";
 import type { NightlyCoverage, NightlySummary } from "../../nightly/summary.ts";
 import { CommandLine } from "../common/command.tsx";
 import type { Listing } from "../common/data.ts";

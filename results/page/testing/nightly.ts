@@ -109,6 +109,10 @@ export function beginNightlyRun(store: string, startedAt: string): WrittenNightl
         gone: goneSince(before, failures, jobs, results),
         comparedWith: before?.startedAt ?? null,
         jobs: jobs.map(({ id, topic }) => ({ id, topic, ...results.get(id)!, starts: 1 })),
+        recoveries: [
+          { startedAt, count: 12, medianMs: 900, longestMs: 4800, boundMs: 15_900 },
+          ...(before?.recoveries ?? []),
+        ],
         coverage: {
           cells: [
             { workload: "register", fault: "kill", runs: 3, applied: 9, effective: 7 },

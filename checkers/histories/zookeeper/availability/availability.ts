@@ -76,14 +76,16 @@ function* outagesIn(
   for (const wait of writeWaitsIn(events)) {
     const { server, spans, last, wasRefused, isAnswered } = wait;
     const dueParts = spans.flatMap((span) => partsWithin(duties.get(server) ?? [], span));
-    const outages = [...groupBy(dueParts, ({ since }) => since)].map(([since, parts]): Outage => ({
-      since,
-      ms: lengthMs(parts),
-      settingsMs: recoveryBoundMs(timeouts, timeouts.voters.includes(server)),
-      backoffMs: Math.max(0, ...parts.map(({ fromNs, retriedAtNs }) => retriedAtNs - fromNs)) / nsPerMs,
-      machine: delays.during(parts, new Set(parts.flatMap(({ group }) => group))),
-      isRecovery: wasRefused && isAnswered && parts.at(-1)!.untilNs === last.time,
-    }));
+    const settingsMs = recoveryBoundMs(timeouts, timeouts.voters.includes(server));
+    const outages = [...groupBy(dueParts, ({ since }) => since)].map(([since, parts]): Outage => {
+      const ms = lengthMs(parts);
+      const isRecovery = wasRefused && isAnswered && parts.at(-1)!.untilNs === last.time;
+      const backoffNs = Math.max(0, ...parts.map(({ fromNs, retriedAtNs }) => retriedAtNs - fromNs));
+      // Nearly all waits are the latency of one write, and need no explanation.
+      const delayed = isRecovery || ms > settingsMs ? parts.flatMap(({ group }) => group) : [];
+      const machine = delays.during(parts, new Set(delayed));
+      return { since, ms, settingsMs, backoffMs: backoffNs / nsPerMs, machine, isRecovery };
+    });
     yield [wait, outages];
   }
 }

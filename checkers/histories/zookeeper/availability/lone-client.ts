@@ -17,7 +17,10 @@ const workMs = 2000;
  * shows only then, because any other request would wake it. O(n).
  */
 export function checkLoneClient(events: readonly Event[], timeouts: EnsembleTimeouts): Verdict {
-  const check = new GuaranteeCheck("lone-client", "An idle ensemble without faults answers a request at once.");
+  const check = new GuaranteeCheck(
+    "lone-client",
+    "An idle ensemble without faults answers a request at once.",
+  );
   const boundMs = workMs + timeouts.flushDelayMs;
   const delays = new MachineDelays(events);
   let longestMs = 0;
@@ -51,14 +54,16 @@ export function checkLoneClient(events: readonly Event[], timeouts: EnsembleTime
 function* loneRequestsIn(events: readonly Event[]): Generator<readonly [request: Event, end: Event]> {
   const start = events.findIndex((event) => parseServiceFact(event)?.f === "alone");
   if (start === -1) return;
-  let request: Event | undefined;
+  const open = new Map<number, Event>();
   for (const event of events.slice(start)) {
-    if (typeof event.process !== "number") continue;
-    if (event.type === "invoke") request = event;
-    else if (event.process === request?.process) {
+    const { process, type } = event;
+    if (typeof process !== "number") continue;
+    const request = open.get(process);
+    if (type === "invoke") open.set(process, event);
+    else if (request !== undefined) {
+      open.delete(process);
       yield [request, event];
-      request = undefined;
     }
   }
-  if (request !== undefined) yield [request, events.at(-1)!];
+  for (const request of open.values()) yield [request, events.at(-1)!];
 }

@@ -125,7 +125,8 @@ class EnsembleState {
 
   /** A link needs no more time once both of its servers have answered a write. */
   #lasts(trouble: LinkTrouble, nowNs: number): boolean {
-    const isBack = (server: ServerName): boolean => (this.#serverWritesNs.get(server) ?? 0) > trouble.healedNs;
+    const isBack = (server: ServerName): boolean =>
+      (this.#serverWritesNs.get(server) ?? 0) > trouble.healedNs;
     return nowNs < this.#retriedAtNs(trouble) && !trouble.link.every(isBack);
   }
 

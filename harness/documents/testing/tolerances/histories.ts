@@ -6,27 +6,51 @@ function rules(table: string, inside: string, outside: string = inside): Toleran
   return [`checkers/histories/zookeeper/testing/rules/${table}.txt`, inside, outside];
 }
 
+function inTable(table: string, row: string): readonly [file: string, text: string] {
+  return [rules(table, row)[0], row];
+}
+
 export const historyTolerances: Record<HistoryTolerance, ToleranceRow> = {
   "long waits for a write": {
     checks: "availability",
-    reason: "A busy machine delays an election or a restart.",
+    reason: "Servers wait for a silent leader, and the first round of an election can fail.",
     bound:
-      "initLimit + syncLimit + 10 s; 60 s more for the first response after a fault, summed over the times between further faults",
-    tests: rules(
-      "connections",
-      "a server answers a write every 100 ms",
-      "frequent faults of other servers do not hide a silent one",
-    ),
-    inPieces: [
-      "checkers/histories/zookeeper/testing/rules/connections.txt",
-      "frequent faults of other servers do not hide a silent one",
-    ],
+      "syncLimit + 2 × (initLimit + the election's interval + 200 ms) + 1.5 s for the client; an observer gets another initLimit and its own delays",
+    tests: rules("availability", "a server answers a write within its timeouts"),
+    inPieces: inTable("availability", "frequent faults of a follower do not hide a silent server"),
   },
   "outages during faults": {
     checks: "availability",
-    reason: "A server with a fault, or without a quorum, need not answer.",
-    bound: "while the server or half of the voters have a fault",
-    tests: rules("connections", "half of the voters are not a majority"),
+    reason:
+      "A server with a fault, or without a quorum, need not answer. A slow or half connected server can lead, and a lost one can end an election.",
+    bound:
+      "until the server and a quorum listen, reach each other and have no fault, and all others are silent or follow a lasting leader",
+    tests: rules("availability", "half of the voters are not a quorum"),
+  },
+  "waits for a retransmission": {
+    checks: "availability",
+    reason: "TCP and the election double their intervals while a link has a fault.",
+    bound: "as long again as the link had faults, at most 120 s, and cnxTimeout",
+    tests: rules("availability", "after a partition, TCP may wait as long again, and cnxTimeout"),
+    inPieces: inTable("availability", "partitions in quick succession are one backoff"),
+  },
+  "outages on a busy machine": {
+    checks: "availability",
+    reason: "The servers waited for a processor or the disk, or zabcheck stood still.",
+    bound: "the measured delay, and at most half of the outage's other bound",
+    tests: rules(
+      "availability",
+      "the time in the run queue does not count",
+      "a machine that adds more than half of the bound leaves the outage undecided",
+    ),
+    inPieces: inTable("availability", "short delays of the machine do not hide a long outage"),
+  },
+  "slow responses on a busy machine": {
+    checks: "lone-client",
+    reason: "The servers waited for a processor or the disk, or zabcheck stood still.",
+    bound: "the measured delay, beyond 2 s and flushDelay",
+    tests: rules("lone-client", "a busy machine explains as much as was measured"),
+    inPieces: inTable("lone-client", "short delays of the machine do not hide a stall"),
   },
   "expiries near faults": {
     checks: "session-lease",
