@@ -1,48 +1,56 @@
 import { nsPerMs } from "../../checkers/support/time-units.ts";
-import { type ServerName, serviceFactDraft } from "../../model/index.ts";
+import { type ClientRequest, type ServerName, serviceFactDraft } from "../../model/index.ts";
+import { ownSession } from "./own-session.ts";
 import type { RunContext } from "./run-context.ts";
-import { Session } from "./session.ts";
-import { writerAt } from "./steady-writes.ts";
+import { steadyPathOf } from "./steady-writes.ts";
 
 /** The lone client gets this share of the run's time, because every short run pays for it. */
-const timeShare = 0.1;
-const timeMsMax = 4000;
-/** Through each server. More would fill the disks of a fast machine with snapshots. */
-const writesMax = 1000;
+const timeShare = 0.05;
+const timeMsMax = 3000;
+/** At each server. More would only fill the history of a fast machine. */
+const burstsMax = 1000;
 
 /** It waits far beyond the bound of the check, so that a busy machine cannot explain a real stall. */
 const patience = { sessionTimeoutMs: 20_000, requestTimeoutMs: 8000, pings: false };
 const connectMsMax = 5000;
 
 /**
- * Hangs up on all other clients, and then writes through one server after the other, one request at a time.
- * If a thread of a server misses its wake-up, nothing else comes to wake it.
+ * Hangs up on all other clients, and then uses one server after the other. If a thread of a server misses its
+ * wake-up, nothing else comes to wake it.
  */
-export async function writeAlone(context: RunContext, runMs: number): Promise<void> {
+export async function runLoneClient(context: RunContext, runMs: number): Promise<void> {
   const { servers } = context.cluster;
   context.hangUp();
   context.record(serviceFactDraft({ f: "alone" }));
   const eachMs = Math.min(timeShare * runMs, timeMsMax) / servers.length;
   for (const server of servers) {
     // One stall is enough, and another would cost as much time again.
-    if (!(await writeThrough(context, server, eachMs))) return;
+    if (!(await sendBursts(context, server, eachMs))) return;
   }
 }
 
-/** False if a request got no response. */
-async function writeThrough(context: RunContext, server: ServerName, forMs: number): Promise<boolean> {
+/**
+ * The requests that are sent together. A wake-up is lost when work arrives just as a thread goes to sleep. The
+ * last of a few quick requests meets that moment far more often than a single one, or the last of many.
+ */
+function burstOf(number: number, path: string): readonly ClientRequest[] {
+  const read = { op: "exists", path } as const;
+  const sync = { op: "sync", path } as const;
+  const write = { op: "setData", path, data: `lone-${number}`, version: -1 } as const;
+  const bursts = [[write], [read, read, sync], [read, read, read], [sync, sync]];
+  return bursts[number % bursts.length]!;
+}
+
+/** Sends each burst when the one before it is answered. False if a request got no response. */
+async function sendBursts(context: RunContext, server: ServerName, forMs: number): Promise<boolean> {
   const { clock } = context.cluster;
-  const { options, path } = writerAt(context, server, "lone");
-  const session = new Session(context, {
-    ...options,
-    patience,
-    untilNs: clock.now() + connectMsMax * nsPerMs,
-  });
+  const connectsUntilNs = clock.now() + connectMsMax * nsPerMs;
+  const session = ownSession(context, `lone/${server}`, { only: server, patience, untilNs: connectsUntilNs });
   let isAnswered = await session.connect();
   const untilNs = clock.now() + forMs * nsPerMs;
-  for (let writes = 0; isAnswered && writes < writesMax && clock.now() < untilNs; writes++) {
-    const { type } = await session.perform({ op: "setData", path, data: `lone-${writes}`, version: -1 });
-    isAnswered = type === "ok" || type === "fail";
+  for (let number = 0; isAnswered && number < burstsMax && clock.now() < untilNs; number++) {
+    const performed = await session.pipeline(burstOf(number, steadyPathOf(server)));
+    isAnswered = performed.every(({ type }) => type === "ok" || type === "fail");
   }
   await session.close();
   return isAnswered;

@@ -13,7 +13,7 @@ import {
   type ModelPicture,
   writeAtomically,
 } from "../../results/index.ts";
-import { writeAlone } from "../clients/lone-client.ts";
+import { runLoneClient } from "../clients/lone-client.ts";
 import { saveWatchLists } from "../clients/monitor.ts";
 import { RunContext } from "../clients/run-context.ts";
 import { ScriptedOperations } from "../clients/scripted-operations.ts";
@@ -245,7 +245,7 @@ async function recordHistory(
       await saveWatchLists(context, directory.file("servers"));
     if (isTimed && recovery.verdict === "holds" && !interruption.aborted) {
       await tryCleanup(() => clients.end?.(), warningsTo(directory));
-      await writeAlone(context, request.spec.time);
+      await runLoneClient(context, request.spec.time);
     }
     const { stoppedAt } = faults;
     directory.update({

@@ -82,7 +82,7 @@ export const sessionSentences: Sentences<SessionDetails> = {
     `${wait.server} answered no write for ${seconds(wait.waitedMs)}, although it and a quorum had no fault; ` +
     describeBound(wait),
   "stalled-request": (wait) =>
-    `${wait.server} left a ${wait.f} of its only client unanswered for ${seconds(wait.waitedMs)}, ` +
+    `${wait.server} left its only client's ${wait.f} unanswered for ${seconds(wait.waitedMs)}, ` +
     `although there was no fault; ${describeBound(wait)}`,
   "leaderless-session": ({ server, session }) =>
     `${server} had no leader, and accepted the global session ${session}`,
