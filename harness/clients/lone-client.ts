@@ -44,8 +44,12 @@ function burstOf(number: number, path: string): readonly ClientRequest[] {
 /** Sends each burst when the one before it is answered. False if a request got no response. */
 async function sendBursts(context: RunContext, server: ServerName, forMs: number): Promise<boolean> {
   const { clock } = context.cluster;
-  const connectsUntilNs = clock.now() + connectMsMax * nsPerMs;
-  const session = ownSession(context, `lone/${server}`, { only: server, patience, untilNs: connectsUntilNs });
+  const session = ownSession(context, `lone/${server}`, {
+    only: server,
+    recordsRefusals: true,
+    patience,
+    untilNs: clock.now() + connectMsMax * nsPerMs,
+  });
   let isAnswered = await session.connect();
   const untilNs = clock.now() + forMs * nsPerMs;
   for (let number = 0; isAnswered && number < burstsMax && clock.now() < untilNs; number++) {

@@ -53,7 +53,7 @@ export interface SessionOptions {
   readonly untilNs?: number;
   /** The same until this is true. */
   readonly givesUp?: () => boolean;
-  /** True for a client that only writes: the history then shows for how long it has tried. */
+  /** With `only`: the history shows each failed handshake, and so for how long the client has tried. */
   readonly recordsRefusals?: boolean;
   /** These replace the run's own. */
   readonly patience?: Pick<ConnectOptions, "sessionTimeoutMs" | "requestTimeoutMs" | "pings">;

@@ -23,8 +23,13 @@ export function checkLoneClient(events: readonly Event[], timeouts: EnsembleTime
   );
   const boundMs = workMs + timeouts.flushDelayMs;
   const delays = new MachineDelays(events);
+  const start = events.findIndex((event) => parseServiceFact(event)?.f === "alone");
+  const loneEvents = start === -1 ? [] : events.slice(start);
+  const refusals = loneEvents.filter((event) => parseServiceFact(event)?.f === "refuses");
+  check.notChecked("a server gave it no session", refusals.length);
+
   let longestMs = 0;
-  for (const [request, end] of loneRequestsIn(events)) {
+  for (const [request, end] of requestsIn(loneEvents)) {
     const spans = [{ fromNs: request.time, untilNs: end.time }];
     const ms = lengthMs(spans);
     const machine = delays.during(spans, timeouts.servers);
@@ -51,11 +56,9 @@ export function checkLoneClient(events: readonly Event[], timeouts: EnsembleTime
 }
 
 /** Each request with its completion, or with the history's last event if it has none. */
-function* loneRequestsIn(events: readonly Event[]): Generator<readonly [request: Event, end: Event]> {
-  const start = events.findIndex((event) => parseServiceFact(event)?.f === "alone");
-  if (start === -1) return;
+function* requestsIn(events: readonly Event[]): Generator<readonly [request: Event, end: Event]> {
   const open = new Map<number, Event>();
-  for (const event of events.slice(start)) {
+  for (const event of events) {
     const { process, type } = event;
     if (typeof process !== "number") continue;
     const request = open.get(process);
