@@ -59,12 +59,12 @@ function addPlanOptions(command: Command): void {
     )
     .option(
       "--baseline <release>",
-      "repeat each failing job on this stock release, to see whether it fails too",
+      "upgrades start on this stock release, and it repeats each failing job",
       (given) => (knownRelease(given) === undefined ? oneOf("release", releases)(given) : given),
     )
     .option(
       "--mutants <list>",
-      "for the plan mutants: names such as m07, or files of Byteman rules (default: all built-in ones)",
+      "for the plan mutants: names such as m07, the set real, or files of Byteman rules (default: m01 to m40)",
     )
     .option(
       "--record",
