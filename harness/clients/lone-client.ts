@@ -30,8 +30,8 @@ export async function runLoneClient(context: RunContext, runMs: number): Promise
 }
 
 /**
- * The requests that are sent together. A wake-up is lost when work arrives just as a thread goes to sleep. The
- * last of a few quick requests meets that moment far more often than a single one, or the last of many.
+ * The requests that are sent together. A wake-up is lost when work arrives just as a thread goes to sleep.
+ * The last of a few quick requests meets that moment far more often than a single one, or the last of many.
  */
 function burstOf(number: number, path: string): readonly ClientRequest[] {
   const read = { op: "exists", path } as const;

@@ -32,8 +32,8 @@ const finalizeWaitMs = 200;
 /**
  * The longest time that ZooKeeper's code can wait for, after the last fault:
  *
- *     syncLimit     A follower notices that its leader is silent, or a leader that its quorum is (the timeouts
- *                   of their sockets).
+ *     syncLimit     A follower notices that its leader is silent, or a leader that its quorum is (the
+ *                   timeouts of their sockets).
  *     an election   A server repeats its vote, and waits for a better one (lookForLeader). Its interval
  *                   doubles only while it waits, and the next line ends that.
  *     initLimit     That round fails, because a vote came from a server that has since gone or changed its

@@ -61,10 +61,18 @@ interface LinkTrouble {
   readonly healedNs: number;
 }
 
+interface ActiveFault {
+  readonly fault: Fault;
+  /** The servers that still have it. Those at the ends of a link have no fault of their own. */
+  readonly servers: Set<ServerName>;
+  /** Before that, it may have taken effect, or not. */
+  isInForce: boolean;
+  isBeingUndone: boolean;
+}
+
 class EnsembleState {
   readonly #timeouts: EnsembleTimeouts;
-  /** By id. A fault that is being applied may have taken effect, or not. */
-  readonly #faults = new Map<number, { readonly fault: Fault; isInForce: boolean }>();
+  readonly #faults = new Map<number, ActiveFault>();
   readonly #down = new Set<ServerName>();
   readonly #troubles = new Map<string, LinkTrouble>();
   readonly #leaders = new Map<number, ServerName>();
@@ -85,7 +93,7 @@ class EnsembleState {
 
     const fact = parseServiceFact(event);
     if (fact?.f === "down") this.#down.add(fact.server);
-    if (fact?.f === "listens") this.#down.delete(fact.server);
+    if (fact?.f === "listens") this.#noteListening(fact.server);
     if (fact !== undefined) return fact.f === "timeouts" || fact.f === "down" || fact.f === "listens";
 
     const change = parseFaultEvent(event);
@@ -98,6 +106,12 @@ class EnsembleState {
     if (server !== undefined) this.#serverWritesNs.set(server, time);
   }
 
+  /** The undo of a power cut or a disk fault lasts until the servers serve, so it hides their election. */
+  #noteListening(server: ServerName): void {
+    this.#down.delete(server);
+    for (const { servers, isBeingUndone } of this.#faults.values()) if (isBeingUndone) servers.delete(server);
+  }
+
   #changeFault({ id, action, fault }: FaultEvent, nowNs: number): boolean {
     if (fault !== undefined) {
       if (onlyRestarts(fault)) return false;
@@ -106,12 +120,14 @@ class EnsembleState {
         const sinceNs = earlier !== undefined && this.#lasts(earlier, nowNs) ? earlier.sinceNs : nowNs;
         this.#troubles.set(linkName(link), { link, sinceNs, healedNs: Infinity });
       }
-      this.#faults.set(id, { fault, isInForce: false });
+      const servers = new Set(linksOf(fault).length > 0 ? [] : serversOf(fault));
+      this.#faults.set(id, { fault, servers, isInForce: false, isBeingUndone: false });
       return true;
     }
     const active = this.#faults.get(id);
     if (active === undefined) return false;
     if (action === "applied") active.isInForce = true;
+    if (action === "undo") active.isBeingUndone = true;
     if (action !== "undone" && action !== "skipped") return action === "applied";
 
     this.#faults.delete(id);
@@ -152,11 +168,10 @@ class EnsembleState {
   snapshot(since: Event): Snapshot {
     const fit = new Set(this.#timeouts.servers.filter((server) => !this.#down.has(server)));
     const silent = new Set(this.#down);
-    for (const { fault, isInForce } of this.#faults.values()) {
-      if (linksOf(fault).length > 0) continue;
+    for (const { fault, servers, isInForce } of this.#faults.values()) {
       // While the members change, the history does not say what a quorum is.
       if (traitsOf(fault.kind).hits === "members") fit.clear();
-      for (const server of serversOf(fault)) {
+      for (const server of servers) {
         fit.delete(server);
         if (isInForce && silences(fault.kind)) silent.add(server);
       }

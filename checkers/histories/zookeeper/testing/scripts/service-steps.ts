@@ -24,6 +24,7 @@ const usualTimeouts = {
 const actionsByVerb: Readonly<Record<string, readonly FaultEvent["action"][]>> = {
   begin: ["apply"],
   inject: ["apply", "applied"],
+  release: ["undo"],
   undo: ["undone"],
   skip: ["skipped"],
 };
