@@ -60,6 +60,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("the times of real ser
     const [manifest, exitCode] = await run("--time 20s", [...restart, "end"]);
     expect(verdictOf(manifest, "availability")).toBe("holds");
     expect(verdictOf(manifest, "lone-client")).toBe("holds");
+    expect(manifest.verdicts.find(({ name }) => name === "final-agreement")?.vacuous).toBeUndefined();
     expect(manifest.evidence?.recoveries?.length).toBeGreaterThan(0);
     expect(exitCode, stdout).toBe(0);
   });

@@ -1,4 +1,4 @@
-import { type Event, watchesProcess } from "../../../model/index.ts";
+import { type Event, parseServiceFact, watchesProcess } from "../../../model/index.ts";
 import { clientOfProgram, type ProgramEvent, type Tenure } from "../../../model/recipes/index.ts";
 import { groupBy } from "../../support/collections.ts";
 import { nsPerMs } from "../../support/time-units.ts";
@@ -30,7 +30,9 @@ export class ProgramTimeline {
     this.reliesOnFencing = events.some(({ f }) => f === "fences");
     this.#byProcess = groupBy(events, ({ process }) => process);
     this.#bySession = groupBy(events, ({ session }) => session);
-    this.#historyEndNs = events.at(-1)?.time ?? 0;
+    // A run ends its programs before its lone client begins.
+    const end = events.find((event) => parseServiceFact(event)?.f === "alone") ?? events.at(-1);
+    this.#historyEndNs = end?.time ?? 0;
   }
 
   /** The last event before an index in which a server spoke to a session's client as if the session lived. */

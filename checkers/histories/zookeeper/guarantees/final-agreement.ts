@@ -1,6 +1,6 @@
 import type { Stat } from "../../../../model/index.ts";
 import { blameFor } from "../../../verdicts/blame.ts";
-import { getOrCreate, sumBy } from "../../../support/collections.ts";
+import { getOrCreate, maxBy, sumBy } from "../../../support/collections.ts";
 import type { Divergence } from "../../../verdicts/sentences/index.ts";
 import type { Verdict } from "../../../verdicts/verdict.ts";
 import { type Step, unknownServer } from "../history/steps.ts";
@@ -54,11 +54,16 @@ export function checkFinalReads(history: ZookeeperHistory): Verdict {
 
 /**
  * For each request, such as `getData /a`: the last final read of each server. Reads before the last write are
- * left out, because they may differ legally. Closing a session does not count as such a write.
+ * left out, because they may differ legally. Closing a session does not count as such a write. Nor does one
+ * that begins after the last response to a final read, like those of a run's lone client.
  */
 function groupFinalReads(steps: readonly Step[]): Iterable<ReadonlyMap<string, Step>> {
   const byRequest = new Map<string, Map<string, Step>>();
-  const lastWrite = steps.findLastIndex((step) => step.isWrite && step.op !== "closeSession");
+  const answeredReads = steps.filter(({ isFinal, isAnswered }) => isFinal && isAnswered);
+  const readUntil = maxBy(answeredReads, ({ completedAt }) => completedAt)?.completedAt ?? 0;
+  const lastWrite = steps.findLastIndex(
+    ({ isWrite, op, invokedAt }) => isWrite && op !== "closeSession" && invokedAt < readUntil,
+  );
   const stepsAfterWrites = steps.slice(Math.max(0, lastWrite));
   for (const step of stepsAfterWrites.filter(({ isFinal }) => isFinal)) {
     if (!step.isAnswered || step.server === unknownServer) continue;
