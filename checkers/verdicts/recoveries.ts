@@ -1,6 +1,6 @@
 import { plural } from "../../model/plural.ts";
 import { maxBy } from "../support/collections.ts";
-import { seconds } from "./sentences/words.ts";
+import { seconds } from "./sentences/index.ts";
 
 /** How long a server took to answer writes again, from when it and a quorum had no fault and listened. */
 export interface Recovery {

@@ -1,6 +1,6 @@
 import { describeGuess } from "../../checkers/verdicts/incidents/index.ts";
 import { describeRecoveries } from "../../checkers/verdicts/recoveries.ts";
-import { seconds } from "../../checkers/verdicts/sentences/words.ts";
+import { seconds } from "../../checkers/verdicts/sentences/index.ts";
 import type { Outcome } from "../../checkers/verdicts/verdict.ts";
 import { formatCount, plural } from "../../model/plural.ts";
 import { describeSubstitution } from "../../model/releases.ts";

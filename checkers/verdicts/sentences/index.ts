@@ -30,3 +30,4 @@ export {
   type WriteReference,
 } from "./words.ts";
 export { describeLosses, describeWrite, type WriteLoss, type NamedCall } from "./writes.ts";
+export { seconds } from "./words.ts";

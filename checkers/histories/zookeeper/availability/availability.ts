@@ -9,7 +9,7 @@ import { nsPerMs } from "../../../support/time-units.ts";
 import { unknownBlame } from "../../../verdicts/blame.ts";
 import { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
 import { type Recovery, describeRecoveries, summarizeRecoveries } from "../../../verdicts/recoveries.ts";
-import { seconds } from "../../../verdicts/sentences/words.ts";
+import { seconds } from "../../../verdicts/sentences/index.ts";
 import type { Verdict } from "../../../verdicts/verdict.ts";
 import { type Duty, dutiesOf } from "./duties.ts";
 import { type MachineDelay, MachineDelays, doubtAbout, longWait } from "./machine-delays.ts";

@@ -1,7 +1,7 @@
 import { type EnsembleTimeouts, type Event, isResponse, parseServiceFact } from "../../../../model/index.ts";
 import { unknownBlame } from "../../../verdicts/blame.ts";
 import { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
-import { seconds } from "../../../verdicts/sentences/words.ts";
+import { seconds } from "../../../verdicts/sentences/index.ts";
 import type { Verdict } from "../../../verdicts/verdict.ts";
 import { MachineDelays, doubtAbout, longWait } from "./machine-delays.ts";
 import { lengthMs } from "./spans.ts";
