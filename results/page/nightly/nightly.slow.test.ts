@@ -47,7 +47,7 @@ test("a nightly run shows its matrix, what broke, what is new, and each cell's h
     expect(await page.locator(".badge.new").count()).toBe(2);
     expect(await flaws(".matrix", ".failure")).toEqual([]);
     expect(await page.locator("#recoveries").innerText()).toMatch(
-      /this one\s+12\s+0\.9 s\s+4\.8 s\s+15\.9 s\s+2026-01-03 22:00/,
+      /this one\s+12\s+0\.9 s\s+4\.8 s\s+15\.9 s\s+2026-01-04 22:00/,
     );
     await page.getByText("Not covered yet").click();
     await text("The plan does not ask for the fault corrupt-log.");
