@@ -94,7 +94,7 @@ export async function analyzeRun(directory: string, options: CheckingOptions = {
   const disks = present(evidence.disks);
 
   progress.stage(`checking ${plural(operations, "operation")}`);
-  const byCheck = await runChecks(checksFor(evidence), events, progress);
+  const byCheck = withoutPrevented(await runChecks(checksFor(evidence), events, progress), manifest);
   const newVerdicts = [coverageVerdict(run, evidence, byCheck), ...allVerdicts(byCheck)];
   const oldVerdicts = lookup.kind === "found" ? [] : keptVerdicts(manifest, newVerdicts, lookup.problem);
 
@@ -230,6 +230,12 @@ async function runChecks(
   return byCheck;
 }
 
+/** A check can give several verdicts, so a prevented one is dropped by the name of its verdict. */
+function withoutPrevented(byCheck: VerdictsByCheck, { notChecked = [] }: RunManifest): VerdictsByCheck {
+  const isPossible = ({ name }: Verdict): boolean => !notChecked.some((check) => check.name === name);
+  return new Map([...byCheck].map(([check, verdicts]) => [check, verdicts.filter(isPossible)]));
+}
+
 function allVerdicts(byCheck: VerdictsByCheck): readonly Verdict[] {
   return [...byCheck.values()].flat();
 }
@@ -244,7 +250,7 @@ function primaryVerdicts(evidence: AvailableEvidence, byCheck: VerdictsByCheck):
 
 function coverageVerdict(run: StoredRun, evidence: AvailableEvidence, byCheck: VerdictsByCheck): Verdict {
   const { manifest, events, schedule, stoppedNs } = run;
-  const { clients, requestedFaults, machineLimits, durationMs } = manifest;
+  const { clients, requestedFaults, machineLimits, notChecked, durationMs } = manifest;
   // A long outage counts against a run only if clients wrote all the time and no step directed the ensemble.
   const isSteady = evidence.steadyWrites !== undefined && schedule.steps.length === 0;
   return checkRunCoverage({
@@ -253,6 +259,7 @@ function coverageVerdict(run: StoredRun, evidence: AvailableEvidence, byCheck: V
     schedule,
     requestedFaults,
     machineLimits,
+    notChecked,
     durationMs,
     search: manifest.search,
     isViolated: allVerdicts(byCheck).some(({ verdict }) => verdict === "violated"),

@@ -149,6 +149,20 @@ test.each([
   });
 });
 
+test("a check that a setting prevents is listed, and the run still counts", () => {
+  const notChecked = ["follows-zab", "synced-acks"].map((name) => ({
+    name,
+    reason: "TLS hides the messages",
+  }));
+  expect(checkRunCoverage({ ...run(5, "ok"), notChecked })).toMatchObject({
+    verdict: "holds",
+    coverage: { skipped: 2 },
+    detail: expect.stringContaining(
+      "Not checked: follows-zab and synced-acks, because TLS hides the messages.",
+    ),
+  });
+});
+
 type Change = Partial<RunCoverageInput>;
 
 const unansweredWrites = (count: number): Change => ({

@@ -5,6 +5,7 @@ import { programOf } from "../../model/recipes/index.ts";
 import type { RunManifest } from "../../results/index.ts";
 import {
   describeMachineLimits,
+  describeNotChecked,
   describeSearch,
   describeTrials,
   describeUnchecked,
@@ -21,6 +22,7 @@ import { type ScheduleStep, kindOfStep } from "../faults/step.ts";
 export interface RunCoverageInput extends FaultRequest {
   readonly events: readonly Event[];
   readonly clients: number;
+  readonly notChecked?: RunManifest["notChecked"];
   /**
    * Present if the run was a *search*: a series of trials of a program. A search first tries the program's
    * scenarios, and then *singles*, which add one fault to a scenario.
@@ -66,10 +68,13 @@ export function checkRunCoverage(run: RunCoverageInput): Verdict {
   const verdictBase = {
     name: "run-coverage",
     meaning: "The run exercised the requested workload and faults.",
-    coverage: { examined: invoked, skipped: run.machineLimits?.length ?? 0 },
+    coverage: {
+      examined: invoked,
+      skipped: (run.machineLimits?.length ?? 0) + (run.notChecked?.length ?? 0),
+    },
   };
   const counts = { operations: invoked, answered, faults: planned.length, applied };
-  const limits = describeMachineLimits([run]);
+  const limits = [...describeMachineLimits([run]), ...describeNotChecked(run.notChecked)];
   // A search stops at its first violation, so what it has left untried is not a shortcoming.
   const hasSearchFoundViolation = run.search !== undefined && run.isViolated === true;
   if (reasons.length > 0 && !hasSearchFoundViolation)
@@ -86,7 +91,7 @@ export function checkRunCoverage(run: RunCoverageInput): Verdict {
   const passed = { ...verdictBase, ...tolerated.field, verdict: "holds" } as const;
   if (search !== undefined) {
     const sentences = `${describeSearch(search)}. ${describeTrials(search)} Not checked: ${describeUnchecked(search)}.`;
-    return { ...passed, detail: sentences, counts: { ...counts, ...search.sums } };
+    return { ...passed, detail: [sentences, ...limits].join(" "), counts: { ...counts, ...search.sums } };
   }
 
   let detail = describeCounts(counts);

@@ -90,6 +90,7 @@ export function effectOf(chosen: readonly Dimension[], seed: number): Required<E
     jvmFlags: effects.flatMap(({ jvmFlags = [] }) => jvmFlags),
     deployment: merged(({ deployment }) => deployment),
     loads: effects.flatMap(({ loads = [] }) => loads),
+    prevents: merged(({ prevents }) => prevents),
   };
 }
 

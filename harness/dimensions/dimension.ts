@@ -43,6 +43,8 @@ export interface Effect {
   readonly jvmFlags?: readonly string[];
   readonly deployment?: Deployment;
   readonly loads?: readonly Load[];
+  /** By a check's name: why it says nothing about such a run. The verdict lists it as not checked. */
+  readonly prevents?: { readonly [check: string]: string };
 }
 
 /** The options of a run that a dimension may set. */

@@ -53,6 +53,7 @@ export const settingDimensions: readonly Dimension[] = [
     share: 0.15,
     draw: () => ({
       settings: { watchManagerName: "org.apache.zookeeper.server.watch.WatchManagerOptimized" },
+      prevents: { "watch-leaks": "WatchManagerOptimized drops watches lazily" },
     }),
   },
   {

@@ -19,6 +19,7 @@ import { failpointsOf } from "./failpoints.ts";
 import { fitToRelease } from "./fit-to-release.ts";
 import { requireMemory } from "./memory.ts";
 import { prepareClients } from "./prepare-clients.ts";
+import { type PossibleChecks, possibleChecks } from "./prevented-checks.ts";
 import {
   type LeaveOut,
   type ServerFaults,
@@ -29,7 +30,7 @@ import {
 import { type RunSpec, hasPrograms } from "./spec.ts";
 
 /** A run that can begin. Its cluster exists, but has not started. */
-export interface PreparedRun {
+export interface PreparedRun extends PossibleChecks {
   readonly spec: RunSpec;
   readonly workload: Workload;
   readonly clients: PreparedWorkload;
@@ -39,8 +40,6 @@ export interface PreparedRun {
   readonly searchActions: readonly StrikeAction[];
   readonly requestedFaults: RunManifest["requestedFaults"];
   readonly machineLimits: readonly MachineLimit[];
-  /** False if the messages between real servers are neither recorded nor checked. */
-  readonly recordsMessages: boolean;
   /**
    * The trace that the workload performs. It is stored, so that the run can be checked and repeated later.
    */
@@ -109,8 +108,8 @@ export async function prepareRun(
     // A repeated run already has the clients' faults in its schedule, so they are not drawn again.
     const clientFaults = hasPrograms(spec) && overrides.schedule === undefined ? choice.clientFaults : [];
     const faults = withClientFaults(serverFaults, { ...choice, clientFaults }, granted);
-    const recordsMessages = spec.messages && (await canRecordMessages(cluster, leaveOut));
-    return { ...faults, spec: granted, workload, clients, cluster, machineLimits, recordsMessages };
+    const checks = await possibleChecks(cluster, spec, leaveOut);
+    return { ...faults, ...checks, spec: granted, workload, clients, cluster, machineLimits };
   } catch (error) {
     await tryCleanup(() => cluster.stop(), progress.note);
     throw error;
@@ -198,13 +197,4 @@ function withScriptedClients(spec: RunSpec, schedule: Schedule): RunSpec {
     );
   const sessionTimeout = Math.max(scriptedSessionMs, spec.sessionTimeout);
   return { ...spec, clients, sessionTimeout, options: { ...spec.options, keys: String(clients) } };
-}
-
-/** A machine that cannot show the messages between servers can still run them. */
-async function canRecordMessages(cluster: Cluster, leaveOut: LeaveOut): Promise<boolean> {
-  if (cluster.recordMessages === undefined || cluster.kind === "system") return false;
-  // Recording and holding messages need the same support.
-  const support = await cluster.supports("hold");
-  if (!support.supported) leaveOut("follows-zab", support);
-  return support.supported;
 }

@@ -303,6 +303,7 @@ function initialManifest({
   schedule,
   requestedFaults,
   machineLimits,
+  notChecked,
 }: PreparedRun): RunManifest {
   const { kind, version: release, servers, voters } = cluster;
   // `zabcheck check` may be called from another folder.
@@ -323,6 +324,7 @@ function initialManifest({
     schedule: formatSchedule(schedule),
     requestedFaults,
     ...(machineLimits.length === 0 ? {} : { machineLimits }),
+    ...(notChecked.length === 0 ? {} : { notChecked }),
     host: hostOf(),
     startedAt: new Date().toISOString(),
     endedAt: null,

@@ -68,6 +68,10 @@ export const manifestSchema: z.ZodType<Manifest> = z.discriminatedUnion("kind", 
     schedule: z.array(z.json()),
     requestedFaults: z.union([names, z.literal("any")]),
     machineLimits: machineLimitsSchema.exactOptional(),
+    notChecked: z
+      .array(z.object({ name: z.string(), reason: z.string() }))
+      .describe("the checks that a dimension or a setting has prevented")
+      .exactOptional(),
     failpoints: failpointCoverageSchema.exactOptional(),
     origin: z
       .object({ kind: z.enum(["replay", "shrink", "reproduction", "trace"]), of: z.string() })

@@ -9,4 +9,5 @@ export {
 export { cut, formatEvent } from "./event-text.ts";
 export { duration, describeSearch, describeTrials, describeUnchecked, workSentence } from "./run-words.ts";
 export { describeMachineLimits } from "./machine-limits.ts";
+export { describeNotChecked } from "./not-checked.ts";
 export { headlineOf } from "./first-sentence.ts";

@@ -22,6 +22,7 @@ import {
 import { allVerdictLines, observationLines } from "../../terminal/verdicts.ts";
 import {
   describeMachineLimits,
+  describeNotChecked,
   describeSearch,
   describeTrials,
   describeUnchecked,
@@ -48,8 +49,8 @@ export function runTerminalSummary(result: RunResult): TerminalSummary {
 }
 
 /**
- * The default output, in this order: a paragraph on the work, the faults and their effects; what this machine
- * could not do; the observations; and the verdicts. A search has its own first paragraph.
+ * The default output, in this order: a paragraph on the work, the faults and their effects; what was left
+ * out; the observations; and the verdicts. A search has its own first paragraph.
  */
 function briefLines(manifest: RunManifest, outcome: Outcome): readonly string[] {
   const { verdicts, observations, evidence } = manifest;
@@ -59,6 +60,7 @@ function briefLines(manifest: RunManifest, outcome: Outcome): readonly string[] 
     ...(searchLines(manifest) ?? paragraph(sentences.join(" "))),
     "",
     ...describeMachineLimits([manifest]).flatMap((sentence) => marked("skipped", sentence)),
+    ...describeNotChecked(manifest.notChecked).flatMap((sentence) => marked("skipped", sentence)),
     ...briefObservationLines(observations),
     ...briefVerdictLines(ordered, (incident) => faultBefore(incident, evidence)),
   ];
