@@ -21,6 +21,7 @@ export {
   checkSessionPasswords,
   checkWireProtocol,
 } from "./histories/zookeeper/connection-checks.ts";
+export { checkAdminCommands } from "./servers/admin-commands.ts";
 
 export { FaultPeriods } from "./histories/zookeeper/history/fault-periods.ts";
 export { checkAvailability } from "./histories/zookeeper/availability.ts";

@@ -2,6 +2,7 @@ import type { ConnectionOptions as TlsOptions } from "node:tls";
 import type { LoadedRepairs } from "../model/defects/index.ts";
 import type { CrashState, PlannedRestore } from "../model/server-disk.ts";
 import type {
+  AuthId,
   Breakpoint,
   MessageEvent,
   Repair,
@@ -153,6 +154,8 @@ export interface Cluster {
   readonly clocksAhead?: ClockReading | undefined;
   /** The servers that have needed a repair so far. Here, `timeNs` is a time of `clock`. */
   readonly repairs: readonly Repair[];
+  /** What each connection of `connect` has by its certificate and by SASL. Known after the start. */
+  readonly identities?: readonly AuthId[];
   /** Present after the start, if the cluster was made with failpoints. */
   readonly failpoints?: Failpoints | undefined;
   /** Tests whether a kind of fault works here. Can be called before and after the start. */
@@ -250,6 +253,10 @@ export interface Endpoint {
   readonly address?: string;
   /** Present if it accepts only TLS: the client's keys. */
   readonly tls?: TlsOptions;
+  /** Its secure port, if it has one beside this plain one. */
+  readonly secure?: Endpoint;
+  /** The port of its admin server, if that is switched on. */
+  readonly admin?: Endpoint;
 }
 
 export interface AppliedFault {

@@ -13,6 +13,8 @@ const testedElsewhere = [
   "watch-after-close",
   "two-epochs",
   "unguarded-write",
+  // servers/admin-commands.test.ts
+  "admin-command-fails",
 ];
 
 test("each of ZooKeeper's rules has a row in which a check finds nothing else", () => {

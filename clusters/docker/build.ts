@@ -3,7 +3,7 @@ import { basename, isAbsolute } from "node:path";
 import { InputError } from "../../model/errors.ts";
 import { learnSecrets } from "../../model/secrets.ts";
 import type { ServerBuild } from "../cluster.ts";
-import { type Settings, ensembleSettings, jvmFlagsWith } from "./configuration.ts";
+import { type Settings, ensembleSettings, jvmFlagsWith, ownStores } from "./configuration.ts";
 import type { Engine } from "./engine.ts";
 import { breakpointRules, bytemanBootFlag, bytemanFlag } from "./faults/index.ts";
 import { settingsOfImage } from "./images/own-settings.ts";
@@ -65,9 +65,11 @@ export function buildOf(
   return { name, imageIds, settings: Object.fromEntries(settings), jvmFlags: jvmFlagsWith(jvmFlags) };
 }
 
+/** The user's stores, without those that zabcheck makes. */
 function keyStorePaths(settings: Settings): readonly (readonly [name: string, path: string])[] {
+  const isOwn = (path: unknown): boolean => path === ownStores.keys || path === ownStores.trusted;
   return Object.entries(settings).flatMap(([name, path]) =>
-    /^ssl\..*Store\.location$/.test(name) ? [[name, String(path)] as const] : [],
+    /^ssl\..*Store\.location$/.test(name) && !isOwn(path) ? [[name, String(path)] as const] : [],
   );
 }
 

@@ -5,6 +5,7 @@ import {
   type Peer,
   ensembleSettings,
   jvmFlagsWith,
+  ownStores,
   parseSettings,
   timingOf,
 } from "./configuration.ts";
@@ -67,6 +68,16 @@ test("a user's zoo.cfg is kept, except for what zabcheck needs, which is listed"
   expect(Object.keys(inForce)).not.toEqual(expect.arrayContaining(["commitLogCount"]));
   expect(overridden).toEqual(["dataDir=/data instead of /var/zk", "without server.1"]);
   expect(timingOf(inForce)).toEqual({ detectionMs: 10_000, electionMs: 30_000, sessionMs: [4000, 40_000] });
+});
+
+test("certificates and names are verified with our own keys, and not with a user's", () => {
+  const withStores = (keys: string, trusted: string): readonly string[] => {
+    const stores = { "ssl.trustStore.location": trusted, "ssl.quorum.keyStore.location": keys };
+    const { inForce } = ensembleSettings(undefined, { secureClientPort: 2281, sslQuorum: true, ...stores });
+    return ["ssl.clientAuth", "ssl.quorum.hostnameVerification"].filter((name) => name in inForce);
+  };
+  expect(withStores(ownStores.keys, ownStores.trusted)).toEqual([]);
+  expect(withStores("/mine.jks", "/mine.jks")).toHaveLength(2);
 });
 
 test("refuses what is not a zoo.cfg, and a time that is not a number", () => {

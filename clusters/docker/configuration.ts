@@ -53,9 +53,11 @@ const requiredSettings: Settings = {
   maxClientCnxns: 0,
   "4lw.commands.whitelist": "*",
 };
-/** Our clients have no certificates. */
+/** Where the servers have the keys that zabcheck makes, if their deployment asks for them. */
+export const ownStores = { keys: "/conf/zabcheck-keys.pem", trusted: "/conf/zabcheck-authority.pem" };
+/** Our clients have no certificates that a user's trust store accepts. */
 const forClientTls: Settings = { "ssl.clientAuth": "none" };
-/** Servers know each other only by address. */
+/** A user's certificates do not name the containers. */
 const forQuorumTls: Settings = { "ssl.quorum.hostnameVerification": false };
 
 /** The names of settings that describe the hosts of the user's own ensemble. They are dropped. */
@@ -96,9 +98,11 @@ export function ensembleSettings(
 }
 
 function forcedSettings(requested: Settings): Settings {
-  const clientTls = "secureClientPort" in requested ? forClientTls : {};
-  const quorumTls = String(requested["sslQuorum"]) === "true" ? forQuorumTls : {};
-  return { ...requiredSettings, ...clientTls, ...quorumTls };
+  const hasClientTls = "secureClientPort" in requested;
+  const hasQuorumTls = String(requested["sslQuorum"]) === "true";
+  const clientTls = hasClientTls && requested["ssl.trustStore.location"] !== ownStores.trusted;
+  const quorumTls = hasQuorumTls && requested["ssl.quorum.keyStore.location"] !== ownStores.keys;
+  return { ...requiredSettings, ...(clientTls && forClientTls), ...(quorumTls && forQuorumTls) };
 }
 
 /** A time is a positive Java int, or -1 for ZooKeeper's default. */
@@ -113,7 +117,7 @@ function describeOverrides(requested: Settings, forced: Settings): readonly stri
   return Object.entries(requested).flatMap(([name, value]) => {
     if (ofOtherHosts.test(name)) return [`without ${name}`];
     // If the user has set ssl.clientAuth, the general case below reports it.
-    if (name === "secureClientPort" && !("ssl.clientAuth" in requested))
+    if (name === "secureClientPort" && "ssl.clientAuth" in forced && !("ssl.clientAuth" in requested))
       return ["ssl.clientAuth=none, because its clients have no certificates"];
     const isOverridden = name in forced && String(forced[name]) !== String(value);
     return isOverridden ? [`${name}=${forced[name]} instead of ${value}`] : [];

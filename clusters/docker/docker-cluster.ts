@@ -3,6 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Fault, FaultKind, Link } from "../../model/fault.ts";
 import type { ServerName } from "../../model/server-names.ts";
 import {
+  type AuthId,
   type Breakpoint,
   type CrashState,
   InputError,
@@ -36,6 +37,7 @@ import { askAnother } from "./administrator.ts";
 import { inParallel } from "./all.ts";
 import { buildOf, withAllSettings } from "./build.ts";
 import { type Settings, ensembleSettings, timingOf } from "./configuration.ts";
+import { makeCredentials } from "./credentials.ts";
 import { DiskWatch } from "./disk-watch.ts";
 import { Disks } from "./disks.ts";
 import { DockerServer } from "./docker-server.ts";
@@ -220,6 +222,10 @@ export class DockerCluster implements Cluster {
     return this.#entrance.clocksAhead;
   }
 
+  get identities(): readonly AuthId[] {
+    return this.#entrance.credentials.identities;
+  }
+
   get failpoints(): Failpoints | undefined {
     return this.#failpoints;
   }
@@ -372,7 +378,14 @@ export class DockerCluster implements Cluster {
     const entrance = addressOf(names.length);
     const copyRules =
       this.#failpoints && this.#loadedRepairs?.survivesCrashes ? crashStateRules(this.#failpoints.sites) : "";
+    const credentials = await makeCredentials(
+      this.#options.drawn?.deployment ?? {},
+      environment,
+      network.subnet,
+    );
+    this.#entrance.credentials = credentials;
     const plannedMembers = await planMembers({
+      credentials,
       engine: this.#engine,
       options: this.#options,
       settings: this.#settings(),

@@ -4,12 +4,15 @@ import type { ConnectionOptions } from "../protocol/connection.ts";
 import { connectToServer, dialectOf, type ServerStatus } from "../protocol/index.ts";
 import type { Tunnel } from "../tunnel/tunnel.ts";
 import { clientPort } from "./configuration.ts";
+import type { Credentials } from "./credentials.ts";
 import type { DockerServer } from "./docker-server.ts";
 import type { Engine } from "./engine.ts";
 import type { DockerClusterOptions } from "./options.ts";
 import { temporaryLabels } from "./owner.ts";
 import { statusOf } from "./quorum.ts";
 import { type TunnelContainer, startTunnelContainer } from "./tunnel-container.ts";
+
+const adminPortDefault = 8080;
 
 /** Where the container of an entrance runs. */
 export interface EntrancePlan {
@@ -24,12 +27,14 @@ export interface EntrancePlan {
 /** Where programs on this machine reach the ports of one member. */
 interface ForwardedPorts {
   readonly client: Endpoint;
-  /** A system's other ports, by their numbers in the member's container. */
+  /** Its other ports, by their numbers in the member's container. */
   readonly others: ReadonlyMap<number, Endpoint>;
 }
 
 /** Where the connections of all clients enter the servers' network. No fault affects its address. */
 export class Entrance {
+  /** The cluster sets them before it opens the entrance. */
+  credentials: Credentials = { files: {}, identities: [] };
   readonly #options: DockerClusterOptions;
   readonly #clients = new Set<ClusterClient>();
   readonly #forwardedPorts = new Map<ServerName, ForwardedPorts>();
@@ -67,7 +72,8 @@ export class Entrance {
     const { system } = this.#options;
     const client = await tunnel.forward({ host, port: system?.port ?? clientPort });
     const others = new Map<number, Endpoint>();
-    for (const port of system?.otherPorts ?? []) others.set(port, await tunnel.forward({ host, port }));
+    for (const port of system?.otherPorts ?? [this.#securePort, this.#adminPort])
+      if (port !== undefined) others.set(port, await tunnel.forward({ host, port }));
     return { client, others };
   }
 
@@ -96,7 +102,7 @@ export class Entrance {
       port: clientPort,
       // A forwarded port would accept a connection to a dead server. Histories tell that from a refusal.
       dial: (port) => tunnel.dial({ host, port }),
-      ...this.#clientTls,
+      ...this.#clientSecurity,
       dialect: dialectOf(release ?? ""),
     });
     if (result.connected) {
@@ -106,20 +112,43 @@ export class Entrance {
     return result;
   }
 
-  /**
-   * Our clients use the secure port if there is one. The certificates cannot name the containers, so they are
-   * not verified.
-   */
-  get #clientTls(): Partial<Pick<ConnectionOptions, "port" | "tls">> {
+  /** Our clients use the secure port if there is one. Without one, their keys are for the plain port. */
+  get #clientSecurity(): Partial<Pick<ConnectionOptions, "port" | "tls" | "sasl">> {
+    const { tls, sasl } = this.credentials;
+    const login = sasl === undefined ? {} : { sasl };
+    const port = this.#securePort;
+    if (port === undefined) return tls === undefined ? login : { ...login, tls };
+    // A user's certificates cannot name the containers, so they are not verified.
+    return { ...login, port, tls: tls ?? { rejectUnauthorized: false } };
+  }
+
+  #setting(name: string): string | number | boolean | undefined {
     const { configuration, settings } = this.#options;
-    const port = Number(settings?.["secureClientPort"] ?? configuration?.["secureClientPort"]);
-    return port > 0 ? { port, tls: { rejectUnauthorized: false } } : {};
+    return settings?.[name] ?? configuration?.[name];
+  }
+
+  get #securePort(): number | undefined {
+    const port = Number(this.#setting("secureClientPort"));
+    return port > 0 ? port : undefined;
+  }
+
+  get #adminPort(): number | undefined {
+    const isEnabled = String(this.#setting("admin.enableServer")) === "true";
+    return isEnabled ? Number(this.#setting("admin.serverPort") ?? adminPortDefault) : undefined;
+  }
+
+  #endpointOf(server: ServerName): Endpoint {
+    const { client, others } = this.#portsOf(server);
+    const { tls } = this.#clientSecurity;
+    const secure = others.get(this.#securePort ?? 0);
+    const admin = others.get(this.#adminPort ?? 0);
+    return { ...client, ...(secure && tls && { secure: { ...secure, tls } }), ...(admin && { admin }) };
   }
 
   /** See `Cluster.endpoints`. A system's other ports have keys such as "s1:8080". */
   endpoints(servers: readonly ServerName[]): ReadonlyMap<ServerName, Endpoint> {
     const endpoints = new Map<ServerName, Endpoint>();
-    for (const name of servers) endpoints.set(name, this.#portsOf(name).client);
+    for (const name of servers) endpoints.set(name, this.#endpointOf(name));
     for (const port of this.#options.system?.otherPorts ?? []) {
       for (const name of servers) endpoints.set(`${name}:${port}`, this.#portsOf(name).others.get(port)!);
     }

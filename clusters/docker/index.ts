@@ -3,9 +3,10 @@ export { packagePath } from "./data-files.ts";
 export { createDockerCluster, type DockerCluster } from "./docker-cluster.ts";
 export { connectEngine } from "./engine.ts";
 export { probePartitions } from "./faults/packets.ts";
+export { jaasFlag } from "./credentials.ts";
 export type { Deployment } from "./deployment.ts";
 export type { DrawnSetup } from "./options.ts";
-export { releasesOf } from "./images/of-ensemble.ts";
+export { librariesMissingInBuild, releasesOf } from "./images/of-ensemble.ts";
 export { imageOfRelease, makeServerImage } from "./images/server-image.ts";
 export { imageOfSystem } from "./images/system-image.ts";
 export { livenessOf, type Owner, ownerSchema, thisOwner } from "./owner.ts";
@@ -14,7 +15,7 @@ export { lastErrors, type ProgressListener, runTool } from "../host-tools/tool.t
 export { prepareProgramImage, startProgramContainer } from "./program-container.ts";
 export { sweep, type Swept } from "./undo-killed-runs.ts";
 
-export { parseSettings } from "./configuration.ts";
+export { ownStores, parseSettings } from "./configuration.ts";
 export { restoreWithRelease } from "./restore.ts";
 export type { RepairRules } from "./options.ts";
 export { copiesFolder, readCopies } from "./failpoints/crash-states.ts";

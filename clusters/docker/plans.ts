@@ -6,6 +6,7 @@ import { archiveOf } from "./archive.ts";
 import { keyStoresOf } from "./build.ts";
 import { configurationOf, dynamicConfigurationOf, type Peer, type Settings } from "./configuration.ts";
 import type { MemberPlan } from "./containers.ts";
+import type { Credentials } from "./credentials.ts";
 import { toolText } from "./data-files.ts";
 import type { Disks } from "./disks.ts";
 import { copyScriptFile } from "./failpoints/index.ts";
@@ -42,6 +43,7 @@ export interface MembersRequest {
   /** The Byteman rules that only this server has. */
   ownRules(server: ServerName): string;
   readonly disks: Disks | undefined;
+  readonly credentials: Credentials;
   readonly preparations: ReadonlySet<Preparation>;
   /** True if the messages between servers are watched. */
   readonly messages: boolean;
@@ -144,7 +146,7 @@ function serverFiles(request: MembersRequest, member: DockerServer): Record<stri
   if (loadsByteman(options))
     files[bytemanRulesFile] = `${options.bytemanRules}\n${request.ownRules(member.name)}`;
   if (options.failpoints !== undefined) files[copyScriptFile] = toolText("copy-data.sh");
-  return { ...files, ...keyStoresOf(settings), "data/myid": `${id}\n` };
+  return { ...files, ...keyStoresOf(settings), ...request.credentials.files, "data/myid": `${id}\n` };
 }
 
 /** A spare's configuration contains itself, so that it knows its ports. The others do not know it yet. */

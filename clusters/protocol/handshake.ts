@@ -78,6 +78,8 @@ class Handshake {
     this.#timer = setTimeout(() => this.#fail("timeout", `no session within ${timeoutMs} ms`), timeoutMs);
     this.#socket.on(tls === undefined ? "connect" : "secureConnect", () => {
       if (this.#phase.name === "dialing") this.#phase = { name: "awaiting-session" };
+      // TLS and SASL cost a busy server much more time. So each step that it completes renews the timeout.
+      if (tls !== undefined) this.#timer.refresh();
       this.#socket.write(request);
     });
     this.#socket.on("data", (chunk: Buffer) => this.#receive(chunk));
@@ -130,8 +132,9 @@ class Handshake {
 
   /** Sends the next request of the exchange. The handshake succeeds when there is none left. */
   #continueSasl(step: IteratorResult<Buffer, void>, response: ConnectResponse): void {
-    if (step.done === true) this.#succeed(response);
-    else this.#socket.write(step.value);
+    if (step.done === true) return this.#succeed(response);
+    this.#timer.refresh();
+    this.#socket.write(step.value);
   }
 
   #succeed(response: ConnectResponse): void {

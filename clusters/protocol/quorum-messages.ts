@@ -11,10 +11,12 @@ import { JuteReader } from "./jute-reader.ts";
  *   leader and learner   readPacket, repeated; after a SNAP, readSnapshotBytes until the snapshot ends
  *   election             readGreeting (only from the caller), then readNotification, repeated
  *
+ * With SASL, a few packets of authentication come before the first packet or notification.
+ *
  * Readers keep no state. If a part is incomplete, call the same reader again when more bytes have arrived.
  */
 
-/** The next part of a stream between two servers: a message, or bytes of a snapshot. */
+/** The next part of a stream between two servers: a message, authentication, or bytes of a snapshot. */
 export interface StreamPart {
   /** In bytes. */
   readonly length: number;
@@ -41,7 +43,7 @@ const notificationBytesMax = 512 * 2 ** 10;
 /** The signature after a snapshot, with its length. */
 const snapshotEnd = Buffer.from("\0\0\0\nBenWasHere");
 /** The bytes of the fixed fields of each record. */
-const bytesMin = { packet: 20, transactionHeader: 32, request: 16, vote: 36 };
+const bytesMin = { packet: 20, transactionHeader: 32, request: 16, vote: 36, authentication: 16 };
 /** `messageTypes` begins with the types of Leader.java, in the order of their numbers from 1. */
 const packetTypes = new Map(
   messageTypes.slice(0, messageTypes.indexOf("GREETING")).map((type, index) => [index + 1, type]),
@@ -51,6 +53,7 @@ const states = ["LOOKING", "FOLLOWING", "LEADING", "OBSERVING"];
 
 /** Port 2888, in both directions: QuorumPacket {int type; long zxid; buffer data; vector<Id> authinfo}. */
 export function readPacket(bytes: Buffer): StreamPart | undefined {
+  if (isAuthentication(bytes)) return readAuthentication(bytes, readPacket);
   if (bytes.length < bytesMin.packet) return undefined;
   const reader = new JuteReader(bytes);
   const type = reader.named("type", packetTypes, "a type of packet");
@@ -124,6 +127,7 @@ export function readGreeting(bytes: Buffer): StreamPart | undefined {
 
 /** Port 3888, after the greeting and in the other direction: FastLeaderElection.buildMsg, with its length. */
 export function readNotification(bytes: Buffer): StreamPart | undefined {
+  if (isAuthentication(bytes)) return readAuthentication(bytes, readNotification);
   const reader = new JuteReader(bytes);
   const vote = readField(reader, "notification", notificationBytesMax);
   if (vote === undefined) return undefined;
@@ -141,6 +145,23 @@ export function readNotification(bytes: Buffer): StreamPart | undefined {
     epoch: String(vote.bigint("peerEpoch")),
   };
   return { ...part, message: { type: "NOTIFICATION", zxid, details } };
+}
+
+/** The first half of QuorumAuth.QUORUM_AUTH_MAGIC_NUMBER. It is no type of a packet, and no valid length. */
+const authenticationMark = 0x5f24_3501;
+
+function isAuthentication(bytes: Buffer): boolean {
+  return bytes.length >= 4 && bytes.readInt32BE(0) === authenticationMark;
+}
+
+/** QuorumAuthPacket {long magic; int status; buffer token}. Zab does not know it, so it is no message. */
+function readAuthentication(bytes: Buffer, next: PartReader): StreamPart | undefined {
+  if (bytes.length < bytesMin.authentication) return undefined;
+  const reader = new JuteReader(bytes);
+  reader.bigint("magic");
+  reader.i32("status");
+  const token = readField(reader, "token", notificationBytesMax);
+  return token === undefined ? undefined : { length: reader.offset, next };
 }
 
 /**

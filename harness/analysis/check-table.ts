@@ -1,5 +1,6 @@
 import {
   type Verdict,
+  checkAdminCommands,
   checkAvailability,
   checkElection,
   checkLeases,
@@ -57,6 +58,7 @@ const table: readonly Row[] = [
   ),
   row("read-only-mode", ["allFaults"], checkReadOnlyMode),
   row("session-passwords", ["requests"], checkSessionPasswords),
+  row("admin-server", ["allFaults"], checkAdminCommands),
   row("wire-protocol", ["wire"], checkWireProtocol),
   row("availability", ["steadyWrites"], (events, { steadyWrites }) =>
     checkAvailability(events, {

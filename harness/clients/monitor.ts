@@ -50,9 +50,8 @@ const attemptsMax = 15;
  * Saves what each server says about its connections and watches at the end of a run, in its own sub-folder.
  */
 export async function saveWatchLists({ cluster, traits, tally }: RunContext, folder: string): Promise<void> {
-  // The optimized manager drops watches lazily, and `cons` lists only the connections of its own port.
-  if (traits.optimizedWatches || cluster.build?.settings["secureClientPort"] !== undefined) return;
-  if (!tally.hasWatchEvents) return;
+  // The optimized manager drops watches lazily.
+  if (traits.optimizedWatches || !tally.hasWatchEvents) return;
   const endpoints = [...(cluster.endpoints?.() ?? [])];
   await Promise.all(
     endpoints.map(async ([server, endpoint]) => {
@@ -74,14 +73,25 @@ async function askForWatchLists(
   endpoint: Endpoint,
 ): Promise<{ readonly cons: string; readonly wchc: string } | undefined> {
   for (let attempt = 1; attempt <= attemptsMax; attempt++) {
-    const cons = await askServer("cons", endpoint);
+    const cons = await askForConnections(endpoint);
     const wchc = await askServer("wchc", endpoint);
-    // The line of each connection has "queued=", which tells a list from an error message.
-    if (cons.answered && wchc.answered && cons.text.includes("queued=")) {
-      const lists = { cons: cons.text, wchc: wchc.text };
+    if (cons !== undefined && wchc.answered) {
+      const lists = { cons, wchc: wchc.text };
       if (attempt === attemptsMax || leakedSessions({ server, ...lists }).length === 0) return lists;
     }
     await clock.sleep(restMs);
   }
   return undefined;
+}
+
+/** `cons` lists only the connections of its own port. Undefined unless each port gives its list. */
+async function askForConnections(endpoint: Endpoint): Promise<string | undefined> {
+  let lists = "";
+  for (const port of endpoint.secure === undefined ? [endpoint] : [endpoint, endpoint.secure]) {
+    const cons = await askServer("cons", port);
+    // The line of each connection has "queued=", which tells a list from an error message.
+    if (!cons.answered || !cons.text.includes("queued=")) return undefined;
+    lists += cons.text;
+  }
+  return lists;
 }

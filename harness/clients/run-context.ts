@@ -88,10 +88,12 @@ export class RunContext {
     const { cluster } = this;
     if (cluster.kind === "embedded" || cluster.kind === "system") return;
     const { localSessions, checksAcls, optimizedWatches } = this.traits;
+    const { identities = [] } = cluster;
+    const logins = identities.length === 0 ? {} : { identities };
     for (const server of cluster.servers) {
       const settings = (await cluster.measure?.(server)) ?? { localSessions, checksAcls, optimizedWatches };
       this.#settings.set(server, settings);
-      this.record(serverFactDraft({ f: "settings", server, ...settings }));
+      this.record(serverFactDraft({ f: "settings", server, ...settings, ...logins }));
       if (settings.optimizedWatches === true) this.traits = { ...this.traits, optimizedWatches: true };
     }
     await this.#roles.askAll();

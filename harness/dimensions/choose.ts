@@ -88,7 +88,7 @@ export function effectOf(chosen: readonly Dimension[], seed: number): Required<E
     faults: effects.flatMap(({ faults = [] }) => faults),
     pace: { hold: 1, gap: 1, ...merged<Partial<Effect["pace"] & object>>(({ pace }) => pace) },
     settings: merged(({ settings }) => settings),
-    jvmFlags: effects.flatMap(({ jvmFlags = [] }) => jvmFlags),
+    jvmFlags: [...new Set(effects.flatMap(({ jvmFlags = [] }) => jvmFlags))],
     deployment: merged(({ deployment }) => deployment),
     loads: effects.flatMap(({ loads = [] }) => loads),
     prevents: merged(({ prevents }) => prevents),

@@ -16,6 +16,8 @@ export interface Dimension {
   readonly share: number;
   /** The first release that can run with it. A release ignores a setting that it does not know. */
   readonly since?: string;
+  /** The jars that a build needs for it, such as "jetty-server". */
+  readonly libraries?: readonly string[];
   /** The only workloads that it fits. */
   readonly workloads?: readonly string[];
   /** Earlier dimensions, without which it does nothing. */

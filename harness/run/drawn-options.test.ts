@@ -67,6 +67,21 @@ test("a user's own zoo.cfg gets other loads and upgrades, but no other settings"
   expect(specs.map((spec) => spec.dimensions).join()).toMatch(/many-clients.*upgrade|upgrade.*many-clients/);
 });
 
+test("the seed draws nothing that would replace a user's flag of the JVM", () => {
+  const jvm = ["-Djava.security.auth.login.config=/mine.conf", "-Dzookeeper.audit.enable=false"];
+  expect(
+    drawn()
+      .map((spec) => spec.dimensions)
+      .join(),
+  ).toMatch(/-sasl/);
+  for (const spec of drawn({ jvm })) expect(spec.dimensions).not.toMatch(/-sasl|audit-log/);
+});
+
+test("a schedule with steps gets no TLS between the servers, which would hide their messages", () => {
+  for (const spec of drawn({ schedule: ["hold ACK from s1 to s2"] }))
+    expect(spec.dimensions).not.toContain("quorum-tls");
+});
+
 test("a single server gets no observer", () => {
   for (const spec of drawn({ servers: 1 })) expect(spec.observers).toBe(0);
 });

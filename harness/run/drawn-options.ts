@@ -10,6 +10,7 @@ import {
 } from "../dimensions/choose.ts";
 import type { Dimension } from "../dimensions/dimension.ts";
 import { drawStyle, drawWorkload, styleOf } from "../dimensions/styles.ts";
+import { needsMessages } from "../faults/schedule.ts";
 import { type RunSpec, kindsOfRun } from "./spec.ts";
 
 /** The options that the user has given, with a seed. */
@@ -69,6 +70,16 @@ function isLeftOpen(dimension: Dimension, given: GivenSpec, mayAddFaults: boolea
   if ((given.observers ?? 0) > 0 && options.servers === 1) return false;
   if (faults.length > 0 && !mayAddFaults) return false;
   if (Object.keys(settings).some((name) => given.set?.[name] !== undefined)) return false;
+  // A name in zoo.cfg becomes a system property, and would replace the user's flag.
+  const properties = [...Object.keys(settings).map((name) => `-Dzookeeper.${name}`), ...jvmFlags.map(nameOf)];
+  if (given.jvm?.some((flag) => properties.includes(nameOf(flag))) === true) return false;
+  // Such a schedule is like targeted faults, which need more than timed ones do.
+  if (
+    given.schedule !== undefined &&
+    needsMessages(given.schedule) &&
+    dimension.excludes?.includes("targeted")
+  )
+    return false;
 
   const changesServers = [settings, jvmFlags, deployment].some((part) => Object.keys(part).length > 0);
   // A user's own zoo.cfg is tested as it is.
@@ -77,6 +88,11 @@ function isLeftOpen(dimension: Dimension, given: GivenSpec, mayAddFaults: boolea
   const hasForeignClients = (given.program ?? given.app) !== undefined;
   const concernsClients = loads.length > 0 || Object.keys(deployment).length > 0 || "clients" in options;
   return !(hasForeignClients && concernsClients);
+}
+
+/** "-Da" for "-Da=b". */
+function nameOf(jvmFlag: string): string {
+  return jvmFlag.split("=")[0]!;
 }
 
 function situationOf({ workload = "", faults = "none", schedule }: GivenSpec): Situation {

@@ -1,5 +1,5 @@
 /* Completes the options that depend on the release of the servers, which only the image of a build says. */
-import { connectEngine, imageOfRelease, releasesOf } from "../../clusters/index.ts";
+import { connectEngine, imageOfRelease, librariesMissingInBuild, releasesOf } from "../../clusters/index.ts";
 import {
   InputError,
   OperationError,
@@ -8,6 +8,7 @@ import {
   releaseBefore,
 } from "../../model/index.ts";
 import { dimensionsIn } from "../dimensions/choose.ts";
+import type { Dimension } from "../dimensions/dimension.ts";
 import { chooseFaults } from "../faults/choose-faults.ts";
 import type { Schedule } from "../faults/schedule.ts";
 import { withOnlyDimensions } from "./drawn-options.ts";
@@ -15,8 +16,8 @@ import type { LeaveOut } from "./server-faults.ts";
 import { type RunSpec, clusterKindOf, kindsOfRun } from "./spec.ts";
 
 /**
- * Chooses the release on which an upgrade starts, and removes the dimensions that the oldest release of the
- * run lacks. Throws InputError if the user has named such a dimension, and the errors of building an image.
+ * Chooses the release on which an upgrade starts, and removes the dimensions that the run's oldest release
+ * or its build lacks. Throws InputError if the user has named such a dimension, and the errors of building an image.
  */
 export async function fitToRelease(
   requested: RunSpec,
@@ -30,15 +31,15 @@ export async function fitToRelease(
   if (!upgrades && spec.dimensions === undefined) return spec;
 
   const { image, distribution, release } = spec;
-  const known = await releasesOf(
-    await connectEngine(),
-    { image, distribution, release: release?.split("+") },
-    note,
-  );
+  const engine = await connectEngine();
+  const build = { image, distribution, release: release?.split("+") };
+  const known = await releasesOf(engine, build, note);
   const tested = known.toSorted(compareReleases)[0];
   const upgradeFrom = upgrades ? await obtain(firstRelease(spec, tested), spec, leaveOut, note) : undefined;
   const oldest = upgradeFrom ?? tested ?? defaultRelease;
-  return withDimensionsOf(oldest, { ...spec, upgradeFrom }, leaveOut);
+  const needed = dimensionsIn(spec.dimensions).flatMap(({ libraries = [] }) => libraries);
+  const missing = await librariesMissingInBuild(engine, build, needed, note);
+  return withDimensionsOf({ oldest, missing }, { ...spec, upgradeFrom }, leaveOut);
 }
 
 /** A group such as "all" has an upgrade, too. But it takes a second image only if the user names one. */
@@ -74,11 +75,25 @@ async function obtain(
   }
 }
 
-function withDimensionsOf(release: string, spec: RunSpec, leaveOut: LeaveOut): RunSpec {
+/** The oldest release of a run, and the libraries that its build lacks. */
+interface Servers {
+  readonly oldest: string;
+  readonly missing: readonly string[];
+}
+
+function whyUnfit({ since, libraries = [] }: Dimension, { oldest, missing }: Servers): string | undefined {
+  if (since !== undefined && compareReleases(oldest, since) < 0)
+    return `it needs ZooKeeper ${since}, and the run has ${oldest}`;
+  const library = libraries.find((each) => missing.includes(each));
+  return library === undefined ? undefined : `the build has no jar of ${library}`;
+}
+
+function withDimensionsOf(servers: Servers, spec: RunSpec, leaveOut: LeaveOut): RunSpec {
   const kept: string[] = [];
-  for (const { name, since = release } of dimensionsIn(spec.dimensions)) {
-    const reason = `it needs ZooKeeper ${since}, and the run has ${release}`;
-    if (compareReleases(release, since) >= 0) kept.push(name);
+  for (const dimension of dimensionsIn(spec.dimensions)) {
+    const { name } = dimension;
+    const reason = whyUnfit(dimension, servers);
+    if (reason === undefined) kept.push(name);
     else if (spec.vary) leaveOut(name, { supported: false, reason });
     else throw new InputError(`the dimension ${name}: ${reason}`, "leave it out");
   }

@@ -164,6 +164,8 @@ export const guaranteeKinds = {
   "skipped-response": "conduct",
   /** A server sent bytes that cannot be decoded, or a response to no request. */
   "malformed-response": "conduct",
+  /** A command of the admin server fails or hangs, although its server serves. */
+  "admin-command-fails": "conduct",
   /** A server answered no write for too long, although it and a majority had no fault. */
   unavailable: "conduct",
 } as const;

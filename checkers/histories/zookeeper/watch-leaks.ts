@@ -86,7 +86,7 @@ export function checkWatchLeaks(
   };
   if (leaks.length > 0) return { ...common, ...violatedWith(leaks.map(describeFinding).join("; ")) };
 
-  const whySkipped = "A server is skipped if it does not answer, or has TLS or the optimized watch manager.";
+  const whySkipped = "A server is skipped if it does not answer, or has the optimized watch manager.";
   if (lists.length === 0) {
     const detail = `No server's watches were read. ${whySkipped}`;
     return { ...common, verdict: "holds", vacuous: true, detail };

@@ -116,6 +116,12 @@ const table: readonly Ordinary[] = [
     pattern:
       /^java\.lang\.NullPointerException: .*zkServer" is null at NettyServerCnxnFactory\$CnxnChannelHandler\.channelActive\b/,
   },
+  {
+    // The admin command `monitor` throws on a server that does not serve. The check `admin-server` finds it
+    // if it throws on one that does.
+    cause: "shutdown",
+    pattern: /^java\.lang\.NullPointerException\b.* at Commands\$MonitorCommand\.run\w*,/,
+  },
   { cause: "connections", pattern: /^java\.io\.(EOFException|InterruptedIOException)\b/ },
   {
     cause: "connections",

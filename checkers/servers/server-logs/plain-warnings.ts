@@ -33,6 +33,8 @@ const notices: readonly RegExp[] = [
 const provoked: readonly RegExp[] = [
   // Unusual settings.
   /^(Invalid autopurge|The configured |SnapCount should be|Forcing snapshot sync)|Store\.location not specified/,
+  // SASL between the servers. The admin server is asked while its server does not serve, or without a login.
+  /^(Using DIGEST-MD5 for quorum auth|This ZooKeeper instance is not currently serving requests for|Auth info is missing for command)/,
   // A peer is slow, away, or no longer a member.
   /^(Closing connection to peer due to transaction timeout|Enough followers present|Cannot open (secure )?channel to|destination address )/,
   /^(Ignoring notification for|Invalid server id|Couldn't find the leader|This leader is not the designated|No learner master found)/,

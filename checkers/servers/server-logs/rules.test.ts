@@ -256,6 +256,7 @@ test.each<readonly [Cause, string, boolean]>([
   ["shutdown", `${npe}: "LeaderZooKeeperServer.getLeader()" is null`, true],
   ["connections", `${npe} at ZooKeeperServer.removeCnxn, NIOServerCnxn.close, NIOServerCnxn.doIO`, true],
   ["connections", `${npe}: "this.zkServer" is null at NettyServerCnxnFactory$CertificateVerifier.run`, true],
+  ["shutdown", `${npe} at Commands$MonitorCommand.runGet, Commands.runCommand`, true],
   ["connections", "Unsuccessful handshake with session 0x0", true],
   ["connections", "io.netty.DecoderException", true],
   ["connections", "java.io.InterruptedIOException", true],

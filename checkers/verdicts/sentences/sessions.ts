@@ -17,6 +17,7 @@ export interface SessionDetails {
     skippedXid: number;
   };
   "malformed-response": { reason: string };
+  "admin-command-fails": { server: string; command: string; failure: string };
   "session-goes-back": StepBack;
   "stale-after-move": StepBack;
   "version-goes-back": {
@@ -56,6 +57,8 @@ export const sessionSentences: Sentences<SessionDetails> = {
     `${server} answered ${answered ?? "a request"} (xid ${answeredXid}) ` +
     `before ${skipped ?? "another"} (xid ${skippedXid}), which the same session had sent first`,
   "malformed-response": ({ reason }) => reason,
+  "admin-command-fails": ({ server, command, failure }) =>
+    `${server} served its clients, but its admin server failed at /commands/${command}: ${failure}`,
   "session-goes-back": wentBack,
   "stale-after-move": (details) =>
     `${wentBack(details)}, having moved from ${details.earlier.server} to ${details.later.server}`,

@@ -2,6 +2,7 @@ import type { ProgressListener } from "../../host-tools/tool.ts";
 import type { Engine } from "../engine.ts";
 import type { DockerClusterOptions } from "../options.ts";
 import { imageOfDistribution } from "./distribution.ts";
+import { librariesMissingIn } from "./libraries.ts";
 import { findImage } from "./local-images.ts";
 import { releaseLabel, releaseOfTag } from "./names.ts";
 import { requireImage } from "./pull.ts";
@@ -54,6 +55,22 @@ export async function releasesOf(
   const images = await serverImages(engine, build, progress);
   const releases = await Promise.all(images.map((image) => releaseOfImage(engine, image)));
   return releases.filter((release) => release !== undefined);
+}
+
+/** Those of these libraries that a user's build lacks. A release has all. Throws like `imagesOf`. */
+export async function librariesMissingInBuild(
+  engine: Engine,
+  build: BuildOptions,
+  libraries: readonly string[],
+  progress: ProgressListener,
+): Promise<readonly string[]> {
+  if (libraries.length === 0 || (build.image ?? build.distribution) === undefined) return [];
+  const missing: string[] = [];
+  for (const image of new Set(await serverImages(engine, build, progress))) {
+    await requireImage(engine, image, progress);
+    missing.push(...(await librariesMissingIn(engine, image, libraries)));
+  }
+  return missing;
 }
 
 /** The release in an image's label or name; undefined if neither has one. */

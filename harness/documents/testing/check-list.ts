@@ -33,6 +33,7 @@ export const checkList: Record<string, readonly Row[]> = {
     ["read-only-mode", "guide", "a history with session events and all faults"],
     ["one-epoch", "zab", "a history with zxids of several epochs"],
     ["wire-protocol", "servers", "zabcheck's clients on real connections"],
+    ["admin-server", "servers", "a run with the dimension `admin-server`"],
     ["transactions", "servers", "a history, and an unbroken transaction log"],
     ["watch-leaks", "servers", "the servers' lists of watches at the end"],
     ["availability", "paper", "a run in Docker, with steady writes through every server"],

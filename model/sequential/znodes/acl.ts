@@ -43,7 +43,7 @@ function appliesTo({ scheme, id }: Acl, identities: readonly AuthId[]): boolean 
  * The list as it is stored: duplicates gone, `auth` replaced by the caller's identities; undefined where the
  * server answers InvalidACL (PrepRequestProcessor.fixupACL).
  *
- * Differs: the only schemes are world, auth, digest and ip (IPv4), which a server has by default.
+ * Differs: a request can name only world, auth, digest and ip (IPv4), which a server has by default.
  */
 export function resolveAcl(
   acl: readonly Acl[] | undefined,
@@ -65,14 +65,18 @@ export function resolveAcl(
   return sameAcl(resolved, openAcl) ? openAcl : resolved;
 }
 
+/** The schemes that `auth` stands for (AuthenticationProvider.isAuthenticated). */
+const loginSchemes = ["digest", "sasl", "x509"];
+
 /** Returns the entries that are stored for one requested entry, or none if it is invalid. */
 function resolveEntry(entry: Acl, identities: readonly AuthId[]): readonly Acl[] {
   if (entry.scheme !== "auth") return isValidEntry(entry) ? [entry] : [];
 
-  const digests = identities.filter((identity) => identity.scheme === "digest");
+  const entries = identities
+    .filter(({ scheme }) => loginSchemes.includes(scheme))
+    .map(({ scheme, id }) => ({ permissions: entry.permissions, scheme, id }));
   // A connection that authenticates twice in the same way has that identity once.
-  const ids = new Set(digests.map((identity) => identity.id));
-  return [...ids].map((id) => ({ permissions: entry.permissions, scheme: "digest", id }));
+  return entries.filter((one, i) => entries.findIndex((other) => sameEntry(one, other)) === i);
 }
 
 /** The list as getACL shows it to someone without ADMIN: the digests' hashes hidden. */

@@ -157,8 +157,10 @@ export const reportFields: ReadonlyMap<string, ReadonlyMap<string, readonly Fiel
           ["checksAcls", "true, false or null", "optional"],
           ["optimizedWatches", "true, false or null", "optional"],
           ["digestUser", "text", "optional"],
+          ["identities", "a list of entries {scheme, id}", "optional"],
         ],
       ],
+      ["admin-command", [server, ["command", "text"], ["failure", "text", "optional"]]],
     ]),
   ],
 ]);

@@ -1,11 +1,17 @@
-import type { ServerFact, ServerSettings, ServingRole, SessionEvent } from "../../../../model/index.ts";
+import type {
+  AuthId,
+  ServerFact,
+  ServerSettings,
+  ServingRole,
+  SessionEvent,
+} from "../../../../model/index.ts";
 import { type Zxid, epochOf } from "../../../../model/zxid.ts";
 import { getOrCreate, groupBy } from "../../../support/collections.ts";
 import type { Verdict } from "../../../verdicts/verdict.ts";
-import { isSessionId, type Step } from "./steps.ts";
+import { isSessionId, noIdentities, type Step } from "./steps.ts";
 
 type RoleFact = Extract<ServerFact, { f: "role" }>;
-type Flag = Exclude<keyof ServerSettings, "digestUser">;
+type Flag = Exclude<keyof ServerSettings, "digestUser" | "identities">;
 
 /** What a history says about its servers (model/sequential/znodes/server-facts.ts). */
 export class EnsembleFacts {
@@ -67,6 +73,11 @@ export class EnsembleFacts {
   /** The user as whom each connection has logged in, although the history has no such addAuth. */
   get digestUser(): string | undefined {
     return [...this.#settings.values()][0]?.digestUser;
+  }
+
+  /** What each connection has from its handshake. */
+  get identities(): readonly AuthId[] {
+    return [...this.#settings.values()][0]?.identities ?? noIdentities;
   }
 
   /** Lists what the servers' settings, or a lack of facts, keep from being checked. Empty if nothing does. */

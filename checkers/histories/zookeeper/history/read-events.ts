@@ -24,7 +24,7 @@ import { isUncheckedRead, findOperationKind, type OperationKind } from "./operat
 import { ListedEvents, type RecordedEvents } from "../../../verdicts/recorded-events.ts";
 import { EnsembleFacts } from "./ensemble-facts.ts";
 import { FaultPeriods } from "./fault-periods.ts";
-import { SeenPaths, Step, isUnknownSession, noIdentities, unknownServer } from "./steps.ts";
+import { SeenPaths, Step, isUnknownSession, unknownServer } from "./steps.ts";
 import { CompletionListsBuilder, listByInvocation } from "./step-lists.ts";
 import type { OtherResponse, SessionStep, WatchStep, ZookeeperHistory } from "./zookeeper-history.ts";
 import { SortedCursor } from "../../../support/collections.ts";
@@ -121,9 +121,10 @@ export class StepReader {
     const sessions = this.#sessions;
     // `listByInvocation` reads `syncedSince`, so the reads must be marked first.
     if (this.#ops.has("sync")) markSyncedReads(steps);
-    assignIdentities(steps, sessions);
     const completions = this.#completions.build();
     const invocations = listByInvocation(steps);
+    const facts = new EnsembleFacts(this.#facts, sessions, invocations.writesWithZxid);
+    assignIdentities(steps, sessions, facts.identities);
     return {
       ...completions,
       // Without any write, all that the reads show is older than the history.
@@ -136,7 +137,7 @@ export class StepReader {
       watches: this.#watches,
       sessions,
       faults: new FaultPeriods(this.#faultEvents),
-      facts: new EnsembleFacts(this.#facts, sessions, invocations.writesWithZxid),
+      facts,
       globalSessions: this.#globalSessions,
       endedByFault: this.#endedByFault,
       attempts: this.#attempts,
@@ -172,8 +173,12 @@ export class StepReader {
  * functions note that in the steps, which must be in the order of their invocations.
  */
 
-/** Gives each step the identities that its connection had added with addAuth. A reconnect resets them. */
-function assignIdentities(steps: readonly Step[], sessions: readonly SessionStep[]): void {
+/** Gives each step the identities that its connection had from its handshake, or had added with addAuth. */
+function assignIdentities(
+  steps: readonly Step[],
+  sessions: readonly SessionStep[],
+  ofHandshake: readonly AuthId[],
+): void {
   // An addAuth without a session may have been that of any.
   const unnamedAt =
     steps.find(({ op, session }) => op === "addAuth" && isUnknownSession(session))?.invokedAt ?? Infinity;
@@ -189,13 +194,13 @@ function assignIdentities(steps: readonly Step[], sessions: readonly SessionStep
       const before = logins.get(event.session);
       // A client may send its addAuth before the handshake is answered.
       const isOpen = (before?.lastAddAuth?.completedAt ?? 0) > index;
-      if (event.f === "connect") logins.set(event.session, newLogin(event.server, isOpen));
+      if (event.f === "connect") logins.set(event.session, newLogin(event.server, isOpen, ofHandshake));
       else if (event.f === "disconnect" && event.server === before?.server) logins.delete(event.session);
     }
     let login = logins.get(step.session);
     // Without its handshake, a connection may have any logins.
     if (login === undefined || (step.server !== login.server && step.server !== unknownServer)) {
-      login = newLogin(step.server, true);
+      login = newLogin(step.server, true, ofHandshake);
       logins.set(step.session, login);
     }
     step.identities = login.identities;
@@ -216,8 +221,8 @@ interface Login {
   readonly sent: Step[];
 }
 
-function newLogin(server: string, isOpen: boolean): Login {
-  return { identities: noIdentities, isOpen, server, sent: [] };
+function newLogin(server: string, isOpen: boolean, identities: readonly AuthId[]): Login {
+  return { identities, isOpen, server, sent: [] };
 }
 
 function addAuth(login: Login, step: Step): void {

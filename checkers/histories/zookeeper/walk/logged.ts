@@ -245,7 +245,12 @@ export class LoggedWrites {
       node.parent?.creates === undefined && "parentCversion",
     ];
     const known = Object.entries(prepared).filter(([field]) => !unknown.includes(field));
-    this.#reportDifference(commit, Object.fromEntries(known), { ...logged, data });
+    const expected = Object.fromEntries(known);
+    const found = { ...logged, data };
+    // The scheme "auth" stands for a set of identities, which a server stores in any order.
+    const isSet = "acl" in part && part.acl?.some(({ scheme }) => scheme === "auth") === true;
+    if (isSet) this.#reportDifference(commit, withSortedAcl(expected), withSortedAcl(found));
+    else this.#reportDifference(commit, expected, found);
   }
 
   #canPrepareAcl(acl: readonly Acl[] | undefined, step: Step): boolean {
@@ -409,4 +414,10 @@ function differenceOfSets(
 
 function show(value: unknown): string {
   return JSON.stringify(value);
+}
+
+function withSortedAcl(body: object): object {
+  if (!("acl" in body)) return body;
+  const key = ({ scheme, id, permissions }: Acl): string => `${scheme}:${id}:${permissions}`;
+  return { ...body, acl: (body.acl as readonly Acl[]).toSorted((a, b) => key(a).localeCompare(key(b))) };
 }

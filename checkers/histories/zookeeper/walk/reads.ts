@@ -221,13 +221,16 @@ export class Reads {
       if (node.path.startsWith(prefix) && !listed.has(node.path)) compare.exists(node, false);
   }
 
-  /** A history does not have the clients' addresses, so only digests are compared. */
+  /** A history has no addresses, so only digests are compared, and the schemes of its known logins. */
   #checkIdentities(step: Step): void {
     const { identities } = step.result;
+    const isCompared = (scheme: string): boolean =>
+      scheme === "digest" ||
+      (this.#servers.knowsClients && scheme !== "ip" && step.identities.some((own) => own.scheme === scheme));
     const usersIn = (ids: Step["identities"]): string[] =>
       ids
-        .filter(({ scheme }) => scheme === "digest")
-        .map(({ id }) => id)
+        .filter(({ scheme }) => isCompared(scheme))
+        .map(({ scheme, id }) => (scheme === "digest" ? id : `${scheme}:${id}`))
         .sort();
     const logins = usersIn(shownIdentities(step.identities));
     const users = [...new Set(usersIn(identities ?? []))];

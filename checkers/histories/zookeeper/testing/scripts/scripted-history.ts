@@ -37,6 +37,8 @@ export class ScriptedHistory {
   readonly stepNumbers: number[] = [];
   readonly ensemble: ScriptedEnsemble;
   readonly clients: Map<string, ScriptedSession> = new Map();
+  /** The identities of a new connection. */
+  #ofHandshake = anonymous;
   #step = 0;
   #isSeen = true;
 
@@ -71,6 +73,7 @@ export class ScriptedHistory {
         ? { f: "role", role: plain[0], lastZxid: this.ensemble.zxid }
         : { f: "settings", localSessions: false, checksAcls: true, optimizedWatches: false };
     this.#record(serverFactDraft({ ...fact, ...fields, server } as ServerFact));
+    this.#ofHandshake = [...this.#ofHandshake, ...((fields["identities"] ?? []) as typeof anonymous)];
   }
 
   #newClient(name: string, firstServer: string | undefined): ScriptedSession {
@@ -78,7 +81,7 @@ export class ScriptedHistory {
     const client = {
       session: `0x${number}`,
       server: firstServer ?? `s${number}`,
-      identities: anonymous,
+      identities: this.#ofHandshake,
       due: [],
       lastZxidSeen: 0,
       pending: [],
@@ -140,7 +143,7 @@ export class ScriptedHistory {
 
   #connect(client: ScriptedSession, how: { readonly resumed: boolean; readonly withoutLeader?: true }): void {
     const { session, server, lastZxidSeen } = client;
-    client.identities = anonymous;
+    client.identities = this.#ofHandshake;
     this.ensemble.server.disconnect(client);
     this.#recordLife({ f: "connect", session, server, process: 0, timeoutMs: 4000, lastZxidSeen, ...how });
   }

@@ -55,6 +55,7 @@ function parseValue(name: string, text: string): unknown {
   if (name === "localSessions" || name === "checksAcls") return text === "true";
   if (/zxid$|^at$/i.test(name)) return parseScriptZxid(text);
   if (name === "without") return list.map(parseScriptZxid);
+  if (name === "identities") return list.map((scheme) => ({ scheme, id: "me" }));
   if (name.endsWith("acl")) return acls[text];
   if (/(children|paths|ephemerals|^no)$/.test(name)) return list;
   return /^-?\d+$/.test(text) ? Number(text) : text;
