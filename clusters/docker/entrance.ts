@@ -7,6 +7,7 @@ import { clientPort } from "./configuration.ts";
 import type { Credentials } from "./credentials.ts";
 import type { DockerServer } from "./docker-server.ts";
 import type { Engine } from "./engine.ts";
+import { HandshakeLimit } from "./handshake-limit.ts";
 import type { DockerClusterOptions } from "./options.ts";
 import { temporaryLabels } from "./owner.ts";
 import { statusOf } from "./quorum.ts";
@@ -38,6 +39,7 @@ export class Entrance {
   readonly #options: DockerClusterOptions;
   readonly #clients = new Set<ClusterClient>();
   readonly #forwardedPorts = new Map<ServerName, ForwardedPorts>();
+  readonly #limits = new Map<ServerName, HandshakeLimit>();
   #container: TunnelContainer | undefined;
 
   constructor(options: DockerClusterOptions) {
@@ -64,8 +66,10 @@ export class Entrance {
     };
     this.#container = await startTunnelContainer(engine, container, offeredPorts, address);
     const { tunnel } = this.#container;
-    for (const { name, plan } of members)
+    for (const { name, plan } of members) {
       this.#forwardedPorts.set(name, await this.#forwardPorts(tunnel, plan.address));
+      this.#limits.set(name, new HandshakeLimit());
+    }
   }
 
   async #forwardPorts(tunnel: Tunnel, host: string): Promise<ForwardedPorts> {
@@ -96,15 +100,21 @@ export class Entrance {
   /** Connects one of our clients to the server with this address. */
   async connect(host: string, release: string | undefined, options: ConnectOptions): Promise<ConnectResult> {
     const tunnel = this.requireTunnel();
-    const result = await connectToServer({
-      ...options,
-      host,
-      port: clientPort,
-      // A forwarded port would accept a connection to a dead server. Histories tell that from a refusal.
-      dial: (port) => tunnel.dial({ host, port }),
-      ...this.#clientSecurity,
-      dialect: dialectOf(release ?? ""),
-    });
+    const security = this.#clientSecurity;
+    const handshake = (): Promise<ConnectResult> =>
+      connectToServer({
+        ...options,
+        host,
+        port: clientPort,
+        // A forwarded port would accept a connection to a dead server. Histories tell that from a refusal.
+        dial: (port) => tunnel.dial({ host, port }),
+        ...security,
+        dialect: dialectOf(release ?? ""),
+      });
+    const waitMs = options.connectTimeoutMs ?? options.sessionTimeoutMs;
+    const result = await (security.tls
+      ? this.#limits.get(options.server)!.inTurn(waitMs, handshake)
+      : handshake());
     if (result.connected) {
       for (const client of this.#clients) if (!client.connected) this.#clients.delete(client);
       this.#clients.add(result.client);
