@@ -27,7 +27,8 @@ export const reconfig: FaultEntry = {
   },
   async refuse(fault, ensemble) {
     if (fault.kind !== "reconfig") return undefined;
-    const other = ensemble.inForce().some(({ kind }) => kind === "reconfig");
+    // One that is being undone counts too. It would kill its spare after the next change has added it again.
+    const other = ensemble.unfinished().some(({ kind }) => kind === "reconfig");
     if (other) return "another change of the membership is in force";
     const left = ensemble.voters.length - fault.leaving.length;
     return left < 2 ? "two voters must be left" : undefined;
