@@ -2,7 +2,9 @@ import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
+import { connectEngine, imageOfRelease, librariesMissingInBuild } from "../../clusters/index.ts";
 import { dockerForTests } from "../../clusters/testing/index.ts";
+import { defaultRelease } from "../../model/index.ts";
 import { type RunManifest, readRunManifest } from "../../results/index.ts";
 import { startProcess } from "../../results/testing/index.ts";
 import { installed } from "../testing/index.ts";
@@ -60,6 +62,13 @@ describe.skipIf(docker.reason !== undefined)(docker.title("secured servers"), { 
     expect(run.log).toContain("Using TLS encrypted quorum communication");
     expect(run.manifest).toMatchObject({ outcome: "holds", notChecked: [{ name: "follows-zab" }] });
     expect(verdictOf(run, "follows-zab")).toBeUndefined();
+  });
+
+  test("the jars of a user's image are found, and a missing one is named", async () => {
+    const engine = await connectEngine();
+    const image = await imageOfRelease(engine, defaultRelease, () => {});
+    const libraries = ["jetty-server", "tomcat", "jackson-databind"];
+    expect(await librariesMissingInBuild(engine, { image }, libraries, () => {})).toEqual(["tomcat"]);
   });
 
   test("commands of the admin server that throw are a violation", async () => {

@@ -122,6 +122,8 @@ const table: readonly Ordinary[] = [
     cause: "shutdown",
     pattern: /^java\.lang\.NullPointerException\b.* at Commands\$MonitorCommand\.run\w*,/,
   },
+  // A client of the admin server has hung up.
+  { cause: "connections", pattern: /^org\.eclipse\.jetty\.io\.EofException\b/ },
   { cause: "connections", pattern: /^java\.io\.(EOFException|InterruptedIOException)\b/ },
   {
     cause: "connections",

@@ -258,6 +258,7 @@ test.each<readonly [Cause, string, boolean]>([
   ["connections", `${npe}: "this.zkServer" is null at NettyServerCnxnFactory$CertificateVerifier.run`, true],
   ["shutdown", `${npe} at Commands$MonitorCommand.runGet, Commands.runCommand`, true],
   ["connections", "Unsuccessful handshake with session 0x0", true],
+  ["connections", "org.eclipse.jetty.io.EofException", true],
   ["connections", "io.netty.DecoderException", true],
   ["connections", "java.io.InterruptedIOException", true],
   ["connections", "java.io.IOException: Broken pipe", true],
