@@ -63,6 +63,9 @@ const announcement =
 const endOfProcess =
   /^# A fatal error has been detected by the Java Runtime Environment|^Terminating due to java\.lang\./;
 
+/** The audit log has the level ERROR for each refused write, such as one with a wrong version. */
+const auditRecord = /^session=0x\w+\s+user=.*\soperation=\w+\s.*\bresult=failure$/;
+
 /** A committed write failed on the server's own tree, so the response has no Stat to serialize. */
 export const responseWithoutStat: RegExp =
   /^java\.lang\.NullPointerException\b.* at (Create2|SetData|SetACL)Response\.serialize\b/;
@@ -158,6 +161,7 @@ export class Complaints {
 
   read(entry: LogEntry, isServing: boolean): void {
     const { message, text, exceptions } = entry;
+    if (auditRecord.test(message) && exceptions.length === 0) return;
     this.#trackService(entry, isServing);
     this.#recordAnnouncementsBefore((entry.timeMs ?? -Infinity) - exceptionDelayMsMax);
     if (message.startsWith("New election. ")) this.#elections++;

@@ -276,6 +276,13 @@ test.each<readonly [Cause, string, boolean]>([
   expect((await read([entry], { explains: () => false })).complaints).toHaveLength(needsFault ? 1 : 0);
 });
 
+test("a refused write in the audit log is no error, but a failure to log it is", async () => {
+  const refused = "!session=0x3a\tuser=client\tip=10.0.0.5\toperation=setData\tznode=/a\tresult=failure";
+  expect((await read([refused], { explains: () => false })).complaints).toEqual([]);
+  const failure = `!${thrown("lang.NullPointerException", "audit.AuditHelper.addAuditLog")}`;
+  expect((await read([refused, failure], { explains: () => false })).complaints).toHaveLength(1);
+});
+
 // The exceptions are those of 3.9.6 and 3.4.14 on a log whose record has a wrong length.
 describe("a start that fails on a record's length", () => {
   const badLength = "io.IOException: Unreasonable length = 1489899381";
