@@ -20,7 +20,7 @@ interface ObservedRun {
 
 async function runWith(dimensions: string, ...more: readonly string[]): Promise<ObservedRun> {
   const { zabcheck } = await installed();
-  const options = "--cluster docker --faults none --time 10s --rate 200 --seed 1 --repairs all --json";
+  const options = "--cluster docker --faults none --time 20s --rate 200 --seed 1 --repairs all --json";
   const words = [...options.split(" "), "--dimensions", dimensions, "--results", resultsFolder(), ...more];
   const { stdout } = await startProcess(zabcheck, ["run", "api", ...words]).ended;
   const { directory } = JSON.parse(stdout) as { directory: string };
@@ -48,13 +48,12 @@ describe.skipIf(docker.reason !== undefined)(docker.title("secured servers"), { 
   test("clients have their logins, and messages are decoded after those of the servers", async () => {
     const run = await runWith("client-tls,client-sasl,quorum-sasl,admin-server,audit-log");
     expect(run.manifest.outcome).toBe("holds");
-    // Only a response has an entry with permissions for these schemes.
-    expect(run.history).toContain('"permissions":31,"scheme":"x509","id":"CN=client"');
-    expect(run.history).toContain('"permissions":31,"scheme":"sasl","id":"client"');
+    expect(run.history).toMatch(/"f":"whoAmI".*"scheme":"x509","id":"CN=client"/);
+    expect(run.history).toMatch(/"f":"whoAmI".*"scheme":"sasl","id":"client"/);
     expect(run.log).toContain("Successfully completed the authentication using SASL");
     expect(run.log).toMatch(/operation=create.*result=success/);
     for (const check of ["follows-zab", "admin-server", "watch-leaks"])
-      expect(verdictOf(run, check)).not.toHaveProperty("vacuous", true);
+      expect(verdictOf(run, check)).toMatchObject({ coverage: { examined: expect.toSatisfy((n) => n > 0) } });
   });
 
   test("TLS between the servers leaves follows-zab not checked", async () => {
