@@ -13,7 +13,8 @@ function authentication(token: string): Buffer {
   return Buffer.concat([magicAndStatus, bytesOf((writer) => writer.string(token))]);
 }
 
-const ping = Buffer.from("00000005" + "0000000100000002" + "ffffffff" + "ffffffff", "hex");
+/** The type, the zxid, no data and no authinfo. */
+const ping = Buffer.from(["00000005", "0000000100000002", "ffffffff", "ffffffff"].join(""), "hex");
 const greeting = Buffer.from("0000000000000003", "hex");
 const vote = bytesOf((writer) => writer.string("\0".repeat(36)));
 

@@ -10,7 +10,7 @@ async function resultOf(
   timeoutMs: number = 20_000,
 ): Promise<AdminResult> {
   const server = createServer((_, response) => respond(response)).listen(0, "127.0.0.1");
-  onTestFinished(() => void server.close().closeAllConnections());
+  onTestFinished(() => server.close().closeAllConnections());
   await once(server, "listening");
   return callAdmin({ host: "127.0.0.1", port: (server.address() as AddressInfo).port }, call, timeoutMs);
 }
