@@ -1,5 +1,6 @@
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import type { Container } from "dockerode";
 import { OperationError } from "../../model/index.ts";
 import type { ServerName } from "../../model/server-names.ts";
@@ -38,7 +39,7 @@ export interface ContainerState {
   readonly isLimited: boolean;
 }
 
-const stopGraceSeconds = 5;
+const stopGraceMs = 5000;
 
 /** How much of a server's log is read for an error message, and how much of that is quoted. */
 const logTail = { linesRead: 20, linesQuoted: 5, charsMax: 1000 };
@@ -154,10 +155,13 @@ export class DockerServer {
 
   /** Also stops any tracers. A system call that a trace is delaying is never made. */
   async killServer(): Promise<void> {
-    // A thread whose system call is being delayed dies only when its trace ends, so the kill and the end of
-    // the traces run together. The server is frozen first, or the released thread could make its call before
-    // the signal arrives.
+    // The server is frozen first, or a released thread could make its call before the signal arrives.
     if (this.#tracers.size > 0) await this.pauseServer();
+    await this.#endProcess();
+  }
+
+  /** A thread whose system call is being delayed dies only when its trace ends, so both are done together. */
+  async #endProcess(): Promise<void> {
     await Promise.all([
       this.#changeState("kill", (server) => server.kill({ signal: "SIGKILL" }).then(() => server.wait())),
       this.#tracers.endAll(),
@@ -165,10 +169,19 @@ export class DockerServer {
     this.isKilled = true;
   }
 
-  /** Stops the server like an operator: with SIGTERM, and with SIGKILL if it does not react. */
+  /**
+   * Stops the server like an operator: with SIGTERM, and with SIGKILL if it does not end in time. The
+   * Engine's own `stop` would thaw a frozen server, and would not end the traces.
+   */
   async stopServer(): Promise<void> {
-    await this.#changeState("stop", (server) => server.stop({ t: stopGraceSeconds }));
-    this.isKilled = true;
+    const { running, paused } = await this.state();
+    if (running && !paused) {
+      await this.#changeState("stop", async (server) => {
+        await server.kill({ signal: "SIGTERM" });
+        await Promise.race([server.wait(), sleep(stopGraceMs, undefined, { ref: false })]);
+      });
+    }
+    await this.#endProcess();
   }
 
   async pauseServer(): Promise<void> {
