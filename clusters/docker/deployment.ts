@@ -8,6 +8,14 @@ export interface Deployment {
   readonly hasWildcard?: boolean;
   /** The voters have weights, and are in these groups. */
   readonly grouping?: Grouping;
+  /** The servers have `ownStores`, and our clients have certificates. */
+  readonly hasClientTls?: boolean;
+  /** The servers have `ownStores`. */
+  readonly hasQuorumTls?: boolean;
+  /** Our clients have a password, which the servers find through `jaasFlag`. */
+  readonly hasClientSasl?: boolean;
+  /** The servers have a password for each other, in the same file. */
+  readonly hasQuorumSasl?: boolean;
 }
 
 /** All voters are in one group, or each is alone in its own. */

@@ -3,6 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type Fault, type FaultKind, type Link, serversOf, silences, traitsOf } from "../../model/fault.ts";
 import type { ServerName } from "../../model/server-names.ts";
 import {
+  type AuthId,
   type Breakpoint,
   type CrashState,
   InputError,
@@ -38,6 +39,7 @@ import { askAnother } from "./administrator.ts";
 import { inParallel } from "./all.ts";
 import { buildOf, withAllSettings } from "./build.ts";
 import { type Settings, ensembleSettings, timingOf } from "./configuration.ts";
+import { makeCredentials } from "./credentials.ts";
 import type { Deployment } from "./deployment.ts";
 import { DiskWatch } from "./disk-watch.ts";
 import { Disks } from "./disks.ts";
@@ -234,6 +236,10 @@ export class DockerCluster implements Cluster {
     return this.#entrance.clocksAhead;
   }
 
+  get identities(): readonly AuthId[] {
+    return this.#entrance.credentials.identities;
+  }
+
   get failpoints(): Failpoints | undefined {
     return this.#failpoints;
   }
@@ -411,7 +417,10 @@ export class DockerCluster implements Cluster {
     const { entrance } = this.#addresses;
     const copyRules =
       this.#failpoints && this.#loadedRepairs?.survivesCrashes ? crashStateRules(this.#failpoints.sites) : "";
+    const credentials = await makeCredentials(this.#deployment, environment, network.subnet);
+    this.#entrance.credentials = credentials;
     const plannedMembers = await planMembers({
+      credentials,
       engine: this.#engine,
       options: this.#options,
       settings: this.#settings(),

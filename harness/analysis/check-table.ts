@@ -1,5 +1,6 @@
 import {
   type Verdict,
+  checkAdminCommands,
   checkAvailability,
   checkElection,
   checkLeases,
@@ -53,6 +54,7 @@ const table: readonly Row[] = [
   ),
   row("read-only-mode", ["allFaults"], checkReadOnlyMode),
   row("session-passwords", ["requests"], checkSessionPasswords),
+  row("admin-server", ["allFaults"], checkAdminCommands),
   row("wire-protocol", ["wire"], checkWireProtocol),
   row("availability", ["timeouts"], (events, { timeouts }) => checkAvailability(events, timeouts)),
   row("lone-client", ["timeouts"], (events, { timeouts }) => checkLoneClient(events, timeouts)),

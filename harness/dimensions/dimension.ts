@@ -16,6 +16,8 @@ export interface Dimension {
   readonly share: number;
   /** The first release that can run with it. A release ignores a setting that it does not know. */
   readonly since?: string;
+  /** The jars that a build needs for it, such as "jetty-server". */
+  readonly libraries?: readonly string[];
   /** The only workloads that it fits. */
   readonly workloads?: readonly string[];
   /** Earlier dimensions, without which it does nothing. */
@@ -43,6 +45,8 @@ export interface Effect {
   readonly jvmFlags?: readonly string[];
   readonly deployment?: Deployment;
   readonly loads?: readonly Load[];
+  /** By a check's name: why it says nothing about such a run. The verdict lists it as not checked. */
+  readonly prevents?: { readonly [check: string]: string };
 }
 
 /** The options of a run that a dimension may set. */

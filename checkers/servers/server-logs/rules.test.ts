@@ -256,7 +256,9 @@ test.each<readonly [Cause, string, boolean]>([
   ["shutdown", `${npe}: "LeaderZooKeeperServer.getLeader()" is null`, true],
   ["connections", `${npe} at ZooKeeperServer.removeCnxn, NIOServerCnxn.close, NIOServerCnxn.doIO`, true],
   ["connections", `${npe}: "this.zkServer" is null at NettyServerCnxnFactory$CertificateVerifier.run`, true],
+  ["shutdown", `${npe} at Commands$MonitorCommand.runGet, Commands.runCommand`, true],
   ["connections", "Unsuccessful handshake with session 0x0", true],
+  ["connections", "org.eclipse.jetty.io.EofException", true],
   ["connections", "io.netty.DecoderException", true],
   ["connections", "java.io.InterruptedIOException", true],
   ["connections", "java.io.IOException: Broken pipe", true],
@@ -272,6 +274,13 @@ test.each<readonly [Cause, string, boolean]>([
   const entry = text.startsWith("Unable") ? thrown(`io.IOException: ${text}`) : `!${text}`;
   const needsFault = ["disk", "damaged files", "corrupt files", "reconfiguration"].includes(cause);
   expect((await read([entry], { explains: () => false })).complaints).toHaveLength(needsFault ? 1 : 0);
+});
+
+test("a refused write in the audit log is no error, but a failure to log it is", async () => {
+  const refused = "!session=0x3a\tuser=client\tip=10.0.0.5\toperation=setData\tznode=/a\tresult=failure";
+  expect((await read([refused], { explains: () => false })).complaints).toEqual([]);
+  const failure = `!${thrown("lang.NullPointerException", "audit.AuditHelper.addAuditLog")}`;
+  expect((await read([refused, failure], { explains: () => false })).complaints).toHaveLength(1);
 });
 
 // The exceptions are those of 3.9.6 and 3.4.14 on a log whose record has a wrong length.
@@ -469,6 +478,9 @@ test.for<readonly [string, ...string[]]>([
     failedAppend,
     "Delete empty tail log file: log.1",
   ],
+  ["new-log-deleted", "Creating new log file: log.1", "Delete empty tail log file: log.1"],
+  ["", "Creating new log file: log.1", "Delete empty tail log file: log.2"],
+  ["", "Creating new log file: log.1", starts, "LOOKING", "Delete empty tail log file: log.1"],
   ["disk-error disk-error-in-new-log", "Creating new log file: log.1", failedAppend],
   ["", starts, "Have quorum of supporters, sids: []; starting up"],
   [

@@ -157,6 +157,7 @@ export const reportFields: ReadonlyMap<string, ReadonlyMap<string, readonly Fiel
           ["checksAcls", "true, false or null", "optional"],
           ["optimizedWatches", "true, false or null", "optional"],
           ["digestUser", "text", "optional"],
+          ["identities", "a list of entries {scheme, id}", "optional"],
         ],
       ],
       [
@@ -187,6 +188,7 @@ export const reportFields: ReadonlyMap<string, ReadonlyMap<string, readonly Fiel
         ],
       ],
       ["alone", []],
+      ["admin-command", [server, ["command", "text"], ["failure", "text", "optional"]]],
     ]),
   ],
 ]);
