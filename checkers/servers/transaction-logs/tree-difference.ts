@@ -1,4 +1,4 @@
-import { type Stat, type Znode, type ZnodeTree, statOf } from "../../../model/index.ts";
+import { type Stat, type Znode, type ZnodeTree, sameAcl, statOf } from "../../../model/index.ts";
 import type { TreeDifference } from "../../verdicts/sentences/index.ts";
 
 interface NamedTree {
@@ -36,6 +36,8 @@ function* aclDifferences(actual: NamedTree, expected: NamedTree): Generator<Tree
   for (const [path, node] of actual.tree.entries()) {
     const expectedNode = expected.tree.node(path);
     if (expectedNode === undefined || expectedNode.acl.length === 0 || isWrittenByServer(path)) continue;
+    // Most znodes of a large tree have the open ACL, whose text need not be made each time.
+    if (sameAcl(node.acl, expectedNode.acl)) continue;
     const values = [aclText(node), aclText(expectedNode)] as const;
     if (values[0] !== values[1]) yield { path, field: "ACL", on: [actual.name, expected.name], values };
   }
@@ -64,12 +66,15 @@ function aclText({ acl }: Pick<Znode, "acl">): string {
 
 /** Yields each znode that differs between two trees, ordered by path, except those that servers write. */
 export function* treeDifferences(one: NamedTree, other: NamedTree): Generator<TreeDifference> {
-  const paths = new Set([...one.tree.entries(), ...other.tree.entries()].map(([path]) => path));
-  for (const path of [...paths].sort()) {
-    if (isWrittenByServer(path)) continue;
-    const difference = znodeDifference(one, other, path);
-    if (difference !== undefined) yield difference;
-  }
+  const differences = new Map<string, TreeDifference>();
+  const compare = (path: string): void => {
+    const difference = isWrittenByServer(path) ? undefined : znodeDifference(one, other, path);
+    if (difference !== undefined) differences.set(path, difference);
+  };
+  for (const [path] of one.tree.entries()) compare(path);
+  for (const [path] of other.tree.entries()) if (one.tree.node(path) === undefined) compare(path);
+  // Only the few paths that differ are sorted, because a tree can be large.
+  for (const path of [...differences.keys()].sort()) yield differences.get(path)!;
 }
 
 function znodeDifference(one: NamedTree, other: NamedTree, path: string): TreeDifference | undefined {

@@ -97,7 +97,8 @@ export function withoutPasswords<Request extends ClientRequest | SubRequest>(req
   };
 }
 
-function sameAcl(a: readonly Acl[], b: readonly Acl[]): boolean {
+/** True if the lists have the same entries in the same order. */
+export function sameAcl(a: readonly Acl[], b: readonly Acl[]): boolean {
   return a.length === b.length && a.every((entry, i) => sameEntry(entry, b[i]!));
 }
 

@@ -2,7 +2,7 @@ import type { Zxid } from "../../zxid.ts";
 import { openAcl } from "./acl.ts";
 import { byteLength } from "./digest.ts";
 import type { CreateBody } from "./transactions.ts";
-import { containerOwner, noOwner, ttlOwner, type Znode } from "./znode.ts";
+import { containerOwner, noOwner, ttlOwner, type PersistedZnode, type Znode } from "./znode.ts";
 
 /** A node that nobody created: the root, and those that a server starts with. */
 export function bareNode(data: string): Znode {
@@ -39,6 +39,26 @@ export function newNode(body: CreateBody, ephemeralOwner: string, zxid: Zxid, ti
     creates: 0,
     aversion: 0,
     ephemeralOwner,
+    children: undefined,
+    digest: 0,
+  };
+}
+
+/** The node that a snapshot holds. A spread would take much longer, which counts in a large tree. */
+export function restoredNode(node: PersistedZnode): Znode {
+  return {
+    data: node.data,
+    dataLength: byteLength(node.data),
+    acl: node.acl,
+    czxid: node.czxid,
+    mzxid: node.mzxid,
+    pzxid: node.pzxid,
+    ctime: node.ctime,
+    mtime: node.mtime,
+    version: node.version,
+    creates: node.creates,
+    aversion: node.aversion,
+    ephemeralOwner: node.ephemeralOwner,
     children: undefined,
     digest: 0,
   };

@@ -1,7 +1,7 @@
 import type { Zxid } from "../../zxid.ts";
 import { readAcl } from "./acl.ts";
 import { byteLength, nodeDigest } from "./digest.ts";
-import { bareNode, newNode, ownerOf } from "./new-node.ts";
+import { bareNode, newNode, ownerOf, restoredNode } from "./new-node.ts";
 import type { Acl, ErrorCode, SubResult, ZnodeResult } from "./operations.ts";
 import { OwnerIndex } from "./owner-index.ts";
 import { nodeName, parentPath } from "./paths.ts";
@@ -162,8 +162,7 @@ export class ZnodeTree {
     tree.#nodes.clear();
     tree.#digest = 0;
     for (const [path, persisted] of nodes) {
-      const dataLength = byteLength(persisted.data);
-      const node = tree.#addNode(path, { ...persisted, dataLength, children: undefined, digest: 0 });
+      const node = tree.#addNode(path, restoredNode(persisted));
       tree.#owners.add(path, node.ephemeralOwner);
       if (path === "/") tree.#nodes.set(rootAlias, node);
       else addChild(tree.#nodes.get(parentPath(path))!, path);
