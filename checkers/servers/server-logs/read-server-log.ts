@@ -62,7 +62,10 @@ export async function readServerLog(
   options: ServerLogOptions,
 ): Promise<ReadServerLog | undefined> {
   if (!existsSync(path)) return undefined;
-  const input = createReadStream(path, "utf8");
+  // A znode's path may have these separators. Only JavaScript would end a line at them.
+  const input = createReadStream(path, "utf8").map((text: string) =>
+    text.replaceAll("\u2028", "\\u2028").replaceAll("\u2029", "\\u2029"),
+  );
   const lines = createInterface({ input, crlfDelay: Number.POSITIVE_INFINITY });
   return readServerLines(lines, options);
 }
