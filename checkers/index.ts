@@ -15,6 +15,7 @@ export * from "./histories/recipes/index.ts";
 
 export { checkLeases } from "./histories/zookeeper/lease/lease.ts";
 
+export { checkBackPressure } from "./histories/zookeeper/back-pressure.ts";
 export { checkWatchLeaks, leakedSessions } from "./histories/zookeeper/watch-leaks.ts";
 export {
   checkReadOnlyMode,

@@ -4,13 +4,15 @@ import { guaranteeKinds } from "../../model/index.ts";
 import { readRules } from "../histories/zookeeper/testing/scripts/rule-tables.ts";
 
 /**
- * The input of the first two is not a history of znodes: see linearizability/verdicts.slow.test.ts and
- * zookeeper/watch-leaks.test.ts. The others have their rows in applications/election.slow.test.ts.
+ * The input of the first four is not a history of znodes: see linearizability/verdicts.slow.test.ts, and
+ * watch-leaks.test.ts and back-pressure.test.ts in zookeeper. The others have their rows in
+ * applications/election.slow.test.ts.
  */
 const testedElsewhere = [
   "not-linearizable",
   "leaked-watches",
   "watch-after-close",
+  "no-back-pressure",
   "two-epochs",
   "unguarded-write",
 ];

@@ -1,6 +1,7 @@
 import {
   type Verdict,
   checkAvailability,
+  checkBackPressure,
   checkElection,
   checkLeases,
   checkReadOnlyMode,
@@ -57,6 +58,7 @@ const table: readonly Row[] = [
   ),
   row("read-only-mode", ["allFaults"], checkReadOnlyMode),
   row("session-passwords", ["requests"], checkSessionPasswords),
+  row("back-pressure", ["requests"], checkBackPressure),
   row("wire-protocol", ["wire"], checkWireProtocol),
   row("availability", ["steadyWrites"], (events, { steadyWrites }) =>
     checkAvailability(events, {

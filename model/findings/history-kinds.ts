@@ -98,6 +98,8 @@ export const guaranteeKinds = {
   "missing-ephemeral": "data",
   /** A server resumed a session with a wrong password. */
   "wrong-password-accepted": "conduct",
+  /** A server has read more requests of one connection than globalOutstandingLimit allows. */
+  "no-back-pressure": "conduct",
   /** A server without a leader accepted a global session. */
   "leaderless-session": "conduct",
   /** An ephemeral znode was refused because its local session was not made global. */

@@ -33,6 +33,7 @@ export interface SessionDetails {
   "mostly-refused": { refused: number; responses: number };
   unavailable: { server: string; waitedMs: number; boundMs: number };
   "leaderless-session": { server: string; session: string };
+  "no-back-pressure": { server: string; held: number; limit: number; bound: number };
   "wrong-password-accepted": { server: string; session: string };
   "live-session-expired": { session: string; timeoutNs: number; afterNs: number; server: string };
   "busy-session-expired": { session: string; afterMs: number; server: string };
@@ -79,6 +80,8 @@ export const sessionSentences: Sentences<SessionDetails> = {
     `elections take at most ${boundMs} ms`,
   "leaderless-session": ({ server, session }) =>
     `${server} had no leader, and accepted the global session ${session}`,
+  "no-back-pressure": ({ server, held, limit, bound }) =>
+    `${server} held ${held} unanswered requests of one connection, although globalOutstandingLimit=${limit} allows at most ${bound}`,
   "wrong-password-accepted": ({ server, session }) =>
     `${server} let a client with a wrong password resume session ${session}`,
   "live-session-expired": ({ session, timeoutNs, afterNs, server }) =>

@@ -34,6 +34,7 @@ export const checkList: Record<string, readonly Row[]> = {
     ["one-epoch", "zab", "a history with zxids of several epochs"],
     ["wire-protocol", "servers", "zabcheck's clients on real connections"],
     ["transactions", "servers", "a history, and an unbroken transaction log"],
+    ["back-pressure", "servers", "a run with the dimension `floods`"],
     ["watch-leaks", "servers", "the servers' lists of watches at the end"],
     ["availability", "paper", "a run in Docker, with steady writes through every server"],
     ["recovery", "paper", "a run that reached its end"],

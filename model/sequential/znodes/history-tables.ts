@@ -148,6 +148,10 @@ export const reportFields: ReadonlyMap<string, ReadonlyMap<string, readonly Fiel
   [
     "servers",
     new Map<string, readonly Field[]>([
+      [
+        "backlog",
+        [server, session, ["sent", "integer"], ["limit", "integer"], ["held", "integer", "optional"]],
+      ],
       ["role", [server, ["role", "leader, follower, observer or standalone"], ["lastZxid", "integer"]]],
       [
         "settings",
