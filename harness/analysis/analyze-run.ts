@@ -40,7 +40,7 @@ import {
 import { present } from "./missing.ts";
 import { runEvidence } from "./run-evidence.ts";
 import { checkRunCoverage } from "./run-coverage.ts";
-import { totalOutageMs } from "../clients/outages.ts";
+import { totalIdleMs, totalOutageMs } from "../clients/outages.ts";
 
 /** The result of checking a run. */
 export interface RunAnalysis {
@@ -260,6 +260,7 @@ function coverageVerdict(run: StoredRun, evidence: AvailableEvidence, byCheck: V
     // Only a run that has reached its end has a verdict on recovery.
     interrupted: manifest.status === "interrupted" || manifest.recovery === undefined,
     outageMs: isSteady ? totalOutageMs(events, stoppedNs) : undefined,
+    idleMs: totalIdleMs(events, stoppedNs),
     workloadVerdicts: primaryVerdicts(evidence, byCheck),
   });
 }

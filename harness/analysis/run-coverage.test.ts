@@ -181,6 +181,12 @@ test.for<readonly [Tolerance, count: number, inside: Change, outside: Change]>([
   ["kinds of operation without a response", 1, unansweredWrites(10), unansweredWrites(11)],
   ["outages of more than half the run", 1, outageOf(16_000, 20_000), outageOf(16_001, 20_000)],
   ["outages of more than half the run", 1, outageOf(19_999, 19_999), outageOf(19_999, 20_000)],
+  [
+    "outages of more than half the run",
+    1,
+    { ...outageOf(16_000, 30_000), idleMs: 10_000 },
+    { ...outageOf(16_001, 30_000), idleMs: 10_000 },
+  ],
   ["faults without effect", 1, twoKills("applied"), twoKills("skipped")],
   ["trials that missed their packet", 10, missing(10, 0), missing(11, 0)],
   ["trials that missed their packet", 25, missing(0, 25), missing(0, 26)],

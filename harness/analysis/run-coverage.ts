@@ -32,6 +32,8 @@ export interface RunCoverageInput extends FaultRequest {
   readonly workedMs?: number;
   /** The sum of its outages, if the run has tried to write all the time. */
   readonly outageMs?: number | undefined;
+  /** The length of its idle phases, in which it has not tried. */
+  readonly idleMs?: number;
   /** The verdicts of the workload's own check. */
   readonly workloadVerdicts: readonly Verdict[];
 }
@@ -165,12 +167,12 @@ export const outage: { readonly shareMax: number; readonly fromRunMs: number } =
 };
 
 function missingWork(
-  { outageMs, durationMs, workedMs = 0 }: RunCoverageInput,
+  { outageMs, durationMs, workedMs = 0, idleMs = 0 }: RunCoverageInput,
   tolerated: ToleranceTally,
 ): readonly string[] {
   if (outageMs === undefined) return [];
   // A run can last longer than planned, so the outage is compared with the latest end that we know of.
-  const ranMs = Math.max(durationMs, workedMs, outageMs);
+  const ranMs = Math.max(Math.max(durationMs, workedMs) - idleMs, outageMs);
   if (outageMs > ranMs / 2) tolerated.add("outages of more than half the run");
   if (durationMs < outage.fromRunMs || outageMs <= outage.shareMax * ranMs) return [];
   const share = `${duration(outageMs)} of ${duration(ranMs)}`;

@@ -1,14 +1,21 @@
-import { OperationError } from "../../model/index.ts";
+import { type ClientRequest, OperationError } from "../../model/index.ts";
 import type { Session, Performed } from "./session.ts";
 
 const attemptsMax = 20;
 
 /** Creates a znode, and tries again until the response is known. Throws OperationError if it never is. */
-export async function createIfAbsent(session: Session, path: string, data: string): Promise<void> {
+export function createIfAbsent(session: Session, path: string, data: string): Promise<void> {
+  return performUntilExists(session, path, { op: "create", path, data, mode: "persistent" });
+}
+
+/** The same for any request that creates this path, such as a multi. */
+export async function performUntilExists(
+  session: Session,
+  path: string,
+  request: ClientRequest,
+): Promise<void> {
   for (let attempt = 0; attempt < attemptsMax; attempt++) {
-    const performed = await session.perform({ op: "create", path, data, mode: "persistent" });
-    if (performed.type === "ok") return;
-    if (performed.type === "fail" && performed.error === "NodeExists") return;
+    if (existsAfter(await session.perform(request))) return;
   }
   throw new OperationError(
     "workload",

@@ -38,7 +38,8 @@ export async function monitor(context: RunContext): Promise<void> {
   const random = context.random("monitor");
   const endpoints = [...(context.cluster.endpoints?.().values() ?? [])];
   while (!context.stopping) {
-    await askServer(random.pick(fourLetterWords), { ...random.pick(endpoints), timeoutMs: 500 });
+    if (!context.isIdle)
+      await askServer(random.pick(fourLetterWords), { ...random.pick(endpoints), timeoutMs: 500 });
     await context.sleep(restMs);
   }
 }

@@ -1,7 +1,8 @@
 import { expect, test } from "vitest";
 import { type Event, faultEventDraft, sessionEventDraft } from "../../model/index.ts";
+import { idleDraft } from "../../model/recipes/index.ts";
 import { departures } from "./departures.ts";
-import { OutageMeter, longestOutage, totalOutageMs } from "./outages.ts";
+import { OutageMeter, longestOutage, totalIdleMs, totalOutageMs } from "./outages.ts";
 
 const write = { process: 0, f: "setData", value: { path: "/a" } };
 const client = { session: "0x1", process: 0, server: "s1" };
@@ -14,6 +15,8 @@ const drafts: Record<string, Omit<Event, "index" | "time">> = {
   lost: sessionEventDraft({ ...client, f: "disconnect", reason: "reset" }),
   leaves: sessionEventDraft({ ...client, f: "disconnect", reason: departures.crash }),
   connects: sessionEventDraft({ ...client, f: "connect", resumed: true, timeoutMs: 1, lastZxidSeen: 0 }),
+  idle: idleDraft(true),
+  active: idleDraft(false),
   fault: faultEventDraft({ family: "kill", id: 0, action: "apply" }),
   healed: faultEventDraft({ family: "kill", id: 0, action: "undone" }),
   second: faultEventDraft({ family: "pause", id: 1, action: "applied" }),
@@ -38,10 +41,17 @@ test.each([
   ["a reconnection that does not help", "lost 10, connects 30, write 31, info 40, write 41, ok 50", 10, 40],
   ["a slow write after a reconnection", "lost 10, connects 11, write 20, ok 50", 20, 30],
   ["idle time between two reconnections", "lost 1, connects 4, lost 50, connects 52, write 90, ok 91", 1, 3],
+  ["an idle phase", "write 1, info 3, idle 8, lost 20, connects 50, active 80, write 81, ok 82", 1, 7],
+  ["a write that stays open in an idle phase", "write 1, idle 8, info 30, active 80, write 81, ok 82", 1, 29],
+  ["no connection after an idle phase", "write 1, ok 2, idle 8, lost 20, active 70, connects 90", 70, 20],
   ["a client that leaves", "write 1, ok 3, leaves 4", 1, 2],
   ["an outage that outlasts the workload", "write 60, ok 300", 60, 40],
 ])("the longest outage with %s", (_, script, fromMs, ms) => {
   expect(longestOutage(history(script), stoppedNs)).toEqual({ fromMs, ms });
+});
+
+test("idle phases count up to the end of the workload", () => {
+  expect(totalIdleMs(history("idle 10, active 30, idle 90, active 120"), stoppedNs)).toBe(30);
 });
 
 test("there is no outage without writes", () => {

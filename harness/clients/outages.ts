@@ -1,9 +1,11 @@
 /*
  * An outage is a period in which some client waits, and no write completes. A client waits while its write is
- * open, and after it has lost its connection. Time in which no client wants anything is not an outage.
+ * open, and after it has lost its connection. Time in which no client wants anything is not an outage,
+ * and neither is an idle phase of the run.
  */
 import { nsPerMs } from "../../checkers/support/time-units.ts";
 import { type Event, isResponse, parseFaultEvent, parseSessionEvent } from "../../model/index.ts";
+import { beginsIdle } from "../../model/recipes/index.ts";
 import type { WriteOutage } from "../../results/index.ts";
 import { isOwnDeparture } from "./departures.ts";
 
@@ -20,6 +22,11 @@ export function longestOutage(events: readonly Event[], untilNs: number): WriteO
 /** The sum of the outages up to `untilNs`, in ms. */
 export function totalOutageMs(events: readonly Event[], untilNs: number): number {
   return meterOf(events, untilNs).totalMs(untilNs);
+}
+
+/** The length of the idle phases up to `untilNs`, in ms. */
+export function totalIdleMs(events: readonly Event[], untilNs: number): number {
+  return meterOf(events, untilNs).idleMs(untilNs);
 }
 
 function meterOf(events: readonly Event[], untilNs: number): OutageMeter {
@@ -63,6 +70,11 @@ type OutageState =
 export class OutageMeter {
   readonly #writingProcesses = new Set<number>();
   #hasWrites = false;
+  /** The beginning of the current idle phase, and the length of the earlier ones. */
+  #idleSinceNs: number | undefined;
+  #idleNs = 0;
+  /** True if a client has lost its connection, and none has connected since. */
+  #isCutOff = false;
   #stoppedNs = Infinity;
   #state: OutageState = { kind: "none" };
   #longest: Period = { fromNs: 0, untilNs: 0 };
@@ -91,6 +103,7 @@ export class OutageMeter {
     if (!isWriteRequest) this.#addSessionEvent(event);
     else if (type === "invoke") this.#beginWrite(process, time);
     else this.#endWrite(process, event);
+    this.#followIdlePhase(event);
   }
 
   /** Undefined if no client tried to write. */
@@ -114,6 +127,11 @@ export class OutageMeter {
     return Math.round(totalNs / nsPerMs);
   }
 
+  /** The sum of the idle phases. */
+  idleMs(nowNs: number): number {
+    return Math.round((this.#idleNs + nowNs - (this.#idleSinceNs ?? nowNs)) / nsPerMs);
+  }
+
   /**
    * The longest outage after the end of the last fault, in ms. Undefined unless all faults ended before
    * `nowNs`.
@@ -123,6 +141,22 @@ export class OutageMeter {
     if (this.#recovery === undefined || this.#recovery.healedNs >= nowNs) return undefined;
     this.#measureUntil(nowNs);
     return Math.round(this.#recovery.longestNs / nsPerMs);
+  }
+
+  /** In an idle phase, only a write that is still open waits. */
+  #followIdlePhase(event: Event): void {
+    const begins = beginsIdle(event);
+    if (begins !== undefined) {
+      this.#idleNs += event.time - (this.#idleSinceNs ?? event.time);
+      this.#idleSinceNs = begins ? event.time : undefined;
+    }
+    if (this.#idleSinceNs !== undefined && this.#writingProcesses.size === 0) {
+      this.#measureUntil(event.time);
+      this.#state = { kind: "none" };
+    }
+    // Clients that have no connection by now begin to wait.
+    if (begins === false && this.#state.kind === "none" && this.#isCutOff)
+      this.#state = { kind: "waiting", sinceNs: event.time };
   }
 
   #addFaultEvent(event: Event): void {
@@ -162,12 +196,14 @@ export class OutageMeter {
   }
 
   #connect(timeNs: number): void {
+    this.#isCutOff = false;
     // While a write is open, its client still waits, so a reconnection ends nothing.
     if (this.#state.kind !== "waiting" || this.#writingProcesses.size > 0) return;
     this.#state = { ...this.#state, kind: "reconnected", reconnectedNs: timeNs };
   }
 
   #loseConnection(timeNs: number): void {
+    this.#isCutOff = true;
     if (this.#state.kind === "waiting" || this.#state.kind === "retrying") {
       this.#continueOutage();
       return;

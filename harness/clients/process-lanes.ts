@@ -11,10 +11,12 @@ export class ProcessLanes {
   readonly #context: RunContext;
   /** The current process of each lane. */
   readonly #processes: number[];
+  #newest: number;
 
   constructor(context: RunContext, firstProcess: number) {
     this.#context = context;
     this.#processes = [firstProcess];
+    this.#newest = firstProcess;
   }
 
   get count(): number {
@@ -34,6 +36,7 @@ export class ProcessLanes {
 
   /** Gives a lane a process that the history has not had, as after an operation with an unknown outcome. */
   renew(lane: number): void {
-    this.#processes[lane] = this.#context.successor(Math.max(...this.#processes));
+    this.#newest = this.#context.successor(this.#newest);
+    this.#processes[lane] = this.#newest;
   }
 }

@@ -9,7 +9,7 @@ import {
   serverFactDraft,
 } from "../../model/index.ts";
 import { Random } from "../../model/random.ts";
-import { settlingDraft } from "../../model/recipes/index.ts";
+import { idleDraft, settlingDraft } from "../../model/recipes/index.ts";
 import type { HistoryRecorder, Recorded } from "../../results/index.ts";
 import { RoleRecorder } from "./role-recorder.ts";
 import type { ScriptedOperations } from "./scripted-operations.ts";
@@ -65,6 +65,7 @@ export class RunContext {
   #phase: Phase = { kind: "working" };
   /** Independent of the phase: the final reads are still recorded after the clients have stopped. */
   #isHistoryClosed = false;
+  #isIdle = false;
   #operations = 0;
   /** For each open connection of our clients: the function that ends it. */
   readonly connections: Set<() => void> = new Set();
@@ -106,6 +107,17 @@ export class RunContext {
     const phase = this.#phase;
     if (phase.kind === "settling") return this.now() >= phase.deadlineNs;
     return phase.kind === "stopped";
+  }
+
+  /** True while our clients send no request. Their operations wait, and their sessions only ping. */
+  get isIdle(): boolean {
+    return this.#isIdle && this.#phase.kind === "working";
+  }
+
+  /** Begins or ends an idle phase. The end of the workload ends it, too. */
+  setIdle(isIdle: boolean): void {
+    this.#isIdle = isIdle;
+    this.record(idleDraft(isIdle));
   }
 
   /** Ends the workload. Only the first call counts, so a later one does not cut the settling short. */

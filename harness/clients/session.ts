@@ -49,6 +49,8 @@ export interface SessionOptions {
   readonly pausesAtExpiry?: boolean;
   /** Keep trying to connect until this time, in ns of the cluster's clock, even if the run is ending. */
   readonly untilNs?: number;
+  /** The session timeout to ask for, instead of the run's. The time for a response grows with it. */
+  readonly timeoutMs?: number;
   /** "user:password". Each connection begins with an addAuth of the scheme digest. */
   readonly digest?: string | undefined;
   /** Also accept a server without a leader, which only answers reads. That needs local sessions. */
@@ -61,6 +63,7 @@ export interface SessionOptions {
 }
 
 const handshakeMs = 1000;
+const idlePollMs = 50;
 
 /** Far longer than the end of any run takes. A user's workload that never stops would fill the disk. */
 const overtimeNs = 900e9;
@@ -308,6 +311,7 @@ export class Session {
       );
 
     for (let attempt = 0; attempt < attemptsMax; attempt++) {
+      while (this.#isResting) await this.#context.sleep(idlePollMs);
       if (this.#connection?.client.connected === true) return this.#connection;
       this.#disconnect("the connection was lost");
       if (this.#givesUp()) return undefined;
@@ -321,7 +325,8 @@ export class Session {
       if (result === "connected") {
         // The new connection may have ended again while we awaited the handshake. Then the loop retries.
         const connection = this.#connection;
-        if (connection !== undefined && (await this.#restore(connection, resume))) return connection;
+        const isRestored = connection !== undefined && (await this.#restore(connection, resume));
+        if (isRestored && !this.#context.isIdle) return connection;
       } else if (result === "expired") {
         this.#onExpired();
         if (this.#options.pausesAtExpiry === true) return undefined;
@@ -330,6 +335,12 @@ export class Session {
       }
     }
     return undefined;
+  }
+
+  /** In an idle phase, a session only stays alive: it reconnects if it must, but no new one is opened. */
+  get #isResting(): boolean {
+    if (!this.#context.isIdle) return false;
+    return this.#credentials === undefined || this.#connection?.client.connected === true;
   }
 
   #drawRetryMs(attempt: number): number {
@@ -343,7 +354,9 @@ export class Session {
     resume: SessionCredentials | undefined,
     connectTimeoutMs: number = handshakeMs,
   ): Promise<"connected" | HandshakeFailure> {
-    const { sessionTimeoutMs, requestTimeoutMs } = this.#context.options;
+    const { options } = this.#context;
+    const sessionTimeoutMs = this.#options.timeoutMs ?? options.sessionTimeoutMs;
+    const requestTimeoutMs = options.requestTimeoutMs * (sessionTimeoutMs / options.sessionTimeoutMs);
     let connection: Connection | undefined;
     // Events can arrive before `connect` resolves. They wait, so that the history has the connect first.
     const earlyEvents: WatchEvent[] = [];

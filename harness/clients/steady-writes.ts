@@ -23,6 +23,8 @@ async function writeAt(context: RunContext, server: ServerName): Promise<void> {
   const path = `/zabcheck-steady-${server}`;
   let isCreated = false;
   for (let writes = 0; !context.stopping; writes++) {
+    // This session would expire whenever its server is down, and that is a transaction.
+    if (context.isIdle) await session.close();
     const data = String(writes);
     const performed = await session.perform(
       isCreated

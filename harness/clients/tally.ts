@@ -1,5 +1,12 @@
 import { faultsProcess, workerOf } from "../../model/history/index.ts";
-import { type Event, isResponse, parseFaultEvent, traitsOf, watchesProcess } from "../../model/index.ts";
+import {
+  type Event,
+  type Fault,
+  isResponse,
+  parseFaultEvent,
+  traitsOf,
+  watchesProcess,
+} from "../../model/index.ts";
 import { clientProcess } from "../../model/recipes/index.ts";
 import { OutageMeter } from "./outages.ts";
 
@@ -17,6 +24,8 @@ export class HistoryTally {
   /** By operation, for workers only. The setup and the final reads test nothing. */
   readonly operations: Map<string, Responses> = new Map();
   readonly outages: OutageMeter = new OutageMeter();
+  /** By id: the faults that have begun, and were not undone yet. */
+  readonly activeFaults: Map<number, Fault> = new Map();
   /** The responses to all processes. */
   responses = 0;
   hasWatchEvents = false;
@@ -37,8 +46,7 @@ export class HistoryTally {
     this.outages.add(event);
     if (isResponse(event)) this.responses++;
     this.hasWatchEvents ||= process === watchesProcess;
-    const fault = process === faultsProcess ? parseFaultEvent(event)?.fault : undefined;
-    this.hasClockFaults ||= fault !== undefined && traitsOf(fault.kind).setsWallClock === true;
+    if (process === faultsProcess) this.#addFaultEvent(event);
     if (!this.#isWorker(process)) return;
 
     const count = this.operations.get(f);
@@ -46,6 +54,14 @@ export class HistoryTally {
       if (count === undefined) this.operations.set(f, { invoked: 1, answered: 0 });
       else count.invoked++;
     } else if (count !== undefined && isResponse(event)) count.answered++;
+  }
+
+  #addFaultEvent(event: Event): void {
+    const change = parseFaultEvent(event);
+    if (change === undefined) return;
+    this.hasClockFaults ||= change.fault !== undefined && traitsOf(change.fault.kind).setsWallClock === true;
+    if (change.action === "undone" || change.action === "skipped") this.activeFaults.delete(change.id);
+    else if (change.fault !== undefined) this.activeFaults.set(change.id, change.fault);
   }
 
   /** For programs, the operations that they were asked for count. For our own clients, their requests do. */

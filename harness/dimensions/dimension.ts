@@ -58,6 +58,11 @@ export interface DrawnOptions {
 export interface Load {
   /** Runs after the workload's setup, before the first fault. */
   setup?(session: Session): Promise<void>;
-  /** Runs until `context.stopping`. It does not run if steps direct the clients. */
-  work?(context: RunContext): Promise<void>;
+  /**
+   * Runs until `context.stopping` at the latest. `timeMs` is the planned length of the run. It does not run
+   * if steps direct the clients.
+   */
+  work?(context: RunContext, timeMs: number): Promise<void>;
+  /** The most memory that it adds to a run, as a number of ordinary operations. */
+  readonly weight?: number;
 }

@@ -38,6 +38,11 @@ export function watchTrigger(
   return undefined;
 }
 
+/** True if a fault may never fire unless clients write. */
+export function awaitsWrites({ kind }: Fault): boolean {
+  return kind === "hold" || traitsOf(kind).awaitsLogWrite === true;
+}
+
 function watchLogs(fault: Fault, cluster: Cluster): Trigger {
   const hits = async (server: ServerName): Promise<number> => (await cluster.diskFaultHits?.(server)) ?? 0;
   // Without the first count, no later one proves anything.

@@ -99,7 +99,7 @@ export async function runWorkload(
 
 /** The clients that work beside those of the workload. */
 function startBackground({ spec }: PreparedRun, context: RunContext): readonly Promise<void>[] {
-  const loads = effectOfRun(spec).loads.flatMap((load) => load.work?.(context) ?? []);
+  const loads = effectOfRun(spec).loads.flatMap((load) => load.work?.(context, spec.time) ?? []);
   return [writeSteadily(context), ...(spec.vary ? [monitor(context)] : []), ...loads];
 }
 
@@ -136,7 +136,8 @@ const slowStartMs = 30_000;
 async function workOvertime(context: RunContext, durationMs: number): Promise<void> {
   const { cluster, tally } = context;
   const gapMs = tally.outages.totalMs(context.now());
-  if (durationMs >= outage.fromRunMs && gapMs > longOutageShare * durationMs)
+  const activeMs = durationMs - tally.outages.idleMs(context.now());
+  if (durationMs >= outage.fromRunMs && gapMs > longOutageShare * activeMs)
     await sleepUntil(context, cluster.clock.now() + overtimeShare * gapMs * 1e6);
   const untilNs = cluster.clock.now() + 1e6 * slowStartMs;
   while (!context.stopping && cluster.clock.now() < untilNs && lacksResponses(tally))

@@ -42,6 +42,16 @@ export function isSettling({ process, f }: Event, name: "settling" | "settled"):
   return process === runProcess && f === name;
 }
 
+/** The event `idle` begins a phase in which no client sends a request, and the event `active` ends it. */
+export function idleDraft(isIdle: boolean): Omit<Event, "index" | "time"> {
+  return { process: runProcess, type: "info", f: isIdle ? "idle" : "active", value: null };
+}
+
+/** True if this event begins an idle phase, and false if it ends one; undefined for other events. */
+export function beginsIdle({ process, f }: Event): boolean | undefined {
+  return process === runProcess && (f === "idle" || f === "active") ? f === "idle" : undefined;
+}
+
 /**
  * What hindered the servers while clients settled, according to the event `settled`; undefined if nothing
  * did.
