@@ -1,6 +1,8 @@
 import { statSync } from "node:fs";
+import { sumBy } from "../../checkers/support/collections.ts";
 import { InputError, formatCount } from "../../model/index.ts";
 import type { RunDirectory } from "../../results/index.ts";
+import { effectOfRun } from "../dimensions/choose.ts";
 import type { Schedule } from "../faults/schedule.ts";
 import { formatDuration } from "../terminal/command-line.ts";
 import { chosenHeapBytes, largestHeapBytes, usableHeapBytes } from "../terminal/larger-heap.ts";
@@ -47,8 +49,13 @@ export function heapBytesMax(spec: RunSpec): number {
   const { workload, rate, time, app, servers = 0, observers = 0 } = spec;
   const hasOwnRate = hasPrograms(spec) || app !== undefined || rate === 0;
   const requestsPerSecond = hasOwnRate ? ownRateMax : rate * factorOf(workload);
-  const fileBytes = ((requestsPerSecond * time) / 1000) * fileBytesPerOperation;
+  const fileBytes = ((requestsPerSecond * time) / 1000 + weightOfLoads(spec)) * fileBytesPerOperation;
   return baseBytes + fileBytes * heapPerByte(servers + observers);
+}
+
+/** The memory that the loads of a run's dimensions add, as a number of ordinary operations. */
+export function weightOfLoads(spec: RunSpec): number {
+  return sumBy(effectOfRun(spec).loads, ({ weight = 0 }) => weight);
 }
 
 function factorOf(workload: string): number {

@@ -13,6 +13,7 @@ import {
   openAcl,
   permission,
 } from "../../model/index.ts";
+import { type Alphabet, ascii } from "./api-texts.ts";
 import { padToBytes, root, anyVersion } from "./workload.ts";
 
 /*
@@ -54,47 +55,53 @@ const ephemeralItem = {
 } as const;
 
 /** By path, in the format of StatsTrack. Releases before 3.7 read no hard limits from it. */
-export const quotas: { readonly [path: string]: string } = {
-  [rootPaths.counted]: "count=3,bytes=100",
-  [rootPaths.full]: "count=-1,bytes=-1=;byteHardLimit=-1;countHardLimit=1",
-};
+export function quotasIn({ ending }: Alphabet): { readonly [path: string]: string } {
+  return {
+    [rootPaths.counted + ending]: "count=3,bytes=100",
+    [rootPaths.full + ending]: "count=-1,bytes=-1=;byteHardLimit=-1;countHardLimit=1",
+  };
+}
 
-const alice = digestIdentity("alice:a");
-const bob = digestIdentity("bob:b");
 const anyone = { scheme: "world", id: "anyone" };
 const { read, write, create, delete: remove, admin } = permission;
 const allPermissions = read | write | create | remove | admin;
 
 /** Restrictive ACLs. Whichever of them a znode gets, some client can still delete that znode's children. */
-const acls: readonly (readonly Acl[])[] = [
-  [{ permissions: allPermissions, ...alice }],
-  [
-    { permissions: allPermissions, ...bob },
-    { permissions: read, ...anyone },
-  ],
-  [
-    { permissions: allPermissions, ...alice },
-    { permissions: read | write, ...bob },
-    { permissions: create, ...anyone },
-  ],
-  [
-    { permissions: admin | remove, ...bob },
-    { permissions: write | create, ...alice },
-  ],
-  // The scheme "auth" stands for the identities of the client that sets this ACL.
-  [{ permissions: allPermissions, scheme: "auth", id: "" }],
-  [{ permissions: allPermissions & ~write, scheme: "ip", id: "0.0.0.0/0" }],
-  // This id is invalid, so a server must refuse the ACL.
-  [{ permissions: allPermissions, scheme: "digest", id: "without a hash" }],
-];
+function aclsIn({ logins }: Alphabet): readonly (readonly Acl[])[] {
+  const alice = digestIdentity(logins[0]);
+  const bob = digestIdentity(logins[1]);
+  return [
+    [{ permissions: allPermissions, ...alice }],
+    [
+      { permissions: allPermissions, ...bob },
+      { permissions: read, ...anyone },
+    ],
+    [
+      { permissions: allPermissions, ...alice },
+      { permissions: read | write, ...bob },
+      { permissions: create, ...anyone },
+    ],
+    [
+      { permissions: admin | remove, ...bob },
+      { permissions: write | create, ...alice },
+    ],
+    // The scheme "auth" stands for the identities of the client that sets this ACL.
+    [{ permissions: allPermissions, scheme: "auth", id: "" }],
+    [{ permissions: allPermissions & ~write, scheme: "ip", id: "0.0.0.0/0" }],
+    // This id is invalid, so a server must refuse the ACL.
+    [{ permissions: allPermissions, scheme: "digest", id: "without a hash" }],
+  ];
+}
 
 /**
  * The ACLs of a guest (see api.ts). Anybody may change them, so they cannot block the cleanup. "auth" would
  * copy the hash of the user's password into the history, and "ip" depends on the user's network.
  */
-const guestAcls = acls
-  .filter((acl) => acl.every(({ scheme }) => scheme !== "auth" && scheme !== "ip"))
-  .map((acl) => [...acl, { permissions: admin, ...anyone }]);
+function guestAclsIn(alphabet: Alphabet): readonly (readonly Acl[])[] {
+  return aclsIn(alphabet)
+    .filter((acl) => acl.every(({ scheme }) => scheme !== "auth" && scheme !== "ip"))
+    .map((acl) => [...acl, { permissions: admin, ...anyone }]);
+}
 
 /** A client that has more items than this deletes its oldest one. */
 const itemsMax = 8;
@@ -108,7 +115,8 @@ export class ApiRequests {
   readonly #name: string;
   readonly #largeBytes: number;
   readonly #isGuest: boolean;
-  readonly #acls: typeof acls;
+  readonly #alphabet: Alphabet;
+  readonly #acls: readonly (readonly Acl[])[];
   /** The last version that this client has seen, by path. */
   readonly #versions = new Map<string, number>();
   /** The paths of its znodes below `rootPaths.queue` and `rootPaths.leases`, the oldest first. */
@@ -121,14 +129,15 @@ export class ApiRequests {
     traits: ServerTraits,
     name: string,
     largeBytes: number,
-    { isGuest = false }: { readonly isGuest?: boolean } = {},
+    { isGuest = false, alphabet = ascii }: { readonly isGuest?: boolean; readonly alphabet?: Alphabet } = {},
   ) {
     this.#random = random;
     this.#traits = traits;
     this.#name = name;
     this.#largeBytes = largeBytes;
     this.#isGuest = isGuest;
-    this.#acls = isGuest ? guestAcls : acls;
+    this.#alphabet = alphabet;
+    this.#acls = isGuest ? guestAclsIn(alphabet) : aclsIn(alphabet);
   }
 
   /** Takes note of a successful response, so that later requests can name its version or its znode. */
@@ -236,16 +245,16 @@ export class ApiRequests {
     return { op: "setData", path, data: padToBytes(this.#unique(), this.#largeBytes), version: anyVersion };
   }
 
-  /** One of 15 paths. The name "a" is a prefix of "ab", which a careless comparison of paths confuses. */
+  /** One of 15 paths. */
   #drawPath(): string {
     const depth = this.#random.pick([0, 1, 1, 1, 2, 2, 2, 3, 3]);
-    const names = Array.from({ length: depth }, () => this.#random.pick(["a", "ab"]));
+    const names = Array.from({ length: depth }, () => this.#random.pick(this.#alphabet.names));
     return [rootPaths.tree, ...names].join("/");
   }
 
   #drawWrite(path: string): Exclude<SubRequest, CheckRequest> {
     const random = this.#random;
-    const data = random.chance(0.05) ? null : this.#unique();
+    const data = random.chance(0.05) ? null : this.#unique() + this.#alphabet.dataEnding;
     // The root must never be deleted, so only its data changes.
     const op = path === rootPaths.tree ? "setData" : random.weighted({ create: 4, delete: 3, setData: 4 });
     if (op === "delete") return { op, path, version: this.#drawVersion(path) };
@@ -265,7 +274,7 @@ export class ApiRequests {
       case "item":
         return ephemeralItem;
       case "counted":
-        return this.#drawWrite(`${rootPaths.counted}/a`);
+        return this.#drawWrite(`${rootPaths.counted}${this.#alphabet.ending}/a`);
     }
   }
 
@@ -295,15 +304,16 @@ export class ApiRequests {
 
     if (items.length > itemsMax) return { op: "delete", path: items.shift()!, version: anyVersion };
     const mode = random.pick(["persistent-sequential", "ephemeral-sequential"] as const);
-    return { ...create, path: `${rootPaths.queue}/item-`, mode };
+    return { ...create, path: `${rootPaths.queue}/item${this.#alphabet.ending}-`, mode };
   }
 
   #drawQuotaRequest(): ClientRequest {
     const random = this.#random;
+    const { ending } = this.#alphabet;
     if (random.chance(0.3))
-      return { op: "getData", path: `/zookeeper/quota${rootPaths.counted}/zookeeper_stats` };
+      return { op: "getData", path: `/zookeeper/quota${rootPaths.counted}${ending}/zookeeper_stats` };
     const parent = random.chance(0.2) ? rootPaths.full : rootPaths.counted;
-    return this.#drawWrite(`${parent}/${random.pick(["a", "b", "a/a"])}`);
+    return this.#drawWrite(`${parent}${ending}/${random.pick(["a", "b", "a/a"])}`);
   }
 
   /** A *lease* is a container or a TTL znode, which the leader deletes by itself. */
@@ -354,6 +364,6 @@ export class ApiRequests {
   }
 
   #unique(): string {
-    return `${this.#name}.${this.#uniqueCount++}`;
+    return `${this.#name}.${this.#uniqueCount++}${this.#alphabet.ending}`;
   }
 }

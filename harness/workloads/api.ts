@@ -4,7 +4,9 @@ import { ClientOperations } from "../clients/client-operations.ts";
 import { createIfAbsent } from "../clients/create-if-absent.ts";
 import { Session } from "../clients/session.ts";
 import type { Worker } from "../clients/worker.ts";
-import { ApiRequests, apiRoot, rootPaths, quotas, ephemeralPrefix } from "./api-requests.ts";
+import { createLargeTree } from "../loads/large-tree.ts";
+import { ApiRequests, apiRoot, rootPaths, quotasIn, ephemeralPrefix } from "./api-requests.ts";
+import { type Alphabet, ascii, unicode } from "./api-texts.ts";
 import { progress } from "./checks.ts";
 import { count } from "./options.ts";
 import { type Workload, root, anyVersion } from "./workload.ts";
@@ -27,6 +29,8 @@ export interface ApiOptions {
   readonly pipeline: number;
   /** The size of a large value in bytes. */
   readonly size: number;
+  /** If 1, paths, values and users have characters beyond ASCII. The servers' charset must then be UTF-8. */
+  readonly unicode: number;
   /**
    * If 1, the first client ends by sending real servers a `check` outside a multi, which they must survive.
    */
@@ -41,10 +45,6 @@ export interface ApiOptions {
 /** These provoke defects that outlast the run. */
 export const harmfulApiOptions: readonly (keyof ApiOptions)[] = ["loneCheck", "lateUpgrade"];
 
-/** The clients use these credentials in turn, so every third client has none. */
-const digests = ["alice:a", "bob:b", undefined];
-
-const creationsPerMulti = 100;
 const itemsReadMax = 200;
 const pollMs = 100;
 const slowResponseMs = 600;
@@ -63,21 +63,29 @@ export const api: Workload<ApiOptions> = {
     nodes: count(0, 0, 1_000_000),
     pipeline: count(6, 1, 1000),
     size: count(100_000, 0, 1_000_000),
+    unicode: count(0, 0, 1),
     loneCheck: count(0, 0, 1),
     lateUpgrade: count(0, 0, 1),
   },
 
-  async setup(session, { nodes }) {
-    for (const path of [root, apiRoot, ...Object.values(rootPaths)]) await createIfAbsent(session, path, "");
-    if (!session.isGuest) await createQuotas(session);
-    await createBallast(session, nodes);
+  async setup(session, options) {
+    const quotas = quotasIn(alphabetOf(options));
+    const paths = new Set([root, apiRoot, ...Object.values(rootPaths), ...Object.keys(quotas)]);
+    for (const path of paths) await createIfAbsent(session, path, "");
+    if (!session.isGuest) await createQuotas(session, quotas);
+    await createLargeTree(session, rootPaths.ballast, options.nodes);
   },
 
-  async work(worker, { pipeline, size, loneCheck, lateUpgrade }) {
+  async work(worker, options) {
+    const { pipeline, size, loneCheck, lateUpgrade } = options;
     const { random, number, context } = worker;
+    const alphabet = alphabetOf(options);
+    // The clients use these credentials in turn, so every third client has none.
+    const digests = [...alphabet.logins, undefined];
     const session = worker.session({ digest: digests[number % digests.length] });
     const requests = new ApiRequests(random, context.traits, String(number), size, {
       isGuest: session.isGuest,
+      alphabet,
     });
     while (await worker.pace()) {
       // Some bursts are long enough to meet the servers' throttling.
@@ -110,28 +118,18 @@ export const api: Workload<ApiOptions> = {
   testsResponses: true,
 };
 
+function alphabetOf(options: ApiOptions): Alphabet {
+  return options.unicode === 1 ? unicode : ascii;
+}
+
 /** ZooKeeper keeps the quota of a path in two znodes below /zookeeper/quota/PATH. */
-async function createQuotas(session: Session): Promise<void> {
+async function createQuotas(session: Session, quotas: Readonly<Record<string, string>>): Promise<void> {
   await createIfAbsent(session, `/zookeeper/quota${root}`, "");
   await createIfAbsent(session, `/zookeeper/quota${apiRoot}`, "");
   for (const [path, limits] of Object.entries(quotas)) {
     await createIfAbsent(session, `/zookeeper/quota${path}`, "");
     await createIfAbsent(session, `/zookeeper/quota${path}/zookeeper_limits`, limits);
     await createIfAbsent(session, `/zookeeper/quota${path}/zookeeper_stats`, "count=0,bytes=0");
-  }
-}
-
-/** Creates the znodes that only make the tree large. */
-async function createBallast(session: Session, nodes: number): Promise<void> {
-  const create = {
-    op: "create",
-    path: `${rootPaths.ballast}/`,
-    data: "",
-    mode: "persistent-sequential",
-  } as const;
-  for (let left = nodes; left > 0; left -= creationsPerMulti) {
-    const operations = Array.from({ length: Math.min(creationsPerMulti, left) }, () => create);
-    await session.perform({ op: "multi", operations });
   }
 }
 

@@ -95,7 +95,9 @@ export const membership: Workload<MembershipOptions> = {
   async work(worker, options) {
     const laggingConsumers = worker.context.shared("consumers behind", () => new Set<number>());
     const crashed = worker.context.shared("crashed members", () => new Set<string>());
-    if (worker.number < options.consumers) return consume(worker, laggingConsumers, crashed);
+    // Consumers of a group without members would test nothing.
+    const consumers = Math.min(options.consumers, Math.max(1, worker.context.options.workers - 1));
+    if (worker.number < consumers) return consume(worker, laggingConsumers, crashed);
     const member = new Member(worker, options, crashed);
     while (await worker.pace()) await member.joinAndLeave();
     return () => member.settle(() => laggingConsumers.size > 0);

@@ -79,9 +79,9 @@ export interface Workload<Options extends object = object> {
   readonly hasManyKeys?: true;
 }
 
-/** Pads an ASCII text to a number of bytes. */
+/** Pads a text to a number of bytes in UTF-8. */
 export function padToBytes(text: string, bytes: number): string {
-  return text.padEnd(bytes, ".");
+  return text + ".".repeat(Math.max(0, bytes - Buffer.byteLength(text)));
 }
 
 /** As the expected version of a request, this makes it unconditional. */

@@ -23,7 +23,7 @@ test("the baseline repeats the job with its seed on the stock release", async ()
   const [sentence, commands] = await compared([]);
   expect(sentence).toMatch(/^3.9.6 did not have this incident in 3 runs .* may still have the defect/);
   expect(commands).toHaveLength(3);
-  expect(commands[0]).toMatch(/--seed 7 .*--vary .*--release 3\.9\.6$/);
+  expect(commands[0]).toMatch(/--seed 7 .*--vary .*--release 3\.9\.6( |$)/);
   expect(commands[0]).not.toContain("--image");
 });
 

@@ -2,6 +2,7 @@
 import { basename } from "node:path";
 import { redact } from "../../../model/secrets.ts";
 import { nameOfBuild } from "../../defects/reproductions.ts";
+import { weightOfLoads } from "../../run/memory.ts";
 import { wordsOfRun } from "../../run/spec-flags.ts";
 import { type RunSpec, clusterKindOf, hasPrograms } from "../../run/spec.ts";
 import { formatDuration } from "../../terminal/command-line.ts";
@@ -69,9 +70,10 @@ export function runJob(name: string, spec: RunSpec, limitMs?: number): Job {
 }
 
 /** The memory of zabcheck's own process, which grows with the history. */
-function processBytesFor({ rate, time }: RunSpec): number {
+function processBytesFor(spec: RunSpec): number {
+  const { rate, time } = spec;
   const isUnlimited = rate === 0;
-  const operations = ((isUnlimited ? fullRate : rate) * time) / 1000;
+  const operations = ((isUnlimited ? fullRate : rate) * time) / 1000 + weightOfLoads(spec);
   return Math.max(processBytesMin, processBytesMin / 2 + operations * operationBytes);
 }
 

@@ -1,0 +1,49 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, describe, expect, test } from "vitest";
+import { dockerForTests } from "../../clusters/testing/index.ts";
+import { soloWorkloads } from "../dimensions/load.ts";
+import { performIn, trial } from "../testing/trial.ts";
+import { workloadNames } from "../workloads/index.ts";
+
+const docker = await dockerForTests();
+const results = mkdtempSync(join(tmpdir(), "zabcheck-loads-"));
+afterAll(() => rmSync(results, { recursive: true, force: true }));
+
+test.for(workloadNames)("%s is conclusive with the fewest and the most clients", async (name) => {
+  for (const clients of soloWorkloads.includes(name) ? [1, 2, 50] : [2, 50]) {
+    const { verdicts } = await trial(name, { clients, time: "12s", rate: 150, faults: "kill,partition" });
+    expect(verdicts.filter(({ verdict }) => verdict !== "holds")).toEqual([]);
+  }
+});
+
+const neverThrottles = `RULE never stop reading
+CLASS org.apache.zookeeper.server.ZooKeeperServer
+METHOD shouldThrottle
+AT ENTRY
+IF true
+DO return false
+ENDRULE
+`;
+
+describe.skipIf(docker.reason !== undefined)(docker.title("a flood"), () => {
+  test.for(["floods", "netty,floods"])(
+    "%s finds only the server that reads on",
+    { timeout: 600_000 },
+    async (dimensions) => {
+      const mutant = join(results, "never-throttles.btm");
+      writeFileSync(mutant, neverThrottles);
+      const verdictWith = async (seeded: object): Promise<unknown> => {
+        const options = { cluster: "docker", dimensions, faults: "none", time: "8s", rate: 200, ...seeded };
+        const { manifest } = await performIn(results, "register", options);
+        return manifest.verdicts.find(({ name }) => name === "back-pressure");
+      };
+      expect(await verdictWith({})).toMatchObject({
+        verdict: "holds",
+        detail: expect.stringMatching(/held/),
+      });
+      expect(await verdictWith({ mutant })).toMatchObject({ verdict: "violated" });
+    },
+  );
+});
