@@ -4,6 +4,7 @@ import {
   checkBackPressure,
   checkElection,
   checkLeases,
+  checkLoneClient,
   checkReadOnlyMode,
   checkRepairs,
   checkSessionPasswords,
@@ -42,11 +43,6 @@ function row<Needed extends Kind>(name: string, needs: readonly Needed[], evalua
   return { name, needs, evaluate };
 }
 
-/** What a busy machine may add to an election. */
-const busyMachineMs = 10_000;
-/** After a fault, a server gets as long as at the end of a run. */
-const restartMs = 60_000;
-
 /** Every check of a run besides its workload's own, with the evidence that it needs. */
 const table: readonly Row[] = [
   row("OneLeader", ["election"], (events, { election }) => checkElection(readEvents(events), election)),
@@ -60,13 +56,8 @@ const table: readonly Row[] = [
   row("session-passwords", ["requests"], checkSessionPasswords),
   row("back-pressure", ["requests"], checkBackPressure),
   row("wire-protocol", ["wire"], checkWireProtocol),
-  row("availability", ["steadyWrites"], (events, { steadyWrites }) =>
-    checkAvailability(events, {
-      ...steadyWrites,
-      boundMs: steadyWrites.electionMs + busyMachineMs,
-      restartMs,
-    }),
-  ),
+  row("availability", ["timeouts"], (events, { timeouts }) => checkAvailability(events, timeouts)),
+  row("lone-client", ["timeouts"], (events, { timeouts }) => checkLoneClient(events, timeouts)),
   row("disks", ["disks"], (_, { disks }) => summarizeDisks(disks)),
   row("restores", ["disks", "restores"], (_, { disks, restores }) =>
     checkRestores(disks.disks, (plan) => readRestoreResult(restores, plan)),

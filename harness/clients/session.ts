@@ -1,11 +1,13 @@
 import { omitUndefined } from "../../checkers/support/collections.ts";
 import type {
   ClusterClient,
+  ConnectOptions,
   ConnectResult,
   RequestOutcome,
   SessionCredentials,
 } from "../../clusters/index.ts";
 import {
+  serviceFactDraft,
   sessionEventDraft,
   watchEventDraft,
   znodeCompletion,
@@ -49,8 +51,12 @@ export interface SessionOptions {
   readonly pausesAtExpiry?: boolean;
   /** Keep trying to connect until this time, in ns of the cluster's clock, even if the run is ending. */
   readonly untilNs?: number;
-  /** The session timeout to ask for, instead of the run's. The time for a response grows with it. */
-  readonly timeoutMs?: number;
+  /** The same until this is true. */
+  readonly givesUp?: () => boolean;
+  /** With `only`: the history shows each failed handshake, and so for how long the client has tried. */
+  readonly recordsRefusals?: boolean;
+  /** These replace the run's own. */
+  readonly patience?: Pick<ConnectOptions, "sessionTimeoutMs" | "requestTimeoutMs" | "pings">;
   /** "user:password". Each connection begins with an addAuth of the scheme digest. */
   readonly digest?: string | undefined;
   /** Also accept a server without a leader, which only answers reads. That needs local sessions. */
@@ -331,6 +337,9 @@ export class Session {
         this.#onExpired();
         if (this.#options.pausesAtExpiry === true) return undefined;
       } else {
+        const { only: server, recordsRefusals } = this.#options;
+        if (recordsRefusals === true && server !== undefined)
+          this.#context.record(serviceFactDraft({ f: "refuses", server }));
         await this.#context.sleep(this.#drawRetryMs(attempt));
       }
     }
@@ -354,9 +363,7 @@ export class Session {
     resume: SessionCredentials | undefined,
     connectTimeoutMs: number = handshakeMs,
   ): Promise<"connected" | HandshakeFailure> {
-    const { options } = this.#context;
-    const sessionTimeoutMs = this.#options.timeoutMs ?? options.sessionTimeoutMs;
-    const requestTimeoutMs = options.requestTimeoutMs * (sessionTimeoutMs / options.sessionTimeoutMs);
+    const { sessionTimeoutMs, requestTimeoutMs } = this.#context.options;
     let connection: Connection | undefined;
     // Events can arrive before `connect` resolves. They wait, so that the history has the connect first.
     const earlyEvents: WatchEvent[] = [];
@@ -369,6 +376,7 @@ export class Session {
       sessionTimeoutMs,
       connectTimeoutMs,
       requestTimeoutMs,
+      ...this.#options.patience,
       ...omitUndefined({ resume, readOnly: acceptsReadOnly ? true : undefined }),
       onEvent: (event) => {
         if (connection === undefined) earlyEvents.push(event);
@@ -440,7 +448,8 @@ export class Session {
   }
 
   #givesUp(): boolean {
-    const { untilNs } = this.#options;
+    const { untilNs, givesUp } = this.#options;
+    if (givesUp !== undefined) return givesUp();
     return untilNs === undefined ? this.#context.stopping : this.#context.cluster.clock.now() > untilNs;
   }
 

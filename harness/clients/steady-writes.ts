@@ -19,8 +19,8 @@ export async function writeSteadily(context: RunContext): Promise<void> {
 
 async function writeAt(context: RunContext, server: ServerName): Promise<void> {
   const random = context.random(`steady/${server}`);
-  const session = ownSession(context, `steady/${server}`, { only: server });
-  const path = `/zabcheck-steady-${server}`;
+  const session = ownSession(context, `steady/${server}`, { only: server, recordsRefusals: true });
+  const path = steadyPathOf(server);
   let isCreated = false;
   for (let writes = 0; !context.stopping; writes++) {
     // This session would expire whenever its server is down, and that is a transaction.
@@ -36,4 +36,27 @@ async function writeAt(context: RunContext, server: ServerName): Promise<void> {
     await context.sleep(random.between(...restMs));
   }
   await session.close();
+}
+
+/** The znode that is written through this server. */
+export function steadyPathOf(server: ServerName): string {
+  return `/zabcheck-steady-${server}`;
+}
+
+/**
+ * Writes once more through each server, after the faults are undone. Otherwise nobody would see how long the
+ * run's last outage takes.
+ */
+export async function writeOnceMore(context: RunContext, givesUp: () => boolean): Promise<void> {
+  const writing = context.cluster.servers.map(async (server) => {
+    const session = ownSession(context, `last/${server}`, { only: server, recordsRefusals: true, givesUp });
+    const path = steadyPathOf(server);
+    for (let writes = 0; !givesUp(); writes++) {
+      const performed = await session.perform({ op: "setData", path, data: `last-${writes}`, version: -1 });
+      if (performed.type === "ok" || (performed.type === "fail" && performed.error === "NoNode")) break;
+      await context.sleep(restMs[1]);
+    }
+    await session.close();
+  });
+  await Promise.all(writing);
 }

@@ -5,7 +5,7 @@ import { ownSession } from "../clients/own-session.ts";
 import type { RunContext } from "../clients/run-context.ts";
 import type { Session } from "../clients/session.ts";
 import { javaProperty } from "./java-property.ts";
-import { patientMs, turns } from "./turns.ts";
+import { patience, turns } from "./turns.ts";
 
 const root = "/zabcheck-floods";
 const paths = ["a", "b", "c", "d"].map((name) => `${root}/${name}`);
@@ -32,7 +32,7 @@ export async function flood(context: RunContext, timeMs: number): Promise<void> 
     await Promise.all(
       burstLengths.map(async (length, i) => {
         const name = `flood/${turn}/${i}`;
-        const session = ownSession(context, name, { first, timeoutMs: patientMs });
+        const session = ownSession(context, name, { first, patience });
         const burst = Array.from({ length }, (_, at) => drawRequest(random, `${turn}.${i}.${at}`));
         await (i === 0 ? sendAndMeasure(context, session, burst) : session.pipeline(burst));
         await session.close();

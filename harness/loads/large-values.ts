@@ -4,7 +4,7 @@ import { ownSession } from "../clients/own-session.ts";
 import type { RunContext } from "../clients/run-context.ts";
 import type { Session } from "../clients/session.ts";
 import { javaProperty } from "./java-property.ts";
-import { patientMs, turns } from "./turns.ts";
+import { patience, turns } from "./turns.ts";
 
 const root = "/zabcheck-large";
 const paths = ["a", "b", "c"].map((name) => `${root}/${name}`);
@@ -26,7 +26,7 @@ export async function setUpLargeValues(session: Session): Promise<void> {
 /** Writes large values, and reads each through another server. None stays, which keeps snapshots small. */
 export async function writeLargeValues(context: RunContext, timeMs: number): Promise<void> {
   const bytes = Math.min(requestBytesMax, javaProperty(context.cluster, "jute.maxbuffer") ?? Infinity);
-  const session = ownSession(context, "large values", { timeoutMs: patientMs });
+  const session = ownSession(context, "large values", { patience });
   const rounds = [longestValue, longMulti, longList];
   const offset = context.random("large values").below(rounds.length);
   const count = Math.min(roundsMax, Math.ceil(timeMs / roundEveryMs));

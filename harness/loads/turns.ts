@@ -1,9 +1,9 @@
 import type { RunContext } from "../clients/run-context.ts";
 
 /**
- * The session timeout of a load with heavy requests. They take longer than the workload's clients would wait.
+ * The timeouts of a load with heavy requests. They take longer than the workload's clients would wait.
  */
-export const patientMs = 15_000;
+export const patience = { sessionTimeoutMs: 15_000, requestTimeoutMs: 10_000 } as const;
 
 const sliceMs = 100;
 

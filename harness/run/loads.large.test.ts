@@ -35,8 +35,8 @@ describe.skipIf(docker.reason !== undefined)(docker.title("a flood"), () => {
       const mutant = join(results, "never-throttles.btm");
       writeFileSync(mutant, neverThrottles);
       const verdictWith = async (seeded: object): Promise<unknown> => {
-        const options = { cluster: "docker", dimensions, faults: "none", time: "8s", rate: 200, ...seeded };
-        const { manifest } = await performIn(results, "register", options);
+        const options = { cluster: "docker", dimensions, faults: "none", time: "8s", rate: 200 } as const;
+        const { manifest } = await performIn(results, "register", { ...options, ...seeded });
         return manifest.verdicts.find(({ name }) => name === "back-pressure");
       };
       expect(await verdictWith({})).toMatchObject({

@@ -6,11 +6,13 @@ import { firstFinalProcess } from "../../model/history/index.ts";
 import { type Finding, type ServerName, OperationError } from "../../model/index.ts";
 import type { RunContext } from "../clients/run-context.ts";
 import { Session } from "../clients/session.ts";
+import { writeOnceMore } from "../clients/steady-writes.ts";
 import type { FaultRunner } from "../faults/fault-runner.ts";
 import { faultsIn } from "../faults/schedule.ts";
 import { duration } from "../terminal/progress.ts";
 import type { Settle } from "../workloads/workload.ts";
 import type { PreparedRun } from "./prepare.ts";
+import { needsSteadyWrites } from "./run-workload.ts";
 import { onlyRecords } from "./spec.ts";
 
 /*
@@ -85,7 +87,9 @@ async function healAndRead(
     return inconclusive(
       `A fault could not be undone, so it is unknown whether the servers recover: ${problem}`,
     );
-  const failure = await awaitService(cluster, context.now());
+  const failure = needsSteadyWrites(request, context)
+    ? await awaitServiceWriting(context)
+    : await awaitService(cluster, context.now());
   if (failure !== undefined) return failure;
 
   await settle(context, settles, workload.direct === undefined ? settleMs : settleDirectedMs);
@@ -103,6 +107,26 @@ async function healAndRead(
   // Faults also delay the packets of a user's program, so its waits say nothing about the servers.
   const outage = spec.program === undefined ? describeOutage(context) : "";
   return { verdict: "holds", detail: `Every server served at the end of the run.${outage}` };
+}
+
+/** How long a write may still try to get through once its server serves. */
+const lastWriteMs = 5000;
+
+/** Like `awaitService`. Its writes let `availability` see how long the run's last outage takes. */
+async function awaitServiceWriting(context: RunContext): Promise<Conclusion | undefined> {
+  let untilNs = Infinity;
+  const wait = async (): Promise<Conclusion | undefined> => {
+    let graceMs = 0;
+    try {
+      const failure = await awaitService(context.cluster, context.now());
+      if (failure === undefined) graceMs = lastWriteMs;
+      return failure;
+    } finally {
+      untilNs = context.now() + graceMs * nsPerMs;
+    }
+  };
+  const [failure] = await Promise.all([wait(), writeOnceMore(context, () => context.now() >= untilNs)]);
+  return failure;
 }
 
 /** A sentence to append; empty if no outage was measured. */

@@ -27,6 +27,7 @@ export * from "./history-form.ts";
 
 export * from "./backlog.ts";
 export * from "./server-facts.ts";
+export * from "./service-facts.ts";
 export * from "./server-traits.ts";
 export { ownerOf } from "./new-node.ts";
 export type { PreparedNode } from "./outstanding-changes.ts";
