@@ -69,6 +69,7 @@ export interface SessionOptions {
 }
 
 const handshakeMs = 1000;
+const idlePollMs = 50;
 
 /** Far longer than the end of any run takes. A user's workload that never stops would fill the disk. */
 const overtimeNs = 900e9;
@@ -316,6 +317,7 @@ export class Session {
       );
 
     for (let attempt = 0; attempt < attemptsMax; attempt++) {
+      while (this.#isResting) await this.#context.sleep(idlePollMs);
       if (this.#connection?.client.connected === true) return this.#connection;
       this.#disconnect("the connection was lost");
       if (this.#givesUp()) return undefined;
@@ -329,7 +331,8 @@ export class Session {
       if (result === "connected") {
         // The new connection may have ended again while we awaited the handshake. Then the loop retries.
         const connection = this.#connection;
-        if (connection !== undefined && (await this.#restore(connection, resume))) return connection;
+        const isRestored = connection !== undefined && (await this.#restore(connection, resume));
+        if (isRestored && !this.#context.isIdle) return connection;
       } else if (result === "expired") {
         this.#onExpired();
         if (this.#options.pausesAtExpiry === true) return undefined;
@@ -341,6 +344,12 @@ export class Session {
       }
     }
     return undefined;
+  }
+
+  /** In an idle phase, a session only stays alive: it reconnects if it must, but no new one is opened. */
+  get #isResting(): boolean {
+    if (!this.#context.isIdle) return false;
+    return this.#credentials === undefined || this.#connection?.client.connected === true;
   }
 
   #drawRetryMs(attempt: number): number {

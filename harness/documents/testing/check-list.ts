@@ -35,6 +35,7 @@ export const checkList: Record<string, readonly Row[]> = {
     ["wire-protocol", "servers", "zabcheck's clients on real connections"],
     ["admin-server", "servers", "a run with the dimension `admin-server`"],
     ["transactions", "servers", "a history, and an unbroken transaction log"],
+    ["back-pressure", "servers", "a run with the dimension `floods`"],
     ["watch-leaks", "servers", "the servers' lists of watches at the end"],
     ["availability", "paper", "a run in Docker, with steady writes through every server"],
     ["lone-client", "paper", "such a run, if its servers have recovered"],
