@@ -30,6 +30,8 @@ export const triggerKinds = [
   "disk-error-in-new-log",
   /** After a disk error in a new log, the server deleted that log as empty, while it still held it open. */
   "open-log-deleted",
+  /** Without any disk error, the server deleted a log as empty that the same process had just created. */
+  "new-log-deleted",
   /** After a disk error, it appended records after a torn one. */
   "append-after-torn-record",
   /** The server truncated open proposals of its leader, and its term ended before it could log them again. */

@@ -129,7 +129,8 @@ function canHarmBlamedServers(trigger: MetTrigger, finding: Finding, facts: Fact
   const { blame, witnesses = [] } = finding;
   const { kind, server } = trigger;
   // The server's acknowledgements counted for a quorum, although nothing reached its disk.
-  if (kind === "open-log-deleted" && finding.kind === "write-not-on-quorum")
+  const isLogDeleted = kind === "open-log-deleted" || kind === "new-log-deleted";
+  if (isLogDeleted && finding.kind === "write-not-on-quorum")
     return blamedServers(blame).includes(server);
   if (harmsOthers.has(kind) && witnesses.includes(server)) return true;
 

@@ -91,6 +91,7 @@ function resolveTrigger(trigger: TriggerInLog, server: ServerName, facts: Facts)
       return zxids === undefined
         ? []
         : [{ ...met, untilNs, concerns: (finding) => forgetsOnly(zxids, finding) }];
+    case "new-log-deleted":
     case "open-log-deleted": {
       // The log names the lost range. As after a disk error, the loss ends with the server's next start.
       const { after, to } = zxids!;

@@ -50,6 +50,8 @@ export class TermTriggers {
   #isEpochUnwritten = false;
   readonly #crashesBeforeEpoch = new OpenTriggers();
   readonly #diffs = new ReceivedDiffs();
+  /** The first zxid of the last log that this process has created. */
+  #createdZxid: Zxid | undefined;
   readonly #deletedLogs = new DeletedLogs();
   readonly #diskErrors = new TermDiskErrors();
 
@@ -80,16 +82,19 @@ export class TermTriggers {
   #takeLogFile(message: string, timeMs: number | undefined): void {
     const createdZxid = hexIn(message, /^Creating new log file.* log\.([0-9a-f]+)/);
     if (createdZxid !== undefined) {
+      this.#createdZxid = createdZxid;
       this.#diskErrors.noteNewLog(timeMs);
       this.#deletedLogs.endRangeBefore(createdZxid);
     }
 
     const deletedZxid = hexIn(message, /^Delete empty tail log file.* log\.([0-9a-f]+)/);
-    // A disk error in a new log leaves that file empty while the server still holds it open. A server that
-    // has just started has no open log, so it may safely delete an empty one.
-    const isLogOpen = this.#previousEvent !== "starts" && this.#diskErrors.hasFailedInNewLog;
-    if (deletedZxid !== undefined && isLogOpen)
-      this.triggers.push(this.#deletedLogs.begin(deletedZxid, timeMs));
+    // A server that has just started has no open log, so it may safely delete an empty one.
+    if (deletedZxid === undefined || this.#previousEvent === "starts") return;
+    // A disk error in a new log leaves that file empty while the server still holds it open.
+    if (this.#diskErrors.hasFailedInNewLog)
+      this.triggers.push(this.#deletedLogs.begin("open-log-deleted", deletedZxid, timeMs));
+    else if (deletedZxid === this.#createdZxid)
+      this.triggers.push(this.#deletedLogs.begin("new-log-deleted", deletedZxid, timeMs));
   }
 
   #takeEvent(event: ServerEvent): void {
@@ -121,6 +126,7 @@ export class TermTriggers {
 
   /** Reports what the previous process has left unfinished. */
   #takeStart(timeMs: number | undefined): void {
+    this.#createdZxid = undefined;
     if (this.#previousEvent !== "none") {
       this.triggers.push({ kind: "restart", timeMs });
       this.#deletedLogs.leaveRangeOpen();
@@ -195,9 +201,9 @@ class DeletedLogs {
   /** The range in the last trigger that `begin` has returned, while a new log can still end it. */
   #openRange: { readonly after: Zxid; to: Zxid } | undefined;
 
-  begin(firstZxid: Zxid, timeMs: number | undefined): LoggedTrigger {
+  begin(kind: TriggerKind, firstZxid: Zxid, timeMs: number | undefined): LoggedTrigger {
     this.#openRange = { after: firstZxid - 1, to: afterAllZxids };
-    return { kind: "open-log-deleted", timeMs, zxids: this.#openRange };
+    return { kind, timeMs, zxids: this.#openRange };
   }
 
   endRangeBefore(firstZxidOfNewLog: Zxid): void {

@@ -2,6 +2,7 @@
 export * from "./accepted-epoch.ts";
 export * from "./cleared-queue.ts";
 export * from "./crash-in-truncate.ts";
+export * from "./deleted-new-log.ts";
 export * from "./expired-session.ts";
 export * from "./growing-snapshot.ts";
 export * from "./kept-ack.ts";

@@ -7,6 +7,7 @@ export * from "./crash-in-truncate.ts";
 export * from "./curator-696.ts";
 export * from "./curator-724.ts";
 export * from "./curator-lag.ts";
+export * from "./deleted-new-log.ts";
 export * from "./etcd-stale-reads.ts";
 export * from "./etcd3-election.ts";
 export * from "./eureka-peers.ts";
