@@ -1,3 +1,4 @@
+import type { InitialZnode } from "./sequential/znodes/initial-znodes.ts";
 import type { Acl } from "./sequential/znodes/operations.ts";
 import type { Transaction } from "./sequential/znodes/transactions.ts";
 import type { ZnodeTree } from "./sequential/znodes/tree.ts";
@@ -30,6 +31,10 @@ export interface ServerDisk {
   readonly configurations?: readonly string[];
   /** The text among `configurations` that zoo.cfg names as its dynamicConfigFile. */
   readonly dynamicConfiguration?: string;
+  /** The counter of each leader's first transaction, if a setting changes it from 1. */
+  readonly firstCounter?: number;
+  /** What the ensemble had before its first transaction, if a history says so. */
+  readonly initialZnodes?: readonly InitialZnode[];
   /** Sorted by the zxids in their names, which is how the server reads them. */
   readonly logs: readonly LogFile[];
   /** In the order of their zxids. */

@@ -3,6 +3,9 @@ export type Zxid = number;
 
 const countersPerEpoch = 2 ** 32;
 
+/** The last counter of an epoch. Instead of proposing the next one, a leader resigns: the *rollover*. */
+export const lastCounter: number = countersPerEpoch - 2;
+
 /** `ZxidUtils.makeZxid` */
 export function makeZxid(epoch: number, counter: number): Zxid {
   return epoch * countersPerEpoch + counter;
@@ -16,6 +19,28 @@ export function epochOf(zxid: Zxid): number {
 /** `ZxidUtils.getCounterFromZxid` */
 export function counterOf(zxid: Zxid): number {
   return zxid % countersPerEpoch;
+}
+
+/**
+ * The first transaction in the epoch of `zxid`: 2:1 for 2:7. Leaders count from `firstCounter`, which only
+ * their setting `testingonly.initialZxid` changes. A standalone server, in the epoch 0, ignores that setting.
+ */
+export function firstInEpochOf(zxid: Zxid, firstCounter: number = 1): Zxid {
+  const epoch = epochOf(zxid);
+  return makeZxid(epoch, epoch === 0 ? 1 : firstCounter);
+}
+
+/** True for the first transaction of a leader, such as 2:1. */
+export function isFirstInEpoch(zxid: Zxid, firstCounter?: number): boolean {
+  return zxid === firstInEpochOf(zxid, firstCounter);
+}
+
+/**
+ * The transaction that must follow `previous` in a log that goes on to `later`. One log does not show where
+ * an epoch has ended, so any transaction may be its last.
+ */
+export function successorOf(previous: Zxid, later: Zxid, firstCounter?: number): Zxid {
+  return Math.max(previous + 1, firstInEpochOf(later, firstCounter));
 }
 
 /** A zxid as every sentence and every picture writes it, epoch and counter: "1:10". */

@@ -1,4 +1,4 @@
-import { type Zxid, counterOf } from "../../model/zxid.ts";
+import type { Zxid } from "../../model/zxid.ts";
 
 /** The zxid of a new server, before any transaction. */
 export const initialZxid: Zxid = 0;
@@ -8,16 +8,6 @@ export const afterAllZxids: Zxid = Infinity;
 
 /** The first leader of an ensemble begins epoch 1, so only a standalone server writes in this epoch. */
 export const standaloneEpoch = 0;
-
-/** A leader numbers its transactions from 1, so this is 2:1 for 2:7. */
-export function firstInEpochOf(zxid: Zxid): Zxid {
-  return zxid - counterOf(zxid) + 1;
-}
-
-/** True for the first transaction of a leader, such as 2:1. */
-export function isFirstInEpoch(zxid: Zxid): boolean {
-  return counterOf(zxid) === 1;
-}
 
 /** The greatest of the zxids; `initialZxid` if there are none. */
 export function newestOf(zxids: Iterable<Zxid>): Zxid {

@@ -5,11 +5,13 @@ import { readRules } from "../histories/zookeeper/testing/scripts/rule-tables.ts
 
 /**
  * The input of the first two is not a history of znodes: see linearizability/verdicts.slow.test.ts and
- * zookeeper/watch-leaks.test.ts. The others have their rows in applications/election.slow.test.ts.
+ * zookeeper/watch-leaks.test.ts. A script cannot reach the version -1: see guarantees/counters.test.ts. The
+ * others have their rows in applications/election.slow.test.ts.
  */
 const testedElsewhere = [
   "not-linearizable",
   "leaked-watches",
+  "version-minus-one",
   "watch-after-close",
   "two-epochs",
   "unguarded-write",

@@ -83,6 +83,8 @@ export const triggerKinds = [
   "session-relayed",
   /** The server refused a session as expired, which a later epoch than its own had opened. */
   "newer-session-refused",
+  /** A parent gave out the last sequence number, 2147483647. */
+  "sequence-overflow",
   "power-cut",
   "restart",
   /** The server received a snapshot from its leader. */

@@ -36,6 +36,8 @@ export const guaranteeKinds = {
   "late-write-after-return": "conduct",
   /** The log has one request twice. */
   "repeated-write": "conduct",
+  /** A write gave a znode the version -1, which no conditional write can name. */
+  "version-minus-one": "conduct",
   /** The name of a sequential znode has no number. */
   "missing-sequence-number": "conduct",
   /** Two sequential siblings have the same number. */

@@ -11,15 +11,21 @@ import { protocolOf, variants } from "./variants.ts";
  */
 export class ZabExecution {
   readonly servers: readonly Server[];
+  readonly firstCounter: number;
   readonly #protocol: Protocol;
   readonly #state: Zab;
   readonly #taken = new Map<StepName, number>();
 
   /** With a `variant`, a right implementation should differ from the model. That tests the comparison. */
-  constructor(serverCount: number, variant?: string) {
+  constructor(serverCount: number, variant?: string, firstCounter: number = 1) {
     const servers = serverSet(serverCount);
     this.servers = servers.members;
-    this.#protocol = protocolOf(servers.members, variant === undefined ? undefined : variants[variant]);
+    this.firstCounter = firstCounter;
+    const { rules, steps } = protocolOf(
+      servers.members,
+      variant === undefined ? undefined : variants[variant],
+    );
+    this.#protocol = { rules: { ...rules, firstCounter }, steps };
     this.#state = initialState(servers, new SharedLog([], 0));
   }
 
@@ -45,7 +51,7 @@ export class ZabExecution {
    * the logs.
    */
   brokenInvariant(server: Server): string | undefined {
-    return guarantees.find(({ holds }) => holds(this.#state, server) === false)?.name;
+    return guarantees.find(({ holds }) => holds(this.#state, server, this.firstCounter) === false)?.name;
   }
 }
 

@@ -8,7 +8,7 @@ import { deliveredBy, type Zab } from "./protocol/state.ts";
 export interface Guarantee {
   readonly name: string;
   readonly meaning: string;
-  readonly holds: (zab: Zab, server: Server) => PropertyResult;
+  readonly holds: (zab: Zab, server: Server, firstCounter?: number) => PropertyResult;
 }
 
 /**
@@ -57,13 +57,13 @@ export const guarantees: readonly Guarantee[] = [
   {
     name: "LocalPrimaryOrder",
     meaning: "A server delivers the transactions of one leader in their order, without gaps.",
-    holds: (zab, server) => {
+    holds: (zab, server, firstCounter = 1) => {
       const zxids = Array.from(deliveredBy(zab, server), ({ zxid }) => zxid);
       // Each leader has its own epoch, in which it numbers its transactions 1, 2, 3, and so on.
-      if (zxids.every(([, counter]) => counter === 1)) return vacuous;
+      if (zxids.every(([, counter]) => counter === firstCounter)) return vacuous;
       const lastCounter = new Map<number, number>();
       for (const [epoch, counter] of zxids) {
-        if (counter !== (lastCounter.get(epoch) ?? 0) + 1) return false;
+        if (counter !== (lastCounter.get(epoch) ?? firstCounter - 1) + 1) return false;
         lastCounter.set(epoch, counter);
       }
       return true;

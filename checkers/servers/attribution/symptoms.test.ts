@@ -380,3 +380,17 @@ test("a given release counts only if the logs name none", async () => {
   expect(await causeWith(null, "3.9.6")).toBeUndefined();
   expect(await causeWith("3.8.6", "3.9.6")).toBe("ZOOKEEPER-4712");
 });
+
+const numbered = (number: string): Scene => ({
+  history: { 1: { process: 0, type: "ok", f: "create", value: { path: `/q/n-${number}` } } },
+});
+const atLimit = numbered("2147483647");
+const wrongChild = found("wrong-write-result", "", { path: "/q/n-2147483647" });
+
+table("the last sequence number", [
+  ["a wrong child of that parent", "stuck-sequence", atLimit, wrongChild],
+  ["a wrong digest", "stuck-sequence", atLimit, found("digest-mismatch", "s1")],
+  ["a wrong znode elsewhere", "new", atLimit, { ...wrongChild, path: "/r/n-0000000001" }],
+  ["one number earlier", "new", numbered("2147483646"), wrongChild],
+  ["in a release that wraps around", "new", { ...atLimit, release: "3.5.7" }, wrongChild],
+]);

@@ -121,7 +121,7 @@ function followsTrigger(finding: Finding, trigger: MetTrigger, facts: Facts): bo
   if (trigger.concerns?.(finding) === false) return false;
   // The history does not say which server has reported an expiry. The session is the link.
   if (trigger.kind === "newer-session-refused") return true;
-  return canHarmBlamedServers(trigger, finding, facts);
+  return trigger.kind === "sequence-overflow" || canHarmBlamedServers(trigger, finding, facts);
 }
 
 /** True if the damage can have spread from the trigger's server to those that the finding blames. */

@@ -1,12 +1,27 @@
 import { type TriggerKind, serverDefects } from "../../../model/defects/index.ts";
-import { type Finding, blamedServers } from "../../../model/findings/index.ts";
-import { type ServerName, type Zxid, makeZxid, serversOf, traitsOf } from "../../../model/index.ts";
+import { type Finding, type FindingKind, blamedServers } from "../../../model/findings/index.ts";
+import {
+  type Json,
+  type ServerName,
+  type Zxid,
+  fieldsOf,
+  makeZxid,
+  serversOf,
+  traitsOf,
+} from "../../../model/index.ts";
 import type { DetailsOf } from "../../verdicts/sentences/index.ts";
 import type { ReadServerLog, ZxidRange } from "../server-logs/index.ts";
 import { startOfTime } from "../../support/time-units.ts";
 import { afterAllZxids, initialZxid } from "../../support/zxids.ts";
+import { changesOf } from "../restores/replay.ts";
 import { Facts } from "./facts.ts";
-import { parseServerFact, parseSessionEvent, refusalIn } from "../../../model/sequential/znodes/index.ts";
+import {
+  countMax,
+  parentPath,
+  parseServerFact,
+  parseSessionEvent,
+  refusalIn,
+} from "../../../model/sequential/znodes/index.ts";
 
 /** A moment at which a server met the trigger of a known defect. Times are in ns of the history's time. */
 export interface MetTrigger {
@@ -55,6 +70,7 @@ export function findTriggers(findings: readonly Finding[], facts: Facts): readon
     ...tornRecords(loggedTriggers, findings),
     ...movedSessions(facts),
     ...optimizedWatchManagers(facts),
+    ...sequenceOverflows(facts),
     ...triggersInFindings(findings, facts),
   ];
 }
@@ -66,6 +82,33 @@ function optimizedWatchManagers({ events }: Facts): readonly MetTrigger[] {
     if (fact?.f !== "settings" || fact.optimizedWatches !== true) return [];
     return { kind: "optimized-watch-manager", server: fact.server, timeNs: startOfTime } as const;
   });
+}
+
+const digestKinds: readonly FindingKind[] = ["digests-differ", "digest-unexplained", "digest-mismatch"];
+
+/**
+ * The create that takes a parent's count beyond its end. All servers apply it, so the trigger names none. It
+ * explains what is wrong with that parent and its children, and with the digests, which name no znode.
+ */
+function sequenceOverflows({ disks, events }: Facts): readonly MetTrigger[] {
+  const records = disks.flatMap(({ logs }) => logs).flatMap((log) => log.records);
+  const logged = records.flatMap(({ transaction }) => changesOf(transaction));
+  const answered = events.flatMap(({ type, value }) => {
+    const { path, results } = type === "ok" ? fieldsOf(value) : {};
+    return Array.isArray(results) ? results.map((result) => fieldsOf(result)["path"]) : path;
+  });
+  const parents = new Set(
+    [...logged.map(({ path }) => path), ...answered]
+      .filter((path): path is string => typeof path === "string" && path.endsWith(String(countMax)))
+      .map(parentPath),
+  );
+  if (parents.size === 0) return [];
+  const concerns = (finding: Finding): boolean => {
+    const path = finding.path ?? fieldsOf(fieldsOf(finding.details as Json)["difference"])["path"];
+    if (typeof path === "string") return parents.has(path) || parents.has(parentPath(path));
+    return digestKinds.includes(finding.kind);
+  };
+  return [{ kind: "sequence-overflow", server: "", timeNs: startOfTime, concerns }];
 }
 
 type TriggerInLog = NonNullable<ReadServerLog["triggers"]>[number];

@@ -560,3 +560,22 @@ it("lets an observer hear the epoch first, even if the follower leaves before it
   for (const events of [inTime, inTime.slice(0, 3)])
     expect(checkConformance(events, { voters: 3 }).verdict).toBe("holds");
 });
+
+/** The recorded run, as if each leader had skipped this many counters. */
+function countingFrom(firstCounter: number): readonly MessageEvent[] {
+  return recorded.map((event) => {
+    const zxid = Number.parseInt(event.zxid ?? "0", 16);
+    const isTransaction = Number.isSafeInteger(zxid) && zxid % 2 ** 32 > 0;
+    return isTransaction ? { ...event, zxid: (zxid + firstCounter - 1).toString(16) } : event;
+  });
+}
+
+it.each([
+  [2 ** 31 - 5, 2 ** 31 - 5, "holds"],
+  [2 ** 32 - 5000, 2 ** 32 - 5000, "holds"],
+  [2 ** 32 - 4999, 2 ** 32 - 5000, "violated"],
+  [2 ** 32 - 5001, 2 ** 32 - 5000, "violated"],
+  [2, 1, "violated"],
+])("leaders that count from %i, and are set to %i: %s", (real, firstCounter, verdict) => {
+  expect(checkConformance(countingFrom(real), { voters: 3, firstCounter }).verdict).toBe(verdict);
+});

@@ -1,4 +1,11 @@
-import { type Finding, type MessageEvent, formatCount, makeZxid, serverName } from "../../../model/index.ts";
+import {
+  type Finding,
+  type MessageEvent,
+  formatCount,
+  makeZxid,
+  serverName,
+  successorOf,
+} from "../../../model/index.ts";
 import { sumBy } from "../../support/collections.ts";
 import { describeFinding, completeReport } from "../../verdicts/sentences/index.ts";
 import { type Verdict, violatedWith } from "../../verdicts/verdict.ts";
@@ -57,7 +64,7 @@ export function checkConformance(events: readonly MessageEvent[], options: Confo
 
   const [deviation] = deviations;
   if (deviation !== undefined) {
-    const findings = deviations.map((deviation) => asFinding(deviation, zeroMs));
+    const findings = deviations.map((deviation) => asFinding(deviation, zeroMs, options.firstCounter));
     return {
       name,
       ...violatedWith(describeFinding(findings[0]!)),
@@ -147,7 +154,7 @@ function describeRest(byRules: number, skipped: number): string {
 }
 
 /** The severity is only `anomaly`: a server can deviate from the protocol without harming any client. */
-function asFinding({ server, event, wrong }: Deviation, zeroMs: number): Finding {
+function asFinding({ server, event, wrong }: Deviation, zeroMs: number, firstCounter?: number): Finding {
   const { kind } = wrong;
   // What a synchronization must contain follows from the histories of both servers, and either may have
   // changed.
@@ -160,19 +167,22 @@ function asFinding({ server, event, wrong }: Deviation, zeroMs: number): Finding
       ? { oneOf: [serverName(event.from), serverName(event.to)] }
       : { all: [serverName(server)] },
     timeNs: timeMs * nsPerMs,
-    ...affectedZxids(event, wrong),
+    ...affectedZxids(event, wrong, firstCounter),
     events: [],
   };
 }
 
 /** The transactions that a deviation is about; empty if it is only about the handshake. */
-function affectedZxids(event: MessageEvent, { details }: WrongMessage): Pick<Finding, "zxid" | "lastZxid"> {
+function affectedZxids(
+  event: MessageEvent,
+  { details }: WrongMessage,
+  firstCounter: number | undefined,
+): Pick<Finding, "zxid" | "lastZxid"> {
   if ("kept" in details) {
     // A follower has lost transactions by TRUNC. The range has those in the epoch of the last one. If it had
     // 2:5 and kept 2:3, these are 2:4 to 2:5. If it kept 1:9, they are 2:1 to 2:5.
-    const [epoch, counter] = details.zxid;
-    const kept = Math.max(makeZxid(...details.kept), makeZxid(epoch, 0));
-    return { zxid: kept + 1, lastZxid: makeZxid(epoch, counter) };
+    const lastZxid = makeZxid(...details.zxid);
+    return { zxid: successorOf(makeZxid(...details.kept), lastZxid, firstCounter), lastZxid };
   }
   return isBroadcast(event) ? { zxid: makeZxid(...parseZxid(event.zxid ?? "0")) } : {};
 }

@@ -144,6 +144,10 @@ export class ModelLeader {
     return this.#model.state.acceptedEpoch[this.#server];
   }
 
+  get firstCounter(): number {
+    return this.#model.firstCounter;
+  }
+
   /** Its initial history and all its proposals; undefined until a quorum has sent ACK-E. */
   get history(): Log | undefined {
     const term = this.#model.state.term[this.#server];
@@ -248,7 +252,7 @@ export class ModelLeader {
     if (epoch !== this.epoch || counter === 0) return epoch <= this.epoch;
     if (!this.serve()) return false;
     const missing = counter - this.#counters().proposed;
-    if (missing > unseenProposalsMax) return false;
+    if (counter < this.firstCounter || missing > unseenProposalsMax) return false;
     for (let count = 0; count < missing; count++) this.#model.take("Propose", this.#server);
     return this.#counters().proposed >= counter;
   }
@@ -301,12 +305,13 @@ export class ModelLeader {
     }
   }
 
-  /** How many transactions of its own epoch it has. */
+  /** The counters of the last transactions of its own epoch. Without any, they precede the first. */
   #counters(): { readonly committed: number; readonly proposed: number } {
     const term = this.#model.state.term[this.#server];
-    if (term?.awaits !== "ACK") return { committed: 0, proposed: 0 };
+    const none = this.firstCounter - 1;
+    if (term?.awaits !== "ACK") return { committed: none, proposed: none };
     const [epoch, counter] = lastZxid(term.committed);
-    const committed = epoch === this.epoch ? counter : 0;
+    const committed = epoch === this.epoch ? counter : none;
     return { committed, proposed: committed + term.open.length };
   }
 

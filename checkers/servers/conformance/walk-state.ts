@@ -33,8 +33,8 @@ export class WalkState {
   /** The link on which each server was last synchronized. */
   readonly lastSyncByServer: Map<number, LearnerConnection> = new Map();
 
-  constructor(events: readonly MessageEvent[], voters: number, variant: string | undefined) {
-    this.model = new ZabExecution(voters, variant);
+  constructor(events: readonly MessageEvent[], voters: number, variant?: string, firstCounter?: number) {
+    this.model = new ZabExecution(voters, variant, firstCounter);
     this.quorum = Math.floor(voters / 2) + 1;
 
     const isVoter = (server: number): boolean => server >= 1 && server <= voters;

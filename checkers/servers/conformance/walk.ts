@@ -19,6 +19,8 @@ import { getOrCreate } from "../../support/collections.ts";
 export interface WalkOptions {
   /** The releases that the servers ran. Without any, the choice of DIFF, TRUNC or SNAP is not checked. */
   readonly releases?: readonly string[] | undefined;
+  /** The counter of each leader's first transaction; 1 by default. */
+  readonly firstCounter?: number | undefined;
   /** A seeded defect of the model. Records of right servers should then deviate. */
   readonly variant?: string;
 }
@@ -81,10 +83,14 @@ class Walker {
   readonly #greetings = new Map<string, number>();
   #comparedSyncModes = 0;
 
-  constructor(events: readonly MessageEvent[], voters: number, { releases = [], variant }: WalkOptions) {
+  constructor(
+    events: readonly MessageEvent[],
+    voters: number,
+    { releases = [], variant, firstCounter }: WalkOptions,
+  ) {
     this.#events = events;
     this.#releases = releases;
-    this.#state = new WalkState(events, voters, variant);
+    this.#state = new WalkState(events, voters, variant, firstCounter);
     this.#discoveries = new Discoveries(this.#state.followerLinks, this.#state.quorum);
   }
 
@@ -301,13 +307,20 @@ function trackLeaderMessage(type: MessageEvent["type"], link: LearnerConnection,
 }
 
 /** After NEWLEADER, the proposals on a link must continue without a gap. */
-function checkNextProposal({ epoch }: ModelLeader, link: LearnerConnection, zxid: ZabZxid): void {
+function checkNextProposal(
+  { epoch, firstCounter }: ModelLeader,
+  link: LearnerConnection,
+  zxid: ZabZxid,
+): void {
   const { lastProposal, learner, sync } = link;
   if (epochPart(zxid) !== epoch) rejectStep("Propose", link.leader);
 
   const [lastEpoch, lastCounter] = lastProposal;
   // The counter starts again in each epoch: a leader of epoch 3 sends 3:5 after 3:4, but 3:1 after 2:9.
-  const expectedZxid: ZabZxid = [epoch, lastEpoch === epoch ? lastCounter + 1 : 1];
+  const expectedZxid: ZabZxid = [
+    epoch,
+    lastEpoch === epoch && lastCounter > 0 ? lastCounter + 1 : firstCounter,
+  ];
   if (!isSameZxid(zxid, expectedZxid)) {
     const details = { zxid: expectedZxid, learner, mode: sync.mode! };
     reject(link.leader, { kind: "sync-omits-transactions", details });

@@ -7,18 +7,14 @@ import {
   type Zxid,
   digestVersion,
   epochOf,
+  firstInEpochOf,
+  isFirstInEpoch,
   makeZxid,
+  successorOf,
 } from "../../../model/index.ts";
 import { lastShown } from "../transaction-logs/server-log.ts";
 import { runsOf } from "../transaction-logs/index.ts";
-import {
-  afterAllZxids,
-  firstInEpochOf,
-  initialZxid,
-  isFirstInEpoch,
-  newestOf,
-  standaloneEpoch,
-} from "../../support/zxids.ts";
+import { afterAllZxids, initialZxid, newestOf, standaloneEpoch } from "../../support/zxids.ts";
 import { isDecodedAfter, newestOnDisk } from "./server.ts";
 
 /*
@@ -134,14 +130,11 @@ function branchBefore(disk: ServerDisk, end: Zxid): Branch {
     committedZxid: lastCommitted(zxid, snapshots, commitEvidence),
     times,
     isMixed: hasConflict || hasWrongDigest(disk, tree, lastSnapshot),
-    jumps: canProveJumps ? jumpsIn(transactions, begin) : [],
+    jumps: canProveJumps ? jumpsIn(transactions, begin, disk) : [],
     firstLoggedZxid: commitEvidence[0]?.header.zxid ?? afterAllZxids,
     files,
   };
 }
-
-/** The first leader begins epoch 1, and counts its transactions from 1. */
-const firstZxidOfEnsemble = makeZxid(1, 1);
 
 /**
  * Applies the logs to a snapshot, up to `end` or the first transaction that no log has. For example, if the
@@ -160,7 +153,8 @@ function replay(
 ): Pick<Branch, "tree" | "zxid" | "files"> {
   let zxid = snapshot?.zxid ?? initialZxid;
   const firstLogged = disk.logs[0]?.firstZxid ?? initialZxid;
-  const lacksBeginning = snapshot === undefined && firstLogged > firstZxidOfEnsemble;
+  // The first leader begins the epoch 1.
+  const lacksBeginning = snapshot === undefined && firstLogged > makeZxid(1, disk.firstCounter ?? 1);
   if (lacksBeginning || !isDecodedAfter(disk, zxid)) return { tree: undefined, zxid, files: [] };
 
   // If the snapshot's tree cannot be read, the loop still finds the branch's zxid and files.
@@ -176,7 +170,8 @@ function replay(
       if (header.zxid <= zxid || header.zxid >= end) continue;
 
       const isNext: boolean =
-        header.zxid === zxid + 1 || (isFirstInEpoch(header.zxid) && !mayHaveMissedRecords);
+        header.zxid === successorOf(zxid, header.zxid, disk.firstCounter) &&
+        (epochOf(header.zxid) === epochOf(zxid) || !mayHaveMissedRecords);
       mayHaveMissedRecords = !isNext;
       // A hole does not end the loop, because a later log may still have the missing transaction.
       if (!isNext) continue;
@@ -250,11 +245,11 @@ function hidesRecords({ end }: LogFile): boolean {
   return end.kind === "damaged" || end.kind === "unread" || end.salvaged !== undefined;
 }
 
-function jumpsIn(transactions: readonly Transaction[], begin: Zxid): Branch["jumps"] {
+function jumpsIn(transactions: readonly Transaction[], begin: Zxid, disk: ServerDisk): Branch["jumps"] {
   const jumps = [];
   let previous = begin;
   for (const { header } of transactions) {
-    if (isFirstInEpoch(header.zxid)) jumps.push({ from: previous, to: header.zxid });
+    if (isFirstInEpoch(header.zxid, disk.firstCounter)) jumps.push({ from: previous, to: header.zxid });
     previous = header.zxid;
   }
   return jumps;

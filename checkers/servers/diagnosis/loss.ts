@@ -2,7 +2,7 @@
  * ZAB's invariants on the timeline. They find a loss that all disks share, which no comparison of disks can
  * see. Most compare two moments of the past, so later writes cannot hide it.
  */
-import { type Finding, type Zxid, counterOf, epochOf } from "../../../model/index.ts";
+import { type Finding, type Zxid, counterOf, epochOf, successorOf } from "../../../model/index.ts";
 import { unknownBlame } from "../../verdicts/blame.ts";
 import { groupBy, maxBy, sumBy } from "../../support/collections.ts";
 import type { Term } from "../server-logs/index.ts";
@@ -211,7 +211,7 @@ function findDroppedTails(server: ExaminedServer, all: readonly ExaminedServer[]
     const finding = hasServedBefore
       ? violationOn([server], { kind, details })
       : undecidedOn([server.name], { kind, details });
-    const kept = epochOf(baseZxid) === epochOf(ownZxid) && baseZxid < ownZxid ? counterOf(baseZxid) : 0;
-    return { finding, length: counterOf(ownZxid) - kept };
+    const kept = baseZxid < ownZxid ? baseZxid : initialZxid;
+    return { finding, length: ownZxid - successorOf(kept, ownZxid, server.disk?.firstCounter) + 1 };
   });
 }

@@ -1,4 +1,4 @@
-import { type ServerDisk, type Zxid, counterOf, epochOf } from "../../../model/index.ts";
+import { type ServerDisk, type Zxid, epochOf, successorOf } from "../../../model/index.ts";
 import { runsOf } from "../transaction-logs/index.ts";
 
 export interface RefusalKind {
@@ -125,8 +125,7 @@ function hasLogsAfter(disk: ServerDisk, zxid: Zxid | undefined): boolean {
   if (zxid === undefined) return false;
   let last = zxid;
   for (const { from, to } of runsOf(disk).flatMap(({ runs }) => runs)) {
-    const beginsNextEpoch = epochOf(from) === epochOf(last) + 1 && counterOf(from) === 1;
-    if (from > last + 1 && !beginsNextEpoch) return false;
+    if (from > successorOf(last, from, disk.firstCounter) || epochOf(from) > epochOf(last) + 1) return false;
     last = Math.max(last, to);
   }
   return true;

@@ -1,9 +1,15 @@
-import type { PlannedRestore, ServerDisk, SnapshotFile } from "../../../model/index.ts";
+import {
+  type PlannedRestore,
+  type ServerDisk,
+  type SnapshotFile,
+  epochOf,
+  successorOf,
+} from "../../../model/index.ts";
 import { firstAtLeast } from "../../support/ascending.ts";
 import { groupBy } from "../../support/collections.ts";
 import type { LoggedRecord } from "../transaction-logs/findings.ts";
 import { type ServerLog, indexServerLog, lastShown } from "../transaction-logs/server-log.ts";
-import { initialZxid, isFirstInEpoch } from "../../support/zxids.ts";
+import { initialZxid } from "../../support/zxids.ts";
 
 /**
  * Plans which records the build must replay over each snapshot. It leaves out one that is invalid or holds no
@@ -31,7 +37,7 @@ export function planRestores(disk: ServerDisk): readonly PlannedRestore[] {
  *     the snapshot 1:4 shows writes up to 1:6     log: 1:4  [1:5  1:6  1:7]  1:8
  */
 function fuzzyRecords(
-  { entries, inOrder, zxids }: ServerLog,
+  { entries, inOrder, zxids, disk }: ServerLog,
   snapshot: SnapshotFile,
 ): readonly LoggedRecord[] {
   const first = inOrder[firstAtLeast(zxids, snapshot.zxid + 1)];
@@ -43,9 +49,8 @@ function fuzzyRecords(
   for (const entry of entries.slice(entries.indexOf(first))) {
     if (previous > fuzzyEnd || entry.file.end.kind === "unread") break;
     // Only the record after the fuzzy range may be in another epoch.
-    const beginsEpoch = entry.zxid > previous && isFirstInEpoch(entry.zxid);
-    const isNext = entry.zxid === previous + 1 || (beginsEpoch && previous === fuzzyEnd);
-    if (!isNext) break;
+    if (epochOf(entry.zxid) !== epochOf(previous) && previous !== fuzzyEnd) break;
+    if (entry.zxid !== successorOf(previous, entry.zxid, disk.firstCounter)) break;
 
     records.push(entry);
     previous = entry.zxid;

@@ -11,6 +11,7 @@ import {
   routineCauses,
 } from "./ordinary.ts";
 import { growsWithLoad, isExpectedInRun } from "./plain-warnings.ts";
+import { Rollovers } from "./rollovers.ts";
 import { type LogPattern, OvertakenCommit, preventsStart, signatures } from "./signatures.ts";
 import { ToleranceTally } from "../../verdicts/tolerances.ts";
 
@@ -116,7 +117,8 @@ export class Complaints {
   readonly #repeatedHole = new RepeatedHole(this.#complaints);
   readonly #ordinary = new Map<Cause, number>();
   readonly #followUps = new FollowUps();
-  readonly #snapshotWarnings = new SnapshotWarnings();
+  readonly #snapshotWarnings: SnapshotWarnings;
+  readonly #rollovers: Rollovers;
   readonly #commit = new OvertakenCommit();
   /** The errors that have announced an exception which has not come yet, the oldest first. */
   readonly #announcements: LogEntry[] = [];
@@ -142,7 +144,9 @@ export class Complaints {
   #termsSinceDiskError = Infinity;
   #hasLoggedAgain = false;
 
-  constructor(explains: Explains, patterns: readonly LogPattern[], isQuiet?: IsQuiet) {
+  constructor(explains: Explains, patterns: readonly LogPattern[], firstCounter: number, isQuiet?: IsQuiet) {
+    this.#snapshotWarnings = new SnapshotWarnings(firstCounter);
+    this.#rollovers = new Rollovers(firstCounter);
     this.#explains = explains;
     this.#isQuiet = isQuiet;
     this.#patterns = patterns;
@@ -161,6 +165,9 @@ export class Complaints {
     this.#trackService(entry, isServing);
     this.#recordAnnouncementsBefore((entry.timeMs ?? -Infinity) - exceptionDelayMsMax);
     if (message.startsWith("New election. ")) this.#elections++;
+    this.#rollovers.read(entry);
+    // A rollover causes an election, with all of its warnings.
+    if (this.#rollovers.hasJustEndedEpoch) this.#repeats.clear();
     this.#commit.read(entry);
     this.#snapshotWarnings.read(entry);
     if (this.#snapshotWarnings.isHarmless(entry)) return this.#countOrdinary("fuzzy snapshots");
@@ -231,7 +238,8 @@ export class Complaints {
   #recordWarning(entry: LogEntry): void {
     const { message } = entry;
     const mayRecover = !this.#isInQuietTime(entry) || !isLongAfter(entry, this.#service, catchUpMsMax);
-    if (this.#isQuiet === undefined || isExpectedInRun(message, mayRecover)) {
+    const isExpected = isExpectedInRun(message, mayRecover) || this.#rollovers.isAboutFirstCounter(message);
+    if (this.#isQuiet === undefined || isExpected) {
       if (!this.#tryRecordRepeat(message, entry)) this.tolerated.add("plain warnings");
     } else if (/^(Exception|Error) wh(en|ile) /.test(message)) this.#announcements.push(entry);
     else this.#recordError(message, entry);
@@ -335,6 +343,7 @@ export class Complaints {
    * record can have an "Unreasonable length", but so can an intact one that exceeds jute.maxbuffer.
    */
   #causeOf(text: string): Cause | undefined {
+    if (this.#rollovers.isDueRollover(text)) return "rollovers";
     const damage = this.#damageAfterDiskError;
     return damage !== undefined && wraps(text, damage) ? "damaged files" : ordinaryCause(text);
   }
@@ -365,6 +374,10 @@ const repeats = { windowMs: 60_000, countMax: 30, countMaxOfLoad: 10_000 };
 class Repeats {
   /** By line: the times of its last repetitions, as many as a window may have. */
   readonly #timesMs = new Map<string, number[]>();
+
+  clear(): void {
+    this.#timesMs.clear();
+  }
 
   allows(text: string, timeMs: number): boolean {
     const key = withoutNumbers(text);

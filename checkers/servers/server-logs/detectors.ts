@@ -11,7 +11,7 @@ interface TriggerDetector {
   read(entry: LogEntry, events: readonly ServerEvent[]): void;
 }
 
-export function createTriggerDetectors(): readonly TriggerDetector[] {
+export function createTriggerDetectors(firstCounter: number): readonly TriggerDetector[] {
   return [
     new TermTriggers(),
     new TruncatedProposals(),
@@ -20,7 +20,7 @@ export function createTriggerDetectors(): readonly TriggerDetector[] {
     new RelayedSessions(),
     new RefusedSessions(),
     new DiffsFromFiles(),
-    new UnfinishedSyncs(),
+    new UnfinishedSyncs(firstCounter),
   ];
 }
 
@@ -275,6 +275,11 @@ class UnfinishedSyncs {
   #voteWithoutEpoch: IncompleteVote | undefined;
   /** True while the election of the last trigger lasts. */
   #canWithdrawLast = false;
+  readonly #firstCounter: number;
+
+  constructor(firstCounter: number) {
+    this.#firstCounter = firstCounter;
+  }
 
   read({ message, timeMs }: LogEntry): void {
     this.#takeEndOfElection(message);
@@ -316,9 +321,9 @@ class UnfinishedSyncs {
     this.#canWithdrawLast = true;
 
     const epoch = Number(hexEpoch);
-    // If the vote's zxid is of an older epoch, the unapplied transactions can begin with the counter 1.
-    const appliedInEpoch = epochOf(vote.zxid) === epoch ? counterOf(vote.zxid) : 0;
-    const lastLogged = makeZxid(epoch, Math.min(appliedInEpoch + vote.unappliedMax, counterMax));
+    // If the vote's zxid is of an older epoch, the unapplied transactions can be the first of this one.
+    const applied = Math.max(epochOf(vote.zxid) === epoch ? counterOf(vote.zxid) : 0, this.#firstCounter - 1);
+    const lastLogged = makeZxid(epoch, Math.min(applied + vote.unappliedMax, counterMax));
     this.triggers.push({
       kind: "vote-without-logged",
       zxids: { after: vote.zxid, to: lastLogged },

@@ -2,7 +2,7 @@
  * Splits a server's log into *incarnations*, from one start to the next, and each of those into *terms*, from
  * one election to the next. A rotated log can begin anywhere, so any field may be unknown.
  */
-import { type Zxid, counterOf, epochOf } from "../../../model/index.ts";
+import { type Zxid, epochOf, firstInEpochOf } from "../../../model/index.ts";
 import { initialZxid } from "../../support/zxids.ts";
 import { Contacts, isAboutContact } from "./contacts.ts";
 import { type LogEntry, hexIn, textOfException } from "./log-entries.ts";
@@ -88,6 +88,11 @@ export class IncarnationReader {
   #repeatsUntilMs = -1;
   #newestMs = 0;
   #firstMs: number | undefined;
+  readonly #firstCounter: number;
+
+  constructor(firstCounter: number) {
+    this.#firstCounter = firstCounter;
+  }
 
   get current(): Incarnation {
     return this.incarnations.at(-1)!;
@@ -239,8 +244,9 @@ export class IncarnationReader {
 
     // A crash may leave the new file empty. So it proves only the transaction before, or that there is any.
     const file = hexIn(message, /^Creating new log file: log\.([0-9a-f]+)/);
-    if (file !== undefined && (counterOf(file) > 1 || !this.current.stored))
-      this.current.stored = counterOf(file) > 1 ? file - 1 : 1;
+    if (file === undefined) return;
+    if (file > firstInEpochOf(file, this.#firstCounter)) this.current.stored = file - 1;
+    else this.current.stored ||= 1;
   }
 
   #readLearners({ text, message, timeMs }: LogEntry): void {

@@ -1,4 +1,4 @@
-import { type Zxid, counterOf } from "../../../model/index.ts";
+import { type Zxid, firstInEpochOf, successorOf } from "../../../model/index.ts";
 import { type LogEntry, hexIn } from "./log-entries.ts";
 
 /**
@@ -8,6 +8,7 @@ import { type LogEntry, hexIn } from "./log-entries.ts";
 export const causes = [
   "connections",
   "elections",
+  "rollovers",
   "shutdown",
   "purges",
   "fuzzy snapshots",
@@ -22,6 +23,7 @@ export type Cause = (typeof causes)[number];
 export const routineCauses: ReadonlySet<Cause> = new Set([
   "connections",
   "elections",
+  "rollovers",
   "shutdown",
   "purges",
   "fuzzy snapshots",
@@ -213,6 +215,11 @@ export class SnapshotWarnings {
   #zxidOfSnapshotDigest: number | undefined;
   /** The name of the snapshot that the server has begun to write, and not finished. */
   #unfinishedSnapshot: string | undefined;
+  readonly #firstCounter: number;
+
+  constructor(firstCounter: number) {
+    this.#firstCounter = firstCounter;
+  }
 
   read({ message, timeMs }: LogEntry): void {
     const receivedZxid = hexIn(message, receivedSnapshot);
@@ -242,7 +249,7 @@ export class SnapshotWarnings {
     if (zxid === this.#zxidOfSnapshotDigest) return true;
     // A new leader's snapshot has a zxid of the old epoch, and can contain the first transactions of the new
     // one.
-    if (this.#isInSnap && counterOf(zxid) <= fuzzyTransactionsMax) return true;
+    if (this.#isInSnap && zxid - firstInEpochOf(zxid, this.#firstCounter) < fuzzyTransactionsMax) return true;
     return this.#mayBeInReceivedSnapshot(zxid, timeMs);
   }
 
@@ -257,7 +264,8 @@ export class SnapshotWarnings {
     if (received === undefined) return false;
     if (zxid <= received.zxid) return true;
     if (timeMs === undefined || received.timeMs === undefined) return false;
-    return timeMs - received.timeMs <= fuzzyMs && zxid <= received.zxid + fuzzyTransactionsMax;
+    const next = successorOf(received.zxid, received.zxid, this.#firstCounter);
+    return timeMs - received.timeMs <= fuzzyMs && zxid < next + fuzzyTransactionsMax;
   }
 
   /** A leader looks at its newest snapshot when a learner joins. A compressed one may still be empty. */

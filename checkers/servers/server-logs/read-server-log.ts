@@ -49,6 +49,8 @@ export interface ServerLogOptions {
    */
   readonly isQuiet?: IsQuiet | undefined;
   readonly patterns?: readonly LogPattern[];
+  /** The counter of each leader's first transaction; 1 by default. */
+  readonly firstCounter?: number | undefined;
   /** True for pasted text in which no line begins with a time. */
   readonly isUntimed?: boolean;
 }
@@ -76,15 +78,16 @@ export async function readServerLines(
     explains = () => false,
     isQuiet,
     patterns = [],
+    firstCounter = 1,
     isUntimed = false,
   }: ServerLogOptions,
 ): Promise<ReadServerLog | undefined> {
   if (kind === "embedded") return readEmbeddedLines(lines, server);
 
   const events = new ZookeeperEvents();
-  const lives = new IncarnationReader();
-  const detectors = createTriggerDetectors();
-  const complaints = new Complaints(explains, patterns, isQuiet);
+  const lives = new IncarnationReader(firstCounter);
+  const detectors = createTriggerDetectors(firstCounter);
+  const complaints = new Complaints(explains, patterns, firstCounter, isQuiet);
   const warnings = new WarningGroups(patterns);
   const reached = new Set<string>();
   const entries = new LogEntries((entry) => {

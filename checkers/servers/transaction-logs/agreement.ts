@@ -1,4 +1,4 @@
-import { type Zxid, epochOf } from "../../../model/index.ts";
+import { type Zxid, epochOf, successorOf } from "../../../model/index.ts";
 import { getOrCreate, groupBy } from "../../support/collections.ts";
 import {
   type DetailsOf,
@@ -7,7 +7,7 @@ import {
   completeReport,
   withRemarks,
 } from "../../verdicts/sentences/index.ts";
-import { firstInEpochOf, initialZxid } from "../../support/zxids.ts";
+import { initialZxid } from "../../support/zxids.ts";
 import {
   type LoggedEnsemble,
   type RecordCopy,
@@ -230,7 +230,7 @@ function counterGaps(server: ServerLog): CounterGap[] {
   const gaps: CounterGap[] = [];
   let previous = initialZxid;
   for (const next of server.zxids) {
-    const expected = epochOf(previous) === epochOf(next) ? previous + 1 : firstInEpochOf(next);
+    const expected = successorOf(previous, next, server.disk.firstCounter);
     previous = next;
     if (next <= expected) continue;
 
@@ -252,13 +252,13 @@ function checkGap(
   let zxid = from;
   while (zxid < next) {
     const nextLogged = loggedAnywhere[firstAtLeast(loggedAnywhere, zxid)] ?? next;
-    const isSkippedByAll = nextLogged !== zxid && classifyAbsence(server, zxid) === "lost";
-    if (!isSkippedByAll) {
-      zxid += 1;
+    // A gap can have billions of zxids, so a range that nobody logged is one step.
+    const to = Math.max(zxid, Math.min(next, nextLogged) - 1);
+    if (nextLogged === zxid || classifyAbsence(server, zxid) !== "lost") {
+      zxid = to + 1;
       continue;
     }
 
-    const to = Math.min(next, nextLogged) - 1;
     const details = { case: "skipped-by-all", server: server.name, range: [zxid, to], next } as const;
     findings.push({
       kind: "hole-in-log",

@@ -1,6 +1,11 @@
-import { type Transaction, ZnodeTree, digestVersion } from "../../../model/sequential/znodes/index.ts";
+import {
+  type Transaction,
+  type ZnodeTree,
+  digestVersion,
+  initialTree,
+} from "../../../model/sequential/znodes/index.ts";
 import type { LoggedTransaction, ServerDisk } from "../../../model/server-disk.ts";
-import { type Zxid, counterOf, epochOf } from "../../../model/zxid.ts";
+import { type Zxid, counterOf, epochOf, firstInEpochOf } from "../../../model/zxid.ts";
 import { searchFirst, searchIndex } from "../../support/ascending.ts";
 import { minBy } from "../../support/collections.ts";
 import { initialZxid, newestOf } from "../../support/zxids.ts";
@@ -32,6 +37,7 @@ interface LogOutline<Of extends LogPiece> extends Pick<ServerLog, "snapshots" | 
  */
 function unbrokenPieces<Of extends LogPiece>(
   servers: readonly LogOutline<Of>[],
+  firstCounter: number | undefined,
 ): { readonly pieces: readonly Of[]; readonly after: Zxid | undefined } {
   const pieces: Of[] = [];
   let zxid: Zxid | undefined = newestOf(servers.map((server) => server.pieces.at(-1)?.to ?? initialZxid));
@@ -40,7 +46,8 @@ function unbrokenPieces<Of extends LogPiece>(
     const piece = servers.map((server) => pieceWith(server, to)).find((each) => each !== undefined);
     if (piece === undefined) break;
     pieces.push(piece.to === to ? piece : { ...piece, to });
-    zxid = counterOf(piece.from) > 1 ? piece.from - 1 : endOfPreviousEpoch(piece.from, servers);
+    const hasPredecessor = piece.from > firstInEpochOf(piece.from, firstCounter);
+    zxid = hasPredecessor ? piece.from - 1 : endOfPreviousEpoch(piece.from, servers);
   }
   return { pieces: pieces.reverse(), after: zxid };
 }
@@ -61,6 +68,7 @@ export function unbrokenLog(disks: readonly ServerDisk[]): {
       snapshots,
       purgedTo,
     })),
+    disks[0]?.firstCounter,
   );
   return { records: pieces.map(({ record }) => record), after };
 }
@@ -75,17 +83,27 @@ export function committedLog(disks: readonly ServerDisk[]): CommittedLog {
   return { transactions, tree: later.some((record) => becomesExact(tree, record)) ? tree : undefined };
 }
 
-/** The empty tree for a complete log. Otherwise that of the oldest snapshot which the log continues. */
+/** The initial tree for a complete log. Otherwise that of the oldest snapshot which the log continues. */
 function startingTree(
   disks: readonly ServerDisk[],
   after: Zxid | undefined,
   isLogged: (zxid: Zxid) => boolean,
 ): ZnodeTree | undefined {
-  if (after === initialZxid) return new ZnodeTree();
+  if (after === initialZxid) return treeBeforeLog(disks);
   const fitting = disks
     .flatMap(({ snapshots }) => snapshots)
     .filter(({ readTree, zxid }) => readTree !== undefined && (zxid === after || isLogged(zxid)));
   return minBy(fitting, ({ zxid }) => zxid)?.readTree?.();
+}
+
+/** Without a history, the first snapshot may show initial znodes. That of a wiped server lacks them. */
+function treeBeforeLog(disks: readonly ServerDisk[]): ZnodeTree {
+  const stated = disks[0]?.initialZnodes;
+  const tree = initialTree(stated);
+  const prepared = disks
+    .flatMap(({ snapshots }) => snapshots)
+    .find(({ zxid, newestZxid, nodes }) => Math.max(zxid, newestZxid) === initialZxid && nodes > tree.size);
+  return stated === undefined ? (prepared?.readTree?.() ?? tree) : tree;
 }
 
 /**
@@ -167,7 +185,7 @@ export class LogStream {
         purgedTo: purgedUpTo(skimmed, snapshots),
       };
     });
-    const { pieces, after } = unbrokenPieces(outlines);
+    const { pieces, after } = unbrokenPieces(outlines, disks[0]?.firstCounter);
     let count = 0;
     for (const piece of pieces) {
       piece.before = count;

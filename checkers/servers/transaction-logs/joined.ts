@@ -10,6 +10,7 @@ import {
   fieldsOf,
   formatCount,
   hexZxid,
+  isFirstInEpoch,
   refusalIn,
 } from "../../../model/index.ts";
 import { omitUndefined } from "../../support/collections.ts";
@@ -21,7 +22,7 @@ import { type JoinedWrite, isResponseOf, joinWrites } from "./join-writes.ts";
 import { type ServerLog, classifyAbsence, newestSnapshotZxid, reachedZxid } from "./server-log.ts";
 import type { RebuiltTree } from "./rebuilt-tree.ts";
 import { names } from "../names-of.ts";
-import { initialZxid, isFirstInEpoch } from "../../support/zxids.ts";
+import { initialZxid } from "../../support/zxids.ts";
 
 /** What a client was told about a write contradicts the disks. */
 type WriteViolation = RuleReport & {
@@ -266,7 +267,7 @@ function beginsWithSnapshot(server: ServerLog): boolean {
   const [firstLogged] = server.zxids;
   if (firstLogged === undefined) return true;
   // A log that begins with 3:1 does not show what the epochs 1 and 2 had.
-  return !isFirstInEpoch(firstLogged) || epochOf(firstLogged) > 1;
+  return !isFirstInEpoch(firstLogged, server.disk.firstCounter) || epochOf(firstLogged) > 1;
 }
 
 function fateOf({ operation, entry }: JoinedWrite, mayBeInSnapshot: boolean): Fate {

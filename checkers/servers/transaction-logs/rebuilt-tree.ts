@@ -1,5 +1,13 @@
-import { digestVersion, type SnapshotFile, ZnodeTree, type Zxid, epochOf } from "../../../model/index.ts";
-import { afterAllZxids, initialZxid, isFirstInEpoch } from "../../support/zxids.ts";
+import {
+  digestVersion,
+  type SnapshotFile,
+  type ZnodeTree,
+  type Zxid,
+  epochOf,
+  initialTree,
+  isFirstInEpoch,
+} from "../../../model/index.ts";
+import { afterAllZxids, initialZxid } from "../../support/zxids.ts";
 import type { DiskFinding, LoggedRecord } from "./findings.ts";
 import { type ServerLog, fuzzyEnds, lastShown, reachedZxid } from "./server-log.ts";
 import { stateDifferences } from "./tree-difference.ts";
@@ -87,7 +95,7 @@ class Rebuilder {
   constructor(server: ServerLog) {
     this.#server = server;
     this.#snapshotCheck = new SnapshotCheck(server);
-    if (beginsWithEmptyTree(server)) this.#tree = new ZnodeTree({ digests: true });
+    if (beginsWithInitialTree(server)) this.#tree = initialTree(server.disk.initialZnodes, { digests: true });
   }
 
   /** The digest of the tree after `zxid`; undefined if the tree may hold effects of later transactions. */
@@ -271,9 +279,9 @@ class SnapshotCheck {
 }
 
 /** True if the log has the ensemble's first transaction, and no snapshot precedes it, as up to 3.4. */
-function beginsWithEmptyTree({ zxids, snapshots, purgedTo }: ServerLog): boolean {
+function beginsWithInitialTree({ zxids, snapshots, purgedTo, disk }: ServerLog): boolean {
   const [firstLogged] = zxids;
   if (firstLogged === undefined || purgedTo > firstLogged) return false;
-  const isEnsemblesFirst = epochOf(firstLogged) <= 1 && isFirstInEpoch(firstLogged);
+  const isEnsemblesFirst = epochOf(firstLogged) <= 1 && isFirstInEpoch(firstLogged, disk.firstCounter);
   return isEnsemblesFirst && snapshots.every(({ zxid }) => zxid >= firstLogged);
 }

@@ -3,13 +3,13 @@ import {
   type SkimmedLog,
   type Zxid,
   type ZxidRun,
-  counterOf,
-  epochOf,
+  firstInEpochOf,
   runLengthMax,
+  successorOf,
 } from "../../../model/index.ts";
 import type { LoggedTransaction } from "../../../model/server-disk.ts";
 import { getOrCreate, sumBy } from "../../support/collections.ts";
-import { afterAllZxids, firstInEpochOf, initialZxid } from "../../support/zxids.ts";
+import { afterAllZxids, initialZxid } from "../../support/zxids.ts";
 import type { DiskFinding } from "./findings.ts";
 import type { ServerLog } from "./server-log.ts";
 
@@ -97,8 +97,7 @@ function gapsWithoutSnapshot(disk: ServerDisk): readonly { readonly from: Zxid; 
   const gaps = [];
   let highest = initialZxid;
   for (const { from: next, to } of runsOf(disk).flatMap((log) => log.runs)) {
-    // One log does not show where an epoch ended. So a new epoch only has to begin with the counter 1.
-    const from = epochOf(next) === epochOf(highest) ? highest + 1 : firstInEpochOf(next);
+    const from = successorOf(highest, next, disk.firstCounter);
     // Nothing is expected of the first run, because older logs may have been purged.
     if (highest !== initialZxid && next > from) gaps.push({ from, next });
     highest = Math.max(highest, to);
@@ -110,8 +109,8 @@ function gapsWithoutSnapshot(disk: ServerDisk): readonly { readonly from: Zxid; 
 function differingBlocks(disks: readonly ServerDisk[]): readonly DiskFinding[] {
   const firstByStart = new Map<Zxid, { readonly name: string; readonly sum: number }>();
   const findings: DiskFinding[] = [];
-  for (const { name, skimmed = [] } of disks) {
-    for (const { start, sum } of completeBlocks(skimmed)) {
+  for (const { name, skimmed = [], firstCounter } of disks) {
+    for (const { start, sum } of completeBlocks(skimmed, firstCounter)) {
       const other = getOrCreate(firstByStart, start, () => ({ name, sum }));
       if (other.sum === sum) continue;
       findings.push({
@@ -146,7 +145,7 @@ interface Block {
  * run crosses the border of a block, and checksums are sums. So a block's sum does not depend on how it was
  * split.
  */
-function completeBlocks(logs: readonly SkimmedLog[]): readonly Block[] {
+function completeBlocks(logs: readonly SkimmedLog[], firstCounter: number | undefined): readonly Block[] {
   const blocks = new Map<Zxid, Block>();
   for (const { from, to, sum } of logs.flatMap(({ runs }) => runs)) {
     const start = from - (from % runLengthMax);
@@ -163,11 +162,11 @@ function completeBlocks(logs: readonly SkimmedLog[]): readonly Block[] {
     block.sum += sum;
     block.next = to + 1;
   }
-  return [...blocks.values()].filter(isComplete);
+  return [...blocks.values()].filter((block) => isComplete(block, firstCounter));
 }
 
-function isComplete({ start, count, isContiguous }: Block): boolean {
-  // No transaction has the counter 0, so the first block of an epoch is shorter by one.
-  const fullCount = counterOf(start) === 0 ? runLengthMax - 1 : runLengthMax;
+function isComplete({ start, count, isContiguous }: Block, firstCounter: number | undefined): boolean {
+  // The first block of an epoch is shorter.
+  const fullCount = start + runLengthMax - Math.max(start, firstInEpochOf(start, firstCounter));
   return isContiguous && count === fullCount;
 }

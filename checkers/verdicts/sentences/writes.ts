@@ -52,6 +52,7 @@ export interface WriteDetails {
   "late-write-after-return": LateWrite;
   "late-write-after-end": LateWrite;
   "repeated-write": LateWrite;
+  "version-minus-one": { write: OperationReference; path: string; field: "version" | "aversion" };
   "missing-sequence-number": { create: OperationReference; path: string };
   "repeated-sequence-number": {
     first: OperationReference;
@@ -97,6 +98,8 @@ export const writeSentences: Sentences<WriteDetails> = {
   "late-write-after-return": lateWrite,
   "late-write-after-end": (details) => `${lateWrite(details)}, and after the end of that session`,
   "repeated-write": ({ write, zxid }) => `${tookEffect(write, zxid)}, for the second time`,
+  "version-minus-one": ({ write, path, field }) =>
+    `${nameOf(write)} gave ${path} the ${field} -1, so a write that expects it matches any ${field}`,
   "missing-sequence-number": ({ create, path }) =>
     `${nameOf(create)} was answered ${path}, which is not its path with a sequence number`,
   "repeated-sequence-number": ({ first, second, number, isAtLimit }) =>

@@ -17,6 +17,7 @@ export * from "./skipped-answer.ts";
 export * from "./snapshot-in-place.ts";
 export * from "./stale-children.ts";
 export * from "./start-zxid.ts";
+export * from "./stuck-sequence.ts";
 export * from "./sync-disk-error.ts";
 export * from "./torn-record.ts";
 export * from "./truncated-commit.ts";

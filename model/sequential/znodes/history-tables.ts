@@ -159,6 +159,15 @@ export const reportFields: ReadonlyMap<string, ReadonlyMap<string, readonly Fiel
           ["digestUser", "text", "optional"],
         ],
       ],
+      [
+        "initial-znode",
+        [
+          ["path", "text"],
+          ["version", "integer"],
+          ["aversion", "integer"],
+          ["creates", "integer"],
+        ],
+      ],
     ]),
   ],
 ]);

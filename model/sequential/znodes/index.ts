@@ -25,6 +25,7 @@ export * from "./normalize-event.ts";
 export * from "./spellings.ts";
 export * from "./history-form.ts";
 
+export * from "./initial-znodes.ts";
 export * from "./server-facts.ts";
 export * from "./server-traits.ts";
 export { ownerOf } from "./new-node.ts";

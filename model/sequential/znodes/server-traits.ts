@@ -68,6 +68,15 @@ function embeddedTraits(features: ServerFeatures, hasTtls: boolean): ServerTrait
   };
 }
 
+/** ZooKeeper's switch for tests of the rollover. A leader's first transaction gets the next counter. */
+export const initialZxidSetting = "testingonly.initialZxid";
+
+/** The counter of the first transaction in each epoch. */
+export function firstCounterOf(configuration: ServerConfiguration | undefined): number {
+  const value = configuration && settingIn(configuration, initialZxidSetting);
+  return /^\d+$/.test(value ?? "") ? Number(value) + 1 : 1;
+}
+
 /** The value of `name` in zoo.cfg, or else that of the last flag `-Dzookeeper.name=value`. */
 function settingIn({ settings, jvmFlags }: ServerConfiguration, name: string): string | undefined {
   return (

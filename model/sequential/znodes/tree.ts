@@ -1,5 +1,6 @@
 import type { Zxid } from "../../zxid.ts";
 import { readAcl } from "./acl.ts";
+import { countFrom } from "./counters.ts";
 import { byteLength, nodeDigest } from "./digest.ts";
 import { bareNode, newNode, ownerOf } from "./new-node.ts";
 import type { Acl, ErrorCode, SubResult, ZnodeResult } from "./operations.ts";
@@ -51,7 +52,7 @@ const noCversion = -1;
  * one that is gone. That is why a parent's counters are compared before they are set.
  *
  * Differs: quotas are not kept (the counters under /zookeeper/quota, which servers update without a
- * transaction).
+ * transaction). The count of creates wraps around, although some releases fail to do that (counters.ts).
  */
 export class ZnodeTree {
   #nodes = new Map<string, Znode>();
@@ -156,8 +157,9 @@ export class ZnodeTree {
     nodes: Iterable<readonly [path: string, node: PersistedZnode, ...rest: unknown[]]>,
     sessions: ReadonlyMap<string, number>,
     lastProcessedZxid: Zxid,
+    digests: boolean = true,
   ): ZnodeTree {
-    const tree = new ZnodeTree({ digests: true });
+    const tree = new ZnodeTree({ digests });
     // The snapshot has its own root and /zookeeper, so those of the constructor are dropped.
     tree.#nodes.clear();
     tree.#digest = 0;
@@ -291,7 +293,7 @@ export class ZnodeTree {
 
   /** Updates a parent for a new child, unless a fuzzy snapshot has counted that child already. */
   #countCreate(parentName: string, parent: Znode, creates: number, zxid: Zxid): void {
-    if (creates <= parent.creates) return;
+    if (countFrom(parent.creates, creates) <= 0) return;
     parent.creates = creates;
     parent.pzxid = zxid;
     this.#updateDigest(parentName, parent);

@@ -25,7 +25,7 @@ export function Propose(zab: Zab, rules: Rules, leader: Server): Outcome {
   const epoch = zab.currentEpoch[leader];
   const [lastEpoch, lastCounter] = term.open.at(-1)?.transaction.zxid ?? lastZxid(term.committed);
   const transaction: Transaction = {
-    zxid: [epoch, lastEpoch === epoch ? lastCounter + 1 : 1],
+    zxid: [epoch, lastEpoch === epoch ? lastCounter + 1 : rules.firstCounter],
     value: zab.everProposed.length + 1,
   };
   zab.everProposed = zab.everProposed.concat([transaction]);

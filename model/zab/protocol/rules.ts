@@ -7,6 +7,8 @@ export interface Rules {
   readonly servers: readonly Server[];
   /** The least number of servers in a quorum. Any two quorums must share a server. */
   readonly quorum: number;
+  /** The counter of a leader's first transaction. */
+  readonly firstCounter: number;
   /** The epoch that a leader proposes, from the highest that its quorum has accepted, and its own. */
   readonly newEpoch: (highest: number, own: number) => number;
   /** Whether a follower refuses a leader with this epoch. */
@@ -24,6 +26,7 @@ export function rulesOfZab(servers: readonly Server[]): Rules {
   return {
     servers,
     quorum: Math.floor(servers.length / 2) + 1,
+    firstCounter: 1,
     newEpoch: (highest) => highest + 1,
     isStale: (epoch, accepted) => epoch < accepted,
     isPromise: (epoch, accepted) => epoch > accepted,

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { initialZnodeDraft } from "../../../../model/index.ts";
 import { checkZookeeper } from "../check.ts";
 import { brokenIn, client, SmallHistory, statAt } from "../testing/small-history.ts";
 
@@ -88,14 +89,17 @@ describe("versions", () => {
     return history;
   }
 
-  test("wrap from 2147483647 to -2147483648 and from -1 to 0", () => {
+  test("wrap from 2147483647 to -2147483648", () => {
     const atTheTop = versions(2 ** 31 - 2, 2 ** 31 - 1, -(2 ** 31), -(2 ** 31) + 1);
     expect(brokenIn(checkZookeeper(atTheTop.events))).toEqual({});
-    expect(brokenIn(checkZookeeper(versions(-3, -2, -1, 0, 1).events))).toEqual({});
   });
 
-  test("skip -1 from release 3.10 on", () => {
+  const minusOne = { "writes-linearizable": [expect.objectContaining({ kind: "version-minus-one" })] };
+
+  test("skip -1, and nothing else", () => {
     expect(brokenIn(checkZookeeper(versions(-3, -2, 0, 1).events))).toEqual({});
+    expect(brokenIn(checkZookeeper(versions(-3, -2, -1, 0, 1).events))).toEqual(minusOne);
+    expect(brokenIn(checkZookeeper(versions(-3, -2, 1).events))).not.toEqual({});
     expect(brokenIn(checkZookeeper(versions(-4, -3, -1).events))).not.toEqual({});
   });
 
@@ -111,7 +115,7 @@ describe("versions", () => {
     );
     const again = statAt(epoch + 1, { mzxid: epoch + 6, version: 1, dataLength: 1 });
     history.ok(one, "setData", request, epoch + 6, again);
-    expect(brokenIn(checkZookeeper(history.events))).toEqual({});
+    expect(brokenIn(checkZookeeper(history.events))).toEqual(minusOne);
   });
 
   test("may come from unanswered writes", () => {
@@ -121,5 +125,54 @@ describe("versions", () => {
     const read = statAt(epoch + 1, { mzxid: epoch + 9, version: -(2 ** 31) + 1, dataLength: 1 });
     history.ok(client(3), "getData", { path: "/v" }, epoch + 10, { data: "x", ...read });
     expect(brokenIn(checkZookeeper(history.events))).toEqual({});
+  });
+});
+
+describe("an initial znode", () => {
+  const path = "/v";
+  const statWith = (fields: object) => statAt(0, { version: 7, aversion: -2, cversion: 10, ...fields });
+  const setAcl = { path, acl: [{ scheme: "world", id: "anyone", permissions: 31 }], version: -1 };
+
+  /** What is broken in a history that states the znode, and begins with a write elsewhere. */
+  function brokenAfter(act: (history: SmallHistory) => void): ReturnType<typeof brokenIn> {
+    const history = new SmallHistory();
+    history.ok(one, "create", { path: "/w", data: "", mode: "persistent" }, epoch + 1, { path: "/w" });
+    act(history);
+    const fact = { ...initialZnodeDraft({ path, version: 7, aversion: -2, creates: 5 }), time: 0 };
+    return brokenIn(checkZookeeper([fact, ...history.events].map((event, index) => ({ ...event, index }))));
+  }
+
+  test.each([
+    [{}, true],
+    [{ version: 0 }, false],
+    [{ cversion: 0 }, false],
+  ])("has the counters that the history states: %j, %s", (fields, isRight) => {
+    const broken = brokenAfter((history) => history.ok(one, "exists", { path }, epoch + 1, statWith(fields)));
+    expect(Object.keys(broken)).toEqual(isRight ? [] : ["reads-from-snapshot"]);
+  });
+
+  test("may reach the aversion 0 by an unanswered setACL", () => {
+    const broken = brokenAfter((history) => {
+      history.ok(one, "exists", { path }, epoch + 1, statWith({}));
+      history.lost(client(1), "setACL", setAcl);
+      history.ok(one, "exists", { path }, epoch + 2, statWith({ aversion: 0 }));
+    });
+    expect(broken).toEqual({});
+  });
+
+  test("may count known writes across -1 between two gaps", () => {
+    const broken = brokenAfter((history) => {
+      history.ok(one, "exists", { path }, epoch + 3, statWith({}));
+      history.ok(one, "setACL", setAcl, epoch + 4, statWith({ aversion: 0 }));
+      history.ok(one, "exists", { path }, epoch + 9, statWith({ aversion: 0 }));
+    });
+    expect(broken).toEqual({});
+  });
+
+  test("must not get the aversion -1", () => {
+    const broken = brokenAfter((history) =>
+      history.ok(one, "setACL", setAcl, epoch + 2, statWith({ aversion: -1 })),
+    );
+    expect(broken["writes-linearizable"]).toMatchObject([{ kind: "version-minus-one", path }]);
   });
 });

@@ -8,7 +8,7 @@ import { type StatMisfit, asKind, withRemarks } from "../../../verdicts/sentence
 import type { Verdict } from "../../../verdicts/verdict.ts";
 import { hasZxid } from "../../../support/zxids.ts";
 import { forEachStat, lengthOf } from "../history/for-each-stat.ts";
-import type { Step, WritePart } from "../history/steps.ts";
+import { type Step, type WritePart, anyVersion } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { type Contradiction, reportContradiction } from "../walk/contradictions.ts";
 import type { ResponseCounts, Walk } from "../walk/walk.ts";
@@ -81,6 +81,7 @@ export class TreeGuarantees {
 
   #visit(step: Step, { newestReplies }: ZookeeperHistory): void {
     checkStatFields(step, this.#of(step));
+    checkNewVersions(step, this.writes);
     // A new ensemble answers with the zxid 0.
     const lacksZxid =
       step.zxid < 0 ||
@@ -197,6 +198,24 @@ function checkStatFields(step: Step, guarantee: GuaranteeCheck): void {
     if (wrong === undefined) return;
     const details = { operation: referTo(step), path, wrong };
     guarantee.broken({ kind: "inconsistent-stat", details, at: step.reply, with: [step.invocation], path });
+  });
+}
+
+/** A write that names the version -1 matches every version. So no znode may get that one. */
+function checkNewVersions(step: Step, guarantee: GuaranteeCheck): void {
+  if (step.outcome !== "ok") return;
+  step.parts.forEach(({ op, path }, at) => {
+    if (op !== "setData" && op !== "setACL") return;
+    const field = op === "setACL" ? "aversion" : "version";
+    if (step.statAt(at)?.[field] !== anyVersion) return;
+    guarantee.broken({
+      kind: "version-minus-one",
+      details: { write: referTo(step), path, field },
+      at: step.reply,
+      with: [step.invocation],
+      blame: unknownBlame,
+      path,
+    });
   });
 }
 

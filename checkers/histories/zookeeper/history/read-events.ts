@@ -9,12 +9,14 @@ import {
 import {
   type AuthId,
   type ClientRequest,
+  type InitialZnode,
   type ServerFact,
   authenticate,
   checkReport,
   checkedOperation,
   createsEphemeral,
   noOwner,
+  parseInitialZnode,
   parseServerFact,
   parseSessionEvent,
   parseWatchEvent,
@@ -52,6 +54,7 @@ export class StepReader {
   readonly #attempts: SessionStep[] = [];
   readonly #faultEvents: Event[] = [];
   readonly #facts: ServerFact[] = [];
+  readonly #initialZnodes: InitialZnode[] = [];
   readonly #endedByFault = new Map<string, number>();
   readonly #otherOperationCounts = new Map<string, number>();
   readonly #otherResponses: OtherResponse[] = [];
@@ -100,6 +103,8 @@ export class StepReader {
     if (f === "session-ended") this.#endedByFault.set(String(event.value), index);
     const fact = parseServerFact(event);
     if (fact !== undefined) this.#facts.push(fact);
+    const znode = parseInitialZnode(event);
+    if (znode !== undefined) this.#initialZnodes.push(znode);
     const watch = parseWatchEvent(event);
     if (watch !== undefined) this.#watches.push({ ...watch, index, server });
 
@@ -136,6 +141,7 @@ export class StepReader {
       watches: this.#watches,
       sessions,
       faults: new FaultPeriods(this.#faultEvents),
+      initialZnodes: this.#initialZnodes,
       facts: new EnsembleFacts(this.#facts, sessions, invocations.writesWithZxid),
       globalSessions: this.#globalSessions,
       endedByFault: this.#endedByFault,

@@ -1,4 +1,4 @@
-import type { SessionEvent, WatchEventType, Zxid } from "../../../../model/index.ts";
+import type { InitialZnode, SessionEvent, WatchEventType, Zxid } from "../../../../model/index.ts";
 import type { RecordedEvents } from "../../../verdicts/recorded-events.ts";
 import type { KindOfChange } from "../../../verdicts/sentences/index.ts";
 import type { EnsembleFacts } from "./ensemble-facts.ts";
@@ -61,6 +61,8 @@ export interface ZookeeperHistory extends StepLists {
   readonly sessions: readonly SessionStep[];
   readonly faults: FaultPeriods;
   readonly facts: EnsembleFacts;
+  /** What the servers had before their first transaction, if the history states it. */
+  readonly initialZnodes: readonly InitialZnode[];
   /** The sessions that have owned a znode, and so cannot be local. */
   readonly globalSessions: ReadonlySet<string>;
   /** By session: the index of the event at which a fault has closed it. */

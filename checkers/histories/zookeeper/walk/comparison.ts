@@ -14,7 +14,15 @@ import { mayBeSameOwner, type Step } from "../history/steps.ts";
 import type { Mismatch } from "./contradictions.ts";
 import { sessionOf } from "./forgetting.ts";
 import type { KnownTree } from "./known-tree.ts";
-import { createsIn, type Field, fieldsByPart, type KnownZnode, type ZnodePart, parts } from "./znode.ts";
+import {
+  createsIn,
+  hasFirstAcl,
+  type Field,
+  fieldsByPart,
+  type KnownZnode,
+  type ZnodePart,
+  parts,
+} from "./znode.ts";
 
 /** What stock releases often get wrong must not hide another difference. */
 const usualKinds: ReadonlySet<Mismatch["kind"]> = new Set([
@@ -180,7 +188,7 @@ export class Comparison {
       }
     }
     if (!this.owner(node, stat.ephemeralOwner) || !(hadCount || this.#count(node, stat))) return false;
-    if (stat.aversion === 0) node.recentAcls = node.acl.options;
+    if (hasFirstAcl(stat)) node.recentAcls = node.acl.options;
     node.agreedStat = stat;
     return true;
   }

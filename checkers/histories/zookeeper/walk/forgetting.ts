@@ -4,7 +4,7 @@ import { anyVersion, isSessionId } from "../history/steps.ts";
 import { type Causes, countCauses, type Era, type Gaps } from "./gaps.ts";
 import type { LaterStat } from "./hindsight.ts";
 import type { KnownServers } from "./servers.ts";
-import { type KnownAcl, type KnownZnode, type ZnodePart, parts, union } from "./znode.ts";
+import { type KnownAcl, type KnownZnode, type ZnodePart, hasFirstAcl, parts, union } from "./znode.ts";
 
 /** For each part: the era up to which gaps can have changed it. */
 type Limits = Readonly<Record<ZnodePart, Era>>;
@@ -132,7 +132,7 @@ export class Forgetting {
           );
     const added = union(union([], aclsOf(reach.creates)), aclsOf(reach.setAcls));
     const options = union(node.acl.options, added);
-    const showsNewAcl = (next?.stat.aversion ?? 0) > 0;
+    const showsNewAcl = (next?.stat.aversion ?? 0) !== 0;
     const isUnseen = reach.creates === "anybody" || reach.setAcls === "anybody";
     const before = node.acl.readers === undefined ? (node.acl.presumed ?? node.acl) : node.acl;
     const presumed = isUnseen && !showsNewAcl && node.changes !== undefined ? before : undefined;
@@ -148,7 +148,7 @@ export class Forgetting {
   #noteChanges(node: KnownZnode, reach: Reach, limits: Limits, aclInGaps: KnownAcl, next?: LaterStat): void {
     const { path, era } = node;
     // A znode that still has its first ACL has had it since its creation.
-    const settled = aclInGaps !== node.acl && next?.stat.aversion === 0 ? next.stat.czxid - 1 : Infinity;
+    const settled = aclInGaps !== node.acl && next && hasFirstAcl(next.stat) ? next.stat.czxid - 1 : Infinity;
     const note = (type: KindOfChange, times: number, to: Era, lastZxid = Infinity): void => {
       if (times === 0) return;
       const range = this.#gaps.range(era, to);

@@ -10,7 +10,7 @@ import type { Mismatch } from "./contradictions.ts";
 import { countCauses, type Era, type Gaps } from "./gaps.ts";
 import { type Commit, type ZnodeEffect, effectsOf, type Timeline } from "./timeline.ts";
 import type { CauseKind } from "./unanswered.ts";
-import { createsIn, type ZnodePart } from "./znode.ts";
+import { createsIn, hasFirstAcl, type ZnodePart } from "./znode.ts";
 
 /** The first Stat of a znode after a gap. */
 export interface LaterStat {
@@ -112,7 +112,7 @@ export class LaterStats {
       life: since(stat.czxid, false),
       data: since(stat.mzxid, isExplained("setData")),
       children: since(stat.pzxid, isExplained("create child") && isExplained("delete child")),
-      acl: since(stat.aversion === 0 ? stat.czxid : step.zxid, isExplained("setACL")),
+      acl: since(hasFirstAcl(stat) ? stat.czxid : step.zxid, isExplained("setACL")),
     };
     trace.sightings.push({ era: this.#era, stat, step, quietSince });
     trace.step = step;
@@ -137,9 +137,10 @@ export class LaterStats {
   #findWrongCount(path: string, stat: Stat, trace: Trace): Mismatch | undefined {
     const isSameZnode = trace.czxid === stat.czxid;
     const from = isSameZnode ? trace.era : Math.max(0, this.#gaps.eraAt(stat.czxid) - 1);
-    // Releases differ in what a counter does after its overflow.
-    const mayHaveWrapped = Object.values(trace.counts).some((count) => count < 0 || count >= 2 ** 29);
-    if (mayHaveWrapped) return undefined;
+    // Releases differ in what a counter does at its overflow, and at -1. Known writes may have passed that.
+    const last = trace.sightings.at(-1)?.stat;
+    const earlier = last?.czxid === stat.czxid ? countsIn(last) : trace.counts;
+    if (Object.values(earlier).some((count) => count < 0 || count >= 2 ** 29)) return undefined;
     const counts = countsIn(stat);
     for (const [kind, field] of countNames) {
       const least = isSameZnode ? trace.counts[kind] : -Infinity;

@@ -1,6 +1,7 @@
 import {
   type Acl,
   byteLength,
+  countMax,
   createsEphemeral,
   noOwner,
   ownerKind,
@@ -31,7 +32,7 @@ import type { Quotas } from "./quotas.ts";
 import { type KnownServers, sessionErrors } from "./servers.ts";
 import { type Commit, effectsOf, type Timeline, type TransactionLog } from "./timeline.ts";
 import { newestSeenBefore, type UnansweredWrite, UnansweredWrites } from "./unanswered.ts";
-import type { Writes } from "./writes.ts";
+import { type Writes, versionAfterMinusTwo } from "./writes.ts";
 import type { KnownZnode } from "./znode.ts";
 import type { Json } from "../../../../model/index.ts";
 import { isRecord } from "../../../../model/json.ts";
@@ -241,10 +242,11 @@ export class LoggedWrites {
     const unknown = [
       data === undefined && "data",
       !isAclKnown && "acl",
-      (version === undefined || version === -2) && "version",
+      version === undefined && "version",
       node.parent?.creates === undefined && "parentCversion",
     ];
-    const known = Object.entries(prepared).filter(([field]) => !unknown.includes(field));
+    const expected = withLoggedOverflow(prepared, logged, version);
+    const known = Object.entries(expected).filter(([field]) => !unknown.includes(field));
     this.#reportDifference(commit, Object.fromEntries(known), { ...logged, data });
   }
 
@@ -350,6 +352,20 @@ export class LoggedWrites {
     const ageMs = nowMs - (node.mtime ?? 0);
     return ageMs < ttlOf(owner) ? { ageMs, ttlMs: ttlOf(owner) } : undefined;
   }
+}
+
+/** Takes from the log what the known tree cannot say about a counter at its overflow. */
+function withLoggedOverflow(
+  prepared: TransactionBody,
+  logged: TransactionBody,
+  version: number | undefined,
+): TransactionBody {
+  if (version === -2 && "version" in prepared && "version" in logged)
+    return { ...prepared, version: versionAfterMinusTwo(logged.version)! };
+  if (!("parentCversion" in prepared && "parentCversion" in logged)) return prepared;
+  // No Stat shows the top bit of the count of creates.
+  const differsInTopBit = ((prepared.parentCversion ^ logged.parentCversion) & countMax) === 0;
+  return differsInTopBit ? { ...prepared, parentCversion: logged.parentCversion } : prepared;
 }
 
 /** A server may answer with an error of its own, but it must not deny a write that has succeeded. */

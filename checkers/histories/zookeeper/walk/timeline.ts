@@ -1,4 +1,9 @@
-import { refusalIn, type Transaction, type ZnodeTree } from "../../../../model/sequential/znodes/index.ts";
+import {
+  initialTree,
+  refusalIn,
+  type Transaction,
+  type ZnodeTree,
+} from "../../../../model/sequential/znodes/index.ts";
 import { counterOf, type Zxid } from "../../../../model/zxid.ts";
 import { SortedCursor, groupBy, withPrevious } from "../../../support/collections.ts";
 import { hasZxid } from "../../../support/zxids.ts";
@@ -34,7 +39,7 @@ export interface Commit {
   readonly shownAt?: number;
 }
 
-/** A response that is not that of a commit, the log's tree, a commit, or a gap. */
+/** A response that is not that of a commit, a known tree, a commit, or a gap. */
 export type WalkEntry = Step | Snapshot | Commit | Gap;
 
 interface Snapshot {
@@ -94,8 +99,7 @@ export function buildTimeline(history: ZookeeperHistory, isWhole: boolean, log?:
   });
   commits.sort(byZxid);
 
-  const tree = log?.tree;
-  const snapshots: Snapshot[] = tree ? [{ is: "snapshot", zxid: tree.lastProcessedZxid, tree }] : [];
+  const snapshots = knownTrees(history, log);
   const isCovered = (after: Zxid, upTo: Zxid): boolean => after >= loggedAfter && upTo <= loggedUpTo;
   const moments = withGaps(commits, [...snapshots, ...responses].sort(byZxid), isCovered);
   const gaps = moments.filter((moment) => moment.is === "gap");
@@ -109,6 +113,13 @@ export function buildTimeline(history: ZookeeperHistory, isWhole: boolean, log?:
     uncommitted,
     unanswered,
   };
+}
+
+function knownTrees({ initialZnodes }: ZookeeperHistory, log: TransactionLog | undefined): Snapshot[] {
+  const stated = initialZnodes.length === 0 ? undefined : initialTree(initialZnodes);
+  return [stated, log?.tree].flatMap((tree) =>
+    tree === undefined ? [] : { is: "snapshot", zxid: tree.lastProcessedZxid, tree },
+  );
 }
 
 function byZxid(one: { readonly zxid: Zxid }, other: { readonly zxid: Zxid }): number {

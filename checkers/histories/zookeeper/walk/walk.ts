@@ -50,7 +50,7 @@ export class Walk {
   readonly #inFlight: InFlight;
   readonly #reads: Reads;
   readonly #writes: Writes;
-  readonly #logged: LoggedWrites | undefined;
+  readonly #logged: LoggedWrites;
 
   constructor(history: ZookeeperHistory, options: WalkInput) {
     const { isWhole, servers, log, isWatched } = options;
@@ -63,7 +63,13 @@ export class Walk {
     const quotas = new Quotas(this.#compare, servers, this.#inFlight);
     this.#reads = new Reads(history, this.#compare, servers, quotas);
     this.#writes = new Writes(this.#compare, servers, quotas, this.#inFlight);
-    this.#logged = log && new LoggedWrites(log, this.#compare, servers, quotas, this.#writes);
+    this.#logged = new LoggedWrites(
+      log ?? { transactions: [] },
+      this.#compare,
+      servers,
+      quotas,
+      this.#writes,
+    );
 
     const dated = [...this.timeline.datedChanges.values()].flatMap((changes) => [...changes.values()]);
     const deleted = dated.filter(({ type }) => type === "deleted").sort((a, b) => a.zxid - b.zxid);
@@ -72,15 +78,15 @@ export class Walk {
     this.timeline.moments.forEach((moment) => {
       if (moment.is === "step") this.#respond(moment);
       else if (moment.is === "commit") this.#commit((lastCommit = moment));
-      else if (moment.is === "snapshot") this.#logged!.load(moment.tree, (write) => this.#refute(write));
+      else if (moment.is === "snapshot") this.#logged.load(moment.tree, (write) => this.#refute(write));
       else this.#cross(moment, lastCommit, deletions);
       this.#completeMultis();
     });
-    if (isWhole) this.#logged?.checkRequests(this.timeline, history);
+    if (isWhole && log !== undefined) this.#logged.checkRequests(this.timeline, history);
   }
 
   get transactions(): GuaranteeCheck | undefined {
-    return this.#logged?.guarantee;
+    return this.options.log && this.#logged.guarantee;
   }
 
   /** `deletions` are those that watch events show. */
@@ -115,7 +121,7 @@ export class Walk {
     const { step, logged, zxid } = commit;
     this.#inFlight.begin(zxid, step);
     this.#compare.begin(step);
-    if (logged !== undefined) this.#logged!.commit(commit, logged);
+    if (logged !== undefined) this.#logged.commit(commit, logged);
     else this.#writes.commit(commit, step!);
     if (step === undefined) return this.#refute(commit);
     if (step.zxid === zxid) {

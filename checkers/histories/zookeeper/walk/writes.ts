@@ -60,7 +60,7 @@ export class Writes {
       const body = this.decide({ step, part, outcome: "ok", path });
       const node = this.makeRoom({ op: part.op, path });
       if (node === undefined) return;
-      this.#apply(node, commit, part, body, timeMs);
+      this.#apply(node, commit, at, body, timeMs);
       // Either the response or the tree is wrong, and later responses should not be blamed for that.
       if (!this.checkStat(node, step, at)) for (const each of znodeParts) node.forget(each);
     });
@@ -101,8 +101,9 @@ export class Writes {
   }
 
   /** `body` is what the model has prepared, unless it has refused the part. */
-  #apply(node: KnownZnode, commit: Commit, part: WritePart, body?: TransactionBody, timeMs?: number): void {
+  #apply(node: KnownZnode, commit: Commit, at: number, body?: TransactionBody, timeMs?: number): void {
     const step = commit.step!;
+    const part = step.parts[at]!;
     const tree = this.#tree;
     if (part.op === "create") {
       const isCounted = node.parent!.creates !== undefined || isSequential(part.mode);
@@ -117,11 +118,10 @@ export class Writes {
       );
     }
     if (part.op === "delete") return tree.delete(node, commit);
-    const before =
-      part.version === anyVersion ? node[part.op === "setACL" ? "aversion" : "version"] : part.version;
-    // Releases differ in the version that follows -2.
-    const version =
-      before !== undefined && before !== -2 && body && "version" in body ? body.version : undefined;
+    const field = part.op === "setACL" ? "aversion" : "version";
+    const before = part.version === anyVersion ? node[field] : part.version;
+    const prepared = before !== undefined && body && "version" in body ? body.version : undefined;
+    const version = before === -2 ? versionAfterMinusTwo(step.statAt(at)?.[field]) : prepared;
     if (part.op === "setACL") tree.setAcl(node, commit, version, this.#servers.storedAcl(part.acl, step));
     else if (part.op === "setData")
       tree.setData(node, commit, version, { data: part.data, dataLength: lengthOf(part.data), timeMs });
@@ -313,6 +313,14 @@ export class Writes {
       found: { field, value: show(results) },
     });
   }
+}
+
+/**
+ * The right version after -2 is 0. But the walk follows a server that shows -1, as old releases do, because
+ * that has a finding of its own ("version-minus-one"). So it is unknown if nothing shows it.
+ */
+export function versionAfterMinusTwo(shown: number | undefined): number | undefined {
+  return shown === undefined || shown === anyVersion ? shown : 0;
 }
 
 function outcomeOf(body: TransactionBody): string {

@@ -31,6 +31,11 @@ export function createsIn({ cversion, numChildren }: Stat): number {
   return (cversion + numChildren) >>> 1;
 }
 
+/** True if no setACL has changed the znode. The aversion of an initial znode may have wrapped around to 0. */
+export function hasFirstAcl({ aversion, czxid }: Stat): boolean {
+  return aversion === 0 && czxid > 0;
+}
+
 /** Why a part of a znode is known. A finding cites these events. */
 export interface Provenance {
   /** The last known transaction that changed it. */

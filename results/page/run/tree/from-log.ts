@@ -1,8 +1,10 @@
 import {
+  initialTree,
   parentPath,
   refusalIn,
   statOf,
-  ZnodeTree,
+  type InitialZnode,
+  type ZnodeTree,
   type SubTransactionBody,
   type TransactionBody,
   type TransactionHeader,
@@ -10,7 +12,7 @@ import {
 import type { Zxid } from "../../../../model/zxid.ts";
 import type { Change, TreeHistory } from "../history/changes.ts";
 
-/** A line of `log.jsonl`. */
+/** A line of `log.jsonl`. Before those, one may have the `initialZnodes`. */
 type Line = Omit<TransactionHeader, "zxid"> & {
   readonly zxid: string;
   /** Only embedded servers know it. */
@@ -29,12 +31,13 @@ export interface ReplayedLog extends Pick<TreeHistory, "changes" | "zxids"> {
  * an error if a line is not a transaction.
  */
 export function replayLog(text: string): ReplayedLog {
-  const tree = new ZnodeTree();
+  const lines = text.split("\n").filter((line) => line !== "");
+  const { initialZnodes } = JSON.parse(lines[0] ?? "{}") as { initialZnodes?: readonly InitialZnode[] };
+  const tree = initialTree(initialZnodes);
   const zxids: Zxid[] = [];
   const ends = new Map<string, Zxid>();
   const changes: Change[] = [];
-  for (const line of text.split("\n")) {
-    if (line === "") continue;
+  for (const line of initialZnodes === undefined ? lines : lines.slice(1)) {
     const { committed, body, ...rest } = JSON.parse(line) as Line;
     // The lines of a real server lack this field, and all count.
     if (committed === false) continue;
