@@ -3,6 +3,7 @@ import type { LoadedRepairs } from "../model/defects/index.ts";
 import type { CrashState, PlannedRestore } from "../model/server-disk.ts";
 import type {
   Breakpoint,
+  InitialZnode,
   MessageEvent,
   Repair,
   ServerSettings,
@@ -200,6 +201,8 @@ export interface Cluster {
   roles(): Promise<ReadonlyMap<ServerName, ServerRole>>;
   /** A server's response to `srvr`; undefined if there is none. Absent for the embedded ensemble. */
   status?(server: ServerName): Promise<ServerStatus | undefined>;
+  /** What the servers have before their first transaction, besides ZooKeeper's own znodes. */
+  readonly initialZnodes?: readonly InitialZnode[] | undefined;
   /** Finds out a server's settings by trying them. Absent if `build` has them. Call it after the start. */
   measure?(server: ServerName): Promise<ServerSettings>;
   /**

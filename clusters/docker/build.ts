@@ -6,6 +6,7 @@ import type { ServerBuild } from "../cluster.ts";
 import { type Settings, ensembleSettings, jvmFlagsWith } from "./configuration.ts";
 import type { Engine } from "./engine.ts";
 import { breakpointRules, bytemanBootFlag, bytemanFlag } from "./faults/index.ts";
+import { firstCounterIn, firstCounterRules } from "./first-counter.ts";
 import { settingsOfImage } from "./images/own-settings.ts";
 import type { DockerClusterOptions } from "./options.ts";
 
@@ -37,7 +38,8 @@ export async function withAllSettings(
     options.progress?.(`drawn settings: ${[...assignments, ...drawn.jvmFlags].join(" ") || "none"}`);
   }
 
-  const byteman = bytemanAgent(options);
+  const ownFlags = [ofImage, drawn, options].flatMap((source) => source?.jvmFlags ?? []);
+  const byteman = bytemanAgent(options, firstCounterRules(firstCounterIn(inForce, ownFlags)));
   // The user's flags come last, so that they win.
   const jvmFlags = [ofImage, drawn, byteman, options].flatMap((source) => source?.jvmFlags ?? []);
   return { ...options, drawn, configuration, settings, jvmFlags, bytemanRules: byteman?.rules };
@@ -46,8 +48,11 @@ export async function withAllSettings(
 /** Undefined if the servers need no agent. The rules of failpoints differ by server, and are added later. */
 function bytemanAgent(
   options: DockerClusterOptions,
+  ofSettings: string,
 ): { readonly rules: string; readonly jvmFlags: readonly string[] } | undefined {
-  const rules = [options.bytemanRules, breakpointRules(options.breakpoints ?? [])].filter(Boolean).join("\n");
+  const rules = [options.bytemanRules, ofSettings, breakpointRules(options.breakpoints ?? [])]
+    .filter(Boolean)
+    .join("\n");
   if (options.failpoints !== undefined) return { rules, jvmFlags: [bytemanFlag, bytemanBootFlag] };
   return rules === "" ? undefined : { rules, jvmFlags: [bytemanFlag] };
 }

@@ -26,6 +26,8 @@ export interface MemberPlan {
   /** The image of the containers beside the server. */
   readonly toolsImage: string;
   readonly jvmFlags: readonly string[];
+  /** The counter of each leader's first transaction; 1 by default. */
+  readonly firstCounter?: number;
   /** More variables for the server's environment, as "NAME=value". */
   readonly environment: readonly string[];
   /** What the server's container runs, if it is not the image's own command. */

@@ -5,6 +5,7 @@ import type { ServerName } from "../../model/server-names.ts";
 import {
   type Breakpoint,
   type CrashState,
+  type InitialZnode,
   InputError,
   type MessageEvent,
   OperationError,
@@ -209,6 +210,10 @@ export class DockerCluster implements Cluster {
     const { configuration, settings } = this.#options;
     const holdsMessages = this.#preparations.has("messages");
     return ensembleSettings(configuration, settings, { holdsMessages }).inForce;
+  }
+
+  get initialZnodes(): readonly InitialZnode[] | undefined {
+    return this.#options.drawn?.deployment.initialZnodes;
   }
 
   get spares(): readonly ServerName[] {

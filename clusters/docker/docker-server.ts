@@ -67,7 +67,7 @@ export class DockerServer {
   #shell: Shell | undefined;
   readonly #filter: ServerFilter;
   readonly #tracers: Tracers;
-  /** The files with which it was created. */
+  /** The files with which it was created, except its data. */
   #initialFiles: FilesByPath = {};
   /**
    * True if the server is down on purpose: zabcheck has killed or stopped it, or has not started it yet.
@@ -124,7 +124,9 @@ export class DockerServer {
    */
   async create(files: FilesByPath, tools: Buffer): Promise<void> {
     const { plan } = this;
-    this.#initialFiles = files;
+    this.#initialFiles = Object.fromEntries(
+      Object.entries(files).filter(([path]) => !path.startsWith("data/")),
+    );
     try {
       await inParallel(folders, (folder) => this.#engine.createVolume(volumeOptions(plan, folder)));
       const side = await this.#engine.createContainer(sideOptions(plan));
@@ -207,8 +209,7 @@ export class DockerServer {
       // The files in /data are on a volume, which outlives the container. Others, such as key stores, must be
       // written again. The old container's zoo.cfg comes last and wins, because a reconfig may have changed
       // it.
-      const given = Object.entries(this.#initialFiles).filter(([path]) => !path.startsWith("data/"));
-      await this.files.write({ ...Object.fromEntries(given), ...files });
+      await this.files.write({ ...this.#initialFiles, ...files });
     } catch (error) {
       throw engineFailure(`make ${this.name} from ${image}`, error);
     }

@@ -1,6 +1,8 @@
+import { initialTree } from "../../model/index.ts";
 import type { ServerName } from "../../model/server-names.ts";
 import { bundleProgram } from "../bundle-program.ts";
 import { relayPath } from "../interposer/interposer.ts";
+import { snapshotOf } from "../protocol/index.ts";
 import { inParallel } from "./all.ts";
 import { archiveOf } from "./archive.ts";
 import { keyStoresOf } from "./build.ts";
@@ -10,6 +12,7 @@ import { toolText } from "./data-files.ts";
 import type { Disks } from "./disks.ts";
 import { copyScriptFile } from "./failpoints/index.ts";
 import { DockerServer } from "./docker-server.ts";
+import { firstCounterFiles, firstCounterIn } from "./first-counter.ts";
 import type { Engine } from "./engine.ts";
 import {
   bytemanRulesFile,
@@ -102,6 +105,7 @@ function planMember(request: MembersRequest, index: number): Omit<MemberPlan, "m
     image: environment.images[index] ?? environment.images[0]!,
     toolsImage: environment.toolsImage,
     jvmFlags: options.jvmFlags ?? [],
+    firstCounter: firstCounterIn(request.settings, options.jvmFlags),
     environment: hasFalseClock ? falseClockEnvironment : [],
     user: hasFalseClock ? falseClockUser : undefined,
     slowLinks: preparations.has("slow-links"),
@@ -144,7 +148,15 @@ function serverFiles(request: MembersRequest, member: DockerServer): Record<stri
   if (loadsByteman(options))
     files[bytemanRulesFile] = `${options.bytemanRules}\n${request.ownRules(member.name)}`;
   if (options.failpoints !== undefined) files[copyScriptFile] = toolText("copy-data.sh");
+  Object.assign(files, firstCounterFiles(member.plan.firstCounter), initialData(options));
   return { ...files, ...keyStoresOf(settings), "data/myid": `${id}\n` };
+}
+
+function initialData({ drawn }: DockerClusterOptions): Record<string, string | Buffer> {
+  const znodes = drawn?.deployment.initialZnodes;
+  if (znodes === undefined) return {};
+  // The folder is listed so that it belongs to the server's user.
+  return { "data/version-2/": "", "data/version-2/snapshot.0": snapshotOf(initialTree(znodes)) };
 }
 
 /** A spare's configuration contains itself, so that it knows its ports. The others do not know it yet. */

@@ -73,3 +73,11 @@ test("other files, and an empty folder, have nothing to lose", () => {
     lostRecords({ "log.1": Buffer.alloc(0), "log.2": Buffer.from("something else") }, [5]),
   ).toBeUndefined();
 });
+
+test("with another first counter, an epoch must begin exactly there", () => {
+  const logs = (...zxids: readonly number[]): Record<string, Buffer> => ({ "log.1": log(zxids) });
+  expect(lostRecords(logs(zxid(1, 500), zxid(2, 500)), [], 500)).toBeUndefined();
+  expect(lostRecords(logs(zxid(2, 500)), [zxid(2, 0)], 500)).toBeUndefined();
+  expect(lostRecords(logs(zxid(1, 500), zxid(2, 501)), [], 500)).toMatchObject({ zxid: zxid(2, 500) });
+  expect(lostRecords(logs(zxid(1, 1), zxid(2, 500)), [])).toMatchObject({ zxid: zxid(2, 1) });
+});

@@ -1,4 +1,4 @@
-import { type Repair, type Zxid, epochOf, formatZxid, plural, makeZxid } from "../../../model/index.ts";
+import { type Repair, type Zxid, formatZxid, plural, successorOf } from "../../../model/index.ts";
 import { bufferSource, ProtocolError, readLog } from "../../protocol/index.ts";
 
 type LostRecords = Required<Pick<Repair, "kind" | "zxid" | "lastZxid" | "summary">>;
@@ -17,13 +17,14 @@ interface LoggedZxids {
 export function lostRecords(
   logs: Readonly<Record<string, Buffer>>,
   snapshots: readonly Zxid[],
+  firstCounter?: number,
 ): LostRecords | undefined {
   const newestSnapshot = Math.max(0, ...snapshots);
   const isNeeded = (zxid: Zxid): boolean => zxid > newestSnapshot;
   const contents = Object.values(logs).map((log) => zxidsIn(log));
   const readable = new Set(contents.flatMap((log) => log.readable).filter(isNeeded));
   const behindEnd = new Set(contents.flatMap((log) => log.behindEnd).filter(isNeeded));
-  return findUnreadRecords(behindEnd, readable) ?? findHole(readable, newestSnapshot);
+  return findUnreadRecords(behindEnd, readable) ?? findHole(readable, newestSnapshot, firstCounter);
 }
 
 /** A record behind the end of one log is not lost if another log has it too. */
@@ -39,10 +40,14 @@ function findUnreadRecords(
 }
 
 /** The first gap in the zxids that follow the snapshot. */
-function findHole(readable: ReadonlySet<Zxid>, snapshot: Zxid): LostRecords | undefined {
+function findHole(
+  readable: ReadonlySet<Zxid>,
+  snapshot: Zxid,
+  firstCounter?: number,
+): LostRecords | undefined {
   let before = snapshot;
   for (const zxid of [...readable].toSorted((a, b) => a - b)) {
-    const expected = successor(before, zxid);
+    const expected = successorOf(before, zxid, firstCounter);
     if (zxid !== expected) {
       const summary = `${formatZxid(zxid)} follows ${formatZxid(before)}`;
       return { kind: "hole-in-log", zxid: expected, lastZxid: zxid - 1, summary };
@@ -69,13 +74,4 @@ function zxidsIn(log: Buffer): LoggedZxids {
     if (!(error instanceof ProtocolError)) throw error;
   }
   return zxids;
-}
-
-/**
- * The zxid that must follow `before` in a log that later reaches `zxid`. The transactions of each epoch are
- * numbered from 1.
- */
-function successor(before: Zxid, zxid: Zxid): Zxid {
-  const epoch = epochOf(zxid);
-  return epochOf(before) === epoch ? before + 1 : makeZxid(epoch, 1);
 }

@@ -16,6 +16,7 @@ function ensembleOf(startedMeanwhile: boolean) {
   let running = false;
   const member = {
     name: "s2",
+    plan: {},
     log: async () => "The current epoch, 1, is older than the last zxid, 8589934807",
     state: async () => ({ running, paused: false }),
     emptyData: async () => did.push("emptied"),

@@ -190,7 +190,7 @@ async function snapshotZxids(member: DockerServer): Promise<Zxid[]> {
 /** Deletes the data of a dead server that has lost records without knowing it, if all others serve. */
 async function wipeIfRecordsLost(member: DockerServer, ensemble: DockerEnsemble): Promise<void> {
   const logs = await member.files.readData(member.logFolder, (name) => zxidOfLog(name) !== undefined);
-  const lost = lostRecords(logs, await snapshotZxids(member));
+  const lost = lostRecords(logs, await snapshotZxids(member), member.plan.firstCounter);
   if (lost === undefined) return;
   const emptied = await awaitOthersServing(member.name, ensemble);
   if (emptied) await member.emptyData();

@@ -3,10 +3,11 @@ export { readLog } from "./log-reader.ts";
 export { bufferSource } from "./byte-source.ts";
 export { readLogRecords, readServerDisks } from "./read-server-disk.ts";
 
+export { snapshotOf } from "./snapshot-writer.ts";
 export {
-  configurationName,
   distinctNames,
   filesBelow,
+  hasSettings,
   isDiskFile,
   placeOfServer,
   zxidOfLog,

@@ -10,6 +10,7 @@ import {
   type SnapshotFile,
   type MalformedFile,
   type Zxid,
+  initialZxidSetting,
   messageOf,
   type OversizedRecord,
   type SkimmedLog,
@@ -28,6 +29,7 @@ import {
 import {
   type ServerFolder,
   configurationName,
+  hasSettings,
   logName,
   serverFolders,
   snapshotName,
@@ -85,6 +87,7 @@ function readServer({ name, place, files }: ServerFolder, options: ServerDiskOpt
     ...(myid && { id: myid.value }),
     ...(skimmed.length > 0 && { skimmed }),
     ...readConfigurations(files),
+    ...readFirstCounter(files),
     logs,
     snapshots,
     ...epochs,
@@ -140,6 +143,13 @@ function readConfigurations(
   if (dynamicPath === undefined) return { configurations };
   const [dynamicConfiguration] = readTexts(files.filter((path) => basename(path) === basename(dynamicPath)));
   return dynamicConfiguration === undefined ? { configurations } : { configurations, dynamicConfiguration };
+}
+
+const initialZxidLine = new RegExp(String.raw`^[^#\n]*\b${initialZxidSetting}\s*=\s*(\d+)`, "m");
+
+function readFirstCounter(files: readonly string[]): Pick<ServerDisk, "firstCounter"> {
+  const initial = initialZxidLine.exec(readTexts(files.filter(hasSettings)).join("\n"))?.[1];
+  return initial === undefined ? {} : { firstCounter: Number(initial) + 1 };
 }
 
 /**

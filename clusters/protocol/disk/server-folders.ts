@@ -14,6 +14,8 @@ export const snapshotName: RegExp = /^snapshot\.([0-9a-f]{1,16})(\.gz|\.snappy)?
 export const logName: RegExp = /^log\.([0-9a-f]{1,16})(\.gz)?$/;
 /** "zoo.cfg", "zoo.cfg.dynamic.100000000" or "zookeeper.properties". */
 export const configurationName: RegExp = /^(zoo.*\.cfg|zookeeper\.properties)(\.dynamic.*)?$/;
+/** The file with the options of the JVM. */
+const environmentName = "java.env";
 const epochName = /^(current|accepted)Epoch(\.tmp)?$/;
 
 /** The zxid in the name of a snapshot, compressed or not; undefined for any other file. */
@@ -35,6 +37,11 @@ function zxidIn(path: string, name: RegExp): Zxid | undefined {
 export function isDiskFile(path: string): boolean {
   const name = basename(path);
   return logName.test(name) || snapshotName.test(name) || epochName.test(name);
+}
+
+/** True for the files that can have a server's settings. */
+export function hasSettings(path: string): boolean {
+  return configurationName.test(basename(path)) || basename(path) === environmentName;
 }
 
 /** The files of one server. */
@@ -97,7 +104,7 @@ export function filesBelow(directory: string, ancestors: readonly string[] = [])
   return names.flatMap((name) => {
     const path = resolve(directory, name);
     const found = statSync(path, { throwIfNoEntry: false });
-    const isRead = isDiskFile(path) || name === "myid" || configurationName.test(name);
+    const isRead = isDiskFile(path) || name === "myid" || hasSettings(path);
     // A pipe or a device may never end.
     if (isRead && found !== undefined && !found.isFile() && !found.isDirectory())
       throw new InputError(`${path}: is not a regular file`, "remove it, or copy the real file there");
@@ -152,7 +159,7 @@ function groupByServer(all: ReadonlySet<string>): readonly ServerFolder[] {
   }
 
   const names = distinctNames([...byPlace.keys()]);
-  const configurations = [...all].filter((path) => configurationName.test(basename(path)));
+  const configurations = [...all].filter(hasSettings);
   return [...byPlace].map(([place, files], index) => ({
     name: names[index]!,
     place,
