@@ -17,6 +17,7 @@ import {
   endsProcess,
   formatCount,
   messageOf,
+  parseInitialZnode,
   traitsOf,
 } from "../../model/index.ts";
 import { Missing } from "./missing.ts";
@@ -50,7 +51,8 @@ export function compareDisks({ folder, events, voters }: DiskInput): ComparedDis
   const directories = existsSync(folder) ? readdirSync(folder).map((name) => join(folder, name)) : [];
   if (directories.length === 0) return new Missing("The servers' disks could not be collected.");
   try {
-    const disks = readServerDisks(directories);
+    const initialZnodes = events.flatMap((event) => parseInitialZnode(event) ?? []);
+    const disks = readServerDisks(directories).map((disk) => ({ ...disk, initialZnodes }));
     const options = {
       history: events,
       voters,

@@ -31,6 +31,8 @@ export interface MessageInput {
   /** The releases whose choice of DIFF, TRUNC or SNAP the leaders must make. */
   readonly releases?: readonly string[];
   readonly voters: number;
+  /** The counter of each leader's first transaction; 1 by default. */
+  readonly firstCounter?: number;
   /** The myid of s1; 1 by default. */
   readonly firstId?: number;
   /** The history's time 0 on the clock of the messages, in ms. */
@@ -43,7 +45,7 @@ export interface MessageInput {
  * moment is a `RecordEnd`, and the check stops at the earliest.
  */
 export function analyzeMessages(input: MessageInput): readonly Verdict[] {
-  const { path, disks, events, emptied = [], releases, voters, firstId = 1, zeroMs } = input;
+  const { path, disks, events, emptied = [], releases, voters, firstCounter, firstId = 1, zeroMs } = input;
   try {
     const messages = readMessageRecord(path).map((message) => withLeaderPosition(message, firstId));
     const ends = [
@@ -52,7 +54,13 @@ export function analyzeMessages(input: MessageInput): readonly Verdict[] {
     ];
     const [earliestEnd] = ends.toSorted((one, other) => one.timeMs - other.timeMs);
     const verdicts = [
-      checkConformance(messages, { voters, zeroMs, releases, ...(earliestEnd && { end: earliestEnd }) }),
+      checkConformance(messages, {
+        voters,
+        zeroMs,
+        releases,
+        firstCounter,
+        ...(earliestEnd && { end: earliestEnd }),
+      }),
     ];
     if (disks !== undefined && existsSync(disks))
       verdicts.push(checkSyncedAcks(messages, readDiskRecord(disks), zeroMs));

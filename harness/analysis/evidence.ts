@@ -16,6 +16,7 @@ import {
   type ServerName,
   ensembleTraits,
   faultEvents,
+  firstCounterOf,
   knownRelease,
   defectIdsIn,
 } from "../../model/index.ts";
@@ -146,7 +147,8 @@ export async function readLogsOfRun({
   const patterns = compilePatterns(readLogPatterns(spec["logPatterns"] ?? []));
   if (kind === undefined) return undefined;
   const folder = join(directory, runFiles.servers);
-  return await readServerLogs({ folder, kind, events, zeroMs, stoppedNs, patterns });
+  const firstCounter = firstCounterOf(manifest.build);
+  return await readServerLogs({ folder, kind, events, zeroMs, stoppedNs, patterns, firstCounter });
 }
 
 /** Collects the evidence in a run's directory. Reads and compares the disks. */
@@ -265,6 +267,7 @@ function recordedMessages(
     emptied: emptyingRepairs.map(({ server }) => server),
     releases: modeledReleases(manifest, logs),
     voters: cluster.voters.length,
+    firstCounter: firstCounterOf(manifest.build),
     firstId: Number(spec["firstId"] ?? 1),
     zeroMs,
   };

@@ -3,9 +3,11 @@ import {
   type ServerDisk,
   type Transaction,
   type Zxid,
-  counterOf,
+  epochOf,
   hexZxid,
+  makeZxid,
   redact,
+  successorOf,
 } from "../../model/index.ts";
 import { writeAtomically } from "../../results/index.ts";
 
@@ -23,29 +25,30 @@ export function readableLogs(disks: readonly ServerDisk[]): readonly (readonly [
     const lines = unbrokenLog(disk)
       .slice(0, transactionsMax)
       .map(({ header, body }) => `${JSON.stringify({ ...header, zxid: hexZxid(header.zxid), body })}\n`);
-    return lines.length === 0 ? [] : [[`${disk.name}/log.jsonl`, lines.join("")] as const];
+    if (lines.length === 0) return [];
+    const { initialZnodes = [] } = disk;
+    if (initialZnodes.length > 0) lines.unshift(`${JSON.stringify({ initialZnodes })}\n`);
+    return [[`${disk.name}/log.jsonl`, lines.join("")] as const];
   });
 }
 
 /** A server's transactions up to the first gap, such as the one that a SNAP leaves. */
-function unbrokenLog({ logs, snapshots }: ServerDisk): readonly Transaction[] {
-  const allTransactions = logs.flatMap(({ records }) => records.map(({ transaction }) => transaction));
+function unbrokenLog(disk: ServerDisk): readonly Transaction[] {
+  const allTransactions = disk.logs.flatMap(({ records }) => records.map(({ transaction }) => transaction));
   let previousZxid: Zxid = 0;
   for (const [index, { header }] of allTransactions.entries()) {
-    if (isGap(previousZxid, header.zxid, snapshots)) return allTransactions.slice(0, index);
+    if (isGap(previousZxid, header.zxid, disk)) return allTransactions.slice(0, index);
     previousZxid = header.zxid;
   }
   return allTransactions;
 }
 
 /** True if the log does not continue in order from `previous` to `next`. */
-function isGap(previous: Zxid, next: Zxid, snapshots: ServerDisk["snapshots"]): boolean {
-  if (next === previous + 1) return false;
-  const beginsEpoch = next > previous && counterOf(next) === 1;
-  if (!beginsEpoch) return true;
+function isGap(previous: Zxid, next: Zxid, { snapshots, firstCounter }: ServerDisk): boolean {
+  if (next !== successorOf(previous, next, firstCounter)) return true;
 
   // A new epoch makes zxids jump, as from 1:7 to 2:1. That is a gap only if a snapshot shows a transaction in
   // between, such as 1:9. The zxid 2:0 only marks the start of the epoch.
-  const epochStart = next - 1;
+  const epochStart = makeZxid(epochOf(next), 0);
   return snapshots.some(({ newestZxid }) => previous < newestZxid && newestZxid < epochStart);
 }

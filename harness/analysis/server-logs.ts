@@ -51,6 +51,7 @@ export interface ServerLogInput {
   /** The end of the workload. */
   readonly stoppedNs?: number;
   readonly patterns?: readonly LogPattern[];
+  readonly firstCounter?: number;
 }
 
 /**
@@ -77,6 +78,7 @@ export async function readServerLogs(input: ServerLogInput): Promise<readonly Re
       explains,
       isQuiet,
       patterns,
+      firstCounter: input.firstCounter,
     });
     if (log !== undefined) read.push(log);
   }

@@ -5,6 +5,7 @@ import {
   type ServerSettings,
   type ServerTraits,
   ensembleTraits,
+  initialZnodeDraft,
   redactData,
   serverFactDraft,
 } from "../../model/index.ts";
@@ -83,7 +84,7 @@ export class RunContext {
     this.#roles = new RoleRecorder(options.cluster, (event) => this.record(event));
   }
 
-  /** Writes the settings and roles of real servers into the history. Clients then follow those settings. */
+  /** Writes the settings, first znodes and roles of real servers into the history. Clients follow them. */
   async recordServers(): Promise<void> {
     const { cluster } = this;
     if (cluster.kind === "embedded" || cluster.kind === "system") return;
@@ -94,6 +95,7 @@ export class RunContext {
       this.record(serverFactDraft({ f: "settings", server, ...settings }));
       if (settings.optimizedWatches === true) this.traits = { ...this.traits, optimizedWatches: true };
     }
+    for (const znode of cluster.initialZnodes ?? []) this.record(initialZnodeDraft(znode));
     await this.#roles.askAll();
   }
 

@@ -1,7 +1,6 @@
-import { firstFinalProcess } from "../../model/history/index.ts";
 import type { ServerName } from "../../model/index.ts";
+import { ownSession } from "./own-session.ts";
 import type { RunContext } from "./run-context.ts";
-import { Session } from "./session.ts";
 
 /**
  * How long a session rests after a write. A leader takes longer than that to notice that it has lost its
@@ -9,24 +8,18 @@ import { Session } from "./session.ts";
  */
 const restMs: readonly [min: number, max: number] = [20, 40];
 
-const firstSteadyRange = 2;
-
 /**
  * One session on each server writes its own znode until the run stops, whatever the workload does. Some
  * defects lose only what is being written at one moment, for example when a follower dies. A workload with
  * few writes may have none at that moment. Lost writes are visible on the servers' disks.
  */
 export async function writeSteadily(context: RunContext): Promise<void> {
-  await Promise.all(context.cluster.servers.map((server, i) => writeAt(context, server, i)));
+  await Promise.all(context.cluster.servers.map((server) => writeAt(context, server)));
 }
 
-async function writeAt(context: RunContext, server: ServerName, serverIndex: number): Promise<void> {
+async function writeAt(context: RunContext, server: ServerName): Promise<void> {
   const random = context.random(`steady/${server}`);
-  // Process numbers are divided into ranges of equal size. The workers use range 0 and the final reads
-  // range 1. Each steady writer gets a range of its own after those.
-  const rangeSize = firstFinalProcess(context.options.workers);
-  const process = rangeSize * (firstSteadyRange + serverIndex);
-  const session = new Session(context, { process, random, only: server });
+  const session = ownSession(context, `steady/${server}`, { only: server });
   const path = `/zabcheck-steady-${server}`;
   let isCreated = false;
   for (let writes = 0; !context.stopping; writes++) {

@@ -3,10 +3,10 @@ import { basename, dirname, join, relative, resolve } from "node:path";
 import { pipeline } from "node:stream/promises";
 import type { GivenServer } from "../../../checkers/index.ts";
 import {
-  configurationName,
   distinctNames,
   extractTarball,
   filesBelow,
+  hasSettings,
   isDiskFile,
   placeOfServer,
   readServerDisks,
@@ -49,8 +49,9 @@ export async function gather(paths: readonly string[], options: GatheringOptions
     path.startsWith(scratch) ? relative(scratch, path) : shortPath(path);
 
   // The disks come first, so that each log can join the server of its disk. `readTexts` adds to `servers`.
-  const textFiles = all.filter((path) => !isDiskFileOrMyid(path) && !isConfiguration(path));
-  const unreadFiles = await readTexts(textFiles, namedFiles, servers, options);
+  const textFiles = all.filter((path) => !isDiskFileOrMyid(path) && !hasSettings(path));
+  const firstCounter = servers.all.find(({ disk }) => disk?.firstCounter !== undefined)?.disk?.firstCounter;
+  const unreadFiles = await readTexts(textFiles, namedFiles, servers, { ...options, firstCounter });
   const refused = unreadFiles.find(({ file }) => namedFiles.includes(file));
   if (refused !== undefined)
     throw new InputError(
@@ -123,10 +124,6 @@ function isDiskFileOrMyid(path: string): boolean {
   return isDiskFile(path) || basename(path) === "myid";
 }
 
-function isConfiguration(path: string): boolean {
-  return configurationName.test(basename(path));
-}
-
 /** One server for each disk below `roots`. */
 function readDisks(roots: readonly string[], all: readonly string[], progress: Progress): CollectedServers {
   progress.stage("reading the disks");
@@ -142,7 +139,7 @@ function readDisks(roots: readonly string[], all: readonly string[], progress: P
       progress.update(Math.min(1, readBytes / bytes), basename(path));
     },
   });
-  const serverFiles = all.filter((path) => isDiskFileOrMyid(path) || isConfiguration(path));
+  const serverFiles = all.filter((path) => isDiskFileOrMyid(path) || hasSettings(path));
   const servers = disks.map((disk): CollectedServer => ({
     place: disk.place!,
     disk,

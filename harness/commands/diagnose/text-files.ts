@@ -16,7 +16,10 @@ import type { Progress } from "../../terminal/progress.ts";
 import { type CollectedServers, placeOfText } from "./collected-servers.ts";
 import { type Block, blocksIn, linesOfServer } from "./pasted-servers.ts";
 
-export interface TextOptions extends Pick<ServerLogOptions, "patterns" | "explains" | "isQuiet"> {
+export interface TextOptions extends Pick<
+  ServerLogOptions,
+  "patterns" | "explains" | "isQuiet" | "firstCounter"
+> {
   readonly progress: Progress;
 }
 
