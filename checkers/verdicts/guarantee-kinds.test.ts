@@ -5,14 +5,15 @@ import { readRules } from "../histories/zookeeper/testing/scripts/rule-tables.ts
 
 /**
  * The input of the first four is not a history of znodes: see linearizability/verdicts.slow.test.ts, and
- * watch-leaks.test.ts and back-pressure.test.ts in zookeeper. The others have their rows in
- * applications/election.slow.test.ts.
+ * watch-leaks.test.ts and back-pressure.test.ts in zookeeper. A script cannot reach the version -1: see
+ * guarantees/counters.test.ts. The others have their rows in applications/election.slow.test.ts.
  */
 const testedElsewhere = [
   "not-linearizable",
   "leaked-watches",
   "watch-after-close",
   "no-back-pressure",
+  "version-minus-one",
   "two-epochs",
   "unguarded-write",
   // servers/admin-commands.test.ts

@@ -1,3 +1,5 @@
+import type { InitialZnode } from "../../model/index.ts";
+
 /** What an ensemble needs beyond settings, such as keys or host names. An empty one is the plain ensemble. */
 export interface Deployment {
   /** The servers know each other by the names of `hostNamesOf`. */
@@ -16,6 +18,8 @@ export interface Deployment {
   readonly hasClientSasl?: boolean;
   /** The servers have a password for each other, in the same file. */
   readonly hasQuorumSasl?: boolean;
+  /** Every server starts from a snapshot with these znodes. */
+  readonly initialZnodes?: readonly InitialZnode[];
 }
 
 /** All voters are in one group, or each is alone in its own. */

@@ -6,6 +6,7 @@ import {
   type AuthId,
   type Breakpoint,
   type CrashState,
+  type InitialZnode,
   InputError,
   type MessageEvent,
   OperationError,
@@ -226,6 +227,10 @@ export class DockerCluster implements Cluster {
       hasHostNames: drawn.hasHostNames === true || this.#preparations.has("host-names"),
       hasTwoAddresses: drawn.hasTwoAddresses === true || this.#preparations.has("two-addresses"),
     };
+  }
+
+  get initialZnodes(): readonly InitialZnode[] | undefined {
+    return this.#options.drawn?.deployment.initialZnodes;
   }
 
   get spares(): readonly ServerName[] {

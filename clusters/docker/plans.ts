@@ -1,6 +1,8 @@
+import { initialTree } from "../../model/index.ts";
 import type { ServerName } from "../../model/server-names.ts";
 import { bundleProgram } from "../bundle-program.ts";
 import { relayPath } from "../interposer/interposer.ts";
+import { snapshotOf } from "../protocol/index.ts";
 import type { AddressBook } from "./address-book.ts";
 import { hostNameFiles, hostNameFlags } from "./addressing.ts";
 import { inParallel } from "./all.ts";
@@ -13,6 +15,7 @@ import { toolText } from "./data-files.ts";
 import type { Disks } from "./disks.ts";
 import { copyScriptFile } from "./failpoints/index.ts";
 import { DockerServer } from "./docker-server.ts";
+import { firstCounterFiles, firstCounterIn } from "./first-counter.ts";
 import type { Engine } from "./engine.ts";
 import {
   bytemanRulesFile,
@@ -105,6 +108,7 @@ function planMember(request: MembersRequest, index: number): Omit<MemberPlan, "m
     image: environment.images[index] ?? environment.images[0]!,
     toolsImage: environment.toolsImage,
     jvmFlags: [...addressFlags(request), ...(options.jvmFlags ?? [])],
+    firstCounter: firstCounterIn(request.settings, options.jvmFlags),
     environment: hasFalseClock ? falseClockEnvironment : [],
     user: hasFalseClock ? falseClockUser : undefined,
     slowLinks: preparations.has("slow-links"),
@@ -156,7 +160,15 @@ function serverFiles(request: MembersRequest, member: DockerServer): Record<stri
   if (loadsByteman(options))
     files[bytemanRulesFile] = `${options.bytemanRules}\n${request.ownRules(member.name)}`;
   if (options.failpoints !== undefined) files[copyScriptFile] = toolText("copy-data.sh");
+  Object.assign(files, firstCounterFiles(member.plan.firstCounter), initialData(options));
   return { ...files, ...keyStoresOf(settings), ...request.credentials.files, "data/myid": `${id}\n` };
+}
+
+function initialData({ drawn }: DockerClusterOptions): Record<string, string | Buffer> {
+  const znodes = drawn?.deployment.initialZnodes;
+  if (znodes === undefined) return {};
+  // The folder is listed so that it belongs to the server's user.
+  return { "data/version-2/": "", "data/version-2/snapshot.0": snapshotOf(initialTree(znodes)) };
 }
 
 /** A spare's configuration contains itself, so that it knows its ports. The others do not know it yet. */

@@ -121,7 +121,7 @@ function followsTrigger(finding: Finding, trigger: MetTrigger, facts: Facts): bo
   if (trigger.concerns?.(finding) === false) return false;
   // The history does not say which server has reported an expiry. The session is the link.
   if (trigger.kind === "newer-session-refused") return true;
-  return canHarmBlamedServers(trigger, finding, facts);
+  return trigger.kind === "sequence-overflow" || canHarmBlamedServers(trigger, finding, facts);
 }
 
 /** True if the damage can have spread from the trigger's server to those that the finding blames. */
@@ -130,8 +130,7 @@ function canHarmBlamedServers(trigger: MetTrigger, finding: Finding, facts: Fact
   const { kind, server } = trigger;
   // The server's acknowledgements counted for a quorum, although nothing reached its disk.
   const isLogDeleted = kind === "open-log-deleted" || kind === "new-log-deleted";
-  if (isLogDeleted && finding.kind === "write-not-on-quorum")
-    return blamedServers(blame).includes(server);
+  if (isLogDeleted && finding.kind === "write-not-on-quorum") return blamedServers(blame).includes(server);
   if (harmsOthers.has(kind) && witnesses.includes(server)) return true;
 
   const harmedServer = trigger.learner ?? server;

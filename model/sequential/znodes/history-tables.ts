@@ -193,6 +193,15 @@ export const reportFields: ReadonlyMap<string, ReadonlyMap<string, readonly Fiel
       ],
       ["alone", []],
       ["admin-command", [server, ["command", "text"], ["failure", "text", "optional"]]],
+      [
+        "initial-znode",
+        [
+          ["path", "text"],
+          ["version", "integer"],
+          ["aversion", "integer"],
+          ["creates", "integer"],
+        ],
+      ],
     ]),
   ],
 ]);

@@ -26,6 +26,7 @@ export * from "./spellings.ts";
 export * from "./history-form.ts";
 
 export * from "./backlog.ts";
+export * from "./initial-znodes.ts";
 export * from "./server-facts.ts";
 export * from "./service-facts.ts";
 export * from "./server-traits.ts";
