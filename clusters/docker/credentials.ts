@@ -1,4 +1,4 @@
-/* The keys and passwords that zabcheck makes for one ensemble. They exist only in memory and in its containers. */
+/* The keys and passwords of one ensemble. They exist only in memory and in its containers. */
 import { randomBytes } from "node:crypto";
 import { type ConnectionOptions as TlsOptions, createSecureContext } from "node:tls";
 import { type AuthId, OperationError, learnSecrets } from "../../model/index.ts";

@@ -4,9 +4,9 @@ const concurrentMax = 2;
 const restAfterFailureMs = 300;
 
 /**
- * Limits our clients' TLS handshakes with one server. Each costs it many milliseconds, even if it then refuses
- * the session. Without a limit, clients that retry would take the processors from the election that they wait
- * for, and all their handshakes would time out together.
+ * Limits our clients' TLS handshakes with one server. Each costs it many milliseconds, even if it then
+ * refuses the session. Without a limit, clients that retry would take the processors from the election that
+ * they wait for, and all their handshakes would time out together.
  */
 export class HandshakeLimit {
   #running = 0;

@@ -6,7 +6,7 @@ export { probePartitions } from "./faults/packets.ts";
 export { jaasFlag } from "./credentials.ts";
 export type { Deployment } from "./deployment.ts";
 export type { DrawnSetup } from "./options.ts";
-export { librariesMissingInBuild, releasesOf } from "./images/of-ensemble.ts";
+export { buildHasZooCfg, librariesMissingInBuild, releasesOf } from "./images/of-ensemble.ts";
 export { imageOfRelease, makeServerImage } from "./images/server-image.ts";
 export { imageOfSystem } from "./images/system-image.ts";
 export { livenessOf, type Owner, ownerSchema, thisOwner } from "./owner.ts";

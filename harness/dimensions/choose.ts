@@ -95,6 +95,12 @@ export function effectOf(chosen: readonly Dimension[], seed: number): Required<E
   };
 }
 
+/** True if it changes the settings or the deployment of the servers. A user's own zoo.cfg rules that out. */
+export function changesServers(dimension: Dimension): boolean {
+  const { settings, jvmFlags, deployment } = effectOf([dimension], 0);
+  return [settings, jvmFlags, deployment].some((part) => Object.keys(part).length > 0);
+}
+
 /** What the dimensions of a run change. */
 export function effectOfRun(run: {
   readonly dimensions: string | undefined;

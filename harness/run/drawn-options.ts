@@ -2,6 +2,7 @@
 import { Random } from "../../model/index.ts";
 import {
   type Situation,
+  changesServers,
   dimensionsIn,
   drawDimensions,
   effectOf,
@@ -64,7 +65,7 @@ function withVariation(given: GivenSpec): GivenSpec {
 
 /** False if the user has decided what this dimension would change. */
 function isLeftOpen(dimension: Dimension, given: GivenSpec, mayAddFaults: boolean): boolean {
-  const { options, faults, settings, jvmFlags, deployment, loads } = effectOf([dimension], given.seed);
+  const { options, faults, settings, deployment, loads } = effectOf([dimension], given.seed);
   if (Object.keys(options).some((name) => given[name as keyof GivenSpec] !== undefined)) return false;
   if (given.servers === 1 && dimension.excludes?.includes("standalone") === true) return false;
   if ((given.observers ?? 0) > 0 && options.servers === 1) return false;
@@ -81,9 +82,7 @@ function isLeftOpen(dimension: Dimension, given: GivenSpec, mayAddFaults: boolea
   )
     return false;
 
-  const changesServers = [settings, jvmFlags, deployment].some((part) => Object.keys(part).length > 0);
-  // A user's own zoo.cfg is tested as it is.
-  if (changesServers && given.config !== undefined) return false;
+  if (given.config !== undefined && changesServers(dimension)) return false;
   // Other people's programs have neither our keys nor room for our requests.
   const hasForeignClients = (given.program ?? given.app) !== undefined;
   const concernsClients = loads.length > 0 || Object.keys(deployment).length > 0 || "clients" in options;

@@ -1,5 +1,11 @@
 /* Completes the options that depend on the release of the servers, which only the image of a build says. */
-import { connectEngine, imageOfRelease, librariesMissingInBuild, releasesOf } from "../../clusters/index.ts";
+import {
+  buildHasZooCfg,
+  connectEngine,
+  imageOfRelease,
+  librariesMissingInBuild,
+  releasesOf,
+} from "../../clusters/index.ts";
 import {
   InputError,
   OperationError,
@@ -7,7 +13,7 @@ import {
   defaultRelease,
   releaseBefore,
 } from "../../model/index.ts";
-import { dimensionsIn } from "../dimensions/choose.ts";
+import { changesServers, dimensionsIn } from "../dimensions/choose.ts";
 import type { Dimension } from "../dimensions/dimension.ts";
 import { chooseFaults } from "../faults/choose-faults.ts";
 import type { Schedule } from "../faults/schedule.ts";
@@ -16,8 +22,8 @@ import type { LeaveOut } from "./server-faults.ts";
 import { type RunSpec, clusterKindOf, kindsOfRun } from "./spec.ts";
 
 /**
- * Chooses the release on which an upgrade starts, and removes the dimensions that the run's oldest release
- * or its build lacks. Throws InputError if the user has named such a dimension, and the errors of building an image.
+ * Chooses the release on which an upgrade starts, and removes the dimensions that the servers cannot have.
+ * Throws InputError if the user has named such a dimension, and the errors of building an image.
  */
 export async function fitToRelease(
   requested: RunSpec,
@@ -39,7 +45,8 @@ export async function fitToRelease(
   const oldest = upgradeFrom ?? tested ?? defaultRelease;
   const needed = dimensionsIn(spec.dimensions).flatMap(({ libraries = [] }) => libraries);
   const missing = await librariesMissingInBuild(engine, build, needed, note);
-  return withDimensionsOf({ oldest, missing }, { ...spec, upgradeFrom }, leaveOut);
+  const hasOwnZooCfg = spec.config !== undefined || (await buildHasZooCfg(engine, build, note));
+  return withDimensionsOf({ oldest, missing, hasOwnZooCfg }, { ...spec, upgradeFrom }, leaveOut);
 }
 
 /** A group such as "all" has an upgrade, too. But it takes a second image only if the user names one. */
@@ -79,9 +86,12 @@ async function obtain(
 interface Servers {
   readonly oldest: string;
   readonly missing: readonly string[];
+  readonly hasOwnZooCfg: boolean;
 }
 
-function whyUnfit({ since, libraries = [] }: Dimension, { oldest, missing }: Servers): string | undefined {
+function whyUnfit(dimension: Dimension, { oldest, missing, hasOwnZooCfg }: Servers): string | undefined {
+  const { since, libraries = [] } = dimension;
+  if (hasOwnZooCfg && changesServers(dimension)) return "your own zoo.cfg is tested as it is";
   if (since !== undefined && compareReleases(oldest, since) < 0)
     return `it needs ZooKeeper ${since}, and the run has ${oldest}`;
   const library = libraries.find((each) => missing.includes(each));

@@ -89,7 +89,7 @@ export interface RunManifest extends ManifestBase {
   readonly requestedFaults: readonly string[] | "any";
   /** What was left out, because the machine cannot do it. Absent if there is nothing. */
   readonly machineLimits?: readonly MachineLimit[];
-  /** The checks that a dimension or a setting has prevented. They have no verdict. Absent if there is none. */
+  /** The checks that a dimension or a setting has prevented. They have no verdict. */
   readonly notChecked?: readonly { readonly name: string; readonly reason: string }[];
   /** Present if the run has searched for failpoints. Its `schedule` is then what it has struck. */
   readonly failpoints?: FailpointCoverage;

@@ -5,6 +5,7 @@ import { imageOfDistribution } from "./distribution.ts";
 import { librariesMissingIn } from "./libraries.ts";
 import { findImage } from "./local-images.ts";
 import { releaseLabel, releaseOfTag } from "./names.ts";
+import { settingsOfImage } from "./own-settings.ts";
 import { requireImage } from "./pull.ts";
 import { imageOfRelease } from "./server-image.ts";
 import { imageOfSystem } from "./system-image.ts";
@@ -71,6 +72,18 @@ export async function librariesMissingInBuild(
     missing.push(...(await librariesMissingIn(engine, image, libraries)));
   }
   return missing;
+}
+
+/** True if the user's image brings a zoo.cfg of its own. Throws like `imagesOf`. */
+export async function buildHasZooCfg(
+  engine: Engine,
+  { image }: BuildOptions,
+  progress: ProgressListener,
+): Promise<boolean> {
+  const [first] = [image ?? []].flat();
+  if (first === undefined) return false;
+  await requireImage(engine, first, progress);
+  return (await settingsOfImage(engine, first)).configuration !== undefined;
 }
 
 /** The release in an image's label or name; undefined if neither has one. */
