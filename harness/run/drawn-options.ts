@@ -65,7 +65,7 @@ function withVariation(given: GivenSpec): GivenSpec {
 
 /** False if the user has decided what this dimension would change. */
 function isLeftOpen(dimension: Dimension, given: GivenSpec, mayAddFaults: boolean): boolean {
-  const { options, faults, settings, deployment, loads } = effectOf([dimension], given.seed);
+  const { options, faults, settings, jvmFlags, deployment, loads } = effectOf([dimension], given.seed);
   if (Object.keys(options).some((name) => given[name as keyof GivenSpec] !== undefined)) return false;
   if (given.servers === 1 && dimension.excludes?.includes("standalone") === true) return false;
   if ((given.observers ?? 0) > 0 && options.servers === 1) return false;

@@ -1,10 +1,10 @@
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import type { Repair } from "../../../model/index.ts";
 import type { Fault } from "../../../model/fault.ts";
 import { logFile } from "../../protocol/disk/testing/index.ts";
 import type { DockerServer } from "../docker-server.ts";
 import type { DockerEnsemble } from "./effect.ts";
-import { repairIfStartRefused, restartAndRepair } from "./repair.ts";
+import { repairIfStartRefused, restartAndRepair, rollingRestarts } from "./repair.ts";
 
 /**
  * A dead server of three whose log ends with a known defect. With `startedMeanwhile`, another fault has
@@ -114,3 +114,26 @@ test("a server that was removed, and died before it learned that it had been add
 test("a server that is still removed need not serve", async () => {
   expect(await doneWithForgetful([{ kind: "reconfig", leaving: ["s1"], joining: [] }])).toEqual([]);
 });
+
+test.each([
+  [0, 60],
+  [100, 140],
+  [Infinity, 180],
+])(
+  "beside a fault of %d s, a rolling restart gives up on a server after %d s",
+  async (faultSeconds, seconds) => {
+    let nowMs = 0;
+    const now = vi.spyOn(performance, "now").mockImplementation(() => nowMs);
+    onTestFinished(() => now.mockRestore());
+    const ensemble = {
+      inForce: () => (nowMs < 1000 * faultSeconds ? [{ kind: "kill", servers: ["s2"] }] : []),
+      // Each look at the servers takes 20 s, or a minute while the fault lasts.
+      roles: async () => {
+        nowMs += nowMs + 60_000 < 1000 * faultSeconds ? 60_000 : 20_000;
+        return new Map([["s2", "none"]]);
+      },
+    } as unknown as DockerEnsemble;
+    await expect(rollingRestarts(["s1"], ensemble, () => true)).rejects.toThrow("s2 did not serve");
+    expect(nowMs / 1000).toBe(seconds);
+  },
+);

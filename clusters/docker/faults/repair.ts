@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Fault, serversOf } from "../../../model/fault.ts";
+import { type Fault, serversOf, traitsOf } from "../../../model/fault.ts";
 import type { ServerName } from "../../../model/server-names.ts";
 import { OperationError, type Zxid, inWords, knownRefusal } from "../../../model/index.ts";
 import { zxidOfLog, zxidOfSnapshot } from "../../protocol/index.ts";
@@ -113,12 +113,12 @@ export async function restartAndRepair(fault: Fault, ensemble: DockerEnsemble): 
   }
 }
 
-/** How long a rolling restart waits for all servers to serve before it continues. */
-const allServingMsMax = 30_000;
+/** How long a rolling restart waits for all servers: after the last other fault, and in all. */
+const allServingMs = { afterFaults: 45_000, max: 180_000 };
 
 /**
  * Restarts servers one after the other, like an operator. Each restart begins when all servers serve. Ends
- * early when `isWanted` returns false. Throws OperationError "restart" if not all servers serve within 30 s.
+ * early when `isWanted` returns false. Throws OperationError "restart" if a server does not come back.
  */
 export async function rollingRestarts(
   servers: readonly ServerName[],
@@ -130,7 +130,7 @@ export async function rollingRestarts(
     const options: RestartOptions = whileDown === undefined ? {} : { whileDown };
     // Another restart may get the lock after the wait, and leave a server down. Then the loop waits again.
     while (isWanted()) {
-      const silent = await awaitAllServing(ensemble, allServingMsMax);
+      const silent = await awaitAllServing(ensemble, isWanted);
       if (silent.length > 0 && isWanted()) throw notRestarted(server, silent);
       const outcome = await withRestartLock(ensemble, () => restartIfAllServe(server, ensemble, options));
       if (outcome === "done") break;
@@ -150,19 +150,26 @@ async function restartIfAllServe(
 }
 
 function notRestarted(server: ServerName, silent: readonly ServerName[]): OperationError {
-  const problem = `${server} was not restarted, because ${inWords(silent)} did not serve for ${allServingMsMax / 1000} s`;
+  const problem = `${server} was not restarted, because ${inWords(silent)} did not serve for ${allServingMs.afterFaults / 1000} s or more`;
   return new OperationError("restart", problem, "the log of each server is in the run's folder");
 }
 
 /**
  * Waits until every server of the ensemble serves. Returns those that are still not serving at the time
- * limit.
+ * limit. Other faults may keep one server after the other down, so their time does not count.
  */
-async function awaitAllServing(ensemble: DockerEnsemble, timeoutMs: number): Promise<readonly ServerName[]> {
-  const deadline = performance.now() + timeoutMs;
+async function awaitAllServing(
+  ensemble: DockerEnsemble,
+  isWanted: () => boolean,
+): Promise<readonly ServerName[]> {
+  const startMs = performance.now();
+  let lastFaultMs = startMs;
   for (;;) {
     const silent = await silentServers(ensemble);
-    if (silent.length === 0 || performance.now() >= deadline) return silent;
+    const nowMs = performance.now();
+    if (ensemble.inForce().some(({ kind }) => traitsOf(kind).process !== "restarted")) lastFaultMs = nowMs;
+    const deadlineMs = Math.min(lastFaultMs + allServingMs.afterFaults, startMs + allServingMs.max);
+    if (silent.length === 0 || nowMs >= deadlineMs || !isWanted()) return silent;
     await sleep(pollMs);
   }
 }
