@@ -23,7 +23,8 @@ describe.skipIf(docker.reason !== undefined)(docker.title("the witnesses of real
   const { signal } = new AbortController();
 
   describe.each(witnessed.map((rules) => [mutantName(rules), rules]))("%s", (name, rules) => {
-    test("harms a client", async () => {
+    // Some of these bugs are races, which one run can miss. Stock servers get no second try.
+    test("harms a client", { retry: 2 }, async () => {
       const job = runJob(name, { ...readWitness(rules), mutant: rules });
       const { result } = await doJob(job, place, signal);
       expect(result, result.detail).toMatchObject({ status: "done", verdict: "violated" });
