@@ -82,7 +82,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("older releases"), () 
     expect(await reasonOf({ release: "3.4.14", servers: 3, upgradeTo: "3.9.5" }, "upgrade")).toMatch(
       /3\.4\.14/,
     );
-    expect(await reasonOf({ release: "3.9.5", servers: 3 }, "upgrade")).toMatch(/no release to upgrade to/);
+    expect(await reasonOf({ release: "3.9.5", servers: 3 }, "upgrade")).toMatch(/only one release/);
     expect(await reasonOf({ release: "3.9.5", servers: 1 }, "corrupt-log")).toMatch(/no minority/);
     expect(await reasonOf({ release: "3.9.5", servers: 2 }, "reconfig")).toMatch(
       /too small to lose a server/,

@@ -5,7 +5,7 @@ import type {
   ConnectResult,
   RequestOutcome,
   SessionCredentials,
-} from "../../clusters/index.ts";
+} from "../../clusters/cluster.ts";
 import {
   serviceFactDraft,
   sessionEventDraft,

@@ -1,9 +1,16 @@
+import { endsProcess, mayLoseRecords } from "../../model/index.ts";
+import { plainFamilies } from "../faults/families/index.ts";
 import type { Dimension } from "./dimension.ts";
 
 /** Their steps need the ensemble to stay as they have found it. */
 export const scripted: readonly string[] = ["targeted"];
 /** A failpoint is a line in one build, so it means nothing in another. */
 const boundToOneBuild = [...scripted, "failpoints"];
+
+/** After these, a JVM must start. That takes longer than quick faults leave, so no server would ever serve. */
+const restarting = plainFamilies
+  .filter(({ needs }) => endsProcess(needs) || mayLoseRecords(needs))
+  .map(({ name }) => name);
 
 /** The members of the ensemble, their history, and the pace of their faults. */
 export const ensembleDimensions: readonly Dimension[] = [
@@ -54,8 +61,8 @@ export const ensembleDimensions: readonly Dimension[] = [
   {
     name: "quick-faults",
     summary: "short faults, which often come before the ensemble has recovered from the last",
-    share: 0.25,
-    excludes: [...boundToOneBuild, "none"],
+    share: 0.6,
+    excludes: [...boundToOneBuild, "none", ...restarting],
     draw: () => ({ pace: { hold: 0.3, gap: 0.4 } }),
   },
   {

@@ -174,7 +174,8 @@ function describeObjects(name: string, objects: readonly ObjectVerdict[], operat
   }
 
   const scope = objects.length === 1 && !isIndependent ? "" : ` on ${keys}`;
-  const algorithms = [...new Set(objects.map((object) => object.algorithm))].join(", ") || "nothing to do";
+  const algorithms =
+    [...new Set(objects.map((object) => object.algorithm))].toSorted().join(", ") || "nothing to do";
   return `${name}: ${plural(operations, "operation")}${scope} can be linearized; the order was found (${algorithms}) and verified`;
 }
 

@@ -167,7 +167,7 @@ test("gives the user's build and settings to every run of the plan docker", asyn
   const { runs } = JSON.parse(stdout) as { readonly runs: readonly object[] };
   for (const run of runs) expect(run).toMatchObject({ image: "my/zk", set: { snapCount: "50" } });
   expect(stdout).not.toContain("releases");
-  expect(runs).toContainEqual(expect.objectContaining({ jvm: ["-Dzookeeper.snapCount=100", "-Xmx1g"] }));
+  expect(runs).toContainEqual(expect.objectContaining({ jvm: ["-Xmx1g"] }));
 });
 
 largeTest(
