@@ -3,7 +3,7 @@ import type { Deployment } from "./deployment.ts";
 import { type Subnet, addressIn, showSubnet } from "./subnet.ts";
 
 /** A server's host names, one for each network that it may be on. The domain is reserved (RFC 2606). */
-export function hostNamesOf(server: ServerName): readonly string[] {
+function hostNamesOf(server: ServerName): readonly string[] {
   return [`${server}.zabcheck.test`, `${server}-b.zabcheck.test`];
 }
 

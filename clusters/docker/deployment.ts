@@ -2,7 +2,7 @@ import type { InitialZnode } from "../../model/index.ts";
 
 /** What an ensemble needs beyond settings, such as keys or host names. An empty one is the plain ensemble. */
 export interface Deployment {
-  /** The servers know each other by the names of `hostNamesOf`. */
+  /** The servers know each other by names such as s1.zabcheck.test. */
   readonly hasHostNames?: boolean;
   /** Each server has two addresses, as if it were on two networks. */
   readonly hasTwoAddresses?: boolean;

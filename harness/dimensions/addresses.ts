@@ -16,6 +16,7 @@ export const addressDimensions: readonly Dimension[] = [
     name: "move",
     summary: "servers with host names return under new addresses, as in Kubernetes",
     share: 0.2,
+    isHeavy: true,
     since: "3.5.7",
     excludes: ["standalone", ...scripted],
     draw: () => ({ faults: ["move"], deployment: { hasHostNames: true } }),

@@ -25,6 +25,9 @@ export function formatDimensions(chosen: readonly Dimension[]): string {
   return chosen.map(({ name }) => name).join(",") || "none";
 }
 
+/** With more of them, a JVM needs 15 s to start on two processors, and a run takes four times its `time`. */
+const heavyMax = 2;
+
 /** The dimensions of a seed, in the order of the table. `isOpen` says which ones the user has left to it. */
 export function drawDimensions(
   seed: number,
@@ -33,11 +36,17 @@ export function drawDimensions(
 ): readonly Dimension[] {
   const faults = faultNamesOf(situation);
   const random = new Random(seed);
+  const drawn = dimensions.filter(
+    (each) => random.fork(`has ${each.name}`).chance(each.share) && isOpen(each),
+  );
+  // The table's order must not decide which heavy ones stay.
+  const rank = ({ name }: Dimension): number => random.fork(`rank of ${name}`).fraction();
+  const heavy = drawn.filter(({ isHeavy }) => isHeavy).toSorted((a, b) => rank(a) - rank(b));
+  const surplus = heavy.slice(heavyMax);
   const chosen: Dimension[] = [];
-  for (const dimension of dimensions) {
-    const isOn = random.fork(`has ${dimension.name}`).chance(dimension.share);
-    if (isOn && isOpen(dimension) && misfitOf(dimension, chosen, situation.workload, faults) === undefined)
-      chosen.push(dimension);
+  for (const dimension of drawn) {
+    const fits = misfitOf(dimension, chosen, situation.workload, faults) === undefined;
+    if (fits && !surplus.includes(dimension)) chosen.push(dimension);
   }
   return chosen;
 }

@@ -24,6 +24,8 @@ export interface Dimension {
   readonly needs?: readonly string[];
   /** The dimensions and faults that it does not fit, as `--dimensions` and `--faults` name them. */
   readonly excludes?: readonly string[];
+  /** True if it takes much processor time, or makes a run much longer. A seed draws only a few of these. */
+  readonly isHeavy?: true;
   /** True if it fits only runs without faults. */
   readonly isQuiet?: true;
   /** Chooses its values. `random` is its own stream of the seed, so other dimensions do not change them. */

@@ -7,7 +7,7 @@ export const scripted: readonly string[] = ["targeted"];
 /** A failpoint is a line in one build, so it means nothing in another. */
 const boundToOneBuild = [...scripted, "failpoints"];
 
-/** After these, a JVM must start. That takes longer than quick faults leave, so no server would ever serve. */
+/** After these, a JVM must start. Quick faults leave it no time, so no server would ever serve. */
 const restarting = plainFamilies
   .filter(({ needs }) => endsProcess(needs) || mayLoseRecords(needs))
   .map(({ name }) => name);
@@ -25,6 +25,7 @@ export const ensembleDimensions: readonly Dimension[] = [
     name: "five-voters",
     summary: "five voters instead of three",
     share: 0.15,
+    isHeavy: true,
     // A search would need more strikes to take a quorum away, and each server with failpoints starts slowly.
     excludes: ["standalone", "failpoints"],
     draw: () => ({ options: { servers: 5 } }),
@@ -40,6 +41,7 @@ export const ensembleDimensions: readonly Dimension[] = [
     name: "upgrade",
     summary: "the servers start on the previous release, and get a rolling upgrade to the build under test",
     share: 0.25,
+    isHeavy: true,
     excludes: boundToOneBuild,
     draw: () => ({ faults: ["upgrade"] }),
   },
@@ -47,6 +49,7 @@ export const ensembleDimensions: readonly Dimension[] = [
     name: "rollback",
     summary: "the same upgrade, and then back to the previous release",
     share: 0.15,
+    isHeavy: true,
     excludes: [...boundToOneBuild, "upgrade"],
     draw: () => ({ faults: ["rollback"] }),
   },
@@ -54,6 +57,7 @@ export const ensembleDimensions: readonly Dimension[] = [
     name: "reconfig",
     summary: "members leave and join",
     share: 0.2,
+    isHeavy: true,
     since: "3.5.3",
     excludes: scripted,
     draw: () => ({ faults: ["reconfig"] }),

@@ -69,6 +69,7 @@ export const loadDimensions: readonly Dimension[] = [
     name: "many-clients",
     summary: "20 to 50 clients",
     share: 0.2,
+    isHeavy: true,
     excludes: ["one-client", "few-clients"],
     draw: (random) => ({ options: { clients: random.between(20, 50) } }),
   },
@@ -82,6 +83,7 @@ export const loadDimensions: readonly Dimension[] = [
     name: "floods",
     summary: "several sessions send thousands of requests at once, far above globalOutstandingLimit",
     share: 0.2,
+    isHeavy: true,
     // That sets the same limit.
     excludes: ["few-outstanding"],
     draw: (random) => ({
@@ -95,6 +97,7 @@ export const loadDimensions: readonly Dimension[] = [
     summary: "5,000 to 50,000 znodes, so that snapshots and SNAP take time",
     // Most runs have frequent snapshots. Hundreds of snapshots of this tree would take minutes to check.
     share: 0.4,
+    isHeavy: true,
     excludes: [...copiesDisks, "frequent-snapshots"],
     draw: (random) => largeTree(random.pick(treeSizes)),
   },
@@ -102,6 +105,7 @@ export const loadDimensions: readonly Dimension[] = [
     name: "large-values",
     summary: "values and multis as long as jute.maxbuffer allows, and long lists of children",
     share: 0.15,
+    isHeavy: true,
     excludes: copiesDisks,
     draw: () => ({ loads: [{ setup: setUpLargeValues, work: writeLargeValues, weight: largeValuesWeight }] }),
   },

@@ -18,6 +18,7 @@ export const securityDimensions: readonly Dimension[] = [
     name: "client-tls",
     summary: "clients use TLS with certificates, on a secure port or on the plain one",
     share: 0.12,
+    isHeavy: true,
     since: "3.5.7",
     draw: (random) => ({
       settings: {
@@ -34,6 +35,7 @@ export const securityDimensions: readonly Dimension[] = [
     name: "quorum-tls",
     summary: "servers use TLS between themselves, and verify each other's names; follows-zab is not checked",
     share: 0.12,
+    isHeavy: true,
     since: "3.5.5",
     // Targeted faults wait for messages, and disk events are compared with them. TLS hides the messages.
     excludes: ["standalone", "targeted", "disk-events"],
@@ -81,6 +83,7 @@ export const securityDimensions: readonly Dimension[] = [
     name: "admin-server",
     summary: "a client calls the commands of the admin server, and has it take snapshots",
     share: 0.12,
+    isHeavy: true,
     since: "3.5.5",
     libraries: ["jetty-server", "jackson-databind"],
     draw: () => ({

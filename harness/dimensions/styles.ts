@@ -60,7 +60,7 @@ export const faultStyles: { readonly [name in "quiet" | "failpoints" | "targeted
     summary: "some families of faults, at random times",
     share: 0.25,
     timeMs: 40_000,
-    rate: 1000,
+    rate: 500,
     apiShare: 0.25,
     workloads: workloadNames,
     drawFaults: drawTimedFaults,

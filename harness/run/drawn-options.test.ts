@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { effectOf, effectOfRun } from "../dimensions/choose.ts";
+import { dimensionsIn, effectOf, effectOfRun } from "../dimensions/choose.ts";
 import { dimensions } from "../dimensions/index.ts";
 import { allFamilies } from "../faults/families/index.ts";
 import { workloadNames } from "../workloads/index.ts";
@@ -80,6 +80,11 @@ test("the seed draws nothing that would replace a user's flag of the JVM", () =>
 test("a schedule with steps gets no TLS between the servers, which would hide their messages", () => {
   for (const spec of drawn({ schedule: ["hold ACK from s1 to s2"] }))
     expect(spec.dimensions).not.toContain("quorum-tls");
+});
+
+test("a seed draws at most two heavy dimensions", () => {
+  const counts = drawn().map((spec) => dimensionsIn(spec.dimensions).filter(({ isHeavy }) => isHeavy).length);
+  expect(Math.max(...counts)).toBe(2);
 });
 
 test("a single server gets no observer", () => {

@@ -23,7 +23,7 @@ the dimensions. \`--dimensions\` names them instead. See [what a seed draws](../
 |---|---|---|---|
 ${styles.join("\n")}
 
-The share of a dimension counts only the runs that it fits.
+The share of a dimension counts only the runs that it fits. A seed draws at most two heavy ones.
 
 | dimension | share | | fits |
 |---|---|---|---|
@@ -31,9 +31,10 @@ ${rows.join("\n")}
 `;
 }
 
-function conditionsOf({ since, workloads, needs, excludes = [], isQuiet }: Dimension): string {
+function conditionsOf({ since, workloads, needs, excludes = [], isQuiet, isHeavy }: Dimension): string {
   const others = excludes.filter((name) => name !== "none");
   const conditions = [
+    isHeavy === true && "heavy",
     since !== undefined && `from ${since}`,
     workloads !== undefined && `only in ${workloads.join(", ")}`,
     needs !== undefined && `with ${needs.join(", ")}`,

@@ -11,7 +11,7 @@ export interface DimensionRun {
 }
 
 /** More would leave each too little of a run's time, and of two processors. */
-const perRun = { dimensions: 8, faults: 4 };
+const perRun = { dimensions: 8, heavy: 3, faults: 4 };
 
 /** These are not combined with timed faults here. */
 const loneFaults = ["none", "failpoints", "targeted"];
@@ -59,8 +59,11 @@ export function dimensionRuns(): readonly DimensionRun[] {
       const faults = [...new Set([...run.faults, fault])];
       const larger = { dimensions: withNeeded([...run.dimensions, dimension]), faults };
       const faultsMax = faults.some((each) => loneFaults.includes(each)) ? 1 : perRun.faults;
-      if (faults.length <= faultsMax && larger.dimensions.length <= perRun.dimensions && fits(larger))
-        run = larger;
+      const heavy = dimensions.filter(
+        ({ name, isHeavy }) => isHeavy === true && larger.dimensions.includes(name),
+      );
+      const isSmall = larger.dimensions.length <= perRun.dimensions && heavy.length <= perRun.heavy;
+      if (faults.length <= faultsMax && isSmall && fits(larger)) run = larger;
     }
     runs.push(run);
     open = open.filter(
