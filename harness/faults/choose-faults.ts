@@ -1,4 +1,4 @@
-import type { Cluster, Support } from "../../clusters/index.ts";
+import type { Cluster, Support } from "../../clusters/cluster.ts";
 import { InputError, mayLoseRecords } from "../../model/index.ts";
 import { lookUpByName } from "../terminal/named.ts";
 import { type ClientFault, clientFaults } from "./client-faults.ts";
