@@ -36,7 +36,7 @@ export function isFirstInEpoch(zxid: Zxid, firstCounter?: number): boolean {
 }
 
 /**
- * The transaction that must follow `previous` in a log that goes on to `later`. One log does not show where
+ * The transaction that must follow `previous` in a log that reaches `later`. One log does not show where
  * an epoch has ended, so any transaction may be its last.
  */
 export function successorOf(previous: Zxid, later: Zxid, firstCounter?: number): Zxid {

@@ -75,7 +75,7 @@ export const loadDimensions: readonly Dimension[] = [
   },
   {
     name: "idle",
-    summary: "for some seconds at a time, clients only ping, while the faults go on",
+    summary: "for some seconds at a time, clients only ping, while the faults continue",
     share: 0.2,
     draw: () => ({ loads: [{ work: idleInPhases }] }),
   },

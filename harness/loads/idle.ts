@@ -8,7 +8,7 @@ const idleShare = [0.1, 0.4] as const;
 /** A longer run has more phases, and not longer ones. An idle phase still has room for several faults. */
 const timeMsMax = 40_000;
 
-/** Lets all clients work and rest in turn, for `timeMs`. Faults go on. */
+/** Lets all clients work and rest in turn, for `timeMs`. Faults continue. */
 export async function idleInPhases(context: RunContext, timeMs: number): Promise<void> {
   const random = context.random("idle");
   const drawMs = ([min, max]: readonly [number, number]): number =>
