@@ -95,6 +95,13 @@ export const settingDimensions: readonly Dimension[] = [
     }),
   },
   {
+    name: "slow-connects",
+    summary: "an attempt to reach a silent peer takes 5 s, as by default, and not 1 s",
+    share: 0.3,
+    excludes: ["standalone", "none"],
+    draw: () => ({ settings: { cnxTimeout: 5000 } }),
+  },
+  {
     name: "throttling",
     summary: "limits that delay requests and count connections, but are too high to refuse a client",
     share: 0.25,

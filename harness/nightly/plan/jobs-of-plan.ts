@@ -134,11 +134,9 @@ function withPairwiseSeeds(runs: readonly PossibleRun[]): readonly Job[] {
   const choosers = new Map<unknown, PairwiseSeeds>();
   return runs.map(({ job, seed, combination, limitMs, isSeedFree }, index) => {
     if (!isSeedFree || index >= pairwiseRunsMax) return job;
-    const chooser = getOrCreate(
-      choosers,
-      styleOf(specOf(combination, seed).faults),
-      () => new PairwiseSeeds(),
-    );
+    const spec = specOf(combination, seed);
+    if (isSmall(spec)) return job;
+    const chooser = getOrCreate(choosers, styleOf(spec.faults), () => new PairwiseSeeds());
     // What is rare would always win. So the choice keeps the style, and whether the workload is `api`.
     const style = drawStyle(seed);
     const isApi = (each: number): boolean => drawWorkload(each, style) === "api";
@@ -148,9 +146,18 @@ function withPairwiseSeeds(runs: readonly PossibleRun[]): readonly Job[] {
   });
 }
 
+/**
+ * Most defects need several servers, or a race of several clients. So small runs must stay as rare as their
+ * shares say: they keep their seeds, and win no choice.
+ */
+function isSmall({ servers, clients }: RunSpec): boolean {
+  return servers === 1 || clients <= 3;
+}
+
 /** Faults do not count. A run with many would win, and none of them would get its time. */
-function traitsOf({ workload, dimensions = "none" }: RunSpec): readonly string[] {
-  return [workload, ...dimensions.split(",")];
+function traitsOf(spec: RunSpec): readonly string[] {
+  const { workload, dimensions = "none" } = spec;
+  return isSmall(spec) ? [] : [workload, ...dimensions.split(",")];
 }
 
 /** The run of a job, with the secrets that a stored job lacks; undefined if the plan has no such run. */

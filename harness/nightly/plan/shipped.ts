@@ -1,8 +1,9 @@
+import { sumBy } from "../../../checkers/support/collections.ts";
 import { EmbeddedCluster, type Cluster } from "../../../clusters/index.ts";
 import { defaultRelease } from "../../../model/index.ts";
 import { coveringPaths } from "../../../model/zookeeper/index.ts";
 import { reproductions } from "../../defects/reproductions.ts";
-import { faultStyles, stylesInTurn } from "../../dimensions/styles.ts";
+import { styleOf, stylesInTurn } from "../../dimensions/styles.ts";
 import { families } from "../../faults/families/index.ts";
 import { formatDuration } from "../../terminal/command-line.ts";
 import { workloadNames } from "../../workloads/index.ts";
@@ -73,6 +74,8 @@ const pathMs = 30_000;
 
 /** What no nightly run should lack, however short it is. The seed draws the rest of these runs. */
 const essentialRuns = [
+  // It comes first, and uses most of a server's code within seconds. So a broken build fails at once.
+  { workloads: ["api"], faults: ["none"], servers: 3, clients: 10 },
   { workloads: ["leader-election"], faults: ["partition"] },
   { workloads: ["api"], faults: ["upgrade,kill"] },
 ];
@@ -92,7 +95,7 @@ async function dockerPlan(
   const pathJobMs = pathMs + dockerOverheadMs;
   const paths = releases.includes(defaultRelease) ? pathRuns((pathShare * allMs) / pathJobMs) : [];
   const releaseMs = (allMs - explorationsMs - paths.length * pathJobMs) / releases.length;
-  const essentialMs = essentialRuns.length * (faultStyles.timed.timeMs + dockerOverheadMs);
+  const essentialMs = sumBy(essentialRuns, ({ faults }) => styleOf(faults[0]!).timeMs + dockerOverheadMs);
   const varied = { releases, cluster: "docker", vary: true };
   return {
     name: "docker",
