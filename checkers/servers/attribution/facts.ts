@@ -69,6 +69,14 @@ export class Facts {
     return this.#release === undefined ? [] : [this.#release];
   }
 
+  /** The releases that a server ran from `timeNs` on. After an upgrade, the old one excuses nothing. */
+  releasesFrom(server: ServerName, timeNs: number): readonly string[] {
+    const replaced = this.logs.find((log) => log.server === server)?.replacedReleases;
+    return this.releases([server]).filter(
+      (release) => timeNs < (this.clock(server, replaced?.get(release)) ?? Infinity),
+    );
+  }
+
   /** The first moment from `timeNs` on at which the server leads; `endOfTime` if it never does. */
   leadsFrom(server: ServerName, timeNs: number): number {
     const roleChanges = this.#eventsOf(server).filter(

@@ -147,6 +147,7 @@ const reports = (epoch: number, counter: number): Finding => ({
   ...forgets(9),
   details: { sender: { server: 3, timeMs: 9000 }, zxid: [epoch, counter], known: [1, 7] },
 });
+const becomes = (release: string): string => `Server environment:zookeeper.version=${release}`;
 const twice = found("logged-twice", "s3");
 const kept = found("uncommitted-kept", "s3");
 
@@ -157,6 +158,27 @@ table("after a DIFF", [
   ["it dies after a SNAP", "new", afterDiff("3.8.4", { 3: snap("1:7"), 5: starts }), hole()],
   ["it dies after it has led", "new", afterDiff("3.8.4", { ...led, 9: starts }), hole()],
   ["it dies in a release with the fix", "new", afterDiff("3.8.5", { 5: starts }), hole()],
+  [
+    "it dies, and is then upgraded",
+    "4646 or 4643",
+    afterDiff("3.8.4", { 5: starts, 6: becomes("3.8.5") }),
+    hole("1:6-1:7"),
+  ],
+  [
+    "it was upgraded before",
+    "new",
+    { release: "3.8.4", s3: { 1: becomes("3.8.5"), 2: votes("1:5"), 3: diff("1:7"), 5: starts } },
+    hole("1:6-1:7"),
+  ],
+  [
+    "it was upgraded before, and rolled back",
+    "4646 or 4643",
+    {
+      release: "3.8.4",
+      s3: { 1: becomes("3.8.5"), 2: becomes("3.8.4"), 3: votes("1:5"), 4: diff("1:7"), 5: starts },
+    },
+    hole("1:6-1:7"),
+  ],
   ["it dies in an unknown release", "new", { ...afterDiff("", { 5: starts }), release: null }, hole()],
   ["it leads, and a follower lacks that DIFF", "4925", afterDiff("3.9.3", led), onFollower("1:9")],
   [

@@ -17,6 +17,8 @@ export interface ReadServerLog {
   readonly server: string;
   /** Releases that it ran, such as "3.9.5", as far as the log shows. */
   readonly releases: readonly string[];
+  /** When an upgrade or a rollback replaced a release for good, in ms. */
+  readonly replacedReleases?: ReadonlyMap<string, number | undefined>;
   readonly events: readonly ServerEvent[];
   /** Signs of defects, and errors that nothing explains. Empty for embedded servers, which log no errors. */
   readonly complaints: readonly Complaint[];
@@ -111,6 +113,7 @@ export async function readServerLines(
   return {
     server,
     releases: [...events.releases],
+    replacedReleases: events.replacedReleases,
     events: events.events,
     triggers: detectors.flatMap(({ triggers }) => triggers),
     loadedSnapshots: events.loadedSnapshots,

@@ -108,6 +108,8 @@ export class ZookeeperEvents {
 
   /** Releases that the server ran: more than one after an upgrade. */
   readonly releases: Set<string> = new Set();
+  /** For each of them but the last: when the server first logged the next one, in ms. */
+  readonly replacedReleases: Map<string, number | undefined> = new Map();
 
   get events(): readonly ServerEvent[] {
     return this.#events.events;
@@ -115,7 +117,7 @@ export class ZookeeperEvents {
 
   /** Returns the events that this entry reports. */
   read({ message, exceptions, timeMs }: LogEntry): readonly ServerEvent[] {
-    this.#trackRelease(message);
+    this.#trackRelease(message, timeMs);
     const voteZxid = hexIn(message, /^New election\. My id =\s*\d+, proposed zxid=0x([0-9a-f]+)/);
     if (voteZxid !== undefined) this.#ownZxid = voteZxid;
 
@@ -129,9 +131,12 @@ export class ZookeeperEvents {
     return this.events.slice(earlierEventCount);
   }
 
-  #trackRelease(message: string): void {
+  #trackRelease(message: string, timeMs: number | undefined): void {
     const [, release] = /^Server environment:zookeeper\.version=(\d+\.\d+\.\d+)/.exec(message) ?? [];
     if (release === undefined) return;
+    const previous = [...this.releases].at(-1);
+    if (previous !== undefined) this.replacedReleases.set(previous, timeMs);
+    this.replacedReleases.delete(release);
     // Move the current release to the end of the set.
     this.releases.delete(release);
     this.releases.add(release);
