@@ -1,8 +1,13 @@
+/** A longer list would bury the guess. */
+const namesBesideGuessMax = 30;
+
 /** "did you mean ...?", and the list of names. */
 export function hintOfNames(name: string, names: readonly string[]): string {
   const close = nearest(name, names);
   const all = `there are: ${names.join(", ")}`;
-  return close === undefined ? all : `did you mean '${close}'? ${all}`;
+  if (close === undefined) return all;
+  const guess = `did you mean '${close}'?`;
+  return names.length > namesBesideGuessMax ? guess : `${guess} ${all}`;
 }
 
 /** Shorter words are part of too many names. */
