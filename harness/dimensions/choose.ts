@@ -27,6 +27,8 @@ export function formatDimensions(chosen: readonly Dimension[]): string {
 
 /** With more of them, a JVM needs 15 s to start on two processors, and a run takes four times its `time`. */
 const heavyMax = 2;
+/** These faults count as a heavy dimension, if a run has them anyway. */
+const heavyFaults = ["failpoints", "upgrade"];
 
 /** The dimensions of a seed, in the order of the table. `isOpen` says which ones the user has left to it. */
 export function drawDimensions(
@@ -42,7 +44,7 @@ export function drawDimensions(
   // The table's order must not decide which heavy ones stay.
   const rank = ({ name }: Dimension): number => random.fork(`rank of ${name}`).fraction();
   const heavy = drawn.filter(({ isHeavy }) => isHeavy).toSorted((a, b) => rank(a) - rank(b));
-  const surplus = heavy.slice(heavyMax);
+  const surplus = heavy.slice(heavyMax - heavyFaults.filter((name) => faults.includes(name)).length);
   const chosen: Dimension[] = [];
   for (const dimension of drawn) {
     const fits = misfitOf(dimension, chosen, situation.workload, faults) === undefined;

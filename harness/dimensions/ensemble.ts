@@ -40,7 +40,7 @@ export const ensembleDimensions: readonly Dimension[] = [
   {
     name: "upgrade",
     summary: "the servers start on the previous release, and get a rolling upgrade to the build under test",
-    share: 0.25,
+    share: 0.15,
     isHeavy: true,
     excludes: boundToOneBuild,
     draw: () => ({ faults: ["upgrade"] }),
@@ -48,7 +48,7 @@ export const ensembleDimensions: readonly Dimension[] = [
   {
     name: "rollback",
     summary: "the same upgrade, and then back to the previous release",
-    share: 0.15,
+    share: 0.1,
     isHeavy: true,
     excludes: [...boundToOneBuild, "upgrade"],
     draw: () => ({ faults: ["rollback"] }),
@@ -80,6 +80,7 @@ export const ensembleDimensions: readonly Dimension[] = [
     name: "disk-events",
     summary: "each write and sync of the servers is recorded, which slows them down",
     share: 0.3,
+    isHeavy: true,
     isQuiet: true,
     draw: () => ({ options: { diskEvents: true } }),
   },

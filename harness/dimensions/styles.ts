@@ -94,18 +94,37 @@ export function styleOf(faults: string): FaultStyle {
   return faults === "targeted" ? faultStyles.targeted : faultStyles.timed;
 }
 
+/** What a series of runs does not leave to chance. */
+export interface Turn {
+  readonly style: FaultStyle;
+  readonly isApi: boolean;
+}
+
 /**
- * The styles of a series of runs, without end. Each next one is the furthest behind its share, so even a
- * short series has all styles in their proportions.
+ * The turns of a series of runs, without end. Each next style is the furthest behind its share. So even a
+ * short series has all styles in their proportions, and so has `api` within each style.
  */
-export function* stylesInTurn(): Generator<FaultStyle, never> {
+export function* turnsOfRuns(): Generator<Turn, never> {
   const counts = new Map(Object.values(faultStyles).map((style) => [style, 0]));
   for (let runs = 1; ; runs++) {
     const lag = (style: FaultStyle): number => runs * style.share - counts.get(style)!;
-    const next = [...counts.keys()].reduce((one, other) => (lag(other) > lag(one) ? other : one));
-    counts.set(next, counts.get(next)! + 1);
-    yield next;
+    const style = [...counts.keys()].reduce((one, other) => (lag(other) > lag(one) ? other : one));
+    const earlier = counts.get(style)!;
+    counts.set(style, earlier + 1);
+    const apiRunsAmong = (count: number): number => Math.round(count * style.apiShare);
+    yield { style, isApi: apiRunsAmong(earlier + 1) > apiRunsAmong(earlier) };
   }
+}
+
+/** The turn that a seed fits. */
+export function turnOf(seed: number): Turn {
+  const style = drawStyle(seed);
+  return { style, isApi: drawWorkload(seed, style) === "api" };
+}
+
+export function fitsTurn(seed: number, { style, isApi }: Turn): boolean {
+  const own = turnOf(seed);
+  return own.style === style && own.isApi === isApi;
 }
 
 /** The workload that a seed chooses for a run of this style. */

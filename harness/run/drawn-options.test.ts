@@ -82,9 +82,15 @@ test("a schedule with steps gets no TLS between the servers, which would hide th
     expect(spec.dimensions).not.toContain("quorum-tls");
 });
 
-test("a seed draws at most two heavy dimensions", () => {
-  const counts = drawn().map((spec) => dimensionsIn(spec.dimensions).filter(({ isHeavy }) => isHeavy).length);
-  expect(Math.max(...counts)).toBe(2);
+test.for([
+  [undefined, 2],
+  ["failpoints", 1],
+  ["upgrade,kill", 1],
+] as const)("with the faults %s, a seed draws at most %i heavy dimensions", ([faults, countMax]) => {
+  const counts = drawn(faults === undefined ? {} : { faults }).map(
+    (spec) => dimensionsIn(spec.dimensions).filter(({ isHeavy }) => isHeavy).length,
+  );
+  expect(Math.max(...counts)).toBe(countMax);
 });
 
 test("a single server gets no observer", () => {

@@ -23,7 +23,7 @@ the dimensions. \`--dimensions\` names them instead. See [what a seed draws](../
 |---|---|---|---|
 ${styles.join("\n")}
 
-The share of a dimension counts only the runs that it fits. A seed draws at most two heavy ones.
+The share of a dimension counts only the runs that it fits. A seed draws at most two heavy ones, and one beside failpoints or a given upgrade.
 
 | dimension | share | | fits |
 |---|---|---|---|

@@ -3,7 +3,8 @@ import { getOrCreate } from "../../../checkers/support/collections.ts";
 import { Random } from "../../../model/random.ts";
 import { redact } from "../../../model/secrets.ts";
 import type { JobTopic } from "../../../results/nightly/index.ts";
-import { drawStyle, drawWorkload, styleOf, stylesInTurn } from "../../dimensions/styles.ts";
+import { dimensionsIn } from "../../dimensions/choose.ts";
+import { fitsTurn, styleOf, turnOf, turnsOfRuns } from "../../dimensions/styles.ts";
 import { parseRunSpec } from "../../run/parse-spec.ts";
 import { wordsOfRun } from "../../run/spec-flags.ts";
 import type { RunSpec } from "../../run/spec.ts";
@@ -81,7 +82,7 @@ function expandMatrix(
     const isSeedFree = vary === true && typeof matrix.seeds === "number";
     const seeds = seedsOf(matrix, nightlySeed, `${position}/${k}`);
     const drawsFaults = isSeedFree && (faults ?? schedule) === undefined;
-    return (drawsFaults ? withStylesInTurn(seeds) : seeds).map((seed, round) => {
+    return (drawsFaults ? withTurns(seeds) : seeds).map((seed, round) => {
       const job = jobOf(combination, seed, limitMs);
       return { round, exercisedShare: exercised(job.topic), seed, job, combination, limitMs, isSeedFree };
     });
@@ -97,12 +98,12 @@ function jobOf(combination: Combination, seed: number, limitMs: number | undefin
   return runJob(combination.name ?? spec.workload, spec, limitMs);
 }
 
-/** Replaces each seed by one whose style of faults has its turn. The plan has counted on their lengths. */
-function withStylesInTurn(seeds: readonly number[]): readonly number[] {
-  const styles = stylesInTurn();
+/** Replaces each seed by one that fits its turn. The plan has counted on the lengths of their styles. */
+function withTurns(seeds: readonly number[]): readonly number[] {
+  const turns = turnsOfRuns();
   return seeds.map((seed) => {
-    const style = styles.next().value;
-    return seedsThatFit(seed, 1, (each) => drawStyle(each) === style)[0] ?? seed;
+    const turn = turns.next().value;
+    return seedsThatFit(seed, 1, (each) => fitsTurn(each, turn))[0] ?? seed;
   });
 }
 
@@ -135,29 +136,30 @@ function withPairwiseSeeds(runs: readonly PossibleRun[]): readonly Job[] {
   return runs.map(({ job, seed, combination, limitMs, isSeedFree }, index) => {
     if (!isSeedFree || index >= pairwiseRunsMax) return job;
     const spec = specOf(combination, seed);
-    if (isSmall(spec)) return job;
     const chooser = getOrCreate(choosers, styleOf(spec.faults), () => new PairwiseSeeds());
-    // What is rare would always win. So the choice keeps the style, and whether the workload is `api`.
-    const style = drawStyle(seed);
-    const isApi = (each: number): boolean => drawWorkload(each, style) === "api";
-    const fits = (each: number): boolean => drawStyle(each) === style && isApi(each) === isApi(seed);
-    const chosen = chooser.choose(seed, fits, (each) => traitsOf(specOf(combination, each)));
+    // What is rare would always win. So the choice keeps the turn and the size.
+    const turn = turnOf(seed);
+    const fits = (each: number): boolean => fitsTurn(each, turn);
+    const chosen = chooser.choose(seed, fits, (each) => {
+      const other = specOf(combination, each);
+      return sizeOf(other) === sizeOf(spec) ? traitsOf(other) : [];
+    });
     return jobOf(combination, chosen, limitMs);
   });
 }
 
 /**
- * Most defects need several servers, or a race of several clients. So small runs must stay as rare as their
- * shares say: they keep their seeds, and win no choice.
+ * The number of a run's heavy dimensions, each of which slows its clients down. A small run has too few
+ * servers or clients for most races.
  */
-function isSmall({ servers, clients }: RunSpec): boolean {
-  return servers === 1 || clients <= 3;
+function sizeOf({ servers, clients, dimensions }: RunSpec): number | "small" {
+  if (servers === 1 || clients <= 3) return "small";
+  return dimensionsIn(dimensions).filter(({ isHeavy }) => isHeavy).length;
 }
 
 /** Faults do not count. A run with many would win, and none of them would get its time. */
-function traitsOf(spec: RunSpec): readonly string[] {
-  const { workload, dimensions = "none" } = spec;
-  return isSmall(spec) ? [] : [workload, ...dimensions.split(",")];
+function traitsOf({ workload, dimensions = "none" }: RunSpec): readonly string[] {
+  return [workload, ...dimensions.split(",")];
 }
 
 /** The run of a job, with the secrets that a stored job lacks; undefined if the plan has no such run. */

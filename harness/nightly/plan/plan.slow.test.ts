@@ -322,7 +322,7 @@ test.each([1, 2])("nightly run %i of 15 minutes has the essentials, and most dim
     expect.arrayContaining(["leader-election partition", "api upgrade,kill", "api none"]),
   );
   expect(topics.filter((topic) => topic.includes("failpoints")).length).toBeGreaterThan(2);
-  expect(new Set(planned.flatMap(dimensionsOfJob)).size).toBeGreaterThan(0.85 * dimensions.length);
+  expect(new Set(planned.flatMap(dimensionsOfJob)).size).toBeGreaterThan(0.75 * dimensions.length);
   for (const job of planned) expect(specOfJob(plan, job)?.seed).toBe(job.topic.seed);
 });
 

@@ -3,7 +3,7 @@ import { EmbeddedCluster, type Cluster } from "../../../clusters/index.ts";
 import { defaultRelease } from "../../../model/index.ts";
 import { coveringPaths } from "../../../model/zookeeper/index.ts";
 import { reproductions } from "../../defects/reproductions.ts";
-import { styleOf, stylesInTurn } from "../../dimensions/styles.ts";
+import { styleOf, turnsOfRuns } from "../../dimensions/styles.ts";
 import { families } from "../../faults/families/index.ts";
 import { formatDuration } from "../../terminal/command-line.ts";
 import { workloadNames } from "../../workloads/index.ts";
@@ -74,8 +74,8 @@ const pathMs = 30_000;
 
 /** What no nightly run should lack, however short it is. The seed draws the rest of these runs. */
 const essentialRuns = [
-  // It comes first, and uses most of a server's code within seconds. So a broken build fails at once.
-  { workloads: ["api"], faults: ["none"], servers: 3, clients: 10 },
+  // The plain run comes first. A broken build fails there at once, and no dimension is under suspicion.
+  { workloads: ["api"], faults: ["none"], dimensions: "none" },
   { workloads: ["leader-election"], faults: ["partition"] },
   { workloads: ["api"], faults: ["upgrade,kill"] },
 ];
@@ -113,10 +113,10 @@ async function dockerPlan(
 
 /** How many runs fit into this time, if the styles of faults take their turns. */
 function drawnRunsWithin(timeMs: number): number {
-  const styles = stylesInTurn();
+  const turns = turnsOfRuns();
   let leftMs = timeMs;
   for (let runs = 0; runs < seedsMax; runs++) {
-    leftMs -= styles.next().value.timeMs + dockerOverheadMs;
+    leftMs -= turns.next().value.style.timeMs + dockerOverheadMs;
     if (leftMs < 0) return runs;
   }
   return seedsMax;
