@@ -18,7 +18,8 @@ export const addressDimensions: readonly Dimension[] = [
     share: 0.2,
     isHeavy: true,
     since: "3.5.7",
-    excludes: ["standalone", ...scripted],
+    // A search restarts servers itself, and strikes only a healthy ensemble. Moves would leave it no time.
+    excludes: ["standalone", "failpoints", ...scripted],
     draw: () => ({ faults: ["move"], deployment: { hasHostNames: true } }),
   },
   {

@@ -124,12 +124,10 @@ export function needsSteadyWrites(
 
 /** A run is inconclusive if outages take more than `outage.shareMax` of it. This share comes close. */
 const longOutageShare = 0.7;
-/**
- * The overtime, as a share of the outage. An outage of 50 s in a run of 60 s becomes one in a run of 90 s.
- */
+/** The longest overtime, as a share of the outage. It turns 60 s of 60 s into 60 s of 96 s. */
 const overtimeShare = 0.6;
 
-/** How much longer a run may wait for its first responses of each kind. */
+/** How much longer a run may wait for servers that are still starting, or still cold. */
 const slowStartMs = 30_000;
 
 /**
@@ -137,14 +135,16 @@ const slowStartMs = 30_000;
  * back. They also get time if a busy machine has let a short run end before the servers were warm.
  */
 async function workOvertime(context: RunContext, durationMs: number): Promise<void> {
-  const { cluster, tally } = context;
-  const gapMs = tally.outages.totalMs(context.now());
-  const activeMs = durationMs - tally.outages.idleMs(context.now());
-  if (durationMs >= outage.fromRunMs && gapMs > longOutageShare * activeMs)
-    await sleepUntil(context, cluster.clock.now() + overtimeShare * gapMs * 1e6);
-  const untilNs = cluster.clock.now() + 1e6 * slowStartMs;
-  while (!context.stopping && cluster.clock.now() < untilNs && lacksResponses(tally))
-    await context.sleep(1000);
+  const { tally } = context;
+  const outageMs = (): number => tally.outages.totalMs(context.now());
+  const activeMs = (): number => context.now() / 1e6 - tally.outages.idleMs(context.now());
+  const workWhile = async (isNeeded: () => boolean, msMax: number): Promise<void> => {
+    const untilNs = context.now() + msMax * 1e6;
+    while (!context.stopping && context.now() < untilNs && isNeeded()) await context.sleep(1000);
+  };
+  if (durationMs >= outage.fromRunMs)
+    await workWhile(() => outageMs() > longOutageShare * activeMs(), overtimeShare * outageMs() + slowStartMs);
+  await workWhile(() => lacksResponses(tally), slowStartMs);
 }
 
 /** The run as its faults see it. It can end for them before it ends for the clients. */
