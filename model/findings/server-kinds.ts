@@ -150,6 +150,8 @@ export const logKinds = {
   "acl-missing": "data",
   /** The log has a check outside a multi, which no server can read. */
   "unreadable-check": "conduct",
+  /** The admin command `monitor` used a server that was not there. */
+  "monitor-without-server": "conduct",
   /** The server does not start, because its log has a hole. */
   "refuses-hole": "data",
   /** The server does not start, because its replay needs an ACL that it does not have. */

@@ -118,12 +118,6 @@ const table: readonly Ordinary[] = [
     pattern:
       /^java\.lang\.NullPointerException: .*zkServer" is null at NettyServerCnxnFactory\$CnxnChannelHandler\.channelActive\b/,
   },
-  {
-    // The admin command `monitor` throws on a server that does not serve. The check `admin-server` finds it
-    // if it throws on one that does.
-    cause: "shutdown",
-    pattern: /^java\.lang\.NullPointerException\b.* at Commands\$MonitorCommand\.run\w*,/,
-  },
   // A client of the admin server has hung up.
   { cause: "connections", pattern: /^org\.eclipse\.jetty\.io\.EofException\b/ },
   { cause: "connections", pattern: /^java\.io\.(EOFException|InterruptedIOException)\b/ },

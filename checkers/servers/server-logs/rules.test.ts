@@ -126,6 +126,10 @@ const rules: { readonly [kind in LogFindingKind]: readonly [Row, Row, ...Row[]] 
     ["unreadable-check", "Unsupported Txn with type=13"],
     ["", "Txn with type=13"],
   ],
+  "monitor-without-server": [
+    ["monitor-without-server", `${nullAt("Commands$MonitorCommand.runGet")}\n\tat org.apache.zookeeper.Commands.runCommand(X.java:1)`],
+    ["", "MonitorCommand"],
+  ],
   "refuses-missing-acl": [
     ["refuses-missing-acl", failedLookUp("ZKDatabase.loadDataBase")],
     ["acl-missing", failedLookUp("FinalRequestProcessor.processRequest")],
@@ -256,7 +260,6 @@ test.each<readonly [Cause, string, boolean]>([
   ["shutdown", `${npe}: "LeaderZooKeeperServer.getLeader()" is null`, true],
   ["connections", `${npe} at ZooKeeperServer.removeCnxn, NIOServerCnxn.close, NIOServerCnxn.doIO`, true],
   ["connections", `${npe}: "this.zkServer" is null at NettyServerCnxnFactory$CertificateVerifier.run`, true],
-  ["shutdown", `${npe} at Commands$MonitorCommand.runGet, Commands.runCommand`, true],
   ["connections", "Unsuccessful handshake with session 0x0", true],
   ["connections", "org.eclipse.jetty.io.EofException", true],
   ["connections", "io.netty.DecoderException", true],

@@ -93,6 +93,7 @@ export const serverSentences: Sentences<ServerDetails> = {
   "commit-without-proposal": asRecorded("commit-without-proposal"),
   "commit-skips-proposal": asRecorded("commit-skips-proposal"),
   "unexpected-ack": asRecorded("unexpected-ack"),
+  "monitor-without-server": asRecorded("monitor-without-server"),
   "log-thread-outlives-term": asRecorded("log-thread-outlives-term"),
   "acl-missing": asRecorded("acl-missing"),
   "refuses-missing-acl": asRecorded("refuses-missing-acl"),

@@ -9,6 +9,7 @@ export * from "./kept-ack.ts";
 export * from "./late-proposal.ts";
 export * from "./leader-zxid.ts";
 export * from "./lost-child.ts";
+export * from "./monitor-throws.ts";
 export * from "./observer-sync.ts";
 export * from "./old-master-address.ts";
 export * from "./optimized-watches.ts";
