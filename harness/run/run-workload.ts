@@ -143,7 +143,10 @@ async function workOvertime(context: RunContext, durationMs: number): Promise<vo
     while (!context.stopping && context.now() < untilNs && isNeeded()) await context.sleep(1000);
   };
   if (durationMs >= outage.fromRunMs)
-    await workWhile(() => outageMs() > longOutageShare * activeMs(), overtimeShare * outageMs() + slowStartMs);
+    await workWhile(
+      () => outageMs() > longOutageShare * activeMs(),
+      overtimeShare * outageMs() + slowStartMs,
+    );
   await workWhile(() => lacksResponses(tally), slowStartMs);
 }
 

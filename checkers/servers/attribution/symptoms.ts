@@ -79,7 +79,8 @@ export function findSightings(
 
 /** True if the server may have run a release in which the mechanism is not fixed. */
 function fitsRelease({ defect, mechanism, trigger, symptom }: Sighting, facts: Facts): boolean {
-  const releases = trigger === undefined ? facts.releases([]) : facts.releasesFrom(trigger.server, trigger.timeNs);
+  const releases =
+    trigger === undefined ? facts.releases([]) : facts.releasesFrom(trigger.server, trigger.timeNs);
   const { fixedIn = defect.fixedIn } = mechanism;
   if (releases.length > 0)
     return releases.some((release) => hasDefect(release, defect) && !includesChange(release, fixedIn));

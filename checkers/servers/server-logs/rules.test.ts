@@ -127,7 +127,10 @@ const rules: { readonly [kind in LogFindingKind]: readonly [Row, Row, ...Row[]] 
     ["", "Txn with type=13"],
   ],
   "monitor-without-server": [
-    ["monitor-without-server", `${nullAt("Commands$MonitorCommand.runGet")}\n\tat org.apache.zookeeper.Commands.runCommand(X.java:1)`],
+    [
+      "monitor-without-server",
+      `${nullAt("Commands$MonitorCommand.runGet")}\n\tat org.apache.zookeeper.Commands.runCommand(X.java:1)`,
+    ],
     ["", "MonitorCommand"],
   ],
   "refuses-missing-acl": [

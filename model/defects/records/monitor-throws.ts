@@ -24,7 +24,7 @@ export const monitorThrows: ServerDefect = {
       shows: { causes: "anomaly" },
       run: { dimensions: "admin-server", rate: 20 },
       // No server has a quorum. Each gets three commands a second, and one in 25 is `monitor`.
-      steps: [{ decisive: ["reset L", "reset A"] }, "wait 20s", "end"],
+      steps: ["wait 3s", { decisive: ["reset L", "reset A"] }, "wait 15s", "end"],
     },
   ],
 };
