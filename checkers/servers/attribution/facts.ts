@@ -69,11 +69,11 @@ export class Facts {
     return this.#release === undefined ? [] : [this.#release];
   }
 
-  /** The releases that a server ran from `timeNs` on. After an upgrade, the old one excuses nothing. */
+  /** The releases that a server ran from `timeNs` on. Only their defects can follow a trigger at that time. */
   releasesFrom(server: ServerName, timeNs: number): readonly string[] {
     const replaced = this.logs.find((log) => log.server === server)?.replacedReleases;
     return this.releases([server]).filter(
-      (release) => timeNs < (this.clock(server, replaced?.get(release)) ?? Infinity),
+      (release) => timeNs <= (this.clock(server, replaced?.get(release)) ?? Infinity),
     );
   }
 
