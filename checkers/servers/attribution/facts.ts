@@ -69,7 +69,7 @@ export class Facts {
     return this.#release === undefined ? [] : [this.#release];
   }
 
-  /** The releases that a server ran from `timeNs` on. Only their defects can follow a trigger at that time. */
+  /** The releases that a server ran from `timeNs` on. Only their defects can follow a trigger then. */
   releasesFrom(server: ServerName, timeNs: number): readonly string[] {
     const replaced = this.logs.find((log) => log.server === server)?.replacedReleases;
     return this.releases([server]).filter(
