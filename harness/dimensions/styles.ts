@@ -3,7 +3,7 @@ import { breaksDisks, chooseFaults } from "../faults/choose-faults.ts";
 import type { StrikeAction } from "../faults/failpoints/strike.ts";
 import { families } from "../faults/families/index.ts";
 import { workloadNames } from "../workloads/index.ts";
-import { effectOf } from "./choose.ts";
+import { drawDimensions, effectOf } from "./choose.ts";
 import { dimensions } from "./index.ts";
 
 /** How a run with `--vary` chooses its faults. That decides its length, its rate and its likely workload. */
@@ -19,6 +19,8 @@ export interface FaultStyle {
   readonly apiShare: number;
   /** The workloads of its other runs. */
   readonly workloads: readonly string[];
+  /** The dimensions, or the actions of a search, that the first runs of a series have at least. */
+  readonly firstRuns?: readonly (readonly string[])[];
   /** A value of `--faults`. */
   drawFaults(random: Random): string;
 }
@@ -37,6 +39,8 @@ export const faultStyles: { readonly [name in "quiet" | "failpoints" | "targeted
     timeMs: 8000,
     apiShare: 0.85,
     workloads: workloadNames,
+    // Nothing else shows a missing fsync, a missing limit or an overflow, and chance often leaves them out.
+    firstRuns: [["disk-events"], ["floods", "last-versions"]],
     drawFaults: () => "none",
   },
   failpoints: {
@@ -46,6 +50,8 @@ export const faultStyles: { readonly [name in "quiet" | "failpoints" | "targeted
     rate: 400,
     apiShare: 0.85,
     workloads: strictWorkloads,
+    // A short series has two searches. They must not both lack races, recoveries or crashes.
+    firstRuns: [["delay", "reset"], ["power-cut"]],
     drawFaults: (random) => ["failpoints", ...besideSearch.filter(() => random.chance(0.1))].join(","),
   },
   targeted: {
@@ -98,6 +104,8 @@ export function styleOf(faults: string): FaultStyle {
 export interface Turn {
   readonly style: FaultStyle;
   readonly isApi: boolean;
+  /** Dimensions or actions, in a run that is not small. The user's own options may still rule them out. */
+  readonly needs: readonly string[];
 }
 
 /**
@@ -112,19 +120,41 @@ export function* turnsOfRuns(): Generator<Turn, never> {
     const earlier = counts.get(style)!;
     counts.set(style, earlier + 1);
     const apiRunsAmong = (count: number): number => Math.round(count * style.apiShare);
-    yield { style, isApi: apiRunsAmong(earlier + 1) > apiRunsAmong(earlier) };
+    const isApi = apiRunsAmong(earlier + 1) > apiRunsAmong(earlier);
+    yield { style, isApi, needs: style.firstRuns?.[earlier] ?? [] };
   }
 }
 
-/** The turn that a seed fits. */
+/** A turn that a seed fits. */
 export function turnOf(seed: number): Turn {
   const style = drawStyle(seed);
-  return { style, isApi: drawWorkload(seed, style) === "api" };
+  return { style, isApi: drawWorkload(seed, style) === "api", needs: [] };
 }
 
-export function fitsTurn(seed: number, { style, isApi }: Turn): boolean {
+export function fitsTurn(seed: number, { style, isApi, needs }: Turn): boolean {
   const own = turnOf(seed);
-  return own.style === style && own.isApi === isApi;
+  if (own.style !== style || own.isApi !== isApi) return false;
+  if (needs.length === 0) return true;
+  const situation = { workload: drawWorkload(seed, style), faults: drawFaults(seed), hasSchedule: false };
+  const chosen = drawDimensions(seed, situation, () => true);
+  const names = [...chosen.map(({ name }) => name), ...drawActions(seed)];
+  return needs.every((name) => names.includes(name)) && !isSmall(effectOf(chosen, seed).options);
+}
+
+/** True if a run has too few servers or clients for most races. */
+export function isSmall({
+  servers,
+  clients,
+}: {
+  readonly servers?: number;
+  readonly clients?: number;
+}): boolean {
+  return servers === 1 || (clients !== undefined && clients <= 3);
+}
+
+/** The value of `--faults` that a seed chooses. */
+export function drawFaults(seed: number): string {
+  return drawStyle(seed).drawFaults(new Random(seed).fork("faults"));
 }
 
 /** The workload that a seed chooses for a run of this style. */

@@ -1,5 +1,4 @@
 /* Turns `--vary` and `--dimensions` into the other options of a run. */
-import { Random } from "../../model/index.ts";
 import {
   type Situation,
   changesServers,
@@ -10,7 +9,7 @@ import {
   requireFit,
 } from "../dimensions/choose.ts";
 import type { Dimension } from "../dimensions/dimension.ts";
-import { drawStyle, drawWorkload, styleOf } from "../dimensions/styles.ts";
+import { drawFaults, drawStyle, drawWorkload, styleOf } from "../dimensions/styles.ts";
 import { needsMessages } from "../faults/schedule.ts";
 import { type RunSpec, kindsOfRun } from "./spec.ts";
 
@@ -48,7 +47,7 @@ export function withDrawnOptions(given: GivenSpec): GivenSpec {
 function withVariation(given: GivenSpec): GivenSpec {
   const { seed } = given;
   const hasOwnFaults = [given.faults, given.schedule, given.program].some((option) => option !== undefined);
-  const faults = hasOwnFaults ? given.faults : drawStyle(seed).drawFaults(new Random(seed).fork("faults"));
+  const faults = hasOwnFaults ? given.faults : drawFaults(seed);
   const style = faults === undefined || faults === "systematic" ? undefined : styleOf(faults);
   const spec = {
     ...given,

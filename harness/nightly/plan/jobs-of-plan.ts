@@ -4,7 +4,7 @@ import { Random } from "../../../model/random.ts";
 import { redact } from "../../../model/secrets.ts";
 import type { JobTopic } from "../../../results/nightly/index.ts";
 import { dimensionsIn } from "../../dimensions/choose.ts";
-import { fitsTurn, styleOf, turnOf, turnsOfRuns } from "../../dimensions/styles.ts";
+import { type Turn, fitsTurn, isSmall, styleOf, turnOf, turnsOfRuns } from "../../dimensions/styles.ts";
 import { parseRunSpec } from "../../run/parse-spec.ts";
 import { wordsOfRun } from "../../run/spec-flags.ts";
 import type { RunSpec } from "../../run/spec.ts";
@@ -25,8 +25,8 @@ interface PossibleRun {
   readonly job: Job;
   readonly combination: Combination;
   readonly limitMs: number | undefined;
-  /** True if the plan leaves the seed open, and the seed decides the dimensions (`vary`). */
-  readonly isSeedFree: boolean;
+  /** Present if the plan leaves the seed open, and the seed decides the dimensions (`vary`). */
+  readonly turn: Turn | undefined;
 }
 
 /**
@@ -80,11 +80,12 @@ function expandMatrix(
   return matrix.combinations.flatMap((combination, k) => {
     const { vary, faults, schedule } = combination.options;
     const isSeedFree = vary === true && typeof matrix.seeds === "number";
-    const seeds = seedsOf(matrix, nightlySeed, `${position}/${k}`);
-    const drawsFaults = isSeedFree && (faults ?? schedule) === undefined;
-    return (drawsFaults ? withTurns(seeds) : seeds).map((seed, round) => {
+    const turns = isSeedFree && (faults ?? schedule) === undefined ? turnsOfRuns() : undefined;
+    return seedsOf(matrix, nightlySeed, `${position}/${k}`).map((drawn, round) => {
+      const turn = turns?.next().value ?? (isSeedFree ? turnOf(drawn) : undefined);
+      const seed = turn === undefined ? drawn : seedThatFits(turn, drawn);
       const job = jobOf(combination, seed, limitMs);
-      return { round, exercisedShare: exercised(job.topic), seed, job, combination, limitMs, isSeedFree };
+      return { round, exercisedShare: exercised(job.topic), seed, job, combination, limitMs, turn };
     });
   });
 }
@@ -98,30 +99,23 @@ function jobOf(combination: Combination, seed: number, limitMs: number | undefin
   return runJob(combination.name ?? spec.workload, spec, limitMs);
 }
 
-/** Replaces each seed by one that fits its turn. The plan has counted on the lengths of their styles. */
-function withTurns(seeds: readonly number[]): readonly number[] {
-  const turns = turnsOfRuns();
-  return seeds.map((seed) => {
-    const turn = turns.next().value;
-    return seedsThatFit(seed, 1, (each) => fitsTurn(each, turn))[0] ?? seed;
-  });
+/** `seed` itself, or one that it draws. The plan has counted on the length of each turn's style. */
+function seedThatFits(turn: Turn, seed: number): number {
+  return seedsThatFit(seed, 1, (each) => fitsTurn(each, turn))[0] ?? seed;
 }
 
 /**
- * Spreads the runs of each group evenly over the whole order. A group of two gets the turns 0 and 1/2, and
+ * Spreads the runs of each group evenly over the whole order. A group of two gets the places 0 and 1/2, and
  * a group of three 0, 1/3 and 2/3. The first smoke test of each group comes before all.
  */
 function interleave(groups: readonly (readonly PossibleRun[])[]): readonly PossibleRun[] {
-  const beforeAllTurns = -1;
-  const turns = groups.flatMap((group) => {
+  const beforeAll = -1;
+  const places = groups.flatMap((group) => {
     const runs = group.toSorted(byNeed);
     const smokeTest = runs.find(({ job }) => isSmokeTest(job));
-    return runs.map((run, index) => ({
-      run,
-      turn: run === smokeTest ? beforeAllTurns : index / runs.length,
-    }));
+    return runs.map((run, index) => ({ run, place: run === smokeTest ? beforeAll : index / runs.length }));
   });
-  return turns.toSorted((a, b) => a.turn - b.turn).map(({ run }) => run);
+  return places.toSorted((a, b) => a.place - b.place).map(({ run }) => run);
 }
 
 /** Later runs keep their seeds, and so the dimensions have their own shares. Choosing also takes time. */
@@ -133,12 +127,11 @@ const pairwiseRunsMax = 60;
  */
 function withPairwiseSeeds(runs: readonly PossibleRun[]): readonly Job[] {
   const choosers = new Map<unknown, PairwiseSeeds>();
-  return runs.map(({ job, seed, combination, limitMs, isSeedFree }, index) => {
-    if (!isSeedFree || index >= pairwiseRunsMax) return job;
+  return runs.map(({ job, seed, combination, limitMs, turn }, index) => {
+    if (turn === undefined || index >= pairwiseRunsMax) return job;
     const spec = specOf(combination, seed);
     const chooser = getOrCreate(choosers, styleOf(spec.faults), () => new PairwiseSeeds());
     // What is rare would always win. So the choice keeps the turn and the size.
-    const turn = turnOf(seed);
     const fits = (each: number): boolean => fitsTurn(each, turn);
     const chosen = chooser.choose(seed, fits, (each) => {
       const other = specOf(combination, each);
@@ -148,13 +141,9 @@ function withPairwiseSeeds(runs: readonly PossibleRun[]): readonly Job[] {
   });
 }
 
-/**
- * The number of a run's heavy dimensions, each of which slows its clients down. A small run has too few
- * servers or clients for most races.
- */
-function sizeOf({ servers, clients, dimensions }: RunSpec): number | "small" {
-  if (servers === 1 || clients <= 3) return "small";
-  return dimensionsIn(dimensions).filter(({ isHeavy }) => isHeavy).length;
+/** The number of a run's heavy dimensions, each of which slows its clients down. */
+function sizeOf(spec: RunSpec): number | "small" {
+  return isSmall(spec) ? "small" : dimensionsIn(spec.dimensions).filter(({ isHeavy }) => isHeavy).length;
 }
 
 /** Faults do not count. A run with many would win, and none of them would get its time. */

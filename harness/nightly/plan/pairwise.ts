@@ -3,7 +3,7 @@ import { Random } from "../../../model/index.ts";
 /** How many seeds compete for a run. With more, the winners would have too many dimensions at once. */
 const candidateCount = 40;
 /** How many seeds are drawn to find them. */
-const drawsMax = 5000;
+const drawsMax = 20_000;
 
 /** "a with b" for each two of these, in their order. */
 export function pairsOf(names: readonly string[]): readonly string[] {
