@@ -8,11 +8,12 @@ import { effectOfRun } from "../dimensions/choose.ts";
 import type { StrikeCounts } from "../faults/failpoints/counts.ts";
 import { FaultRunner } from "../faults/fault-runner.ts";
 import { SeenMessages } from "../faults/seen-messages.ts";
-import { lacksResponses, outage, wholeRun } from "../analysis/run-coverage.ts";
+import { wholeRun } from "../analysis/run-coverage.ts";
 import { duration, type Progress } from "../terminal/progress.ts";
 import type { Settle } from "../workloads/workload.ts";
 import { searchFailpoints } from "./failpoint-search.ts";
 import { isMemoryFull } from "./memory.ts";
+import { workOvertime } from "./overtime.ts";
 import type { PreparedRun } from "./prepare.ts";
 import { runsUntilStopped } from "./spec.ts";
 
@@ -120,34 +121,6 @@ export function needsSteadyWrites(
 ): boolean {
   const followsSteps = options.scripted !== undefined || clients.direct !== undefined;
   return cluster.kind === "docker" && !followsSteps && workload.isScripted !== true;
-}
-
-/** A run is inconclusive if outages take more than `outage.shareMax` of it. This share comes close. */
-const longOutageShare = 0.7;
-/** The longest overtime, as a share of the outage. It turns 60 s of 60 s into 60 s of 96 s. */
-const overtimeShare = 0.6;
-
-/** How much longer a run may wait for servers that are still starting, or still cold. */
-const slowStartMs = 30_000;
-
-/**
- * If overlapping faults have kept the ensemble down for most of a run, clients get time to test what came
- * back. They also get time if a busy machine has let a short run end before the servers were warm.
- */
-async function workOvertime(context: RunContext, durationMs: number): Promise<void> {
-  const { tally } = context;
-  const outageMs = (): number => tally.outages.totalMs(context.now());
-  const activeMs = (): number => context.now() / 1e6 - tally.outages.idleMs(context.now());
-  const workWhile = async (isNeeded: () => boolean, msMax: number): Promise<void> => {
-    const untilNs = context.now() + msMax * 1e6;
-    while (!context.stopping && context.now() < untilNs && isNeeded()) await context.sleep(1000);
-  };
-  if (durationMs >= outage.fromRunMs)
-    await workWhile(
-      () => outageMs() > longOutageShare * activeMs(),
-      overtimeShare * outageMs() + slowStartMs,
-    );
-  await workWhile(() => lacksResponses(tally), slowStartMs);
 }
 
 /** The run as its faults see it. It can end for them before it ends for the clients. */

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { dimensions } from "../../dimensions/index.ts";
 import { settingDimensions } from "../../dimensions/settings.ts";
 import { type Job, dimensionsOfJob } from "./job.ts";
 import { jobsOf } from "./jobs-of-plan.ts";
@@ -18,6 +19,14 @@ test("a nightly run meets every setting in 8 runs, and four of five pairs in 20"
   const metPairs = new Set(met.flatMap(pairsOf));
   const pairs = pairsOf(settingNames);
   expect(pairs.filter((pair) => metPairs.has(pair)).length).toBeGreaterThan(0.8 * pairs.length);
+});
+
+test("the choice of seeds does not favour heavy dimensions", async () => {
+  const runs = [{ workloads: ["api"], faults: ["none"], cluster: "docker", vary: true, seeds: 12 }];
+  const isLight = (job: Job): boolean =>
+    !dimensions.some(({ name, isHeavy }) => isHeavy && dimensionsOfJob(job).includes(name));
+  const jobs = jobsOf(await parsePlan({ runs }, "test"), 1);
+  expect(jobs.filter(isLight).length).toBeGreaterThanOrEqual(2);
 });
 
 test("keeps the seeds that a plan lists", async () => {

@@ -8,6 +8,7 @@ import { repairs } from "../../../model/zookeeper/index.ts";
 import type { NightlySummary } from "../../../results/nightly/index.ts";
 import { reproductions } from "../../defects/reproductions.ts";
 import { dimensions } from "../../dimensions/index.ts";
+import { drawActions } from "../../dimensions/styles.ts";
 import { families } from "../../faults/families/index.ts";
 import { makeProgram } from "../../main.ts";
 import { workloadNames } from "../../workloads/index.ts";
@@ -326,6 +327,18 @@ test.each([1, 2])("nightly run %i of 15 minutes has the essentials, and most dim
   expect(planned.filter(({ topic }) => topic.kind === "run").map(dimensionsOfJob)[0]).toEqual([]);
   expect(new Set(planned.flatMap(dimensionsOfJob)).size).toBeGreaterThan(0.8 * dimensions.length);
   for (const job of planned) expect(specOfJob(plan, job)?.seed).toBe(job.topic.seed);
+});
+
+test.each([1, 2, 3])("nightly run %i of 10 minutes leaves little to chance", async (seed) => {
+  const plan = await parsePlan(await shippedPlans["docker"]!(600_000, 1), "shipped");
+  const specs = jobsOf(plan, seed).flatMap((job) => specOfJob(plan, job) ?? []);
+  const large = specs.filter(({ servers, clients }) => servers > 1 && clients > 3);
+  expect(large.flatMap(({ dimensions = "" }) => dimensions.split(","))).toEqual(
+    expect.arrayContaining(["disk-events", "floods", "last-versions"]),
+  );
+  const search = specs.find(({ faults }) => faults.includes("failpoints"))!;
+  expect(large).toContain(search);
+  expect(drawActions(search.seed)).toEqual(expect.arrayContaining(["delay", "reset"]));
 });
 
 test("upgrades start on the baseline, and other runs do not name it", async () => {
