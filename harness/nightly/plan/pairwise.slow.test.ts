@@ -21,12 +21,15 @@ test("a nightly run meets every setting in 8 runs, and four of five pairs in 20"
   expect(pairs.filter((pair) => metPairs.has(pair)).length).toBeGreaterThan(0.8 * pairs.length);
 });
 
+// Heavy dimensions are rare, so a chooser that only counts would give two to 14 of these 20 runs.
 test("the choice of seeds does not favour heavy dimensions", async () => {
-  const runs = [{ workloads: ["api"], faults: ["none"], cluster: "docker", vary: true, seeds: 12 }];
-  const isLight = (job: Job): boolean =>
-    !dimensions.some(({ name, isHeavy }) => isHeavy && dimensionsOfJob(job).includes(name));
-  const jobs = jobsOf(await parsePlan({ runs }, "test"), 1);
-  expect(jobs.filter(isLight).length).toBeGreaterThanOrEqual(2);
+  const runs = [{ workloads: ["api"], faults: ["none"], cluster: "docker", vary: true, seeds: 4 }];
+  const plan = await parsePlan({ runs }, "test");
+  const heavyNames = dimensions.filter(({ isHeavy }) => isHeavy).map(({ name }) => name);
+  const heavyCounts = [1, 2, 3, 4, 5]
+    .flatMap((seed) => jobsOf(plan, seed))
+    .map((job) => dimensionsOfJob(job).filter((name) => heavyNames.includes(name)).length);
+  expect(heavyCounts.filter((count) => count === 2).length).toBeLessThanOrEqual(11);
 });
 
 test("keeps the seeds that a plan lists", async () => {
