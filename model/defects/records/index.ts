@@ -69,6 +69,7 @@ export * from "./zookeeper-2959.ts";
 export * from "./zookeeper-3023.ts";
 export * from "./zookeeper-3125.ts";
 export * from "./zookeeper-3145.ts";
+export * from "./zookeeper-3331.ts";
 export * from "./zookeeper-3598.ts";
 export * from "./zookeeper-3642.ts";
 export * from "./zookeeper-3863.ts";
