@@ -13,7 +13,7 @@ export const zookeeper3331: ServerDefect = {
       affected: ["3.5.7"],
       unaffected: ["3.9.6"],
       shows: { finds: ["wrong-read"] },
-      run: { workload: "api", dimensions: "netty", faults: "none", time: "8s" },
+      run: { workload: "api", dimensions: "netty", faults: "none", time: "20s" },
     },
   ],
 };
