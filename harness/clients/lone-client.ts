@@ -4,7 +4,10 @@ import { ownSession } from "./own-session.ts";
 import type { RunContext } from "./run-context.ts";
 import { steadyPathOf } from "./steady-writes.ts";
 
-/** The lone client gets this share of the run's time, because every short run pays for it. */
+/**
+ * The lone client gets this share of the run's time, because every short run pays for it. A varied run always
+ * gives it the longest time: a lost wake-up shows about once in 3,000 requests, and a night has few jobs.
+ */
 const timeShare = 0.05;
 const timeMsMax = 3000;
 /** At each server. More would only fill the history of a fast machine. */
@@ -18,11 +21,14 @@ const connectMsMax = 5000;
  * Hangs up on all other clients, and then uses one server after the other. If a thread of a server misses its
  * wake-up, nothing else comes to wake it.
  */
-export async function runLoneClient(context: RunContext, runMs: number): Promise<void> {
+export async function runLoneClient(
+  context: RunContext,
+  run: { readonly time: number; readonly vary: boolean },
+): Promise<void> {
   const { servers } = context.cluster;
   context.hangUp();
   context.record(serviceFactDraft({ f: "alone" }));
-  const eachMs = Math.min(timeShare * runMs, timeMsMax) / servers.length;
+  const eachMs = (run.vary ? timeMsMax : Math.min(timeShare * run.time, timeMsMax)) / servers.length;
   for (const server of servers) {
     // One stall is enough, and another would cost as much time again.
     if (!(await sendBursts(context, server, eachMs))) return;

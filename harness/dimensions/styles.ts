@@ -145,10 +145,7 @@ export function fitsTurn(seed: number, { style, isApi, needs }: Turn): boolean {
 export function isSmall({
   servers,
   clients,
-}: {
-  readonly servers?: number;
-  readonly clients?: number;
-}): boolean {
+}: { readonly [name in "servers" | "clients"]?: number | undefined }): boolean {
   return servers === 1 || (clients !== undefined && clients <= 3);
 }
 

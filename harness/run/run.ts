@@ -246,7 +246,7 @@ async function recordHistory(
       await saveWatchLists(context, directory.file("servers"));
     if (isTimed && recovery.verdict === "holds" && !interruption.aborted) {
       await tryCleanup(() => clients.end?.(), warningsTo(directory));
-      await runLoneClient(context, request.spec.time);
+      await runLoneClient(context, request.spec);
     }
     const { stoppedAt } = faults;
     directory.update({

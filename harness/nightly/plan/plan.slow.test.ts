@@ -332,7 +332,7 @@ test.each([1, 2])("nightly run %i of 15 minutes has the essentials, and most dim
 test.each([1, 2, 3])("nightly run %i of 10 minutes leaves little to chance", async (seed) => {
   const plan = await parsePlan(await shippedPlans["docker"]!(600_000, 1), "shipped");
   const specs = jobsOf(plan, seed).flatMap((job) => specOfJob(plan, job) ?? []);
-  const large = specs.filter(({ servers, clients }) => servers > 1 && clients > 3);
+  const large = specs.filter(({ servers, clients }) => servers !== 1 && clients > 3);
   expect(large.flatMap(({ dimensions = "" }) => dimensions.split(","))).toEqual(
     expect.arrayContaining(["disk-events", "floods", "last-versions"]),
   );
