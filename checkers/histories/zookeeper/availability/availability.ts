@@ -5,7 +5,6 @@ import {
   parseServiceFact,
 } from "../../../../model/index.ts";
 import { groupBy, maxBy } from "../../../support/collections.ts";
-import { nsPerMs } from "../../../support/time-units.ts";
 import { unknownBlame } from "../../../verdicts/blame.ts";
 import { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
 import { type Recovery, describeRecoveries, summarizeRecoveries } from "../../../verdicts/recoveries.ts";
@@ -80,14 +79,21 @@ function* outagesIn(
     const outages = [...groupBy(dueParts, ({ since }) => since)].map(([since, parts]): Outage => {
       const ms = lengthMs(parts);
       const isRecovery = wasRefused && isAnswered && parts.at(-1)!.untilNs === last.time;
-      const backoffNs = Math.max(0, ...parts.map(({ fromNs, retriedAtNs }) => retriedAtNs - fromNs));
       // Nearly all waits are the latency of one write, and need no explanation.
       const delayed = isRecovery || ms > settingsMs ? parts.flatMap(({ group }) => group) : [];
       const machine = delays.during(parts, new Set(delayed));
-      return { since, ms, settingsMs, backoffMs: backoffNs / nsPerMs, machine, isRecovery };
+      return { since, ms, settingsMs, backoffMs: longestBackoffMs(parts), machine, isRecovery };
     });
     yield [wait, outages];
   }
+}
+
+/** A backoff excuses only the time that the wait spends in it, and nothing before it. */
+function longestBackoffMs(parts: readonly Duty[]): number {
+  const backoffs = parts.filter(({ fromNs, retriedAtNs }) => retriedAtNs > fromNs);
+  const spentMs = ({ fromNs, retriedAtNs }: Duty): number =>
+    lengthMs(partsWithin(parts, { fromNs, untilNs: retriedAtNs }));
+  return Math.max(0, ...backoffs.map(spentMs));
 }
 
 function boundMsOf({ settingsMs, backoffMs, machine }: Outage): number {
