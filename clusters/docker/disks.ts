@@ -58,12 +58,17 @@ const makeSteps = [
 export const diskFunctions: string = `attach_disk() { ${attachSteps.join(" && ")}; }
 make_disk() { ${makeSteps.join(" && ")}; }`;
 
-/**
- * A script that mounts a device, runs the command, unmounts the device, and fails if the command did. The
- * mount must not stay, because the server's own mount has to be the last one when the power is cut.
- */
+/** A script that mounts a device, runs the command, unmounts the device, and fails if the command did. */
 function whileMounted(device: string, command: string): string {
   return `mount ${device} /mnt/disk && { ${command}; code=$?; umount /mnt/disk; [ $code = 0 ]; }`;
+}
+
+/**
+ * A script that keeps `$loop` mounted. The Engine unmounts the volume of a dead server, and the last unmount
+ * syncs the disk. So without this, a kill would save all that the server has not synced from a power cut.
+ */
+function keepMounted(server: ServerName): string {
+  return `mkdir -p /mnt/${server} && mount $loop /mnt/${server}`;
 }
 
 /** The name of the file that fills a disk. */
@@ -122,7 +127,7 @@ export class Disks {
         const disk = `${folder}/${server}`;
         await runOrThrow(
           shell,
-          `make_disk ${disk}.img && ln -s $loop ${disk}.device`,
+          `make_disk ${disk}.img && ln -s $loop ${disk}.device && ${keepMounted(server)}`,
           `make a disk for ${server}`,
         );
       }
@@ -176,10 +181,11 @@ export class Disks {
     const replace = [
       `cp ${disk}.img ${disk}.next`,
       // Let go of the old device. If this is a second attempt, its holder is gone already.
-      `{ kill $(cat ${disk}.img.holder) 2>/dev/null; true; }`,
+      `{ umount /mnt/${server}; kill $(cat ${disk}.img.holder); true; } 2>/dev/null`,
       `mv ${disk}.next ${disk}.img`,
       `attach_disk ${disk}.img`,
       `ln -sfn $loop ${disk}.device`,
+      keepMounted(server),
     ].join(" && ");
     await runOrThrow(this.#shell, replace, `copy the disk of ${server} after its power cut`, copyMsMax);
 

@@ -324,7 +324,8 @@ export class DockerServer {
     const { toolsImage, labels } = this.plan;
     const { code, output } = await tryOut(this.#engine, labels, {
       image: toolsImage,
-      script: "rm -rf /data/version-2 /datalog/version-2",
+      // A later power cut must not bring a part of the files back.
+      script: "rm -rf /data/version-2 /datalog/version-2 && sync /data /datalog",
       host: { Mounts: folders.map((folder) => mountOf(this.plan, folder)) },
     });
     if (code === 0) return;

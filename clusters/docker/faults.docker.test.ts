@@ -329,6 +329,8 @@ describe.skipIf(docker.reason !== undefined)(docker.title("a power cut"), () => 
         await cluster.awaitQuorum(20_000);
         expect(await read(cluster, `/${kind}`, "s1")).toBe(kind === "kill" ? "acknowledged" : null);
       }
+      // The kill has left that write in the page cache, and has not synced it.
+      expect(await read(cluster, "/kill", "s1")).toBeNull();
     } finally {
       await cluster.stop();
     }

@@ -26,7 +26,7 @@ export const corruptLog: FaultEntry = {
   async inject(fault, ensemble) {
     if (fault.kind !== "corrupt-log") return;
     for (const server of fault.servers) {
-      await restart(server, ensemble, { whileDown: (member) => damageLog(member, fault.damage) });
+      await restart(server, ensemble, { whileDown: (member) => damageLog(member, fault.damage, ensemble) });
     }
     for (const server of fault.servers) await ensemble.awaitServing(server, servingMsMax);
   },
@@ -42,7 +42,7 @@ export const corruptLog: FaultEntry = {
   },
 };
 
-async function damageLog(member: DockerServer, damage: LogDamage): Promise<void> {
+async function damageLog(member: DockerServer, damage: LogDamage, { disks }: DockerEnsemble): Promise<void> {
   const logs = await member.files.readData(member.logFolder, (name) => zxidOfLog(name) !== undefined);
   const newestFirst = Object.keys(logs).toSorted((a, b) => zxidOfLog(b)! - zxidOfLog(a)!);
   for (const name of newestFirst) {
@@ -50,6 +50,7 @@ async function damageLog(member: DockerServer, damage: LogDamage): Promise<void>
     if (damaged === undefined) continue;
     copies.set(member, { [name]: logs[name]! });
     await member.files.write({ [name]: damaged });
+    await disks?.flush(member.name);
     return;
   }
   throw new OperationError("fault", `${member.name} has logged nothing yet`, "let the workload write first");
@@ -61,6 +62,7 @@ async function repairLog(server: ServerName, ensemble: DockerEnsemble): Promise<
   copies.delete(member);
   if ((await member.state()).running) return;
   if (copy !== undefined) await member.files.write(copy);
+  await ensemble.disks?.flush(server);
   await startDead(member, ensemble);
 }
 
