@@ -88,8 +88,8 @@ export const frequentSnapshots: JsonObject = {
   options: { nodes: 0, size: 100 },
 };
 
-/** Lets that server's snapshots wait at a method. After the run, `restores` starts from each of them. */
-export function slowSnapshots(method: string, count: number): [string, ...string[]] {
+/** Lets a thread of s1 wait for 1.5 s at a method, several times. */
+export function delaysAt(method: string, count: number): [string, ...string[]] {
   const setBreakpoint = `break at ${method} on s1`;
   const delay = ["wait for break", "wait 1500ms", "continue"];
   const laterRounds = Array.from({ length: count - 1 }, () => [setBreakpoint, ...delay]);

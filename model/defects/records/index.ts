@@ -45,6 +45,7 @@ export * from "./truncated-snapshot.ts";
 export * from "./truncation.ts";
 export * from "./unlinked-log.ts";
 export * from "./unsynced-epoch.ts";
+export * from "./unsynced-restore.ts";
 export * from "./unwritten-epoch.ts";
 export * from "./upgrade-after-close.ts";
 export * from "./watch-after-close.ts";

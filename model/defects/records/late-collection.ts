@@ -1,4 +1,5 @@
 import type { ServerDefect } from "../defect.ts";
+import { delaysAt } from "../fragments.ts";
 import { selfEvident } from "../triggers.ts";
 
 export const lateCollection: ServerDefect = {
@@ -12,4 +13,16 @@ export const lateCollection: ServerDefect = {
   seenOn: ["3.10.0"],
   fixedIn: [],
   mechanisms: [selfEvident("late-collection")],
+  reproductions: [
+    {
+      affected: ["3.10.0"],
+      shows: { finds: ["late-collection"] },
+      run: { workload: "api", servers: 1, rate: 1000 },
+      // The server has chosen its znodes, and waits while the clients write them.
+      steps: [
+        { decisive: delaysAt("ContainerManager.postDeleteRequest", 10), otherwise: ["wait 15s"] },
+        "end",
+      ],
+    },
+  ],
 };

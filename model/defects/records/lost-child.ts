@@ -1,5 +1,5 @@
 import type { ServerDefect } from "../defect.ts";
-import { frequentSnapshots, slowSnapshots } from "../fragments.ts";
+import { frequentSnapshots, delaysAt } from "../fragments.ts";
 
 export const lostChild: ServerDefect = {
   id: "lost-child",
@@ -26,7 +26,7 @@ export const lostChild: ServerDefect = {
       impact: "replicas diverge",
       run: frequentSnapshots,
       // The table of ACLs is written after the wait, which avoids ZOOKEEPER-4689.
-      steps: [...slowSnapshots("DataTree.serialize", 8), "wait 1s", "end"],
+      steps: [...delaysAt("DataTree.serialize", 8), "wait 1s", "end"],
     },
   ],
 };

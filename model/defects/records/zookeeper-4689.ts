@@ -1,5 +1,5 @@
 import type { ServerDefect } from "../defect.ts";
-import { frequentSnapshots, slowSnapshots } from "../fragments.ts";
+import { frequentSnapshots, delaysAt } from "../fragments.ts";
 
 /** ZooKeeper's pull request 2425 describes both effects under this issue. */
 export const zookeeper4689: ServerDefect = {
@@ -27,7 +27,7 @@ export const zookeeper4689: ServerDefect = {
       shows: [{ finds: ["restore-failed"] }, { causes: "violation" }],
       impact: "cannot restart",
       run: frequentSnapshots,
-      steps: [{ decisive: slowSnapshots("DataTree.serializeNodes", 10) }, "wait 3s", "end"],
+      steps: [{ decisive: delaysAt("DataTree.serializeNodes", 10) }, "wait 3s", "end"],
     },
   ],
 };
