@@ -38,9 +38,9 @@ export function drawDimensions(
 ): readonly Dimension[] {
   const faults = faultNamesOf(situation);
   const random = new Random(seed);
-  const drawn = dimensions.filter(
-    (each) => random.fork(`has ${each.name}`).chance(each.share) && isOpen(each),
-  );
+  const isDrawn = ({ name, share, comesWith = [] }: Dimension): boolean =>
+    comesWith.some((family) => faults.includes(family)) || random.fork(`has ${name}`).chance(share);
+  const drawn = dimensions.filter((each) => isDrawn(each) && isOpen(each));
   // The table's order must not decide which heavy ones stay.
   const rank = ({ name }: Dimension): number => random.fork(`rank of ${name}`).fraction();
   const heavy = drawn.filter(({ isHeavy }) => isHeavy).toSorted((a, b) => rank(a) - rank(b));

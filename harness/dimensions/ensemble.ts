@@ -3,7 +3,7 @@ import { plainFamilies } from "../faults/families/index.ts";
 import type { Dimension } from "./dimension.ts";
 
 /** Their steps need the ensemble to stay as they have found it. */
-export const scripted: readonly string[] = ["targeted"];
+export const scripted: readonly string[] = ["targeted", "lost-minority"];
 /** A failpoint is a line in one build, so it means nothing in another. */
 const boundToOneBuild = [...scripted, "failpoints"];
 

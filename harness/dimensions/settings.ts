@@ -98,6 +98,8 @@ export const settingDimensions: readonly Dimension[] = [
     name: "slow-connects",
     summary: "an attempt to reach a silent peer takes 5 s, as by default, and not 1 s",
     share: 0.3,
+    // Our short timeout would hide a server that waits for a lost one.
+    comesWith: ["lost-minority"],
     excludes: ["standalone", "none"],
     draw: () => ({ settings: { cnxTimeout: 5000 } }),
   },

@@ -74,11 +74,13 @@ export const faultStyles: { readonly [name in "quiet" | "failpoints" | "targeted
 };
 
 /** The share of timed runs that have a family. A run has time for about five faults. */
-const familyShare = { usual: 0.22, breaksDisks: 0.08 };
+const familyShare = { usual: 0.22, breaksDisks: 0.08, lostMinority: 0.1 };
 
 const addedByDimensions = effectOf(dimensions, 0).faults;
 
 function drawTimedFaults(random: Random): string {
+  // It comes alone, because any other fault would take the quorum away, and excuse the outage.
+  if (random.fork("alone").chance(familyShare.lostMinority)) return "lost-minority";
   const candidates = families.filter(({ name }) => !addedByDimensions.includes(name));
   const drawn = candidates.filter((family) =>
     random.chance(breaksDisks(family) ? familyShare.breaksDisks : familyShare.usual),

@@ -8,9 +8,8 @@ import { lookUpByName } from "../terminal/named.ts";
 import { isClientFault } from "./client-faults.ts";
 import { parseStrike } from "./failpoints/strike.ts";
 import { failpointFamily } from "./families/failpoints.ts";
-import { targetedFamilies } from "./families/targeted.ts";
 import { type TargetedFamily, type FaultPlan, kindsOf } from "./families/fault-family.ts";
-import { allFamilies } from "./families/index.ts";
+import { allFamilies, scriptedFamilies } from "./families/index.ts";
 import { formatStep, parseStep } from "./step-text.ts";
 import { type ScheduleStep, isFaultStep, kindOfStep } from "./step.ts";
 
@@ -83,7 +82,7 @@ export function scriptedClientsIn({ steps }: Schedule): number {
 
 /** The family with this name, if its plans are scripts. */
 export function targetedFamily(name: string): TargetedFamily | undefined {
-  return targetedFamilies.find((family) => family.name === name);
+  return scriptedFamilies.find((family) => family.name === name);
 }
 
 const scheduleSchema = z

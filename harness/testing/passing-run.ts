@@ -6,7 +6,16 @@ import { installed } from "./index.ts";
 import { resultsFolder } from "./results-folder.ts";
 
 /** Calls the installed `zabcheck run`, and expects exit code 0. Returns the verdicts. */
-export async function passingRun(seed: number, ...words: readonly string[]): Promise<readonly Verdict[]> {
+export function passingRun(seed: number, ...words: readonly string[]): Promise<readonly Verdict[]> {
+  return runWithExit([0], seed, words);
+}
+
+/** Like `passingRun`, with any of these exit codes. */
+export async function runWithExit(
+  codes: readonly number[],
+  seed: number,
+  words: readonly string[],
+): Promise<readonly Verdict[]> {
   const { zabcheck } = await installed();
   const command = ["run", ...words, "--seed", String(seed), "--results", resultsFolder(), "--json"];
   const { code, stdout, stderr } = await startProcess(zabcheck, command).ended;
@@ -14,7 +23,7 @@ export async function passingRun(seed: number, ...words: readonly string[]): Pro
   const { directory } = JSON.parse(stdout) as { directory: string };
   const { verdicts } = readManifest(directory);
   const problems = verdicts.filter(({ verdict }) => verdict !== "holds");
-  expect(code, `${command.join(" ")}\n${directory}\n${JSON.stringify(problems)}`).toBe(0);
+  expect(codes, `${command.join(" ")}\n${directory}\n${JSON.stringify(problems)}`).toContain(code);
   return verdicts;
 }
 

@@ -8,9 +8,10 @@ import { cutAddress } from "./cut-address.ts";
 import { delay } from "./delay.ts";
 import { diskError } from "./disk-error.ts";
 import { diskFull } from "./disk-full.ts";
-import type { Family, FaultFamily } from "./fault-family.ts";
+import type { Family, FaultFamily, TargetedFamily } from "./fault-family.ts";
 import { kill } from "./kill.ts";
 import { loss } from "./loss.ts";
+import { lostMinority } from "./lost-minority.ts";
 import { move } from "./move.ts";
 import { partition } from "./partition.ts";
 import { pause } from "./pause.ts";
@@ -51,5 +52,8 @@ export const families: readonly FaultFamily[] = [
  */
 export const plainFamilies: readonly FaultFamily[] = [...families, rollback, command, move, cutAddress];
 
+/** Their plans are scripts. `lost-minority` needs the usual timeouts, so it is not `targeted`. */
+export const scriptedFamilies: readonly TargetedFamily[] = [...targetedFamilies, lostMinority];
+
 /** Also includes the families that aim at a moment in the protocol, or in the code. */
-export const allFamilies: readonly Family[] = [...plainFamilies, ...targetedFamilies, failpointFamily];
+export const allFamilies: readonly Family[] = [...plainFamilies, ...scriptedFamilies, failpointFamily];

@@ -78,6 +78,7 @@ const essentialRuns = [
   { workloads: ["api"], faults: ["none"], dimensions: "none" },
   { workloads: ["leader-election"], faults: ["partition"] },
   { workloads: ["api"], faults: ["upgrade,kill"] },
+  { workloads: ["sessions"], faults: ["lost-minority"] },
 ];
 
 /**

@@ -14,7 +14,7 @@ export interface DimensionRun {
 const perRun = { dimensions: 8, heavy: 3, faults: 4 };
 
 /** These are not combined with timed faults here. */
-const loneFaults = ["none", "failpoints", "targeted"];
+const loneFaults = ["none", "failpoints", "targeted", "lost-minority"];
 /** A dimension that adds a family also goes through the others. */
 const addedFamilies = effectOf(dimensions, 0).faults;
 const timedFaults = [...new Set([...families.map(({ name }) => name), ...addedFamilies])];
