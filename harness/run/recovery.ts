@@ -109,9 +109,6 @@ async function healAndRead(
   return { verdict: "holds", detail: `Every server served at the end of the run.${outage}` };
 }
 
-/** How long a write may still try to get through once its server serves. */
-const lastWriteMs = 5000;
-
 /** Like `awaitService`. Its writes let `availability` see how long the run's last outage takes. */
 async function awaitServiceWriting(context: RunContext): Promise<Conclusion | undefined> {
   let untilNs = Infinity;
@@ -119,7 +116,8 @@ async function awaitServiceWriting(context: RunContext): Promise<Conclusion | un
     let graceMs = 0;
     try {
       const failure = await awaitService(context.cluster, context.now());
-      if (failure === undefined) graceMs = lastWriteMs;
+      // A server can have a role and commit nothing. So a write must outlast the bound of an outage.
+      if (failure === undefined) graceMs = recoveryMs;
       return failure;
     } finally {
       untilNs = context.now() + graceMs * nsPerMs;
