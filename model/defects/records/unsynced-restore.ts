@@ -46,7 +46,7 @@ export const unsyncedRestore: ServerDefect = {
     {
       name: "snapshot",
       affected: ["3.10.0"],
-      shows: { finds: ["refuses-hole"] },
+      shows: [{ violates: "server-logs" }, { logs: /Committed proposal cached out of order/ }],
       impact: "cannot restart",
       run: { observers: 1, rate: 50, set: { snapCount: 100 } },
       steps: [
