@@ -7,6 +7,7 @@ export * from "./empty-logs.ts";
 export * from "./expired-session.ts";
 export * from "./growing-snapshot.ts";
 export * from "./kept-ack.ts";
+export * from "./late-collection.ts";
 export * from "./late-proposal.ts";
 export * from "./leader-zxid.ts";
 export * from "./lost-child.ts";

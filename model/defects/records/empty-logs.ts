@@ -16,14 +16,20 @@ export const emptyLogs: ServerDefect = {
     {
       affected: ["3.10.0"],
       shows: [{ violates: "server-logs" }, { logs: /Caused by: java\.io\.EOFException/ }],
-      // The delay stands for a slow disk: each batch has a write of every client, and fills several logs.
-      run: { clients: 40, set: { snapCount: 10, flushDelay: 300 } },
+      run: { rate: 500, set: { snapCount: 30, syncLimit: 100 } },
       steps: [
         "wait 3s",
+        // One fsync of A is slow, so its next batch fills several logs.
+        "break at FileTxnLog.commit after force on A",
+        "wait for break",
+        "wait 2s",
+        // The pause keeps that thread from passing the next breakpoint before it is set.
+        "pause A",
+        "continue",
         "break at FileTxnLog.commit on A",
+        "undo pause A",
         "wait for break",
         // The file system's journal stores the names of these files, but not their data.
-        "pause A",
         "wait 6s",
         { decisive: ["power-cut A"], otherwise: ["kill A"] },
         "end",

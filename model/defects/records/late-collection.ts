@@ -10,7 +10,6 @@ export const lateCollection: ServerDefect = {
   needs: "a write between the choice of a znode and its deletion",
   method: "ContainerManager.checkContainers",
   since: ["3.5.3"],
-  seenOn: ["3.10.0"],
   fixedIn: [],
   mechanisms: [selfEvident("late-collection")],
   reproductions: [
