@@ -4,6 +4,7 @@ import { OperationError } from "../../model/index.ts";
 import { type Engine, engineFailure } from "./engine.ts";
 
 const outputCharsMax = 64 * 1024;
+const openMsMax = 60_000;
 
 export interface ShellResult {
   readonly code: number;
@@ -41,10 +42,18 @@ export class Shell {
     stream.on("error", close);
   }
 
-  /** Opens a shell as root. Throws OperationError "docker" if the container is not running. */
+  /**
+   * Opens a shell as root, and waits until it runs. The Engine answers before that, and hangs for good if
+   * the container is frozen in between. Throws OperationError if the container is not running.
+   */
   static async open(engine: Engine, container: string): Promise<Shell> {
     const { stream, output } = await attachTo(engine, container, ["sh"]);
-    return new Shell(stream, output);
+    const shell = new Shell(stream, output);
+    await shell.run("true", "", openMsMax).catch((error: unknown) => {
+      shell.close();
+      throw error;
+    });
+    return shell;
   }
 
   /**
