@@ -44,6 +44,9 @@ import { isRecord } from "../../../../model/json.ts";
 const commitMs = 1000;
 const collectionMsMax = 5000;
 
+/** Since 3.10 (ZOOKEEPER-4915), a container that never had a child is due this long after its last write. */
+const unusedContainerMs = 300_000;
+
 /** Applies the transactions of a log. Each must be the one that the znode model prepares for its request. */
 export class LoggedWrites {
   readonly guarantee: GuaranteeCheck = new GuaranteeCheck(
@@ -330,7 +333,7 @@ export class LoggedWrites {
     const why = node && this.#reasonToKeep(node, timeMs);
     if (node?.owners?.length !== 1 && why === undefined) this.guarantee.count("in part");
     if (why === undefined) return;
-    // With the setting maxNeverUsedIntervalMs, servers also delete containers that never had a child.
+    // The setting maxNeverUsedIntervalMs can shorten `unusedContainerMs`.
     if (why === "unused" && !this.#servers.areOurs)
       return this.guarantee.tolerate("deletions of unused containers");
     const isLate =
@@ -352,7 +355,8 @@ export class LoggedWrites {
     if ((node.numChildren ?? 0) > 0) return "parent";
     if (node.owners?.length !== 1) return undefined;
     const owner = node.owners[0]!;
-    if (ownerKind(owner) === "container") return node.creates === 0 ? "unused" : undefined;
+    if (ownerKind(owner) === "container")
+      return node.creates === 0 && nowMs - (node.mtime ?? nowMs) <= unusedContainerMs ? "unused" : undefined;
     if (ownerKind(owner) !== "ttl") return "persistent";
     const ageMs = nowMs - (node.mtime ?? 0);
     return ageMs < ttlOf(owner) ? { ageMs, ttlMs: ttlOf(owner) } : undefined;
