@@ -44,6 +44,8 @@ export function chooseFaults(list: string): ChosenFaults {
   // A plain "all" includes all of them.
   const ofClients = clientFaults.filter((name) => list === "all" || names.has(name));
   for (const name of ofClients) names.delete(name);
+  // A rollback begins with an upgrade, and servers that are upgraded already would refuse it.
+  if (names.has("rollback")) names.delete("upgrade");
 
   const group = [...groups.keys()].find((name) => names.has(name));
   if (group === undefined)

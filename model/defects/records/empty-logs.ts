@@ -26,6 +26,8 @@ export const emptyLogs: ServerDefect = {
         // The pause keeps that thread from passing the next breakpoint before it is set.
         "pause A",
         "continue",
+        // A later snapshot could survive, and the server would then skip those logs.
+        "break at FileTxnSnapLog.save on A",
         "break at FileTxnLog.commit on A",
         "undo pause A",
         "wait for break",
