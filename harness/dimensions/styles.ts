@@ -111,14 +111,18 @@ export interface Turn {
 }
 
 /**
- * The turns of a series of runs, without end. Each next style is the furthest behind its share. So even a
- * short series has all styles in their proportions, and so has `api` within each style.
+ * The turns of a series of runs, without end. After the `firstRuns`, each next style is the furthest behind
+ * its share. So even a short series has all styles in their proportions, and so has `api` within each style.
  */
 export function* turnsOfRuns(): Generator<Turn, never> {
-  const counts = new Map(Object.values(faultStyles).map((style) => [style, 0]));
+  const styles = Object.values(faultStyles);
+  const counts = new Map(styles.map((style) => [style, 0]));
   for (let runs = 1; ; runs++) {
     const lag = (style: FaultStyle): number => runs * style.share - counts.get(style)!;
-    const style = [...counts.keys()].reduce((one, other) => (lag(other) > lag(one) ? other : one));
+    const owed = styles.filter((each) => counts.get(each)! < (each.firstRuns?.length ?? 0));
+    const style = (owed.length > 0 ? owed : styles).reduce((one, other) =>
+      lag(other) > lag(one) ? other : one,
+    );
     const earlier = counts.get(style)!;
     counts.set(style, earlier + 1);
     const apiRunsAmong = (count: number): number => Math.round(count * style.apiShare);

@@ -31,13 +31,22 @@ ${rows.join("\n")}
 `;
 }
 
-function conditionsOf({ since, workloads, needs, excludes = [], isQuiet, isHeavy }: Dimension): string {
+function conditionsOf({
+  since,
+  workloads,
+  needs,
+  comesWith,
+  excludes = [],
+  isQuiet,
+  isHeavy,
+}: Dimension): string {
   const others = excludes.filter((name) => name !== "none");
   const conditions = [
     isHeavy === true && "heavy",
     since !== undefined && `from ${since}`,
     workloads !== undefined && `only in ${workloads.join(", ")}`,
     needs !== undefined && `with ${needs.join(", ")}`,
+    comesWith !== undefined && `always with ${comesWith.join(", ")}`,
     isQuiet === true && "without faults",
     excludes.includes("none") && "with faults",
     others.length > 0 && `not with ${others.join(", ")}`,
