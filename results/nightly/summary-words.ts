@@ -83,6 +83,16 @@ export function describeRepairs({
   };
 }
 
+function describePreventedChecks(jobs: readonly JobSummary[]): readonly string[] {
+  const clauses = jobs
+    .flatMap(({ notChecked = [] }) => notChecked)
+    .map(({ name, reason }) => `${name}, because ${reason}`);
+  return [...new Set(clauses)].map((clause) => {
+    const count = clauses.filter((other) => other === clause).length;
+    return `Not checked in ${count} of ${plural(jobs.length, "job")}: ${clause}.`;
+  });
+}
+
 /** What a reader must know besides the failures: what did not fit these servers, and stale triage. */
 export function remarksOn({ jobs, triage }: Pick<NightlySummary, "jobs" | "triage">): readonly string[] {
   const remarks = [
@@ -93,6 +103,7 @@ export function remarksOn({ jobs, triage }: Pick<NightlySummary, "jobs" | "triag
     ),
     ...jobs.flatMap(({ release = "" }) => describeSubstitution(release) ?? []),
     ...describeMachineLimits(jobs),
+    ...describePreventedChecks(jobs),
     ...(triage?.expired.map(
       ({ issue, until }) => `${triage.file}: the entry for ${issue} expired after ${until}.`,
     ) ?? []),

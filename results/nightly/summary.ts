@@ -5,7 +5,7 @@ import type { LoadedRepairs } from "../../model/index.ts";
 import { loadedRepairsSchema } from "../schemas/loaded-repairs.ts";
 import { type MachineLimit, machineLimitsSchema } from "../schemas/machine-limits.ts";
 import { outcomeSchema } from "../schemas/verdict.ts";
-import type { RunEvidence, SynchronizationCounts } from "../store/index.ts";
+import type { RunEvidence, RunManifest, SynchronizationCounts } from "../store/index.ts";
 import { runEvidenceSchema } from "../schemas/run-evidence.ts";
 
 /**
@@ -121,6 +121,7 @@ export interface JobSummary {
   readonly held: readonly string[];
   readonly vacuous: readonly string[];
   readonly machineLimits?: readonly MachineLimit[];
+  readonly notChecked?: NonNullable<RunManifest["notChecked"]>;
   /** As the servers have named it. */
   readonly release?: string;
   readonly repairs?: LoadedRepairs;
@@ -285,6 +286,10 @@ const outcomeFields = {
   held: z.array(z.string()),
   vacuous: z.array(z.string()).describe("properties that nothing exercised"),
   machineLimits: machineLimitsSchema.exactOptional(),
+  notChecked: z
+    .array(z.object({ name: z.string(), reason: z.string() }))
+    .exactOptional()
+    .describe("checks that a dimension or a setting has prevented"),
   release: z.string().exactOptional(),
   repairs: loadedRepairsSchema.exactOptional(),
   operations: count,

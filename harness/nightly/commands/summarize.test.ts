@@ -361,3 +361,13 @@ test("shows the recovery times of all jobs beside those of earlier nightly runs"
     `| this one | 3 | 1.0 s | 4.0 s | 19.0 s |\n| ${second.startedAt.slice(0, 10)} 00:00 | 3 | 0.6 s | 0.7 s | 15.7 s |`,
   );
 });
+
+test("says in how many jobs a dimension has prevented a check", () => {
+  const notChecked = [{ name: "follows-zab", reason: "TLS hides the messages" }];
+  const summary = nightlyRun([
+    [job("a"), done({ notChecked })],
+    [job("b"), done({ notChecked })],
+    [job("c"), done()],
+  ]);
+  expect(markdownOf(summary)).toContain("Not checked in 2 of 3 jobs: follows-zab, because TLS hides");
+});

@@ -131,6 +131,7 @@ function buildResult(
     held: holding.filter(({ vacuous }) => vacuous !== true).map(({ name }) => name),
     vacuous: holding.filter(({ vacuous }) => vacuous === true).map(({ name }) => name),
     machineLimits: manifest?.machineLimits,
+    notChecked: manifest?.notChecked,
     release: /^zookeeper (\d[\d.]+)/.exec(manifest?.cluster.version ?? "")?.[1],
     repairs: manifest?.build?.repairs,
     operations: manifest?.operations ?? 0,
