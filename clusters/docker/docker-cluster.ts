@@ -1,5 +1,4 @@
 import { randomBytes } from "node:crypto";
-import { setTimeout as sleep } from "node:timers/promises";
 import { type Fault, type FaultKind, type Link, serversOf, silences, traitsOf } from "../../model/fault.ts";
 import type { ServerName } from "../../model/server-names.ts";
 import {
@@ -66,18 +65,18 @@ import { type Images, imagesOf, releaseOfImage } from "./images/of-ensemble.ts";
 import { type DockerClusterOptions, validate } from "./options.ts";
 import { temporaryLabels } from "./owner.ts";
 import { planMembers } from "./plans.ts";
-import { awaitQuorum, exitedServers, statusesOf, type QuorumView } from "./quorum.ts";
+import { awaitQuorum, awaitServing, exitedServers, statusesOf, type QuorumView } from "./quorum.ts";
 import { removeNetwork } from "./removal.ts";
 import { type FittedRepairs, fitRepairs } from "./repair-rules.ts";
 import { restoreSnapshots } from "./restore.ts";
 import { makeScratch, removeScratch } from "./scratch.ts";
 import { attachTo } from "./shell.ts";
+import { startInOrder } from "./start-order.ts";
 import { createNetwork } from "./subnet.ts";
 import { UndoJournal } from "./undo-journal.ts";
 import { sweep } from "./undo-killed-runs.ts";
 
 const startTimeoutDefaultMs = 60_000;
-const pollMs = 200;
 
 /**
  * Creates an ensemble of real servers in containers, without starting it. First removes the leftovers of runs
@@ -368,43 +367,16 @@ export class DockerCluster implements Cluster {
     await publishNames(this.#members, this.#addresses!);
     // A connection that is made before the interposer exists would bypass it.
     await this.#interposer?.start(this.#interposedServers());
-    const holdsMessages = this.#preparations.has("messages");
-    if (holdsMessages) await this.#startLastVoterFirst();
-    else if (this.#deployment.hasWildcard === true) await this.#startLowestQuorumFirst();
-    const waitingServers = this.servers
-      .map((name) => this.#member(name))
-      .filter(({ wasStarted }) => !wasStarted);
-    await inParallel(waitingServers, (member) => member.startServer());
-  }
-
-  /**
-   * With ZOOKEEPER-2164, a server with a wildcard address cannot join a leader with a higher number. A run
-   * should show that after a fault, and not fail to start. So the lowest numbers elect the first leader.
-   */
-  async #startLowestQuorumFirst(): Promise<void> {
-    const quorum = this.voters
-      .slice(0, Math.floor(this.voters.length / 2) + 1)
-      .map((name) => this.#member(name));
-    await inParallel(quorum, (member) => member.startServer());
-    await awaitQuorum({ ...this.#quorumView, members: () => quorum }, this.#startTimeoutMs, true);
+    await startInOrder(this.#members.slice(0, this.servers.length), this.#quorumView, {
+      holdsMessages: this.#preparations.has("messages"),
+      hasWildcard: this.#deployment.hasWildcard === true,
+      timeoutMs: this.#startTimeoutMs,
+    });
   }
 
   get #startTimeoutMs(): number {
     const { system, startTimeoutMs } = this.#options;
     return startTimeoutMs ?? system?.startTimeoutMs ?? startTimeoutDefaultMs;
-  }
-
-  /**
-   * Of two equal servers, the one with the higher number wins an election. Schedules rely on that, so their
-   * first leader must be the last voter, even on a busy machine.
-   */
-  async #startLastVoterFirst(): Promise<void> {
-    const member = this.#member(this.voters.at(-1)!);
-    await member.startServer();
-    const deadline = performance.now() + startTimeoutDefaultMs;
-    const isStarting = async (): Promise<boolean> =>
-      (await this.#entrance.statusOf(member.name)) === undefined && (await member.state()).running;
-    while (performance.now() < deadline && (await isStarting())) await sleep(pollMs);
   }
 
   /** Creates the network and the disks, and then the containers that use them. No server runs yet. */
@@ -627,6 +599,13 @@ export class DockerCluster implements Cluster {
     };
   }
 
+  async #awaitServing(member: DockerServer, timeoutMs: number): Promise<"serves" | "ended" | "silent"> {
+    const status = await awaitServing(this.#quorumView, member, timeoutMs, () => this.#state !== "started");
+    if (typeof status === "string") return status;
+    this.#learnRelease(member.image, status.release);
+    return "serves";
+  }
+
   #createFaultView(): DockerEnsemble {
     // The disks and the addresses are made after this view, so it looks them up on each use.
     const disks = (): Disks | undefined => this.#disks;
@@ -651,20 +630,6 @@ export class DockerCluster implements Cluster {
       requestAsAdmin: (request, except, timeoutMs) => askAnother(this, request, except, timeoutMs),
       recordRepair: (repair) => this.#repairs.push({ ...repair, timeNs: this.clock.now() }),
     };
-  }
-
-  async #awaitServing(member: DockerServer, timeoutMs: number): Promise<"serves" | "ended" | "silent"> {
-    const deadline = performance.now() + timeoutMs;
-    for (;;) {
-      const status = await this.#entrance.statusOf(member.name);
-      if (status !== undefined && status.role !== "none") {
-        this.#learnRelease(member.image, status.release);
-        return "serves";
-      }
-      if (!(await member.state()).running) return "ended";
-      if (performance.now() >= deadline || this.#state !== "started") return "silent";
-      await sleep(pollMs);
-    }
   }
 }
 

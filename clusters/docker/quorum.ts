@@ -72,6 +72,23 @@ export async function awaitQuorum(
   }
 }
 
+/** Waits until one server has a role, and returns its status. Otherwise it has ended, or is still silent. */
+export async function awaitServing(
+  view: QuorumView,
+  member: DockerServer,
+  timeoutMs: number,
+  givesUp: () => boolean,
+): Promise<ServerStatus | "ended" | "silent"> {
+  const deadline = performance.now() + timeoutMs;
+  for (;;) {
+    const status = await view.status(member);
+    if (status !== undefined && status.role !== "none") return status;
+    if (!(await member.state()).running) return "ended";
+    if (performance.now() >= deadline || givesUp()) return "silent";
+    await sleep(pollMs);
+  }
+}
+
 /**
  * True if one leader has a majority and every server that no fault affects serves. A single server needs no
  * leader, and neither do Eureka's peers: they are "standalone".
