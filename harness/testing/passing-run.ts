@@ -1,30 +1,30 @@
 import { expect } from "vitest";
 import type { Verdict } from "../../checkers/index.ts";
-import { readManifest } from "../../results/index.ts";
+import { type Manifest, readManifest } from "../../results/index.ts";
 import { startProcess } from "../../results/testing/index.ts";
 import { installed } from "./index.ts";
 import { resultsFolder } from "./results-folder.ts";
 
 /** Calls the installed `zabcheck run`, and expects exit code 0. Returns the verdicts. */
-export function passingRun(seed: number, ...words: readonly string[]): Promise<readonly Verdict[]> {
-  return runWithExit([0], seed, words);
+export async function passingRun(seed: number, ...words: readonly string[]): Promise<readonly Verdict[]> {
+  return (await runWithExit([0], seed, words)).verdicts;
 }
 
-/** Like `passingRun`, with any of these exit codes. */
+/** Like `passingRun`, with any of these exit codes. Returns the whole manifest. */
 export async function runWithExit(
   codes: readonly number[],
   seed: number,
   words: readonly string[],
-): Promise<readonly Verdict[]> {
+): Promise<Manifest> {
   const { zabcheck } = await installed();
   const command = ["run", ...words, "--seed", String(seed), "--results", resultsFolder(), "--json"];
   const { code, stdout, stderr } = await startProcess(zabcheck, command).ended;
   expect(stdout, stderr).toContain('"directory"');
   const { directory } = JSON.parse(stdout) as { directory: string };
-  const { verdicts } = readManifest(directory);
-  const problems = verdicts.filter(({ verdict }) => verdict !== "holds");
+  const manifest = readManifest(directory);
+  const problems = manifest.verdicts.filter(({ verdict }) => verdict !== "holds");
   expect(codes, `${command.join(" ")}\n${directory}\n${JSON.stringify(problems)}`).toContain(code);
-  return verdicts;
+  return manifest;
 }
 
 /** Verdicts of all workloads. Not every workload has to exercise them. */

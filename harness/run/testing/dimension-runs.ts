@@ -10,14 +10,16 @@ export interface DimensionRun {
   readonly faults: readonly string[];
 }
 
-/** More would leave each too little of a run's time, and of two processors. */
-const perRun = { dimensions: 8, heavy: 3, faults: 4 };
+/** More would leave each too little of a run's time, and of two processors. Light dimensions cost little. */
+const perRun = { dimensions: 16, heavy: 3, faults: 5 };
 
 /** These are not combined with timed faults here. */
 const loneFaults = ["none", "failpoints", "targeted", "lost-minority"];
 /** A dimension that adds a family also goes through the others. */
 const addedFamilies = effectOf(dimensions, 0).faults;
-const timedFaults = [...new Set([...families.map(({ name }) => name), ...addedFamilies])];
+/** Only the embedded ensemble has clocks that run at another rate. */
+const dockerFamilies = families.filter(({ needs }) => needs !== "clock-rate");
+const timedFaults = [...new Set([...dockerFamilies.map(({ name }) => name), ...addedFamilies])];
 
 function fits(run: DimensionRun): boolean {
   const options = {
@@ -40,10 +42,11 @@ function withNeeded(names: readonly string[]): readonly string[] {
   return [...new Set([...names, ...needed])];
 }
 
-/** Every dimension with every family of faults that it fits. */
+/** Every dimension with every family of faults that it fits. Heavy ones are hard to place, and come first. */
 function fittingPairs(): readonly (readonly [dimension: string, fault: string])[] {
-  return dimensions.flatMap(({ name }) =>
-    [...loneFaults, ...timedFaults]
+  const heavyFirst = dimensions.toSorted((a, b) => Number(b.isHeavy === true) - Number(a.isHeavy === true));
+  return heavyFirst.flatMap(({ name, share, comesWith = [] }) =>
+    (share === 0 ? comesWith : [...loneFaults, ...timedFaults])
       .filter((fault) => fault !== name && fits({ dimensions: withNeeded([name]), faults: [fault] }))
       .map((fault) => [name, fault] as const),
   );
