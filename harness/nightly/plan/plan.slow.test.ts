@@ -336,7 +336,7 @@ test.each([1, 2, 3])("nightly run %i of 10 minutes leaves little to chance", asy
   expect(large.flatMap(({ dimensions = "" }) => dimensions.split(","))).toEqual(
     expect.arrayContaining(["disk-events", "floods", "last-versions"]),
   );
-  expect(specs.find(({ faults }) => faults === "lost-minority")?.dimensions).toContain("slow-connects");
+  expect(specs.find(({ faults }) => faults === "lost-minority")?.dimensions).toContain("hanging-connects");
   const search = specs.find(({ faults }) => faults.includes("failpoints"))!;
   expect(large).toContain(search);
   expect(drawActions(search.seed)).toEqual(expect.arrayContaining(["delay", "reset"]));
