@@ -68,6 +68,12 @@ describe.skipIf(docker.reason !== undefined)(docker.title("the workload api on r
     ]);
   });
 
+  largeTest("a server starts with all built-in mutants at once, as in the first job of a score", async () => {
+    const job = jobFor("2s", { servers: 1, repairs: "all" });
+    const trial = await trialsIn(place, signal)(job, findMutants(undefined), 240_000);
+    expect(trial.noStart).toBeUndefined();
+  });
+
   test("a server that checks no ACLs is caught", async () => {
     // On a busy machine, a short run may end before any request that an ACL forbids.
     const jobs = [jobFor("6s"), jobFor("30s")];
