@@ -1,11 +1,14 @@
-import { expect, test } from "vitest";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
 import type { Verdict } from "../../../checkers/verdicts/verdict.ts";
 import type { Job } from "../plan/job.ts";
 import { job } from "../testing/jobs.ts";
 import { type NewIncident, type Observation, withControls } from "./control.ts";
 import { type MutantScore, scoreMutants } from "./score.ts";
 import { linesOfScore } from "./summary.ts";
-import { titlesIn } from "./trial.ts";
+import { threwIn, titlesIn } from "./trial.ts";
 
 type Servers = (job: Job, mutants: readonly string[], call: number) => Partial<Observation>;
 
@@ -22,6 +25,7 @@ async function night(mutants: readonly string[], servers: Servers, complaint?: s
       startFailure: undefined,
       isComplete: hasStarted,
       fired: hasStarted ? group : [],
+      threw: [],
       incidents,
       titles: incidents.map(({ title }) => title),
       knownDefects: [],
@@ -61,6 +65,30 @@ test("mutants share one control, and do not pay for it", async () => {
     { caughtBy: ["x check"], seconds: 1, runs: 1 },
     { caughtBy: ["y check"], seconds: 1, runs: 1 },
   ]);
+});
+
+test("the exception of a broken rule catches nobody, and hides no other mutant", async () => {
+  const { scores, text } = await night(["broken", "y"], (_, group) => ({
+    threw: group.filter((name) => name === "broken"),
+    incidents: group.map((name) => incident(name)),
+  }));
+  expect(scores).toMatchObject([
+    { mutant: "y", caughtBy: ["y check"] },
+    { mutant: "broken", caughtBy: [] },
+  ]);
+  expect(text[1]).toContain("a rule failed with an exception");
+});
+
+test("an exception is traced to the mutant whose rule has thrown it", () => {
+  const directory = mkdtempSync(join(tmpdir(), "zabcheck-threw-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const mutants = ["a", "b"].map((name) => join(directory, `${name}.btm`));
+  for (const file of mutants) writeFileSync(file, "RULE bad rule\nENDRULE\n");
+  const failed = "bad rule : org.jboss.byteman.rule.exception.ExecuteException: ArithmeticExpression";
+  writeFileSync(join(directory, "s1.log"), `MUTANT a fired\n1 ${failed}\n`);
+  expect(threwIn({ directory }, mutants)).toEqual([mutants[1]]);
+  writeFileSync(join(directory, "s1.log"), `${failed}\n`);
+  expect(threwIn({ directory }, mutants.slice(0, 1))).toEqual([mutants[0]]);
 });
 
 test("an incident of stock servers catches nobody, and the mutant stays at large", async () => {

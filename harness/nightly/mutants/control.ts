@@ -23,6 +23,8 @@ export interface Observation extends Pick<
 > {
   /** Why the servers did not start. Undefined if they did, or if the time was up first. */
   readonly startFailure: string | undefined;
+  /** The mutants with a rule that failed while it ran. Its exception is not the seeded defect. */
+  readonly threw: readonly string[];
   /** True if the job has reached its end, and was checked. */
   readonly isComplete: boolean;
   /** In the order in which they began. */
@@ -54,15 +56,17 @@ export function withControls(observe: Observe, stop: AbortSignal): TryMutants {
     const isCounted = ({ title }: NewIncident): boolean =>
       discounts.every(({ incident }) => incident !== title);
     const counted = isSuspect ? seen.incidents.filter(isCounted) : [];
-    const { fired, replay, excusedBy, seconds, directory, imageIds, startFailure } = seen;
+    const { threw, replay, excusedBy, seconds, directory, imageIds, startFailure } = seen;
+    // The others need the job again, without the mutant whose exception may have hidden them.
+    const isSpoiled = threw.length > 0 && seen.incidents.length > 0;
     return {
-      fired,
+      fired: mutants.filter((file) => seen.fired.includes(file) || threw.includes(file)),
       replay,
       excusedBy,
       seconds,
       directory,
       imageIds,
-      hasFailed: counted.length > 0 || directory === null || startFailure !== undefined,
+      hasFailed: counted.length > 0 || isSpoiled || directory === null || startFailure !== undefined,
       caughtBy: [...new Set(counted.flatMap(({ checks }) => checks))],
       blamedOn: [...new Set(counted.flatMap(({ blamedOn }) => blamedOn))],
       discounts,
@@ -112,6 +116,7 @@ function discountsOf(seen: Observation, control: Observation): readonly Discount
   // Most known defects are races, which the control seldom meets again. So it cannot clear what follows one.
   const ofStock = new Set(seen.knownDefects);
   const reasonFor = ({ title, mayFollow }: NewIncident): string | undefined => {
+    if (seen.threw.length > 0) return "a rule failed with an exception, which the servers' logs show";
     if (control.titles.includes(title)) return "it also appears without any rule";
     if (mayFollow !== undefined && ofStock.has(mayFollow)) return `it may follow from ${mayFollow}`;
     return control.isComplete ? undefined : "the run without rules did not finish";

@@ -46,6 +46,7 @@ function observerIn(environment: JobEnvironment, stop: AbortSignal): Observe {
       startFailure: isUnstarted ? result.detail : undefined,
       isComplete: run !== undefined && result.status === "done",
       fired: run === undefined ? [] : firedIn(run, mutants),
+      threw: run === undefined ? [] : threwIn(run, mutants),
       replay: run && replayOf(ordinary, run),
       incidents: run === undefined ? [] : newIncidents(result.failed, verdicts),
       knownDefects: verdicts.flatMap(({ issues = [] }) => issues.map(({ issue }) => issue)),
@@ -92,12 +93,30 @@ export function titlesIn(verdicts: readonly Verdict[]): readonly string[] {
 
 /** The mutants that took effect in a run, according to what its servers printed. */
 export function firedIn(run: KeptRun, mutants: readonly string[]): readonly string[] {
-  // A defect of recovery may take effect only where the snapshots are restored.
-  const logs = filesBelow(run.directory).filter(
-    (path) => path.endsWith(".log") || path.endsWith("output.txt"),
-  );
-  const printed = new Set(logs.flatMap(markersIn));
+  const printed = new Set(logsOf(run).flatMap(markersIn));
   return mutants.filter((file) => markersIn(file).some((marker) => printed.has(marker)));
+}
+
+/**
+ * The mutants with a rule that failed while it ran, for example by a division by zero. Byteman prints the
+ * rule's name, and throws the exception into the server's code. A rule's own `throw` prints nothing.
+ */
+export function threwIn(run: Pick<KeptRun, "directory">, mutants: readonly string[]): readonly string[] {
+  const failure = /^(.+?) : (?:\w+\.)+\w+(?:Exception|Error)\b/gm;
+  const failed = new Set(logsOf(run).flatMap((path) => capturesIn(path, failure)));
+  return mutants.filter((file, index) => {
+    const prefix = mutants.length === 1 ? "" : `${index} `;
+    return capturesIn(file, /^\s*RULE +(.*\S)/gm).some((name) => failed.has(prefix + name));
+  });
+}
+
+/** A defect of recovery may take effect only where the snapshots are restored, so that output counts too. */
+function logsOf({ directory }: Pick<KeptRun, "directory">): readonly string[] {
+  return filesBelow(directory).filter((path) => path.endsWith(".log") || path.endsWith("output.txt"));
+}
+
+function capturesIn(path: string, pattern: RegExp): readonly string[] {
+  return Array.from(readFileSync(path, "latin1").matchAll(pattern), (match) => match[1]!);
 }
 
 /** Byteman's complaint about a mutant's rules; undefined if they fit one of the images. */
@@ -129,7 +148,7 @@ function replayOf(job: Job, { manifest, directory }: KeptRun): Job | undefined {
  */
 function writeGroup(mutants: readonly string[], directory: string): string {
   const text = mutants
-    .map((file, index) => readFileSync(file, "utf8").replaceAll(/^\s*RULE /gm, `$&${index} `))
+    .map((file, index) => readFileSync(file, "utf8").replaceAll(/^\s*RULE +/gm, `$&${index} `))
     .join("\n");
   const hash = createHash("sha256").update(text).digest("hex").slice(0, 8);
   const path = join(directory, `${mutants.length}-mutants-${hash}.btm`);
@@ -139,5 +158,5 @@ function writeGroup(mutants: readonly string[], directory: string): string {
 
 /** A mutant's rules print "MUTANT name fired" when they take effect, so rules and logs have the same text. */
 function markersIn(path: string): readonly string[] {
-  return readFileSync(path, "latin1").match(/MUTANT \S+ fired/g) ?? [];
+  return capturesIn(path, /MUTANT (\S+) fired/g);
 }

@@ -10,7 +10,7 @@ import { installed } from "../../testing/index.ts";
 import { runJob } from "../plan/make-job.ts";
 import { doJob } from "../scheduler/do-job.ts";
 import { newestRun } from "../scheduler/job-files.ts";
-import { firedIn } from "./trial.ts";
+import { firedIn, threwIn } from "./trial.ts";
 import { readWitness } from "./witness.ts";
 
 const { zabcheck } = await installed();
@@ -30,6 +30,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("the witnesses of real
       expect(result, result.detail).toMatchObject({ status: "done", verdict: "violated" });
       const run = newestRun(place.directory, job)!;
       expect(firedIn(run, [rules])).toEqual([rules]);
+      expect(threwIn(run, [rules])).toEqual([]);
       // A wrong log, message or disk alone is no harm yet.
       const sources = incidentsOf(run.manifest.verdicts)
         .filter(({ verdict }) => verdict === "violated")
