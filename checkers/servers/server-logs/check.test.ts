@@ -440,6 +440,16 @@ test("a TLS handshake that breaks off is routine", async () => {
   ]);
 });
 
+test("a peer that sends nothing on a TLS port is routine", async () => {
+  const thread = "[myid:] - WARN  [ListenerHandler-/10.0.0.2:3888:o.a.z.s.q";
+  const log = `2027-01-04 02:05:00,896 ${thread}.UnifiedServerSocket$UnifiedSocket@243] - Socket mode detection timed out after 5000 ms, assuming PLAINTEXT
+2027-01-04 02:05:00,900 ${thread}.QuorumCnxManager@627] - Exception reading or writing challenge
+java.io.IOException: Blocked insecure connection attempt
+	at org.apache.zookeeper.server.quorum.UnifiedServerSocket$UnifiedSocket.detectMode(UnifiedServerSocket.java:278)
+`;
+  expect(await verdictsOn(log)).toMatchObject([{ verdict: "holds", counts: { connections: 1 } }]);
+});
+
 test("an observer that is too far behind its observer master is routine", async () => {
   const log = `2026-12-27 04:48:14,350 [myid:] - ERROR [LearnerHandler-/10.0.0.4:40622:o.a.z.s.q.ObserverMaster@298] - LearnerHandler is too far behind (0x4000002ce < 0x500000001), disconnecting 4 at /10.0.0.4:40622\n`;
   expect(await verdictsOn(log)).toMatchObject([{ verdict: "holds", counts: { elections: 1 } }]);

@@ -111,6 +111,8 @@ const table: readonly Ordinary[] = [
     pattern:
       /^Unsuccessful handshake with session 0x0$|^java\.lang\.NullPointerException: .*zkServer" is null at NettyServerCnxnFactory\$CertificateVerifier\./,
   },
+  // A peer that stalls or hangs up before its first bytes of TLS is taken for one without TLS.
+  { cause: "connections", pattern: /^java\.io\.IOException: Blocked insecure connection attempt\b/ },
   {
     // With Netty, a server that has just stopped serving fails to count a new connection. It would have
     // refused that one anyway.
