@@ -1,5 +1,6 @@
 // To add a defect, create its file in this folder and add its row here.
 export * from "./accepted-epoch.ts";
+export * from "./blocked-acceptor.ts";
 export * from "./cleared-queue.ts";
 export * from "./consul-lock-delay.ts";
 export * from "./consul-stale-reads.ts";
