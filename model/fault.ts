@@ -138,6 +138,8 @@ export interface FaultTraits {
   readonly awaitsLogWrite?: true;
   /** The times in the server's log and transactions are false. */
   readonly setsWallClock?: true;
+  /** Only the embedded ensemble can inject it. */
+  readonly isSimulated?: true;
 }
 
 /**
@@ -284,6 +286,7 @@ const traits: { readonly [K in FaultKind]: TraitsOf<K> } = {
     disk: "intact",
     needs: "zookeeper",
     step: { is: "percentage", word: "to", usual: 150, range: [10, 1000], fields: (rate) => ({ rate }) },
+    isSimulated: true,
   },
   "rolling-restart": {
     hits: "servers",

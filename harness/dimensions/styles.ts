@@ -1,7 +1,7 @@
 import { Random } from "../../model/index.ts";
 import { breaksDisks, chooseFaults } from "../faults/choose-faults.ts";
 import type { StrikeAction } from "../faults/failpoints/strike.ts";
-import { families } from "../faults/families/index.ts";
+import { dockerFamilies } from "../faults/families/index.ts";
 import { workloadNames } from "../workloads/index.ts";
 import { drawDimensions, effectOf } from "./choose.ts";
 import { dimensions } from "./index.ts";
@@ -81,7 +81,7 @@ const addedByDimensions = effectOf(dimensions, 0).faults;
 function drawTimedFaults(random: Random): string {
   // It comes alone, because any other fault would take the quorum away, and excuse the outage.
   if (random.fork("alone").chance(familyShare.lostMinority)) return "lost-minority";
-  const candidates = families.filter(({ name }) => !addedByDimensions.includes(name));
+  const candidates = dockerFamilies.filter(({ name }) => !addedByDimensions.includes(name));
   const drawn = candidates.filter((family) =>
     random.chance(breaksDisks(family) ? familyShare.breaksDisks : familyShare.usual),
   );

@@ -34,6 +34,8 @@ test("seeds draw every dimension, every workload and every family of timed fault
   const families = ["partition", "pause", "kill", "corrupt-log", "failpoints", "targeted"];
   const wanted = [...dimensions.map(({ name }) => name), ...workloadNames, ...families];
   expect(wanted.filter((name) => !words.has(name))).toEqual([]);
+  // A summary would list it among the faults under which a job holds.
+  expect(words).not.toContain("clock-rate");
 });
 
 test("the table names only what exists", () => {

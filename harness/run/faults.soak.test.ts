@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { dockerForTests } from "../../clusters/testing/index.ts";
 import { testSeed } from "../../model/testing/index.ts";
-import { families } from "../faults/families/index.ts";
+import { dockerFamilies } from "../faults/families/index.ts";
 import { passingRun } from "../testing/passing-run.ts";
 
 const docker = await dockerForTests();
@@ -19,7 +19,7 @@ async function run(...words: readonly string[]): Promise<{ readonly [name: strin
 const stockServers = ["--cluster", "docker", "--repairs", "all", "--known-defects", "report"];
 
 describe.skipIf(docker.reason !== undefined)(docker.title("every fault against real servers"), () => {
-  for (const { name } of families.filter(({ needs }) => needs !== "clock-rate")) {
+  for (const { name } of dockerFamilies) {
     test(`${name}: takes effect, the ensemble recovers, and nothing new is violated`, async () => {
       const counts = await run("register", ...stockServers, "--faults", name, "--time", "30s");
       expect(counts["applied"]).toBeGreaterThan(0);

@@ -5,7 +5,7 @@ import { openAcl } from "../requests.ts";
 import { adler32 } from "./adler32.ts";
 import { snapshotMagic } from "./snapshot-reader.ts";
 
-export interface SnapshotNode {
+interface SnapshotNode {
   /** "" for the root. Parents come before their children. */
   readonly path: string;
   readonly data: string | null;

@@ -1,3 +1,4 @@
+import { traitsOf } from "../../../model/fault.ts";
 import { failpointFamily } from "./failpoints.ts";
 import { targetedFamilies } from "./targeted.ts";
 import { clock } from "./clock.ts";
@@ -45,6 +46,11 @@ export const families: readonly FaultFamily[] = [
   upgrade,
   reconfig,
 ];
+
+/** Those that real servers can have, on a machine that allows them. */
+export const dockerFamilies: readonly FaultFamily[] = families.filter(
+  ({ needs }) => traitsOf(needs).isSimulated !== true,
+);
 
 /**
  * Also includes those that must be named: `rollback` repeats `upgrade`, `command` is the user's own, and the

@@ -1,7 +1,7 @@
 import { InputError } from "../../../model/index.ts";
 import { effectOf } from "../../dimensions/choose.ts";
 import { dimensions } from "../../dimensions/index.ts";
-import { families } from "../../faults/families/index.ts";
+import { dockerFamilies } from "../../faults/families/index.ts";
 import { parseRunSpec } from "../parse-spec.ts";
 
 /** A run of the workload `api`, which every dimension fits. */
@@ -17,8 +17,6 @@ const perRun = { dimensions: 16, heavy: 3, faults: 5 };
 const loneFaults = ["none", "failpoints", "targeted", "lost-minority"];
 /** A dimension that adds a family also goes through the others. */
 const addedFamilies = effectOf(dimensions, 0).faults;
-/** Only the embedded ensemble has clocks that run at another rate. */
-const dockerFamilies = families.filter(({ needs }) => needs !== "clock-rate");
 const timedFaults = [...new Set([...dockerFamilies.map(({ name }) => name), ...addedFamilies])];
 
 function fits(run: DimensionRun): boolean {

@@ -1,7 +1,7 @@
 import type { Transaction } from "../../../../model/index.ts";
 import { logHeader, logRecord } from "../log-writer.ts";
 
-export { type Snapshot, type SnapshotNode, snapshotFile } from "../snapshot-writer.ts";
+export { type Snapshot, snapshotFile } from "../snapshot-writer.ts";
 
 /** A complete log file, with `paddingBytes` of preallocated zeros after its records. */
 export function logFile(records: readonly (Transaction | Buffer)[], paddingBytes = 0): Buffer {
