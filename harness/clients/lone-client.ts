@@ -4,12 +4,14 @@ import { ownSession } from "./own-session.ts";
 import type { RunContext } from "./run-context.ts";
 import { steadyPathOf } from "./steady-writes.ts";
 
-/**
- * The lone client gets this share of the run's time, because every short run pays for it. A varied run always
- * gives it the longest time: a lost wake-up shows about once in 3,000 requests, and a night has few jobs.
- */
+/** The lone client gets this share of the run's time, because every short run pays for it. */
 const timeShare = 0.05;
 const timeMsMax = 3000;
+/**
+ * A lost wake-up shows about once in 3,000 requests, and a night has few jobs. So a varied run counts bursts,
+ * of which a busy machine would otherwise get too few. They have about two requests each.
+ */
+const varied = { bursts: 1000, timeMsMax: 9000 };
 /** At each server. More would only fill the history of a fast machine. */
 const burstsMax = 1000;
 
@@ -28,10 +30,11 @@ export async function runLoneClient(
   const { servers } = context.cluster;
   context.hangUp();
   context.record(serviceFactDraft({ f: "alone" }));
-  const eachMs = (run.vary ? timeMsMax : Math.min(timeShare * run.time, timeMsMax)) / servers.length;
+  const eachMs = (run.vary ? varied.timeMsMax : Math.min(timeShare * run.time, timeMsMax)) / servers.length;
+  const bursts = run.vary ? varied.bursts / servers.length : burstsMax;
   for (const server of servers) {
     // One stall is enough, and another would cost as much time again.
-    if (!(await sendBursts(context, server, eachMs))) return;
+    if (!(await sendBursts(context, server, bursts, eachMs))) return;
   }
 }
 
@@ -47,8 +50,16 @@ function burstOf(number: number, path: string): readonly ClientRequest[] {
   return bursts[number % bursts.length]!;
 }
 
-/** Sends each burst when the one before it is answered. False if a request got no response. */
-async function sendBursts(context: RunContext, server: ServerName, forMs: number): Promise<boolean> {
+/**
+ * Sends each burst when the one before it is answered. False if one has stalled. An election only
+ * closes the connection, and the next burst connects again.
+ */
+async function sendBursts(
+  context: RunContext,
+  server: ServerName,
+  bursts: number,
+  forMs: number,
+): Promise<boolean> {
   const { clock } = context.cluster;
   const session = ownSession(context, `lone/${server}`, {
     only: server,
@@ -56,12 +67,15 @@ async function sendBursts(context: RunContext, server: ServerName, forMs: number
     patience,
     untilNs: clock.now() + connectMsMax * nsPerMs,
   });
-  let isAnswered = await session.connect();
+  let isConnected = await session.connect();
+  let hasStalled = false;
   const untilNs = clock.now() + forMs * nsPerMs;
-  for (let number = 0; isAnswered && number < burstsMax && clock.now() < untilNs; number++) {
+  for (let number = 0; isConnected && !hasStalled && number < bursts && clock.now() < untilNs; number++) {
+    const sentNs = clock.now();
     const performed = await session.pipeline(burstOf(number, steadyPathOf(server)));
-    isAnswered = performed.every(({ type }) => type === "ok" || type === "fail");
+    isConnected = performed.every(({ type }) => type !== "none");
+    hasStalled = clock.now() - sentNs > connectMsMax * nsPerMs;
   }
   await session.close();
-  return isAnswered;
+  return !hasStalled;
 }
