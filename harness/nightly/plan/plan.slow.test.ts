@@ -9,7 +9,7 @@ import type { NightlySummary } from "../../../results/nightly/index.ts";
 import { reproductions } from "../../defects/reproductions.ts";
 import { dimensions } from "../../dimensions/index.ts";
 import { drawActions } from "../../dimensions/styles.ts";
-import { families } from "../../faults/families/index.ts";
+import { dockerFamilies, families } from "../../faults/families/index.ts";
 import { makeProgram } from "../../main.ts";
 import { workloadNames } from "../../workloads/index.ts";
 import { choosePlan } from "../commands/choose-plan.ts";
@@ -362,7 +362,7 @@ test("the docker plan fills its time with one release, every workload and every 
       "schedule",
       "failpoints",
       "targeted",
-      ...families.map(({ name }) => name),
+      ...dockerFamilies.map(({ name }) => name),
     ]),
   );
   const hours = all.reduce((sum, { expectedMs }) => sum + expectedMs, 0) / 3_600_000;
