@@ -470,6 +470,9 @@ class RepeatedHole {
   }
 }
 
+/** The audit log also records each failed start, just before the exit. */
+const exitMessage = /^Exiting JVM with code \d+|^user=\S+\s+operation=serverStart\s+result=failure$/;
+
 /**
  * Recognizes the two messages that only follow an error which was already counted: "Exiting JVM", and the
  * dump of a request that failed.
@@ -498,7 +501,7 @@ class FollowUps {
 
   /** Returns true if the entry is a follow-up. Each failed request accounts for only one dump. */
   tryAbsorb({ line, message }: LogEntry): boolean {
-    if (/^Exiting JVM with code \d+/.test(message))
+    if (exitMessage.test(message))
       return this.#errorLine !== undefined && line - this.#errorLine <= reasonLinesMax;
     if (!message.startsWith("Dumping request buffer") || this.#dumpsExpected === 0) return false;
     this.#dumpsExpected--;

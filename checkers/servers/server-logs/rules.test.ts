@@ -289,6 +289,13 @@ test("a refused write in the audit log is no error, but a failure to log it is",
   expect((await read([refused, failure], { explains: () => false })).complaints).toHaveLength(1);
 });
 
+test("a failed start in the audit log counts only if no error has come before it", async () => {
+  const audit = "!user=zookeeper\toperation=serverStart\tresult=failure";
+  const removed = "!My id 2 not in the peer list";
+  expect((await read([removed, audit], { explains: () => true })).complaints).toEqual([]);
+  expect((await read([audit], { explains: () => true })).complaints).toHaveLength(1);
+});
+
 // The exceptions are those of 3.9.6 and 3.4.14 on a log whose record has a wrong length.
 describe("a start that fails on a record's length", () => {
   const badLength = "io.IOException: Unreasonable length = 1489899381";
