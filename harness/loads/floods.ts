@@ -15,6 +15,8 @@ const burstLengths = [2500, 300, 300, 300];
 const floodsMax = 5;
 const floodEveryMs = 6000;
 const sampleMs = 50;
+/** A response that arrives this soon after a sample may have left the server before it. */
+const underWayMs = 2000;
 
 /** The most requests that the floods of a run send. */
 export const floodRequestsMax: number = floodsMax * burstLengths.reduce((sum, length) => sum + length);
@@ -58,19 +60,25 @@ async function sendAndMeasure(
   const { connectedTo: server, id } = session;
   if (server === undefined || id === undefined) return;
 
-  const sending = { isOver: false };
-  const responses = session.pipeline(burst).finally(() => (sending.isOver = true));
-  let held: number | undefined;
+  const sending = { isOver: false, answeredNs: 0 };
+  const send = async (request: ClientRequest): Promise<boolean> => {
+    const isOk = (await session.post(request)).type === "ok";
+    if (isOk) sending.answeredNs = context.now();
+    return isOk;
+  };
+  const responses = Promise.all(burst.map(send)).finally(() => (sending.isOver = true));
+  const samples: { readonly queued: number; readonly timeNs: number }[] = [];
   while (!sending.isOver) {
     const queued = await queuedOn(context, server, id);
-    if (queued !== undefined) held = Math.max(held ?? 0, queued);
+    if (queued !== undefined) samples.push({ queued, timeNs: context.now() });
     await context.sleep(sampleMs);
   }
-  // A server drops the requests of an expired session, and still counts them. Then the samples say nothing.
-  const isAnswered = (await responses).every(({ type }) => type === "ok");
+  // A server drops the requests of an expired session, and still counts them. Later responses rule that out.
+  const untilNs = (await responses).every(Boolean) ? Infinity : sending.answeredNs - underWayMs * 1e6;
+  const counts = samples.filter(({ timeNs }) => timeNs <= untilNs).map(({ queued }) => queued);
   const limit = javaProperty(context.cluster, "zookeeper.globalOutstandingLimit") ?? 1000;
   const backlog = { server, session: id, sent: burst.length, limit };
-  context.record(backlogDraft(isAnswered && held !== undefined ? { ...backlog, held } : backlog));
+  context.record(backlogDraft(counts.length === 0 ? backlog : { ...backlog, held: Math.max(...counts) }));
 }
 
 /** The requests that a server has read from a session's connection, and not answered yet. */

@@ -21,15 +21,19 @@ async function leftOutBy(run: DimensionRun, seed: number, ...more: string[]): Pr
   return families.map(({ name }) => name).filter((name) => !injected.includes(name));
 }
 
+/** A log is corrupted only while no other fault is in force, and an upgrade can last for the whole run. */
+function runFor(faults: readonly string[], { dimensions }: DimensionRun): DimensionRun {
+  const blocking = faults.includes("corrupt-log") ? ["upgrade", "rollback"] : [];
+  return { faults, dimensions: dimensions.filter((name) => !blocking.includes(name)) };
+}
+
 describe.skipIf(docker.reason !== undefined)(docker.title("stock servers raise no false alarm"), () => {
-  for (const [seed, run] of dimensionRuns().entries())
-    test(
-      `run ${seed}: ${run.faults.join()} with ${run.dimensions.join()}`,
-      { timeout: 1_200_000 },
-      async () => {
-        const faults = await leftOutBy(run, seed);
-        // A fault may find no leader, or an upgrade that still lasts. It then gets a longer run of its own.
-        if (faults.length > 0) expect(await leftOutBy({ ...run, faults }, seed, "--time", "2m")).toEqual([]);
-      },
-    );
+  for (const [seed, run] of dimensionRuns().entries()) {
+    const title = `run ${seed}: ${run.faults.join()} with ${run.dimensions.join()}`;
+    test(title, { timeout: 1_200_000 }, async () => {
+      const faults = await leftOutBy(run, seed);
+      // A fault may find no leader, or another fault in its way. It then gets a longer run of its own.
+      if (faults.length > 0) expect(await leftOutBy(runFor(faults, run), seed, "--time", "2m")).toEqual([]);
+    });
+  }
 });

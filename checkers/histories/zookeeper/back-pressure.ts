@@ -43,7 +43,7 @@ export function checkBackPressure(events: readonly Event[]): readonly Verdict[] 
     if (held > bound) check.broken({ kind: "no-back-pressure", details, at: event, session });
   }
 
-  const why = "got no full response, was not listed by `cons`, or was too short for the limit";
+  const why = "got too few responses, was not listed by `cons`, or was too short for the limit";
   const skipped = floods.length - peaks.length;
   // Faults can cut every flood short. That does not make the rest of the run inconclusive.
   if (peaks.length === 0) return [{ ...check.verdict("", ""), detail: `Not checked: each flood ${why}.` }];
