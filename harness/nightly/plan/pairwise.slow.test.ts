@@ -11,7 +11,8 @@ async function jobsWith(seeds: number | number[], nightlySeed: number): Promise<
   return jobsOf(await parsePlan({ runs }, "test"), nightlySeed);
 }
 
-const settingNames = settingDimensions.map(({ name }) => name);
+/** A setting without a share comes only with its family of faults. */
+const settingNames = settingDimensions.filter(({ share }) => share > 0).map(({ name }) => name);
 
 test("a nightly run meets every setting in 8 runs, and four of five pairs in 20", async () => {
   const met = (await jobsWith(20, 1)).map(dimensionsOfJob);
