@@ -486,7 +486,8 @@ test("a server that runs gets a remedy only if its epoch keeps it from joining",
 });
 
 test("an old refusal to start counts only in a run", async () => {
-  const servers = [{ log: { 1: "No snapshot found, but there are log entries", 2: serves } }];
+  const refusal = "x\njava.io.IOException: No snapshot found, but there are log entries";
+  const servers = [{ log: { 1: refusal, 2: serves } }];
   expect((await diagnosed(servers)).checks.at(-1)).toMatchObject({ name: "server-logs", verdict: "holds" });
   expect((await diagnosed(servers, { run: {} })).checks.at(-1)).toMatchObject({ verdict: "violated" });
 });

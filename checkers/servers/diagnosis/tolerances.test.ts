@@ -11,7 +11,7 @@ const serves = "Peer state changed: following - broadcast";
 const leads = "Peer state changed: leading - broadcast";
 const diff = "Getting a diff from the leader 0x0";
 const odd = "WARN x\njava.lang.Error: Odd";
-const refusal = ["No snapshot found, but there are log entries", dies];
+const refusal = ["x\njava.io.IOException: No snapshot found, but there are log entries", dies];
 const lives = (count: number): Given => logOf(...repeated(count, starts, diff, serves));
 const leadsFor = (seconds: number): Given => ({ log: { 0: leads, [seconds]: "x" } });
 const voter = (id: number, version: number): Given => ({

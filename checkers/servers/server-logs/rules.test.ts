@@ -180,8 +180,9 @@ const rules: { readonly [kind in LogFindingKind]: readonly [Row, Row, ...Row[]] 
     ["", thrown("io.EOFException")],
   ],
   "refuses-without-snapshot": [
-    ["refuses-without-snapshot", "No snapshot found, but there are log entries"],
-    ["", "No snapshot found"],
+    ["refuses-without-snapshot", thrown("io.IOException: No snapshot found, but there are log entries")],
+    // The warning of a server that starts, thanks to snapshot.trust.empty.
+    ["", "No snapshot found, but there are log entries"],
   ],
   "refuses-accepted-epoch": [
     ["refuses-accepted-epoch", "The accepted epoch, 1 is less than the current epoch"],

@@ -21,8 +21,8 @@ export const zookeeper2310: ServerDefect = {
     {
       kind: "refuses-without-snapshot",
       // Seen on 3.9.5, although the tracker says that 3.6.0 fixed it. The server does not sync its first
-      // snapshot.
-      pattern: /No snapshot found, but there are log entries/,
+      // snapshot. With snapshot.trust.empty, these words are only a warning, and the server starts.
+      pattern: /Exception: No snapshot found, but there are log entries/,
       summary: "It has a log and no snapshot, and refuses to start.",
       preventsStart: true,
     },
