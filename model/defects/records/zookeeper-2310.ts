@@ -11,7 +11,10 @@ export const zookeeper2310: ServerDefect = {
   method: "FileTxnSnapLog.save",
   fixedIn: [],
   proposal: "every snapshot is synced to the disk",
-  repair: { rules: "2310", does: "a server syncs its first snapshot, and the one that completes a TRUNC" },
+  repair: {
+    rules: "2310",
+    does: "a server syncs its first snapshot, the one that completes a TRUNC, and the oldest that a purge keeps",
+  },
   mechanisms: [
     { symptoms: lostTransactions },
     { trigger: "power-cut", symptoms: ["refuses-without-snapshot"] },
@@ -62,6 +65,30 @@ export const zookeeper2310: ServerDefect = {
         "start L",
         "wait until L leads",
         "undo reset B",
+        "end",
+      ],
+    },
+    {
+      name: "purge",
+      affected: ["3.10.0"],
+      shows: { causes: "anomaly" },
+      impact: "cannot restart",
+      run: { servers: 1, rate: 400, dimensions: "purge", set: { snapCount: 100 } },
+      steps: [
+        // The server writes four snapshots, and syncs none of them.
+        ...Array.from({ length: 4 }, () => [
+          "break at ZooKeeperServer.takeSnapshot after save on s1",
+          "wait for break",
+          "continue",
+        ]).flat(),
+        "kill s1",
+        // When it starts, it keeps the newest three. It deletes the others, and the first logs.
+        "start s1",
+        "wait until s1 serves",
+        "wait 1s",
+        { decisive: ["power-cut s1"], otherwise: ["kill s1"] },
+        "start s1",
+        "wait until s1 serves or 10s",
         "end",
       ],
     },
