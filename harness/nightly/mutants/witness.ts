@@ -1,3 +1,4 @@
+import { dirname, join } from "node:path";
 import { InputError, type Json, fieldsOf } from "../../../model/index.ts";
 import { witnessFileOf } from "../../faults/mutant-files.ts";
 import { readJsonFile } from "../../input/json-file.ts";
@@ -8,7 +9,7 @@ const hint = "a witness has a workload, a seed, a schedule and further options o
 
 /**
  * Reads the *witness* beside a mutant's file: a run in which the mutant harms a client, and stock servers do
- * not. The run that it returns has no mutant. Throws InputError.
+ * not. Its workload may be a file beside it. The run that it returns has no mutant. Throws InputError.
  */
 export function readWitness(rules: string): RunSpec {
   const path = witnessFileOf(rules);
@@ -18,6 +19,7 @@ export function readWitness(rules: string): RunSpec {
     throw new InputError(`${path}: needs a seed, and a schedule as a list`, hint);
   if (options["mutant"] !== undefined)
     throw new InputError(`${path}: names a mutant`, "leave it out; a witness also runs without its rule");
+  const source = workload.startsWith("./") ? join(dirname(path), workload) : workload;
   // As in a nightly run, the servers' known defects are repaired.
-  return parseRunSpec(workload, { cluster: "docker", repairs: "all", ...options }, (name) => name);
+  return parseRunSpec(source, { cluster: "docker", repairs: "all", ...options }, (name) => name);
 }
