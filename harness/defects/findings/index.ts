@@ -3,6 +3,7 @@ export * from "./accepted-epoch.ts";
 export * from "./cleared-queue.ts";
 export * from "./crash-in-truncate.ts";
 export * from "./deleted-new-log.ts";
+export * from "./deposed-sync.ts";
 export * from "./empty-logs.ts";
 export * from "./expired-session.ts";
 export * from "./growing-snapshot.ts";

@@ -9,6 +9,7 @@ export * from "./curator-696.ts";
 export * from "./curator-724.ts";
 export * from "./curator-lag.ts";
 export * from "./deleted-new-log.ts";
+export * from "./deposed-sync.ts";
 export * from "./empty-logs.ts";
 export * from "./etcd-stale-reads.ts";
 export * from "./etcd3-election.ts";
