@@ -54,6 +54,8 @@ const table: readonly Ordinary[] = [
   },
   // Java's `mkdirs` does not say why it failed.
   { cause: "disk", pattern: /\bUnable to create (data|snap) directory\b/ },
+  // A synced snapshot has failed in its temporary file. The server then tries to delete the final one.
+  { cause: "disk", pattern: /^Could not delete empty snapshot file: / },
   // The end of a process can leave a file incomplete, but cannot change its bytes.
   { cause: "corrupt files", pattern: /\bCRC (check failed|corruption)\b|\b[Ii]nvalid magic number\b/ },
   {

@@ -244,6 +244,7 @@ const npe = "java.lang.NullPointerException";
 test.each<readonly [Cause, string, boolean]>([
   ["disk", "Input/output error", false],
   ["disk", "Unable to create snap directory", false],
+  ["disk", "Could not delete empty snapshot file: /data/version-2/snapshot.1a", true],
   [
     "purges",
     "java.io.FileNotFoundException: /data/snapshot.1a (gone) at Util.get, SnapStream.isValidSnapshot",
