@@ -70,6 +70,8 @@ export class DockerServer {
   readonly #tracers: Tracers;
   /** The files with which it was created, except its data. */
   #initialFiles: FilesByPath = {};
+  /** True if a reconfig can change its members. */
+  #hasMembersFile = false;
   /**
    * True if the server is down on purpose: zabcheck has killed or stopped it, or has not started it yet.
    * False while it runs, and after it has exited by itself.
@@ -126,6 +128,7 @@ export class DockerServer {
    */
   async create(files: FilesByPath, tools: Buffer): Promise<void> {
     const { plan } = this;
+    this.#hasMembersFile = membersFile in files;
     this.#initialFiles = Object.fromEntries(
       Object.entries(files).filter(([path]) => !path.startsWith("data/")),
     );
@@ -338,7 +341,7 @@ export class DockerServer {
    */
   async namesItself(): Promise<boolean> {
     // Without that file, the ensemble's members never change.
-    if (!(membersFile in this.#initialFiles)) return true;
+    if (!this.#hasMembersFile) return true;
     const files = await this.files.read("/conf", isConfiguration);
     // After a reconfig, zoo.cfg may name another file with the members than the initial one.
     const path = /^dynamicConfigFile=\/?(.+)$/m.exec(String(files["conf/zoo.cfg"]))?.[1] ?? membersFile;
