@@ -315,6 +315,12 @@ test.for([{ system: "etcd" }, { connect: "127.0.0.1:2181" }])(
   },
 );
 
+test.each([1, 3, 5])("the plan docker of %i minutes has only jobs that fit", async (minutes) => {
+  const jobs = jobsOf(await parsePlan(await shippedPlans["docker"]!(minutes * 60_000, 1), "shipped"), 1);
+  expect(jobs.length).toBeGreaterThan(0);
+  expect(jobs.reduce((sum, { expectedMs }) => sum + expectedMs, 0)).toBeLessThanOrEqual(minutes * 60_000);
+});
+
 test.each([1, 2])("nightly run %i of 15 minutes has the essentials, and most dimensions", async (seed) => {
   const plan = await parsePlan(await shippedPlans["docker"]!(900_000, 1), "shipped");
   const planned = jobsOf(plan, seed);

@@ -72,7 +72,7 @@ const modelShare = 0.1;
 const pathShare = 0.05;
 const pathMs = 30_000;
 
-/** What no nightly run should lack, however short it is. The seed draws the rest of these runs. */
+/** These come first, as far as the time allows. The seed draws the rest of these runs. */
 const essentialRuns = [
   // The plain run comes first. A broken build fails there at once, and no dimension is under suspicion.
   { workloads: ["api"], faults: ["none"], dimensions: "none" },
@@ -96,7 +96,11 @@ async function dockerPlan(
   const pathJobMs = pathMs + dockerOverheadMs;
   const paths = releases.includes(defaultRelease) ? pathRuns((pathShare * allMs) / pathJobMs) : [];
   const releaseMs = (allMs - explorationsMs - paths.length * pathJobMs) / releases.length;
-  const essentialMs = sumBy(essentialRuns, ({ faults }) => styleOf(faults[0]!).timeMs + dockerOverheadMs);
+  // A plan with more jobs than fit would end inconclusive.
+  const essentials = essentialRuns.filter(
+    (_, i) => i === 0 || expectedMsOf(essentialRuns.slice(0, i + 1)) <= releaseMs,
+  );
+  const seeds = drawnRunsWithin(releaseMs - expectedMsOf(essentialRuns));
   const varied = { releases, cluster: "docker", vary: true };
   return {
     name: "docker",
@@ -104,12 +108,16 @@ async function dockerPlan(
     fillsTime: true,
     keep: { days: 30, size: "40g" },
     runs: [
-      ...essentialRuns.map((run) => ({ ...run, ...varied, seeds: 1 })),
-      { ...varied, seeds: Math.max(1, drawnRunsWithin(releaseMs - essentialMs)) },
+      ...essentials.map((run) => ({ ...run, ...varied, seeds: 1 })),
+      ...(seeds === 0 ? [] : [{ ...varied, seeds }]),
       ...paths,
     ],
     explorations,
   };
+}
+
+function expectedMsOf(runs: typeof essentialRuns): number {
+  return sumBy(runs, ({ faults }) => styleOf(faults[0]!).timeMs + dockerOverheadMs);
 }
 
 /** How many runs fit into this time, if the styles of faults take their turns. */
