@@ -69,12 +69,15 @@ export function runJob(name: string, spec: RunSpec, limitMs?: number): Job {
   };
 }
 
-/** The memory of zabcheck's own process, which grows with the history. */
+/** The memory of zabcheck's own process, which grows with the history and with the servers' logs. */
 function processBytesFor(spec: RunSpec): number {
-  const { rate, time } = spec;
+  const { rate, time, servers = 3, observers = 0 } = spec;
   const isUnlimited = rate === 0;
-  const operations = ((isUnlimited ? fullRate : rate) * time) / 1000 + weightOfLoads(spec);
-  return Math.max(processBytesMin, processBytesMin / 2 + operations * operationBytes);
+  const requests = ((isUnlimited ? fullRate : rate) * time) / 1000;
+  // The check reads each value from the log of every server, and once more from the history.
+  const valueBytes = (Number(spec.options["size"]) || 0) * (servers + observers + 1);
+  const historyBytes = (requests + weightOfLoads(spec)) * operationBytes + requests * valueBytes;
+  return Math.max(processBytesMin, processBytesMin / 2 + historyBytes);
 }
 
 function describeServers({ system, connect, image, distribution, release, upgradeTo }: RunSpec): string {
