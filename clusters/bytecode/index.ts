@@ -1,0 +1,2 @@
+export { type ChangedMethod, type CodeChanges, type MethodId, changesBetween } from "./changes.ts";
+export { type JavaClass, type Method, parseJavap, referenceOf } from "./javap.ts";
