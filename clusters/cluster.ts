@@ -133,6 +133,11 @@ export type Support =
   /** `isMachineLimit`: the fault would make sense, and the Engine, its kernel or the image cannot do it. */
   | { readonly supported: false; readonly reason: string; readonly isMachineLimit?: true };
 
+/** Whether JaCoCo has attached. `jars` is a folder with the jars of the build under test. */
+export type CoverageSupport =
+  | { readonly supported: true; readonly jars: string }
+  | { readonly supported: false; readonly reason: string };
+
 /**
  * An ensemble under test. Faults accumulate until they are undone. `undo` is idempotent, and `heal` undoes
  * all faults. Methods throw OperationError (model/errors.ts) if an operation fails.
@@ -245,6 +250,8 @@ export interface Cluster {
     directory: string,
     copies: readonly CopiedState[],
   ): Promise<readonly CrashState[]>;
+  /** Present if it was asked to measure its servers' code coverage. */
+  readonly coverage?: CoverageSupport | undefined;
   /** Stops and removes everything. Idempotent. Clients must be closed first. */
   stop(): Promise<void>;
   /**

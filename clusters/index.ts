@@ -1,5 +1,6 @@
 /// <reference types="node" preserve="true" />
 export * from "./cluster.ts";
+export * from "./bytecode/index.ts";
 export * from "./capture/index.ts";
 export * from "./connected/index.ts";
 export * from "./docker/index.ts";

@@ -22,6 +22,7 @@ import type {
   Cluster,
   ConnectOptions,
   ConnectResult,
+  CoverageSupport,
   Endpoint,
   ServerRole,
   ServerStatus,
@@ -39,6 +40,8 @@ import { askAnother } from "./administrator.ts";
 import { inParallel } from "./all.ts";
 import { buildOf, withAllSettings } from "./build.ts";
 import { type Settings, ensembleSettings, timingOf } from "./configuration.ts";
+import type { FilesByPath } from "./container-files.ts";
+import { type Jacoco, attachJacoco, startRecorder } from "./coverage/index.ts";
 import { makeCredentials } from "./credentials.ts";
 import type { Deployment } from "./deployment.ts";
 import { DiskWatch } from "./disk-watch.ts";
@@ -108,6 +111,9 @@ export class DockerCluster implements Cluster {
   readonly clock: Clock;
   /** The id in the label `zabcheck.run` of all containers, networks and volumes of this run. */
   readonly run: string;
+  readonly coverage: CoverageSupport | undefined;
+  /** Undefined unless the servers load JaCoCo's agent. */
+  readonly #jacocoFiles: FilesByPath | undefined;
   readonly #engine: Engine;
   readonly #options: DockerClusterOptions;
   readonly #images: Images;
@@ -159,7 +165,9 @@ export class DockerCluster implements Cluster {
     const bytemanRules = [fitted?.rules, options.bytemanRules].filter(Boolean).join("\n");
     const tested = options.upgradeFrom === undefined ? images.servers[0] : images.upgrade;
     const completed = await withAllSettings(engine, { ...options, bytemanRules }, tested!);
-    return new DockerCluster(engine, completed, images, bytemanRules, fitted);
+    const jacoco =
+      options.coverage === true ? await attachJacoco(engine, tested!, images, completed) : undefined;
+    return new DockerCluster(engine, completed, images, bytemanRules, fitted, jacoco);
   }
 
   private constructor(
@@ -168,7 +176,10 @@ export class DockerCluster implements Cluster {
     images: Images,
     buildRules: string,
     loadedRepairs: FittedRepairs | undefined,
+    jacoco: Jacoco | undefined,
   ) {
+    this.coverage = jacoco?.support;
+    this.#jacocoFiles = jacoco?.files;
     this.#buildRules = buildRules;
     this.#loadedRepairs = loadedRepairs;
     this.#engine = engine;
@@ -352,7 +363,7 @@ export class DockerCluster implements Cluster {
   async #openFailpoints(): Promise<void> {
     const { failpoints } = this.#options;
     if (failpoints === undefined) return;
-    const sites = await sitesOfImage(this.#engine, this.#images.ids[0]!, this.#images.tools);
+    const sites = await sitesOfImage(this.#engine, this.#images.ids[0]!);
     this.#failpoints = await openFailpoints(sites, failpoints, this.servers, this.#faultView);
   }
 
@@ -360,6 +371,7 @@ export class DockerCluster implements Cluster {
     await inParallel(this.#members, async (member) => {
       await member.openSide();
       await addAddresses(member, this.#addresses!);
+      if (this.#jacocoFiles !== undefined) await startRecorder(member.side);
       const { clocksAhead } = this.#entrance.requireTunnel();
       if (this.#diskRecord !== undefined)
         member.diskWatch = new DiskWatch(this.#engine, member.plan, this.#diskRecord, clocksAhead);
@@ -412,6 +424,7 @@ export class DockerCluster implements Cluster {
       disks: this.#disks,
       preparations: this.#preparations,
       messages: this.#interposer !== undefined,
+      jacocoFiles: this.#jacocoFiles,
     });
     // Set before the members are created, so that a failure removes partly created ones, too.
     this.#members = plannedMembers.members;
@@ -546,6 +559,7 @@ export class DockerCluster implements Cluster {
         settings: this.#settings(),
         jvmFlags: this.#options.jvmFlags,
         rules: this.#buildRules,
+        jacocoFiles: this.#jacocoFiles,
       };
       const ownRestores = plans.filter((plan) => imageOf(plan) === image);
       const ownCopies = copies.filter(({ state }) => imageOf(state) === image);

@@ -20,3 +20,15 @@ export { complaintAboutRules } from "./repair-rules.ts";
 export { restoreWithRelease } from "./restore.ts";
 export type { RepairRules } from "./options.ts";
 export { copiesFolder, readCopies } from "./failpoints/crash-states.ts";
+export { classesOfJars, digestOfJars, jarsOfImage } from "./classes.ts";
+export {
+  type ClassCoverage,
+  type Counter,
+  ExecutionData,
+  type MethodCoverage,
+  executionDataFile,
+  parseReport,
+  runReports,
+} from "./coverage/index.ts";
+export { releaseOfJars } from "./images/class-path.ts";
+export type { Engine } from "./engine.ts";

@@ -63,6 +63,8 @@ export interface DockerClusterOptions {
   readonly breakpoints?: readonly Breakpoint[] | undefined;
   /** The failpoints at which the servers' threads stop. None by default. */
   readonly failpoints?: FailpointOptions | undefined;
+  /** True if JaCoCo records which code the servers execute. */
+  readonly coverage?: boolean | undefined;
   /** The memory limit of each server's container; 768 MiB by default. */
   readonly memoryBytes?: number | undefined;
   /** An IPv4 range for the run's network; by default, one that is not in use. */

@@ -10,6 +10,8 @@ import { archiveOf } from "./archive.ts";
 import { keyStoresOf } from "./build.ts";
 import { configurationOf, dynamicConfigurationOf, type Peer, type Settings } from "./configuration.ts";
 import type { MemberPlan } from "./containers.ts";
+import type { FilesByPath } from "./container-files.ts";
+import { recordedAgentFlag, recorderFile } from "./coverage/index.ts";
 import type { Credentials } from "./credentials.ts";
 import { toolText } from "./data-files.ts";
 import type { Disks } from "./disks.ts";
@@ -51,6 +53,8 @@ export interface MembersRequest {
   readonly preparations: ReadonlySet<Preparation>;
   /** True if the messages between servers are watched. */
   readonly messages: boolean;
+  /** JaCoCo's agent, if the servers load it. */
+  readonly jacocoFiles: FilesByPath | undefined;
 }
 
 export interface PlannedMembers {
@@ -107,7 +111,12 @@ function planMember(request: MembersRequest, index: number): Omit<MemberPlan, "m
     // A spare has no image of its own. It gets that of the first server.
     image: environment.images[index] ?? environment.images[0]!,
     toolsImage: environment.toolsImage,
-    jvmFlags: [...addressFlags(request), ...(options.jvmFlags ?? [])],
+    // JaCoCo knows a class by its checksum, so it must see the class before another agent changes it.
+    jvmFlags: [
+      ...(request.jacocoFiles === undefined ? [] : [recordedAgentFlag]),
+      ...addressFlags(request),
+      ...(options.jvmFlags ?? []),
+    ],
     firstCounter: firstCounterIn(request.settings, options.jvmFlags),
     environment: hasFalseClock ? falseClockEnvironment : [],
     user: hasFalseClock ? falseClockUser : undefined,
@@ -134,10 +143,11 @@ function myidOf(index: number, { firstId = 1 }: DockerClusterOptions): number {
 }
 
 /** The archive of programs that run in a side container. */
-async function packSideTools({ preparations, messages }: MembersRequest): Promise<Buffer> {
+async function packSideTools({ preparations, messages, jacocoFiles }: MembersRequest): Promise<Buffer> {
   const tools: Record<string, string> = {};
   if (preparations.has("slow-links")) tools["zabcheck/slow-links.pl"] = toolText("slow-links.pl");
   if (messages) tools[relayPath.slice(1)] = await bundleProgram("interposer/relay-main");
+  if (jacocoFiles !== undefined) tools[recorderFile] = await bundleProgram("docker/coverage/recorder-main");
   return archiveOf(tools);
 }
 
@@ -160,7 +170,12 @@ function serverFiles(request: MembersRequest, member: DockerServer): Record<stri
   if (loadsByteman(options))
     files[bytemanRulesFile] = `${options.bytemanRules}\n${request.ownRules(member.name)}`;
   if (options.failpoints !== undefined) files[copyScriptFile] = toolText("copy-data.sh");
-  Object.assign(files, firstCounterFiles(member.plan.firstCounter), initialData(options));
+  Object.assign(
+    files,
+    firstCounterFiles(member.plan.firstCounter),
+    initialData(options),
+    request.jacocoFiles,
+  );
   return { ...files, ...keyStoresOf(settings), ...request.credentials.files, "data/myid": `${id}\n` };
 }
 

@@ -6,6 +6,8 @@ import type { ProgressListener } from "../host-tools/tool.ts";
 import { logHeader, restoreFiles } from "../protocol/index.ts";
 import { filesOf } from "./archive.ts";
 import { type Settings, configurationOf, ensembleSettings, jvmFlagsWith } from "./configuration.ts";
+import type { FilesByPath } from "./container-files.ts";
+import { agentFlag, executionDataFile } from "./coverage/index.ts";
 import { logOf } from "./container-log.ts";
 import { toolText } from "./data-files.ts";
 import { type Engine, connectEngine } from "./engine.ts";
@@ -24,6 +26,8 @@ export interface RestoringBuild {
   readonly jvmFlags?: readonly string[] | undefined;
   /** The Byteman rules of repairs and seeded defects. */
   readonly rules?: string | undefined;
+  /** JaCoCo's agent, if the restores count for the coverage. */
+  readonly jacocoFiles?: FilesByPath | undefined;
 }
 
 /** Where restore.btm writes its results in the container. */
@@ -46,9 +50,11 @@ export async function restoreSnapshots(
   copies: readonly CopiedState[] = [],
 ): Promise<readonly CrashState[]> {
   const count = plans.length + copies.length;
-  const { image, toolsImage, settings, jvmFlags = [], rules = "" } = build;
+  const { image, toolsImage, settings, jvmFlags = [], rules = "", jacocoFiles } = build;
   const agent = jvmFlags.includes(bytemanFlag) ? [] : [bytemanFlag];
-  const flags = jvmFlagsWith([...agent, ...jvmFlags, `-Dzabcheck.restores=${count}`]);
+  const executionData = `${resultsFolder}/${executionDataFile}`;
+  const jacoco = jacocoFiles === undefined ? [] : [agentFlag(`destfile=${executionData}`)];
+  const flags = jvmFlagsWith([...jacoco, ...agent, ...jvmFlags, `-Dzabcheck.restores=${count}`]);
   mkdirSync(folder, { recursive: true });
   // A seeded defect prints "MUTANT NAME fired" when it first takes effect. `tryOut` returns only the end of
   // the output, so those lines are collected from the whole log.
@@ -59,6 +65,7 @@ export async function restoreSnapshots(
     env: [`JVMFLAGS=${flags.join(" ")}`, "JMXDISABLE=true"],
     files: {
       ...(await serverTools(engine, toolsImage)),
+      ...jacocoFiles,
       [bytemanRulesFile]: `${rules}\n${toolText("restore.btm")}`,
       "conf/zoo.cfg": configurationOf([], { ...settings, standaloneEnabled: true }),
       [`${resultsFolder.slice(1)}/`]: "",
@@ -72,7 +79,18 @@ export async function restoreSnapshots(
     },
   });
   writeFileSync(join(folder, "output.txt"), redact(mutantLines.join("") + output), { flag: "a" });
+  const executed = results[executionData.slice(1)];
+  if (executed !== undefined) writeFileSync(join(folder, executionDataFile), executed, { flag: "a" });
+  return storeResults(results, plans, copies, folder);
+}
 
+/** `results` has the files of `resultsFolder`. Returns the crash states with what was loaded from them. */
+function storeResults(
+  results: Readonly<Record<string, Buffer>>,
+  plans: readonly PlannedRestore[],
+  copies: readonly CopiedState[],
+  folder: string,
+): readonly CrashState[] {
   // restore.btm names each result by the number of its directory, from 1.
   const resultOf = (index: number, ending: string): Buffer | undefined => {
     const bytes = results[`${resultsFolder.slice(1)}/${index + 1}.${ending}`];

@@ -1,12 +1,7 @@
-import { existsSync, readFileSync, readdirSync, rmSync } from "node:fs";
-import { join } from "node:path";
-import { OperationError } from "../../../model/index.ts";
+import { type JavaClass, type Method, referenceOf } from "../../bytecode/index.ts";
 import type { FailpointKind, FailpointSite } from "../../failpoints.ts";
-import { cachedFolder } from "../../host-tools/cache.ts";
+import { classesOfJars, jarsOfImage } from "../classes.ts";
 import type { Engine } from "../engine.ts";
-import { oneLine } from "../faults/effect.ts";
-import { temporaryLabels } from "../owner.ts";
-import { type Trial, tryOut } from "../try-out.ts";
 
 /**
  * The calls into Java's own library that make a failpoint. ZooKeeper's methods are not named, so new code is
@@ -23,53 +18,39 @@ const calls: readonly (readonly [FailpointKind, RegExp])[] = [
   ["hand-over", /^java\/util\/concurrent\/\w*Executor\w*\.(execute|submit)$|\.start$/],
 ];
 
-/**
- * Finds the failpoints in what `javap -p -c` prints. Overloads of a method, and equal calls in it, are one
- * site.
- */
-export function sitesIn(disassembly: string): readonly FailpointSite[] {
-  const sites = disassembly.split(/^}$/m).flatMap(sitesInClass);
+/** Finds the failpoints in these classes. Overloads of a method, and equal calls in it, are one site. */
+export function sitesIn(classes: readonly JavaClass[]): readonly FailpointSite[] {
+  const sites = classes.flatMap(sitesInClass);
   return [...new Map(sites.map((site) => [JSON.stringify(site), site])).values()];
 }
 
-/**
- * A class looks like this, with its members indented by two spaces:
- *
- *     public class org.apache.zookeeper.server.persistence.FileTxnLog {
- *       public synchronized void commit() throws java.io.IOException;
- *           11: invokevirtual #42  // Method java/io/BufferedOutputStream.flush:()V
- */
-function sitesInClass(text: string): readonly FailpointSite[] {
-  const className = /^(?:\w+ )*class ([\w.$]+)/m.exec(text)?.[1];
-  if (className === undefined) return [];
-  const usesFiles = /\bjava\/(io|nio\/\w+)\/File/.test(text);
-  const members = text.split(/^ {2}(?=\S)/m);
-  return members.flatMap((member) => sitesInMember(member, className, usesFiles));
+function sitesInClass({ name, flags, methods }: JavaClass): readonly FailpointSite[] {
+  if (flags.includes("ACC_INTERFACE")) return [];
+  const isOfFiles = (text: string): boolean => /\bjava\/(io|nio\/\w+)\/File/.test(text);
+  const usesFiles = methods.some(({ instructions }) =>
+    instructions.some(({ opcode, operand }) => opcode.startsWith("invoke") && isOfFiles(operand)),
+  );
+  // This skips constructors, and the methods that the compiler has made, because Byteman does not find them.
+  const written = methods.filter((method) => /^\w+$/.test(method.name));
+  return written.flatMap((method) => sitesInMethod(method, name.replaceAll("/", "."), usesFiles));
 }
 
-/** A member is a field, a constructor or a method. Its text is its header, followed by its instructions. */
-function sitesInMember(text: string, className: string, classUsesFiles: boolean): readonly FailpointSite[] {
-  const [header = ""] = text.split("\n", 1);
-  // This skips constructors, whose names have dots. It also skips the methods that the compiler has made,
-  // whose names have a `$`, because Byteman does not find them.
-  const method = / (\w+)\(/.exec(header)?.[1];
-  if (method === undefined) return [];
-
+function sitesInMethod(
+  { name: method, instructions }: Method,
+  className: string,
+  classUsesFiles: boolean,
+): readonly FailpointSite[] {
   const sites: FailpointSite[] = [];
-  if (text.includes(": monitorenter")) sites.push({ className, method, call: "synchronized", kind: "lock" });
-  for (const callee of calleesIn(text)) {
-    const kind = kindOfCall(callee, classUsesFiles);
-    const withoutPackage = callee.slice(callee.lastIndexOf("/") + 1);
-    if (kind !== undefined) sites.push({ className, method, call: withoutPackage, kind });
+  if (instructions.some(({ opcode }) => opcode === "monitorenter"))
+    sites.push({ className, method, call: "synchronized", kind: "lock" });
+  for (const instruction of instructions.filter(({ opcode }) => opcode.startsWith("invoke"))) {
+    const { owner, name } = referenceOf(instruction) ?? {};
+    if (owner === undefined) continue;
+    const kind = kindOfCall(`${owner}.${name}`, classUsesFiles);
+    if (kind !== undefined)
+      sites.push({ className, method, call: `${owner.split("/").at(-1)}.${name}`, kind });
   }
   return sites;
-}
-
-/** The methods that a member calls, such as "java/io/BufferedOutputStream.flush". */
-function calleesIn(member: string): readonly string[] {
-  // javap puts quotes around "<init>", the name of a constructor.
-  const matches = member.replaceAll('"', "").matchAll(/Method ([\w/$]+\.[\w<>]+):/g);
-  return [...matches].map((match) => match[1]!);
 }
 
 /** Undefined if the call is not a failpoint. */
@@ -79,50 +60,8 @@ function kindOfCall(callee: string, classUsesFiles: boolean): FailpointKind | un
   return kind === "write" && !classUsesFiles ? "send" : kind;
 }
 
-/** Runs in the server's image. Copies ZooKeeper's jars, wherever they are, to /jars, which `find` skips. */
-const copyJars = `mkdir /jars && find / -xdev -path /jars -prune -o -iname '*zookeeper*.jar' -exec cp {} /jars \\;`;
-
-const jarTool = "java -m jdk.jartool/sun.tools.jar.Main";
-const javapTool = "java -m jdk.jdeps/com.sun.tools.javap.Main";
-const listClasses = "find org/apache/zookeeper/server org/apache/zookeeper/common -name '*.class' | sort";
-/** Keeps what `sitesIn` reads: the headers of classes and of members, calls, and `synchronized` blocks. */
-const keepRelevantLines = "grep -E '^[^ ]|^  [^ ]|Method |monitorenter'";
-
-/** Runs in the tools image. Unpacks the jars, and writes the server's bytecode as text. */
-const disassemble = `set -e
-  mkdir /classes /out
-  cd /classes
-  for jar in /jars/*.jar; do ${jarTool} xf "$jar"; done
-  ${listClasses} | xargs ${javapTool} -p -c | ${keepRelevantLines} >/out/javap.txt`;
-
-/**
- * The failpoints of the server's classes in an image, which is given by its id. The disassembly takes
- * seconds, so the result stays in the user's cache. Throws OperationError "failpoints" if the image has no
- * readable jar of ZooKeeper.
- */
-export async function sitesOfImage(
-  engine: Engine,
-  imageId: string,
-  toolsImage: string,
-): Promise<readonly FailpointSite[]> {
-  const run = async (trial: Trial): Promise<void> => {
-    const { code, output } = await tryOut(engine, temporaryLabels("reading-an-image"), trial);
-    if (code === 0) return;
-    const problem = `the server's classes cannot be searched for failpoints: ${oneLine(output)}`;
-    throw new OperationError("failpoints", problem, "expected a zookeeper*.jar in the image");
-  };
-  const name = `classes-${imageId.slice(-16)}`;
-  const folder = await cachedFolder(
-    name,
-    () => {},
-    async (into) => {
-      const jars = join(into, "jars");
-      await run({ image: imageId, script: copyJars, copy: { from: "/jars", into } });
-      const names = existsSync(jars) ? readdirSync(jars) : [];
-      const files = Object.fromEntries(names.map((jar) => [`jars/${jar}`, readFileSync(join(jars, jar))]));
-      await run({ image: toolsImage, script: disassemble, files, copy: { from: "/out", into } });
-      rmSync(jars, { recursive: true });
-    },
-  );
-  return sitesIn(readFileSync(join(folder, "out", "javap.txt"), "utf8"));
+/** The failpoints of the server's classes in an image, which is given by its id. Throws OperationError. */
+export async function sitesOfImage(engine: Engine, imageId: string): Promise<readonly FailpointSite[]> {
+  const classes = await classesOfJars(engine, await jarsOfImage(engine, imageId));
+  return sitesIn(classes.filter(({ name }) => /^org\/apache\/zookeeper\/(server|common)\//.test(name)));
 }

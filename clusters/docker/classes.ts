@@ -1,0 +1,75 @@
+import { createHash } from "node:crypto";
+import { readFileSync, readdirSync } from "node:fs";
+import { join } from "node:path";
+import { gunzipSync } from "node:zlib";
+import { OperationError } from "../../model/index.ts";
+import { type JavaClass, parseJavap } from "../bytecode/index.ts";
+import { cachedFolder } from "../host-tools/cache.ts";
+import type { Engine } from "./engine.ts";
+import { oneLine } from "./faults/effect.ts";
+import { stageImage } from "./images/tools-image.ts";
+import { temporaryLabels } from "./owner.ts";
+import { type Trial, tryOut } from "./try-out.ts";
+
+/* The jars and the classes of a build. Reading them takes seconds, so the results stay in the user's cache. */
+
+/** Runs in the server's image. Copies ZooKeeper's jars, wherever they are, to /jars, which `find` skips. */
+const copyJars = `mkdir /jars && find / -xdev -path /jars -prune -o -iname '*zookeeper*.jar' \\
+  ! -name '*-sources.jar' ! -name '*-javadoc.jar' ! -name '*-tests.jar' -exec cp {} /jars \\; && ls /jars/*`;
+
+/** A folder with ZooKeeper's own jars from an image. Throws OperationError "classes" if it has none. */
+export async function jarsOfImage(engine: Engine, image: string): Promise<string> {
+  const { Id } = await engine.getImage(image).inspect();
+  const fill = (into: string): Promise<void> =>
+    readClasses(engine, { image, script: copyJars, copy: { from: "/jars", into } });
+  return join(await cachedFolder(`jars-${Id.slice(-16)}`, () => {}, fill), "jars");
+}
+
+/** The jars in a folder, as the files of a container's /jars. */
+export function jarFiles(folder: string): Record<string, Buffer> {
+  const names = readdirSync(folder).toSorted();
+  return Object.fromEntries(names.map((name) => [`jars/${name}`, readFileSync(join(folder, name))]));
+}
+
+/** Equal for folders with the same jars. */
+export function digestOfJars(folder: string): string {
+  const hash = createHash("sha256");
+  for (const bytes of Object.values(jarFiles(folder))) hash.update(bytes);
+  return hash.digest("hex").slice(0, 16);
+}
+
+/** The folders of ZooKeeper's own classes. */
+export const ownPackages = ["org/apache/jute", "org/apache/zookeeper"] as const;
+
+/** A script that unpacks those classes from /jars into /classes, goes there, and makes /out. */
+export const unpackJars: string = `set -e
+  mkdir /classes /out
+  cd /classes
+  for jar in /jars/*; do java -m jdk.jartool/sun.tools.jar.Main xf "$jar" ${ownPackages.join(" ")}; done`;
+
+/** `grep` drops the constant pools, because javap repeats each constant where it is used. */
+const disassemble = `${unpackJars}
+  find org -name '*.class' | sort | xargs java -m jdk.jdeps/com.sun.tools.javap.Main -p -v >/javap.txt
+  grep -avE '^ {1,5}#[0-9]+ = ' /javap.txt | gzip >/out/javap.txt.gz`;
+
+/** ZooKeeper's classes in a folder of jars. Throws OperationError "classes". */
+export async function classesOfJars(engine: Engine, jars: string): Promise<readonly JavaClass[]> {
+  const fill = async (into: string): Promise<void> => {
+    const image = await stageImage(engine, "tools", () => {});
+    const files = jarFiles(jars);
+    await readClasses(engine, { image, script: disassemble, files, copy: { from: "/out", into } });
+  };
+  const folder = await cachedFolder(`javap-${digestOfJars(jars)}`, () => {}, fill);
+  return parseJavap(String(gunzipSync(readFileSync(join(folder, "out", "javap.txt.gz")))));
+}
+
+/** The disassembly takes about ten seconds on an idle machine. */
+const readingMsMax = 300_000;
+
+async function readClasses(engine: Engine, trial: Trial): Promise<void> {
+  const labels = temporaryLabels("reading-an-image");
+  const { code, output } = await tryOut(engine, labels, { ...trial, timeoutMs: readingMsMax });
+  if (code === 0) return;
+  const problem = `the server's classes cannot be read: ${oneLine(output)}`;
+  throw new OperationError("classes", problem, "expected a zookeeper*.jar in the image");
+}

@@ -1,0 +1,11 @@
+export { ExecutionData } from "./execution-data.ts";
+export {
+  type Jacoco,
+  agentFlag,
+  attachJacoco,
+  executionDataFile,
+  recordedAgentFlag,
+  recorderFile,
+  startRecorder,
+} from "./jacoco.ts";
+export { type ClassCoverage, type Counter, type MethodCoverage, parseReport, runReports } from "./report.ts";
