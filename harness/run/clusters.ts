@@ -59,6 +59,7 @@ export async function makeCluster(
     drawn,
     breakpoints,
     failpoints,
+    coverage: spec.coverage,
     repairs: repairRulesOf(spec),
     bytemanRules: spec.mutant === undefined ? undefined : readRules(findMutant(spec.mutant)),
     // Only a connected ensemble has no number of servers.

@@ -19,6 +19,8 @@ export async function possibleChecks(
   leaveOut: LeaveOut,
 ): Promise<PossibleChecks> {
   const notChecked = Object.entries(effectOfRun(spec).prevents).map(([name, reason]) => ({ name, reason }));
+  if (cluster.coverage?.supported === false)
+    notChecked.push({ name: "code coverage", reason: cluster.coverage.reason });
   const hasMessages = spec.messages && cluster.recordMessages !== undefined && cluster.kind !== "system";
   if (!hasMessages) return { recordsMessages: false, notChecked };
 

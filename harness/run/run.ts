@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { readHistory, storedVerdict } from "../../checkers/index.ts";
 import { checkedToEnd } from "../../checkers/verdicts/verdict.ts";
@@ -178,6 +178,9 @@ async function startCluster(
   try {
     if (request.recordsMessages) cluster.recordMessages?.(directory.file("messages"));
     if (spec.diskEvents) cluster.recordDisks?.(directory.file("disks"));
+    // The jars stay with the run, because its coverage means nothing without them, and builds are replaced.
+    if (cluster.coverage?.supported)
+      cpSync(cluster.coverage.jars, directory.file("jars"), { recursive: true });
     await cluster.start();
     // For a cluster with a given image, the release is only known now.
     directory.update({ cluster: { ...directory.manifest.cluster, version: cluster.version } });

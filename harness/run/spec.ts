@@ -406,6 +406,14 @@ export class RunOptionTable {
     clusters: zookeeperInDocker,
     default: false,
   };
+  readonly coverage: RunOption<boolean> = {
+    ...onOrOff,
+    group: "Evidence",
+    help: "record which code the servers execute, with JaCoCo; a nightly run reports it (docs/coverage.md)",
+    isHarmless: true,
+    clusters: zookeeperInDocker,
+    default: false,
+  };
 }
 
 export type RunOptionName = keyof RunOptionTable;

@@ -11,6 +11,9 @@ export const secretOptions: readonly RunOptionName[] = runOptions
   .filter(([, option]) => option.mayHoldSecret)
   .map(([name]) => name);
 
+/** Each of these names the servers' build, and replaces the others in a stored run. */
+export const buildOptions: readonly RunOptionName[] = ["release", "image", "distribution"];
+
 /**
  * The only entrance for the options of a stored run, which a stranger may have written. A module, and each
  * option that the table does not call harmless, needs consent. `given` is from the command line, and replaces
@@ -24,7 +27,10 @@ export async function specOfRun(
   // The question for consent is redacted like all output. So the options are redacted first: the user must
   // not agree to a part that the question has hidden.
   // A stored `yes` is dropped, because a stranger cannot consent for the user.
-  const { workload, yes: _, ...stored } = redactData(manifest.spec);
+  const { workload, yes: _, ...all } = redactData(manifest.spec);
+  const hasOtherBuild = buildOptions.some((name) => given[name] !== undefined);
+  const isReplaced = (name: string): boolean => hasOtherBuild && buildOptions.some((each) => each === name);
+  const stored = Object.fromEntries(Object.entries(all).filter(([name]) => !isReplaced(name)));
   if (stored["faults"] === undefined)
     throw new InputError(
       `${directory}: its manifest does not contain the options of the run`,

@@ -23,6 +23,7 @@ export const runFiles = {
   disks: "disks.log",
   servers: "servers",
   restores: "restores",
+  jars: "jars",
   crashStates: "crash-states.json",
   logs: "logs.json",
   trace: "trace.json",

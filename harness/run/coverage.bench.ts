@@ -1,0 +1,44 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { run } from "./library.ts";
+
+/*
+ * What JaCoCo costs a nightly run: the same runs in Docker with and without `coverage`, in turns. A minute is
+ * one of the whole run, with its start and its checks. A search for failpoints starts the most JVMs, and waits
+ * for each, so it pays the most.
+ */
+
+const rounds = 3;
+const kinds = [
+  { faults: "kill,partition", time: "30s" },
+  { faults: "failpoints", time: "30s" },
+];
+
+const results = mkdtempSync(join(tmpdir(), "zabcheck-bench-"));
+try {
+  // This fills the caches.
+  await run({ workload: "api", cluster: "docker", repairs: "all", coverage: true, time: "1s", results });
+  for (const kind of kinds) {
+    const plain = { operations: 0, faults: 0, minutes: 0 };
+    const measured = { ...plain };
+    for (let seed = 1; seed <= rounds; seed++) {
+      for (const coverage of seed % 2 === 0 ? [true, false] : [false, true]) {
+        const from = performance.now();
+        const options = { ...kind, cluster: "docker", repairs: "all", seed, coverage, results } as const;
+        const { operations, evidence } = await run({ workload: "api", ...options });
+        const sum = coverage ? measured : plain;
+        sum.minutes += (performance.now() - from) / 60_000;
+        sum.operations += operations;
+        sum.faults += evidence?.faults.filter(({ outcome }) => outcome === "applied").length ?? 0;
+      }
+    }
+    for (const figure of ["operations", "faults"] as const) {
+      const [without, withIt] = [plain, measured].map((sum) => sum[figure] / sum.minutes) as [number, number];
+      const rates = `${withIt.toFixed(1)} with coverage, ${without.toFixed(1)} without`;
+      console.log(`${kind.faults}, ${figure} per minute: ${rates}; ratio ${(withIt / without).toFixed(2)}`);
+    }
+  }
+} finally {
+  rmSync(results, { recursive: true, force: true });
+}
