@@ -1,5 +1,5 @@
 import { worst } from "../../checkers/index.ts";
-import { InputError, messageOf, shortId } from "../../model/index.ts";
+import { InputError, shortId } from "../../model/index.ts";
 import type { DefectPresence } from "../defects/presence.ts";
 import { type BuildResult, reproduceOnBuild } from "../defects/reproduce-on-build.ts";
 import {
@@ -9,7 +9,8 @@ import {
   nameOfBuild,
   reproductionsForBuilds,
 } from "../defects/reproductions.ts";
-import { exitWith, print, printNote } from "../terminal/command-line.ts";
+import { type SoughtChange, exitForBisect } from "../terminal/bisect.ts";
+import { exitWith, print } from "../terminal/command-line.ts";
 import { withInterruption } from "../terminal/interruption.ts";
 import { makeProgress } from "../terminal/progress.ts";
 import { commandLines, fileLine, wrap, paragraph } from "../terminal/summary.ts";
@@ -18,16 +19,10 @@ import { printVerdictsAsJson } from "../terminal/verdicts.ts";
 /** The options of `zabcheck reproduce` that apply to a user's build. */
 export interface BuildFlags {
   readonly runs?: number;
-  readonly bisect?: "defect" | "fix";
+  readonly bisect?: SoughtChange;
   readonly results: string;
   readonly json?: boolean;
 }
-
-/** `git bisect run` takes 0 for an old commit and 1 for a new one, and skips a commit after 125. */
-const bisectCodes = {
-  defect: { absent: 0, present: 1, undecided: 125 },
-  fix: { present: 0, absent: 1, undecided: 125 },
-} as const;
 
 /** `zabcheck reproduce ID|all --distribution|--image`. */
 export async function buildCommand(name: string, build: OwnBuild, flags: BuildFlags): Promise<void> {
@@ -37,14 +32,10 @@ export async function buildCommand(name: string, build: OwnBuild, flags: BuildFl
     return;
   }
   if (name === "all") throw new InputError("--bisect does not apply to all defects", "name one");
-  // If the build is missing or does not start, Git would read our error code as "this commit is new". So any
-  // error counts as undecided, and Git skips the commit.
-  const [result] = await reproduceAndReport(chosenReproductions, build, flags).catch((error: unknown) => {
-    printNote(`this build cannot be tested: ${messageOf(error)}`);
-    return [];
+  await exitForBisect(flags.bisect, async () => {
+    const [result] = await reproduceAndReport(chosenReproductions, build, flags);
+    return result?.presence ?? "undecided";
   });
-  // This replaces the exit code that `reproduceAndReport` has set.
-  process.exitCode = bisectCodes[flags.bisect][result?.presence ?? "undecided"];
 }
 
 async function reproduceAndReport(

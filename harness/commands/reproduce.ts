@@ -11,6 +11,7 @@ import {
   reproductions,
 } from "../defects/reproductions.ts";
 import { openTrackRecord, talliesOf } from "../defects/track-record.ts";
+import { bisectOption } from "../terminal/bisect.ts";
 import { exitWith, integerBetween, printJson, resultsOption, print } from "../terminal/command-line.ts";
 import { GivenOptions } from "../terminal/given-options.ts";
 import { withInterruption } from "../terminal/interruption.ts";
@@ -51,12 +52,7 @@ export function defineReproduce(command: Command): void {
       ),
     )
     .option("--record [checkout]", "add the result to the track record in zabcheck's Git checkout")
-    .addOption(
-      new Option(
-        "--bisect <change>",
-        "exit codes for git bisect run, to find the commit with this change",
-      ).choices(["defect", "fix"]),
-    )
+    .addOption(bisectOption())
     .addOption(resultsOption())
     .option("--json", "print one JSON object")
     .addHelpText(

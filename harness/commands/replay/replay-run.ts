@@ -1,16 +1,18 @@
 import { join } from "node:path";
-import { plural } from "../../../model/plural.ts";
+import { InputError, plural } from "../../../model/index.ts";
 import { incidentsOf, worst, type Outcome, type Verdict } from "../../../checkers/index.ts";
 import { runFiles, type RunManifest, readRunManifest } from "../../../results/index.ts";
 import { scheduleOfRun } from "../../faults/schedule.ts";
 import { runOutputOf } from "../../run/library.ts";
-import { formatRunSpec } from "../../run/parse-spec.ts";
+import { flagOfOption, formatRunSpec } from "../../run/parse-spec.ts";
 import { heapBytesMax } from "../../run/memory.ts";
 import { prepareRun } from "../../run/prepare.ts";
 import { type RunResult, performRun } from "../../run/run.ts";
-import type { RunOptions } from "../../run/spec.ts";
-import { specOfRun } from "../../run/stored-spec.ts";
+import type { RunOptions, RunSpec } from "../../run/spec.ts";
+import { buildOptions, specOfRun } from "../../run/stored-spec.ts";
+import { type Presence, type SoughtChange, exitForBisect } from "../../terminal/bisect.ts";
 import { exitWith, printJson } from "../../terminal/command-line.ts";
+import type { GivenOptions } from "../../terminal/given-options.ts";
 import { withInterruption } from "../../terminal/interruption.ts";
 import { type KnownDefects, exitOutcome } from "../../terminal/known-defects.ts";
 import { withLargerHeap } from "../../terminal/larger-heap.ts";
@@ -23,6 +25,8 @@ import { compareHistories, type HistoryComparison } from "./compare-histories.ts
 export interface ReplayFlags extends Verbosity {
   readonly results: string;
   readonly changes?: boolean;
+  readonly runs?: number;
+  readonly bisect?: SoughtChange;
   readonly knownDefects?: KnownDefects;
   readonly yes?: boolean;
   readonly json?: boolean;
@@ -41,15 +45,23 @@ export interface Repetition {
   readonly incident: { readonly title: string; readonly hasReturned: boolean } | undefined;
 }
 
+/** Real servers do not repeat a run exactly, so one pass proves little. */
+const cleanRunsDefault = 3;
+
 /**
  * `zabcheck replay RUN`: repeats a run with its seed and schedule. The embedded ensemble must produce the
  * same history, byte for byte. If it does not, the outcome is `unknown` at best. For real servers, only the
- * verdicts are compared. It is also `unknown` if the first incident does not return.
- * Throws InputError for runs that cannot be repeated, and the errors of `run`.
+ * verdicts are compared. It is also `unknown` if the first incident does not return, for which they get
+ * several tries. Throws InputError for runs that cannot be repeated, and the errors of `run`.
  */
-export async function replayRun(directory: string, flags: ReplayFlags, supplied: RunOptions): Promise<void> {
-  const { results, knownDefects } = flags;
+export async function replayRun(
+  directory: string,
+  flags: ReplayFlags,
+  supplied: RunOptions,
+  given: GivenOptions,
+): Promise<void> {
   const before = readRunManifest(directory);
+  refuseIgnored(before, directory, given);
   const spec = await specOfRun(before, directory, { ...supplied, yes: flags.yes });
   if (before.origin?.kind === "trace") {
     // This run performed the path of a model, so that path is performed again instead of a workload.
@@ -66,29 +78,80 @@ export async function replayRun(directory: string, flags: ReplayFlags, supplied:
     return;
   }
 
-  const progress = await makeProgress(flags);
-  const prepared = await prepareRun(spec, progress, {
-    schedule: scheduleOfRun(before, directory),
-  });
+  const repeat = (): Promise<Presence> => repeatUntilDecided({ directory, before, spec }, flags);
+  await (flags.bisect === undefined ? repeat() : exitForBisect(flags.bisect, repeat));
+}
+
+function refuseIgnored(before: RunManifest, directory: string, given: GivenOptions): void {
+  const tries = ["--runs", "--bisect"];
+  if (before.cluster.kind !== "docker")
+    given.refuse([...tries, ...buildOptions.map(flagOfOption)], "a run that was not on ZooKeeper in Docker");
+  if (before.origin?.kind === "trace") given.refuse(tries, "a run that has performed a trace");
+  const flag = tries.find((each) => given.has(each));
+  if (flag !== undefined && incidentsOf(before.verdicts).length === 0)
+    throw new InputError(`${flag}: ${directory} has no incident to look for`, "name a run that has failed");
+}
+
+interface StoredRun {
+  readonly directory: string;
+  readonly before: RunManifest;
+  readonly spec: RunSpec;
+}
+
+/** Repeats a run until `presenceAfter` decides, prints the last try, and sets the exit code. */
+async function repeatUntilDecided(
+  { directory, before, spec }: StoredRun,
+  flags: ReplayFlags,
+): Promise<Presence> {
+  const { results, knownDefects, runs = cleanRunsDefault } = flags;
   const origin = { kind: "replay", of: directory } as const;
-  const result = await withInterruption(
-    (signal) => performRun(prepared, { results, progress, signal, origin }),
-    progress.note,
-  );
-  const repetition = compareRuns(directory, before, result);
-  printRepetition(directory, result, repetition, flags);
-  exitWith(outcomeOfRepetition(exitOutcome(result.manifest, knownDefects), repetition));
+  const tries: Repetition[] = [];
+  for (;;) {
+    const progress = await makeProgress(flags);
+    if (tries.length > 0) progress.note(`the incident did not return; try ${tries.length + 1} follows`);
+    const prepared = await prepareRun(spec, progress, { schedule: scheduleOfRun(before, directory) });
+    const result = await withInterruption(
+      (signal) => performRun(prepared, { results, progress, signal, origin }),
+      progress.note,
+    );
+    const repetition = compareRuns(directory, before, result);
+    tries.push(repetition);
+    const presence = presenceAfter(tries, before.cluster.kind === "docker" ? runs : 1);
+    if (presence === undefined) continue;
+    printRepetition(directory, result, repetition, tries.length, flags);
+    exitWith(outcomeOfRepetition(exitOutcome(result.manifest, knownDefects), repetition));
+    return presence;
+  }
+}
+
+/**
+ * Whether the build has the incident; undefined if it takes another try. It is absent only if `cleanMin`
+ * tries have passed and none was violated, because the same bug can have another title. Exported for tests.
+ */
+export function presenceAfter(
+  tries: readonly Pick<Repetition, "now" | "incident">[],
+  cleanMin: number,
+): Presence | undefined {
+  const { now, incident } = tries.at(-1)!;
+  if (incident?.hasReturned === true) return "present";
+  if (incident === undefined || now.status === "interrupted") return "undecided";
+  const outcomes = tries.map((each) => exitOutcome(each.now, "report"));
+  const clean = outcomes.filter((outcome) => outcome === "holds").length;
+  if (Math.max(clean, tries.length - clean) < cleanMin) return undefined;
+  return clean >= cleanMin && !outcomes.includes("violated") ? "absent" : "undecided";
 }
 
 function printRepetition(
   directory: string,
   result: RunResult,
   repetition: Repetition,
+  tries: number,
   flags: ReplayFlags,
 ): void {
   const { history, changed, now } = repetition;
   const outcome = outcomeOfRepetition(now.outcome ?? "unknown", repetition);
   const lines = [...historyLines(repetition), ...verdictLines(repetition), ...incidentLines(repetition)];
+  if (tries > 1) lines.push(`this was try ${tries}; the incident did not return in the earlier ones`);
   if (flags.json === true) {
     const replay = {
       of: directory,

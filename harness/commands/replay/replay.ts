@@ -2,8 +2,9 @@ import type { Command } from "commander";
 import { explorationTrace, findRun, isRun } from "../../../results/index.ts";
 import { flagOfOption } from "../../run/parse-spec.ts";
 import type { RunOptions } from "../../run/spec.ts";
-import { secretOptions } from "../../run/stored-spec.ts";
-import { resultsOption } from "../../terminal/command-line.ts";
+import { buildOptions, secretOptions } from "../../run/stored-spec.ts";
+import { bisectOption } from "../../terminal/bisect.ts";
+import { integerBetween, resultsOption } from "../../terminal/command-line.ts";
 import { consentHelp } from "../../terminal/consent.ts";
 import { GivenOptions } from "../../terminal/given-options.ts";
 import { knownDefectsOption } from "../../terminal/known-defects.ts";
@@ -31,6 +32,12 @@ export function defineReplay(command: Command): void {
       "--changes",
       "show what each step of a counterexample changes, even if the model describes its steps",
     )
+    .option(
+      "--runs <number>",
+      "on real servers: the runs that must pass before an incident counts as gone (default: 3)",
+      integerBetween(1, 100),
+    )
+    .addOption(bisectOption())
     .addOption(knownDefectsOption())
     .option("--yes", consentHelp)
     .option("--json", "print one JSON object");
@@ -41,6 +48,9 @@ export function defineReplay(command: Command): void {
 A run on the embedded ensemble must give the same history again, byte for byte; otherwise the exit code is 2.
 Real servers never have the same timing. For them, the schedule is repeated and the verdicts are compared.
 The options of a run, such as --set, supply the secrets that its manifest lacks.
+
+With --distribution, --image or --release, another build repeats a run in Docker. With --bisect, the exit code
+is 0 before the change, 1 after it, and 125 if that is undecided (docs/coverage.md).
 
 A trace is replayed in its model. With --cluster, an ensemble performs the trace of a recipe, such as
 leader-election or lock, and its history is compared with the model's. For the model zookeeper, the servers'
@@ -81,12 +91,13 @@ async function replayTarget(
   { given, servers, secrets }: TypedOptions,
 ): Promise<void> {
   if (target.kind === "run") {
-    given.refuse(["--changes", ...ensembleOptions.map(flagOfOption)], "a run");
+    const fixedByRun = ensembleOptions.filter((name) => !buildOptions.includes(name));
+    given.refuse(["--changes", ...fixedByRun.map(flagOfOption)], "a run");
     const { replayRun } = await import("./replay-run.ts");
-    return replayRun(target.directory, flags, secrets);
+    return replayRun(target.directory, flags, { ...servers, ...secrets }, given);
   }
 
-  given.refuse([...secretOptions.map(flagOfOption), "--repairs"], "a counterexample");
+  given.refuse([...secretOptions.map(flagOfOption), "--repairs", "--runs", "--bisect"], "a counterexample");
   // Options for the servers, such as --cluster, ask for an ensemble.
   const wantsEnsemble = Object.keys(servers).length > 0;
   if (wantsEnsemble) {
