@@ -46,7 +46,7 @@ export function runEvidence(input: EvidenceInput): RunEvidence {
     ...omitUndefined({ longestOutage: outage, recoveries: timeouts && recoveriesIn(events, timeouts) }),
     staleReads: countStaleReads(verdicts),
     staleSyncedReads: countOf(verdicts, "synced-reads", "stale-sync"),
-    ...omitUndefined({ milestones: milestonesIn(logs), failpoints }),
+    ...omitUndefined({ failpoints }),
     faults: faultEvidence(events, schedule, onHistoryClock(serverEvents, input)),
   };
 }
@@ -63,12 +63,6 @@ function countLeaderEvents(
     deposedLeaders: count("is deposed"),
     synchronizations: { DIFF: count("DIFF"), TRUNC: count("TRUNC"), SNAP: count("SNAP") },
   };
-}
-
-/** The milestones that any server has reached; undefined if no log records milestones. */
-function milestonesIn(logs: readonly ReadServerLog[]): RunEvidence["milestones"] {
-  if (logs.every((log) => log.milestones === undefined)) return undefined;
-  return [...new Set(logs.flatMap((log) => log.milestones ?? []))].toSorted();
 }
 
 /** An event that is logged this long before or after the run comes from a changed clock, and is ignored. */

@@ -1,3 +1,4 @@
+export * from "./code-coverage.ts";
 export { failuresOf, goneSince, nightlyRunBefore } from "./failures.ts";
 export * from "./journal.ts";
 export * from "./nightly-directory.ts";
@@ -11,6 +12,7 @@ export {
   headline,
   headlineSoFar,
   isChecked,
+  isGreen,
   isInconclusive,
   recoverySentences,
   recoveryTable,

@@ -16,6 +16,8 @@ export const nightlyFiles = {
   runs: "runs",
   /** The output of each job. */
   logs: "logs",
+  /** What JaCoCo has measured, in one folder for each build. */
+  coverage: "coverage",
   summary: "summary.json",
   page: "summary.html",
   markdown: "summary.md",

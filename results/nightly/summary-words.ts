@@ -71,6 +71,12 @@ function failsNightlyRun(outcome: Outcome, summary: NightlySummary): boolean {
   return outcome === "known-defect" ? summary.knownDefects !== "report" : outcome === "violated";
 }
 
+/** True if a nightly run has passed. */
+export function isGreen(summary: NightlySummary): boolean {
+  const hasFailed = summary.jobs.some(({ verdict }) => failsNightlyRun(verdict, summary));
+  return !hasFailed && !isInconclusive(summary) && summary.ending !== "the disk is full";
+}
+
 /** How the servers differed from stock. Undefined if they had no repairs. */
 export function describeRepairs({
   jobs,
@@ -94,8 +100,13 @@ function describePreventedChecks(jobs: readonly JobSummary[]): readonly string[]
 }
 
 /** What a reader must know besides the failures: what did not fit these servers, and stale triage. */
-export function remarksOn({ jobs, triage }: Pick<NightlySummary, "jobs" | "triage">): readonly string[] {
+export function remarksOn({
+  jobs,
+  triage,
+  codeError,
+}: Pick<NightlySummary, "jobs" | "triage" | "codeError">): readonly string[] {
   const remarks = [
+    ...(codeError === undefined ? [] : [`The code coverage cannot be reported: ${codeError}`]),
     ...jobs.flatMap(({ repairs, topic }) =>
       (repairs?.unfit ?? []).map(
         ({ name, reason }) => `The repair of ${name} does not fit ${topic.where}: ${reason}.`,

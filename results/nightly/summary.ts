@@ -7,6 +7,7 @@ import { type MachineLimit, machineLimitsSchema } from "../schemas/machine-limit
 import { outcomeSchema } from "../schemas/verdict.ts";
 import type { RunEvidence, RunManifest, SynchronizationCounts } from "../store/index.ts";
 import { runEvidenceSchema } from "../schemas/run-evidence.ts";
+import { type CodeCoverage, type Suspect, codeCoverageSchema, suspectSchema } from "./code-coverage.ts";
 
 /**
  * The results of a nightly run: the content of `summary.json`, from which all other forms are made. A nightly
@@ -41,6 +42,10 @@ export interface NightlySummary {
    */
   readonly dropped?: readonly JobSummary[];
   readonly coverage: NightlyCoverage;
+  /** What the jobs have executed of each build in Docker. Absent if none was measured. */
+  readonly code?: readonly CodeCoverage[];
+  /** Why `code` is incomplete although jobs were measured. */
+  readonly codeError?: string;
   /**
    * How long real servers took to recover: in this nightly run, and then in the latest earlier ones that
    * measured it. Absent if no server recovered in this one.
@@ -182,6 +187,10 @@ export interface FailureGroup extends JobFailure {
   readonly baseline?: string;
   /** The command of a smaller run that fails in the same way, if the nightly run had time to find one. */
   readonly shrunk?: string;
+  /** The most suspicious first. Absent unless it is an incident on a build with known changes. */
+  readonly suspects?: readonly Suspect[];
+  /** The command for `git bisect run`, if that build is the user's own. */
+  readonly bisect?: string;
 }
 
 export interface FailedJob {
@@ -207,8 +216,6 @@ export interface NightlyCoverage {
   readonly never: readonly string[];
   /** For each build: the failpoints that all its runs so far have seen and struck. */
   readonly failpoints?: readonly { readonly where: string; readonly struck: number; readonly seen: number }[];
-  /** Rare things that real servers have logged. */
-  readonly milestones?: readonly string[];
   /** For each run in which a server restarted: its dimensions. */
   readonly restartedWith?: readonly (readonly string[])[];
   /** Workloads and faults that the plan does not contain. */
@@ -338,6 +345,8 @@ export const nightlySummarySchema: z.ZodType<NightlySummary> = z.object({
       jobs: z.array(failedJobSchema),
       baseline: z.string().exactOptional().describe("what a stock release did with the first job"),
       shrunk: z.string().exactOptional().describe("the command of a smaller run that fails in the same way"),
+      suspects: z.array(suspectSchema).exactOptional().describe("changed methods that ran in its first job"),
+      bisect: z.string().exactOptional().describe("the command for git bisect run"),
     }),
   ),
   gone: z.array(z.object({ key: z.string(), title: z.string(), where: z.string(), since: z.iso.datetime() })),
@@ -373,13 +382,14 @@ export const nightlySummarySchema: z.ZodType<NightlySummary> = z.object({
     ),
     never: z.array(z.string()).describe("what no nightly run of this plan has exercised yet"),
     failpoints: z.array(z.object({ where: z.string(), struck: count, seen: count })).exactOptional(),
-    milestones: z.array(z.string()).exactOptional().describe("rare things that real servers have logged"),
     restartedWith: z
       .array(z.array(z.string()))
       .exactOptional()
       .describe("the dimensions of runs with a restart"),
     unplanned: z.array(z.string()),
   }),
+  code: z.array(codeCoverageSchema).exactOptional().describe("what the jobs have executed of each build"),
+  codeError: z.string().exactOptional().describe("why code is incomplete"),
   recoveries: z
     .array(
       z.object({

@@ -52,8 +52,6 @@ export interface RunEvidence {
   readonly staleReads: number | null;
   /** The same for reads after a sync (ZOOKEEPER-1675). */
   readonly staleSyncedReads: number | null;
-  /** Rare things that a server has logged, such as "a purge"; absent without logs of ZooKeeper. */
-  readonly milestones?: readonly string[];
   readonly failpoints?: FailpointCoverage;
   /** One entry for each fault of the schedule, in its order. */
   readonly faults: readonly FaultEvidence[];
@@ -125,7 +123,6 @@ export const runEvidenceSchema: z.ZodType<RunEvidence> = z.object({
     ),
   staleReads: count.nullable(),
   staleSyncedReads: count.nullable(),
-  milestones: z.array(z.string()).exactOptional().describe("rare things that a server has logged"),
   failpoints: failpointCoverageSchema.exactOptional(),
   faults: z.array(
     z.object({

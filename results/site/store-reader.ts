@@ -6,6 +6,8 @@ import type { IsAlive } from "./nightly-entry.ts";
 
 /** The greatest number of files in a listing. */
 const filesMax = 20_000;
+/** JaCoCo's HTML report has thousands of files, and the page links only to its first one. */
+const jacocoPages = /^coverage\/[^/]+\/html$/;
 
 /**
  * Reads a results folder for the page. Ids and paths come from outside: nothing outside the folder is ever
@@ -48,7 +50,7 @@ export class StoreReader {
         if (item.isFile()) {
           const bytes = lstatSync(join(directory, path), { throwIfNoEntry: false })?.size ?? 0;
           files.push({ path, bytes });
-        } else if (item.isDirectory()) {
+        } else if (item.isDirectory() && !jacocoPages.test(path)) {
           // A run within a nightly run is an entry of its own, so its files are not listed here.
           const entry = this.#entry(join(directory, path), `${id}/${path}`);
           if (entry === undefined) walk(path);

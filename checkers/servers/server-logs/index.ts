@@ -6,7 +6,6 @@ export {
   readServerLog,
   type ReadServerLog,
   type ServerLogOptions,
-  milestones,
 } from "./read-server-log.ts";
 export { logClock } from "./log-clock.ts";
 export { type ServerEvent, type ServerEventKind, type ZxidRange, describeDetails } from "./server-events.ts";

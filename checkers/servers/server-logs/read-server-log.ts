@@ -33,8 +33,6 @@ export interface ReadServerLog {
   /** The myid, and the setting jute.maxbuffer. */
   readonly id?: number | undefined;
   readonly maxBufferBytes?: number | undefined;
-  /** The keys of `milestones` that it shows. Absent for embedded servers. */
-  readonly milestones?: readonly string[];
   readonly ordinary: ReadonlyMap<Cause, number>;
   readonly tolerated?: Tolerated;
 }
@@ -94,7 +92,6 @@ export async function readServerLines(
   const detectors = createTriggerDetectors(firstCounter);
   const complaints = new Complaints(explains, patterns, firstCounter, isQuiet);
   const warnings = new WarningGroups(patterns);
-  const reached = new Set<string>();
   const entries = new LogEntries((entry) => {
     // At DEBUG, a server logs exceptions that it expects, such as the one at the end of each transaction log.
     if (isBelowInfo(entry) && !patterns.some(({ pattern }) => pattern.test(entry.text))) return;
@@ -103,7 +100,6 @@ export async function readServerLines(
     lives.read(entry, reported);
     warnings.read(entry, stateOf(lives.current));
     complaints.read(entry, stateOf(lives.current) === "serves");
-    for (const [name, pattern] of milestones) if (pattern.test(entry.message)) reached.add(name);
   });
 
   for await (const line of lines) entries.write(isUntimed ? withHead(line) : line);
@@ -120,7 +116,6 @@ export async function readServerLines(
     incarnations: lives.incarnations,
     id: lives.id,
     maxBufferBytes: lives.maxBufferBytes,
-    milestones: [...reached],
     complaints: complaints.all,
     warnings: warnings.all,
     ordinary: complaints.ordinary,
@@ -137,15 +132,3 @@ async function readEmbeddedLines(
   if (!notes.understood) return undefined;
   return { server, releases: [], events: notes.events, complaints: [], ordinary: new Map() };
 }
-
-/**
- * Things that happen only with certain settings and faults, and the messages that show them. They decide no
- * verdict.
- */
-export const milestones: ReadonlyMap<string, RegExp> = new Map([
-  ["a purge", /^Removing file: /],
-  ["an upgrade of a local session", /^Upgrading session 0x/],
-  ["a start from a snapshot with data", /^Reading snapshot \S+\/snapshot\.[1-9a-f]/],
-  ["a DIFF from the leader's log files", /^Use txnlog and committedLog/],
-  ["a server in read-only mode", /^Read-only server started/],
-]);

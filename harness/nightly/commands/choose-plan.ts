@@ -14,11 +14,13 @@ export interface PlanFlags {
   readonly time?: number;
   /** The releases for the plan `docker`, separated by commas. */
   readonly release?: string;
-  /** The release that repeats failures, and on which upgrades start. */
+  /** The release that the build is compared with, that repeats failures, and on which upgrades start. */
   readonly baseline?: string;
   readonly processors?: number;
   /** False after `--no-repairs`. */
   readonly repairs?: boolean;
+  /** False after `--no-coverage`. */
+  readonly coverage?: boolean;
   readonly record?: boolean;
   readonly logPatterns?: string;
 }
@@ -46,6 +48,7 @@ export async function choosePlan(
   if (Object.keys(build).length > 0) written = withBuild(written, build);
   if (flags.baseline !== undefined) written = withUpgradesFrom(written, flags.baseline);
   written = flags.repairs === false ? withoutRepairs(written) : withRepairs(written, ownRepairs);
+  written = withCoverage(written, flags.coverage !== false);
   if (flags.record === true) written = { ...written, record: true };
   return { name: loadedPlan.name, written };
 }
@@ -127,6 +130,11 @@ export function withRepairs(plan: WrittenPlan, own: readonly string[]): WrittenP
     const ownRepair = [run["ownRepair"] ?? [], own].flat();
     return { ...run, repairs: run["repairs"] ?? "all", ...(ownRepair.length > 0 && { ownRepair }) };
   });
+}
+
+/** A run may turn it off for itself. */
+function withCoverage(plan: WrittenPlan, isWanted: boolean): WrittenPlan {
+  return changeDockerRuns(plan, (run) => ({ ...run, coverage: isWanted && (run["coverage"] ?? true) }));
 }
 
 function withoutRepairs(plan: WrittenPlan): WrittenPlan {

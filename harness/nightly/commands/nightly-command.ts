@@ -13,6 +13,8 @@ import type { KnownDefects } from "../../terminal/known-defects.ts";
 import { ownCommand } from "../../terminal/own-command.ts";
 import { commandOf, printSummary, type Verbosity } from "../../terminal/summary.ts";
 import { printVerdictsAsJson } from "../../terminal/verdicts.ts";
+import { withCodeCoverage } from "../coverage/report-code.ts";
+import { type Sources, readSources } from "../coverage/sources.ts";
 import { parsePlan } from "../plan/parse-plan.ts";
 import { formatPlan } from "../plan/plan-file.ts";
 import type { NightlyPlan } from "../plan/plan.ts";
@@ -22,8 +24,8 @@ import { runJobs } from "../scheduler/job-scheduler.ts";
 import type { OwnedNightlyState } from "../scheduler/journal.ts";
 import { type Capacity, memoryShare } from "../scheduler/next-job.ts";
 import { openNightlyRun, type NightlyRun } from "../scheduler/nightly.ts";
-import { retain } from "../scheduler/retention.ts";
-import { earlierSummaries } from "../summary/earlier-runs.ts";
+import { retain, retainCoverage } from "../scheduler/retention.ts";
+import { earlierNightlyRuns } from "../summary/earlier-runs.ts";
 import { nightlyTerminalSummary } from "../summary/text.ts";
 import { type TriageFile, readTriage } from "../summary/triage.ts";
 import { writeSummary } from "../summary/write-summary.ts";
@@ -42,6 +44,7 @@ export interface NightlyFlags extends PlanFlags, Verbosity {
   readonly queue?: QueueAddress;
   readonly mutants?: string;
   readonly triage?: string;
+  readonly sources?: string;
   readonly knownDefects?: KnownDefects;
   readonly results: string;
   readonly json?: boolean;
@@ -59,6 +62,7 @@ export async function nightlyCommand(
   given: GivenOptions,
 ): Promise<void> {
   if (flags.print === true) given.refuse(optionsOfExecution, "--print");
+  if (flags.coverage === false) given.refuse(["--sources"], "a nightly run with --no-coverage");
   refuseLimitsWithQueue(flags);
   if (planName === "mutants" && !existsSync(planName)) {
     given.allowOnly(optionsOfMutants, "the plan 'mutants'");
@@ -77,6 +81,8 @@ export async function nightlyCommand(
     return;
   }
 
+  // They are read now, because the checkout may change during the night.
+  const sources = flags.sources === undefined ? undefined : readSources(flags.sources);
   await requireEnvironment(parsed, flags);
   const { results, seed, fresh } = flags;
   // `state` exists if an unfinished nightly run of this plan is resumed.
@@ -89,7 +95,7 @@ export async function nightlyCommand(
   );
 
   const command = repeatCommand(planName, nightlyRun.seed, flags, given);
-  const summary = await executePlan(nightlyRun, state, display, { command, triage }, flags);
+  const summary = await executePlan(nightlyRun, state, display, { command, triage, sources }, flags);
   printResult(summary, nightlyRun, flags);
   process.exitCode = exitCodeOfNightlyRun(summary);
 }
@@ -107,7 +113,7 @@ async function requireEnvironment(plan: NightlyPlan, { queue, quiet }: NightlyFl
 function printResult(summary: NightlySummary, { directory }: NightlyRun, flags: NightlyFlags): void {
   if (flags.json === true)
     printVerdictsAsJson({ verdict: summary.verdict, checks: verdictsOf(summary), directory, summary });
-  else printSummary(nightlyTerminalSummary(summary, directory), flags);
+  else printSummary(nightlyTerminalSummary(summary, directory, flags), flags);
 }
 
 /** The command that runs the same jobs again. */
@@ -121,7 +127,15 @@ function repeatCommand(planName: string, seed: number, flags: NightlyFlags, give
 }
 
 /** The options that matter only when jobs run. */
-const optionsOfExecution = ["--seed", "--fresh", "--queue", "--known-defects", "--memory", "--mutants"];
+const optionsOfExecution = [
+  "--seed",
+  "--fresh",
+  "--queue",
+  "--known-defects",
+  "--memory",
+  "--mutants",
+  "--sources",
+];
 
 const optionsOfMutants = [
   "--mutants",
@@ -161,71 +175,76 @@ function refuseIgnored(
     .some(({ options }) => clusterKindOf(options) === "docker");
   if (!hasDockerRuns)
     given.refuse(
-      [...buildFlags, ...settingFlags, "--baseline", "--log-patterns", "--no-repairs"],
+      [
+        ...buildFlags,
+        ...settingFlags,
+        "--baseline",
+        "--log-patterns",
+        "--no-repairs",
+        "--no-coverage",
+        "--sources",
+      ],
       `the plan '${name}', which has no runs on ZooKeeper in Docker`,
       "use the plan docker",
     );
 }
 
+/** What a summary needs besides the results of the jobs. */
+interface SummaryInput {
+  /** The command that repeats this nightly run. */
+  readonly command: string;
+  readonly triage: TriageFile;
+  readonly sources: Sources | undefined;
+}
+
 /**
- * Runs the jobs, writes the summary, follows up on the failures, and deletes old runs. `command` is
- * the one that repeats this nightly run. The display is closed at the end.
+ * Runs the jobs, writes the summary, adds the code coverage, follows up on the failures, and deletes old
+ * runs. The display is closed at the end.
  */
 async function executePlan(
   nightlyRun: NightlyRun,
   state: OwnedNightlyState | undefined,
   display: Display,
-  { command, triage }: { readonly command: string; readonly triage: TriageFile },
+  { command, triage, sources }: SummaryInput,
   flags: NightlyFlags,
 ): Promise<NightlySummary> {
   const { plan, directory, name } = nightlyRun;
-  const { results } = flags;
+  const { results, baseline } = flags;
+  const { note } = display;
   const makeRoom = (): void => deleteEarlierRuns(nightlyRun, results, display);
   try {
-    const earlier = earlierSummaries(results, nightlyRun, display.note);
+    const earlier = earlierNightlyRuns(results, nightlyRun, note);
     const budgetMs = flags.time ?? plan.time;
     const { executor, capacity, close } = await chooseExecutor(nightlyRun, flags, display);
     // Without a time limit, no time counts as left over, so the follow-up below shrinks nothing.
     const deadlineMs = performance.now() + (budgetMs ?? 0);
-    const jobs = withInterruption(
-      (interruption) =>
-        runJobs({
-          nightlyRun,
-          state,
-          interruption,
-          makeRoom,
-          executor,
-          capacity,
-          budgetMs,
-          observer: display,
-        }),
-      display.note,
-    );
+    const setup = { nightlyRun, state, makeRoom, executor, capacity, budgetMs, observer: display };
+    const jobs = withInterruption((interruption) => runJobs({ ...setup, interruption }), note);
     // The queue's connection must not stay open while the follow-up checks runs.
     await Promise.allSettled([jobs]);
-    await tryCleanup(close, display.note);
+    await tryCleanup(close, note);
     const outcome = await jobs;
-    let summary = summarize(nightlyRun, outcome, earlier, command, flags.knownDefects, triage);
+    const earlierSummaries = earlier.map(({ summary }) => summary);
+    let summary = summarize(nightlyRun, outcome, earlierSummaries, command, flags.knownDefects, triage);
     // The summary is written before the follow-up too, because that takes long and may be killed.
     writeSummary(directory, summary);
 
     if (outcome.ending === "finished" || outcome.ending === "out of time") {
-      const options = {
-        baseline: flags.baseline,
-        leftMs: deadlineMs - performance.now(),
-        note: display.note,
-      };
+      summary = await withCodeCoverage(nightlyRun, summary, { baseline, sources, earlier, note });
+      if (summary.code !== undefined) writeSummary(directory, summary);
+      const options = { baseline, leftMs: deadlineMs - performance.now(), note };
       const failures = await withInterruption(
         (stop) => followUp(nightlyRun, summary.failures, { ...options, stop }),
-        display.note,
+        note,
       );
       summary = { ...summary, failures };
       writeSummary(directory, summary);
     }
     await tryCleanup(() => {
+      retainCoverage(results, nightlyRun, plan.keep);
       const { runs } = retain(results, name, plan.keep, Date.now());
-      if (runs > 0) display.note(`${runs} old runs were deleted`);
-    }, display.note);
+      if (runs > 0) note(`${runs} old runs were deleted`);
+    }, note);
     return summary;
   } finally {
     display.done();

@@ -59,7 +59,7 @@ function addPlanOptions(command: Command): void {
     )
     .option(
       "--baseline <release>",
-      "upgrades start on this stock release, and it repeats each failing job",
+      "a stock release: changes are listed against it, upgrades start on it, and it repeats each failing job",
       (given) => (knownRelease(given) === undefined ? oneOf("release", releases)(given) : given),
     )
     .option(
@@ -75,6 +75,8 @@ function addPlanOptions(command: Command): void {
 function addExecutionOptions(command: Command): void {
   command
     .option("--no-repairs", "do not repair known defects in the servers (docs/triage.md)")
+    .option("--no-coverage", "do not measure which code the servers execute (docs/coverage.md)")
+    .option("--sources <folder>", "the sources of your build, for JaCoCo's HTML report")
     .option("--triage <file>", "accepted failures, and your own repairs (default: zabcheck-triage.json)")
     .option("--fresh", "start a new nightly run even if the last one was not finished")
     .option(

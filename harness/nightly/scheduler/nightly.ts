@@ -20,7 +20,7 @@ import { jobsOf, specOfJob } from "../plan/jobs-of-plan.ts";
 import { parsePlan } from "../plan/parse-plan.ts";
 import type { NightlyPlan, WrittenPlan } from "../plan/plan.ts";
 import { exercisedIn } from "../summary/coverage-gaps.ts";
-import { earlierSummaries } from "../summary/earlier-runs.ts";
+import { earlierNightlyRuns } from "../summary/earlier-runs.ts";
 import { readJournal, type OwnedNightlyState } from "./journal.ts";
 
 /** A nightly run on disk: one execution of a plan. */
@@ -111,7 +111,9 @@ function makeNightlyRun(
   const startedAt = new Date().toISOString();
   const directory = makeNightlyDirectory(results, name, startedAt, seed);
   // Warnings about unreadable summaries are dropped here, because the summaries are read again later.
-  const earlier = earlierSummaries(results, { name, directory, startedAt }, () => undefined);
+  const earlier = earlierNightlyRuns(results, { name, directory, startedAt }, () => undefined).map(
+    ({ summary }) => summary,
+  );
   // What earlier nightly runs have covered decides the order and choice of jobs. A repeated seed must give
   // the same jobs, so it sees only the summaries that existed when it was first used.
   const firstUse = earlier.findIndex((summary) => summary.seed === seed);

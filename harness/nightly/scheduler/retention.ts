@@ -2,9 +2,10 @@ import { existsSync, lstatSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { InputError } from "../../../model/index.ts";
 import { readManifest, runFiles, type Manifest } from "../../../results/index.ts";
-import { nightlyFiles, nightlyRunsOfPlan } from "../../../results/nightly/index.ts";
+import { isGreen, nightlyFiles, nightlyRunsOfPlan } from "../../../results/nightly/index.ts";
 import { exitOutcome } from "../../terminal/known-defects.ts";
 import type { NightlyPlan } from "../plan/plan.ts";
+import { earlierNightlyRuns } from "../summary/earlier-runs.ts";
 
 const dayMs = 86_400_000;
 
@@ -54,6 +55,22 @@ export function retain(
     removedRuns.push(run);
   }
   return { runs: removedRuns.length, bytes: removedRuns.reduce((sum, run) => sum + run.bytes, 0) };
+}
+
+/**
+ * Deletes the code coverage of nightly runs that are too old. That of the last green one stays, because the
+ * next build is compared with its jars.
+ */
+export function retainCoverage(
+  results: string,
+  current: { readonly name: string; readonly directory: string; readonly startedAt: string },
+  { days = Infinity }: NightlyPlan["keep"],
+): void {
+  const earlier = earlierNightlyRuns(results, current, () => undefined);
+  const lastGreen = earlier.findLast(({ summary }) => summary.code !== undefined && isGreen(summary));
+  for (const { directory, summary } of earlier.filter((each) => each !== lastGreen))
+    if (Date.parse(current.startedAt) - Date.parse(summary.startedAt) > days * dayMs)
+      rmSync(join(directory, nightlyFiles.coverage), { recursive: true, force: true });
 }
 
 /** The runs of a nightly run that have ended. */

@@ -1,5 +1,4 @@
 import { getOrCreate } from "../../../checkers/support/collections.ts";
-import { milestones } from "../../../checkers/index.ts";
 import type {
   NightlyCoverage,
   CoverageFigures,
@@ -13,7 +12,7 @@ import { workloadNames } from "../../workloads/index.ts";
 import type { Job } from "../plan/job.ts";
 
 /** What one nightly run has exercised. */
-type RecordedCoverage = Pick<NightlyCoverage, "cells" | "figures" | "milestones" | "restartedWith">;
+type RecordedCoverage = Pick<NightlyCoverage, "cells" | "figures" | "restartedWith">;
 
 interface PlannedCoverage {
   readonly workload: string;
@@ -28,14 +27,8 @@ export function gapsOf(
 ): Pick<NightlyCoverage, "never" | "unplanned"> {
   const plannedCoverages = jobs.filter(({ topic }) => topic.kind === "run").map(plannedBy);
   const figures = seen.flatMap((coverage) => coverage.figures);
-  const serverKinds = new Set(plannedCoverages.map(({ where }) => where));
   const variedGaps = jobs.some(isVaried) ? neverVaried(seen) : [];
-  const never = [
-    ...variedGaps,
-    ...neverEffective(plannedCoverages, seen),
-    ...[...serverKinds].flatMap((where) => goalsMissedOn(where, figures)),
-    ...neverExercised(figures),
-  ];
+  const never = [...variedGaps, ...neverEffective(plannedCoverages, seen), ...neverExercised(figures)];
   return { never, unplanned: unplanned(plannedCoverages) };
 }
 
@@ -62,17 +55,11 @@ function faultsOf(list: string): readonly string[] {
   return list === "schedule" ? [] : chooseFaults(list).families.map(({ name }) => name);
 }
 
-/**
- * What runs with `--vary` have not reached yet: milestones, which are events that the servers' logs show, and
- * the dimensions with which a server was restarted.
- */
+/** The dimensions with which no server has restarted yet. */
 function neverVaried(seen: readonly RecordedCoverage[]): readonly string[] {
-  const reached = new Set(seen.flatMap((coverage) => coverage.milestones ?? []));
   const covered = new Set(seen.flatMap(({ restartedWith = [] }) => restartedWith.flat()));
   const uncovered = dimensions.filter(({ name, isQuiet }) => isQuiet !== true && !covered.has(name));
-  const gaps = [...milestones.keys()].filter((name) => !reached.has(name));
-  if (uncovered.length > 0) gaps.push(`a restart with ${uncovered.map(({ name }) => name).join(", ")}`);
-  return gaps;
+  return uncovered.length === 0 ? [] : [`a restart with ${uncovered.map(({ name }) => name).join(", ")}`];
 }
 
 /** The faults that have had no effect on a workload yet: "kill with an effect: in register, lock". */
@@ -97,31 +84,6 @@ function neverEffective(
 function effectivePairs(seen: readonly RecordedCoverage[]): ReadonlySet<string> {
   const cells = seen.flatMap((coverage) => coverage.cells).filter(({ effective }) => effective > 0);
   return new Set(cells.map(({ workload, fault }) => `${workload} ${fault}`));
-}
-
-/** What each kind of server should go through at least once, in the words of the summary. */
-const coverageGoals: readonly {
-  readonly words: string;
-  readonly seen: (figures: CoverageFigures) => boolean;
-}[] = [
-  // Every run begins with one election.
-  { words: "an election after the first", seen: ({ elections, runs }) => elections > runs },
-  { words: "a deposed leader", seen: ({ deposedLeaders }) => deposedLeaders > 0 },
-  { words: "a synchronization by DIFF", seen: ({ synchronizations }) => synchronizations.DIFF > 0 },
-  { words: "a synchronization by TRUNC", seen: ({ synchronizations }) => synchronizations.TRUNC > 0 },
-  { words: "a synchronization by SNAP", seen: ({ synchronizations }) => synchronizations.SNAP > 0 },
-  { words: "a lost connection", seen: ({ disconnections }) => disconnections > 0 },
-  { words: "a moved session", seen: ({ movedSessions }) => movedSessions > 0 },
-  { words: "an unanswered operation", seen: ({ unanswered }) => unanswered > 0 },
-  { words: "a stale read", seen: ({ staleReads }) => staleReads > 0 },
-  { words: "a watch pending at a fault", seen: ({ watchesPending }) => watchesPending > 0 },
-];
-
-function goalsMissedOn(where: string, figures: readonly CoverageFigures[]): readonly string[] {
-  const figuresThere = figures.filter((figures) => figures.where === where);
-  return coverageGoals
-    .filter(({ seen }) => !figuresThere.some(seen))
-    .map(({ words }) => `${where}: ${words}`);
 }
 
 /** Properties that were checked, but that no workload has exercised. */

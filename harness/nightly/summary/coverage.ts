@@ -43,9 +43,7 @@ export function coverageOf(
 }
 
 /** The coverage that only runs on real servers have. */
-function ofRealServers(
-  runs: readonly DoneRun[],
-): Pick<NightlyCoverage, "failpoints" | "milestones" | "restartedWith"> {
+function ofRealServers(runs: readonly DoneRun[]): Pick<NightlyCoverage, "failpoints" | "restartedWith"> {
   const totals = runs.flatMap(({ job, result }) => {
     const build = result.evidence?.failpoints?.build;
     return build === undefined ? [] : { where: job.topic.where, ...build };
@@ -61,7 +59,6 @@ function ofRealServers(
   );
   return {
     failpoints: [...latestByBuild.values()],
-    milestones: [...new Set(runs.flatMap(({ result }) => result.evidence?.milestones ?? []))],
     restartedWith: restarted.map(({ job }) => dimensionsOfJob(job)),
   };
 }

@@ -1,7 +1,12 @@
 import { plural } from "../../../model/plural.ts";
 import {
   countsOf,
+  type CodeCoverage,
+  describeCode,
   describeFailure,
+  describeSuspects,
+  percentOf,
+  withNames,
   describeRepairs,
   type CoverageCell,
   type FailureGroup,
@@ -16,6 +21,7 @@ import {
 const mark = { holds: "✅", violated: "❌", "known-defect": "⚠️", unknown: "❔" } as const;
 /** The number of commands that are shown for each group. The page of a CI job has little room. */
 const commandsShown = 2;
+const namesShown = 20;
 
 /**
  * A nightly run as Markdown, for the page of a CI job:
@@ -34,11 +40,12 @@ const commandsShown = 2;
  * coverage and a footer follow.
  */
 export function markdownOf(summary: NightlySummary): string {
-  const { plan, verdict, failures, gone, coverage, startedAt, seed } = summary;
+  const { plan, verdict, failures, gone, coverage, startedAt, seed, code = [] } = summary;
   const blocks = [
     `## ${mark[verdict]} zabcheck nightly ${escapeMarkdown(plan)}: ${verdict}`,
     escapeMarkdown(headline(summary)),
   ];
+  for (const build of code) blocks.push(codeSection(build, code.length > 1));
   for (const group of failures) blocks.push(failureSection(group, summary));
   for (const sentence of remarksOn(summary)) blocks.push(`⚠️ ${escapeMarkdown(sentence)}`);
   const repairs = describeRepairs(summary);
@@ -52,6 +59,17 @@ export function markdownOf(summary: NightlySummary): string {
   const command = inlineCode(summary.command);
   blocks.push(`<sub>${startedAt}, seed ${seed}, ${countsOf(summary)}. Reproduce: ${command}</sub>`);
   return `${blocks.join("\n\n")}\n\n`;
+}
+
+function codeSection(build: CodeCoverage, needsName: boolean): string {
+  const sentences = describeCode(build).map((each) => `- ${escapeMarkdown(withNames(each, namesShown))}`);
+  if (needsName) sentences.unshift(`On ${escapeMarkdown(build.where)}:`, "");
+  const rows = build.packages.map(({ name, lines, branches }) => [
+    name,
+    percentOf(lines),
+    percentOf(branches),
+  ]);
+  return `${sentences.join("\n")}\n\n${folded("Code coverage", tableOf([["package", "lines", "branches"], ...rows]))}`;
 }
 
 function goneList(gone: NightlySummary["gone"]): string {
@@ -73,7 +91,13 @@ function failureSection(group: FailureGroup, nightlyRun: NightlySummary): string
   const { verdict, title, where, isNew, since, summary, jobs, baseline } = group;
   const age = isNew ? "**new**" : `since ${since.slice(0, "YYYY-MM-DD".length)}`;
   const jobCount = plural(jobs.length, "job");
-  const sentences = [describeFailure(group), summary, baseline].filter((each) => each !== undefined);
+  const suspects = describeSuspects(group.suspects);
+  const sentences = [
+    describeFailure(group),
+    summary,
+    baseline,
+    suspects && withNames(suspects, namesShown),
+  ].filter((each) => each !== undefined);
   const blocks = [
     `### ${mark[verdict]} ${escapeMarkdown(title)}: ${escapeMarkdown(where)} (${age}, ${jobCount})`,
     ...sentences.map(escapeMarkdown),
@@ -86,10 +110,11 @@ function failureSection(group: FailureGroup, nightlyRun: NightlySummary): string
 }
 
 /** The commands that repeat a failure. That of a shrunk run comes first. */
-function commandsOf({ jobs, shrunk }: FailureGroup): readonly string[] {
+function commandsOf({ jobs, shrunk, bisect }: FailureGroup): readonly string[] {
   const commands = jobs.slice(0, commandsShown).map(({ command }) => command);
   if (shrunk !== undefined) commands.unshift(shrunk);
   if (jobs.length > commandsShown) commands.push(`# and ${jobs.length - commandsShown} more`);
+  if (bisect !== undefined) commands.push("# for git bisect run, after building:", bisect);
   return commands;
 }
 

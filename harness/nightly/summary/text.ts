@@ -1,7 +1,11 @@
 import { dirname, join } from "node:path";
 import { plural } from "../../../model/index.ts";
 import {
+  coverageFiles,
+  describeCode,
   describeFailure,
+  describeSuspects,
+  withNames,
   describeRepairs,
   describeFailpoints,
   type FailureGroup,
@@ -20,27 +24,56 @@ import {
   fileLine,
   shortPath,
   type TerminalSummary,
+  type Verbosity,
+  wrap,
 } from "../../terminal/summary.ts";
 import { verdictMarks } from "../../terminal/verdicts.ts";
 
 /** The number of failures that are spelled out without `--verbose`. The page has all of them. */
 const failuresMax = 3;
 
+/** The number of methods or packages that a sentence names without `--verbose`. */
+const namesMax = 5;
+
 /** Aligns a line with the text after a mark such as "VIOLATED". */
 const indent = " ".repeat("VIOLATED  ".length);
 
 /** What a nightly run prints at its end. */
-export function nightlyTerminalSummary(summary: NightlySummary, directory: string): TerminalSummary {
+export function nightlyTerminalSummary(
+  summary: NightlySummary,
+  directory: string,
+  { verbose }: Verbosity = {},
+): TerminalSummary {
   return {
     brief: () => briefLines(summary),
     full: () => fullLines(summary),
     outcome: summary.verdict,
     about: `nightly ${summary.plan}: ${headline(summary)}`,
     next: [
+      ...codeLines(summary, directory, verbose === true ? Infinity : namesMax),
       fileLine("report", join(directory, nightlyFiles.page)),
       ...commandLines(nextCommand(summary, directory)),
     ],
   };
+}
+
+/**
+ * The lines under the verdict:
+ *
+ *     code:   4 of 17 changed methods never ran: DataTree.setWatches:1493, ...
+ *             Faults at failpoints interrupted 2 of the 13 that ran: ...
+ */
+function codeLines({ code = [] }: NightlySummary, directory: string, namesShown: number): readonly string[] {
+  const head = "code:   ";
+  return code.flatMap((build) => {
+    const sentences = describeCode(build).map((each) => withNames(each, namesShown));
+    if (code.length > 1) sentences.unshift(`On ${build.where}:`);
+    const html = join(directory, build.folder, coverageFiles.html, "index.html");
+    return [
+      ...sentences.flatMap((sentence, at) => wrap(at === 0 ? head : " ".repeat(head.length), sentence)),
+      ...(build.hasHtml ? [fileLine("jacoco", html)] : []),
+    ];
+  });
 }
 
 function adviceLines(summary: NightlySummary, failure: FailureGroup): readonly string[] {
@@ -69,18 +102,24 @@ function nextCommand({ failures }: NightlySummary, directory: string): string {
  *               32 acknowledged writes were lost: ...
  *               reproduce: zabcheck run register ...
  *     gone      synced-reads, lock on embedded
- *     not covered yet: embedded: a deposed leader
+ *     not covered yet: the fault power-cut
  */
 function fullLines(summary: NightlySummary): readonly string[] {
   const { failures, gone, coverage } = summary;
   const lines: string[] = [];
   for (const failure of failures) {
-    const sentences = [describeFailure(failure), failure.summary, failure.baseline].filter(
-      (each) => each !== undefined,
-    );
+    const suspects = describeSuspects(failure.suspects);
+    const sentences = [
+      describeFailure(failure),
+      failure.summary,
+      failure.baseline,
+      suspects && withNames(suspects),
+    ].filter((each) => each !== undefined);
     lines.push(`${verdictMarks[failure.verdict]}  ${headingOf(failure)}`);
     lines.push(...sentences.map((sentence) => indent + sentence));
-    lines.push(`${indent}reproduce: ${commandFor(failure)}`, ...adviceLines(summary, failure));
+    lines.push(`${indent}reproduce: ${commandFor(failure)}`);
+    if (failure.bisect !== undefined) lines.push(`${indent}bisect: ${failure.bisect}`);
+    lines.push(...adviceLines(summary, failure));
   }
   lines.push(...describeFailpoints(coverage), ...recoverySentences(summary), ...remarksOn(summary));
   const repairs = describeRepairs(summary);
@@ -95,7 +134,7 @@ function fullLines(summary: NightlySummary): readonly string[] {
  *
  *     holds     2 jobs: register, lock
  *     skipped   not exercised by any job: multi
- *     skipped   not covered yet: embedded: a deposed leader and 41 more
+ *     skipped   not covered yet: the fault power-cut and 41 more
  *     VIOLATED  lost write, register on embedded: 1 job, new
  *               first seen at 3.4 s, in the responses of s1
  *               32 acknowledged writes were lost: ...
@@ -126,13 +165,16 @@ function briefLines(summary: NightlySummary): readonly string[] {
 
 /** A later incident leaves its evidence to the page. */
 function linesOfFailure(failure: FailureGroup, isFirst: boolean): readonly string[] {
-  const { verdict, summary, baseline } = failure;
+  const { verdict, summary, baseline, bisect } = failure;
+  const suspects = describeSuspects(failure.suspects);
   const seen = describeFailure(failure);
   return [
     ...marked(verdictMarks[verdict], headingOf(failure)),
     ...(seen === undefined ? [] : marked(noMark, seen, { linesMax: 2 })),
     ...(isFirst || seen === undefined ? marked(noMark, summary, { linesMax: 2 }) : []),
     ...(baseline === undefined ? [] : marked(noMark, baseline, { linesMax: 1 })),
+    ...(suspects === undefined ? [] : marked(noMark, withNames(suspects, isFirst ? namesMax : 1))),
+    ...(isFirst && bisect !== undefined ? commandLines(bisect, `${indent}bisect: `) : []),
   ];
 }
 

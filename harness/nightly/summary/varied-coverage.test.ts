@@ -22,11 +22,6 @@ function neverWith(evidence: JobResult["evidence"]): readonly string[] {
   return coverageOf([job], new Map([[job.id, result]]), []).never;
 }
 
-test("lists a purge until a server has logged one", () => {
-  expect(neverWith(nothing)).toContain("a purge");
-  expect(neverWith({ ...nothing, milestones: ["a purge"] })).not.toContain("a purge");
-});
-
 test("counts a run's dimensions only if a server has restarted", () => {
   const kill = {
     id: 0,

@@ -1,5 +1,6 @@
 import type { ComponentChild } from "preact";
 import { plural } from "../../../model/plural.ts";
+import { describeSuspects, withNames } from "../../nightly/code-coverage.ts";
 import { describeFailure, triageAdvice } from "../../nightly/summary-words.ts";
 import type { FailureGroup, NightlySummary } from "../../nightly/summary.ts";
 import { CommandLine } from "../common/command.tsx";
@@ -93,6 +94,7 @@ function FailureEntry(props: FailureProps): ComponentChild {
           <Data text={baseline} max={600} isSentence />
         </p>
       )}
+      <Suspects failure={failure} />
       {verdict === "violated" ? <CommandLine command={shrunk ?? jobs[0]?.command ?? ""} /> : null}
       <details>
         <summary>
@@ -112,6 +114,27 @@ function FailureEntry(props: FailureProps): ComponentChild {
         </details>
       )}
     </div>
+  );
+}
+
+const suspectsMax = 12;
+
+function Suspects({ failure: { suspects, bisect } }: Pick<FailureProps, "failure">): ComponentChild {
+  const described = describeSuspects(suspects);
+  if (described === undefined) return null;
+  return (
+    <>
+      <p>
+        <Data text={withNames(described, suspectsMax)} max={1200} />
+      </p>
+      {bisect === undefined ? null : (
+        <details>
+          <summary>Find the commit</summary>
+          <p class="note">Give git bisect run a script that builds ZooKeeper, and then does this:</p>
+          <CommandLine command={bisect} />
+        </details>
+      )}
+    </>
   );
 }
 

@@ -15,6 +15,7 @@ import { Show, useLoaded } from "../common/loading.tsx";
 import { Tabs } from "../common/tabs.tsx";
 import { Data } from "../common/text.tsx";
 import type { ViewProps } from "../common/view.ts";
+import { Code, CodeSentences } from "./code.tsx";
 import { Coverage } from "./coverage.tsx";
 import { Failures } from "./failures.tsx";
 import { Jobs } from "./jobs.tsx";
@@ -62,6 +63,7 @@ interface TabProps extends DetailsProps {
 function Details(props: TabProps): ComponentChild {
   const { listing, parameters, nightlyRun } = props;
   const { jobs, summary } = nightlyRun;
+  const code = summary?.code ?? [];
   const everyJob = (): ComponentChild => (
     <section id="jobs">
       <h2>{countsOf({ jobs: jobs.flatMap(({ result }) => result ?? []) })}</h2>
@@ -75,6 +77,11 @@ function Details(props: TabProps): ComponentChild {
         tabs={[
           { name: "overview", title: "Overview", content: () => <Overview {...props} /> },
           jobs.length > 0 && { name: "jobs", title: "Jobs", content: everyJob },
+          code.length > 0 && {
+            name: "code",
+            title: "Code",
+            content: () => code.map((build) => <Code key={build.folder} code={build} listing={listing} />),
+          },
           summary !== null &&
             summary.coverage.figures.length > 0 && {
               name: "exercised",
@@ -108,6 +115,9 @@ function Overview({ listing, parameters, nightlyRun }: TabProps): ComponentChild
           </section>
         )}
         <Failures nightlyRun={nightlyRun} listing={listing} />
+        {summary?.code?.map((build) => (
+          <CodeSentences key={build.folder} code={build} />
+        ))}
       </div>
       <div class="matrices">
         <Matrices nightlyRun={nightlyRun} listing={listing} chosen={parameters.get("cell")} />

@@ -1,0 +1,65 @@
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { groupBy } from "../../../checkers/support/collections.ts";
+import { ExecutionData, digestOfJars, executionDataFile, filesBelow } from "../../../clusters/index.ts";
+import { fieldsOf } from "../../../model/index.ts";
+import { type RunManifest, runFiles } from "../../../results/index.ts";
+import { parseStrike } from "../../faults/failpoints/strike.ts";
+import { failpointFamily } from "../../faults/families/failpoints.ts";
+import type { Job } from "../plan/job.ts";
+import { newestRun } from "../scheduler/job-files.ts";
+import type { NightlyRun } from "../scheduler/nightly.ts";
+
+/** A job whose servers had JaCoCo. Its directory has all that is needed, wherever and whenever it ran. */
+export interface MeasuredRun {
+  readonly job: Job;
+  readonly directory: string;
+  readonly manifest: RunManifest;
+}
+
+/** The measured runs of a nightly run, grouped by the content of their jars. */
+export function runsByBuild({ directory, jobs }: NightlyRun): readonly (readonly MeasuredRun[])[] {
+  const runs = jobs.flatMap((job): readonly MeasuredRun[] => {
+    const run = job.topic.kind === "run" ? newestRun(directory, job) : undefined;
+    if (run?.manifest.kind !== "run") return [];
+    const isMeasured = existsSync(jarsOf(run)) && existsSync(join(run.directory, runFiles.servers));
+    return isMeasured ? [{ job, directory: run.directory, manifest: run.manifest }] : [];
+  });
+  return [...groupBy(runs, (run) => digestOfJars(jarsOf(run))).values()];
+}
+
+export function jarsOf({ directory }: Pick<MeasuredRun, "directory">): string {
+  return join(directory, runFiles.jars);
+}
+
+/** The sum over these runs: of these servers, or else of all, and of the JVM that restored their snapshots. */
+export function executionDataOf(runs: readonly MeasuredRun[], servers: readonly string[] = []): Buffer {
+  const sum = new ExecutionData();
+  const ofServers =
+    servers.length === 0 ? [runFiles.servers] : servers.map((name) => join(runFiles.servers, name));
+  const folders = runs.flatMap(({ directory }) =>
+    [...ofServers, runFiles.restores].map((folder) => join(directory, folder)),
+  );
+  for (const folder of folders.filter(existsSync))
+    for (const path of filesBelow(folder)) if (path.endsWith(executionDataFile)) sum.add(readFileSync(path));
+  return sum.toFile();
+}
+
+export interface AppliedFault {
+  /** In the history's time. */
+  readonly fromMs: number;
+  /** The frames of the thread that it has struck, as "FileTxnLog.commit:394". Empty unless at a failpoint. */
+  readonly stack: readonly string[];
+}
+
+/** The faults that were applied in a run, the earliest first. */
+export function appliedFaults({ evidence, schedule }: RunManifest): readonly AppliedFault[] {
+  const planned = schedule.filter((entry) => typeof entry !== "string");
+  return (evidence?.faults ?? [])
+    .filter(({ outcome }) => outcome === "applied")
+    .map(({ id, fromMs = 0 }) => {
+      const { family, plan } = fieldsOf(planned[id]);
+      return { fromMs, stack: family === failpointFamily.name ? parseStrike(fieldsOf(plan)).stack : [] };
+    })
+    .toSorted((a, b) => a.fromMs - b.fromMs);
+}

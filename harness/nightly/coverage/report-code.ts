@@ -1,0 +1,190 @@
+import { cpSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { join, posix } from "node:path";
+import { incidentsOf } from "../../../checkers/index.ts";
+import {
+  type ChangedMethod,
+  type ClassCoverage,
+  classesOfJars,
+  connectEngine,
+  parseReport,
+  runReports,
+} from "../../../clusters/index.ts";
+import { messageOf } from "../../../model/index.ts";
+import {
+  type CodeCoverage,
+  type FailureGroup,
+  type NightlySummary,
+  coverageFiles,
+  nightlyFiles,
+} from "../../../results/nightly/index.ts";
+import { flagsOfRun } from "../../run/spec-flags.ts";
+import { shellQuote } from "../../terminal/command-line.ts";
+import { specOfJob } from "../plan/jobs-of-plan.ts";
+import { jobId } from "../plan/make-job.ts";
+import { replayCommand } from "../scheduler/job-files.ts";
+import type { NightlyRun } from "../scheduler/nightly.ts";
+import type { EarlierNightlyRun } from "../summary/earlier-runs.ts";
+import { chooseBaseline, differencesFrom } from "./baseline.ts";
+import { type MeasuredRun, appliedFaults, executionDataOf, jarsOf, runsByBuild } from "./measured-runs.ts";
+import { reachedIn, sharesOf } from "./shares.ts";
+import type { Sources } from "./sources.ts";
+import { suspectsOf } from "./suspects.ts";
+import { frameOf, testedChanges } from "./tested-changes.ts";
+
+export interface CodeOptions {
+  /** The release to compare with. */
+  readonly baseline: string | undefined;
+  readonly sources: Sources | undefined;
+  readonly earlier: readonly EarlierNightlyRun[];
+  readonly note: (line: string) => void;
+}
+
+/** The runs on one build, and the folder for its reports. */
+interface MeasuredBuild {
+  readonly nightlyRun: NightlyRun;
+  readonly runs: readonly MeasuredRun[];
+  /** Relative to the nightly run's directory. */
+  readonly folder: string;
+}
+
+/**
+ * Adds to a summary what its jobs have executed of each build, and the suspects of its incidents. It writes
+ * JaCoCo's reports into the nightly run's directory. If that fails, the summary says why.
+ */
+export async function withCodeCoverage(
+  nightlyRun: NightlyRun,
+  summary: NightlySummary,
+  options: CodeOptions,
+): Promise<NightlySummary> {
+  const code: CodeCoverage[] = [];
+  let { failures } = summary;
+  try {
+    // A resumed nightly run may have reported before.
+    rmSync(join(nightlyRun.directory, nightlyFiles.coverage), { recursive: true, force: true });
+    for (const runs of runsByBuild(nightlyRun)) {
+      const { where } = runs[0]!.job.topic;
+      options.note(`summing the code coverage of ${where}`);
+      // A build that is replaced during the night keeps its name.
+      const namesakes = code.filter((each) => each.where === where).length;
+      const name = jobId(where) + (namesakes === 0 ? "" : `~${namesakes + 1}`);
+      const build = { nightlyRun, runs, folder: posix.join(nightlyFiles.coverage, name) };
+      const { coverage, changed } = await reportBuild(build, options);
+      code.push(coverage);
+      if (changed.length > 0) failures = await withSuspects(failures, build, changed, options);
+    }
+  } catch (error) {
+    return { ...summary, failures, code, codeError: messageOf(error) };
+  }
+  return code.length === 0 ? summary : { ...summary, failures, code };
+}
+
+async function reportBuild(
+  { nightlyRun, runs, folder }: MeasuredBuild,
+  { baseline, sources, earlier, note }: CodeOptions,
+): Promise<{ readonly coverage: CodeCoverage; readonly changed: readonly ChangedMethod[] }> {
+  const file = (name: string): string => join(nightlyRun.directory, folder, name);
+  const build = { where: runs[0]!.job.topic.where, jars: file(coverageFiles.jars) };
+  const executionData = executionDataOf(runs);
+  mkdirSync(file(""), { recursive: true });
+  cpSync(jarsOf(runs[0]!), build.jars, { recursive: true });
+  writeFileSync(file(coverageFiles.executionData), executionData);
+
+  const engine = await connectEngine();
+  await runReports(build.jars, [{ name: "all", executionData, sources }], file(""), note);
+  renameSync(file("out/all.xml"), file(coverageFiles.xml));
+  if (sources !== undefined) renameSync(file("out/html"), file(coverageFiles.html));
+  rmSync(file("out"), { recursive: true });
+  const report = parseReport(readFileSync(file(coverageFiles.xml), "utf8"));
+  writeFileSync(file(coverageFiles.reached), reachedIn(report).join("\n"));
+
+  const differences = await differencesFrom(chooseBaseline(build, baseline, earlier), build, engine, note);
+  const changed = differences.kind === "compared" ? differences.changed : [];
+  const stacks = runs.flatMap(({ manifest }) => appliedFaults(manifest)).map(({ stack }) => stack);
+  const coverage = {
+    where: build.where,
+    jobs: runs.length,
+    folder,
+    hasHtml: sources !== undefined,
+    ...sharesOf(report, await classesOfJars(engine, build.jars), earlier.flatMap(reachedBy)),
+    comparison:
+      differences.kind === "compared"
+        ? {
+            ...differences,
+            changed: testedChanges(changed, report, stacks),
+            removed: differences.removed.map(frameOf),
+          }
+        : differences,
+  };
+  return { coverage, changed };
+}
+
+function reachedBy({ directory, summary }: EarlierNightlyRun): readonly string[] {
+  return (summary.code ?? [])
+    .map(({ folder }) => join(directory, folder, coverageFiles.reached))
+    .filter(existsSync)
+    .flatMap((path) => readFileSync(path, "utf8").split("\n"));
+}
+
+/** Each of these jobs needs a report of its own, which takes about a second. */
+const rankingJobsMax = { failing: 5, passing: 30 };
+
+/** Gives suspects to each incident whose first job ran on this build. */
+async function withSuspects(
+  failures: readonly FailureGroup[],
+  build: MeasuredBuild,
+  changed: readonly ChangedMethod[],
+  { note }: CodeOptions,
+): Promise<readonly FailureGroup[]> {
+  const { nightlyRun, runs } = build;
+  const holding = runs
+    .filter(({ manifest }) => manifest.outcome === "holds")
+    .slice(0, rankingJobsMax.passing);
+  const report = (sums: readonly Buffer[]) => reportsOnChanges(build, changed, sums, note);
+  let passing: readonly (readonly ClassCoverage[])[] | undefined;
+  const result: FailureGroup[] = [];
+  for (const failure of failures) {
+    const failed = failure.jobs.flatMap(({ id }) => runs.filter(({ job }) => job.id === id));
+    const [first] = failed;
+    const incident = incidentsOf(first?.manifest.verdicts ?? []).find(({ title }) => title === failure.title);
+    if (failure.verdict !== "violated" || first?.job.id !== failure.jobs[0]?.id || !first || !incident) {
+      result.push(failure);
+      continue;
+    }
+    passing ??= await report(holding.map((run) => executionDataOf([run])));
+    const [onItsServers = [], ...failing] = await report([
+      executionDataOf([first], incident.servers),
+      ...failed.slice(0, rankingJobsMax.failing).map((run) => executionDataOf([run])),
+    ]);
+    const faults = appliedFaults(first.manifest);
+    const suspects = suspectsOf(changed, { incident, faults, onItsServers, failing, passing });
+    result.push({ ...failure, suspects, ...bisectCommand(nightlyRun, first) });
+  }
+  return result;
+}
+
+/** One report on the changed classes for each of these sums. */
+async function reportsOnChanges(
+  { nightlyRun, runs, folder }: MeasuredBuild,
+  changed: readonly ChangedMethod[],
+  sums: readonly Buffer[],
+  note: CodeOptions["note"],
+): Promise<readonly (readonly ClassCoverage[])[]> {
+  const classes = [...new Set(changed.map(({ className }) => className))];
+  const requests = sums.map((executionData, number) => ({ name: String(number), executionData, classes }));
+  const into = join(nightlyRun.directory, folder);
+  try {
+    await runReports(jarsOf(runs[0]!), requests, into, note);
+    return requests.map(({ name }) => parseReport(readFileSync(join(into, "out", `${name}.xml`), "utf8")));
+  } finally {
+    rmSync(join(into, "out"), { recursive: true, force: true });
+  }
+}
+
+/** Only a user's own build has commits to search. */
+function bisectCommand({ directory, plan }: NightlyRun, run: MeasuredRun): Pick<FailureGroup, "bisect"> {
+  const spec = specOfJob(plan, run.job);
+  const build = spec === undefined ? [] : flagsOfRun(spec, ["distribution", "image"]).map(shellQuote);
+  return build.length === 0
+    ? {}
+    : { bisect: `${replayCommand(directory, run)} ${build.join(" ")} --bisect defect` };
+}
