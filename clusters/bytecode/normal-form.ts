@@ -194,6 +194,7 @@ function foldConcatenations(code: Code, { owner }: Context): Code {
   const jumpTargets = new Set(code.filter(isJump).map(({ operand }) => +operand));
   const folded: Instruction[] = [];
   const recipes: string[] = [];
+  // javap drops the spaces at the end of a constant, and escapes a string but not a `char`.
   const finish = (at: Instruction, recipe: string): void =>
     void folded.push({ ...at, opcode: "concat", operand: recipe.replaceAll(/[ \\]/g, "") });
   for (const [at, instruction] of code.entries()) {

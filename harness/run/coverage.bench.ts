@@ -1,7 +1,11 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { run } from "./library.ts";
+import { noProgress } from "../terminal/progress.ts";
+import { parseRunSpec } from "./parse-spec.ts";
+import { prepareRun } from "./prepare.ts";
+import { performRun } from "./run.ts";
+import type { RunOptions } from "./spec.ts";
 
 /*
  * What JaCoCo costs a nightly run: the same runs in Docker with and without `coverage`, in turns. A minute is
@@ -16,17 +20,23 @@ const kinds = [
 ];
 
 const results = mkdtempSync(join(tmpdir(), "zabcheck-bench-"));
+
+async function run(options: RunOptions) {
+  const spec = parseRunSpec("api", { ...options, cluster: "docker", repairs: "all" });
+  const environment = { results, progress: noProgress, signal: new AbortController().signal, report: false };
+  return (await performRun(await prepareRun(spec, noProgress), environment)).manifest;
+}
+
 try {
   // This fills the caches.
-  await run({ workload: "api", cluster: "docker", repairs: "all", coverage: true, time: "1s", results });
+  await run({ coverage: true, time: "1s" });
   for (const kind of kinds) {
     const plain = { operations: 0, faults: 0, minutes: 0 };
     const measured = { ...plain };
     for (let seed = 1; seed <= rounds; seed++) {
       for (const coverage of seed % 2 === 0 ? [true, false] : [false, true]) {
         const from = performance.now();
-        const options = { ...kind, cluster: "docker", repairs: "all", seed, coverage, results } as const;
-        const { operations, evidence } = await run({ workload: "api", ...options });
+        const { operations, evidence } = await run({ ...kind, seed, coverage });
         const sum = coverage ? measured : plain;
         sum.minutes += (performance.now() - from) / 60_000;
         sum.operations += operations;

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
@@ -26,7 +26,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("a run with repairs"),
     writeFileSync(mutant, skipping("commit"));
     writeFileSync(unfit, skipping("renamed"));
     const words =
-      "run register --cluster docker --faults failpoints --time 4s --rate 200 --seed 2 --set snapCount=20 --repairs all --fixed kept-ack";
+      "run register --cluster docker --faults failpoints --time 4s --rate 200 --seed 2 --set snapCount=20 --repairs all --fixed kept-ack --coverage";
     expect(
       await main([...words.split(" "), "--mutant", mutant, "--own-repair", unfit, "--results", results]),
       stderr,
@@ -41,6 +41,10 @@ describe.skipIf(docker.reason !== undefined)(docker.title("a run with repairs"),
     for (const id of ["stale-acl", "kept-ack"]) expect(build?.repairs?.loaded).not.toContain(id);
     const kinds = verdicts.find(({ name }) => name === "crash-states")?.findings?.map(({ kind }) => kind);
     expect(kinds).toContain("crash-loses-acknowledged");
+
+    // JaCoCo works beside Byteman, in the servers and in the JVM that loads the crash states.
+    for (const file of ["servers/s1/logs/jacoco.exec", "restores/jacoco.exec"])
+      expect(readFileSync(join(results, "latest", file), "latin1")).toContain("server/ZKDatabase");
   });
 
   test("lets a leader resign whose followers all wait for the repair of kept-ack", async () => {

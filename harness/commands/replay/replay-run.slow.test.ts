@@ -10,12 +10,13 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import type { Outcome } from "../../../checkers/index.ts";
 import { findRun, readRunManifest } from "../../../results/index.ts";
 import { replayOutput } from "../../../results/schemas/testing/index.ts";
 import { main } from "../../main.ts";
 import { catchPrinted, forgetPrinted, stderr, stdout } from "../../testing/printed.ts";
 import { compareHistories } from "./compare-histories.ts";
-import { changedVerdicts } from "./replay-run.ts";
+import { changedVerdicts, presenceAfter } from "./replay-run.ts";
 
 vi.setConfig({ testTimeout: 180_000 });
 catchPrinted();
@@ -186,4 +187,24 @@ test("reports verdicts that are different, new or missing", () => {
     "d",
   ]);
   expect(changedVerdicts(before, before)).toEqual([]);
+});
+
+test.each([
+  ["holds holds", undefined],
+  ["holds holds returns", "present"],
+  ["holds unknown holds holds", "absent"],
+  ["unknown holds unknown unknown", "undecided"],
+  // The same bug can have another title.
+  ["violated holds holds holds", "undecided"],
+] as const)("after the tries '%s', the incident is %s", (words, presence) => {
+  const tries = words.split(" ").map((word) => {
+    const verdict = word === "returns" ? "violated" : (word as Outcome);
+    const now = {
+      ...readRunManifest(original),
+      outcome: verdict,
+      verdicts: [{ name: "order", verdict, detail: "" }],
+    };
+    return { now, incident: { title: "lost write", hasReturned: word === "returns" } };
+  });
+  expect(presenceAfter(tries, 3)).toBe(presence);
 });
