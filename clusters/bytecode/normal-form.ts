@@ -33,6 +33,7 @@ const passes: readonly Pass[] = [
   withoutLogging,
   foldConcatenations,
   nameEnumCases,
+  withoutUnusedResults,
   withoutCompilerChecks,
   withoutOuterObject,
 ];
@@ -59,11 +60,8 @@ export function normalForm(method: Method, owner: JavaClass, classes: Classes): 
       action: withoutCompilerNumbers(action) + caught,
       numbers: [...numbers, ...handlers.map(({ target }) => distance(at, target))].join(),
     });
-    const [, access, ownSlot] = /^(\wload|\wstore|iinc)(?:_(\d)|_w)?$/.exec(opcode) ?? [];
-    if (access !== undefined) {
-      const [slot = "", increment = ""] = operand.split(", ");
-      return make(access + increment, renamed(ownSlot ?? slot));
-    }
+    const variable = variableOf(instruction);
+    if (variable !== undefined) return make(variable.access, renamed(variable.slot));
     if (isJump(instruction)) return make(opcode, distance(at, +operand));
     if (cases.length === 0) return make(actionOf(instruction, context));
     return make(`switch ${cases.map(([value]) => value).join()}`, ...cases.map(([, to]) => distance(at, to)));
@@ -83,6 +81,13 @@ function parameterSlots({ flags, descriptor }: Method): readonly number[] {
     next += type === "J" || type === "D" ? 2 : 1;
     return slot;
   });
+}
+
+/** Undefined for an instruction that uses no variable. */
+function variableOf({ opcode, operand }: Instruction): { access: string; slot: string } | undefined {
+  const [, access, ownSlot] = /^(\wload|\wstore|iinc)(?:_(\d)|_w)?$/.exec(opcode) ?? [];
+  const [slot = "", increment = ""] = operand.split(", ");
+  return access === undefined ? undefined : { access: access + increment, slot: ownSlot ?? slot };
 }
 
 function isJump({ opcode }: Instruction): boolean {
@@ -273,6 +278,19 @@ function ordinalsOf(call: Instruction | undefined, classes: Classes): ReadonlyMa
   const [type = "", name] = memberOf(call).split(".");
   const fields = name === "ordinal" ? (classes.get(type)?.fields ?? []) : [];
   return new Map(fields.map((field, ordinal) => [ordinal, field.name]));
+}
+
+/** For `count++` on an Integer field, older compilers also store the new value in a variable of their own. */
+function withoutUnusedResults(code: Code): Code {
+  return code.filter((instruction, at) => {
+    const stored = variableOf(instruction);
+    if (stored?.access !== "astore" || code[at - 2]?.opcode !== "dup_x1") return true;
+    const next = code
+      .slice(at + 1)
+      .map(variableOf)
+      .find((later) => later?.slot === stored.slot);
+    return next?.access === "aload";
+  });
 }
 
 /** Compilers differ in their casts, in their checks for null, and in how they arrange the stack. */

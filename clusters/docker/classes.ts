@@ -11,7 +11,7 @@ import { stageImage } from "./images/tools-image.ts";
 import { temporaryLabels } from "./owner.ts";
 import { type Trial, tryOut } from "./try-out.ts";
 
-/* The jars and the classes of a build. Reading them takes seconds, so the results stay in the user's cache. */
+/* The jars and the classes of a build. Reading them takes seconds, so the results are cached. */
 
 /** Runs in the server's image. Copies ZooKeeper's jars, wherever they are, to /jars, which `find` skips. */
 const copyJars = `mkdir /jars && find / -xdev -path /jars -prune -o -iname '*zookeeper*.jar' \\

@@ -9,8 +9,8 @@ import type { RunOptions } from "./spec.ts";
 
 /*
  * What JaCoCo costs a nightly run: the same runs in Docker with and without `coverage`, in turns. A minute is
- * one of the whole run, with its start and its checks. A search for failpoints starts the most JVMs, and waits
- * for each, so it pays the most.
+ * one of the whole run, with its start and its checks. A search for failpoints starts the most JVMs, and
+ * waits for each, so it pays the most.
  */
 
 const rounds = 3;

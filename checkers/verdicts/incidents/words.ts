@@ -38,7 +38,7 @@ export function placeOf({ kind, file = "" }: IncidentEvidence): string {
 
 function serversOf({ servers, evidence }: Incident): string {
   const isCertain = evidence.some(({ blame }) => "all" in blame && blamedServers(blame).length > 0);
-  return isCertain ? inWords(servers) : `one of ${inWords(servers)}`;
+  return isCertain || servers.length === 1 ? inWords(servers) : `one of ${inWords(servers)}`;
 }
 
 /** A history that was recorded elsewhere may count from 1970. No run lasts this long. */

@@ -1,7 +1,7 @@
 /*
  * JaCoCo's format of execution data, in files and on its agent's port. It is a sequence of blocks, each with
- * its type in the first byte. A *probe* is one bit that says whether a piece of a class has run. The format is
- * that of org.jacoco.core.data.ExecutionDataWriter.
+ * its type in the first byte. A *probe* is one bit that says whether a piece of a class has run. The format
+ * is that of org.jacoco.core.data.ExecutionDataWriter.
  */
 
 const blockTypes = { header: 0x01, session: 0x10, probes: 0x11, commandDone: 0x20, dump: 0x40 };
@@ -9,7 +9,7 @@ const blockTypes = { header: 0x01, session: 0x10, probes: 0x11, commandDone: 0x2
 /** A magic number, and the format's version. Each file, and each side of a connection, begins with it. */
 export const header: Buffer = Buffer.from([blockTypes.header, 0xc0, 0xc0, 0x10, 0x07]);
 
-/** Asks the agent for its probes. They are not reset, because that would lose those that are set meanwhile. */
+/** Asks the agent for its probes. A reset would lose those that are set meanwhile, so it asks for none. */
 export const dumpCommand: Buffer = Buffer.from([blockTypes.dump, 1, 0]);
 
 interface Block {

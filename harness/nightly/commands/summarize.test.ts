@@ -253,9 +253,6 @@ test("names exactly what no nightly run has exercised", () => {
   expect(first.coverage.never).toEqual([
     "kill with an effect: in register",
     "pause with an effect: in register",
-    "embedded: an election after the first",
-    "embedded: a deposed leader",
-    "embedded: a synchronization by SNAP",
     "the property multi",
   ]);
   const second = nightlyRun([[job("a", "register", "embedded", "kill,pause"), done(vacuous)]], [first]);

@@ -32,7 +32,7 @@ export function jarsOf({ directory }: Pick<MeasuredRun, "directory">): string {
   return join(directory, runFiles.jars);
 }
 
-/** The sum over these runs: of these servers, or else of all, and of the JVM that restored their snapshots. */
+/** The sum over these runs' restores and servers. If `servers` names any, only those count. */
 export function executionDataOf(runs: readonly MeasuredRun[], servers: readonly string[] = []): Buffer {
   const sum = new ExecutionData();
   const ofServers =

@@ -40,7 +40,7 @@ export function executionOf(method: ChangedMethod, report: readonly ClassCoverag
   return { hasRun, lines: lines.map((hasLineRun) => hasLineRun && hasRun) };
 }
 
-/** What has become of the changed methods. `stacks` has one for each fault. The servers' own code is first. */
+/** What has become of the changed methods. `stacks` has one for each fault. Server code comes first. */
 export function testedChanges(
   changed: readonly ChangedMethod[],
   report: readonly ClassCoverage[],

@@ -173,7 +173,9 @@ function linesOfFailure(failure: FailureGroup, isFirst: boolean): readonly strin
     ...(seen === undefined ? [] : marked(noMark, seen, { linesMax: 2 })),
     ...(isFirst || seen === undefined ? marked(noMark, summary, { linesMax: 2 }) : []),
     ...(baseline === undefined ? [] : marked(noMark, baseline, { linesMax: 1 })),
-    ...(suspects === undefined ? [] : marked(noMark, withNames(suspects, isFirst ? namesMax : 1))),
+    ...(suspects === undefined
+      ? []
+      : marked(noMark, withNames(suspects, isFirst ? namesMax : 1), { linesMax: 5 })),
     ...(isFirst && bisect !== undefined ? commandLines(bisect, `${indent}bisect: `) : []),
   ];
 }
