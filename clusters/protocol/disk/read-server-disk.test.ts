@@ -44,6 +44,23 @@ describe("a server's directory", () => {
     expect(disk!.logs.map(({ firstZxid }) => firstZxid)).toEqual(kept.map(([first]) => first));
   });
 
+  test("has a snapshot that was not renamed only if it is complete, and no valid one has its zxid", () => {
+    const whole = snapshotFile(small);
+    const torn = whole.subarray(0, 50);
+    const contents = {
+      "1": "",
+      "1.tmp": whole,
+      "2": whole,
+      "2.tmp": whole,
+      "3": "",
+      "3.tmp": torn,
+      "4.tmp": whole,
+    };
+    for (const [name, content] of Object.entries(contents)) put(`version-2/snapshot.${name}`, content);
+    const names = readServerDisks([root])[0]!.snapshots.map(({ path }) => basename(path));
+    expect(names).toEqual(["snapshot.1.tmp", "snapshot.2", "snapshot.3", "snapshot.4.tmp"]);
+  });
+
   test("has the torn end of a log that is skimmed in part only once", () => {
     put("version-2/log.1", logFile([1, 2, 3, 4].map((zxid) => setData(zxid))).subarray(0, -3));
     const [disk] = readServerDisks([root], { recordsMax: 1 });

@@ -33,6 +33,7 @@ import {
   logName,
   serverFolders,
   snapshotName,
+  unrenamedSnapshotName,
 } from "./server-folders.ts";
 import { unpackSnappyStream } from "./snappy.ts";
 import { readSnapshot, readSnapshotAcls, readSnapshotTree } from "./snapshot-reader.ts";
@@ -78,9 +79,7 @@ function readServer({ name, place, files }: ServerFolder, options: ServerDiskOpt
 
   const epochs = readEpochs(files, malformed);
   const myid = readNumberFile(files, "myid", malformed);
-  const snapshots = listByZxid(files, snapshotName, malformed).map(({ path, zxid }) =>
-    readSnapshotFile(path, zxid, options),
-  );
+  const snapshots = readSnapshots(files, malformed, options);
   return {
     name,
     place,
@@ -93,6 +92,26 @@ function readServer({ name, place, files }: ServerFolder, options: ServerDiskOpt
     ...epochs,
     ...(malformed.length > 0 && { malformedFiles: malformed }),
   };
+}
+
+/**
+ * A server also starts from a complete snapshot that a crash has left with its temporary name. So that one
+ * takes the place of a missing or invalid one with its zxid.
+ */
+function readSnapshots(
+  files: readonly string[],
+  malformed: MalformedFile[],
+  options: ServerDiskOptions,
+): readonly SnapshotFile[] {
+  const read = (pattern: RegExp): readonly SnapshotFile[] =>
+    listByZxid(files, pattern, malformed).map(({ path, zxid }) => readSnapshotFile(path, zxid, options));
+  const isValid = ({ invalid, unread }: SnapshotFile): boolean => (invalid ?? unread) === undefined;
+  const named = read(snapshotName);
+  const substitutes = read(unrenamedSnapshotName).filter(
+    (snapshot) => isValid(snapshot) && !named.some((other) => other.zxid === snapshot.zxid && isValid(other)),
+  );
+  const kept = named.filter(({ zxid }) => !substitutes.some((snapshot) => snapshot.zxid === zxid));
+  return [...kept, ...substitutes].sort((a, b) => a.zxid - b.zxid);
 }
 
 /**

@@ -10,6 +10,8 @@ import { InputError, type Zxid, messageOf } from "../../../model/index.ts";
 
 /** "snapshot.1000000a2" or "snapshot.1000000a2.gz". The groups are the zxid and the compression. */
 export const snapshotName: RegExp = /^snapshot\.([0-9a-f]{1,16})(\.gz|\.snappy)?$/;
+/** A server writes some snapshots under this name, and then renames them. */
+export const unrenamedSnapshotName: RegExp = /^snapshot\.([0-9a-f]{1,16})\.tmp$/;
 /** "log.100000001", with the same groups. */
 export const logName: RegExp = /^log\.([0-9a-f]{1,16})(\.gz)?$/;
 /** "zoo.cfg", "zoo.cfg.dynamic.100000000" or "zookeeper.properties". */
@@ -36,7 +38,7 @@ function zxidIn(path: string, name: RegExp): Zxid | undefined {
 /** True for the files of which a disk consists. Rotated message logs can be named log.1, too. */
 export function isDiskFile(path: string): boolean {
   const name = basename(path);
-  return logName.test(name) || snapshotName.test(name) || epochName.test(name);
+  return [logName, snapshotName, unrenamedSnapshotName, epochName].some((pattern) => pattern.test(name));
 }
 
 /** True for the files that can have a server's settings. */
