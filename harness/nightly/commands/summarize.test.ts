@@ -256,20 +256,13 @@ test("names exactly what no nightly run has exercised", () => {
     "the property multi",
   ]);
   const second = nightlyRun([[job("a", "register", "embedded", "kill,pause"), done(vacuous)]], [first]);
-  expect(second.coverage.never).toEqual([
-    "pause with an effect: in register",
-    "embedded: a synchronization by SNAP",
-    "the property multi",
-  ]);
+  expect(second.coverage.never).toEqual(["pause with an effect: in register", "the property multi"]);
   // What an earlier nightly run has exercised is not missing now.
   const third = nightlyRun(
     [[job("a", "register", "embedded", "kill,pause"), done({ evidence: lazy, held: ["order", "multi"] })]],
     [first, second],
   );
-  expect(third.coverage.never).toEqual([
-    "pause with an effect: in register",
-    "embedded: a synchronization by SNAP",
-  ]);
+  expect(third.coverage.never).toEqual(["pause with an effect: in register"]);
 });
 
 test("names workloads and faults that the plan leaves out", () => {
