@@ -73,6 +73,7 @@ function FailureEntry(props: FailureProps): ComponentChild {
   // `baseline` says what a stock release did, and `shrunk` is the command of a smaller run that fails.
   const { jobs, where, verdict, summary, meaning, baseline, shrunk } = failure;
   const seen = describeFailure(failure);
+  const suspects = describeSuspects(failure.suspects);
   const advice = nightlyRun === null ? undefined : triageAdvice(nightlyRun, failure);
   return (
     <div class="failure">
@@ -94,7 +95,11 @@ function FailureEntry(props: FailureProps): ComponentChild {
           <Data text={baseline} max={600} isSentence />
         </p>
       )}
-      <Suspects failure={failure} />
+      {suspects === undefined ? null : (
+        <p>
+          <Data text={withNames(suspects, suspectsMax)} max={600} />
+        </p>
+      )}
       {verdict === "violated" ? <CommandLine command={shrunk ?? jobs[0]?.command ?? ""} /> : null}
       <details>
         <summary>
@@ -104,6 +109,7 @@ function FailureEntry(props: FailureProps): ComponentChild {
         </summary>
         <Commands failure={failure} listing={listing} />
       </details>
+      <FindTheCommit failure={failure} />
       {advice === undefined ? null : (
         <details>
           <summary>Accept it</summary>
@@ -117,24 +123,25 @@ function FailureEntry(props: FailureProps): ComponentChild {
   );
 }
 
-const suspectsMax = 12;
+const suspectsMax = 5;
 
-function Suspects({ failure: { suspects, bisect } }: Pick<FailureProps, "failure">): ComponentChild {
+/** All suspects, and the command for git bisect. */
+function FindTheCommit({ failure: { suspects, bisect } }: Pick<FailureProps, "failure">): ComponentChild {
   const described = describeSuspects(suspects);
   if (described === undefined) return null;
   return (
-    <>
+    <details>
+      <summary>Find the commit</summary>
       <p>
-        <Data text={withNames(described, suspectsMax)} max={1200} />
+        <Data text={withNames(described)} max={20_000} />
       </p>
       {bisect === undefined ? null : (
-        <details>
-          <summary>Find the commit</summary>
+        <>
           <p class="note">Give git bisect run a script that builds ZooKeeper, and then does this:</p>
           <CommandLine command={bisect} />
-        </details>
+        </>
       )}
-    </>
+    </details>
   );
 }
 
