@@ -355,7 +355,7 @@ test.each([1, 2, 3])("nightly run %i of 10 minutes leaves little to chance", asy
 });
 
 test("upgrades start on the baseline, and other runs do not name it", async () => {
-  const { written } = await choosePlan("docker", { time: 900_000, processors: 2, baseline: "3.8.7" }, {});
+  const { written } = await choosePlan("docker", { time: 3_600_000, processors: 2, baseline: "3.8.7" }, {});
   for (const job of jobsOf(await parsePlan(written, "shipped"), 1))
     expect(commandOfJob(job).includes("--upgrade-from 3.8.7")).toBe(
       /upgrade|rollback/.test(job.topic.faults),

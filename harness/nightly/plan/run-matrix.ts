@@ -3,7 +3,7 @@ import type { WrittenLogPattern } from "../../analysis/log-patterns.ts";
 import { chooseFaults } from "../../faults/choose-faults.ts";
 import { parseRunSpec } from "../../run/parse-spec.ts";
 import { prepareClients } from "../../run/prepare-clients.ts";
-import { type RunOptions, clusterKindOf } from "../../run/spec.ts";
+import { type RunOptions, clusterKindOf, kindsOfRun } from "../../run/spec.ts";
 import { loadWorkload, workloadNames } from "../../workloads/index.ts";
 import type { WrittenMatrix } from "./plan-schema.ts";
 import type { Combination, RunMatrix } from "./plan.ts";
@@ -40,14 +40,20 @@ export async function parseMatrix(
           faults: faultList,
           // `zabcheck run` refuses these options without their fault, so only the runs with it get them.
           upgradeTo: mayHaveFault("upgrade", faultList, shared) ? shared.upgradeTo : undefined,
-          upgradeFrom: mayHaveFault("upgrade", faultList, shared) ? shared.upgradeFrom : undefined,
           faultCommand: mayHaveFault("command", faultList, shared) ? shared.faultCommand : undefined,
         };
         // This only validates the run. Its errors name options by their keys, not by their flags.
         const spec = parseRunSpec(source, { ...options, seed: seed ?? placeholderSeed }, (key) => key);
         const loadedWorkload = await loadWorkload(spec.workload);
         prepareClients(spec, loadedWorkload);
-        combinations.push({ workload: source, name: source && loadedWorkload.name, options });
+        // `--baseline` gives `upgradeFrom` to all runs, also to those with a schedule or a path.
+        const isDrawn = spec.vary && (faultList ?? spec.schedule) === undefined;
+        const upgradeFrom = isDrawn || kindsOfRun(spec).includes("upgrade") ? shared.upgradeFrom : undefined;
+        combinations.push({
+          workload: source,
+          name: source && loadedWorkload.name,
+          options: { ...options, upgradeFrom },
+        });
       }
     }
   }
