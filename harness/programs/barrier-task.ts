@@ -72,12 +72,11 @@ async function enterAndLeave(
   workMs: number,
 ): Promise<boolean> {
   if (client.operation === "leave") return (await client.finish()) !== undefined;
-  const { copy } = client;
   const entered = await (client.operation === "enter" ? client.finish() : client.perform("enter", barrier));
   if (entered === undefined) return false;
   await client.pause(workMs);
-  // A new copy has not entered, so it cannot leave.
-  if (client.copy !== copy) return false;
+  // `perform` would start a new copy, which has not entered and so cannot leave.
+  if (!client.isRunning) return false;
   return (await client.perform("leave", barrier)) !== undefined;
 }
 
