@@ -2,3 +2,4 @@ export { dockerForTests } from "./docker.ts";
 export { stat } from "./disk-contents.ts";
 export { resolveClassPath } from "../docker/images/class-path.ts";
 export { engineWithout } from "./limited-engine.ts";
+export { classOf } from "../bytecode/testing/classes.ts";

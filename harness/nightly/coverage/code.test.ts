@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { classOf } from "../../../clusters/bytecode/testing/classes.ts";
+import { classOf } from "../../../clusters/testing/index.ts";
 import type { ChangedMethod, ClassCoverage } from "../../../clusters/index.ts";
 import { type BuildComparison, describeCode, withNames } from "../../../results/nightly/index.ts";
 import { listedOrNot } from "./baseline.ts";

@@ -12,7 +12,7 @@ const results = mkdtempSync(join(tmpdir(), "zabcheck-coverage-"));
 afterAll(() => rmSync(results, { recursive: true }));
 
 async function zabcheck(...words: readonly string[]) {
-  const [program = "", ...rest] = [...(await installedCommand()), ...words, "--results", results];
+  const [program, ...rest] = [...(await installedCommand()), ...words, "--results", results];
   return spawnSync(program, rest, { encoding: "utf8" });
 }
 
