@@ -13,6 +13,7 @@ import type { Listing } from "../common/data.ts";
 import { FileLink } from "../common/entry.tsx";
 import { formatCount } from "../common/format.ts";
 import { Data } from "../common/text.tsx";
+import { Table } from "./table.tsx";
 
 /** The tab "Code" has the others. */
 const namesMax = 6;
@@ -62,7 +63,7 @@ export function Code({ code, listing: { entry } }: CodeProps): ComponentChild {
         {comparison.kind === "compared" && comparison.changed.length > 0 ? (
           <Changes changed={comparison.changed} since={comparison.with} />
         ) : null}
-        <Table
+        <TitledTable
           title="Packages, without offline tools"
           head={["package", "lines", "branches", "size"]}
           rows={code.packages.map(({ name, lines, branches }) => [
@@ -72,7 +73,7 @@ export function Code({ code, listing: { entry } }: CodeProps): ComponentChild {
             plural(lines.total, "line"),
           ])}
         />
-        <Table
+        <TitledTable
           title="The largest parts that no kept night has reached"
           head={["class or method", "size"]}
           rows={code.unreached.map(({ name, lines }) => [
@@ -106,7 +107,11 @@ function Changes({ changed, since }: ChangesProps): ComponentChild {
       interruptions === 0 ? "" : formatCount(interruptions),
     ]);
   return (
-    <Table title={`Changed since ${since}`} head={["method", "changed lines", "interruptions"]} rows={rows} />
+    <TitledTable
+      title={`Changed since ${since}`}
+      head={["method", "changed lines", "interruptions"]}
+      rows={rows}
+    />
   );
 }
 
@@ -119,38 +124,16 @@ function Bar({ share, label }: { readonly share: Share; readonly label?: string 
   );
 }
 
-interface TableProps {
-  readonly title: string;
-  readonly head: readonly string[];
-  readonly rows: readonly (readonly ComponentChild[])[];
-}
-
-function Table({ title, head, rows }: TableProps): ComponentChild {
+function TitledTable({
+  title,
+  ...table
+}: { readonly title: string } & Parameters<typeof Table>[0]): ComponentChild {
   return (
-    <div class="scroll" tabIndex={0}>
+    <div>
       <h3>
         <Data text={title} />
       </h3>
-      <table>
-        <thead>
-          <tr>
-            {head.map((name) => (
-              <th key={name}>{name}</th>
-            ))}
-          </tr>
-        </thead>
-        <tbody>
-          {rows.map((cells, row) => (
-            <tr key={row}>
-              {cells.map((cell, column) => (
-                <td key={column} class="short">
-                  {cell}
-                </td>
-              ))}
-            </tr>
-          ))}
-        </tbody>
-      </table>
+      <Table {...table} />
     </div>
   );
 }

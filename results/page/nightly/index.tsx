@@ -22,6 +22,7 @@ import { Jobs } from "./jobs.tsx";
 import { Matrices } from "./matrix.tsx";
 import "./nightly.css";
 import { loadNightlyRun, type ShownNightlyRun } from "./nightly.ts";
+import { Table } from "./table.tsx";
 
 /** One execution of a test plan. */
 export function NightlyRun({ path, parameters }: ViewProps): ComponentChild {
@@ -167,34 +168,10 @@ function RepeatAndFiles({ listing, nightlyRun: { summary, seed, zabcheck } }: Ta
 function Recoveries({ summary }: { readonly summary: NightlySummary }): ComponentChild {
   const [head, ...rows] = recoveryTable(summary) ?? [];
   if (head === undefined) return null;
-  const classOf = (column: number): string => (column === 0 ? "short" : "number");
   return (
     <section id="recoveries">
       <h2>Recovery times</h2>
-      <div class="scroll" tabIndex={0}>
-        <table>
-          <thead>
-            <tr>
-              {head.map((title, column) => (
-                <th key={title} class={classOf(column)}>
-                  {title}
-                </th>
-              ))}
-            </tr>
-          </thead>
-          <tbody>
-            {rows.map((cells, row) => (
-              <tr key={row}>
-                {cells.map((cell, column) => (
-                  <td key={column} class={classOf(column)}>
-                    {cell}
-                  </td>
-                ))}
-              </tr>
-            ))}
-          </tbody>
-        </table>
-      </div>
+      <Table head={head} rows={rows} hasNumbers />
     </section>
   );
 }
