@@ -29,3 +29,10 @@ test("with one kind of compiler, a method with resources is compared in full", (
   const closing = call("java/lang/Throwable.addSuppressed");
   expect(changedLines([call("File.close"), closing], [closing])).toEqual([1]);
 });
+
+test("ignores a copy of an assigned value only if nothing reads it", () => {
+  const assign = "putfield #1 // Field next:Ljava/lang/Integer;";
+  const withCopy = ["dup_x1", assign, "astore_2"];
+  expect(changedLines([...withCopy, "return"], [assign, "return"])).toBeUndefined();
+  expect(changedLines([...withCopy, "aload_2"], [assign, "aload_2"])).toEqual([2]);
+});
