@@ -124,7 +124,7 @@ export interface NamingSentence {
   readonly names: readonly string[];
 }
 
-/** The sentence with at most so many of its names. */
+/** Joins a sentence and its first `namesMax` names: "2 methods never ran: a and 1 more." */
 export function withNames({ sentence, names }: NamingSentence, namesMax: number = Infinity): string {
   if (names.length === 0) return `${sentence}.`;
   const more = names.length > namesMax ? ` and ${names.length - namesMax} more` : "";

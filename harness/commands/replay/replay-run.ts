@@ -51,8 +51,8 @@ const cleanRunsDefault = 3;
 /**
  * `zabcheck replay RUN`: repeats a run with its seed and schedule. The embedded ensemble must produce the
  * same history, byte for byte. If it does not, the outcome is `unknown` at best. For real servers, only the
- * verdicts are compared. It is also `unknown` if the first incident does not return, for which they get
- * several tries. Throws InputError for runs that cannot be repeated, and the errors of `run`.
+ * verdicts are compared. Real servers get several tries. If the first incident returns in none, the outcome
+ * is `unknown`. Throws InputError for runs that cannot be repeated, and the errors of `run`.
  */
 export async function replayRun(
   directory: string,
