@@ -1,4 +1,4 @@
-import { Random } from "../../model/index.ts";
+import { Random, type Variant } from "../../model/index.ts";
 import type { RunContext } from "./run-context.ts";
 import { Session, type SessionOptions } from "./session.ts";
 
@@ -9,6 +9,8 @@ export interface Worker {
   readonly random: Random;
   /** The seeded bug that `--variant` chose from the workload's `variants`, if any. */
   readonly variant: string | undefined;
+  /** What that variant changes in the workload's `recipe`. Empty without one. */
+  readonly changes: Variant;
   /** Creates a session. It connects with its first operation. */
   session(options?: Partial<SessionOptions>): Session;
   /** Waits between operations to keep the rate. Returns false when it is time to stop. */
@@ -24,7 +26,14 @@ const pauseMsMin = 0.05;
  * Creates the i-th worker. Its operations come at random intervals around the rate, independently of the
  * other workers'.
  */
-export function makeWorker(context: RunContext, number: number, variant?: string): Worker {
+export function makeWorker(
+  context: RunContext,
+  number: number,
+  {
+    variant,
+    changes = {},
+  }: { readonly variant?: string | undefined; readonly changes?: Variant | undefined } = {},
+): Worker {
   const random = context.random(`worker/${number}`);
   const { rate, workers } = context.options;
   const meanMs = rate === 0 ? 0 : (1000 * workers) / rate;
@@ -37,6 +46,7 @@ export function makeWorker(context: RunContext, number: number, variant?: string
     context,
     random,
     variant,
+    changes,
     session(options = {}) {
       const first = servers[number % servers.length];
       return new Session(context, {

@@ -1,9 +1,10 @@
 import { checkConfiguration } from "../../checkers/index.ts";
 import {
-  configurationMistakes,
+  changed,
+  configurationModel,
   readerDecisions,
   writerDecisions,
-  type ReaderDecisions,
+  type ConfigurationVariant,
   type ReaderState,
   type WriterState,
 } from "../../model/recipes/index.ts";
@@ -123,7 +124,8 @@ export const configuration: Workload<ConfigurationOptions> = {
     restMs: milliseconds(40),
     size: dataBytes,
   },
-  variants: ["watch-after-read", "watch-lost-with-session"],
+  recipe: configurationModel,
+  variants: Object.keys(configurationModel.variants!),
 
   async setup(session) {
     for (const path of [root, configurationParent]) await createIfAbsent(session, path, "");
@@ -156,7 +158,7 @@ async function runWriter(worker: Worker, options: ConfigurationOptions, writing:
   const { random, context } = worker;
   const operations = new ClientOperations(worker);
   const client = new RecipeClient(worker, {
-    decisions: writerDecisions(configurationPath),
+    decisions: changed(writerDecisions(configurationPath), changesOf(worker).writer),
     onDecision: (state: WriterState, before: WriterState) => {
       if (before.phase !== "idle" && state.phase === "idle") operations.ok(client.session.id);
     },
@@ -183,10 +185,7 @@ async function runWriter(worker: Worker, options: ConfigurationOptions, writing:
   };
 }
 
-function applyVariant(recipe: ReaderDecisions, name: string | undefined): ReaderDecisions {
-  if (name === "watch-after-read") return configurationMistakes.watchesLate(recipe, configurationPath);
-  return name === "watch-lost-with-session" ? configurationMistakes.forgetsWatch(recipe) : recipe;
-}
+const changesOf = ({ changes }: Worker): ConfigurationVariant => changes;
 
 /**
  * Follows the configuration, and records each of the recipe's reads as an operation. At the end, it waits for
@@ -198,7 +197,7 @@ async function runReader(worker: Worker, writing: Writing): Promise<Settle> {
   const operations = new ClientOperations(worker);
   let isCatchingUp = false;
   const client = new RecipeClient(worker, {
-    decisions: applyVariant(readerDecisions(configurationPath), worker.variant),
+    decisions: changed(readerDecisions(configurationPath), changesOf(worker).reader),
     onDecision: (state: ReaderState) => {
       if (isCatchingUp) return;
       if (state.phase === "reading" && operations.open === undefined) operations.invoke("read");

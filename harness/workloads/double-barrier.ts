@@ -1,9 +1,10 @@
 import { checkBarriers } from "../../checkers/index.ts";
 import {
-  barrierMistakes,
+  changed,
+  doubleBarrierModel,
   participantDecisions,
   type ParticipantCommand,
-  type ParticipantDecisions,
+  type BarrierVariant,
   type ParticipantState,
   type RecipeEvent,
   byCopy,
@@ -40,14 +41,6 @@ export interface DoubleBarrierOptions {
   readonly crash: number;
 }
 
-const mistakes: { readonly [name: string]: (recipe: ParticipantDecisions) => ParticipantDecisions } = {
-  "leaves-early": barrierMistakes.leavesEarly,
-  "enters-early": barrierMistakes.entersEarly,
-  "watches-nothing": barrierMistakes.watchesNothing,
-  "joins-too-late": barrierMistakes.joinsTooLate,
-  "works-on": barrierMistakes.worksOn,
-};
-
 const barriers: Check = { name: "double-barrier", run: (history) => checkBarriers(history) };
 
 /**
@@ -63,7 +56,8 @@ export const doubleBarrier: Workload<DoubleBarrierOptions> = {
     workMs: milliseconds(30),
     crash: probability(0.01),
   },
-  variants: Object.keys(mistakes),
+  recipe: doubleBarrierModel,
+  variants: Object.keys(doubleBarrierModel.variants!),
 
   async setup(session) {
     await createIfAbsent(session, root, "");
@@ -203,11 +197,11 @@ class Participant {
   }
 
   #createClient(): ParticipantClient {
-    const { number, variant } = this.#worker;
+    const { number } = this.#worker;
     const recipe = participantDecisions(this.#path, `${number}`, this.#group.size);
-    const addMistake = variant === undefined ? undefined : mistakes[variant];
+    const changes: BarrierVariant = this.#worker.changes;
     const client = new RecipeClient<ParticipantState, ParticipantCommand>(this.#worker, {
-      decisions: addMistake?.(recipe) ?? recipe,
+      decisions: changed(recipe, changes),
       onDecision: (state, before, event) => this.#recordTransition(client.session.id, state, before, event),
       process: this.#process,
     });

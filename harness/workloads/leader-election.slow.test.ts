@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { electionVariants } from "../../model/recipes/index.ts";
+import { leaderElectionModel } from "../../model/recipes/index.ts";
 import { sampled } from "../../model/testing/index.ts";
 import { trial, trouble } from "../testing/trial.ts";
 
@@ -29,6 +29,6 @@ test.each(sampled(metAtRandom, (variant) => variant === "no-fencing"))(
   "%s breaks what it breaks in the model",
   async (variant) => {
     const { violated } = await trial("leader-election", { variant, faults: trouble, time: "20s" });
-    expect(violated).toContain(electionVariants[variant]!.property);
+    expect(violated).toContain(leaderElectionModel.variants![variant]!.property);
   },
 );

@@ -7,7 +7,9 @@ import {
   electionRoot,
   formatTokens,
   guardPath,
-  electionVariants,
+  changed,
+  leaderElectionModel,
+  type ElectionVariant,
   electionTurns,
   noHerd,
   oneLeader,
@@ -71,7 +73,8 @@ export const leaderElection: Workload<LeaderElectionOptions> = {
     crash: probability(0.05),
     quit: probability(0.1),
   },
-  variants: Object.keys(electionVariants).filter((name) => name !== "recipe"),
+  recipe: leaderElectionModel,
+  variants: Object.keys(leaderElectionModel.variants!),
 
   async setup(session) {
     for (const path of [root, electionRoot, candidatesPath, guardPath])
@@ -127,12 +130,12 @@ class Candidate {
   readonly #guard: Guard;
 
   constructor(worker: Worker) {
-    const { candidate, guard = "resource" } = electionVariants[worker.variant ?? "recipe"]!.change;
+    const changes: ElectionVariant = worker.changes;
     this.#worker = worker;
-    this.#guard = guard;
+    this.#guard = changes.guard ?? "resource";
     this.#operations = new ClientOperations(worker);
     this.#client = new RecipeClient(worker, {
-      decisions: candidate(candidateDecisions(candidatesPath), candidatesPath),
+      decisions: changed(candidateDecisions(candidatesPath), changes),
       claimIn: candidateClaim,
       onDecision: (state) => this.#recordTransition(state),
     });

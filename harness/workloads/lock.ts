@@ -5,15 +5,16 @@ import {
   checkHolders,
   checkClaimedTokens,
 } from "../../checkers/index.ts";
-import { nodeName } from "../../model/index.ts";
+import { nodeName, type ModelDefinition } from "../../model/index.ts";
 import {
   exclusion,
-  lockVariants,
+  lockClient,
+  lockModel,
   lockTurns,
   noHerd,
-  readWriteLockVariants,
+  readWriteLockModel,
   type Decisions,
-  type LockChange,
+  type LockKind,
   type LockState,
   type RecipeEvent,
   modeOfLock,
@@ -68,9 +69,6 @@ export interface LockOptions {
   readonly reads?: number;
 }
 
-type Kind = "lock" | "read-write-lock";
-type Variants = { readonly [name: string]: { readonly change: LockChange } };
-
 const common = {
   keys: count(2, 1, 1000),
   holdMs: milliseconds(30),
@@ -105,7 +103,7 @@ export const lock: Workload<LockOptions> = {
   name: "lock",
   summary: "the recipe's lock: acquire, write a guarded znode without a condition, release or crash",
   options: common,
-  ...workOf("lock", lockVariants),
+  ...workOf("lock", lockModel),
   functions: ["acquire-write", "release-write"],
   checks: [oneHolder, guardWriters, wakesOne, turns(lockTurns)],
   programs: {
@@ -124,17 +122,18 @@ export const readWriteLock: Workload<LockOptions> = {
   name: "read-write-lock",
   summary: "the same with readers, who share the lock and see no change while they hold it",
   options: { ...common, reads: probability(0.7) },
-  ...workOf("read-write-lock", readWriteLockVariants),
+  ...workOf("read-write-lock", readWriteLockModel),
   functions: ["acquire-read", "acquire-write", "release-read", "release-write"],
   checks: [oneHolder, guardWriters, guardReaders, wakesOne, turns(lockTurns)],
 };
 
 function workOf(
-  kind: Kind,
-  variants: Variants,
-): Pick<Workload<LockOptions>, "variants" | "setup" | "work" | "read"> {
+  kind: LockKind,
+  recipe: ModelDefinition,
+): Pick<Workload<LockOptions>, "recipe" | "variants" | "setup" | "work" | "read"> {
   return {
-    variants: Object.keys(variants).filter((name) => name !== "recipe"),
+    recipe,
+    variants: Object.keys(recipe.variants!),
 
     async setup(session, { keys }) {
       await createIfAbsent(session, root, "");
@@ -146,9 +145,7 @@ function workOf(
 
     async work(worker, options) {
       const name = `${kind}-${worker.number % options.keys}`;
-      const change = variants[worker.variant ?? "recipe"]?.change;
-      if (change === undefined) throw new RangeError(`there is no variant ${worker.variant}`);
-      const locker = new Locker(worker, options, name, change(lockPath(name)));
+      const locker = new Locker(worker, options, name, lockClient(kind, lockPath(name), worker.changes));
       while (await worker.pace()) await locker.holdOnce();
       return () => locker.settle();
     },

@@ -1,5 +1,10 @@
 import type { Worker } from "../clients/worker.ts";
-import { type MemberListState, memberListDecisions, membershipMistakes } from "../../model/recipes/index.ts";
+import {
+  type MemberListState,
+  type MembershipVariant,
+  changed,
+  memberListDecisions,
+} from "../../model/recipes/index.ts";
 import { ClientOperations } from "../clients/client-operations.ts";
 import { RecipeClient } from "../clients/recipe-client.ts";
 import { type Settle, root } from "./workload.ts";
@@ -20,10 +25,10 @@ export async function consume(
   crashed: ReadonlySet<string>,
 ): Promise<Settle> {
   const operations = new ClientOperations(worker);
-  const recipe = memberListDecisions(groupPath);
+  const { consumer }: MembershipVariant = worker.changes;
   let isCatchingUp = false;
   const client = new RecipeClient(worker, {
-    decisions: worker.variant === "watch-after-read" ? membershipMistakes.watchesLate(recipe) : recipe,
+    decisions: changed(memberListDecisions(groupPath), consumer),
     onDecision: (state: MemberListState) => {
       // The final phase is recorded as one operation, "catch-up", however often the recipe reads during it.
       if (isCatchingUp) return;

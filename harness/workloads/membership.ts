@@ -6,7 +6,10 @@ import {
 } from "../../checkers/index.ts";
 import type { Json, Event } from "../../model/index.ts";
 import {
+  changed,
   memberDecisions,
+  membershipModel,
+  type MembershipVariant,
   type MemberCommand,
   type MemberState,
   type RecipeEvent,
@@ -86,7 +89,8 @@ export const membership: Workload<MembershipOptions> = {
     awayMs: milliseconds(100),
     crash: probability(0.02),
   },
-  variants: ["watch-after-read", "persistent-members"],
+  recipe: membershipModel,
+  variants: Object.keys(membershipModel.variants!),
 
   async setup(session) {
     for (const path of [root, groupPath]) await createIfAbsent(session, path, "");
@@ -177,9 +181,9 @@ class Member {
   }
 
   #createClient(process: number): RecipeClient<MemberState, MemberCommand> {
-    const isEphemeral = this.#worker.variant !== "persistent-members";
+    const { member }: MembershipVariant = this.#worker.changes;
     const client = new RecipeClient<MemberState, MemberCommand>(this.#worker, {
-      decisions: memberDecisions(groupPath, this.#name, isEphemeral),
+      decisions: changed(memberDecisions(groupPath, this.#name), member),
       onDecision: (state, before, event) => this.#recordTransition(client.session.id, state, before, event),
       process,
     });

@@ -1,5 +1,5 @@
 import type { z } from "zod";
-import { InputError, type ServerName } from "../../model/index.ts";
+import { InputError, type ServerName, type Variant } from "../../model/index.ts";
 import { RunContext } from "../clients/run-context.ts";
 import { Session } from "../clients/session.ts";
 import type { Worker } from "../clients/worker.ts";
@@ -13,6 +13,7 @@ export interface PreparedWorkload {
   readonly name: string;
   /** The seeded bug of its clients, if any. */
   readonly variant?: string | undefined;
+  readonly changes?: Variant | undefined;
   /** Creates what the workers need, before the first fault. */
   setup(session: Session): Promise<void>;
   /** Runs one worker until the run stops. Returns what it does after all faults are undone, if anything. */

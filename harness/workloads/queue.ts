@@ -2,7 +2,9 @@ import { checkQueue, checkQueueOfZnodes, checkQueueRemains } from "../../checker
 import {
   consumerDecisions,
   elementOf,
-  queueMistakes,
+  changed,
+  queueModel,
+  type QueueVariant,
   type ConsumerCommand,
   type ConsumerState,
   type Delivery,
@@ -94,6 +96,7 @@ export const queue: Workload<QueueOptions> = {
     take: weight(60),
     length: count(50, 1, 10_000),
   },
+  recipe: queueModel,
   // Both names seed the same bug here (`takesAny`). They differ only in the property that the model checks.
   variants: ["careless", "last-first"],
 
@@ -139,9 +142,9 @@ class QueueClient {
   constructor(worker: Worker, delivery: Delivery) {
     this.#worker = worker;
     this.#operations = new ClientOperations(worker);
-    const recipe = consumerDecisions(queuePaths, delivery);
+    const changes: QueueVariant = worker.changes;
     this.#client = new RecipeClient(worker, {
-      decisions: worker.variant === undefined ? recipe : queueMistakes.takesAny(recipe, queuePaths.queue),
+      decisions: changed(consumerDecisions(queuePaths, changes.delivery ?? delivery), changes),
       onDecision: (state, before, event) => {
         this.#observeLength(before, event);
         this.#recordTransition(state, before, event);

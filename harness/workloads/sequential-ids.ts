@@ -2,10 +2,12 @@ import { checkUniqueIds } from "../../checkers/index.ts";
 import type { Json } from "../../model/index.ts";
 import {
   sequentialIds,
-  uniqueIdsMistakes,
+  changed,
+  uniqueIdsModel,
   versionIds,
   type RecipeEvent,
-  type TakerDecisions,
+  type IdSource,
+  type UniqueIdsVariant,
   type TakerState,
 } from "../../model/recipes/index.ts";
 import { ClientOperations } from "../clients/client-operations.ts";
@@ -34,8 +36,6 @@ export interface SequentialIdsOptions {
   readonly source: "both" | IdSource;
 }
 
-type IdSource = "names" | "versions";
-
 /** Checks each source of ids separately. The invocation names it. */
 const uniqueIds: Check = {
   name: "unique-ids",
@@ -62,6 +62,7 @@ export const sequentialIdsWorkload: Workload<SequentialIdsOptions> = {
   options: {
     source: choice("both", "names", "versions"),
   },
+  recipe: uniqueIdsModel,
   variants: ["read-then-write"],
 
   async setup(session) {
@@ -72,9 +73,11 @@ export const sequentialIdsWorkload: Workload<SequentialIdsOptions> = {
 
   async work(worker, options) {
     const source = sourceOf(worker, options);
+    const changes: UniqueIdsVariant = worker.changes;
+    const recipe = source === "names" ? sequentialIds(idsParent) : versionIds(idsCounter);
     const operations = new ClientOperations(worker);
     const client = new RecipeClient(worker, {
-      decisions: decisionsOf(source, worker),
+      decisions: changed(recipe, changes),
       onDecision: (state, before, event) =>
         recordTransition(operations, client.session.id, state, before, event),
     });
@@ -103,13 +106,11 @@ export const sequentialIdsWorkload: Workload<SequentialIdsOptions> = {
 };
 
 function sourceOf(worker: Worker, { source }: SequentialIdsOptions): IdSource {
+  // A variant changes one of the two recipes, so all its clients use that one.
+  const { idsFrom = "names" }: UniqueIdsVariant = worker.changes;
+  if (Object.keys(worker.changes).length > 0) return idsFrom;
   if (source !== "both") return source;
   return worker.number % 2 === 0 ? "names" : "versions";
-}
-
-function decisionsOf(source: IdSource, { variant }: Worker): TakerDecisions {
-  if (source === "names") return sequentialIds(idsParent);
-  return variant === undefined ? versionIds(idsCounter) : uniqueIdsMistakes.readThenWrite(idsCounter);
 }
 
 function recordTransition(

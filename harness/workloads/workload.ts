@@ -1,6 +1,6 @@
 import type { z } from "zod";
 import type { Verdict } from "../../checkers/index.ts";
-import type { ServerName, Event } from "../../model/index.ts";
+import type { ServerName, Event, ModelDefinition } from "../../model/index.ts";
 import { Session } from "../clients/session.ts";
 import type { Worker } from "../clients/worker.ts";
 import type { ProgramTask } from "../programs/task.ts";
@@ -48,6 +48,8 @@ export interface Workload<Options extends object = object> {
    * `worker.variant`.
    */
   readonly variants?: readonly string[];
+  /** The model whose decisions its clients make. They take its variants, also those from a file. */
+  readonly recipe?: ModelDefinition;
   /** Creates what the workers need, before the first fault. */
   setup?(session: Session, options: Options): Promise<void>;
   /** The work of one worker, until `pace` says stop. Returns its final phase, if any. */

@@ -18,3 +18,4 @@ export type {
   ServiceStep,
 } from "./service/index.ts";
 export * from "./unique-ids/index.ts";
+export { changed } from "./variant.ts";

@@ -18,7 +18,6 @@ import {
   type Parameters,
   type Taken,
   type Value,
-  type VariantDeclaration,
 } from "../specification/index.ts";
 import {
   initialService,
@@ -35,10 +34,9 @@ import {
 } from "./service/index.ts";
 
 /*
- * What the models of all recipes share, in three parts: their parameters, their variants, and pieces of their
- * actions and properties. A *variant* is a recipe with one change, usually a known mistake. The *service* is
- * the model of ZooKeeper that a recipe's clients talk to (service/service.ts). unique-ids/model.ts is the
- * smallest example of their use.
+ * What the models of all recipes share: their parameters, and pieces of their actions and properties. The
+ * *service* is the model of ZooKeeper that a recipe's clients talk to (service/service.ts).
+ * unique-ids/model.ts is the smallest example of their use.
  */
 
 /** The bounds that all recipes share, with a recipe's own defaults. */
@@ -72,6 +70,7 @@ export const exploration = { symmetry: true, recoverability: true } as const;
 
 /**
  * The reductions of the service assume that clients behave well, so a mistake also meets the plain service.
+ * And a second lost connection interrupts the recovery from the first.
  */
 export function furtherSearches(parameters: Parameters): readonly FurtherSearch[] {
   if (parameters["unreduced"] === true) return [];
@@ -83,7 +82,11 @@ export function furtherSearches(parameters: Parameters): readonly FurtherSearch[
     candidacies: 1,
     times: 1,
   });
-  return [{ parameters: { ...small, unreduced: true } }];
+  const secondLoss = { parameters: { ...small, lag: parameters["lag"]!, "connection-losses": 2 } };
+  return [
+    { parameters: { ...small, unreduced: true } },
+    ...(parameters["connection-losses"] === 1 ? [secondLoss] : []),
+  ];
 }
 
 export function integer(
@@ -132,41 +135,9 @@ export function serviceOf(parameters: Parameters): ServiceKind {
     : { initial: initialService, actions: serviceActions };
 }
 
-/**
- * A recipe's variants: how each is declared, and what it changes in the model. The entry "recipe" is the
- * correct recipe. Each model defines its own `Change`, such as a function that builds the client.
- */
-export type Variants<Change> = { readonly [name: string]: VariantDeclaration & { readonly change: Change } };
-
-/**
- * The change that a variant makes; the default variant is "recipe". Throws RangeError for an unknown variant.
- */
-export function changeOf<Change>(variants: Variants<Change>, variant: string | undefined): Change {
-  const found = variants[variant ?? "recipe"];
-  if (found === undefined) throw new RangeError(`there is no variant ${variant}`);
-  return found.change;
-}
-
-/** The variants as a definition publishes them: without the recipe itself and without their changes. */
-export function declareVariants(variants: Variants<unknown>): {
-  readonly [name: string]: VariantDeclaration;
-} {
-  const published = Object.entries(variants).filter(([name]) => name !== "recipe");
-  return Object.fromEntries(published.map(([name, { change: _change, ...variant }]) => [name, variant]));
-}
-
-/** A model with the properties that its variant and its parameters ask for. */
-export function selectProperties<State>(
-  model: Model<State>,
-  variants: Variants<unknown>,
-  { "allow-herd": allowsHerd }: Parameters,
-): Model<State> {
-  const { alone, property } = variants[model.variant ?? "recipe"] ?? {};
-  return withProperties(model, (name) => {
-    if (allowsHerd === true && name === "NoHerd") return false;
-    // A variant that is declared `alone` is checked only for the property that it breaks.
-    return alone !== true || name === property;
-  });
+/** The model without NoHerd, if its parameters allow a herd. */
+export function selectProperties<State>(model: Model<State>): Model<State> {
+  return withProperties(model, (name) => name !== "NoHerd" || model.parameters["allow-herd"] !== true);
 }
 
 /**

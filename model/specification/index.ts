@@ -14,4 +14,5 @@ export * from "./refinement.ts";
 export * from "./returned.ts";
 export * from "./sequence.ts";
 export * from "./value.ts";
+export * from "./variants.ts";
 export * from "./vocabulary.ts";

@@ -282,7 +282,7 @@ export type ParameterDeclaration =
 export interface VariantDeclaration {
   readonly summary: string;
   /** True if every property is expected to hold. */
-  readonly holds: boolean;
+  readonly holds?: boolean;
   /** The property that is expected to fail. */
   readonly property?: string;
   /** Check only this property, because others fail earlier. */
@@ -292,6 +292,21 @@ export interface VariantDeclaration {
   /** The parameters with which the defect shows, if they differ from the defaults. */
   readonly parameters?: Parameters;
 }
+
+/** What a variant may say about itself. Each model adds the parts that a variant can replace. */
+export type Variant = Partial<VariantDeclaration>;
+
+/** What a variant of type `V` can replace. A user's file is checked against it. */
+export type VariantShape<V = { readonly [part: string]: unknown }> = {
+  readonly [Part in Exclude<keyof V, keyof Variant>]-?: PartShape;
+};
+
+export type PartShape =
+  | "function"
+  | "objects"
+  | { readonly oneOf: readonly string[] }
+  | { readonly someOf: readonly string[] }
+  | { readonly parts: VariantShape };
 
 /** A defect of the modelled system that its developers know, or that this model has found. */
 export interface RepairableIssue extends KnownIssue {
@@ -319,6 +334,11 @@ export interface ModelDefinition {
   readonly source?: string;
   readonly parameters: { readonly [name: string]: ParameterDeclaration };
   readonly variants?: { readonly [name: string]: VariantDeclaration };
+  /** Present if a user's file can add a variant (variants.ts). */
+  readonly variability?: {
+    readonly shape: VariantShape;
+    build(parameters: Parameters, variant: Variant): Model<unknown>;
+  };
   /** Defaults for the options of an exploration that have these names. */
   readonly exploration?: {
     readonly symmetry?: boolean;

@@ -96,7 +96,9 @@ function isPlain(record: object): boolean {
 function canonicalRecord(record: Fields): string {
   if (!isPlain(record)) {
     throw new ModelError(
-      `an instance of ${record.constructor?.name ?? "a class"} cannot be part of a state: use a plain record such as { ...object }, a list or a number`,
+      record.constructor?.name === FiniteSet.name
+        ? 'a set comes from a copy of zabcheck\'s code: import from "zabcheck/model" instead, or change a built-in model with --variant FILE (docs/variants.md)'
+        : `an instance of ${record.constructor?.name ?? "a class"} cannot be part of a state: use a plain record such as { ...object }, a list or a number`,
     );
   }
   const fields = Object.keys(record)

@@ -7,6 +7,9 @@ import {
   type Invariant,
   type PropertyResult,
   type Server,
+  nameOf,
+  type Breach,
+  type BreachDescription,
 } from "../specification/index.ts";
 import { zab, type Proposal, type Read, type Zab } from "./state.ts";
 import { prefix, txnEqual, zxidGreater, type History } from "./zxid.ts";
@@ -231,4 +234,26 @@ function broadcastsOfPrimaries(now: Read): readonly (readonly Txn[])[] {
       .toSorted((a, b) => (zxidGreater(a.zxid, b.zxid) ? 1 : -1))
       .map(({ zxid, data }) => ({ zxid, value: data })),
   );
+}
+
+/** By the name of an invariant. It gets the names of the servers for which that is false. */
+const sentences: { readonly [invariant: string]: (i: string, j: string) => string } = {
+  ShouldNotBeTriggered: () => "A server meets a message or a state that the protocol rules out",
+  Leadership1: (i, j) => `${i} and ${j} are both established leaders of one epoch`,
+  Leadership2: () => "A second leader is established in one epoch",
+  PrefixConsistency: (i, j) => `${i} and ${j} have committed different transactions at the same position`,
+  Integrity: (i) => `${i} delivers a transaction that no leader has broadcast`,
+  Agreement: (i, j) => `${i} and ${j} have each delivered a transaction that the other lacks`,
+  TotalOrder: (i, j) => `${i} and ${j} deliver two transactions in different orders`,
+  LocalPrimaryOrder: (i) => `${i} delivers a transaction without an earlier one of the same leader`,
+  GlobalPrimaryOrder: (i) => `${i} delivers a transaction after one of a later epoch`,
+  PrimaryIntegrity: (i, j) =>
+    `${i} broadcasts without a transaction of an earlier epoch that ${j} has delivered`,
+};
+
+/** What is wrong at the end of a counterexample. */
+export function finding({ property, parameters }: Breach<unknown>): BreachDescription | undefined {
+  const marked = (parameters as readonly Server[]).map(nameOf);
+  const sentence = sentences[property]?.(marked[0]!, marked[1]!);
+  return sentence === undefined ? undefined : { sentence, marked };
 }

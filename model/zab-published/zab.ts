@@ -4,7 +4,7 @@ import { constantsOf } from "./constants.ts";
 import { discovery } from "./discovery.ts";
 import { election } from "./election.ts";
 import { faults } from "./faults.ts";
-import { invariants } from "./properties.ts";
+import { finding, invariants } from "./properties.ts";
 import { redundantMessages } from "./redundant-messages.ts";
 import { init, type Zab } from "./state.ts";
 import { synchronization } from "./synchronization.ts";
@@ -50,6 +50,7 @@ export const publishedZab: ModelDefinition = {
       actions,
       invariants: invariants(constants),
       ghosts: ["pc"],
+      presentation: { finding },
     };
     return opaque(model);
   },

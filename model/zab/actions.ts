@@ -1,4 +1,4 @@
-import { disabled, type Action, type Server, type Taken } from "../specification/index.ts";
+import { disabled, isTaken, type Action, type Server, type Taken } from "../specification/index.ts";
 import { isDurable } from "./properties.ts";
 import type { Zab } from "./protocol/state.ts";
 import type { Protocol, StepName, StepParameters } from "./protocol/steps.ts";
@@ -54,7 +54,7 @@ function mayFail({ failuresMax, rules }: Setting, zab: Zab, step: StepName): boo
 export function perform(setting: Setting, zab: Zab, taken: Taken, onStep?: (step: Taken) => void): boolean {
   const { steps, rules, isMerged } = setting;
   const take: Take = (name, ...parameters) => {
-    if (steps[name](zab, rules, ...parameters) === disabled) return false;
+    if (!isTaken(steps[name](zab, rules, ...parameters))) return false;
     onStep?.({ action: name, parameters });
     return true;
   };

@@ -3,7 +3,8 @@ import { guarantees } from "./properties.ts";
 import type { Log, Transaction } from "./protocol/log.ts";
 import { initialState, type Zab } from "./protocol/state.ts";
 import type { Protocol, StepName, StepParameters } from "./protocol/steps.ts";
-import { protocolOf, variants } from "./variants.ts";
+import { protocolOf } from "./variant.ts";
+import { variants } from "./variants.ts";
 
 /**
  * One run of the model without bounds, to compare an implementation with. Only the model's steps can change

@@ -86,7 +86,9 @@ function describeActor(before: Zab, after: Zab, { action, parameters }: Taken): 
     default: {
       // In the remaining steps, a leader counts a message of a follower.
       const sender = other === actor ? "itself" : nameOf(other);
-      return `${name} gets ${describeMessage(before.toLeader[actor][other][0]!)} from ${sender}`;
+      // A variant may take the step without a message.
+      const [message] = before.toLeader[actor][other];
+      return message && `${name} gets ${describeMessage(message)} from ${sender}`;
     }
   }
 }
@@ -162,7 +164,12 @@ function describeDeliveries(before: Zab, after: Zab): readonly string[] {
 }
 
 /** The harm at the end of a counterexample. */
-export function describeHarm({ property, parameters, now: zab }: Breach<Zab>): BreachDescription | undefined {
+export function describeHarm({
+  property,
+  parameters,
+  before,
+  now: zab,
+}: Breach<Zab>): BreachDescription | undefined {
   if (property === "QuorumRecovers") return { sentence: "No quorum can ever serve clients" };
   const [server] = parameters as readonly (Server | undefined)[];
   if (server === undefined) return undefined;
@@ -194,6 +201,11 @@ export function describeHarm({ property, parameters, now: zab }: Breach<Zab>): B
       );
     case "PrimaryIntegrity": {
       const lost = [...zab.everDelivered].filter((each) => !contains(delivered, each));
+      if (hasComeBack(lost, before, zab, server))
+        return harm(
+          `has begun epoch ${zab.currentEpoch[server]} without ${show(lost)}, but a later epoch delivers it: a dropped write has come back`,
+          lost,
+        );
       return harm(`leads without ${show(lost)}, which clients have seen: a lost write`, lost);
     }
     case "Durability": {
@@ -207,6 +219,8 @@ export function describeHarm({ property, parameters, now: zab }: Breach<Zab>): B
       const marked = [nameOf(zab.leader[server]!), nameOf(rivalOf(zab, server)!)];
       return { sentence: `${inWords(marked)} both lead epoch ${zab.currentEpoch[server]}`, marked };
     }
+    case "StableLeader":
+      return harm(`accepts epoch ${zab.acceptedEpoch[server]}, although nothing has failed`);
     case "FollowerServes":
       return harm("is part of a quorum, but never serves clients");
     case "RequestCommits": {
@@ -216,6 +230,15 @@ export function describeHarm({ property, parameters, now: zab }: Breach<Zab>): B
     default:
       return undefined;
   }
+}
+
+/** True if no client had seen these writes, and only an epoch after this leader's has now delivered them. */
+function hasComeBack(missing: readonly Transaction[], before: Zab, zab: Zab, leader: Server): boolean {
+  const later = serversOf(zab).filter((each) => zab.currentEpoch[each] > zab.currentEpoch[leader]);
+  return missing.every(
+    (write) =>
+      !contains(before.everDelivered, write) && later.some((each) => contains(deliveredBy(zab, each), write)),
+  );
 }
 
 /** A message in a few words: "NEWLEADER [1:1 2:1]". */

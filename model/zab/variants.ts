@@ -1,36 +1,20 @@
-import {
-  disabled,
-  type HistoryGuarantee,
-  type Server,
-  type VariantDeclaration,
-} from "../specification/index.ts";
-import { isInSync, linearizable, localRead, type ReadRule } from "./clients.ts";
+import { disabled, type Variant, type Variants } from "../specification/index.ts";
+import { isInSync, linearizable, localRead } from "./clients.ts";
 import { deliverUpTo } from "./protocol/broadcast.ts";
 import { emptyLog, isLater, lastZxid, type Transaction } from "./protocol/log.ts";
-import { isMoreRecent, rulesOfZab, type Rules } from "./protocol/rules.ts";
-import { deliveredBy, type ToFollower, type Zab } from "./protocol/state.ts";
-import { steps, type Protocol, type StepName, type StepParameters, type Steps } from "./protocol/steps.ts";
+import { isMoreRecent } from "./protocol/rules.ts";
+import { deliveredBy, type ToFollower } from "./protocol/state.ts";
+import { steps, type Steps } from "./protocol/steps.ts";
+import { after, type ZabVariant } from "./variant.ts";
 
 /*
- * Deliberate changes of ZAB, most of them mistakes. They show why a rule is needed, and that the properties
- * can fail. A variant replaces a *rule*, which is one decision such as the size of a quorum, or a whole
- * *step*. Three helpers at the end of the file derive a wrong step from the right one: `after` adds a mistake
- * to it, `withWrongLog` changes the log that it writes, and `withoutMessage` drops what it sends.
+ * The built-in variants of ZAB, most of them mistakes. They show why a rule is needed, and that the
+ * properties can fail. They use only what "zabcheck/model/zab" exports, so each can start a file of your own.
  */
 
-/** ZAB with one change. The files of the protocol know nothing of variants. */
-export interface Variant {
-  readonly summary: string;
-  /** The property that shows the harm; absent if the change does none within its bounds. */
-  readonly breaks?: string;
-  /** The bounds within which it is explored, where they are not the defaults. */
-  readonly parameters?: NonNullable<VariantDeclaration["parameters"]>;
-  /** Replacements for some of ZAB's rules, for some of its steps, and for the way in which it reads. */
-  readonly rules?: (right: Rules) => Partial<Rules>;
-  readonly steps?: Partial<Steps>;
-  readonly read?: ReadRule;
-  /** What clients may hope for, although ZooKeeper does not guarantee it. */
-  readonly expects?: readonly HistoryGuarantee[];
+/** Checks only this property. Otherwise the search could stop at a broken rule, before anybody is harmed. */
+function breaks(property: string): Variant {
+  return { holds: false, property, alone: true };
 }
 
 const readsLinearizable = linearizable(
@@ -47,91 +31,92 @@ const syncsLinearizable = linearizable(
 /** No client has written this. */
 const garbage = 0;
 
-export const variants: { readonly [name: string]: Variant } = {
+export const variants: Variants<ZabVariant> = {
   // Quorums
   "half-quorum": {
     summary: "exactly half of the servers count as a quorum",
-    breaks: "Agreement",
+    ...breaks("Agreement"),
     parameters: { servers: 4, failures: 0 },
-    rules: ({ servers }) => ({ quorum: Math.ceil(servers.length / 2) }),
+    rules: { quorum: (servers) => Math.ceil(servers / 2) },
   },
   "weak-quorum": {
     summary: "one server fewer than a majority counts as a quorum",
-    breaks: "PrimaryIntegrity",
-    rules: ({ quorum }) => ({ quorum: quorum - 1 }),
+    ...breaks("PrimaryIntegrity"),
+    rules: { quorum: (servers) => Math.floor(servers / 2) },
   },
 
   // Discovery
   "reused-epoch": {
     summary: "a new leader continues the highest epoch instead of beginning the next one",
-    breaks: "Agreement",
+    ...breaks("Agreement"),
     // Followers have accepted a reused epoch before. Unless that counts as a promise, no quorum would form.
-    rules: () => ({ newEpoch: (highest) => Math.max(1, highest), isPromise: () => true }),
+    rules: { newEpoch: (highest) => Math.max(1, highest), isPromise: () => true },
   },
   // This breaks nothing: a follower still refuses an older epoch, and promises each epoch only once.
   "own-epoch": {
     summary: "a leader proposes the epoch after its own, whatever its followers have accepted",
-    rules: () => ({ newEpoch: (_, own) => own + 1 }),
+    holds: true,
+    rules: { newEpoch: (_, own) => own + 1 },
   },
   "stale-epoch": {
     summary: "a follower breaks its promise, and follows the leader of an older epoch",
-    breaks: "Agreement",
-    rules: () => ({ isStale: () => false }),
+    ...breaks("Agreement"),
+    rules: { isStale: () => false },
   },
   "repeated-promise": {
     summary: "a follower promises one epoch to two leaders",
-    breaks: "Agreement",
-    rules: () => ({ isPromise: () => true }),
+    ...breaks("Agreement"),
+    rules: { isPromise: () => true },
   },
   "volatile-epoch": {
     summary: "a server that crashes forgets which epoch it has accepted",
-    breaks: "Agreement",
+    ...breaks("Agreement"),
     steps: after("Crash", (zab, _, server) => {
       zab.acceptedEpoch[server] = 0;
     }),
   },
   "own-history": {
     summary: "a new leader keeps its own history, even if a follower has a more recent one",
-    breaks: "PrimaryIntegrity",
-    rules: () => ({ isMoreRecent: () => false }),
+    ...breaks("PrimaryIntegrity"),
+    rules: { isMoreRecent: () => false },
   },
   "least-recent-history": {
     summary: "a new leader picks the least recent history of its quorum",
-    breaks: "PrimaryIntegrity",
-    rules: () => ({ isMoreRecent: (one, other) => isMoreRecent(other, one) }),
+    ...breaks("PrimaryIntegrity"),
+    rules: { isMoreRecent: (one, other) => isMoreRecent(other, one) },
   },
   "highest-zxid": {
     summary: "a new leader picks the history with the highest zxid, whichever leader it came from",
-    breaks: "PrimaryIntegrity",
-    rules: () => ({ isMoreRecent: (one, other) => isLater(lastZxid(one.log), lastZxid(other.log)) }),
+    ...breaks("PrimaryIntegrity"),
+    rules: { isMoreRecent: (one, other) => isLater(lastZxid(one.log), lastZxid(other.log)) },
   },
 
   // Synchronization
   "unadopted-history": {
     summary: "a follower acknowledges its leader's history, but keeps its own log",
-    breaks: "PrimaryIntegrity",
+    ...breaks("PrimaryIntegrity"),
     steps: withWrongLog("AcceptHistory", (_, old) => old),
   },
   "corrupted-history": {
     summary: "a follower adopts its leader's history with other values",
-    breaks: "Integrity",
+    ...breaks("Integrity"),
     steps: withWrongLog("AcceptHistory", (log) => log.map(({ zxid }) => ({ zxid, value: garbage }))),
   },
   "reversed-history": {
     summary: "a follower adopts its leader's history in reverse order",
-    breaks: "TotalOrder",
+    ...breaks("TotalOrder"),
     parameters: { failures: 0 },
     steps: withWrongLog("AcceptHistory", (log) => log.toReversed()),
   },
   "half-adopted-history": {
     summary: "a follower adopts only the last transaction of its leader's history",
-    breaks: "LocalPrimaryOrder",
+    ...breaks("LocalPrimaryOrder"),
     parameters: { failures: 0 },
     steps: withWrongLog("AcceptHistory", (log) => log.slice(-1)),
   },
   "epoch-before-history": {
     summary: "a follower writes the new epoch before its leader's history, as in ZOOKEEPER-4643",
-    breaks: "PrimaryIntegrity",
+    ...breaks("PrimaryIntegrity"),
     parameters: { transactions: 1 },
     steps: after("CrashInSync", (zab, _, follower) => {
       zab.currentEpoch[follower] = zab.acceptedEpoch[follower];
@@ -139,14 +124,14 @@ export const variants: { readonly [name: string]: Variant } = {
   },
   "uncommitted-initial-history": {
     summary: "a new leader serves clients without having delivered its initial history",
-    breaks: "PrimaryIntegrity",
+    ...breaks("PrimaryIntegrity"),
     steps: after("StartServing", (zab, _, server) => {
       if (zab.leader[server] === server) zab.delivered[server] = 0;
     }),
   },
   "uncounted-leader": {
     summary: "a leader does not count itself among those who have adopted its history",
-    breaks: "FollowerServes",
+    ...breaks("FollowerServes"),
     parameters: { transactions: 0, failures: 0 },
     steps: {
       CountSynced(zab, rules, leader, follower) {
@@ -160,7 +145,7 @@ export const variants: { readonly [name: string]: Variant } = {
   },
   "silent-leader": {
     summary: "a leader never sends COMMIT-LD, so nobody learns that it is established",
-    breaks: "QuorumRecovers",
+    ...breaks("QuorumRecovers"),
     parameters: { transactions: 0, failures: 0 },
     steps: withoutMessage("CountSynced", "COMMIT-LD"),
   },
@@ -168,24 +153,24 @@ export const variants: { readonly [name: string]: Variant } = {
   // Broadcast
   "early-commit": {
     summary: "a leader answers a write as soon as it has logged it",
-    breaks: "PrimaryIntegrity",
+    ...breaks("PrimaryIntegrity"),
     steps: after("AcceptProposal", (zab, _, server) => {
       if (zab.leader[server] === server) deliverUpTo(zab, server, lastZxid(zab.log[server]));
     }),
   },
   "corrupted-proposal": {
     summary: "a follower logs another value than the proposed one",
-    breaks: "Integrity",
+    ...breaks("Integrity"),
     steps: withWrongLog("AcceptProposal", (log, old) => [...old, { zxid: lastZxid(log), value: garbage }]),
   },
   "prepending-follower": {
     summary: "a follower puts each proposal at the beginning of its log",
-    breaks: "GlobalPrimaryOrder",
+    ...breaks("GlobalPrimaryOrder"),
     steps: withWrongLog("AcceptProposal", (log, old) => [log.at(-1)!, ...old]),
   },
   "silent-commits": {
     summary: "a leader never sends COMMIT, so nobody delivers a write",
-    breaks: "RequestCommits",
+    ...breaks("RequestCommits"),
     parameters: { transactions: 1, failures: 0 },
     steps: withoutMessage("CountAck", "COMMIT"),
   },
@@ -194,19 +179,20 @@ export const variants: { readonly [name: string]: Variant } = {
   "stale-read": {
     summary:
       "nothing is changed, but a client expects linearizable reads, which ZooKeeper does not guarantee",
-    breaks: "ReadsLinearizable",
+    ...breaks("ReadsLinearizable"),
     parameters: { transactions: 1, failures: 0, reads: 1 },
     expects: [readsLinearizable],
   },
   "stale-sync": {
     summary:
       "nothing is changed, but a client expects that a sync makes a read linearizable (ZOOKEEPER-1675)",
-    breaks: "SyncsLinearizable",
+    ...breaks("SyncsLinearizable"),
     parameters: { transactions: 1, failures: 1, reads: 1 },
     expects: [syncsLinearizable],
   },
   "quorum-reads": {
     summary: "each read syncs, and asks a quorum whether its leader still leads: then reads are linearizable",
+    holds: true,
     parameters: { transactions: 1, failures: 1, reads: 1 },
     expects: [readsLinearizable, syncsLinearizable],
     read(zab, rules, server) {
@@ -220,13 +206,13 @@ export const variants: { readonly [name: string]: Variant } = {
   },
   "takes-anybody": {
     summary: "a server answers a client that has seen more than the server has delivered",
-    breaks: "SingleSystemImage",
+    ...breaks("SingleSystemImage"),
     parameters: { transactions: 1, failures: 0, reads: 2 },
     read: (zab, _, server) => deliveredBy(zab, server),
   },
   "old-snapshot": {
     summary: "a server answers a client's second read from an old snapshot",
-    breaks: "SessionOrder",
+    ...breaks("SessionOrder"),
     parameters: { transactions: 1, failures: 0, reads: 2 },
     read(zab, rules, server) {
       const right = localRead(zab, rules, server);
@@ -234,22 +220,6 @@ export const variants: { readonly [name: string]: Variant } = {
     },
   },
 };
-
-/** ZAB for these servers, with the change of a variant if there is one. */
-export function protocolOf(servers: readonly Server[], variant?: Variant): Protocol {
-  const rules = rulesOfZab(servers);
-  return { rules: { ...rules, ...variant?.rules?.(rules) }, steps: { ...steps, ...variant?.steps } };
-}
-
-/** The step, and then a mistake. */
-function after<Name extends StepName>(name: Name, mistake: Steps[Name]): Partial<Steps> {
-  return {
-    [name]: (zab: Zab, rules: Rules, ...parameters: StepParameters[Name]) => {
-      if (steps[name](zab, rules, ...parameters) === disabled) return disabled;
-      return mistake(zab, rules, ...parameters);
-    },
-  };
-}
 
 /**
  * The step leaves a wrong log on the disk of a server that does not lead. `wrong` computes it from the log

@@ -66,7 +66,7 @@ const ofProtocol = Object.entries(variants).filter(([, { rules, steps }]) => (ru
 
 it.each(sampled(ofProtocol, ([name]) => name === "own-history" || name === "silent-commits"))(
   "%s ends as it is listed, departs from ZAB at a marked step, and shows its harm in its history",
-  async (variant, { breaks }) => {
+  async (variant, { property: breaks }) => {
     const model = buildModel(zabModel, { variant });
     const { counterexample } = await explore(model, { symmetry: true });
     expect(counterexample?.property).toBe(breaks);
@@ -83,7 +83,7 @@ it.each(sampled(ofProtocol, ([name]) => name === "own-history" || name === "sile
 
 it.each(sampled(ofProtocol, ([name]) => name === "corrupted-proposal"))(
   "%s ends the same without merged steps",
-  async (variant, { breaks }) => {
+  async (variant, { property: breaks }) => {
     const options = { variant, parameters: { unreduced: true }, symmetry: true };
     expect((await explore(zabModel, options)).counterexample?.property).toBe(breaks);
   },
@@ -95,7 +95,7 @@ function asMistake(variant: string, parameters: Parameters = {}): Model<unknown>
   return { ...right, actions: zabModel.build(right.parameters, variant).actions };
 }
 
-const harmful = ofProtocol.filter(([, { breaks }]) => breaks !== undefined);
+const harmful = ofProtocol.filter(([, { property: breaks }]) => breaks !== undefined);
 
 it.each(
   sampled(
@@ -118,7 +118,9 @@ it("finds a lost write from the lemma, even if the bounds have no failure", asyn
   expect(violatedIn(model, counterexample!)).toContain("acknowledged-writes");
 });
 
-const harmingData = harmful.filter(([, { breaks }]) => guarantees.some(({ name }) => name === breaks));
+const harmingData = harmful.filter(([, { property: breaks }]) =>
+  guarantees.some(({ name }) => name === breaks),
+);
 
 /** One read within the variant's own bounds is not enough for these. */
 const widerBounds: { readonly [variant: string]: Parameters } = {
@@ -142,7 +144,7 @@ it.each(sampled(harmingData, ([name]) => name === "corrupted-proposal"))(
 
 it("has a variant that breaks each property", async () => {
   const right = buildModel(zabModel, { parameters: { servers: 4 } });
-  const harms = Object.values(variants).map(({ breaks }) => breaks);
+  const harms = Object.values(variants).map(({ property }) => property);
   // These are causes, and no variant stops before the harm.
   expect(propertiesOf(right).filter((name) => !harms.includes(name))).toEqual([
     "OneLeaderPerEpoch",

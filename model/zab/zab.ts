@@ -6,11 +6,10 @@ import {
   opaque,
   servers as serverSet,
   vocabulary,
-  withProperties,
+  withVariants,
   type Model,
   type ModelDefinition,
   type Parameters,
-  type VariantDeclaration,
 } from "../specification/index.ts";
 import { actionsOf, type Setting } from "./actions.ts";
 import {
@@ -26,7 +25,8 @@ import { liveness } from "./liveness.ts";
 import { presentationOf } from "./presentation.ts";
 import { durability, guarantees, isDurable } from "./properties.ts";
 import { initialState, type Zab } from "./protocol/state.ts";
-import { protocolOf, variants, type Variant } from "./variants.ts";
+import { protocolOf, variantShape, type ZabVariant } from "./variant.ts";
+import { variants } from "./variants.ts";
 import { witnesses } from "./witnesses.ts";
 
 const { invariant } = vocabulary<Zab>();
@@ -59,23 +59,12 @@ export const zabModel: ModelDefinition = {
     },
     unreduced,
   },
-  variants: Object.fromEntries(
-    Object.entries(variants).map(([name, variant]) => [name, declarationOf(variant)]),
-  ),
   exploration: { symmetry: true },
   furtherSearches,
-  build(parameters, name) {
-    const variant = name === undefined ? undefined : variants[name];
-    // A variant is checked for its harm alone. Otherwise the search could stop at a broken rule, before
-    // anybody is harmed.
-    return withProperties(
-      build(parameters, variant),
-      (property) => variant?.breaks === undefined || property === variant.breaks,
-    );
-  },
+  ...withVariants(variants, variantShape, build),
 };
 
-function build(parameters: Parameters, variant: Variant | undefined): Model<unknown> {
+function build(parameters: Parameters, variant: ZabVariant): Model<unknown> {
   const servers = serverSet(Number(parameters["servers"]), { symmetric: true });
   const reads = Number(parameters["reads"]);
   const setting: Setting = {
@@ -121,9 +110,9 @@ function build(parameters: Parameters, variant: Variant | undefined): Model<unkn
   return opaque<WithClient>({
     ...common,
     initial: [withIdleClient(initialState(servers))],
-    actions: withClient(actions, setting, reads, variant?.read ?? localRead),
+    actions: withClient(actions, setting, reads, variant.read ?? localRead),
     ghosts: ["history"],
-    history: { variable: "history", guarantees: [...clientGuarantees, ...(variant?.expects ?? [])] },
+    history: { variable: "history", guarantees: [...clientGuarantees, ...(variant.expects ?? [])] },
     pathHistory: { as: workload, of: (states) => states.at(-1)!.history },
   });
 }
@@ -141,17 +130,14 @@ function furtherSearches(parameters: Parameters): readonly FurtherSearch[] {
   if (hasHistories) return [safety, singleWithClient];
   // Among three servers, the first reply completes a quorum, so a leader never has to remember one.
   const fourServers = { parameters: { ...atMost(small, { transactions: 1 }), servers: 4 } };
+  // Only with five does it compare a reply with an earlier one that was better than its own history.
+  const fiveServers = { parameters: { ...fourServers.parameters, servers: 5 }, isSafetyOnly: true };
   return [
     ...(Number(small["transactions"]) > 1 ? [safety] : []),
     // Liveness needs all states without symmetry, so its bounds are smaller still.
     { parameters: atMost(single, { transactions: 1 }) },
-    ...(parameters["servers"] === 3 ? [fourServers] : []),
+    ...(parameters["servers"] === 3 ? [fourServers, fiveServers] : []),
     { parameters: { ...small, reads: 1 } },
     { parameters: { ...singleWithClient.parameters, failures: 0 } },
   ];
-}
-
-function declarationOf({ summary, breaks, parameters = {} }: Variant): VariantDeclaration {
-  if (breaks === undefined) return { summary, parameters, holds: true };
-  return { summary, parameters, holds: false, property: breaks, alone: true };
 }

@@ -1,5 +1,7 @@
 import { childPath } from "../../sequential/index.ts";
-import { rest, send, type Decision, type Decisions, type RecipeEvent } from "../decisions.ts";
+import type { Variant } from "../../specification/index.ts";
+import { rest, send, type Decision, type RecipeEvent } from "../decisions.ts";
+import type { ClientChanges, CorrectClient } from "../variant.ts";
 
 /*
  * The double barrier (ZooKeeper Recipes and Solutions, Double Barriers): clients begin together, when enough
@@ -21,54 +23,70 @@ import { rest, send, type Decision, type Decisions, type RecipeEvent } from "../
  * client that is leaving continues to leave.
  */
 
+const phases = [
+  "outside",
+  // It checks whether the znode "ready" exists, and watches it.
+  "looking for ready",
+  // It creates its own znode.
+  "joining",
+  // It reads the children, to see whether enough clients have joined.
+  "counting",
+  // Enough clients have joined, so it creates "ready".
+  "announcing",
+  // Too few clients have joined, so it waits for the creation of "ready".
+  "waiting",
+  "working",
+  // It has finished its work, and reads the children to see who is still there.
+  "looking for others",
+  // It deletes its own znode.
+  "removing",
+  // It sets a watch on another client's znode.
+  "watching others",
+  // It waits for the deletion of that znode.
+  "waiting for others",
+  "done",
+  // It has joined again after an expiry, but the others have begun. So it deletes its new znode.
+  "withdrawing",
+  // Its session has expired, and the others have begun or continue without it.
+  "expelled",
+] as const;
+type Phase = (typeof phases)[number];
+
 /** What a participant knows. */
 export type ParticipantState = {
-  readonly phase:
-    | "outside"
-    /** It checks whether the znode "ready" exists, and watches it. */
-    | "looking for ready"
-    /** It creates its own znode. */
-    | "joining"
-    /** It reads the children, to see whether enough clients have joined. */
-    | "counting"
-    /** Enough clients have joined, so it creates "ready". */
-    | "announcing"
-    /** Too few clients have joined, so it waits for the creation of "ready". */
-    | "waiting"
-    | "working"
-    /** It has finished its work, and reads the children to see who is still there. */
-    | "looking for others"
-    /** It deletes its own znode. */
-    | "removing"
-    /** It sets a watch on another client's znode. */
-    | "watching others"
-    /** It waits for the deletion of that znode. */
-    | "waiting for others"
-    | "done"
-    /** It has joined again after an expiry, but the others have begun. So it deletes its new znode. */
-    | "withdrawing"
-    /** Its session has expired, and the others have begun or continue without it. */
-    | "expelled";
+  readonly phase: Phase;
   /** True once it has lost a session in which it had begun to join. */
   readonly again: boolean;
 };
-type Phase = ParticipantState["phase"];
 
 export type ParticipantCommand = "enter" | "leave";
 export type ParticipantDecision = Decision<ParticipantState>;
-export type ParticipantDecisions = Decisions<ParticipantState, ParticipantCommand>;
+
+interface ParticipantDecisions extends CorrectClient<ParticipantState, ParticipantCommand>, Participant {
+  /** Enters a phase, and sends its request if it has one. */
+  readonly enter: (phase: Phase, again: boolean) => ParticipantDecision;
+}
+
+/** The double barrier with a change: `zabcheck explore double-barrier --variant ./my-variant.ts`. */
+export interface BarrierVariant
+  extends Variant, ClientChanges<ParticipantState, ParticipantCommand, ParticipantDecisions> {}
 
 const ready = "ready";
 
 /** One of `size` participants in the barrier at `path`; `name` is unique, and is not "ready". */
 export function participantDecisions(path: string, name: string, size: number): ParticipantDecisions {
+  const participant = { path, name, size };
   return {
+    ...participant,
+    enter: (phase, again) => enterPhase(participant, phase, again),
+    phases,
+    allCommands: ["enter", "leave"],
     start: { phase: "outside", again: false },
     commands({ phase }) {
       if (phase === "outside") return ["enter"];
       return phase === "working" ? ["leave"] : [];
     },
-    decide: (state, event) => decide({ path, name, size }, state, event),
+    decide: (state, event) => decide(participant, state, event),
   };
 }
 

@@ -1,8 +1,7 @@
 export {
   participantDecisions,
   type ParticipantCommand,
-  type ParticipantDecisions,
+  type BarrierVariant,
   type ParticipantState,
 } from "./decisions.ts";
 export { doubleBarrierModel } from "./model.ts";
-export * as barrierMistakes from "./mistakes.ts";

@@ -3,6 +3,7 @@ import {
   opaque,
   vacuous,
   vocabulary,
+  withVariants,
   type Breach,
   type BreachDescription,
   type Client,
@@ -13,8 +14,6 @@ import {
   type IdentitySet,
 } from "../../specification/index.ts";
 import {
-  changeOf,
-  declareVariants,
   exploration,
   furtherSearches,
   isUnaware,
@@ -22,7 +21,6 @@ import {
   serviceBounds,
   serviceOf,
   serviceParameters,
-  type Variants,
   type Properties,
 } from "../recipe.ts";
 import {
@@ -33,13 +31,14 @@ import {
   type Players,
   type ServiceState,
 } from "../service/index.ts";
-import { participantDecisions, type ParticipantDecisions, type ParticipantState } from "./decisions.ts";
-import { entersEarly, joinsTooLate, leavesEarly, watchesNothing, worksOn } from "./mistakes.ts";
+import { changed, clientShape } from "../variant.ts";
+import { participantDecisions, type BarrierVariant, type ParticipantState } from "./decisions.ts";
+import { variants } from "./variants.ts";
 
 /*
  * The model of the double barrier. At the first barrier, clients wait until all have joined, and then work.
  * At the second, they wait until all have finished. decisions.ts has the client, and service/ the ZooKeeper
- * that it talks to. This file adds the properties, and *variants*: clients with a known mistake.
+ * that it talks to. This file adds the properties.
  *
  * `again` is true once a client has lost a session in which it had begun to join. A client is *unaware* if
  * its session has expired and it does not know yet.
@@ -75,52 +74,7 @@ function mustBeAwaited({ phase, again }: ParticipantState): boolean {
   return beforeJoining.includes(phase) || entering.includes(phase);
 }
 
-const variants: Variants<(recipe: ParticipantDecisions) => ParticipantDecisions> = {
-  recipe: { summary: "the recipe", holds: true, change: (recipe) => recipe },
-  "leaves-early": {
-    summary: "a client leaves while others are still working",
-    holds: false,
-    property: "LeaveTogether",
-    source: "the first half of the recipe alone",
-    parameters: { clients: 2, "sessions-expire": 0, "connection-losses": 0 },
-    change: leavesEarly,
-  },
-  "enters-early": {
-    summary: "a client begins as soon as it has joined, without counting the others",
-    holds: false,
-    property: "EnterTogether",
-    source: "the second half of the recipe alone",
-    parameters: { clients: 2, "sessions-expire": 0, "connection-losses": 0 },
-    change: entersEarly,
-  },
-  "watches-nothing": {
-    summary: "a client checks the ready znode without a watch, and is never notified",
-    holds: false,
-    property: "AllWillBeThrough",
-    source: "ZooKeeper Recipes and Solutions, Double Barriers, Enter, step 2",
-    parameters: { clients: 2, "sessions-expire": 0, "connection-losses": 0 },
-    change: watchesNothing,
-  },
-  "joins-too-late": {
-    summary: "a client whose session expired joins again and begins, though the others may be done",
-    holds: false,
-    property: "LeaveTogether",
-    source: "ZooKeeper Recipes and Solutions, Double Barriers, says nothing of sessions that expire",
-    parameters: { clients: 2, "sessions-expire": 1, "connection-losses": 0 },
-    change: joinsTooLate,
-  },
-  "works-on": {
-    summary:
-      "a client whose session expired keeps working: its znode is gone, and the others do not wait for it",
-    holds: false,
-    property: "LeaveTogether",
-    source: "ZooKeeper Recipes and Solutions, Double Barriers, says nothing of sessions that expire",
-    parameters: { clients: 2, "sessions-expire": 1, "connection-losses": 0 },
-    change: worksOn,
-  },
-};
-
-function build(parameters: Parameters, variant?: string): Model<unknown> {
+function build(parameters: Parameters, variant: BarrierVariant): Model<unknown> {
   const { initial, actions } = serviceOf(parameters);
   const bounds = serviceBounds(parameters);
   // Its participants are ordered by their names: the lowest waits for the highest.
@@ -128,12 +82,12 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
   const decisions = new Map(
     all.members.map((client) => [
       client,
-      changeOf(variants, variant)(participantDecisions(barrierPath, nameOf(client), bounds.clients)),
+      changed(participantDecisions(barrierPath, nameOf(client), bounds.clients), variant),
     ]),
   );
   const players: Players<ParticipantState> = {
     all,
-    decisions: (client) => decisions.get(client) as ParticipantDecisions,
+    decisions: (client) => decisions.get(client)!,
     // The barrier is used once.
     begins: { commands: ["enter"], times: 1 },
     // A working client sends no requests, so in that phase it can stay unaware of an expiry.
@@ -142,7 +96,6 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
   const model: Model<Barrier> = {
     name: "double-barrier",
     parameters,
-    ...(variant === undefined ? {} : { variant }),
     reduction: reductionOf(parameters),
     recipe: { players },
     identities: [all],
@@ -220,8 +173,7 @@ export const doubleBarrierModel: ModelDefinition = {
   summary: "nobody begins before all have joined, or goes before all have finished",
   source: "ZooKeeper Recipes and Solutions, Double Barriers",
   parameters: serviceParameters({ clients: 3, expiries: 1, losses: 1 }),
-  variants: declareVariants(variants),
   exploration,
   furtherSearches,
-  build,
+  ...withVariants(variants, clientShape, build),
 };

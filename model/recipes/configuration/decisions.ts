@@ -1,9 +1,17 @@
-import { rest, send, type Decision, type Decisions } from "../decisions.ts";
+import type { Variant } from "../../specification/index.ts";
+import { rest, send, type Decision } from "../decisions.ts";
+import type { ClientChanges, CorrectClient } from "../variant.ts";
 
 /*
  * Configuration in a znode: one client writes it, and the others cache it and watch for changes.
  * Source: ZooKeeper Recipes and Solutions, Out-of-the-box Applications; Hunt et al., USENIX ATC 2010, §2.4.
  */
+
+/** The recipe with a change: `zabcheck explore configuration --variant ./my-variant.ts`. */
+export interface ConfigurationVariant extends Variant {
+  readonly reader?: ClientChanges<ReaderState, "read", ReaderDecisions>;
+  readonly writer?: ClientChanges<WriterState, "write", WriterDecisions>;
+}
 
 /** The version of a configuration whose znode does not exist. */
 export const noVersion = -1;
@@ -17,7 +25,7 @@ export type ReaderState =
   | { readonly phase: "settled"; readonly data: string; readonly version: number };
 
 /** `read`: it reads, and keeps what it read up to date. */
-export type ReaderDecisions = Decisions<ReaderState, "read">;
+type ReaderDecisions = CorrectClient<ReaderState, "read">;
 
 /** A reader of the configuration at `path`. */
 export function readerDecisions(path: string): ReaderDecisions {
@@ -30,6 +38,9 @@ export function readerDecisions(path: string): ReaderDecisions {
     { op: "exists", path, watch: true, sync: false },
   );
   return {
+    path,
+    phases: ["unread", "reading", "looking", "settled"],
+    allCommands: ["read"],
     start: { phase: "unread" },
     commands: ({ phase }) => (phase === "unread" ? ["read"] : []),
     decide(state, event) {
@@ -58,7 +69,7 @@ export type WriterState =
   | { readonly phase: "writing" | "creating"; readonly data: string };
 
 /** `write`: the command's tag becomes the configuration. */
-export type WriterDecisions = Decisions<WriterState, "write">;
+type WriterDecisions = CorrectClient<WriterState, "write">;
 
 /**
  * The only writer of the configuration at `path`, so it can safely repeat an unanswered write. Creates the
@@ -70,6 +81,9 @@ export function writerDecisions(path: string): WriterDecisions {
   const create = (data: string): Decision<WriterState> =>
     send({ phase: "creating", data }, { op: "create", path, data, ephemeral: false, sequential: false });
   return {
+    path,
+    phases: ["idle", "writing", "creating"],
+    allCommands: ["write"],
     start: { phase: "idle" },
     commands: ({ phase }) => (phase === "idle" ? ["write"] : []),
     decide(state, event) {

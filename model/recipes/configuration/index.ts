@@ -1,9 +1,8 @@
 export {
   readerDecisions,
   writerDecisions,
-  type ReaderDecisions,
+  type ConfigurationVariant,
   type ReaderState,
   type WriterState,
 } from "./decisions.ts";
 export { configurationModel } from "./model.ts";
-export * as configurationMistakes from "./mistakes.ts";

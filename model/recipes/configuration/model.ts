@@ -2,6 +2,7 @@ import {
   opaque,
   vacuous,
   vocabulary,
+  withVariants,
   nameOf,
   type Client,
   type Model,
@@ -11,8 +12,6 @@ import {
 } from "../../specification/index.ts";
 import type { Decisions } from "../decisions.ts";
 import {
-  changeOf,
-  declareVariants,
   exploration,
   furtherSearches,
   integer,
@@ -21,7 +20,6 @@ import {
   serviceBounds,
   serviceOf,
   serviceParameters,
-  type Variants,
 } from "../recipe.ts";
 import {
   find,
@@ -31,15 +29,16 @@ import {
   type Players,
   type ServiceState,
 } from "../service/index.ts";
+import { changed, clientShape } from "../variant.ts";
 import {
   noVersion,
   readerDecisions,
   writerDecisions,
-  type ReaderDecisions,
+  type ConfigurationVariant,
   type ReaderState,
   type WriterState,
 } from "./decisions.ts";
-import { forgetsWatch, watchesLate } from "./mistakes.ts";
+import { variants } from "./variants.ts";
 
 /*
  * The model of a configuration in one znode. The first client writes it. The others read it with a watch,
@@ -53,26 +52,6 @@ const { invariant, witness } = vocabulary<Configuration>();
 const parent = "/configuration";
 const path = `${parent}/current`;
 
-const variants: Variants<(recipe: ReaderDecisions) => ReaderDecisions> = {
-  recipe: { summary: "the recipe", holds: true, change: (recipe) => recipe },
-  "watch-after-read": {
-    summary: "a reader sets its watch after it read: an update between the two is missed forever",
-    holds: false,
-    property: "LastValueSeen",
-    source: "reading and watching as two calls",
-    parameters: { clients: 2, "sessions-expire": 0, "connection-losses": 0, updates: 2 },
-    change: (recipe) => watchesLate(recipe, path),
-  },
-  "watch-lost-with-session": {
-    summary: "a reader whose session expired does not read again: its watch is gone with the session",
-    holds: false,
-    property: "LastValueSeen",
-    source: "ZooKeeper Programmer's Guide: watches belong to a session",
-    parameters: { clients: 2, "sessions-expire": 1, "connection-losses": 0, updates: 1 },
-    change: forgetsWatch,
-  },
-};
-
 /** The version that a reader has last read; undefined before its first read, and while it reads again. */
 function versionAt(now: Now<Configuration>, reader: Client): number | undefined {
   const state = now.client[reader];
@@ -83,12 +62,12 @@ function lastVersion(now: Now<Configuration>): number {
   return find(now.tree, path)?.version ?? noVersion;
 }
 
-function build(parameters: Parameters, variant?: string): Model<unknown> {
+function build(parameters: Parameters, variant: ConfigurationVariant): Model<unknown> {
   const { initial, actions } = serviceOf(parameters);
   const bounds = serviceBounds(parameters);
   const { first: writer, others: readers, all } = firstAndOthers(bounds);
-  const reading = changeOf(variants, variant)(readerDecisions(path));
-  const writing = writerDecisions(path);
+  const reading = changed(readerDecisions(path), variant.reader);
+  const writing = changed(writerDecisions(path), variant.writer);
   const players: Players<ReaderState | WriterState> = {
     all,
     decisions: (client) => (client === writer ? writing : reading) as Decisions<ReaderState | WriterState>,
@@ -158,8 +137,7 @@ export const configurationModel: ModelDefinition = {
       maximum: 9,
     }),
   },
-  variants: declareVariants(variants),
   exploration,
   furtherSearches,
-  build,
+  ...withVariants(variants, { reader: { parts: clientShape }, writer: { parts: clientShape } }, build),
 };

@@ -1,7 +1,9 @@
 import { childPath, nodeName } from "../../sequential/index.ts";
+import type { Variant } from "../../specification/index.ts";
 import type { Zxid } from "../../zxid.ts";
-import { inSequence, rest, send, type Decision, type Decisions, type RecipeEvent } from "../decisions.ts";
+import { inSequence, rest, send, type Decision, type RecipeEvent } from "../decisions.ts";
 import type { RecipeResponse } from "../service/index.ts";
+import type { ClientChanges, CorrectClient } from "../variant.ts";
 
 /*
  * The leader-election recipe.
@@ -43,7 +45,29 @@ export type CandidateState =
 export type CandidateCommand = "join" | "resign";
 
 export type CandidateDecision = Decision<CandidateState>;
-export type CandidateDecisions = Decisions<CandidateState, CandidateCommand>;
+export type CandidateDecisions = CorrectClient<CandidateState, CandidateCommand> & Election;
+
+/**
+ * The election with a change: `zabcheck explore leader-election --variant ./my-variant.ts`.
+ *
+ * @example
+ * import type { ElectionVariant } from "zabcheck/model/recipes";
+ *
+ * export default {
+ *   summary: "a candidate leads as soon as its predecessor leaves",
+ *   decide(state, event, election) {
+ *     if (state.phase === "waiting" && event.type === "event") return election.claim(state.guid, state.node);
+ *   },
+ * } satisfies ElectionVariant;
+ */
+export interface ElectionVariant
+  extends Variant, ClientChanges<CandidateState, CandidateCommand, CandidateDecisions> {
+  /** The resource by default. */
+  readonly guard?: Guard;
+}
+
+/** Who checks the fencing token of a write: the resource, the client before it writes, or nobody. */
+export type Guard = "resource" | "client" | "nobody";
 
 export const outOfElection: CandidateState = { phase: "out" };
 
@@ -51,6 +75,9 @@ export const outOfElection: CandidateState = { phase: "out" };
 export function candidateDecisions(path: string): CandidateDecisions {
   const election = electionAt(path);
   return {
+    ...election,
+    phases: ["out", "creating", "listing", "watching", "waiting", "claiming", "leading", "leaving"],
+    allCommands: ["join", "resign"],
     start: outOfElection,
     commands({ phase }) {
       if (phase === "out") return ["join"];
@@ -64,7 +91,7 @@ export function candidateDecisions(path: string): CandidateDecisions {
  * A candidate's steps below one path. Each returns its next state and the request to send. `guid` identifies
  * the candidacy, and `node` is the name of the candidate's own znode.
  */
-export interface Election {
+interface Election {
   readonly path: string;
   /** Creates its ephemeral sequential znode, whose name begins with the GUID. */
   create(guid: string): CandidateDecision;
@@ -77,7 +104,7 @@ export interface Election {
   leave(guid: string, node: string): CandidateDecision;
 }
 
-export function electionAt(path: string): Election {
+function electionAt(path: string): Election {
   const pathOf = (node: string): string => childPath(path, node);
   return {
     path,
@@ -109,7 +136,7 @@ function candidatePrefix(guid: string): string {
 }
 
 /** The next state and request. An event that does not apply leaves the state unchanged. */
-export function decide(
+function decide(
   election: Election,
   state: CandidateState,
   event: RecipeEvent<CandidateCommand>,

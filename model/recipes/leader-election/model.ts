@@ -7,6 +7,7 @@ import {
   vacuous,
   measuring,
   vocabulary,
+  withVariants,
   type Action,
   type Client,
   type Model,
@@ -35,9 +36,7 @@ import { electionTurns, fencing, nobodyGivesUp, noHerd, oneLeader } from "../gua
 import { fairness } from "../liveness.ts";
 import {
   allowHerd,
-  changeOf,
   unorderedPairs,
-  declareVariants,
   exploration,
   furtherSearches,
   withSideEffects,
@@ -56,9 +55,17 @@ import {
   type Properties,
 } from "../recipe.ts";
 import type { Recipe } from "../script.ts";
-import { acceptToken, candidateDecisions, type CandidateCommand, type CandidateState } from "./decisions.ts";
+import { changed, clientShape } from "../variant.ts";
+import {
+  acceptToken,
+  candidateDecisions,
+  type CandidateCommand,
+  type CandidateState,
+  type ElectionVariant,
+  type Guard,
+} from "./decisions.ts";
 import { candidateClaim, candidatesPath } from "./history-form.ts";
-import { elections, type Guard } from "./variants.ts";
+import { variants } from "./variants.ts";
 
 /*
  * Each candidate creates an ephemeral sequential znode, and the lowest one leads (decisions.ts). A leader may
@@ -194,12 +201,12 @@ const role: Recipe<CandidateState, Election>["role"] = {
   resource: ({ resource }) => resource,
 };
 
-function build(parameters: Parameters, variant?: string): Model<unknown> {
+function build(parameters: Parameters, variant: ElectionVariant): Model<unknown> {
   const { initial, actions } = serviceOf(parameters);
   const bounds = serviceBounds(parameters);
-  const { candidate, guard = "resource" } = changeOf(elections, variant);
+  const { guard = "resource" } = variant;
   const all = clientsOf(bounds, { symmetric: true });
-  const decisions = candidate(candidateDecisions(electionPath), electionPath);
+  const decisions = changed(candidateDecisions(electionPath), variant);
   const players: Players<CandidateState, CandidateCommand> = {
     all,
     decisions: () => decisions,
@@ -211,7 +218,6 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
   const model: Model<Election> = {
     name: "leader-election",
     parameters,
-    ...(variant === undefined ? {} : { variant }),
     reduction: reductionOf(parameters),
     recipe: { players, role },
     identities: [all],
@@ -227,7 +233,7 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
       finding,
     },
   };
-  return opaque(selectProperties(model, elections, parameters));
+  return opaque(selectProperties(model));
 }
 
 function properties(all: IdentitySet<Client>, bounds: ServiceBounds): Properties<Election> {
@@ -330,8 +336,7 @@ export const leaderElectionModel: ModelDefinition = {
     }),
     ...allowHerd,
   },
-  variants: declareVariants(elections),
   exploration,
   furtherSearches,
-  build,
+  ...withVariants(variants, { ...clientShape, guard: { oneOf: ["resource", "client", "nobody"] } }, build),
 };

@@ -1,5 +1,5 @@
-import type { Variants } from "../recipe.ts";
-import type { CandidateDecisions } from "./decisions.ts";
+import type { Variants } from "../../specification/index.ts";
+import type { ElectionVariant } from "./decisions.ts";
 import {
   createsAgain,
   keepsGuid,
@@ -9,34 +9,15 @@ import {
   waitsForNobody,
   watchesLeader,
   watchesParent,
-  withMistake,
-  type Decide,
 } from "./mistakes.ts";
 import { inMemory, singleNode } from "./other-elections.ts";
 
 /*
- * The election recipe, and known ways to get it wrong. In each entry, `change` is how it differs from the
- * recipe, `property` is what it violates, and `parameters` are bounds within which that shows.
+ * Known ways to get the election wrong. In each entry, `property` is what it violates, and `parameters` are
+ * bounds within which that shows.
  */
 
-/** Who checks the fencing token of a write: the resource, the client before it writes, or nobody. */
-export type Guard = "resource" | "client" | "nobody";
-
-interface ElectionChange {
-  /** Derives the variant's client from the correct one. `path` is the parent of the candidates' znodes. */
-  readonly candidate: (recipe: CandidateDecisions, path: string) => CandidateDecisions;
-  /** The resource by default. */
-  readonly guard?: Guard;
-}
-
-const unchanged: ElectionChange["candidate"] = (recipe) => recipe;
-
-function candidateThat(mistake: Decide): ElectionChange["candidate"] {
-  return (recipe, path) => withMistake(recipe, path, mistake);
-}
-
-export const elections: Variants<ElectionChange> = {
-  recipe: { summary: "the recipe", holds: true, change: { candidate: unchanged } },
+export const variants: Variants<ElectionVariant> = {
   "no-protection": {
     summary:
       "a create whose reply was lost is repeated without looking for the first znode, which then blocks the queue",
@@ -44,7 +25,7 @@ export const elections: Variants<ElectionChange> = {
     property: "SomebodyWillLead",
     source: "ZooKeeper FAQ, recoverable errors; Curator's protected create",
     parameters: { clients: 2, "sessions-expire": 0, "connection-losses": 1, candidacies: 2 },
-    change: { candidate: candidateThat(createsAgain) },
+    decide: createsAgain,
   },
   "watch-leader": {
     summary:
@@ -53,7 +34,7 @@ export const elections: Variants<ElectionChange> = {
     property: "NoHerd",
     source: "ZooKeeper Recipes and Solutions, Leader Election: herd effect",
     parameters: { clients: 3, "sessions-expire": 0, "connection-losses": 0 },
-    change: { candidate: candidateThat(watchesLeader) },
+    decide: watchesLeader,
   },
   "watch-parent": {
     summary:
@@ -62,7 +43,7 @@ export const elections: Variants<ElectionChange> = {
     property: "NoHerd",
     source: "ZooKeeper Recipes and Solutions, Leader Election: herd effect",
     parameters: { clients: 3, "sessions-expire": 0, "connection-losses": 0 },
-    change: { candidate: candidateThat(watchesParent) },
+    decide: watchesParent,
   },
   "single-node": {
     summary: "whoever creates one fixed znode leads: safe, but all others are woken when the leader leaves",
@@ -70,7 +51,7 @@ export const elections: Variants<ElectionChange> = {
     property: "NoHerd",
     source: "Junqueira & Reed, ZooKeeper: Distributed Process Coordination, ch. 3",
     parameters: { clients: 3, "sessions-expire": 0, "connection-losses": 0 },
-    change: { candidate: (recipe, path) => singleNode(recipe, path, { ephemeral: true }) },
+    decide: singleNode({ ephemeral: true }),
   },
   "never-resigns": {
     summary: "a leader leads as long as its session lives: the others wait forever",
@@ -79,12 +60,7 @@ export const elections: Variants<ElectionChange> = {
     alone: true,
     source: "leaders that never give up their office",
     parameters: { clients: 2, "sessions-expire": 0, "connection-losses": 0, candidacies: 1 },
-    change: {
-      candidate: (recipe) => ({
-        ...recipe,
-        commands: (state) => (state.phase === "leading" ? [] : recipe.commands(state)),
-      }),
-    },
+    commands: ({ phase }) => (phase === "leading" ? [] : undefined),
   },
   "lead-when-notified": {
     summary:
@@ -93,7 +69,7 @@ export const elections: Variants<ElectionChange> = {
     property: "OneLeader",
     source: "ZooKeeper Recipes and Solutions, Leader Election, step 3 of the notification",
     parameters: { clients: 3, "sessions-expire": 1, "connection-losses": 0 },
-    change: { candidate: candidateThat(leadsWhenNotified) },
+    decide: leadsWhenNotified,
   },
   "lost-wake-up": {
     summary:
@@ -102,7 +78,7 @@ export const elections: Variants<ElectionChange> = {
     property: "SomebodyWillLead",
     source: "ZooKeeper Recipes and Solutions, Locks, step 5: if exists returns null, go to step 2",
     parameters: { clients: 2, "sessions-expire": 1, "connection-losses": 0 },
-    change: { candidate: candidateThat(waitsForNobody) },
+    decide: waitsForNobody,
   },
   "no-fencing": {
     summary:
@@ -111,7 +87,7 @@ export const elections: Variants<ElectionChange> = {
     property: "Fencing",
     source: "Hunt et al., USENIX ATC 2010; Burrows, OSDI 2006, §2.4 (sequencers)",
     parameters: { clients: 2, "sessions-expire": 1, "connection-losses": 0 },
-    change: { candidate: unchanged, guard: "nobody" },
+    guard: "nobody",
   },
   "asks-before-it-writes": {
     summary: "a leader checks that it still leads and then writes, but may be replaced between the two steps",
@@ -119,7 +95,7 @@ export const elections: Variants<ElectionChange> = {
     property: "Fencing",
     source: "Kleppmann, How to do distributed locking, 2016",
     parameters: { clients: 2, "sessions-expire": 1, "connection-losses": 0 },
-    change: { candidate: unchanged, guard: "client" },
+    guard: "client",
   },
   "guid-of-closing-session": {
     summary: "after a lost reply, a candidate mistakes the znode of its expired session for its new one",
@@ -128,7 +104,7 @@ export const elections: Variants<ElectionChange> = {
     alone: true,
     source: "CURATOR-498",
     parameters: { clients: 2, "sessions-expire": 1, "connection-losses": 1, candidacies: 2 },
-    change: { candidate: candidateThat(keepsGuid) },
+    decide: keepsGuid,
   },
   "keeps-leadership": {
     summary: "a leader keeps leading after a disconnection has ended its session",
@@ -136,7 +112,7 @@ export const elections: Variants<ElectionChange> = {
     property: "OneLeader",
     source: "CURATOR-444, CURATOR-653, CURATOR-696",
     parameters: { clients: 2, "sessions-expire": 1, "connection-losses": 0, candidacies: 2 },
-    change: { candidate: candidateThat(keepsLeadership) },
+    decide: keepsLeadership,
   },
   "takes-leadership-back": {
     summary: "with a new session a candidate finds its old znode on a server that lags, and leads with it",
@@ -145,7 +121,7 @@ export const elections: Variants<ElectionChange> = {
     alone: true,
     source: "CURATOR-644, CURATOR-645",
     parameters: { clients: 2, "sessions-expire": 1, "connection-losses": 0, candidacies: 2 },
-    change: { candidate: candidateThat(takesLeadershipBack) },
+    decide: takesLeadershipBack,
   },
   "lock-in-memory": {
     summary: "a lock in each process's own memory: a second process never sees it",
@@ -153,7 +129,7 @@ export const elections: Variants<ElectionChange> = {
     property: "OneLeader",
     source: "tutorials that show leader election within one process",
     parameters: { clients: 2, "sessions-expire": 0, "connection-losses": 0 },
-    change: { candidate: inMemory },
+    decide: inMemory,
   },
   "lock-kept-by-the-dead": {
     summary: "a lock in the memory that the candidates of one process share: a leader that died keeps it",
@@ -161,6 +137,6 @@ export const elections: Variants<ElectionChange> = {
     property: "SomebodyWillLead",
     source: "tutorials that show leader election within one process: heartbeats that nobody acts on",
     parameters: { clients: 2, "sessions-expire": 1, "connection-losses": 0 },
-    change: { candidate: (recipe, path) => singleNode(recipe, path, { ephemeral: false }) },
+    decide: singleNode({ ephemeral: false }),
   },
 };

@@ -1,5 +1,7 @@
 import { childPath, nodeName } from "../../sequential/index.ts";
-import { inSequence, rest, send, type Decision, type Decisions, type RecipeEvent } from "../decisions.ts";
+import type { Variant } from "../../specification/index.ts";
+import { inSequence, rest, send, type Decision, type RecipeEvent } from "../decisions.ts";
+import type { ClientChanges, CorrectClient } from "../variant.ts";
 
 /*
  * Locks and read/write locks (ZooKeeper Recipes and Solutions, Locks, Shared Locks): ephemeral sequential
@@ -37,13 +39,19 @@ export type LockState =
       readonly node: string;
     };
 
-export type LockCommand = "acquire-read" | "acquire-write" | "release";
+/** The recipe never offers "give-up". A variant can offer it to a client that waits. */
+export type LockCommand = "acquire-read" | "acquire-write" | "release" | "give-up";
 
 export type LockDecision = Decision<LockState>;
-export type LockDecisions = Decisions<LockState, LockCommand>;
+type LockDecisions = CorrectClient<LockState, LockCommand> & LockSteps;
+
+/** A lock or a read-write lock with a change: `zabcheck explore lock --variant ./my-variant.ts`. */
+export interface LockVariant extends Variant, ClientChanges<LockState, LockCommand, LockDecisions> {
+  readonly blockers?: Blockers;
+}
 
 /** Which of the znodes ahead in the queue a client watches. If there are none, it holds the lock. */
-export type Blockers = (ahead: readonly string[], mode: LockMode) => readonly string[];
+type Blockers = (ahead: readonly string[], mode: LockMode) => readonly string[];
 
 /** The recipe's rule: a writer watches the one before it, a reader the last writer before it. */
 export const recipeBlockers: Blockers = (ahead, mode) =>
@@ -56,7 +64,7 @@ export function modeOf(node: string): LockMode {
 
 /**
  * One client of the lock whose queue is the children of `path`. Its user may ask for the lock in any of
- * `modes`. Only the faulty variants (variants.ts) pass their own `blockers`.
+ * `modes`. Only a variant passes its own `blockers`.
  */
 export function lockDecisions(
   path: string,
@@ -65,6 +73,10 @@ export function lockDecisions(
 ): LockDecisions {
   const steps = lockSteps(path, blockers);
   return {
+    ...steps,
+    path,
+    phases: ["free", "creating", "listing", "watching", "waiting", "holding", "releasing"],
+    allCommands: ["acquire-read", "acquire-write", "release", "give-up"],
     start: { phase: "free" },
     commands({ phase }) {
       if (phase === "free") return modes.map((mode) => `acquire-${mode}` as const);

@@ -4,6 +4,7 @@ import {
   opaque,
   vacuous,
   vocabulary,
+  withVariants,
   type Client,
   type Model,
   type ModelDefinition,
@@ -13,9 +14,7 @@ import {
 } from "../../specification/index.ts";
 import {
   allowHerd,
-  changeOf,
   unorderedPairs,
-  declareVariants,
   exploration,
   furtherSearches,
   herd,
@@ -30,9 +29,9 @@ import {
   serviceOf,
   serviceParameters,
   wakesOne,
-  type Variants,
   type Properties,
 } from "../recipe.ts";
+import type { Decisions } from "../decisions.ts";
 import { exclusion, lockTurns, nobodyGivesUp, noHerd } from "../guarantees.ts";
 import { fairness } from "../liveness.ts";
 import type { Recipe } from "../script.ts";
@@ -44,8 +43,9 @@ import {
   type ServiceState,
   type ServiceBounds,
 } from "../service/index.ts";
-import { modeOf, type LockState } from "./decisions.ts";
-import { locks, readWriteLocks, type LockChange } from "./variants.ts";
+import { changed, clientShape } from "../variant.ts";
+import { lockDecisions, modeOf, type LockMode, type LockState, type LockVariant } from "./decisions.ts";
+import { locks, readWriteLocks } from "./variants.ts";
 
 /*
  * The models of the exclusive lock and of the read-write lock. decisions.ts has the client, and service/ the
@@ -55,6 +55,8 @@ import { locks, readWriteLocks, type LockChange } from "./variants.ts";
  * - There is no *herd*: a client that leaves does not wake several others needlessly.
  * - Clients that wait get their turn.
  */
+
+export type LockKind = "lock" | "read-write-lock";
 
 type Locks = ServiceState<LockState>;
 const { invariant, stepProperty, witness, leadsTo } = vocabulary<Locks>();
@@ -98,17 +100,18 @@ function roleOf(key: string): Recipe<LockState>["role"] {
   };
 }
 
-function build(
-  name: string,
-  variants: Variants<LockChange>,
-  parameters: Parameters,
-  variant: string | undefined,
-): Model<unknown> {
+/** One client of the lock at this path, with the changes of a variant. */
+export function lockClient(kind: LockKind, path: string, variant: LockVariant = {}): Decisions<LockState> {
+  const modes: readonly LockMode[] = kind === "lock" ? ["write"] : ["read", "write"];
+  return changed(lockDecisions(path, modes, variant.blockers), variant);
+}
+
+function build(name: LockKind, parameters: Parameters, variant: LockVariant): Model<unknown> {
   const { initial, actions } = serviceOf(parameters);
   const bounds = serviceBounds(parameters);
   const all = clientsOf(bounds, { symmetric: true });
-  const decisions = changeOf(variants, variant)(queuePath);
-  const isShared = variants === readWriteLocks;
+  const decisions = lockClient(name, queuePath, variant);
+  const isShared = name === "read-write-lock";
   const players: Players<LockState> = {
     all,
     decisions: () => decisions,
@@ -119,7 +122,6 @@ function build(
   const model: Model<Locks> = {
     name,
     parameters,
-    ...(variant === undefined ? {} : { variant }),
     reduction: reductionOf(parameters),
     recipe: { players, role: roleOf(`${name}-0`) },
     identities: [all],
@@ -129,7 +131,7 @@ function build(
     ...properties(all, bounds, isShared),
     presentation: recipePresentation("Locks", "sc_recipes_Locks"),
   };
-  return opaque(selectProperties(model, variants, parameters));
+  return opaque(selectProperties(model));
 }
 
 function properties(all: IdentitySet<Client>, bounds: ServiceBounds, isShared: boolean): Properties<Locks> {
@@ -188,6 +190,7 @@ function properties(all: IdentitySet<Client>, bounds: ServiceBounds, isShared: b
 
 const times = integer("how often each client asks for it", { default: 1, minimum: 1, maximum: 9 });
 const lockParameters = { ...serviceParameters({ clients: 3, expiries: 1, losses: 1 }), times, ...allowHerd };
+const shape = { ...clientShape, blockers: "function" } as const;
 
 /** A lock: one holder at a time, zombies aside. */
 export const lockModel: ModelDefinition = {
@@ -196,10 +199,9 @@ export const lockModel: ModelDefinition = {
   summary: "a lock by ephemeral sequential znodes, each waits for the one before it",
   source: "ZooKeeper Recipes and Solutions, Locks",
   parameters: lockParameters,
-  variants: declareVariants(locks),
   exploration,
   furtherSearches,
-  build: (parameters, variant) => build("lock", locks, parameters, variant),
+  ...withVariants(locks, shape, (parameters, variant) => build("lock", parameters, variant)),
 };
 
 /** A lock that readers share. */
@@ -209,8 +211,9 @@ export const readWriteLockModel: ModelDefinition = {
   summary: "a lock that readers share, and that a writer holds alone",
   source: "ZooKeeper Recipes and Solutions, Shared Locks",
   parameters: lockParameters,
-  variants: declareVariants(readWriteLocks),
   exploration,
   furtherSearches,
-  build: (parameters, variant) => build("read-write-lock", readWriteLocks, parameters, variant),
+  ...withVariants(readWriteLocks, shape, (parameters, variant) =>
+    build("read-write-lock", parameters, variant),
+  ),
 };

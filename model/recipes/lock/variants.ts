@@ -1,41 +1,42 @@
-import type { Decisions } from "../decisions.ts";
-import type { Variants } from "../recipe.ts";
-import { lockDecisions, modeOf, recipeBlockers, type LockMode, type LockState } from "./decisions.ts";
-import { fixedPath, releasesNever, waitsForNobody } from "./mistakes.ts";
+import type { Variants } from "../../specification/index.ts";
+import { rest } from "../decisions.ts";
+import { modeOf, recipeBlockers, type LockVariant } from "./decisions.ts";
+import { fixedPath } from "./fixed-path.ts";
 
 /*
- * The lock recipes, and known ways to get them wrong. In each entry, `change` builds the client, `property`
- * is what it violates, and `parameters` are bounds within which that shows.
+ * Known ways to get the locks wrong. In each entry, `property` is what it violates, and `parameters` are
+ * bounds within which that shows.
  *
- * Clients queue up with sequential znodes. The third argument of `lockDecisions` chooses a client's
- * *blockers*: those of the znodes `ahead` of its own that it waits for. Without any, it holds the lock.
+ * Clients queue up with sequential znodes. A client's *blockers* are those of the znodes `ahead` of its own
+ * that it waits for. Without any, it holds the lock.
  */
 
-/** The decisions of a variant's client for the lock at a path. */
-export type LockChange = (path: string) => Decisions<LockState>;
-
-const both: readonly LockMode[] = ["read", "write"];
-
-const lostWakeUp = {
+const lostWakeUp: Variants<LockVariant>[string] = {
   summary:
     "the client ahead leaves just before the watch on it is set, and the next one waits for it forever",
   holds: false,
   property: "SomebodyWillHold",
   source: "ZooKeeper Recipes and Solutions, Locks, step 5: if exists returns null, go to step 2",
   parameters: { clients: 2, "sessions-expire": 0, "connection-losses": 0, times: 1 },
-} as const;
+  decide(state, event) {
+    if (state.phase !== "watching" || event.type !== "response" || event.response.error === null) return;
+    // The request for the watch has failed with NoNode. The recipe would now read the queue again.
+    const { tag, mode, node } = state;
+    return rest({ phase: "waiting", tag, mode, node });
+  },
+};
 
-const neverReleased = {
+const neverReleased: Variants<LockVariant>[string] = {
   summary: "a client keeps the lock as long as its session lives: the others wait forever",
   holds: false,
   property: "WhoWaitsHolds",
   alone: true,
   source: "locks that are not released when an error occurs",
   parameters: { clients: 2, "sessions-expire": 0, "connection-losses": 0, times: 1 },
-} as const;
+  commands: ({ phase }) => (phase === "holding" ? [] : undefined),
+};
 
-export const locks: Variants<LockChange> = {
-  recipe: { summary: "the recipe", holds: true, change: (path) => lockDecisions(path) },
+export const locks: Variants<LockVariant> = {
   "fixed-path": {
     summary:
       "a client unlocks by deleting a fixed path; if its session has expired, that deletes the next holder's lock",
@@ -43,7 +44,7 @@ export const locks: Variants<LockChange> = {
     property: "Exclusion",
     source: "locks that are released without asking who owns them",
     parameters: { clients: 3, "sessions-expire": 1, "connection-losses": 0, times: 1 },
-    change: (path) => fixedPath(path, { givesUp: false }),
+    decide: fixedPath,
   },
   "fixed-path-never-held": {
     summary: "a client that gives up waiting deletes the lock's znode, though another client holds the lock",
@@ -52,7 +53,8 @@ export const locks: Variants<LockChange> = {
     alone: true,
     source: "locks that are released in a finally block",
     parameters: { clients: 3, "sessions-expire": 0, "connection-losses": 0, times: 1 },
-    change: (path) => fixedPath(path, { givesUp: true }),
+    decide: fixedPath,
+    commands: ({ phase }) => (phase === "waiting" ? ["give-up"] : undefined),
   },
   "watch-all": {
     summary: "every client watches all clients ahead of it: safe, but one release wakes all that wait",
@@ -60,14 +62,13 @@ export const locks: Variants<LockChange> = {
     property: "NoHerd",
     source: "ZooKeeper Recipes and Solutions, Locks: no herd effect",
     parameters: { clients: 3, "sessions-expire": 0, "connection-losses": 0, times: 1 },
-    change: (path) => lockDecisions(path, ["write"], (ahead) => ahead),
+    blockers: (ahead) => ahead,
   },
-  "never-released": { ...neverReleased, change: (path) => releasesNever(lockDecisions(path)) },
-  "lost-wake-up": { ...lostWakeUp, change: (path) => waitsForNobody(lockDecisions(path)) },
+  "never-released": neverReleased,
+  "lost-wake-up": lostWakeUp,
 };
 
-export const readWriteLocks: Variants<LockChange> = {
-  recipe: { summary: "the recipe", holds: true, change: (path) => lockDecisions(path, both) },
+export const readWriteLocks: Variants<LockVariant> = {
   "readers-watch-all": {
     summary:
       "a reader watches all clients ahead of it, not just the last writer: safe, but it is woken needlessly",
@@ -75,11 +76,10 @@ export const readWriteLocks: Variants<LockChange> = {
     property: "NoHerd",
     source: "ZooKeeper Recipes and Solutions, Shared Locks: herd effect",
     parameters: { clients: 3, "sessions-expire": 0, "connection-losses": 0, times: 1 },
-    change: (path) =>
-      lockDecisions(path, both, (ahead, mode) => {
-        const blockers = recipeBlockers(ahead, mode);
-        return blockers.length > 0 && mode === "read" ? ahead : blockers;
-      }),
+    blockers(ahead, mode) {
+      const blockers = recipeBlockers(ahead, mode);
+      return blockers.length > 0 && mode === "read" ? ahead : blockers;
+    },
   },
   "writers-ignore-readers": {
     summary: "a writer waits only for other writers, so it gets the lock while readers hold it",
@@ -87,9 +87,8 @@ export const readWriteLocks: Variants<LockChange> = {
     property: "Exclusion",
     source: "the reader's rule, used for writers too",
     parameters: { clients: 2, "sessions-expire": 0, "connection-losses": 0, times: 1 },
-    change: (path) =>
-      lockDecisions(path, both, (ahead) => ahead.filter((node) => modeOf(node) === "write").slice(-1)),
+    blockers: (ahead) => ahead.filter((node) => modeOf(node) === "write").slice(-1),
   },
-  "never-released": { ...neverReleased, change: (path) => releasesNever(lockDecisions(path, both)) },
-  "lost-wake-up": { ...lostWakeUp, change: (path) => waitsForNobody(lockDecisions(path, both)) },
+  "never-released": neverReleased,
+  "lost-wake-up": lostWakeUp,
 };

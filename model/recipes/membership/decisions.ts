@@ -1,5 +1,7 @@
 import { childPath } from "../../sequential/index.ts";
-import { rest, send, type Decision, type Decisions } from "../decisions.ts";
+import type { Variant } from "../../specification/index.ts";
+import { rest, send, type Decision } from "../decisions.ts";
+import type { ClientChanges, CorrectClient } from "../variant.ts";
 
 /*
  * Group membership: a member is an ephemeral znode, and consumers cache the list of members, with a watch.
@@ -9,25 +11,31 @@ import { rest, send, type Decision, type Decisions } from "../decisions.ts";
  * a consumer, which reads the list. A decision either `send`s a request, or `rest`s in a state without one.
  */
 
+/** The recipe with a change: `zabcheck explore membership --variant ./my-variant.ts`. */
+export interface MembershipVariant extends Variant {
+  readonly member?: ClientChanges<MemberState, MemberCommand, MemberDecisions>;
+  readonly consumer?: ClientChanges<MemberListState, "read", MemberListDecisions>;
+}
+
 export type MemberState = { readonly phase: "outside" | "joining" | "member" | "leaving" };
 export type MemberCommand = "join" | "leave";
-export type MemberDecisions = Decisions<MemberState, MemberCommand>;
+type MemberDecisions = CorrectClient<MemberState, MemberCommand>;
 
-/**
- * A member of the group at `path`. `name` must be unique, which makes it safe to repeat a create or a delete.
- * Only a faulty variant sets `ephemeral` to false.
- */
-export function memberDecisions(path: string, name: string, ephemeral = true): MemberDecisions {
+/** A member of the group at `path`. `name` must be unique, so that a create or a delete is safe to repeat. */
+export function memberDecisions(path: string, name: string): MemberDecisions {
   const ownPath = childPath(path, name);
   const join: Decision<MemberState> = send(
     { phase: "joining" },
-    { op: "create", path: ownPath, data: "", ephemeral, sequential: false },
+    { op: "create", path: ownPath, data: "", ephemeral: true, sequential: false },
   );
   const leave: Decision<MemberState> = send(
     { phase: "leaving" },
     { op: "delete", path: ownPath, version: -1 },
   );
   return {
+    path,
+    phases: ["outside", "joining", "member", "leaving"],
+    allCommands: ["join", "leave"],
     start: { phase: "outside" },
     commands({ phase }) {
       if (phase === "outside") return ["join"];
@@ -59,7 +67,7 @@ export type MemberListState =
   | { readonly phase: "settled"; readonly members: readonly string[] };
 
 /** `read`: it reads the list, and keeps it up to date. */
-export type MemberListDecisions = Decisions<MemberListState, "read">;
+type MemberListDecisions = CorrectClient<MemberListState, "read">;
 
 /** A consumer of the list of members. */
 export function memberListDecisions(path: string): MemberListDecisions {
@@ -68,6 +76,9 @@ export function memberListDecisions(path: string): MemberListDecisions {
     { op: "getChildren", path, watch: true, sync: false },
   );
   return {
+    path,
+    phases: ["unread", "reading", "settled"],
+    allCommands: ["read"],
     start: { phase: "unread" },
     commands: ({ phase }) => (phase === "unread" ? ["read"] : []),
     decide(state, event) {

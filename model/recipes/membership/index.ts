@@ -3,7 +3,7 @@ export {
   memberListDecisions,
   type MemberCommand,
   type MemberListState,
+  type MembershipVariant,
   type MemberState,
 } from "./decisions.ts";
 export { membershipModel } from "./model.ts";
-export * as membershipMistakes from "./mistakes.ts";

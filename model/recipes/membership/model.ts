@@ -4,6 +4,7 @@ import {
   opaque,
   vacuous,
   vocabulary,
+  withVariants,
   nameOf,
   type Client,
   type Model,
@@ -14,8 +15,6 @@ import {
 } from "../../specification/index.ts";
 import type { Decisions } from "../decisions.ts";
 import {
-  changeOf,
-  declareVariants,
   exploration,
   furtherSearches,
   integer,
@@ -25,7 +24,6 @@ import {
   serviceBounds,
   serviceOf,
   serviceParameters,
-  type Variants,
   type Properties,
 } from "../recipe.ts";
 import {
@@ -37,14 +35,15 @@ import {
   type Players,
   type ServiceState,
 } from "../service/index.ts";
+import { changed, clientShape } from "../variant.ts";
 import {
   memberDecisions,
   memberListDecisions,
-  type MemberListDecisions,
+  type MembershipVariant,
   type MemberListState,
   type MemberState,
 } from "./decisions.ts";
-import { watchesLate } from "./mistakes.ts";
+import { variants } from "./variants.ts";
 
 /*
  * The model of group membership. The first client is the *consumer*, which keeps the list of members with a
@@ -58,34 +57,6 @@ const { invariant, witness } = vocabulary<Membership>();
 
 const path = "/members";
 
-interface MembershipChange {
-  /** Derives the variant's consumer from the correct one. */
-  readonly consumer: (recipe: MemberListDecisions) => MemberListDecisions;
-  /** The mistake: members are persistent znodes, which outlive their sessions. */
-  readonly persistent?: boolean;
-}
-
-const variants: Variants<MembershipChange> = {
-  recipe: { summary: "the recipe", holds: true, change: { consumer: (recipe) => recipe } },
-  "watch-after-read": {
-    summary:
-      "a client reads the list of members and only then sets its watch, so it misses a change in between",
-    holds: false,
-    property: "ListIsRight",
-    source: "address lists with a watch as an afterthought",
-    parameters: { clients: 2, "sessions-expire": 0, "connection-losses": 0 },
-    change: { consumer: watchesLate },
-  },
-  "persistent-members": {
-    summary: "members are persistent znodes: one that died stays on the list",
-    holds: false,
-    property: "NoDeadMember",
-    source: "registries without ephemeral znodes",
-    parameters: { clients: 2, "sessions-expire": 1, "connection-losses": 0 },
-    change: { consumer: (recipe) => recipe, persistent: true },
-  },
-};
-
 /** The list that a consumer believes; undefined before its first read, and while it reads again. */
 function listOf(now: Now<Membership>, consumer: Client): readonly string[] | undefined {
   const state = now.client[consumer];
@@ -97,17 +68,16 @@ function listIfQuiet(now: Now<Membership>, consumer: Client): readonly string[] 
   return isQuiet(now, consumer) ? listOf(now, consumer) : undefined;
 }
 
-function build(parameters: Parameters, variant?: string): Model<unknown> {
+function build(parameters: Parameters, variant: MembershipVariant): Model<unknown> {
   const { initial, actions } = serviceOf(parameters);
   const bounds = serviceBounds(parameters);
   const { first: consumer, others: members, all } = firstAndOthers(bounds);
-  const change = changeOf(variants, variant);
-  const consumerDecisions = change.consumer(memberListDecisions(path));
+  const consumerDecisions = changed(memberListDecisions(path), variant.consumer);
   const decisionsOfMembers = new Map(
     members.members.map((member) => [
       member,
       // A znode is named "<c2>". In this form, symmetry reduction can rename the client within a path.
-      memberDecisions(path, mention(member), change.persistent !== true),
+      changed(memberDecisions(path, mention(member)), variant.member),
     ]),
   );
   const players: Players<MemberState | MemberListState> = {
@@ -121,7 +91,6 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
   const model: Model<Membership> = {
     name: "membership",
     parameters,
-    ...(variant === undefined ? {} : { variant }),
     reduction: reductionOf(parameters),
     recipe: { players },
     identities: [members],
@@ -203,8 +172,7 @@ export const membershipModel: ModelDefinition = {
     ...serviceParameters({ clients: 3, expiries: 1, losses: 1 }),
     joins: integer("how often each member may join", { default: 2, minimum: 1, maximum: 9 }),
   },
-  variants: declareVariants(variants),
   exploration,
   furtherSearches,
-  build,
+  ...withVariants(variants, { member: { parts: clientShape }, consumer: { parts: clientShape } }, build),
 };

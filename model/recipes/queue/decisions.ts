@@ -1,6 +1,8 @@
 import { childPath, requestedNames } from "../../sequential/index.ts";
-import { inSequence, rest, send, type Decision, type Decisions } from "../decisions.ts";
+import type { Variant } from "../../specification/index.ts";
+import { inSequence, rest, send, type Decision } from "../decisions.ts";
 import type { RecipeRequest } from "../service/index.ts";
+import type { ClientChanges, CorrectClient } from "../variant.ts";
 
 /*
  * A queue (ZooKeeper Recipes and Solutions, Queues): each element is a persistent sequential znode, and the
@@ -32,7 +34,18 @@ export type ConsumerState =
 export type ConsumerCommand = "put" | "take" | "processed";
 
 export type ConsumerDecision = Decision<ConsumerState>;
-export type ConsumerDecisions = Decisions<ConsumerState, ConsumerCommand>;
+type ConsumerDecisions = CorrectClient<ConsumerState, ConsumerCommand>;
+
+export type QueueGuarantee = "NothingTwice" | "NothingLost" | "FirstInFirstOut";
+
+/** The queue with a change: `zabcheck explore queue --variant ./my-variant.ts`. */
+export interface QueueVariant
+  extends Variant, ClientChanges<ConsumerState, ConsumerCommand, ConsumerDecisions> {
+  /** "at-most-once" by default. */
+  readonly delivery?: Delivery;
+  /** What the model checks. By default, what the delivery guarantees. */
+  readonly guarantees?: readonly QueueGuarantee[];
+}
 
 export interface QueuePaths {
   readonly queue: string;
@@ -58,6 +71,9 @@ export function consumerDecisions({ queue, done }: QueuePaths, delivery: Deliver
     { op: "getChildren", path: queue, watch: false, sync: false },
   );
   return {
+    path: queue,
+    phases: ["idle", "putting", "listing", "deleting", "processing", "moving"],
+    allCommands: ["put", "take", "processed"],
     start: { phase: "idle" },
     commands({ phase }) {
       if (phase === "idle") return ["put", "take"];

@@ -4,6 +4,6 @@ export {
   type ConsumerCommand,
   type ConsumerState,
   type Delivery,
+  type QueueVariant,
 } from "./decisions.ts";
 export { queueModel } from "./model.ts";
-export * as queueMistakes from "./mistakes.ts";

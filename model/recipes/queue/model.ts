@@ -4,6 +4,7 @@ import {
   table,
   vacuous,
   vocabulary,
+  withVariants,
   type Client,
   type IdentitySet,
   type Invariant,
@@ -15,11 +16,10 @@ import {
   type Taken,
   type Breach,
   type BreachDescription,
+  type VariantShape,
 } from "../../specification/index.ts";
 import { nodeName, sequenceNumber } from "../../sequential/index.ts";
 import {
-  changeOf,
-  declareVariants,
   exploration,
   furtherSearches,
   withSideEffects,
@@ -28,7 +28,6 @@ import {
   serviceBounds,
   serviceOf,
   serviceParameters,
-  type Variants,
 } from "../recipe.ts";
 import {
   childrenOf,
@@ -41,8 +40,15 @@ import {
   type Players,
   type ServiceState,
 } from "../service/index.ts";
-import { consumerDecisions, type ConsumerDecisions, type ConsumerState, type Delivery } from "./decisions.ts";
-import { takesAny } from "./mistakes.ts";
+import { changed, clientShape } from "../variant.ts";
+import {
+  consumerDecisions,
+  type QueueGuarantee,
+  type QueueVariant,
+  type ConsumerState,
+  type Delivery,
+} from "./decisions.ts";
+import { variants } from "./variants.ts";
 
 /*
  * The model of the queue recipe. Each element is a sequential znode, and each client both adds and consumes
@@ -52,8 +58,6 @@ import { takesAny } from "./mistakes.ts";
  *     at-most-once    delete, then process                       an element may be lost
  *     at-least-once   process, then delete                       an element may be processed twice
  *     multi           move it to /done in a single transaction   neither
- *
- * Each variant chooses a delivery, and the guarantees that are checked for it.
  */
 
 interface Queue extends ServiceState<ConsumerState> {
@@ -64,16 +68,20 @@ const { invariant, witness } = vocabulary<Queue>();
 
 const paths = { queue: "/queue", done: "/done" } as const;
 
-/** What a variant changes, and which guarantees it is held to. */
-interface QueueChange {
-  readonly delivery: Delivery;
-  readonly guarantees: readonly ("NothingTwice" | "NothingLost" | "FirstInFirstOut")[];
-  /** Derives a faulty client from the correct one. `queue` is the parent of the elements' znodes. */
-  readonly mistake?: (recipe: ConsumerDecisions, queue: string) => ConsumerDecisions;
-}
+const guaranteesOf: { readonly [delivery in Delivery]: readonly QueueGuarantee[] } = {
+  "at-most-once": ["NothingTwice", "FirstInFirstOut"],
+  "at-least-once": ["NothingLost"],
+  multi: ["NothingTwice", "NothingLost"],
+};
+
+const shape: VariantShape<QueueVariant> = {
+  ...clientShape,
+  delivery: { oneOf: Object.keys(guaranteesOf) },
+  guarantees: { someOf: [...new Set(Object.values(guaranteesOf).flat())] },
+};
 
 /** Everything that was processed, client by client. With a multi, the tree records it. */
-function processed(now: Now<Queue>, all: IdentitySet<Client>, { delivery }: QueueChange): readonly string[] {
+function processed(now: Now<Queue>, all: IdentitySet<Client>, delivery: Delivery): readonly string[] {
   if (delivery === "multi") return childrenOf(now.tree, paths.done);
   return all.members.flatMap((client) => now.processed[client]);
 }
@@ -82,10 +90,10 @@ function processed(now: Now<Queue>, all: IdentitySet<Client>, { delivery }: Queu
 function finding(
   { property, before, now }: Breach<Now<Queue>>,
   all: IdentitySet<Client>,
-  change: QueueChange,
+  delivery: Delivery,
 ): BreachDescription | undefined {
   if (property === "NothingTwice") {
-    const elements = processed(now, all, change);
+    const elements = processed(now, all, delivery);
     const repeated = elements.find((element, index) => elements.indexOf(element) < index);
     return describeElement(repeated, "is processed twice");
   }
@@ -127,10 +135,14 @@ function describeElement(element: string | undefined, problem: string): BreachDe
   return { sentence: `Element ${name} ${problem}`, marked: [name] };
 }
 
-function guarantees(all: IdentitySet<Client>, change: QueueChange): Invariant<Queue>[] {
+function guarantees(
+  all: IdentitySet<Client>,
+  delivery: Delivery,
+  checked: readonly string[] = guaranteesOf[delivery],
+): Invariant<Queue>[] {
   return [
     invariant({ name: "NothingTwice", meaning: "No element is processed twice." }, (now) => {
-      const elements = processed(now, all, change);
+      const elements = processed(now, all, delivery);
       return elements.length === 0 ? vacuous : new Set(elements).size === elements.length;
     }),
     invariant(
@@ -145,7 +157,7 @@ function guarantees(all: IdentitySet<Client>, change: QueueChange): Invariant<Qu
           const consumer = now.client[client];
           return consumer.phase === "processing" ? [consumer.element] : [];
         });
-        const known = new Set([...queue, ...held, ...processed(now, all, change)]);
+        const known = new Set([...queue, ...held, ...processed(now, all, delivery)]);
         return created === 0 ? vacuous : known.size === created;
       },
     ),
@@ -162,62 +174,8 @@ function guarantees(all: IdentitySet<Client>, change: QueueChange): Invariant<Qu
             : sequences.every((n, i) => i === 0 || n >= (sequences[i - 1] ?? 0));
         }),
     ),
-  ].filter(({ name }) => change.guarantees.some((guaranteed) => guaranteed === name));
+  ].filter(({ name }) => checked.includes(name));
 }
-
-const variants: Variants<QueueChange> = {
-  recipe: {
-    summary: "at most once: deleted, then processed",
-    holds: true,
-    change: { delivery: "at-most-once", guarantees: ["NothingTwice", "FirstInFirstOut"] },
-  },
-  "at-least-once": {
-    summary:
-      "a consumer processes an element and then deletes it: none is lost, but one may be processed twice",
-    holds: true,
-    change: { delivery: "at-least-once", guarantees: ["NothingLost"] },
-  },
-  multi: {
-    summary:
-      "a consumer removes an element and records it as done in one transaction: each is processed exactly once",
-    holds: true,
-    change: { delivery: "multi", guarantees: ["NothingTwice", "NothingLost"] },
-  },
-  careless: {
-    summary:
-      "a consumer processes an element without checking that its delete succeeded, so two may process the same one",
-    holds: false,
-    property: "NothingTwice",
-    source: "queues over an unordered list of children, deleted without a check",
-    parameters: { clients: 2, "sessions-expire": 0, "connection-losses": 0, puts: 1 },
-    change: { delivery: "at-most-once", guarantees: ["NothingTwice"], mistake: takesAny },
-  },
-  "last-first": {
-    summary: "a consumer does not sort the list of elements, so it may take a newer one before an older one",
-    holds: false,
-    property: "FirstInFirstOut",
-    source: "getChildren guarantees no order",
-    parameters: { clients: 1, "sessions-expire": 0, "connection-losses": 0, puts: 2 },
-    change: { delivery: "at-most-once", guarantees: ["FirstInFirstOut"], mistake: takesAny },
-  },
-  "exactly-once-by-deletion": {
-    summary:
-      "a consumer deletes an element before processing it, so a crash or a lost reply loses the element",
-    holds: false,
-    property: "NothingLost",
-    source: "ZooKeeper Recipes and Solutions, Queues, read as exactly once",
-    parameters: { clients: 1, "sessions-expire": 1, "connection-losses": 0, puts: 1 },
-    change: { delivery: "at-most-once", guarantees: ["NothingTwice", "NothingLost"] },
-  },
-  "exactly-once-by-processing": {
-    summary: "a consumer processes an element before deleting it, so after a crash it is processed again",
-    holds: false,
-    property: "NothingTwice",
-    source: "ZooKeeper Recipes and Solutions, Queues, read as exactly once",
-    parameters: { clients: 1, "sessions-expire": 1, "connection-losses": 0, puts: 1 },
-    change: { delivery: "at-least-once", guarantees: ["NothingTwice", "NothingLost"] },
-  },
-};
 
 /** The service does not know of `processed`. An element joins it when its client reports it as done. */
 function recordProcessed(next: Queue, client: Client, before: ConsumerState, taken: Taken): void {
@@ -227,13 +185,12 @@ function recordProcessed(next: Queue, client: Client, before: ConsumerState, tak
   next.processed[client] = [...next.processed[client], nodeName(before.element)];
 }
 
-function build(parameters: Parameters, variant?: string): Model<unknown> {
+function build(parameters: Parameters, variant: QueueVariant): Model<unknown> {
   const { initial, actions } = serviceOf(parameters);
   const bounds = serviceBounds(parameters);
   const all = clientsOf(bounds, { symmetric: true });
-  const change = changeOf(variants, variant);
-  const recipe = consumerDecisions(paths, change.delivery);
-  const decisions = change.mistake?.(recipe, paths.queue) ?? recipe;
+  const { delivery = "at-most-once" } = variant;
+  const decisions = changed(consumerDecisions(paths, delivery), variant);
   const players: Players<ConsumerState> = {
     all,
     decisions: () => decisions,
@@ -243,26 +200,25 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
   const model: Model<Queue> = {
     name: "queue",
     parameters,
-    ...(variant === undefined ? {} : { variant }),
     reduction: reductionOf(parameters),
     recipe: { players },
     identities: [all],
     initial: [{ ...initial(treeOf(paths.queue, paths.done), players), processed: table(all, () => []) }],
     actions: withSideEffects<ConsumerState, Queue>(actions(players, bounds), recordProcessed),
-    invariants: guarantees(all, change),
+    invariants: guarantees(all, delivery, variant.guarantees),
     witnesses: [
       witness(
         { name: "SomethingIsProcessed", meaning: "An element is processed." },
-        (now) => processed(now, all, change).length > 0,
+        (now) => processed(now, all, delivery).length > 0,
       ),
       witness(
         { name: "TwoAreProcessed", meaning: "Two elements are processed." },
-        (now) => processed(now, all, change).length > 1,
+        (now) => processed(now, all, delivery).length > 1,
       ),
     ],
     presentation: {
       ...recipePresentation("Queues", "sc_recipes_Queues"),
-      finding: (breach) => finding(breach, all, change),
+      finding: (breach) => finding(breach, all, delivery),
     },
   };
   return opaque(model);
@@ -278,8 +234,7 @@ export const queueModel: ModelDefinition = {
     ...serviceParameters({ clients: 2, expiries: 1, losses: 1 }),
     puts: integer("elements that each client puts", { default: 1, minimum: 0, maximum: 9 }),
   },
-  variants: declareVariants(variants),
   exploration,
   furtherSearches,
-  build,
+  ...withVariants(variants, shape, build),
 };

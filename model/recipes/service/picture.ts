@@ -119,6 +119,8 @@ export function serviceFinding({
     case "EveryCandidateLeads":
     case "WhoWaitsHolds":
       return { sentence: `${clients} waits forever`, marked };
+    case "NobodyGivesUp":
+      return describeGivingUp(before, now);
     case "NoHerd": {
       // The last step has violated NoHerd, so it has deleted such a znode.
       const path = deletedPaths(before, now).find((each) => wokenBy(before, each).length > 1)!;
@@ -137,6 +139,19 @@ export function serviceFinding({
     default:
       return undefined;
   }
+}
+
+/** The last step has ended a client's part without a command, or a command has not begun or ended it. */
+function describeGivingUp(before: State, now: State): BreachDescription {
+  const moved = clientsIn(now).find((each) => phaseOf(now, each) !== phaseOf(before, each));
+  const client =
+    moved ?? clientsIn(now).find((each) => before.request[each] === null && now.request[each] !== null);
+  if (client === undefined) return { sentence: "A client ignores the command of its user" };
+  const problem =
+    moved === undefined
+      ? `is still ${phaseOf(now, client)} after the command of its user`
+      : `goes from ${phaseOf(before, client)} to ${phaseOf(now, client)}, although its user has not asked for that`;
+  return { sentence: `${nameOf(client)} ${problem}`, marked: [nameOf(client)] };
 }
 
 /** Names the znode that blocks a queue, if its owner does not know of it; or else the clients that wait. */

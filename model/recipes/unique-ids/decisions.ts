@@ -1,6 +1,8 @@
 import { childPath, sequenceNumber } from "../../sequential/index.ts";
-import { rest, send, type Decision, type Decisions } from "../decisions.ts";
+import type { Variant } from "../../specification/index.ts";
+import { rest, send, type Decision } from "../decisions.ts";
 import type { RecipeRequest, RecipeResult } from "../service/index.ts";
+import type { ClientChanges, CorrectClient } from "../variant.ts";
 
 /*
  * Unique ids, from the names of sequential znodes or from the versions of a counter. If the response is lost,
@@ -12,7 +14,16 @@ export type TakerState =
   | { readonly phase: "idle" | "taking" }
   | { readonly phase: "given"; readonly id: number };
 
-export type TakerDecisions = Decisions<TakerState, "generate">;
+type TakerDecisions = CorrectClient<TakerState, "generate">;
+
+/** Where ids come from: the names of sequential znodes, or the versions of a counter. */
+export type IdSource = "names" | "versions";
+
+/** The recipe with a change: `zabcheck explore unique-ids --variant ./my-variant.ts`. */
+export interface UniqueIdsVariant extends Variant, ClientChanges<TakerState, "generate", TakerDecisions> {
+  /** The recipe that it changes; "names" by default. */
+  readonly idsFrom?: IdSource;
+}
 
 /** Ids are the numbers of persistent sequential znodes below `path`. */
 export function sequentialIds(path: string): TakerDecisions {
@@ -23,19 +34,23 @@ export function sequentialIds(path: string): TakerDecisions {
     ephemeral: false,
     sequential: true,
   };
-  return takerDecisions(create, (result) => sequenceNumber(result.path));
+  return takerDecisions(path, create, (result) => sequenceNumber(result.path));
 }
 
 /** Ids are the versions of the znode `path`: each setData makes a new one. */
 export function versionIds(path: string): TakerDecisions {
-  return takerDecisions({ op: "setData", path, data: "", version: -1 }, ({ version }) => version);
+  return takerDecisions(path, { op: "setData", path, data: "", version: -1 }, ({ version }) => version);
 }
 
 function takerDecisions(
+  path: string,
   ask: RecipeRequest,
   idIn: (result: RecipeResult) => number | undefined,
 ): TakerDecisions {
   return {
+    path,
+    phases: ["idle", "taking", "given"],
+    allCommands: ["generate"],
     start: { phase: "idle" },
     commands: ({ phase }) => (phase === "taking" ? [] : ["generate"]),
     decide(state, event): Decision<TakerState> {

@@ -1,3 +1,8 @@
-export { sequentialIds, versionIds, type TakerDecisions, type TakerState } from "./decisions.ts";
+export {
+  sequentialIds,
+  versionIds,
+  type IdSource,
+  type TakerState,
+  type UniqueIdsVariant,
+} from "./decisions.ts";
 export { uniqueIdsModel } from "./model.ts";
-export * as uniqueIdsMistakes from "./mistakes.ts";

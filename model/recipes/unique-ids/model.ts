@@ -4,6 +4,7 @@ import {
   table,
   vacuous,
   vocabulary,
+  withVariants,
   nameOf,
   type Model,
   type ModelDefinition,
@@ -11,8 +12,6 @@ import {
   type PerClient,
 } from "../../specification/index.ts";
 import {
-  changeOf,
-  declareVariants,
   exploration,
   furtherSearches,
   withSideEffects,
@@ -21,11 +20,11 @@ import {
   serviceBounds,
   serviceOf,
   serviceParameters,
-  type Variants,
 } from "../recipe.ts";
 import { clientsOf, recipePresentation, treeOf, type Players, type ServiceState } from "../service/index.ts";
-import { sequentialIds, versionIds, type TakerDecisions, type TakerState } from "./decisions.ts";
-import { readThenWrite } from "./mistakes.ts";
+import { changed, clientShape } from "../variant.ts";
+import { sequentialIds, versionIds, type UniqueIdsVariant, type TakerState } from "./decisions.ts";
+import { variants } from "./variants.ts";
 
 interface Ids extends ServiceState<TakerState> {
   /** All the ids that each client was given. */
@@ -36,34 +35,12 @@ const parent = "/ids";
 const counter = "/counter";
 const { invariant, witness } = vocabulary<Ids>();
 
-const variants: Variants<() => TakerDecisions> = {
-  recipe: {
-    summary: "ids from the names of sequential znodes",
-    holds: true,
-    change: () => sequentialIds(parent),
-  },
-  "counter-version": {
-    summary:
-      "each client writes to one shared znode and takes its new version as the id, which is also correct",
-    holds: true,
-    change: () => versionIds(counter),
-  },
-  "read-then-write": {
-    summary:
-      "a client reads a counter and writes it back without checking its version, so two can get the same id",
-    holds: false,
-    property: "Unique",
-    source: "a read and an unconditional write as one operation",
-    parameters: { clients: 2, "sessions-expire": 0, "connection-losses": 0 },
-    change: () => readThenWrite(counter),
-  },
-};
-
-function build(parameters: Parameters, variant?: string): Model<unknown> {
+function build(parameters: Parameters, variant: UniqueIdsVariant): Model<unknown> {
   const { initial, actions } = serviceOf(parameters);
   const bounds = serviceBounds(parameters);
   const all = clientsOf(bounds, { symmetric: true });
-  const decisions = changeOf(variants, variant)();
+  const recipe = variant.idsFrom === "versions" ? versionIds(counter) : sequentialIds(parent);
+  const decisions = changed(recipe, variant);
   const players: Players<TakerState> = {
     all,
     decisions: () => decisions,
@@ -73,7 +50,6 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
   const model: Model<Ids> = {
     name: "unique-ids",
     parameters,
-    ...(variant === undefined ? {} : { variant }),
     reduction: reductionOf(parameters),
     recipe: { players },
     identities: [all],
@@ -118,8 +94,7 @@ export const uniqueIdsModel: ModelDefinition = {
     ...serviceParameters({ clients: 3, expiries: 1, losses: 1 }),
     ids: integer("how often each client asks", { default: 2, minimum: 1, maximum: 9 }),
   },
-  variants: declareVariants(variants),
   exploration,
   furtherSearches,
-  build,
+  ...withVariants(variants, { ...clientShape, idsFrom: { oneOf: ["names", "versions"] } }, build),
 };

@@ -75,6 +75,7 @@ const fields = {
     source: "text?",
     parameters: "record",
     variants: "record?",
+    variability: "record?",
     exploration: "record?",
     furtherSearches: "function?",
     defects: "function?",
@@ -172,7 +173,9 @@ export function checkDefinition(definition: ModelDefinition): void {
   try {
     checkFields("its definition", definition, fields.definition);
     checkFields("its field 'exploration'", definition.exploration ?? {}, fields.exploration);
-    for (const [name, variant] of Object.entries(definition.variants ?? {}))
+    // With a `variability`, a variant also has the parts that it replaces.
+    const declarations = definition.variability === undefined ? (definition.variants ?? {}) : {};
+    for (const [name, variant] of Object.entries(declarations))
       checkFields(`its variant ${name}`, variant, fields.variant);
     for (const [name, declared] of Object.entries(definition.parameters)) {
       const known = isRecord(declared) && Object.hasOwn(parameterFields, declared.kind);

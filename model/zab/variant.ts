@@ -1,0 +1,67 @@
+import {
+  disabled,
+  type HistoryGuarantee,
+  type Server,
+  type Variant,
+  type VariantShape,
+} from "../specification/index.ts";
+import type { ReadRule } from "./clients.ts";
+import { rulesOfZab, type Rules } from "./protocol/rules.ts";
+import type { Zab } from "./protocol/state.ts";
+import { steps, type Protocol, type StepName, type StepParameters, type Steps } from "./protocol/steps.ts";
+
+/**
+ * ZAB with a change: `zabcheck explore zab --variant ./my-variant.ts`.
+ *
+ * @example
+ * import type { ZabVariant } from "zabcheck/model/zab";
+ *
+ * export default {
+ *   summary: "the longest log wins",
+ *   rules: { isMoreRecent: (one, other) => one.log.length > other.log.length },
+ * } satisfies ZabVariant;
+ */
+export interface ZabVariant extends Variant {
+  /** Replaces some of the five decisions in protocol/rules.ts. `quorum` gets the number of servers. */
+  readonly rules?: Partial<Pick<Rules, "newEpoch" | "isStale" | "isPromise" | "isMoreRecent">> & {
+    readonly quorum?: (servers: number) => number;
+  };
+  /** Replaces some of the steps in protocol/steps.ts. */
+  readonly steps?: Partial<Steps>;
+  /** Replaces what a server answers to a read. */
+  readonly read?: ReadRule;
+  /** What clients may hope for, although ZooKeeper does not guarantee it. */
+  readonly expects?: readonly HistoryGuarantee[];
+}
+
+export const variantShape: VariantShape<ZabVariant> = {
+  rules: { parts: functions(["quorum", "newEpoch", "isStale", "isPromise", "isMoreRecent"]) },
+  steps: { parts: functions(Object.keys(steps)) },
+  read: "function",
+  expects: "objects",
+};
+
+function functions(names: readonly string[]): VariantShape {
+  return Object.fromEntries(names.map((name) => [name, "function"]));
+}
+
+/** ZAB for these servers, with the changes of a variant. */
+export function protocolOf(servers: readonly Server[], variant: ZabVariant = {}): Protocol {
+  const rules = rulesOfZab(servers);
+  const quorum = variant.rules?.quorum?.(servers.length) ?? rules.quorum;
+  if (!(quorum >= 0 && quorum <= servers.length))
+    throw new RangeError(`the variant's quorum is ${quorum}; expected a number up to ${servers.length}`);
+  return { rules: { ...rules, ...variant.rules, quorum }, steps: { ...steps, ...variant.steps } };
+}
+
+/** For a variant's `steps`: takes ZAB's own step, and then `addition` if that step was possible. */
+export function after<Name extends StepName>(name: Name, addition: Steps[Name]): Partial<Steps> {
+  if (!Object.hasOwn(steps, name))
+    throw new RangeError(`unknown step '${name}'; there are: ${Object.keys(steps).join(", ")}`);
+  return {
+    [name]: (zab: Zab, rules: Rules, ...parameters: StepParameters[Name]) => {
+      if (steps[name](zab, rules, ...parameters) === disabled) return disabled;
+      return addition(zab, rules, ...parameters);
+    },
+  };
+}
