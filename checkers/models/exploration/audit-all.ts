@@ -1,5 +1,5 @@
 import { ModelError } from "../../../model/specification/index.ts";
-import { afterSpending, memoryMax, type ExplorationOptions } from "./options.ts";
+import { afterSpending, inPhase, memoryMax, type ExplorationOptions } from "./options.ts";
 import { BreadthFirst } from "./search/breadth-first.ts";
 import { Program } from "./search/program.ts";
 import { symmetriesOf } from "./states/symmetry.ts";
@@ -47,16 +47,22 @@ export async function auditAllIfCheap(
   });
 
   const start = process.cpuUsage();
-  const giveUpIfCostly = (): void => {
-    const auditedShare = search.control.auditedStates.value / firstSearch.visited.distinct;
-    const isTooMuchWork = program.auditor.stateWork > (auditedShare + advanceShare) * workMax;
+  const giveUpIfCostly = (states: number, work: number): void => {
+    const isTooMuchWork = work > (states / firstSearch.visited.distinct + advanceShare) * workMax;
     const isSlow = process.cpuUsage(start).user / 1000 > processorMaxMs;
     if (isSlow || isTooMuchWork) search.stop("time");
   };
+  const { control } = search;
 
-  search.begin();
-  const stopWatching = watch(search, memory, afterSpending(options, firstSearch.elapsedMs));
-  await search.run(giveUpIfCostly).finally(stopWatching);
+  const left = inPhase("auditing every state", afterSpending(options, firstSearch.elapsedMs));
+  const stopWatching = watch(search, memory, left);
+  try {
+    // No state is audited as a whole until it is expanded, but the invariants of the initial ones are.
+    await search.begin(() => giveUpIfCostly(control.distinctStates.value, program.auditor.work));
+    await search.run(() => giveUpIfCostly(control.auditedStates.value, program.auditor.stateWork));
+  } finally {
+    stopWatching();
+  }
 
   // The first search was complete, so the second one must find nothing new. A view is the exception: it
   // merges states that differ only in ghost variables, and each search may keep another of those states.

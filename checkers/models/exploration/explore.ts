@@ -240,10 +240,10 @@ async function searchBreadthFirst(
 
   // This thread adds the initial states. With several workers it does nothing else.
   const mainSearch = new BreadthFirst(program, memory, { ...searchOptions, workers: 1 });
-  if (options.resume === undefined) mainSearch.begin();
   const stopWatching = watch(mainSearch, memory, options);
   let findings: readonly ViolatingStep[];
   try {
+    if (options.resume === undefined) await mainSearch.begin();
     findings =
       threads.kind === "this thread"
         ? await searchOnThisThread(mainSearch)
@@ -298,6 +298,7 @@ async function conclude(options: ExplorationOptions, search: FinishedSearch): Pr
     program,
     visited,
     elapsedMs,
+    depth: control.level.value,
     isComplete: !control.isStopped,
     isInMemory: control.runsOnDisk.value === 0,
   };
@@ -334,7 +335,8 @@ async function completeAudit(
   if (!isComplete || !isInMemory) return explored;
   if (control.auditedStates.value >= visited.distinct) return explored;
   // The shipped models are the same for everybody, and their tests audit them.
-  if (options.module === undefined && (await isBuiltIn(program.model.name))) return explored;
+  const hasOwnCode = (options.module ?? options.variantModule) !== undefined;
+  if (!hasOwnCode && (await isBuiltIn(program.model.name))) return explored;
 
   const startMs = performance.now();
   const repeated = await auditAllIfCheap(explored, options);
@@ -417,7 +419,7 @@ export function buildModel(
 async function referenceOf(
   subject: ModelDefinition | Model<unknown>,
   model: Model<unknown>,
-  { module, properties }: ExplorationOptions,
+  { module, variantModule, properties }: ExplorationOptions,
 ): Promise<ModelReference> {
   if (module === undefined && !(await isBuiltIn(subject.name))) {
     throw new InputError(
@@ -430,6 +432,7 @@ async function referenceOf(
     name: subject.name,
     parameters: model.parameters,
     variant: model.variant ?? null,
+    variantModule: variantModule ?? null,
     properties,
     tableDepths: tableDepthsOf(model),
   };

@@ -186,7 +186,7 @@ describe("a temporal property is checked soundly", () => {
       audit: "none",
     });
     const visited = undefined as never;
-    const explored = { program, visited, isComplete: true, isInMemory: false, elapsedMs: 0 };
+    const explored = { program, visited, depth: 1, isComplete: true, isInMemory: false, elapsedMs: 0 };
     expect(await checkWholeGraph(explored, {})).toMatchObject({
       temporalResults: [{ reason: expect.stringContaining("the states did not fit into memory") }],
     });

@@ -13,6 +13,8 @@ export interface ExplorationOptions {
    * The URL of the module that exports the definition. Several workers need it, unless the model is built in.
    */
   readonly module?: string;
+  /** The URL of the module that exports the variant, if it is not one of the definition's own. */
+  readonly variantModule?: string;
   /**
    * Check only these properties. A path to a witness is sought if it is named here; by default witnesses are
    * only noted.
@@ -70,6 +72,8 @@ export interface ExplorationOptions {
 }
 
 export interface ExplorationProgress {
+  /** What the exploration does, if not its main search: "auditing every state". */
+  readonly phase?: string;
   readonly distinct: number;
   readonly level: number;
   /** States that were found but not explored yet. */
@@ -103,6 +107,14 @@ export function afterSpending(options: ExplorationOptions, spentMs: number): Exp
   return options.timeMs === undefined
     ? options
     : { ...options, timeMs: Math.max(1, options.timeMs - spentMs) };
+}
+
+/** The options for a later part of the work, whose progress has this name. */
+export function inPhase(phase: string, options: ExplorationOptions): ExplorationOptions {
+  const { onProgress } = options;
+  if (onProgress === undefined) return options;
+  const named = (inner: string | undefined): string => (inner === undefined ? phase : `${phase}, ${inner}`);
+  return { ...options, onProgress: (now) => onProgress({ ...now, phase: named(now.phase) }) };
 }
 
 /** The memory limit in bytes. */

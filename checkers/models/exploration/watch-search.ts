@@ -4,7 +4,7 @@ import type { Sequential } from "./search/sequential.ts";
 import { ControlBlock } from "./storage/control.ts";
 import type { SharedMemory } from "./storage/shared-memory.ts";
 
-const progressMs = 250;
+export const progressMs = 250;
 /** Almost 25 days. Node fires a timer with a longer delay at once. */
 const timerMaxMs = 2 ** 31 - 1;
 

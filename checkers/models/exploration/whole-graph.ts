@@ -6,13 +6,13 @@ import { conditionsOf } from "./graph/fairness.ts";
 import { checkTemporalProperty } from "./graph/temporal-properties.ts";
 import { checkRecoverable } from "./graph/recoverability.ts";
 import { StateGraph, Uncheckable } from "./graph/state-graph.ts";
-import { memoryMax, type ExplorationOptions, afterSpending } from "./options.ts";
+import { memoryMax, type ExplorationOptions, afterSpending, inPhase } from "./options.ts";
 import { BreadthFirst } from "./search/breadth-first.ts";
 import { Program } from "./search/program.ts";
 import { makeValueLog } from "./states/value-log.ts";
 import { makeSharedMemory } from "./storage/shared-memory.ts";
 import type { VisitedSet } from "./storage/visited.ts";
-import { watch } from "./watch-search.ts";
+import { progressMs, watch } from "./watch-search.ts";
 
 /*
  * An invariant can be checked in each state as the search finds it. Two kinds of property are about paths,
@@ -28,6 +28,8 @@ import { watch } from "./watch-search.ts";
 export interface ExploredSpace {
   readonly program: Program;
   readonly visited: VisitedSet;
+  /** The number of levels. */
+  readonly depth: number;
   /** Whether all states were explored. */
   readonly isComplete: boolean;
   readonly isInMemory: boolean;
@@ -155,10 +157,27 @@ function tooMany(option: Switch, how: "" | " without a view" | " without symmetr
   return { why: "impossible", reason };
 }
 
-/** A function that throws Uncheckable once the time is up or the user has interrupted the command. */
-function makeStopCheck({ elapsedMs }: ExploredSpace, { timeMs, signal }: ExplorationOptions): () => void {
+/**
+ * A function that throws Uncheckable once the time is up or the user has interrupted the command. It also
+ * reports progress, because no timer runs while the graph is checked.
+ */
+function makeStopCheck(
+  { elapsedMs, visited, depth }: ExploredSpace,
+  { timeMs, signal, onProgress }: ExplorationOptions,
+): () => void {
   const endMs = performance.now() + (timeMs ?? Number.POSITIVE_INFINITY) - elapsedMs;
+  let reportedAtMs = performance.now();
   return () => {
+    if (performance.now() - reportedAtMs > progressMs) {
+      reportedAtMs = performance.now();
+      onProgress?.({
+        phase: "checking the graph",
+        distinct: visited.distinct,
+        level: depth,
+        waiting: 0,
+        bytes: process.memoryUsage.rss(),
+      });
+    }
     if (isEnding() || signal?.aborted === true)
       throw new Uncheckable("a signal, such as Ctrl-C, stopped zabcheck");
     if (performance.now() > endMs) throw new Uncheckable("the time was up; raise --time");
@@ -193,9 +212,10 @@ async function exploreUnmerged(
     },
   });
 
-  search.begin();
-  const stopWatching = watch(search, memory, afterSpending(options, explored.elapsedMs));
+  const left = inPhase(`for liveness${how}`, afterSpending(options, explored.elapsedMs));
+  const stopWatching = watch(search, memory, left);
   try {
+    await search.begin();
     await search.run();
   } finally {
     stopWatching();

@@ -7,7 +7,8 @@ import {
   type Now,
   type Taken,
 } from "../../../../model/specification/index.ts";
-import { decodeValue } from "../states/value-codec.ts";
+import { showCall } from "../states/show-value.ts";
+import { decodeValue, encodeValue } from "../states/value-codec.ts";
 import type { Counterexample } from "./counterexample.ts";
 
 /** A path as plain values. `states` has the initial state, and the state after each step. */
@@ -23,7 +24,7 @@ export function decodePath({ initial, steps }: Counterexample): {
 
 /** The first step at which a *variant*, such as a model with a seeded defect, differs from its original. */
 export interface Departure {
-  /** From 1. */
+  /** From 1; 0 stands for the initial state. */
   readonly step: number;
   /** It names the later such steps, too, and what the model would have done. */
   readonly sentence: string;
@@ -47,7 +48,7 @@ interface DifferingStep {
  */
 export function departureOf(model: Model<unknown>, path: Counterexample): Departure | undefined {
   const [first, ...later] = findDifferingSteps(model, path);
-  if (first === undefined) return undefined;
+  if (first === undefined) return missingStepAtEnd(model, path);
 
   const { step, comparison } = first;
   const laterNumbers = later.map((each) => String(each.step));
@@ -57,6 +58,41 @@ export function departureOf(model: Model<unknown>, path: Counterexample): Depart
   if (comparison.kind === "other state" && comparison.words !== undefined)
     sentences.push(`Without it: ${comparison.words}`);
   return { step, sentence: sentences.join(" ").trim() };
+}
+
+/** A variant also departs if it lacks a step that the original has at the end of the path. */
+function missingStepAtEnd(model: Model<unknown>, path: Counterexample): Departure | undefined {
+  if (model.original === undefined) return undefined;
+  const last = decodePath(path).states.at(-1)!;
+  try {
+    const original = model.original();
+    const possible = successors(model, last);
+    const missing = successors(original, last).find(
+      (step) => !possible.some((each) => isSameStep(each, step)),
+    );
+    if (missing === undefined) return undefined;
+    const words =
+      describeStep(original, last, missing.state as Now<unknown>, missing) ??
+      showCall(missing.action, missing.parameters.map(encodeValue));
+    const sentence = `The variant departs here. Without it, this could come next: ${words}`;
+    return { step: path.steps.length, sentence };
+  } catch {
+    // As in `findDifferingSteps`.
+    return undefined;
+  }
+}
+
+function isSameStep(one: Taken, other: Taken): boolean {
+  return one.action === other.action && equal(one.parameters, other.parameters);
+}
+
+function describeStep(
+  { presentation }: Model<unknown>,
+  before: Now<unknown>,
+  after: Now<unknown>,
+  taken: Taken,
+): string | undefined {
+  return presentation?.explanation?.(before, after, taken) ?? presentation?.step?.(before, after, taken);
 }
 
 function findDifferingSteps(model: Model<unknown>, path: Counterexample): readonly DifferingStep[] {
@@ -81,16 +117,13 @@ function compareStep(
   after: Now<unknown>,
   taken: Taken,
 ): Comparison {
-  const expected = successors(original, before).find(
-    ({ action, parameters }) => action === taken.action && equal(parameters, taken.parameters),
-  )?.state as Now<unknown> | undefined;
+  const expected = successors(original, before).find((each) => isSameStep(each, taken))?.state as
+    | Now<unknown>
+    | undefined;
   if (expected === undefined) return { kind: "disabled" };
   if (stateKey(expected) === stateKey(after)) return { kind: "same" };
 
-  const { explanation, step } = original.presentation ?? {};
-  const describeStepTo = (state: Now<unknown>): string | undefined =>
-    explanation?.(before, state, taken) ?? step?.(before, state, taken);
-  const originalWords = describeStepTo(expected);
-  const variantWords = describeStepTo(after);
+  const originalWords = describeStep(original, before, expected, taken);
+  const variantWords = describeStep(original, before, after, taken);
   return { kind: "other state", words: originalWords === variantWords ? undefined : originalWords };
 }

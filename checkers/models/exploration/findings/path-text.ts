@@ -84,6 +84,7 @@ export function pathRows(
 
   const rows: PathRow[] = [];
   if (initialRows.length > 0) rows.push({ kind: "step", number: 0, text: "at first" }, ...initialRows);
+  if (departure?.step === 0) rows.push(remark(departure.sentence));
   rows.push(...announcementsAfter(0, path));
 
   for (const [index, step] of steps.entries()) {

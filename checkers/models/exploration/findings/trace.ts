@@ -41,6 +41,8 @@ export interface Trace {
   readonly module: string | null;
   readonly parameters: Parameters;
   readonly variant: string | null;
+  /** For a variant in a user's file, whose path is `variant`: the SHA-256 of its text. */
+  readonly variantHash?: string;
   /** A hash of the model's code (see `signatureOf`); "" if it is not known. */
   readonly signature: string;
   readonly counterexample: Counterexample;
@@ -237,7 +239,8 @@ export function asTrace(value: unknown, source: string): Trace {
   }
 
   const hasModel = typeof parsed.model === "string" && isObject(parsed.parameters);
-  if (!hasModel || !isWellFormed(parsed.counterexample))
+  const hasVariant = typeof (parsed.variant ?? "") === "string";
+  if (!hasModel || !hasVariant || !isWellFormed(parsed.counterexample))
     throw new InputError(`${source}: is damaged`, "expected a model, its parameters and a counterexample");
   return parsed as Trace;
 }

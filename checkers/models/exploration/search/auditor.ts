@@ -153,6 +153,11 @@ export class Auditor {
     return auditedCount;
   }
 
+  /** The work of all audits so far. */
+  get work(): number {
+    return this.#audit.work;
+  }
+
   /** Audits a condition that the engine has just evaluated in a state, if that is worth the time. */
   auditCondition(condition: Condition, ids: Ids, urgency: Urgency, reads: readonly number[]): void {
     if (urgency === "first") this.#revisits?.add(condition, reads, ids);

@@ -33,6 +33,9 @@ export const frontierShare = 0.2;
 /** The smallest number of states that is worth writing to disk. */
 const spilledStatesMin = 20_000;
 
+/** The number of initial states between two looks at the time and at signals. */
+const initialChunk = 256;
+
 /** The memory that a worker takes for the runtime, beside its heap and its tables. */
 const workerBytes = 2 ** 25;
 
@@ -88,13 +91,28 @@ export class BreadthFirst {
     });
   }
 
-  /** Adds the initial states as the first level. One worker does this before the others start. */
-  begin(): void {
+  /**
+   * Adds the initial states as the first level, and lets other code run now and then. One worker does this
+   * before the others start.
+   */
+  async begin(afterChunk?: () => void): Promise<void> {
     const { initial } = this.program.model;
+    const yieldIfDue = makeYielder();
+    const mayContinue = async (): Promise<boolean> => {
+      afterChunk?.();
+      await yieldIfDue();
+      return !this.control.isStopped;
+    };
+    const endsChunk = (index: number): boolean => index > 0 && index % initialChunk === 0;
+
     // Packing a state can widen the format of rows. So all are packed once before the first one is stored.
-    for (const state of initial) this.program.rowOf(state);
+    for (const [index, state] of initial.entries()) {
+      if (endsChunk(index) && !(await mayContinue())) return this.#endLevel();
+      this.program.rowOf(state);
+    }
 
     for (const [index, state] of initial.entries()) {
+      if (endsChunk(index) && !(await mayContinue())) break;
       const row = this.program.rowOf(state);
       try {
         if (!this.#expansion.addInitial(row, index)) this.stop("memory");

@@ -16,6 +16,8 @@ export interface ModelReference {
   readonly name: string;
   readonly parameters: Parameters;
   readonly variant: string | null;
+  /** The URL of the module that exports the variant; null if the definition has it. */
+  readonly variantModule: string | null;
   /** The properties to check; undefined for all. */
   readonly properties: readonly string[] | undefined;
   readonly tableDepths: TableDepths;

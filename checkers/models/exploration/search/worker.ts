@@ -1,6 +1,12 @@
 import { parentPort, workerData } from "node:worker_threads";
 import { OperationError, messageOf } from "../../../../model/errors.ts";
-import { ModelError, type Model, type ModelDefinition } from "../../../../model/specification/index.ts";
+import {
+  ModelError,
+  variantIn,
+  type Model,
+  type ModelDefinition,
+  type Variant,
+} from "../../../../model/specification/index.ts";
 import { definitionsOf } from "../input/definitions.ts";
 import { selectProperties } from "../input/select-properties.ts";
 import { depthsAvoiding, tableDepths } from "../states/layout.ts";
@@ -66,6 +72,7 @@ async function buildReferencedModel({
   name,
   parameters,
   variant,
+  variantModule,
   properties,
 }: ModelReference): Promise<Model<unknown>> {
   // The registry is imported on demand, so that a worker for a user's model does not load the built-in ones.
@@ -75,5 +82,9 @@ async function buildReferencedModel({
       : definitionsOf(await import(module));
   const definition = knownDefinitions.find((definition) => definition.name === name);
   if (definition === undefined) throw new ModelError(`a worker could not find the model ${name}`);
-  return selectProperties(definition.build(parameters, variant ?? undefined), properties);
+  const model =
+    variantModule === null
+      ? definition.build(parameters, variant ?? undefined)
+      : definition.variability!.build(parameters, variantIn(await import(variantModule)) as Variant);
+  return selectProperties(model, properties);
 }
