@@ -45,7 +45,10 @@ test("the examples have no type errors", async () => {
     target: "esnext",
     lib: ["esnext"],
   };
-  writeFileSync(join(project, "tsconfig.json"), JSON.stringify({ compilerOptions, include: ["*.ts"] }));
+  writeFileSync(
+    join(project, "tsconfig.json"),
+    JSON.stringify({ compilerOptions, include: ["*.ts", "variants"] }),
+  );
   expect(await tool("tsc")).toMatchObject({ code: 0, stdout: "" });
 });
 

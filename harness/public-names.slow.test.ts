@@ -20,6 +20,19 @@ const publicNames: { readonly [entry: string]: { readonly values: string; readon
     types: `Action Call Client Event FiniteSet IdentitySet Json PropertyResult Model ModelDefinition Now Parameters PerClient
       PerPair PerServer RecordedHistory SequentialSpecification Server Value`,
   },
+  "model/zab": {
+    values: `after candidateOf commonLength deliverUpTo deliveredBy disabled disconnect emptyLog followersAt
+      isInSync isLater isMoreRecent isSameZxid lastZxid leave linearizable localRead offeredLog receive
+      reply send sendHistory setOf steps`,
+    types: `Log Outcome Rules Server Steps ToFollower ToLeader Transaction Variant Variants Zab ZabVariant`,
+  },
+  "model/recipes": {
+    values: `childPath inSequence modeOf nodeName outOfElection recipeBlockers rest send`,
+    types: `BarrierVariant CandidateDecision CandidateDecisions CandidateState ConfigurationVariant
+      ConsumerState Decision ElectionVariant LockState LockVariant MemberListState MemberState
+      MembershipVariant ParticipantState QueueVariant ReaderState RecipeEvent RecipeRequest RecipeResponse
+      TakerState UniqueIdsVariant Variants WriterState`,
+  },
   checkers: {
     values: `attribute checkTransactionLogs checkZookeeper describeFinding incidentsOf explore analyzeServerLogs analyzeZookeeper
       linearizable readHistory readServerLog readZookeeperFile`,
@@ -138,7 +151,7 @@ test("each entry exports exactly the public names", () => {
 test("a program that uses the installed package compiles and runs", async () => {
   const lines = Object.entries(publicNames).map(([entry, { values, types }]) => {
     const names = [...wordsOf(values), ...wordsOf(types).map((name) => `type ${name}`)];
-    return `import { ${names.map((name) => `${name} as ${entry}_${name.replace("type ", "")}`).join(", ")} } from "zabcheck/${entry}";`;
+    return `import { ${names.map((name) => `${name} as ${entry.replace("/", "_")}_${name.replace("type ", "")}`).join(", ")} } from "zabcheck/${entry}";`;
   });
   write("all.ts", `import "./program.js";\n${lines.join("\n")}\n`);
   write("program.ts", program);

@@ -199,8 +199,9 @@ async function findWorkload(
   try {
     if (origin?.kind === "trace") {
       // Only a replayed trace needs this code, so other runs do not load it.
-      const { readTrace, traceWorkload } = await import("../traces/trace-workload.ts");
-      return { kind: "found", workload: await traceWorkload(readTrace(join(directory, runFiles.trace))) };
+      const { loadTrace, readTrace, traceWorkload } = await import("../traces/trace-workload.ts");
+      const path = join(directory, runFiles.trace);
+      return { kind: "found", workload: await traceWorkload(await loadTrace(readTrace(path), path)) };
     }
     return { kind: "found", workload: await loadWorkload(spec.workload) };
   } catch (error) {

@@ -196,7 +196,11 @@ async function replayCounterexample(name: string, trace: Trace, demo: Demo): Pro
   const { flags, progress } = demo;
   progress.stage("replaying the counterexample");
   const options = { ...flags.servers, seed: flags.seed };
-  const { manifest, directory } = await runTrace(trace, options, environment(demo));
+  const { manifest, directory } = await runTrace(
+    { trace, definition: leaderElectionModel },
+    options,
+    environment(demo),
+  );
   const { verdicts } = manifest;
   const found = verdicts.find(
     (verdict) => verdict.name === trace.counterexample.property && verdict.verdict === "violated",

@@ -18,7 +18,7 @@ import {
   resultsOption,
   print,
 } from "../terminal/command-line.ts";
-import { consentHelp } from "../terminal/consent.ts";
+import { consentHelp, variantFileOption } from "../terminal/consent.ts";
 import { withInterruption } from "../terminal/interruption.ts";
 import { hintOfNames } from "../terminal/names.ts";
 import { makeProgress } from "../terminal/progress.ts";
@@ -33,6 +33,7 @@ interface ShrinkFlags {
   readonly repeat?: number;
   readonly time: number;
   readonly results: string;
+  readonly variant?: string;
   readonly yes?: boolean;
   readonly json?: boolean;
 }
@@ -50,6 +51,7 @@ export function defineShrink(command: Command): void {
       integerBetween(1, 100),
     )
     .addOption(resultsOption())
+    .addOption(variantFileOption())
     .option("--yes", consentHelp)
     .option("--json", "print one JSON object")
     .addHelpText(
@@ -81,7 +83,7 @@ async function shrinkCommand(name: string, flags: ShrinkFlags, supplied: RunOpti
       `${directory}: a run that follows a trace cannot be shrunk`,
       "explore finds a shortest trace",
     );
-  const spec = await specOfRun(manifest, directory, { ...supplied, yes: flags.yes });
+  const spec = await specOfRun(manifest, directory, { ...supplied, variant: flags.variant, yes: flags.yes });
   const original = effective({
     durationMs: spec.time,
     clients: spec.clients,

@@ -56,7 +56,15 @@ export async function bundleModule(
 }
 
 /** The entries of this package, as package.json names them. */
-const entries: readonly string[] = ["model", "checkers", "clusters", "results", "harness"];
+const entries: readonly string[] = [
+  "model",
+  "model/zab",
+  "model/recipes",
+  "checkers",
+  "clusters",
+  "results",
+  "harness",
+];
 /** The prefix of a virtual module that re-exports an entry, so that `require` of it becomes an import. */
 const requiredPrefix = "\0required:";
 
@@ -126,16 +134,20 @@ interface BundlerError {
   readonly from?: string;
 }
 
+function hintForMissing(name: string, folder: string): string {
+  if (name.startsWith("zabcheck"))
+    return `there are: ${entries.map((entry) => `zabcheck/${entry}`).join(", ")}`;
+  if (/\.\.\/(?:specification|sequential)\/index\./.test(name))
+    return 'a copy of a built-in model cannot run; import from "zabcheck/model/zab" or "zabcheck/model/recipes", and use --variant (docs/variants.md)';
+  return /^[./]/.test(name) ? "correct the path, or make that file" : `run npm install ${name} in ${folder}`;
+}
+
 function asInputError(error: unknown, file: string): InputError {
   const { errors } = error as { readonly errors?: readonly BundlerError[] };
   const first = errors?.[0] ?? (error as BundlerError);
   const { loc, missing, from } = first;
   if (missing !== undefined) {
-    const isPackage = !/^[./]/.test(missing);
-    const folder = shownPath(dirname(from ?? file));
-    const hint = isPackage
-      ? `run npm install ${missing} in ${folder}`
-      : "correct the path, or make that file";
+    const hint = hintForMissing(missing, shownPath(dirname(from ?? file)));
     return new InputError(
       `${shownPath(from ?? file)}: imports '${missing}', which cannot be found`,
       hint,

@@ -33,7 +33,7 @@ async function run(code: string, file: string): Promise<ImportedModule["exported
     const reason = messageOf(error).replaceAll(code, path);
     // Node says: "The requested module 'file:///.../model/public.js' does not provide an export named 'x'".
     const [, entry, name] =
-      /'[^']*\/(\w+)\/public\.js' does not provide an export named '(.*)'/.exec(reason) ?? [];
+      /'[^']*?\/((?:model\/)?\w+)\/public\.js' does not provide an export named '(.*)'/.exec(reason) ?? [];
     if (name !== undefined) {
       throw new InputError(
         `${placeOfImport(file, name)}: zabcheck/${entry} has no export '${name}'`,

@@ -1,7 +1,7 @@
 import { serverVariants, systems } from "../../clusters/index.ts";
-import { InputError } from "../../model/index.ts";
+import { InputError, addVariant } from "../../model/index.ts";
 import { lookUpByName } from "../terminal/named.ts";
-import { hintOfNames } from "../terminal/names.ts";
+import { hintOfNames, isModule } from "../terminal/names.ts";
 import { api, harmfulApiOptions } from "../workloads/api.ts";
 import { type PreparedWorkload, prepareWorkload } from "../workloads/prepare.ts";
 import { withApplication } from "../workloads/with-application.ts";
@@ -37,6 +37,7 @@ export function prepareClients(
     return {
       ...prepareWorkload(workload, options),
       variant: clientVariants.find((name) => name === variant),
+      changes: workload.recipe?.variants?.[variant ?? ""],
     };
 
   const system = spec.system === undefined ? undefined : lookUpByName("system", spec.system, systems);
@@ -54,10 +55,30 @@ export function prepareClients(
   });
 }
 
+/** The workload with the spec's variant, if that is a file. Throws InputError. */
+export async function withVariantOf({ variant }: RunSpec, workload: Workload): Promise<Workload> {
+  if (variant === undefined || !isModule(variant) || workload.variants?.includes(variant) === true)
+    return workload;
+  if (workload.recipe === undefined)
+    throw new InputError(
+      `the workload ${workload.name} takes no variant from a file`,
+      "choose the workload of a recipe, such as leader-election or lock",
+    );
+  const { importVariant, withLocatedErrors } = await import("../input/variant-file.ts");
+  const changes = withLocatedErrors((await importVariant(workload.recipe, variant)).variant, variant);
+  const recipe = addVariant(workload.recipe, variant, changes);
+  return { ...workload, recipe, variants: [...(workload.variants ?? []), variant] };
+}
+
 /** Throws InputError unless the variant is a seeded defect of the clients, or of embedded servers. */
 function requireKnownVariant(spec: RunSpec, clientVariants: readonly string[]): void {
   const { variant } = spec;
   if (variant === undefined || clientVariants.includes(variant)) return;
+  if (hasPrograms(spec) && isModule(variant))
+    throw new InputError(
+      "a variant changes zabcheck's own clients, and not a program",
+      "leave one of them out",
+    );
   if (!isServerVariant(variant))
     throw new InputError(
       `unknown variant '${variant}'`,

@@ -18,7 +18,7 @@ import { makeCluster } from "./clusters.ts";
 import { failpointsOf } from "./failpoints.ts";
 import { fitToRelease } from "./fit-to-release.ts";
 import { requireMemory } from "./memory.ts";
-import { prepareClients } from "./prepare-clients.ts";
+import { prepareClients, withVariantOf } from "./prepare-clients.ts";
 import { type PossibleChecks, possibleChecks } from "./prevented-checks.ts";
 import {
   type LeaveOut,
@@ -79,7 +79,10 @@ export async function prepareRun(
   progress: Progress,
   overrides: Overrides = {},
 ): Promise<PreparedRun> {
-  const workload = overrides.workload ?? (await loadWorkload(requested.workload));
+  const workload = await withVariantOf(
+    requested,
+    overrides.workload ?? (await loadWorkload(requested.workload)),
+  );
   const fixedSchedule = overrides.schedule ?? requested.schedule;
   const machineLimits: MachineLimit[] = [];
   const leaveOut: LeaveOut = (name, { reason, isMachineLimit }) => {

@@ -3,7 +3,7 @@ import { InputError, type JsonObject, defaultRelease, fieldsOf } from "../../mod
 import { zookeeperModel } from "../../model/zookeeper/index.ts";
 import type { Progress } from "../terminal/progress.ts";
 import { builtInTrace } from "../traces/server-path.ts";
-import { traceWorkload } from "../traces/trace-workload.ts";
+import { type LoadedTrace, traceWorkload } from "../traces/trace-workload.ts";
 import { formatRunSpec, parseRunSpec } from "./parse-spec.ts";
 import { type PreparedRun, prepareRun } from "./prepare.ts";
 import { type RunEnvironment, type RunResult, performRun } from "./run.ts";
@@ -11,7 +11,7 @@ import type { RunOptions, RunSpec } from "./spec.ts";
 
 /** Performs a trace on these servers, as a stored run. Throws the errors of `traceWorkload` and of a run. */
 export async function runTrace(
-  trace: Trace,
+  trace: LoadedTrace,
   servers: RunOptions,
   environment: RunEnvironment,
 ): Promise<RunResult> {
@@ -21,11 +21,17 @@ export async function runTrace(
 /** For `run register --path NAME`. A build of the user's own is compared with the newest release's model. */
 export function preparePath(spec: RunSpec, progress: Progress): Promise<PreparedRun> {
   const { workload: _, ...options } = formatRunSpec({ ...spec, path: undefined });
-  return prepareTrace(builtInTrace(spec.path!, spec.release ?? defaultRelease), options, progress);
+  const trace = builtInTrace(spec.path!, spec.release ?? defaultRelease);
+  return prepareTrace({ trace, definition: zookeeperModel }, options, progress);
 }
 
-async function prepareTrace(trace: Trace, servers: RunOptions, progress: Progress): Promise<PreparedRun> {
-  const workload = await traceWorkload(trace);
+async function prepareTrace(
+  loaded: LoadedTrace,
+  servers: RunOptions,
+  progress: Progress,
+): Promise<PreparedRun> {
+  const { trace } = loaded;
+  const workload = await traceWorkload(loaded);
   const options = {
     seed: 0,
     ...serversFor(trace, servers),

@@ -62,7 +62,7 @@ export async function runWorkload(
   }, progressIntervalMs);
   try {
     const workers = Array.from({ length: spec.clients }, (_, i) =>
-      clients.work(makeWorker(context, i, clients.variant)),
+      clients.work(makeWorker(context, i, clients)),
     );
     if (clients.begun !== undefined) {
       // The time that clients need to start does not count.

@@ -319,7 +319,7 @@ function initialManifest({
 }: PreparedRun): RunManifest {
   const { kind, version: release, servers, voters } = cluster;
   // `zabcheck check` may be called from another folder.
-  const path = isModule(spec.workload) ? resolve(spec.workload) : spec.workload;
+  const absolute = (name: string): string => (isModule(name) ? resolve(name) : name);
   return {
     format: "zabcheck-run",
     formatVersion: 2,
@@ -328,7 +328,11 @@ function initialManifest({
     scenario: workload.name,
     command: null,
     seed: spec.seed,
-    spec: formatRunSpec({ ...spec, workload: path }),
+    spec: formatRunSpec({
+      ...spec,
+      workload: absolute(spec.workload),
+      variant: spec.variant && absolute(spec.variant),
+    }),
     durationMs: spec.time,
     clients: spec.clients,
     cluster: { kind, version: release, servers, voters },

@@ -110,7 +110,8 @@ export class RunOptionTable {
   readonly variant: RunOption<string | undefined> = {
     ...text("name"),
     group: "Faults",
-    help: "seed this bug into the workload's clients or into the embedded servers, for the checks to find",
+    help: "seed this bug into the workload's clients or into the embedded servers, or change a recipe with ./my-variant.ts",
+    // `specOfRun` refuses a stored file.
     isHarmless: true,
   };
 

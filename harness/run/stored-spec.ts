@@ -1,7 +1,8 @@
 import { join } from "node:path";
+import { omitUndefined } from "../../checkers/support/collections.ts";
 import { InputError, type JsonObject, fieldsOf, locatingErrors, redactData } from "../../model/index.ts";
 import { type RunManifest, runFiles } from "../../results/index.ts";
-import { requireConsent } from "../terminal/consent.ts";
+import { missingVariant, refuseVariantFile, requireConsent } from "../terminal/consent.ts";
 import { isModule } from "../terminal/names.ts";
 import { flagOfOption, parseRunSpec, refuseRedacted, runOptions } from "./parse-spec.ts";
 import type { RunOptionName, RunOptions, RunSpec } from "./spec.ts";
@@ -42,6 +43,10 @@ export async function specOfRun(
   const where = join(directory, runFiles.manifest);
   const items = optionsNeedingConsent(stored, options);
   if (isModule(workload)) items.unshift(`the module ${workload}`);
+  const { variant } = stored;
+  const hasVariantFile = typeof variant === "string" && isModule(variant);
+  if (hasVariantFile && given.variant === undefined) throw missingVariant(where, variant);
+  if (!hasVariantFile) refuseVariantFile(directory, given.variant);
   if (items.length > 0)
     await requireConsent(
       `${where} contains commands, files or addresses that zabcheck would use`,
@@ -61,7 +66,7 @@ type UnparsedOptions = { [name: string]: unknown };
 
 /** A given option replaces the stored one. `set` and `options` are maps, and are merged key by key. */
 function mergeOptions(stored: JsonObject, given: RunOptions): UnparsedOptions {
-  const options: UnparsedOptions = { ...stored, ...given };
+  const options: UnparsedOptions = { ...stored, ...omitUndefined(given) };
   for (const name of ["set", "options"] as const)
     if (given[name] !== undefined) options[name] = { ...fieldsOf(stored[name]), ...given[name] };
   return options;

@@ -105,7 +105,8 @@ async function install(folder: string): Promise<void> {
   await execute(vite, ["build", "results/page", "--outDir", join(source, "dist", "page")], {
     cwd: repository,
   });
-  for (const path of ["package.json", join("results", "schemas"), ...assets()]) {
+  // `npm pack` picks from the two folders with the patterns in package.json.
+  for (const path of ["package.json", join("results", "schemas"), "model", ...assets()]) {
     cpSync(join(repository, path), join(source, path), { recursive: true });
   }
   await execute("npm", ["pack", "--ignore-scripts", "--silent", "--pack-destination", folder], {

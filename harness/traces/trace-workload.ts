@@ -10,13 +10,21 @@ import {
 } from "../../checkers/models/exploration/index.ts";
 import type { Verdict } from "../../checkers/index.ts";
 import { violatedWith } from "../../checkers/verdicts/verdict.ts";
-import { type Event, InputError, type JsonObject, type Model } from "../../model/index.ts";
+import {
+  type Event,
+  InputError,
+  type JsonObject,
+  type Model,
+  type ModelDefinition,
+} from "../../model/index.ts";
 import { type Recipe, type TraceScript, scriptOf } from "../../model/recipes/index.ts";
 import { models } from "../../model/registry.ts";
 import { zookeeperModel } from "../../model/zookeeper/index.ts";
 import { formatStep } from "../faults/step-text.ts";
 import { readJsonFile } from "../input/json-file.ts";
+import { missingVariant, refuseVariantFile } from "../terminal/consent.ts";
 import { lookUpByName } from "../terminal/named.ts";
+import { isModule } from "../terminal/names.ts";
 import { runCheck } from "../workloads/checks.ts";
 import { loadWorkload } from "../workloads/index.ts";
 import type { Check, Workload } from "../workloads/workload.ts";
@@ -42,6 +50,39 @@ export function readTrace(path: string): Trace {
   return asTrace(readJsonFile(path, hint), path);
 }
 
+/** A trace, with the definition of its model. That has the trace's variant, even one from a file. */
+export interface LoadedTrace {
+  readonly trace: Trace;
+  readonly definition: ModelDefinition;
+  /** True if the variant's file has another text than when the trace was written. */
+  readonly hasVariantChanged?: boolean;
+}
+
+/**
+ * Finds the built-in model of a trace. A stranger may have written the trace, so the variant's file that it
+ * names is never executed. Only `variantFile` is, which comes from the command line. Throws InputError.
+ */
+export async function loadTrace(trace: Trace, where: string, variantFile?: string): Promise<LoadedTrace> {
+  if (trace.module !== null) throw cannotPerform(trace);
+  const definition = lookUpByName("model", trace.model, models);
+  const { variant } = trace;
+  if (variant === null || !isModule(variant)) {
+    refuseVariantFile(where, variantFile);
+    return { trace, definition };
+  }
+  if (variantFile === undefined) throw missingVariant(where, variant);
+  const { importVariant } = await import("../input/variant-file.ts");
+  const imported = await importVariant(definition, variantFile, variant);
+  return { trace, definition: imported.definition, hasVariantChanged: imported.hash !== trace.variantHash };
+}
+
+function cannotPerform({ model }: Trace): InputError {
+  return new InputError(
+    `an ensemble cannot perform traces of the model ${model}, only those of zookeeper and of the built-in recipes`,
+    "replay it without --cluster",
+  );
+}
+
 /** The script of a path of a model that has a `recipe`. */
 export function scriptOfPath(model: Model<unknown>, path: Counterexample): TraceScript {
   const { states, taken } = decodePath(path);
@@ -52,8 +93,9 @@ export function scriptOfPath(model: Model<unknown>, path: Counterexample): Trace
 type TraceWorkload = Workload & { readonly runOptions: JsonObject };
 
 /** Throws InputError unless the trace is a path of a built-in recipe, or of the model `zookeeper`. */
-export async function traceWorkload(trace: Trace): Promise<TraceWorkload> {
-  const { model, isBroken } = validated(trace);
+export async function traceWorkload(loaded: LoadedTrace): Promise<TraceWorkload> {
+  const { trace } = loaded;
+  const { model, isBroken } = validated(loaded);
   return model.recipe === undefined
     ? serverWorkload(trace)
     : recipeWorkload(trace, scriptOfPath(model, trace.counterexample), isBroken);
@@ -112,21 +154,14 @@ async function recipeWorkload(trace: Trace, script: TraceScript, isBroken: boole
  * A trace file may be outdated or edited, so it is first replayed in the model. `isBroken` is true if the
  * trace's property is violated in that replay.
  */
-function validated(trace: Trace): { readonly model: Model<unknown>; readonly isBroken: boolean } {
+function validated({ trace, definition }: LoadedTrace): {
+  readonly model: Model<unknown>;
+  readonly isBroken: boolean;
+} {
   const { parameters, variant } = trace;
-  // A trace with a `module` is of a user's own model.
-  const definition = trace.module === null ? lookUpByName("model", trace.model, models) : undefined;
   try {
-    const model = definition && buildModel(definition, { parameters, ...(variant !== null && { variant }) });
-    if (
-      definition === undefined ||
-      model === undefined ||
-      (model.recipe === undefined && definition !== zookeeperModel)
-    )
-      throw new InputError(
-        `an ensemble cannot perform traces of the model ${trace.model}, only those of zookeeper and of the built-in recipes`,
-        "replay it without --cluster",
-      );
+    const model = buildModel(definition, { parameters, ...(variant !== null && { variant }) });
+    if (model.recipe === undefined && definition !== zookeeperModel) throw cannotPerform(trace);
     const { outcome, detail } = replay(definition, trace);
     if (outcome === "changed") throw new InputError(detail, "write the trace again with explore --trace");
     return { model, isBroken: outcome === "broken" };

@@ -102,11 +102,11 @@ describe("zabcheck explore zab", () => {
     });
   });
 
-  test("says if a variant does no harm, and writes the history of a walk", async () => {
+  test("says if a variant was not exercised, and writes the history of a walk", async () => {
     const history = join(folder, "history.jsonl");
     const harmless = ["--variant", "stale-epoch", "--failures", "0", "--transactions", "1"];
     const { text } = await zabcheck("explore", "zab", ...harmless, "--no-keep", "--history", history);
-    expect(text).toContain("the variant stale-epoch does no harm within these bounds");
+    expect(text).toMatch(/unknown +VariantDeparts +not exercised/);
     expect(text).toMatch(/not exercised: .*StaleEpoch/);
     expect(text).toMatch(/explored +all \d+ states and all \d+ histories with single steps/);
     expect((await zabcheck("check", history)).code).toBe(0);

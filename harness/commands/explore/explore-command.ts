@@ -20,7 +20,7 @@ import { commandFor, type Flags, refuseIgnored } from "./flags.ts";
 import type { ShownExploration } from "./histories.ts";
 import { chooseDefect, withKnownDefects } from "./known-defects.ts";
 import { listModels } from "./list-models.ts";
-import { loadModel, type FoundModel } from "./load-model.ts";
+import { loadModel, withVariantFile, type FoundModel } from "./load-model.ts";
 import { memoryLeft } from "./memory-left.ts";
 import { outputOf } from "./output.ts";
 import { parametersFrom } from "./parameter-options.ts";
@@ -28,7 +28,7 @@ import { progressOf } from "./progress-text.ts";
 import { exploreSelected } from "./selection.ts";
 import { explorationTerminalSummary, type ExplorationView } from "./summary.ts";
 import type { ShownDetails } from "./text.ts";
-import { labelSteps, type StepLabels } from "./step-labels.ts";
+import { labelSteps, withSentences, type StepLabels } from "./step-labels.ts";
 import { watchOf } from "./watched.ts";
 import { type ViolationReason, whyBroken } from "./why-broken.ts";
 import { writeFiles, writeTests } from "./written-files.ts";
@@ -62,12 +62,13 @@ interface ExplorationRequest extends Pick<ExplorationView, "model" | "choice" | 
 }
 
 async function parseRequest(name: string, rest: readonly string[]): Promise<ExplorationRequest> {
-  const foundModel = await loadModel(name);
-  const { definition } = foundModel;
-  const command = commandFor(name, definition);
+  const named = await loadModel(name);
+  const command = commandFor(name, named.definition);
   command.parse(rest, { from: "user" });
-  refuseIgnored(command, definition);
+  refuseIgnored(command, named.definition);
   const flags = command.opts<Flags>();
+  const foundModel = await withVariantFile(named, flags.variant);
+  const { definition } = foundModel;
 
   const givenParameters = parametersFrom(definition, flags);
   // Only the model `zookeeper` has a choice: it may take the bounds that show one known defect.
@@ -92,13 +93,14 @@ async function exploreAndReport(request: ExplorationRequest): Promise<void> {
   const store = flags.keep
     ? (await import("./keep.ts")).startStoring(foundModel, flags, commandArguments)
     : undefined;
-  const explored = await withKnownDefects(definition, await exploreWithProgress(request, store?.log));
+  const searched = await withKnownDefects(definition, await exploreWithProgress(request, store?.log));
   // A further search may have found the counterexample.
-  const { parameters } = explored.result;
+  const { parameters } = searched.result;
   const model =
     definition.furtherSearches === undefined
       ? request.model
       : buildModel(definition, omitUndefined({ parameters, variant: flags.variant }));
+  const explored = { ...searched, result: withSentences(model, searched.result) };
   const labels = labelSteps(model, explored.result);
   const writtenFileLines = await writeFiles(foundModel, model, explored, flags);
   const directory = (await store?.finish(model, explored)) ?? null;
@@ -134,7 +136,7 @@ function detailsToShow(
     hidden: hiddenVariables(model, flags.hide ?? []),
     watch,
     whyOf: (path) => explain(model, path),
-    variant: foundModel.definition.variants?.[flags.variant ?? ""]?.summary,
+    variant: foundModel.definition.variants?.[flags.variant ?? ""]?.summary || undefined,
     hasSeveralStarts: model.initial.length > 1,
   };
 }
@@ -173,12 +175,13 @@ async function exploreWithProgress(
 
 /** The engine spreads these options over its defaults, so a flag that was not given must be absent. */
 function engineOptions({ foundModel, flags, parameters }: ExplorationRequest): ExplorationOptions {
-  const { definition, code, sourceText = "" } = foundModel;
+  const { definition, code, variantFile, sourceText = "" } = foundModel;
   return omitUndefined({
     parameters,
     variant: flags.variant,
     module: code ?? undefined,
-    sourceText,
+    variantModule: variantFile?.code,
+    sourceText: sourceText + (variantFile?.hash ?? ""),
     mode: flags.simulate === true ? "simulation" : "breadth-first",
     symmetry: flags.symmetry ?? definition.exploration?.symmetry ?? false,
     view: flags.view === true,

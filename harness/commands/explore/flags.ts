@@ -8,7 +8,7 @@ import {
   resultsOption,
 } from "../../terminal/command-line.ts";
 import { GivenOptions } from "../../terminal/given-options.ts";
-import { hintOfNames } from "../../terminal/names.ts";
+import { hintOfNames, isModule } from "../../terminal/names.ts";
 import { addShortHelp } from "../../terminal/short-help.ts";
 import { addVerbosity, type Verbosity, wrap } from "../../terminal/summary.ts";
 import { throwsWrongUsage } from "../../terminal/wrong-usage.ts";
@@ -137,6 +137,14 @@ export function hasKnownDefects({ name, defects }: ModelDefinition): boolean {
   return name === "zookeeper" && defects !== undefined;
 }
 
+function variantHelp({ variants = {}, variability }: ModelDefinition): string {
+  if (variability !== undefined)
+    return "one of the variants below, or your own: ./my-variant.ts (docs/variants.md)";
+  return Object.keys(variants).length === 0
+    ? "a seeded defect; this model has none"
+    : "one of the variants below";
+}
+
 function addModelOptions(command: Command, definition: ModelDefinition): void {
   const variants = Object.keys(definition.variants ?? {});
   command.optionsGroup("What to explore:");
@@ -148,11 +156,7 @@ function addModelOptions(command: Command, definition: ModelDefinition): void {
       "show this known defect, such as 4925 (default: the release's worst, unless you give bounds)",
     );
   command
-    .option(
-      "--variant <name>",
-      variants.length === 0 ? "a seeded defect; this model has none" : "one of the variants below",
-      variantParser(variants),
-    )
+    .option("--variant <name>", variantHelp(definition), variantParser(variants))
     .option(
       "--symmetry",
       `states that differ by a permutation of symmetric identities count as one${definition.exploration?.symmetry === true ? " (default)" : ""}`,
@@ -257,7 +261,7 @@ function appendNames(text: string, before: readonly string[] = []): readonly str
 
 function variantParser(variants: readonly string[]): (text: string) => string {
   return (text) => {
-    if (!variants.includes(text))
+    if (!variants.includes(text) && !isModule(text))
       throw new InvalidArgumentError(`unknown variant '${text}'; ${hintOfNames(text, variants)}`);
     return text;
   };

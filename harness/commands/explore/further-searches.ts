@@ -5,6 +5,7 @@
 import {
   afterSpending,
   buildModel,
+  inPhase,
   noProperty,
   type ExplorationOptions,
   type ExplorationResult,
@@ -52,11 +53,10 @@ export async function searchAll(
   if (!isPass || further.length === 0) return main;
 
   const results = [main.result];
-  for (const search of further) {
-    const explored = await run(
-      search.model,
-      optionsOf(search, afterSpending(options, performance.now() - startMs)),
-    );
+  for (const [index, search] of further.entries()) {
+    const phase = `search ${index + 2} of ${searches.length}`;
+    const left = inPhase(phase, afterSpending(options, performance.now() - startMs));
+    const explored = await run(search.model, optionsOf(search, left));
     if (explored.result.counterexample !== null) return explored;
     results.push(explored.result);
   }

@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { ExplorationResult } from "../../../checkers/models/exploration/index.ts";
+import type { Counterexample, ExplorationResult } from "../../../checkers/models/exploration/index.ts";
 import type { HistoryExample, HistoryExploration } from "../../../checkers/models/model-histories/index.ts";
 import {
   OperationError,
@@ -14,7 +14,10 @@ import {
 import type { KeptExploration } from "../../../results/index.ts";
 
 /** An exploration, with the histories that are worth showing, if the model records any. */
-export type ShownExploration = Pick<HistoryExploration, "result" | "examples">;
+export interface ShownExploration extends Pick<HistoryExploration, "result" | "examples"> {
+  /** For a variant that holds: a shortest path on which it departs, and the model of that search. */
+  readonly departure?: { readonly model: Model<unknown>; readonly path: Counterexample };
+}
 
 /** An exploration of a model that records no histories. */
 export function withoutHistories(result: ExplorationResult): ShownExploration {

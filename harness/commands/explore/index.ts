@@ -1,2 +1,2 @@
 export { commandFor } from "./flags.ts";
-export { loadModel } from "./load-model.ts";
+export { loadModel, withVariantFile } from "./load-model.ts";

@@ -2,10 +2,9 @@ import {
   type Counterexample,
   type ExplorationResult,
   describePath,
-  traceOf,
 } from "../../../checkers/models/exploration/index.ts";
 import { omitUndefined } from "../../../checkers/support/collections.ts";
-import type { Model } from "../../../model/index.ts";
+import { equal, type Model } from "../../../model/index.ts";
 import { ExplorationLog, renderRun, storeExploration, type KeptExploration } from "../../../results/index.ts";
 import { shellQuote } from "../../terminal/command-line.ts";
 import { hostOf } from "../../terminal/host.ts";
@@ -18,7 +17,7 @@ import {
   writeHistories,
   type ShownExploration,
 } from "./histories.ts";
-import type { FoundModel } from "./load-model.ts";
+import { traceFor, type FoundModel } from "./load-model.ts";
 import { labelSteps } from "./step-labels.ts";
 import { sampleWalk } from "./written-files.ts";
 
@@ -58,20 +57,21 @@ interface StartedExploration {
 
 async function storeResult(started: StartedExploration, explored: ShownExploration): Promise<string> {
   const { found, model, flags, startedAt, command, log } = started;
-  const { result } = explored;
+  const { result, departure } = explored;
   const { counterexample } = result;
   // A counterexample may break a guarantee about histories, which is not a property of the plain model.
   const fullModel = await withItsGuarantees(model);
-  const trace = counterexample === null ? null : traceOf(fullModel, found.module, counterexample);
+  const trace = counterexample === null ? null : traceFor(found, fullModel, counterexample);
   const described = counterexample === null ? undefined : describePath(fullModel, counterexample);
   const others = otherPaths(started, result).map((path) => describePath(fullModel, path));
+  if (departure !== undefined) others.push(describePath(departure.model, departure.path));
 
   const keptExploration: KeptExploration = {
     result,
     spaceTime: described?.spaceTime ?? null,
     words: described?.words ?? [],
     ...omitUndefined({ details: described?.details, others: others.length === 0 ? undefined : others }),
-    about: aboutModel(started),
+    about: aboutModel(started, explored),
     measures: labelSteps(model, result).measures,
     histories: keptHistories(explored),
     command,
@@ -94,8 +94,16 @@ function otherPaths(
   return (counterexamples ?? []).filter(({ property }) => property !== counterexample?.property);
 }
 
-function aboutModel({ found, flags }: StartedExploration): NonNullable<KeptExploration["about"]> {
+function aboutModel(
+  { found, flags }: StartedExploration,
+  { result, departure }: ShownExploration,
+): NonNullable<KeptExploration["about"]> {
   const { summary, source, variants } = found.definition;
-  const variant = variants?.[flags.variant ?? ""]?.summary;
-  return { summary, ...omitUndefined({ source, variant }), isBuiltIn: found.module === null };
+  const variant = variants?.[flags.variant ?? ""]?.summary || undefined;
+  // The page builds such a model again, with the result's parameters, to offer other steps.
+  const isBuiltIn =
+    found.module === null &&
+    found.variantFile === undefined &&
+    equal(departure?.model.parameters ?? result.parameters, result.parameters);
+  return { summary, ...omitUndefined({ source, variant }), isBuiltIn };
 }

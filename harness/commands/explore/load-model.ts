@@ -1,9 +1,16 @@
 import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
-import { definitionsOf, shownPath } from "../../../checkers/models/exploration/index.ts";
-import { InputError, type ModelDefinition } from "../../../model/index.ts";
+import {
+  definitionsOf,
+  shownPath,
+  traceOf,
+  type Counterexample,
+  type Trace,
+} from "../../../checkers/models/exploration/index.ts";
+import { InputError, type Model, type ModelDefinition } from "../../../model/index.ts";
 import { models } from "../../../model/registry.ts";
 import { importModule } from "../../input/import-module.ts";
+import type { VariantFile } from "../../input/variant-file.ts";
 import { hintOfNames, isModule } from "../../terminal/names.ts";
 
 /** A definition, and where to load it from again. */
@@ -15,6 +22,23 @@ export interface FoundModel {
   readonly code: string | null;
   /** The text of the module and of the files that were bundled with it. */
   readonly sourceText?: string;
+  /** Present if `definition` has a variant from a user's file. */
+  readonly variantFile?: VariantFile;
+}
+
+/** Adds the variant, if its name is that of a file. Throws InputError. */
+export async function withVariantFile(found: FoundModel, variant: string | undefined): Promise<FoundModel> {
+  if (variant === undefined || !isModule(variant)) return found;
+  if (Object.hasOwn(found.definition.variants ?? {}, variant)) return found;
+  const { importVariant } = await import("../../input/variant-file.ts");
+  const variantFile = await importVariant(found.definition, variant);
+  return { ...found, definition: variantFile.definition, variantFile };
+}
+
+/** The trace of a path, with the files that its model has come from. */
+export function traceFor(found: FoundModel, model: Model<unknown>, path: Counterexample): Trace {
+  const trace = traceOf(model, found.module, path);
+  return found.variantFile === undefined ? trace : { ...trace, variantHash: found.variantFile.hash };
 }
 
 /**

@@ -6,7 +6,7 @@ import type { ViolationReason } from "./why-broken.ts";
 
 /** An exploration as `--json` prints it. `directory`: where it is kept. */
 export function outputOf(
-  { result, examples }: ShownExploration,
+  { result, examples, departure }: ShownExploration,
   { words, measures }: StepLabels,
   whyOf: (counterexample: Counterexample) => ViolationReason | undefined,
   directory: string | null,
@@ -26,6 +26,7 @@ export function outputOf(
     checks: verdicts,
     ...rest,
     counterexample: labelled,
+    ...(departure && { departure: { parameters: departure.model.parameters, ...departure.path } }),
     measures,
     ...(histories.length === 0 ? {} : { histories }),
     ...(directory === null ? {} : { directory }),

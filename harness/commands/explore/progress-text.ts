@@ -39,10 +39,11 @@ export function progressOf(
 ): (now: ExplorationProgress) => void {
   const started = performance.now();
   const meter = new RateMeter();
-  return ({ distinct, level, waiting, bytes }) => {
+  return ({ phase, distinct, level, waiting, bytes }) => {
     const atMs = performance.now();
     const rate = meter.add({ atMs, distinct });
     const parts = [
+      ...(phase === undefined ? [] : [phase]),
       `${number(distinct)} states`,
       `${number(rate)} a second`,
       `${plural(Math.max(0, level - 1), "step")} deep`,

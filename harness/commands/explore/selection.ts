@@ -1,4 +1,6 @@
 import {
+  afterSpending,
+  inPhase,
   explore,
   exploreEach,
   exploreEachDefect,
@@ -15,6 +17,7 @@ import {
   formatCount,
 } from "../../../model/index.ts";
 import { hintOfNames } from "../../terminal/names.ts";
+import { withDeparture } from "./departure.ts";
 import type { Flags } from "./flags.ts";
 import { furtherSearchesOf, searchAll } from "./further-searches.ts";
 import { withoutHistories, type ShownExploration } from "./histories.ts";
@@ -36,14 +39,36 @@ export async function exploreSelected(
     return withoutHistories(await exploreWitness(definition, model, show, options));
   }
 
+  if (options.variantModule !== undefined) requireKnownProperty(definition, model);
   const further = furtherSearchesOf(definition, model);
   const known = [model, ...further.map((each) => each.model)].flatMap(namesIn);
   requireKnownNames("property", property ?? [], [...new Set(known)]);
   const isWanted = (search: { readonly model: Model<unknown> }): boolean =>
     property === undefined || namesIn(search.model).some((name) => property.includes(name));
-  return searchAll([{ model }, ...further].filter(isWanted), options, (each, own) =>
+  const searches = [{ model }, ...further].filter(isWanted);
+  const startMs = performance.now();
+  const explored = await searchAll(searches, options, (each, own) =>
     exploreProperties(definition, each, flags, own),
   );
+  const hasPassed = explored.result.verdicts.every(({ verdict }) => verdict === "holds");
+  if (model.variant === undefined || !hasPassed) return explored;
+  return withDeparture(
+    explored,
+    searches.map((search) => search.model),
+    inPhase("seeking the variant's departure", afterSpending(options, performance.now() - startMs)),
+  );
+}
+
+/** Throws InputError if a variant from a file expects a property to fail that no search has. */
+function requireKnownProperty(definition: ModelDefinition, { variant, parameters }: Model<unknown>): void {
+  const declared = definition.variants?.[variant ?? ""];
+  if (declared?.property === undefined || definition.variability === undefined) return;
+  const { build } = definition.variability;
+  const searches = [{ parameters: {} }, ...(definition.furtherSearches?.(parameters) ?? [])];
+  const known = searches.flatMap((search) =>
+    namesIn(build({ ...parameters, ...search.parameters }, { ...declared, alone: false })),
+  );
+  requireKnownNames("property", [declared.property], [...new Set(known)]);
 }
 
 /** Guarantees are properties of the histories that the model's clients see, not of single states. */

@@ -1,5 +1,6 @@
 import {
   departureOf,
+  findingOf,
   wordsOf,
   type Counterexample,
   type Departure,
@@ -32,6 +33,19 @@ export function labelSteps(model: Model<unknown>, result: ExplorationResult): St
     wordsOf: (other) => wordsOf(model, other),
     departureOf: (path) => departureOf(model, path),
   };
+}
+
+/** Puts the model's own sentence into each violation, for JSON, JUnit and the summary of a nightly run. */
+export function withSentences(model: Model<unknown>, result: ExplorationResult): ExplorationResult {
+  const paths = result.counterexamples ?? (result.counterexample === null ? [] : [result.counterexample]);
+  const verdicts = result.verdicts.map((verdict) => {
+    const path = paths.find(({ property }) => property === verdict.name);
+    const finding = path && verdict.violation && findingOf(model, path);
+    if (finding === undefined || finding.isGeneric === true) return verdict;
+    const { sentence } = finding;
+    return { ...verdict, brief: sentence, violation: { ...verdict.violation!, summary: sentence } };
+  });
+  return { ...result, verdicts };
 }
 
 function measured(measure: Measure<unknown>, witnesses: ExplorationResult["witnesses"]): MeasureRange {

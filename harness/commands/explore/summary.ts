@@ -2,7 +2,6 @@ import {
   describeBounds,
   describeKind,
   detailsOf,
-  findingOf,
   pathRows,
   type Counterexample,
   type ExplorationResult,
@@ -27,6 +26,7 @@ import { briefDefectLines, defectLines } from "./defect-lines.ts";
 import type { ShownExploration } from "./histories.ts";
 import { joinSteps } from "./joined-steps.ts";
 import type { DefectChoice } from "./known-defects.ts";
+import { labelSteps } from "./step-labels.ts";
 import { counterexamplesOf, linesOf, pathHeading, searchLines, type ShownDetails, whyLines } from "./text.ts";
 
 /** Longer remarks are cut, so that the summary fits on a screen. */
@@ -60,7 +60,12 @@ export function explorationTerminalSummary(view: ExplorationView): TerminalSumma
   const reportLines = directory === null ? [] : [fileLine("report", `${directory}/report.html`)];
   return {
     brief: () => [...briefLines(view), ...briefDefects, ...writtenFileLines],
-    full: () => [...linesOf(explored, shown, directory), ...allDefects, ...writtenFileLines],
+    full: () => [
+      ...linesOf(explored, shown, directory),
+      ...departureLines(view),
+      ...allDefects,
+      ...writtenFileLines,
+    ],
     outcome,
     about: describeOutcome(result, outcome),
     next: [...reportLines, ...commandLines(nextCommand(view))],
@@ -68,7 +73,9 @@ export function explorationTerminalSummary(view: ExplorationView): TerminalSumma
 }
 
 function describeOutcome(result: ExplorationResult, outcome: Outcome): string {
-  const { counterexample, distinct, seconds, ending } = result;
+  const { counterexample, distinct, ending } = result;
+  // The user has also waited for the model to load, for the audit and for the report.
+  const seconds = process.uptime();
   const states = `${ending === "complete" ? "all " : ""}${plural(distinct, "state")} in ${seconds.toFixed(1)} s`;
   if (counterexample !== null) {
     const steps = plural(counterexample.steps.length, "step");
@@ -76,7 +83,7 @@ function describeOutcome(result: ExplorationResult, outcome: Outcome): string {
   }
 
   const isHarmless = result.variant !== null && outcome === "holds";
-  const subject = isHarmless ? `the variant ${result.variant} does no harm` : result.model;
+  const subject = isHarmless ? `the variant ${result.variant} departs, and does no harm` : result.model;
   const { searches } = result;
   if (searches === undefined) return `${subject} within these bounds; explored ${states}`;
   const kinds = [...new Set(searches.map(({ reduction }) => reduction ?? "single steps"))];
@@ -98,7 +105,7 @@ function nextCommand({ explored, directory, commandArguments }: ExplorationView)
  *
  *     MODEL: its bounds
  *     variant NAME: what it changes      only with a variant
- *     the steps of each counterexample   or, without any, what the search has never reached
+ *     the steps of each counterexample   or, without any, the variant's departure and what was never reached
  *     the properties that were skipped
  *     the verdicts
  */
@@ -120,8 +127,15 @@ function briefLines(view: ExplorationView): readonly string[] {
     if (paths.length > 1 || path.kind === "witness") lines.push(...paragraph(pathHeading(path, result.mode)));
     for (const line of briefPath(path, view)) lines.push(line);
   }
-  if (paths.length === 0) lines.push(...coverageLines(view));
+  if (paths.length === 0) lines.push(...departureLines(view), ...coverageLines(view));
   return [...lines, ...skippedLines(result), ...verdictLines(view)];
+}
+
+function departureLines(view: ExplorationView): readonly string[] {
+  const { departure, result } = view.explored;
+  if (departure === undefined) return [];
+  const { model, path } = departure;
+  return briefPath(path, { ...view, model, shown: { ...view.shown, ...labelSteps(model, result) } });
 }
 
 function skippedLines({ notChecked }: ExplorationResult): readonly string[] {
@@ -133,7 +147,7 @@ function skippedLines({ notChecked }: ExplorationResult): readonly string[] {
 
 function verdictLines(view: ExplorationView): readonly string[] {
   const { result } = view.explored;
-  const verdicts = result.verdicts.map((verdict) => shortenVerdict(verdict, view));
+  const verdicts = result.verdicts.map(shortenVerdict);
   const violatedVerdicts = verdicts.filter(({ verdict }) => verdict === "violated");
   if (violatedVerdicts.length === 0) return briefVerdictLines(verdicts);
 
@@ -183,16 +197,13 @@ function boundsOf({ definition, explored: { result }, choice }: ExplorationView)
 
 /**
  * The verdict with shorter texts. `verdict.brief` omits the bounds, which the summary's first line already
- * has. A violation uses the model's own sentence, if the model has one.
+ * has.
  */
-function shortenVerdict(verdict: Verdict, { model, explored: { result } }: ExplorationView): Verdict {
-  const { name, violation } = verdict;
+function shortenVerdict(verdict: Verdict): Verdict {
+  const { violation } = verdict;
   const detail = verdict.brief ?? verdict.detail;
   if (violation === undefined) return { ...verdict, detail };
-  const path = counterexamplesOf(result).find(({ property }) => property === name);
-  const finding = path && findingOf(model, path);
-  const sentence = finding?.isGeneric === true ? undefined : finding?.sentence;
-  const summary = sentence ?? verdict.brief ?? violation.summary;
+  const summary = verdict.brief ?? violation.summary;
   const shortened = { ...verdict, detail, violation: { ...violation, summary } };
 
   // The description of a known defect takes the place of the property's meaning.

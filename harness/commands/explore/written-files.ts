@@ -3,7 +3,6 @@ import {
   decodePath,
   dotOf,
   itfOf,
-  traceOf,
   walksOf,
   type Counterexample,
   type ExplorationResult,
@@ -13,7 +12,7 @@ import { type Recipe, scriptOf } from "../../../model/recipes/index.ts";
 import { commandLines, commandOf } from "../../terminal/summary.ts";
 import type { Flags } from "./flags.ts";
 import { writeHistory, type ShownExploration, withItsGuarantees } from "./histories.ts";
-import type { FoundModel } from "./load-model.ts";
+import { traceFor, type FoundModel } from "./load-model.ts";
 
 /*
  * The files that options of `zabcheck explore` ask for. Here a `path` is a sequence of a model's steps.
@@ -33,15 +32,15 @@ export async function writeFiles(
   flags: Flags,
 ): Promise<string[]> {
   const lines: string[] = [];
-  const { result } = explored;
+  const { result, departure } = explored;
   const { counterexample } = result;
   if (flags.history !== undefined)
     lines.push(...(await writeShownHistory(model, explored, flags, flags.history)));
   if (flags.trace !== undefined) {
     const walk = flags.simulate === true ? drawOneWalk(model, flags) : undefined;
-    const path = counterexample ?? walk;
+    const path = counterexample ?? departure?.path ?? walk;
     if (path === undefined) lines.push(`no trace was written to ${flags.trace}: nothing is broken`);
-    else lines.push(writeTrace(found, await withItsGuarantees(model), path, flags.trace));
+    else lines.push(writeTrace(found, await withItsGuarantees(departure?.model ?? model), path, flags.trace));
   }
   if (flags.dot !== undefined) lines.push(writeGraph(model, result, flags.dot));
   return lines;
@@ -131,7 +130,7 @@ function drawOneWalk(model: Model<unknown>, flags: Flags): Counterexample | unde
 
 /** Writes "x.json" in our format and "x.itf.json" in Apalache's. If `file` is the latter, only that one. */
 function writeTrace(found: FoundModel, model: Model<unknown>, path: Counterexample, file: string): string {
-  const trace = traceOf(model, found.module, path);
+  const trace = traceFor(found, model, path);
   const itf = file.replace(/(\.itf)?(\.json)?$/, ".itf.json");
   if (itf !== file) write(file, JSON.stringify(trace, null, 1));
   write(itf, JSON.stringify(itfOf(trace), null, 1));

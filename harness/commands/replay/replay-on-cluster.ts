@@ -10,7 +10,7 @@ import { makeProgress } from "../../terminal/progress.ts";
 import { fileLine, printSummary, paragraph } from "../../terminal/summary.ts";
 import { sameHistory } from "../../traces/same-history.ts";
 import { sameLogs } from "../../traces/server-path.ts";
-import { readTrace } from "../../traces/trace-workload.ts";
+import { loadTrace, readTrace } from "../../traces/trace-workload.ts";
 import { exitOutcome } from "../../terminal/known-defects.ts";
 import { runTerminalSummary } from "../run/text.ts";
 import type { ReplayFlags } from "./replay-run.ts";
@@ -21,9 +21,12 @@ import type { ReplayFlags } from "./replay-run.ts";
  */
 export async function replayOnCluster(path: string, servers: RunOptions, flags: ReplayFlags): Promise<void> {
   const trace = readTrace(path);
+  const loaded = await loadTrace(trace, path, flags.variant);
   const progress = await makeProgress(flags);
+  if (loaded.hasVariantChanged === true)
+    progress.note("the variant's file has changed since the trace was written");
   const result = await withInterruption(
-    (signal) => runTrace(trace, servers, { results: flags.results, progress, signal }),
+    (signal) => runTrace(loaded, servers, { results: flags.results, progress, signal }),
     progress.note,
   );
   const { verdicts, cluster } = result.manifest;

@@ -24,6 +24,7 @@ import { compareHistories, type HistoryComparison } from "./compare-histories.ts
 /** The options of `zabcheck replay`. */
 export interface ReplayFlags extends Verbosity {
   readonly results: string;
+  readonly variant?: string;
   readonly changes?: boolean;
   readonly runs?: number;
   readonly bisect?: SoughtChange;
@@ -62,8 +63,15 @@ export async function replayRun(
 ): Promise<void> {
   const before = readRunManifest(directory);
   refuseIgnored(before, directory, given);
-  const spec = await specOfRun(before, directory, { ...supplied, yes: flags.yes });
-  if (before.origin?.kind === "trace") {
+  // The variant of a trace belongs to its model, and not to the run's options.
+  const isOfTrace = before.origin?.kind === "trace";
+  const variant = isOfTrace ? undefined : flags.variant;
+  const spec = await specOfRun(before, directory, {
+    ...supplied,
+    variant,
+    yes: flags.yes,
+  });
+  if (isOfTrace) {
     // This run performed the path of a model, so that path is performed again instead of a workload.
     // The import is dynamic, because other replays do not need that code.
     const { replayOnCluster } = await import("./replay-on-cluster.ts");

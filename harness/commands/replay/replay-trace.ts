@@ -10,15 +10,18 @@ import {
 } from "../../../checkers/models/exploration/index.ts";
 import { withGuarantees } from "../../../checkers/models/model-histories/index.ts";
 import { InputError, type ModelDefinition } from "../../../model/index.ts";
-import { models } from "../../../model/registry.ts";
 import { exitWith, print } from "../../terminal/command-line.ts";
-import { requireConsent } from "../../terminal/consent.ts";
-import { lookUpByName } from "../../terminal/named.ts";
+import { refuseVariantFile, requireConsent } from "../../terminal/consent.ts";
 import { printVerdictsAsJson } from "../../terminal/verdicts.ts";
-import { readTrace } from "../../traces/trace-workload.ts";
+import { type LoadedTrace, loadTrace, readTrace } from "../../traces/trace-workload.ts";
 import { loadModule } from "../explore/load-model.ts";
 
-type Flags = { readonly yes?: boolean; readonly json?: boolean; readonly changes?: boolean };
+type Flags = {
+  readonly variant?: string;
+  readonly yes?: boolean;
+  readonly json?: boolean;
+  readonly changes?: boolean;
+};
 type BuildArguments = Parameters<ModelDefinition["build"]>;
 
 /**
@@ -28,7 +31,7 @@ type BuildArguments = Parameters<ModelDefinition["build"]>;
 export async function replayInModel(path: string, flags: Flags): Promise<void> {
   const trace = readTrace(path);
   try {
-    replayAndReport(await definitionOf(trace, path, flags.yes), trace, flags);
+    replayAndReport(await loadWithModel(trace, path, flags), flags);
   } catch (error) {
     throw blameModel(trace.model, error);
   }
@@ -37,7 +40,7 @@ export async function replayInModel(path: string, flags: Flags): Promise<void> {
 /** The verdict for each outcome of a replay. "changed" means that the model no longer allows the trace. */
 const verdicts = { broken: "violated", holds: "holds", changed: "unknown" } as const;
 
-function replayAndReport(definition: ModelDefinition, trace: Trace, flags: Flags): void {
+function replayAndReport({ trace, definition, hasVariantChanged }: LoadedTrace, flags: Flags): void {
   // If the model records histories, their guarantees are also properties.
   const withAllProperties = {
     ...definition,
@@ -54,6 +57,7 @@ function replayAndReport(definition: ModelDefinition, trace: Trace, flags: Flags
     });
   } else {
     printSteps(definition, trace, replayed, flags);
+    if (hasVariantChanged === true) print("the variant's file has changed since the trace was written");
     if (replayed.differs) print("the model's code differs from that of the trace");
     print(replayed.detail);
   }
@@ -80,11 +84,12 @@ function violationOf({ outcome, detail }: TraceReplay): object {
 }
 
 /** A built-in model, or the user's own module. Loading a module executes it, so that needs consent. */
-async function definitionOf(trace: Trace, path: string, yes?: boolean): Promise<ModelDefinition> {
-  if (trace.module === null) return lookUpByName("model", trace.model, models);
+async function loadWithModel(trace: Trace, path: string, { variant, yes }: Flags): Promise<LoadedTrace> {
+  if (trace.module === null) return loadTrace(trace, path, variant);
+  refuseVariantFile(path, variant);
   if (!trace.module.startsWith("file:///"))
     throw new InputError(`${path}: names the module ${trace.module}`, "expected a file of this machine");
   const file = fileURLToPath(trace.module);
   await requireConsent(`${path} names code that zabcheck would execute`, [`the module ${file}`], yes);
-  return (await loadModule(file, trace.model)).definition;
+  return { trace, definition: (await loadModule(file, trace.model)).definition };
 }

@@ -5,7 +5,7 @@ import type { RunOptions } from "../../run/spec.ts";
 import { buildOptions, secretOptions } from "../../run/stored-spec.ts";
 import { bisectOption } from "../../terminal/bisect.ts";
 import { integerBetween, resultsOption } from "../../terminal/command-line.ts";
-import { consentHelp } from "../../terminal/consent.ts";
+import { consentHelp, variantFileOption } from "../../terminal/consent.ts";
 import { GivenOptions } from "../../terminal/given-options.ts";
 import { knownDefectsOption } from "../../terminal/known-defects.ts";
 import { addVerbosity } from "../../terminal/summary.ts";
@@ -28,6 +28,7 @@ export function defineReplay(command: Command): void {
       "latest, the name or directory of a run, or a file of zabcheck explore --trace FILE",
     )
     .addOption(resultsOption())
+    .addOption(variantFileOption())
     .option(
       "--changes",
       "show what each step of a counterexample changes, even if the model describes its steps",

@@ -104,8 +104,11 @@ function nextCommand(
 ): string {
   const hasFailed = outcome === "violated" || outcome === "known-defect";
   // A search has already tried to shrink its failing trial.
+  const { variant } = spec;
+  const variantFile =
+    typeof variant === "string" && isModule(variant) ? ["--variant", shortPath(variant)] : [];
   if (hasFailed && cluster.kind !== "connected")
-    return commandOf(search === undefined ? "shrink" : "replay", folder);
+    return commandOf(search === undefined ? "shrink" : "replay", folder, ...variantFile);
 
   // `check` executes a user's module only if the command line names it.
   const module = isModule(spec.workload) ? ["--workload", shortPath(spec.workload)] : [];

@@ -59,6 +59,7 @@ export const checkList: Record<string, readonly Row[]> = {
       "a history that ends with a period without faults",
     ],
     ["NobodyGivesUp", "recipes", "a model of an election or a lock"],
+    ["VariantDeparts", "zabcheck", "a model with a variant that holds"],
     ["NoHerd", "recipes", "watch events with zxids"],
     ["one-lowest-candidate", "recipes", "the requests of an election"],
     ["Fencing fencing-tokens", "fencing", "the holders' tokens"],

@@ -63,7 +63,15 @@ function helpOf(command: Command): string {
 
 /** docs/reference/library.md: every public name, as the declarations in the folder `dist` have it. */
 export function libraryPage(dist: string): string {
-  const modules = ["harness", "model", "checkers", "clusters", "results"].flatMap((moduleName) => {
+  const modules = [
+    "harness",
+    "model",
+    "model/zab",
+    "model/recipes",
+    "checkers",
+    "clusters",
+    "results",
+  ].flatMap((moduleName) => {
     const file = join(dist, moduleName, "public.d.ts");
     const names = [...readFileSync(file, "utf8").matchAll(/^export (?:type )?\{(.*?)\}/gm)].flatMap(
       ([, list]) => namesIn(list!),

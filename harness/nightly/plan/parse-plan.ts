@@ -1,5 +1,5 @@
 import { InputError } from "../../../model/index.ts";
-import { commandFor, loadModel } from "../../commands/explore/index.ts";
+import { commandFor, loadModel, withVariantFile } from "../../commands/explore/index.ts";
 import { findReproduction, findServerReproduction } from "../../defects/reproductions.ts";
 import { firstIssue } from "../../input/json-file.ts";
 import { planSchema } from "./plan-schema.ts";
@@ -21,12 +21,14 @@ export async function parsePlan(written: unknown, where: string): Promise<Nightl
 
   // The explorations and reproductions are only validated here.
   for (const [i, { model, options }] of plan.explorations.entries()) {
-    const command = await withLocation(`${where}: explorations[${i}].model`, async () =>
-      commandFor(model, (await loadModel(model)).definition),
-    );
-    await withLocation(`${where}: explorations[${i}].options`, () =>
-      command.parse(wordsOfOptions(options), { from: "user" }),
-    );
+    const { found, command } = await withLocation(`${where}: explorations[${i}].model`, async () => {
+      const loaded = await loadModel(model);
+      return { found: loaded, command: commandFor(model, loaded.definition) };
+    });
+    await withLocation(`${where}: explorations[${i}].options`, () => {
+      command.parse(wordsOfOptions(options), { from: "user" });
+      return withVariantFile(found, command.getOptionValue("variant"));
+    });
   }
 
   const find = plan.reproduceOn === undefined ? findReproduction : findServerReproduction;

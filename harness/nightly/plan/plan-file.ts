@@ -24,7 +24,7 @@ function nameFromPath(path: string): string {
 
 /** Keys whose values are paths, and keys whose values are either paths or built-in names. */
 const pathKeys = ["distribution", "config", "schedule", "credentials", "mutant", "ownRepair"];
-const moduleKeys = ["workload", "workloads", "model"];
+const moduleKeys = ["workload", "workloads", "model", "variant"];
 /** Below these keys, users choose the names, so a name does not say that its value is a path. */
 const freeFormKeys = ["options", "set"];
 
@@ -35,6 +35,9 @@ const freeFormKeys = ["options", "set"];
  */
 function withPathsFrom(folder: string, written: unknown, key: string = ""): unknown {
   if (Array.isArray(written)) return written.map((item) => withPathsFrom(folder, item, key));
+  // An exploration has its variant among its options.
+  if (isRecord(written) && key === "options" && "variant" in written)
+    return { ...written, variant: withPathsFrom(folder, written["variant"], "variant") };
   if (isRecord(written) && !freeFormKeys.includes(key))
     return Object.fromEntries(
       Object.entries(written).map(([name, value]) => [name, withPathsFrom(folder, value, name)]),

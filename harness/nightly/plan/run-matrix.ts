@@ -2,7 +2,7 @@ import { type FaultKind, InputError } from "../../../model/index.ts";
 import type { WrittenLogPattern } from "../../analysis/log-patterns.ts";
 import { chooseFaults } from "../../faults/choose-faults.ts";
 import { parseRunSpec } from "../../run/parse-spec.ts";
-import { prepareClients } from "../../run/prepare-clients.ts";
+import { prepareClients, withVariantOf } from "../../run/prepare-clients.ts";
 import { type RunOptions, clusterKindOf, kindsOfRun } from "../../run/spec.ts";
 import { loadWorkload, workloadNames } from "../../workloads/index.ts";
 import type { WrittenMatrix } from "./plan-schema.ts";
@@ -45,7 +45,7 @@ export async function parseMatrix(
         // This only validates the run. Its errors name options by their keys, not by their flags.
         const spec = parseRunSpec(source, { ...options, seed: seed ?? placeholderSeed }, (key) => key);
         const loadedWorkload = await loadWorkload(spec.workload);
-        prepareClients(spec, loadedWorkload);
+        prepareClients(spec, await withVariantOf(spec, loadedWorkload));
         // `--baseline` gives `upgradeFrom` to all runs, also to those with a schedule or a path.
         const isDrawn = spec.vary && (faultList ?? spec.schedule) === undefined;
         const upgradeFrom = isDrawn || kindsOfRun(spec).includes("upgrade") ? shared.upgradeFrom : undefined;

@@ -83,7 +83,7 @@ function Details(props: DetailsProps): ComponentChild {
   );
 }
 
-/** A simulation that found nothing keeps one random walk as an example. */
+/** Without a violation, a simulation keeps one random walk, and a search the variant's first departure. */
 function isSample({ path }: ShownPath): boolean {
   return path.kind === "walk";
 }
@@ -98,9 +98,9 @@ function tabsOf(props: DetailsProps, shown: ShownPath | undefined): readonly Tab
   }
   if (shown !== undefined) {
     const content = (): ComponentChild => <Found key={shown.path.property} {...props} shown={shown} />;
-    const pathTab = { name: "path", title: pathTitle(shown), content };
+    const pathTab = { name: "path", title: pathTitle(shown, result), content };
     // A counterexample or a witness comes before the verdicts. A mere example comes after them.
-    if (isSample(shown)) tabs.push(pathTab);
+    if (isSample(shown) && result.mode === "simulation") tabs.push(pathTab);
     else tabs.unshift(pathTab);
   }
   if (histories.length > 0)
@@ -118,8 +118,8 @@ function tabsOf(props: DetailsProps, shown: ShownPath | undefined): readonly Tab
   return tabs;
 }
 
-function pathTitle({ path: { kind } }: ShownPath): string {
-  if (kind === "walk") return "A random walk";
+function pathTitle({ path: { kind } }: ShownPath, { mode }: KeptExploration["result"]): string {
+  if (kind === "walk") return mode === "simulation" ? "A random walk" : "Where the variant departs";
   return kind === "witness" ? "Path" : "Counterexample";
 }
 
@@ -216,7 +216,7 @@ function Cause({
   return (
     <p class="cause">
       <b>
-        <Data text={issue?.issue ?? `Seeded defect ${result.variant}`} />:
+        <Data text={issue?.issue ?? `Variant ${result.variant}`} />:
       </b>{" "}
       <Data text={issue?.summary ?? about?.variant ?? ""} />
     </p>

@@ -77,7 +77,7 @@ function ByHand({ offered, walk, parameters }: ByHandProps): ComponentChild {
         aside={
           variant === undefined ? null : (
             <p class="cause">
-              <b>Seeded defect {variant.name}:</b> {variant.summary}
+              <b>Variant {variant.name}:</b> {variant.summary}
             </p>
           )
         }

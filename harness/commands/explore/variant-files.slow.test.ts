@@ -1,0 +1,251 @@
+import { createHash } from "node:crypto";
+import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import type { Counterexample, ExplorationResult } from "../../../checkers/models/exploration/index.ts";
+import { models, recipeModels } from "../../../model/registry.ts";
+import { largeTest, sampled } from "../../../model/testing/index.ts";
+import { startProcess, type EndedProcess } from "../../../results/testing/index.ts";
+import { installed } from "../../testing/index.ts";
+
+/** The variants are in their own folder, where no package is installed. */
+let folder = "";
+let command = "";
+let packed = "";
+beforeAll(async () => {
+  const installation = await installed();
+  command = installation.zabcheck;
+  packed = join(installation.folder, "node_modules", "zabcheck");
+  folder = mkdtempSync(join(tmpdir(), "zabcheck-variants-"));
+  cpSync(join(packed, "examples", "variants"), folder, { recursive: true });
+});
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+const zabcheck = (words: string): Promise<EndedProcess> =>
+  startProcess(command, words.split(" "), folder).ended;
+const write = (file: string, text: string): void => writeFileSync(join(folder, file), text);
+const read = (file: string): string => readFileSync(join(folder, file), "utf8");
+
+type Explored = ExplorationResult & { readonly verdict: string; readonly departure?: Counterexample };
+const explore = async (words: string): Promise<Explored> =>
+  JSON.parse((await zabcheck(`explore ${words} --no-keep --json`)).stdout) as Explored;
+
+describe("default options", () => {
+  const examples = readdirSync(join(import.meta.dirname, "../../../examples/variants"));
+  test.each(sampled(examples, (file) => file === "waiter-gives-up.ts"))(
+    "find the mistake of %s, its departure, and a sentence for it",
+    { timeout: 300_000 },
+    async (file) => {
+      const [, words] = /^\/\/ zabcheck (.*)/.exec(read(file))!;
+      const { code, stdout } = await zabcheck(`${words} --no-keep`);
+      expect(code).toBe(1);
+      expect(stdout).toContain("The variant departs here");
+      expect(stdout).not.toContain("broken by a path");
+    },
+  );
+});
+
+describe("a copy of a built-in variant, from the package's sources,", () => {
+  const folders: { readonly [model: string]: string } = {
+    zab: "zab",
+    "read-write-lock": "recipes/lock",
+    "double-barrier": "recipes/barrier",
+  };
+  const tables: { readonly [model: string]: string } = { lock: "locks", "read-write-lock": "readWriteLocks" };
+  const rows = models
+    .filter(({ variability }) => variability !== undefined)
+    .flatMap(({ name, variants = {} }) => Object.keys(variants).map((variant) => [name, variant] as const));
+
+  test.each(sampled(rows, ([, variant]) => variant === "silent-commits" || variant === "fixed-path"))(
+    "gives the same result for %s %s",
+    { timeout: 600_000 },
+    async (model, variant) => {
+      const from = join(packed, "model", folders[model] ?? `recipes/${model}`);
+      const entry = model === "zab" ? "zabcheck/model/zab" : "zabcheck/model/recipes";
+      const copied = ["variants.ts", "mistakes.ts", "other-elections.ts", "fixed-path.ts"];
+      for (const file of copied.filter((each) => existsSync(join(from, each)))) {
+        const source = readFileSync(join(from, file), "utf8");
+        const publicly = (path: string): string => (copied.includes(path.slice(2)) ? path : entry);
+        write(file, source.replaceAll(/(?<=from ")\..*(?=";)/g, publicly));
+      }
+      const table = tables[model] ?? "variants";
+      write("copy.ts", `import { ${table} } from "./variants.ts";\nexport default ${table}["${variant}"];`);
+
+      const essence = ({ verdict, generated, distinct, counterexample, departure }: Explored) => ({
+        verdict,
+        generated,
+        distinct,
+        counterexample,
+        departure,
+      });
+      const [own, builtIn] = await Promise.all([
+        explore(`${model} --variant ./copy.ts`),
+        explore(`${model} --variant ${variant}`),
+      ]);
+      expect(essence(own)).toEqual(essence(builtIn));
+    },
+  );
+});
+
+describe("a variant that holds", () => {
+  const same = "(state, event, recipe) => recipe.decide(state, event)";
+  const parts: { readonly [model: string]: string } = {
+    configuration: `reader: { decide: ${same} }, writer: { decide: ${same} }`,
+    membership: `member: { decide: ${same} }, consumer: { decide: ${same} }`,
+  };
+  const names = recipeModels.map(({ name }) => name);
+  test.each(sampled(names, (name) => name === "configuration"))(
+    "was not exercised if it never departs: %s",
+    { timeout: 300_000 },
+    async (model) => {
+      write("same.js", `export default { ${parts[model] ?? `decide: ${same}`} };`);
+      const { code, stdout } = await zabcheck(`explore ${model} --variant ./same.js --clients 2 --no-keep`);
+      expect(stdout).toMatch(/unknown +VariantDeparts +not exercised/);
+      expect(code).toBe(2);
+    },
+  );
+
+  test("has a shortest departure, which needs bounds that reach it", async () => {
+    write(
+      "skips.js",
+      "export default { rules: { newEpoch: (highest) => (highest === 0 ? 1 : highest + 2) } };",
+    );
+    const words = "zab --variant ./skips.js --servers 2 --transactions 0 --property StableLeader";
+    expect(await explore(`${words} --failures 0`)).toMatchObject({ verdict: "unknown" });
+    expect(await explore(`${words} --failures 1`)).toMatchObject({
+      verdict: "holds",
+      counterexample: null,
+      departure: { steps: [{ action: "Follow" }, { action: "Crash" }, { action: "Follow" }] },
+    });
+  });
+});
+
+const refusals: readonly (readonly [string, string, RegExp])[] = [
+  [
+    "zab",
+    "{ rules: { isMoreRecnt: () => true } }",
+    /rules: unknown key 'isMoreRecnt'; did you mean 'isMoreRecent'/,
+  ],
+  ["zab", "{ rules: { quorum: 2 } }", /rules\.quorum: expected a function/],
+  ["zab", "{ parameters: { sevrers: 4 } }", /has no parameter 'sevrers'.*servers, transactions/],
+  ["zab", '{ property: "Agrement", alone: true }', /did you mean 'Agreement'/],
+  ["zab", "{ steps: { Crash: () => false } }", /returned false: return `disabled`/],
+  ["lock", "{ rules: {} }", /unknown key 'rules'.*decide, commands, blockers/],
+  ["lock", "{ decide: (state) => state }", /must return send\(state, request\), rest\(state\) or nothing/],
+  [
+    "lock",
+    '{ decide: () => ({ state: { phase: "held" }, request: null }) }',
+    /unknown phase 'held'.*holding/,
+  ],
+  ["raft", "{}", /takes no variant from a file.*zab, leader-election/],
+];
+test.each(sampled(refusals, ([, variant]) => /isMoreRecnt|held/.test(variant)))(
+  "%s refuses %s",
+  async (model, variant, message) => {
+    write("wrong.js", `export default ${variant};`);
+    const { code, stderr } = await zabcheck(`explore ${model} --variant ./wrong.js --no-keep`);
+    expect(stderr).toMatch(message);
+    expect(code).toBe(64);
+  },
+);
+
+describe("a stranger's file runs no code:", () => {
+  /** Loading it leaves a mark. */
+  const marking = (): string =>
+    `import { writeFileSync } from "node:fs";\nwriteFileSync("mark", "");\n${read("gone-means-first.ts")}`;
+  const takeMark = (): boolean => {
+    const isThere = existsSync(join(folder, "mark"));
+    rmSync(join(folder, "mark"), { force: true });
+    return isThere;
+  };
+
+  test("a trace, and the run that has performed it", async () => {
+    write("theirs.ts", marking());
+    await explore(
+      "leader-election --variant ./theirs.ts --connection-losses 0 --sessions-expire 1 --trace t.json",
+    );
+    expect(takeMark()).toBe(true);
+    expect(JSON.parse(read("t.json"))).toMatchObject({
+      variant: "./theirs.ts",
+      variantHash: createHash("sha256").update(marking()).digest("hex"),
+    });
+
+    const performed = await zabcheck("replay t.json --cluster embedded --variant ./gone-means-first.ts");
+    expect(performed.stdout).toMatch(/holds +same-history[^]*VIOLATED +OneLeader/);
+    expect(performed.stderr).toContain("the variant's file has changed");
+    for (const words of [
+      "replay t.json --yes",
+      "replay t.json --yes --cluster embedded",
+      "replay latest --yes",
+    ])
+      expect(await zabcheck(words)).toMatchObject({ code: 64, stderr: expect.stringContaining("--variant") });
+    await zabcheck("check latest");
+    expect(takeMark()).toBe(false);
+  });
+
+  largeTest("a run, whose clients have made the variant's decisions", async () => {
+    const eager =
+      'if (state.phase === "listing" && state.node) return election.claim(state.guid, state.node);';
+    write("eager.ts", marking().replace("decide(state, event, election) {", `$& ${eager}`));
+    const { stdout } = await zabcheck(
+      "run leader-election --variant ./eager.ts --faults none --time 2s --seed 1",
+    );
+    expect(stdout).toMatch(/VIOLATED +OneLeader[^]*shrink[^]*--variant/);
+    expect(takeMark()).toBe(true);
+    for (const words of ["replay latest --yes", "shrink latest --yes"])
+      expect(await zabcheck(words)).toMatchObject({ code: 64, stderr: expect.stringContaining("--variant") });
+    expect(await zabcheck("check latest")).toMatchObject({ code: 1 });
+    expect(takeMark()).toBe(false);
+    expect((await zabcheck("replay latest --variant ./eager.ts")).stdout).toContain("the same history");
+  });
+});
+
+largeTest("several threads find the same counterexample", async () => {
+  const [one, two] = [1, 2].map((n) => explore(`zab --variant ./sync-at-commit.ts --processors ${n}`));
+  const { counterexample, distinct } = await one!;
+  expect(await two).toMatchObject({
+    workers: 2,
+    distinct,
+    counterexample: { length: counterexample!.length },
+  });
+});
+
+largeTest("a plan finds its variants beside itself", async () => {
+  const variant = "./waiter-gives-up.ts";
+  const runs = [{ workloads: ["leader-election"], faults: ["none"], time: "2s", variant }];
+  write(
+    "plan.json",
+    JSON.stringify({ runs, explorations: [{ model: "leader-election", options: { variant } }] }),
+  );
+  const words = ["nightly", join(folder, "plan.json"), "--results", join(folder, "nights")];
+  const { code, stdout } = await startProcess(command, words, packed).ended;
+  expect(stdout).toContain("goes from waiting to out");
+  expect(code).toBe(1);
+});
+
+largeTest(
+  "the variants in docs/variants.md fail",
+  async () => {
+    const page = readFileSync(join(packed, "docs", "variants.md"), "utf8");
+    const blocks = [...page.matchAll(/(?<=```ts\n)\/\/ (\S+)[^]*?(?=```)/g)];
+    expect(blocks).toHaveLength(3);
+    for (const [text, file] of blocks) {
+      write(file!, text);
+      const model = text.includes("ZabVariant") ? "zab" : "leader-election";
+      expect(await explore(`${model} --variant ${file}`)).toMatchObject({ verdict: "violated" });
+    }
+  },
+  300_000,
+);
+
+largeTest("a copy of a model's code is told to use a variant", async () => {
+  cpSync(join(packed, "model/zab/protocol"), join(folder, "protocol"), { recursive: true });
+  cpSync(join(packed, "dist/model"), join(folder, "compiled"), { recursive: true });
+  write("copied.js", 'export { zabModel } from "./compiled/zab/zab.js";');
+  for (const file of ["./protocol/steps.ts", "./copied.js"])
+    expect(await zabcheck(`explore ${file}`)).toMatchObject({
+      code: 64,
+      stderr: expect.stringContaining("--variant"),
+    });
+});
