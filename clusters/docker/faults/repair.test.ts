@@ -1,7 +1,8 @@
 import { expect, onTestFinished, test, vi } from "vitest";
 import type { Repair } from "../../../model/index.ts";
 import type { Fault } from "../../../model/fault.ts";
-import { logFile } from "../../protocol/disk/testing/index.ts";
+import { logFile, snapshotFile } from "../../protocol/disk/testing/index.ts";
+import { small } from "../../testing/disk-contents.ts";
 import type { DockerServer } from "../docker-server.ts";
 import type { DockerEnsemble } from "./effect.ts";
 import { repairIfStartRefused, restartAndRepair, rollingRestarts } from "./repair.ts";
@@ -52,33 +53,38 @@ test("a server that another fault has started in the meantime keeps its files", 
   expect(findings).toMatchObject([{ isEmptied: false }]);
 });
 
-test.each([
+test.each<[string, string[], Buffer?]>([
   ["snapshot.100000008", []],
   ["snapshot.100000008.gz", []],
   ["snapshot.100000008.snappy", []],
   ["snapshot.100000007.gz", ["hole-in-log"]],
   ["snapshot.100000008.gz.tmp", ["hole-in-log"]],
-])("after a disk error, a log that begins at 1:9 beside %s has the findings %j", async (snapshot, kinds) => {
-  const log = logFile([
-    {
-      header: { session: "0x1", cxid: 1, zxid: 0x100000009, timeMs: 0 },
-      body: { type: "setData", path: "/a", data: "x", version: 1 },
-    },
-  ]);
-  const files = [
-    [`data/version-2/${snapshot}`, Buffer.alloc(0)],
-    ["data/version-2/log.100000009", log],
-  ] as const;
-  const { ensemble, findings } = ensembleOf(false);
-  Object.assign(ensemble.member("s2"), {
-    files: {
-      readData: async (_: string, isWanted: (name: string) => boolean) =>
-        Object.fromEntries(files.filter(([name]) => isWanted(name))),
-    },
-  });
-  await restartAndRepair({ kind: "disk-error", servers: ["s2"], operation: "write" }, ensemble);
-  expect(findings.map(({ kind }) => kind)).toEqual(kinds);
-});
+  ["snapshot.100000008.tmp", ["hole-in-log"]],
+  ["snapshot.100000008.tmp", [], snapshotFile(small)],
+])(
+  "after a disk error, a log that begins at 1:9 beside %s has the findings %j",
+  async (snapshot, kinds, bytes: Buffer = Buffer.alloc(0)) => {
+    const log = logFile([
+      {
+        header: { session: "0x1", cxid: 1, zxid: 0x100000009, timeMs: 0 },
+        body: { type: "setData", path: "/a", data: "x", version: 1 },
+      },
+    ]);
+    const files = [
+      [`data/version-2/${snapshot}`, bytes],
+      ["data/version-2/log.100000009", log],
+    ] as const;
+    const { ensemble, findings } = ensembleOf(false);
+    Object.assign(ensemble.member("s2"), {
+      files: {
+        readData: async (_: string, isWanted: (name: string) => boolean) =>
+          Object.fromEntries(files.filter(([name]) => isWanted(name))),
+      },
+    });
+    await restartAndRepair({ kind: "disk-error", servers: ["s2"], operation: "write" }, ensemble);
+    expect(findings.map(({ kind }) => kind)).toEqual(kinds);
+  },
+);
 
 /** What is done with a server of three that ended because its own configuration lacks it. */
 async function doneWithForgetful(inForce: readonly Fault[]): Promise<readonly string[]> {

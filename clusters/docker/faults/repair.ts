@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type Fault, serversOf, traitsOf } from "../../../model/fault.ts";
 import type { ServerName } from "../../../model/server-names.ts";
 import { OperationError, type Zxid, inWords, knownRefusal } from "../../../model/index.ts";
-import { zxidOfLog, zxidOfSnapshot } from "../../protocol/index.ts";
+import { readSnapshot, zxidOfLog, zxidOfSnapshot, zxidOfUnrenamedSnapshot } from "../../protocol/index.ts";
 import type { DockerServer } from "../docker-server.ts";
 import { type DockerEnsemble, heldDead, isRemoved } from "./effect.ts";
 import { hasForgottenItself, start } from "./lifecycle.ts";
@@ -185,13 +185,23 @@ async function silentServers(ensemble: DockerEnsemble): Promise<readonly ServerN
 
 async function snapshotZxids(member: DockerServer): Promise<Zxid[]> {
   const snapshots: Zxid[] = [];
-  // Only the names of the snapshots matter, so none is read.
-  await member.files.readData("/data", (name) => {
+  // A server also starts from a snapshot that was not renamed, if it is complete. So only those are read.
+  const unrenamed = await member.files.readData("/data", (name) => {
     const zxid = zxidOfSnapshot(name);
     if (zxid !== undefined) snapshots.push(zxid);
-    return false;
+    return zxidOfUnrenamedSnapshot(name) !== undefined;
   });
-  return snapshots;
+  const complete = Object.entries(unrenamed).filter(([, bytes]) => isCompleteSnapshot(bytes));
+  return [...snapshots, ...complete.map(([name]) => zxidOfUnrenamedSnapshot(name)!)];
+}
+
+function isCompleteSnapshot(bytes: Buffer): boolean {
+  try {
+    readSnapshot(bytes);
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 /** Deletes the data of a dead server that has lost records without knowing it, if all others serve. */

@@ -3,6 +3,7 @@ export { readLog } from "./log-reader.ts";
 export { bufferSource } from "./byte-source.ts";
 export { readLogRecords, readServerDisks } from "./read-server-disk.ts";
 
+export { readSnapshot } from "./snapshot-reader.ts";
 export { snapshotOf } from "./snapshot-writer.ts";
 export {
   distinctNames,
@@ -12,5 +13,6 @@ export {
   placeOfServer,
   zxidOfLog,
   zxidOfSnapshot,
+  zxidOfUnrenamedSnapshot,
 } from "./server-folders.ts";
 export { readRestoreResult, restoreFiles } from "./restore-files.ts";

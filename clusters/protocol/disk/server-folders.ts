@@ -25,6 +25,11 @@ export function zxidOfSnapshot(path: string): Zxid | undefined {
   return zxidIn(path, snapshotName);
 }
 
+/** The same for a snapshot that still has its temporary name. */
+export function zxidOfUnrenamedSnapshot(path: string): Zxid | undefined {
+  return zxidIn(path, unrenamedSnapshotName);
+}
+
 /** The zxid in the name of a transaction log; undefined for any other file. */
 export function zxidOfLog(path: string): Zxid | undefined {
   return zxidIn(path, logName);
