@@ -1,3 +1,4 @@
+import { fieldsOf } from "../json.ts";
 import type { PartShape, Value } from "../specification/index.ts";
 import type { Decision, Decisions, RecipeEvent } from "./decisions.ts";
 import type { RecipeRequest } from "./service/requests.ts";
@@ -38,15 +39,18 @@ export const clientShape: { readonly decide: PartShape; readonly commands: PartS
   commands: "function",
 };
 
-const operations: readonly RecipeRequest["op"][] = [
-  "create",
-  "delete",
-  "setData",
-  "exists",
-  "getData",
-  "getChildren",
-  "multi",
-];
+const readFields = { path: "string", watch: "boolean", sync: "boolean" };
+
+/** The type of each field of a request. */
+const requestFields: { readonly [op in RecipeRequest["op"]]: { readonly [field: string]: string } } = {
+  create: { path: "string", data: "string", ephemeral: "boolean", sequential: "boolean" },
+  delete: { path: "string", version: "number" },
+  setData: { path: "string", data: "string", version: "number" },
+  exists: readFields,
+  getData: readFields,
+  getChildren: readFields,
+  multi: { operations: "object" },
+};
 
 /** The client with these changes. Its functions throw if a change returns what does not exist. */
 export function changed<
@@ -70,13 +74,28 @@ export function changed<
     decide(state, event) {
       const decision = changes.decide?.(state, event, recipe);
       if (decision === undefined) return recipe.decide(state, event);
-      if (decision?.state?.phase === undefined || decision.request === undefined)
-        throw new TypeError("the variant's decide must return send(state, request), rest(state) or nothing");
-      requireKnown("phase", decision.state.phase, recipe.phases);
-      if (decision.request !== null) requireKnown("op", decision.request.op, operations);
+      requireValid(decision, recipe.phases);
       return decision;
     },
   };
+}
+
+function requireValid(decision: Decision<ClientState>, phases: readonly string[]): void {
+  if (decision instanceof Promise) throw new TypeError("the variant's decide must not be async");
+  if (decision?.state?.phase === undefined || decision.request === undefined)
+    throw new TypeError("the variant's decide must return send(state, request), rest(state) or nothing");
+  const { state, request } = decision;
+  requireKnown("phase", state.phase, phases);
+  const [missing] = Object.entries(state).find(([, value]) => value === undefined) ?? [];
+  if (missing !== undefined) throw new TypeError(`the variant returns a state whose ${missing} is undefined`);
+  if (request === null) return;
+
+  const { op, ...given } = request;
+  requireKnown("op", op, Object.keys(requestFields));
+  for (const field of Object.keys(given)) requireKnown("field", field, Object.keys(requestFields[op]));
+  for (const [field, type] of Object.entries(requestFields[op]))
+    if (typeof fieldsOf(given)[field] !== type)
+      throw new TypeError(`the variant's ${op} needs a ${type} as its ${field}`);
 }
 
 function requireKnown(what: string, name: string, known: readonly string[]): void {

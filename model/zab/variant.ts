@@ -6,8 +6,9 @@ import {
   type VariantShape,
 } from "../specification/index.ts";
 import type { ReadRule } from "./clients.ts";
+import { extended } from "./protocol/log.ts";
 import { rulesOfZab, type Rules } from "./protocol/rules.ts";
-import type { Zab } from "./protocol/state.ts";
+import { deliveredBy, type Outcome, type Zab } from "./protocol/state.ts";
 import { steps, type Protocol, type StepName, type StepParameters, type Steps } from "./protocol/steps.ts";
 
 /**
@@ -51,7 +52,25 @@ export function protocolOf(servers: readonly Server[], variant: ZabVariant = {})
   const quorum = variant.rules?.quorum?.(servers.length) ?? rules.quorum;
   if (!(quorum >= 0 && quorum <= servers.length))
     throw new RangeError(`the variant's quorum is ${quorum}; expected a number up to ${servers.length}`);
-  return { rules: { ...rules, ...variant.rules, quorum }, steps: { ...steps, ...variant.steps } };
+  const replaced = Object.entries(variant.steps ?? {}).map(([name, step]) => [
+    name,
+    observed(step as AnyStep),
+  ]);
+  return {
+    rules: { ...rules, ...variant.rules, quorum },
+    steps: { ...steps, ...Object.fromEntries(replaced) },
+  };
+}
+
+type AnyStep = (zab: Zab, rules: Rules, actor: Server, ...more: unknown[]) => Outcome;
+
+/** The properties rely on `everDelivered`, so it must also have what a step delivers without `deliverUpTo`. */
+function observed(step: AnyStep): AnyStep {
+  return (zab, rules, actor, ...more) => {
+    const outcome = step(zab, rules, actor, ...more);
+    if (outcome !== disabled) zab.everDelivered = extended(zab.everDelivered, deliveredBy(zab, actor));
+    return outcome;
+  };
 }
 
 /** For a variant's `steps`: takes ZAB's own step, and then `addition` if that step was possible. */

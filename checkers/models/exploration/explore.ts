@@ -60,7 +60,7 @@ export async function explore(
   try {
     return await continueToHarm(subject, options, await exploreWithTableDepths(subject, options));
   } catch (error) {
-    throw blameModel(subject.name, error);
+    throw blameModel(subject.name, error, options.variantModule && options.variant);
   }
 }
 

@@ -1,5 +1,6 @@
 import {
   afterSpending,
+  buildModel,
   inPhase,
   explore,
   exploreEach,
@@ -9,6 +10,7 @@ import {
   type ExplorationOptions,
   type ExplorationResult,
 } from "../../../checkers/models/exploration/index.ts";
+import { type Verdict, isUntested } from "../../../checkers/verdicts/verdict.ts";
 import {
   InputError,
   type HistoryGuarantee,
@@ -52,11 +54,50 @@ export async function exploreSelected(
   );
   const hasPassed = explored.result.verdicts.every(({ verdict }) => verdict === "holds");
   if (model.variant === undefined || !hasPassed) return explored;
-  return withDeparture(
-    explored,
-    searches.map((search) => search.model),
-    inPhase("seeking the variant's departure", afterSpending(options, performance.now() - startMs)),
+  const left = (phase: string): ExplorationOptions =>
+    inPhase(phase, afterSpending(options, performance.now() - startMs));
+  const models = searches.map((search) => search.model);
+  const departed = await withDeparture(explored, models, left("seeking the variant's departure"));
+  return departed.departure === undefined
+    ? departed
+    : withLostCoverage(definition, model, departed, left("exploring without the variant"));
+}
+
+/**
+ * A variant can pass because it never gets to the work: an election without candidates has no two leaders. So
+ * a property that only the original exercises is `unknown`.
+ */
+async function withLostCoverage(
+  definition: ModelDefinition,
+  { parameters }: Model<unknown>,
+  explored: ShownExploration,
+  {
+    variant: _variant,
+    variantModule: _module,
+    checkpoint: _checkpoint,
+    resume: _resume,
+    ...options
+  }: ExplorationOptions,
+): Promise<ShownExploration> {
+  const { result } = explored;
+  const original = buildModel(definition, { parameters });
+  const known = [{ model: original }, ...furtherSearchesOf(definition, original)].flatMap(({ model }) =>
+    namesIn(model),
   );
+  const property = result.verdicts
+    .filter((each) => isUntested(each) && known.includes(each.name))
+    .map(({ name }) => name);
+  if (property.length === 0) return explored;
+
+  const without = await exploreSelected(definition, original, { property }, { ...options, parameters });
+  const verdicts = result.verdicts.map((verdict): Verdict => {
+    const { name, meaning } = verdict;
+    const other = without.result.verdicts.find((each) => each.name === name);
+    if (!property.includes(name) || other === undefined || isUntested(other)) return verdict;
+    const detail = `not exercised with the variant${other.verdict === "unknown" ? "" : ", although it is without it"}`;
+    return { name, ...(meaning !== undefined && { meaning }), verdict: "unknown", detail };
+  });
+  return { ...explored, result: { ...result, verdicts } };
 }
 
 /** Throws InputError if a variant from a file expects a property to fail that no search has. */

@@ -88,6 +88,56 @@ describe("a copy of a built-in variant, from the package's sources,", () => {
   );
 });
 
+/** A newcomer wrote these, and each of them passed. */
+const harmful: readonly (readonly [words: string, variant: string, expected: RegExp])[] = [
+  [
+    "configuration",
+    'reader: { decide(s, e, recipe) { const d = recipe.decide(s, e); if (d.state.data) return rest({ ...d.state, data: "x" }); } }',
+    /LastValueSeen .*other data/,
+  ],
+  [
+    "configuration",
+    'writer: { decide: (s, e) => (e.type === "disconnected" ? rest({ phase: "idle" }) : undefined) }',
+    /VIOLATED +WriteIsStored/,
+  ],
+  [
+    "membership",
+    'member: { decide: (s, e) => (s.phase === "joining" && e.type === "disconnected" ? rest({ phase: "member" }) : undefined) }',
+    /has joined, but has no znode/,
+  ],
+  [
+    "membership",
+    'consumer: { decide: (s, e) => (e.type === "disconnected" ? rest(s) : undefined) }',
+    /ListIsRight .*has sent no request/,
+  ],
+  [
+    "queue",
+    'decide(s, e, recipe) { const d = recipe.decide(s, e); if (d.request?.op === "create") return send(d.state, { ...d.request, ephemeral: true }); }',
+    /VIOLATED +ElementsOutliveSessions/,
+  ],
+  [
+    "leader-election --clients 2",
+    "commands: () => []",
+    /unknown +OneLeader[^]*not exercised with the variant/,
+  ],
+  [
+    "zab --failures 1 --property PrimaryIntegrity",
+    "steps: { AcceptProposal(zab, rules, s) { const outcome = steps.AcceptProposal(zab, rules, s); if (zab.leader[s] === s) zab.delivered[s] = zab.log[s].length; return outcome; } }",
+    /a lost write/,
+  ],
+];
+test.each(sampled(harmful, ([words]) => words.startsWith("leader-election")))(
+  "%s does not hold with %s",
+  async (words, variant, expected) => {
+    const imports =
+      'import { rest, send } from "zabcheck/model/recipes";\nimport { steps } from "zabcheck/model/zab";';
+    write("harmful.js", `${imports}\nexport default { ${variant} };`);
+    const { code, stdout } = await zabcheck(`explore ${words} --variant ./harmful.js --no-keep`);
+    expect(stdout).toMatch(expected);
+    expect([1, 2]).toContain(code);
+  },
+);
+
 describe("a variant that holds", () => {
   const same = "(state, event, recipe) => recipe.decide(state, event)";
   const parts: { readonly [model: string]: string } = {
@@ -138,6 +188,12 @@ const refusals: readonly (readonly [string, string, RegExp])[] = [
     '{ decide: () => ({ state: { phase: "held" }, request: null }) }',
     /unknown phase 'held'.*holding/,
   ],
+  [
+    "lock",
+    '{ decide: (state) => ({ state, request: { op: "exists", path: "/", wacth: true } }) }',
+    /wrong\.js: .*unknown field 'wacth'.*path, watch, sync/,
+  ],
+  ["lock", "{ async decide() {} }", /must not be async/],
   ["raft", "{}", /takes no variant from a file.*zab, leader-election/],
 ];
 test.each(sampled(refusals, ([, variant]) => /isMoreRecnt|held/.test(variant)))(

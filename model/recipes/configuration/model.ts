@@ -4,6 +4,8 @@ import {
   vocabulary,
   withVariants,
   nameOf,
+  type Breach,
+  type BreachDescription,
   type Client,
   type Model,
   type ModelDefinition,
@@ -25,6 +27,7 @@ import {
   find,
   firstAndOthers,
   recipePresentation,
+  tagOf,
   treeOf,
   type Players,
   type ServiceState,
@@ -62,6 +65,22 @@ function lastVersion(now: Now<Configuration>): number {
   return find(now.tree, path)?.version ?? noVersion;
 }
 
+function lastData(now: Now<Configuration>): string {
+  return find(now.tree, path)?.data ?? "";
+}
+
+function finding({ property, parameters: [reader], now }: Breach<Now<Configuration>>): BreachDescription {
+  if (property === "WriteIsStored")
+    return { sentence: "The writer has finished, but the znode lacks its value" };
+  const name = nameOf(reader as Client);
+  const version = versionAt(now, reader as Client);
+  const about = (problem: string): BreachDescription => ({ sentence: `${name} ${problem}`, marked: [name] });
+  if (version === undefined) return about("waits for a value, but has sent no request");
+  if (version === lastVersion(now)) return about("has other data than the znode");
+  const cached = version === noVersion ? "no value" : `version ${version}`;
+  return about(`has ${cached}, and will never hear of version ${lastVersion(now)}`);
+}
+
 function build(parameters: Parameters, variant: ConfigurationVariant): Model<unknown> {
   const { initial, actions } = serviceOf(parameters);
   const bounds = serviceBounds(parameters);
@@ -92,9 +111,19 @@ function build(parameters: Parameters, variant: ConfigurationVariant): Model<unk
         },
         readers.members.map((reader) => [reader] as const),
         (now, reader) => {
-          const version = versionAt(now, reader);
-          return version === undefined || !isQuiet(now, reader) ? vacuous : version === lastVersion(now);
+          const state = now.client[reader];
+          if (state.phase === "unread" || !isQuiet(now, reader)) return vacuous;
+          return (
+            state.phase === "settled" && state.version === lastVersion(now) && state.data === lastData(now)
+          );
         },
+      ),
+      invariant(
+        { name: "WriteIsStored", meaning: "When the writer has finished, the znode has its value." },
+        (now) =>
+          now.client[writer].phase !== "idle" || now.begun[writer] === 0
+            ? vacuous
+            : lastData(now) === tagOf(writer, now.begun[writer]),
       ),
     ],
     witnesses: [
@@ -111,13 +140,7 @@ function build(parameters: Parameters, variant: ConfigurationVariant): Model<unk
     ],
     presentation: {
       ...recipePresentation("Configuration", "sc_outOfTheBox"),
-      finding({ parameters: [reader], now }) {
-        const name = nameOf(reader as Client);
-        const version = versionAt(now, reader as Client);
-        const cached = version === noVersion ? "no value" : `version ${version}`;
-        const sentence = `${name} has ${cached}, and will never hear of version ${lastVersion(now)}`;
-        return { sentence, marked: [name] };
-      },
+      finding,
     },
   };
   return opaque(model);

@@ -1,4 +1,5 @@
 import { inWords } from "../../plural.ts";
+import { childPath } from "../../sequential/index.ts";
 import {
   mention,
   opaque,
@@ -6,6 +7,8 @@ import {
   vocabulary,
   withVariants,
   nameOf,
+  type Breach,
+  type BreachDescription,
   type Client,
   type Model,
   type ModelDefinition,
@@ -28,7 +31,9 @@ import {
 } from "../recipe.ts";
 import {
   childrenOf,
+  find,
   firstAndOthers,
+  noSession,
   recipePresentation,
   treeOf,
   shortName,
@@ -99,19 +104,33 @@ function build(parameters: Parameters, variant: MembershipVariant): Model<unknow
     ...properties(consumer, members),
     presentation: {
       ...recipePresentation("Group Membership", "sc_outOfTheBox"),
-      finding({ property, parameters: [member], now }) {
-        const name = nameOf(consumer);
-        if (property === "NoDeadMember") {
-          const dead = nameOf(member as Client);
-          return { sentence: `${name} still lists ${dead}, whose session has expired`, marked: [name, dead] };
-        }
-        const believed = describeMembers(listOf(now, consumer) ?? []);
-        const actual = describeMembers(childrenOf(now.tree, path));
-        return { sentence: `${name} lists ${believed}, but the group has ${actual}`, marked: [name] };
-      },
+      finding: (breach) => finding(breach, consumer),
     },
   };
   return opaque(model);
+}
+
+function finding(
+  { property, parameters, now }: Breach<Now<Membership>>,
+  consumer: Client,
+): BreachDescription {
+  const name = nameOf(consumer);
+  const [member] = parameters as readonly Client[];
+  if (member !== undefined) {
+    const other = nameOf(member);
+    if (property === "NoDeadMember")
+      return { sentence: `${name} still lists ${other}, whose session has expired`, marked: [name, other] };
+    const problem =
+      now.client[member].phase === "member"
+        ? "has joined, but has no znode"
+        : "has left, but its znode stays";
+    return { sentence: `${other} ${problem}`, marked: [other] };
+  }
+  const list = listOf(now, consumer);
+  if (list === undefined)
+    return { sentence: `${name} waits for the list, but has sent no request`, marked: [name] };
+  const actual = describeMembers(childrenOf(now.tree, path));
+  return { sentence: `${name} lists ${describeMembers(list)}, but the group has ${actual}`, marked: [name] };
 }
 
 function describeMembers(names: readonly string[]): string {
@@ -128,9 +147,8 @@ function properties(consumer: Client, members: IdentitySet<Client>): Properties<
             "As soon as no message is in flight to the consumer, its list holds exactly the live members.",
         },
         (now) => {
-          const list = listIfQuiet(now, consumer);
-          if (list === undefined) return vacuous;
-          return list.toSorted().join() === childrenOf(now.tree, path).toSorted().join();
+          if (now.client[consumer].phase === "unread" || !isQuiet(now, consumer)) return vacuous;
+          return listOf(now, consumer)?.toSorted().join() === childrenOf(now.tree, path).toSorted().join();
         },
       ),
       invariant(
@@ -144,6 +162,20 @@ function properties(consumer: Client, members: IdentitySet<Client>): Properties<
           // A member counts as dead only until it learns of its expiry, because it may then join again.
           const list = isUnaware(now, member) ? listIfQuiet(now, consumer) : undefined;
           return list === undefined ? vacuous : !list.includes(mention(member));
+        },
+      ),
+      invariant(
+        {
+          name: "MemberHasZnode",
+          meaning: "A client that has joined has its znode, and one that has left has none.",
+        },
+        members.members.map((member) => [member] as const),
+        (now, member) => {
+          const { phase } = now.client[member];
+          if ((phase !== "member" && phase !== "outside") || isUnaware(now, member)) return vacuous;
+          const znode = find(now.tree, childPath(path, mention(member)));
+          // A persistent znode that an expiry has left behind is a case for NoDeadMember.
+          return phase === "member" ? znode !== undefined : znode === undefined || znode.owner === noSession;
         },
       ),
     ],

@@ -64,7 +64,7 @@ interface Queue extends ServiceState<ConsumerState> {
   /** What each client has processed, in order. These are external effects, which no crash undoes. */
   processed: PerClient<readonly string[]>;
 }
-const { invariant, witness } = vocabulary<Queue>();
+const { invariant, stepProperty, witness } = vocabulary<Queue>();
 
 const paths = { queue: "/queue", done: "/done" } as const;
 
@@ -97,6 +97,8 @@ function finding(
     const repeated = elements.find((element, index) => elements.indexOf(element) < index);
     return describeElement(repeated, "is processed twice");
   }
+  if (property === "ElementsOutliveSessions")
+    return describeElement(deletedPaths(before, now)[0], "ends with the session of its producer");
   if (property === "NothingLost") {
     // The last step has either deleted the element, or made its consumer drop it.
     const lost = deletedPaths(before, now)[0] ?? droppedElement(before, now, all);
@@ -206,6 +208,13 @@ function build(parameters: Parameters, variant: QueueVariant): Model<unknown> {
     initial: [{ ...initial(treeOf(paths.queue, paths.done), players), processed: table(all, () => []) }],
     actions: withSideEffects<ConsumerState, Queue>(actions(players, bounds), recordProcessed),
     invariants: guarantees(all, delivery, variant.guarantees),
+    stepProperties: [
+      stepProperty(
+        { name: "ElementsOutliveSessions", meaning: "The end of a session removes no element." },
+        (before, after, { action }) =>
+          action === "Expire" ? deletedPaths(before, after).length === 0 : vacuous,
+      ),
+    ],
     witnesses: [
       witness(
         { name: "SomethingIsProcessed", meaning: "An element is processed." },

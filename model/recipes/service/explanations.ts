@@ -1,7 +1,7 @@
 import { inWords } from "../../plural.ts";
 import { nameOf, type Now, type Presentation, type Source, type Taken } from "../../specification/index.ts";
 import { serviceFinding, servicePicture, shortName } from "./picture.ts";
-import { isRead, type RecipeResponse, type RecipeRequest } from "./requests.ts";
+import { isRead, requestWords, type RecipeResponse, type RecipeRequest } from "./requests.ts";
 import type { ServiceState } from "./service.ts";
 import { serviceStepOf, type ServiceStep } from "./steps.ts";
 import { serviceTraffic, serviceWords } from "./words.ts";
@@ -63,7 +63,7 @@ function describeWakeUps({ woken }: ServiceStep): string | undefined {
 function describeReaction({ action, client, request, sent, newPhase }: ServiceStep): string | undefined {
   if (sent !== null) {
     const isLoss = action === "LoseRequest" || action === "LoseReply";
-    const isRetry = isLoss && request?.op === sent.op;
+    const isRetry = isLoss && request !== null && requestWords(request) === requestWords(sent);
     const sync = isRead(sent) && sent.sync ? "sync and " : "";
     return `${nameOf(client)} sends ${sync}${sent.op}${isRetry ? " again" : ""}.`;
   }

@@ -7,9 +7,11 @@ import {
   type Now,
   type Taken,
 } from "../../../../model/specification/index.ts";
+import { layoutOf } from "../states/layout.ts";
 import { showCall } from "../states/show-value.ts";
 import { decodeValue, encodeValue } from "../states/value-codec.ts";
-import type { Counterexample } from "./counterexample.ts";
+import { changedParts } from "./changes.ts";
+import { changesBetween, type Counterexample } from "./counterexample.ts";
 
 /** A path as plain values. `states` has the initial state, and the state after each step. */
 export function decodePath({ initial, steps }: Counterexample): {
@@ -34,8 +36,8 @@ export interface Departure {
 type Comparison =
   | { readonly kind: "same" }
   | { readonly kind: "disabled" }
-  /** `words` describe the original's step, if the model has any that distinguish it from the variant's. */
-  | { readonly kind: "other state"; readonly words: string | undefined };
+  /** `words` describe the original's step, or else how its result differs. */
+  | { readonly kind: "other state"; readonly words: string };
 
 interface DifferingStep {
   /** From 1. */
@@ -55,8 +57,7 @@ export function departureOf(model: Model<unknown>, path: Counterexample): Depart
   const again = later.length === 0 ? "" : `, and again at ${inWords(laterNumbers)}`;
   const sentences = [`The variant departs here${again}.`];
   if (comparison.kind === "disabled") sentences.push("Without it, this step is not possible.");
-  if (comparison.kind === "other state" && comparison.words !== undefined)
-    sentences.push(`Without it: ${comparison.words}`);
+  if (comparison.kind === "other state") sentences.push(`Without it: ${comparison.words}`);
   return { step, sentence: sentences.join(" ").trim() };
 }
 
@@ -125,5 +126,18 @@ function compareStep(
 
   const originalWords = describeStep(original, before, expected, taken);
   const variantWords = describeStep(original, before, after, taken);
-  return { kind: "other state", words: originalWords === variantWords ? undefined : originalWords };
+  const hasOwnWords = originalWords !== undefined && originalWords !== variantWords;
+  return {
+    kind: "other state",
+    words: hasOwnWords ? originalWords : describeEntries(original, expected, after),
+  };
+}
+
+const differencesMax = 2;
+
+/** The first entries in which two states differ, as changes from the variant's to the original's. */
+function describeEntries(model: Model<unknown>, expected: unknown, actual: unknown): string {
+  const differences = changesBetween(layoutOf(model), actual, expected).flatMap(changedParts);
+  const shown = differences.slice(0, differencesMax).map(([entry, change]) => `${entry} ${change}`);
+  return `the state would differ: ${[...shown, ...(differences.length > differencesMax ? ["…"] : [])].join("; ")}`;
 }

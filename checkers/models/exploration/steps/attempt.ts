@@ -5,7 +5,7 @@ import { PackingOutgrown } from "../states/layout.ts";
 import { showCall } from "../states/show-value.ts";
 import { encodeValue } from "../states/value-codec.ts";
 import { enterCall, leaveCall } from "../../running-calls.ts";
-import { placeOfError, placeOfFunction } from "./source-place.ts";
+import { isShippedPlace, placeOfError, placeOfFunction } from "./source-place.ts";
 import { TrieConflict } from "./trie.ts";
 
 export const dependsOnMore =
@@ -46,18 +46,20 @@ export function failureOf(
 
 /**
  * Turns an error for which a model is to blame into an InputError: "lock.js:14: Release(c1): ...", with the
- * state below. Returns any other error unchanged.
+ * state below. Returns any other error unchanged. If a shipped model fails with a `variantFile`, the message
+ * names that file.
  */
-export function blameModel(model: string, error: unknown): unknown {
+export function blameModel(model: string, error: unknown, variantFile?: string): unknown {
   if (error instanceof InputError || error instanceof OperationError) return error;
   const isModelError = error instanceof ModelError;
   // This is a bug in zabcheck. It keeps its stack trace, and the user is not told to correct the model.
   if (!isModelError && isFromZabcheck(error)) return error;
   const place = isModelError ? (error.place ?? placeOfError(error.cause)) : placeOfError(error);
+  const isShipped = place === undefined || isShippedPlace(place);
   const details = isModelError && error.state.length > 0 ? ["the state there:", ...error.state] : [];
   return new InputError(
-    `${place ?? `the model ${model}`}: ${reasonOf(error)}`,
-    "correct the model",
+    `${(isShipped ? variantFile : undefined) ?? place ?? `the model ${model}`}: ${reasonOf(error)}`,
+    variantFile === undefined ? "correct the model" : "correct the variant",
     error,
     details,
   );

@@ -1,6 +1,6 @@
 import { Session, type Runtime } from "node:inspector";
 import { SourceMap } from "node:module";
-import { relative } from "node:path";
+import { relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 
 /*
@@ -34,7 +34,9 @@ function isModelUrl(url: string): boolean {
 /** Where in a model an error was thrown; undefined if its stack does not say. */
 export function placeOfError(error: unknown): string | undefined {
   const stack = error instanceof Error ? (error.stack ?? "") : "";
-  for (const frame of stack.split("\n")) {
+  const frames = stack.split("\n");
+  // A user's code is in a bundle. It is the likelier cause than a shipped model that it has called.
+  for (const frame of [...frames.filter((each) => each.includes("data:")), ...frames]) {
     const location = locationOfFrame(frame);
     if (location === undefined || !isModelUrl(location.file)) continue;
     const original = originalLocation(location);
@@ -42,6 +44,11 @@ export function placeOfError(error: unknown): string | undefined {
     if (!original.file.startsWith("data:")) return showLocation(original);
   }
   return undefined;
+}
+
+/** True for a place in one of the shipped models, as `placeOfError` shows it. */
+export function isShippedPlace(place: string): boolean {
+  return resolve(place).startsWith(fileURLToPath(`${packageRoot}model/`));
 }
 
 /** Where a function begins; undefined for one that is not part of a model. */
