@@ -69,7 +69,14 @@ export async function searchAll(
 function optionsOf({ model, isSafetyOnly }: Search, main: ExplorationOptions) {
   const { checkpoint: _checkpoint, resume: _resume, depthMax: _depthMax, ...rest } = main;
   const own = { parameters: model.parameters, workers: 1, view: false, seeksAnomalies: false };
-  return { ...rest, ...own, ...(isSafetyOnly && { liveness: false, recoverability: false }) };
+  // A full audit of each search would take several times as long as all of them.
+  const audit = main.audit ?? (main.variantModule === undefined ? undefined : "sample");
+  return {
+    ...rest,
+    ...own,
+    ...(audit && { audit }),
+    ...(isSafetyOnly && { liveness: false, recoverability: false }),
+  };
 }
 
 function summaryOf(

@@ -3,7 +3,7 @@ import { fileURLToPath } from "node:url";
 
 /*
  * What a second thread gains on ZAB, for one and for six million states. It times the whole command, so it
- * needs two idle processors. ROUNDS sets the number of rounds; one takes about five minutes.
+ * needs two idle processors. ROUNDS sets the number of rounds; one takes about a minute.
  */
 
 const cli = fileURLToPath(new URL("../../cli.js", import.meta.url));

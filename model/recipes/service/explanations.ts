@@ -63,11 +63,16 @@ function describeWakeUps({ woken }: ServiceStep): string | undefined {
 function describeReaction({ action, client, request, sent, newPhase }: ServiceStep): string | undefined {
   if (sent !== null) {
     const isLoss = action === "LoseRequest" || action === "LoseReply";
-    const isRetry = isLoss && request !== null && requestWords(request) === requestWords(sent);
+    const isRetry = isLoss && request !== null && isRepeated(request, sent);
     const sync = isRead(sent) && sent.sync ? "sync and " : "";
     return `${nameOf(client)} sends ${sync}${sent.op}${isRetry ? " again" : ""}.`;
   }
   return newPhase === undefined ? undefined : `${nameOf(client)} is now ${newPhase}.`;
+}
+
+/** A second create counts even under another name, because that is the mistake to notice. */
+function isRepeated(lost: RecipeRequest, sent: RecipeRequest): boolean {
+  return lost.op === "create" ? sent.op === "create" : requestWords(lost) === requestWords(sent);
 }
 
 function describeAction(step: ServiceStep): string | undefined {
