@@ -164,12 +164,8 @@ function describeDeliveries(before: Zab, after: Zab): readonly string[] {
 }
 
 /** The harm at the end of a counterexample. */
-export function describeHarm({
-  property,
-  parameters,
-  before,
-  now: zab,
-}: Breach<Zab>): BreachDescription | undefined {
+export function describeHarm(breach: Breach<Zab>): BreachDescription | undefined {
+  const { property, parameters, now: zab } = breach;
   if (property === "QuorumRecovers") return { sentence: "No quorum can ever serve clients" };
   const [server] = parameters as readonly (Server | undefined)[];
   if (server === undefined) return undefined;
@@ -201,12 +197,7 @@ export function describeHarm({
       );
     case "PrimaryIntegrity": {
       const lost = [...zab.everDelivered].filter((each) => !contains(delivered, each));
-      if (hasComeBack(lost, before, zab, server))
-        return harm(
-          `has begun epoch ${zab.currentEpoch[server]} without ${show(lost)}, but a later epoch delivers it: a dropped write has come back`,
-          lost,
-        );
-      return harm(`leads without ${show(lost)}, which clients have seen: a lost write`, lost);
+      return harm(describeLoss(lost, breach, server), lost);
     }
     case "Durability": {
       const missing = afterFork(zab.everDelivered, zab.log[server]);
@@ -232,13 +223,22 @@ export function describeHarm({
   }
 }
 
-/** True if no client had seen these writes, and only an epoch after this leader's has now delivered them. */
-function hasComeBack(missing: readonly Transaction[], before: Zab, zab: Zab, leader: Server): boolean {
-  const later = serversOf(zab).filter((each) => zab.currentEpoch[each] > zab.currentEpoch[leader]);
-  return missing.every(
+/** A leader lacks these writes. They are lost, unless a later epoch is the first to deliver them. */
+function describeLoss(
+  missing: readonly Transaction[],
+  { before, now: zab }: Breach<Zab>,
+  leader: Server,
+): string {
+  const epoch = zab.currentEpoch[leader];
+  const later = serversOf(zab).filter((each) => zab.currentEpoch[each] > epoch);
+  const hasComeBack = missing.every(
     (write) =>
       !contains(before.everDelivered, write) && later.some((each) => contains(deliveredBy(zab, each), write)),
   );
+  const writes = showTransactions(zab, missing);
+  return hasComeBack
+    ? `has begun epoch ${epoch} without ${writes}, but a later epoch delivers it: a dropped write has come back`
+    : `leads without ${writes}, which clients have seen: a lost write`;
 }
 
 /** A message in a few words: "NEWLEADER [1:1 2:1]". */

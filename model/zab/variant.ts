@@ -64,7 +64,7 @@ export function protocolOf(servers: readonly Server[], variant: ZabVariant = {})
 
 type AnyStep = (zab: Zab, rules: Rules, actor: Server, ...more: unknown[]) => Outcome;
 
-/** The properties rely on `everDelivered`, so it must also have what a step delivers without `deliverUpTo`. */
+/** The properties read `everDelivered`, so it must also have what is delivered without `deliverUpTo`. */
 function observed(step: AnyStep): AnyStep {
   return (zab, rules, actor, ...more) => {
     const outcome = step(zab, rules, actor, ...more);

@@ -96,24 +96,9 @@ const harmful: readonly (readonly [words: string, variant: string, expected: Reg
     /LastValueSeen .*other data/,
   ],
   [
-    "configuration",
-    'writer: { decide: (s, e) => (e.type === "disconnected" ? rest({ phase: "idle" }) : undefined) }',
-    /VIOLATED +WriteIsStored/,
-  ],
-  [
-    "membership",
-    'member: { decide: (s, e) => (s.phase === "joining" && e.type === "disconnected" ? rest({ phase: "member" }) : undefined) }',
-    /has joined, but has no znode/,
-  ],
-  [
     "membership",
     'consumer: { decide: (s, e) => (e.type === "disconnected" ? rest(s) : undefined) }',
     /ListIsRight .*has sent no request/,
-  ],
-  [
-    "queue",
-    'decide(s, e, recipe) { const d = recipe.decide(s, e); if (d.request?.op === "create") return send(d.state, { ...d.request, ephemeral: true }); }',
-    /VIOLATED +ElementsOutliveSessions/,
   ],
   [
     "leader-election --clients 2",

@@ -7,6 +7,7 @@ import {
   type Breach,
   type BreachDescription,
   type Client,
+  type IdentitySet,
   type Model,
   type ModelDefinition,
   type Now,
@@ -22,6 +23,7 @@ import {
   serviceBounds,
   serviceOf,
   serviceParameters,
+  type Properties,
 } from "../recipe.ts";
 import {
   find,
@@ -102,6 +104,17 @@ function build(parameters: Parameters, variant: ConfigurationVariant): Model<unk
     identities: [readers],
     initial: [initial(treeOf(parent), players)],
     actions: actions(players, bounds),
+    ...properties(writer, readers),
+    presentation: {
+      ...recipePresentation("Configuration", "sc_outOfTheBox"),
+      finding,
+    },
+  };
+  return opaque(model);
+}
+
+function properties(writer: Client, readers: IdentitySet<Client>): Properties<Configuration> {
+  return {
     invariants: [
       // Once a reader `isQuiet`, no notification is left to reach it, so an old value would stay forever.
       invariant(
@@ -138,12 +151,7 @@ function build(parameters: Parameters, variant: ConfigurationVariant): Model<unk
         readers.members.some((reader) => (versionAt(now, reader) ?? Infinity) < lastVersion(now)),
       ),
     ],
-    presentation: {
-      ...recipePresentation("Configuration", "sc_outOfTheBox"),
-      finding,
-    },
   };
-  return opaque(model);
 }
 
 /** Readers of a configuration eventually see its last value. */

@@ -32,4 +32,12 @@ export const variants: Variants<ConfigurationVariant> = {
       },
     },
   },
+  "unanswered-write": {
+    summary: "the writer takes a lost connection for a success, although its write may never have arrived",
+    holds: false,
+    property: "WriteIsStored",
+    source: "ZooKeeper FAQ, recoverable errors",
+    parameters: { clients: 2, "sessions-expire": 0, "connection-losses": 1, updates: 1 },
+    writer: { decide: (_, event) => (event.type === "disconnected" ? rest({ phase: "idle" }) : undefined) },
+  },
 };

@@ -34,4 +34,16 @@ export const variants: Variants<MembershipVariant> = {
       },
     },
   },
+  "unanswered-join": {
+    summary: "a client takes a lost connection for a success, although its create may never have arrived",
+    holds: false,
+    property: "MemberHasZnode",
+    source: "ZooKeeper FAQ, recoverable errors",
+    parameters: { clients: 2, "sessions-expire": 0, "connection-losses": 1 },
+    member: {
+      decide(state, event) {
+        if (state.phase === "joining" && event.type === "disconnected") return rest({ phase: "member" });
+      },
+    },
+  },
 };

@@ -64,4 +64,15 @@ export const variants: Variants<QueueVariant> = {
     delivery: "at-least-once",
     guarantees: ["NothingTwice", "NothingLost"],
   },
+  "ephemeral-elements": {
+    summary: "elements are ephemeral znodes, so they end with the session of their producer",
+    holds: false,
+    property: "ElementsOutliveSessions",
+    source: "the create of a lock, copied for a queue",
+    parameters: { clients: 1, "sessions-expire": 1, "connection-losses": 0, puts: 1 },
+    decide(state, event, recipe) {
+      const { state: next, request } = recipe.decide(state, event);
+      if (request?.op === "create") return send(next, { ...request, ephemeral: true });
+    },
+  },
 };

@@ -124,13 +124,13 @@ function compareStep(
   if (expected === undefined) return { kind: "disabled" };
   if (stateKey(expected) === stateKey(after)) return { kind: "same" };
 
-  const originalWords = describeStep(original, before, expected, taken);
-  const variantWords = describeStep(original, before, after, taken);
-  const hasOwnWords = originalWords !== undefined && originalWords !== variantWords;
-  return {
-    kind: "other state",
-    words: hasOwnWords ? originalWords : describeEntries(original, expected, after),
-  };
+  // The explanation reads best, but the terse words have more details, such as a request's flags.
+  const { explanation, step } = original.presentation ?? {};
+  const describe = [explanation, step].find(
+    (each) => each?.(before, expected, taken) !== each?.(before, after, taken),
+  );
+  const words = describe?.(before, expected, taken) ?? describeEntries(original, expected, after);
+  return { kind: "other state", words };
 }
 
 const differencesMax = 2;
