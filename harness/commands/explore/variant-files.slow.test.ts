@@ -280,7 +280,7 @@ largeTest(
   300_000,
 );
 
-largeTest("a copy of a model's code is told to use a variant", async () => {
+largeTest("the error for a copy of a model's code suggests --variant", async () => {
   cpSync(join(packed, "model/zab/protocol"), join(folder, "protocol"), { recursive: true });
   cpSync(join(packed, "dist/model"), join(folder, "compiled"), { recursive: true });
   write("copied.js", 'export { zabModel } from "./compiled/zab/zab.js";');
