@@ -1,6 +1,14 @@
 import { expect, test } from "vitest";
 import { models } from "../../../model/registry.ts";
-import { canonical, stateKey, successors, type Model } from "../../../model/specification/index.ts";
+import {
+  canonical,
+  disabled,
+  opaque,
+  stateKey,
+  successors,
+  vocabulary,
+  type Model,
+} from "../../../model/specification/index.ts";
 import { sampled } from "../../../model/testing/index.ts";
 import { buildModel } from "./explore.ts";
 import { departureOf } from "./findings/departures.ts";
@@ -50,3 +58,21 @@ test.each(sampled(rows, ([, variant]) => inGate.includes(variant)))(
     expect(step).toBe(sentence.includes("could come next") ? steps : steps + 1);
   },
 );
+
+test("a step that returns `disabled` departs, even if it has written what the original writes", async () => {
+  const counter = (result: typeof disabled | undefined): Model<unknown> =>
+    opaque({
+      name: "counter",
+      parameters: {},
+      identities: [],
+      initial: [{ count: 0 }],
+      actions: [
+        vocabulary<{ count: number }>().action("Set", [[]], (_, next) => {
+          next.count = 1;
+          return result;
+        }),
+      ],
+    });
+  const variant = { ...counter(disabled), original: () => counter(undefined) };
+  expect(await seekDeparture(variant, {})).toMatchObject({ path: { steps: [] } });
+});
