@@ -18,7 +18,7 @@ import {
   resultsOption,
   print,
 } from "../terminal/command-line.ts";
-import { consentHelp, variantFileOption } from "../terminal/consent.ts";
+import { consentHelp, variantFileOption, variantFileWords } from "../terminal/consent.ts";
 import { withInterruption } from "../terminal/interruption.ts";
 import { hintOfNames } from "../terminal/names.ts";
 import { makeProgress } from "../terminal/progress.ts";
@@ -203,7 +203,8 @@ async function report(result: ShrinkResult, task: ShrinkTask): Promise<void> {
     print(`${runs} runs; ${ending}`);
     print(`${outcome}: it still has the incident '${incident}'`);
     if (page !== undefined) print(fileLine("report", page));
-    print(`again:  ${commandOf("replay", shortPath(found.directory.path))}`);
+    const { path, manifest } = found.directory;
+    print(`again:  ${commandOf("replay", shortPath(path), ...variantFileWords(manifest.spec["variant"]))}`);
   }
   exitWith(outcome);
 }

@@ -30,6 +30,7 @@ import { writeReadableLogs } from "../analysis/readable-log.ts";
 import { tryCleanup } from "../terminal/cleanup.ts";
 import { shellQuote } from "../terminal/command-line.ts";
 import { hostOf } from "../terminal/host.ts";
+import { variantFileWords } from "../terminal/consent.ts";
 import { isModule } from "../terminal/names.ts";
 import type { Progress } from "../terminal/progress.ts";
 import { version } from "../terminal/version.ts";
@@ -154,7 +155,9 @@ const commandCharactersMax = 400;
 
 /** Null for a workload that a program has passed as an object, because no command can name it. */
 function repeatingCommand(spec: RunSpec, { path, manifest: { origin } }: RunDirectory): string | null {
-  const replay = `zabcheck replay ${shellQuote(path)}${spec.repairs === undefined ? "" : ` --repairs ${spec.repairs}`}`;
+  const repairs = spec.repairs === undefined ? "" : ` --repairs ${spec.repairs}`;
+  const replay =
+    ["zabcheck", "replay", path, ...variantFileWords(spec.variant)].map(shellQuote).join(" ") + repairs;
   // What a search for failpoints strikes depends on earlier runs and on timing, so its seed does not repeat
   // it.
   if (origin?.kind === "trace" || hasFailpoints(spec)) return replay;

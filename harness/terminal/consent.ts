@@ -3,6 +3,7 @@ import { Option } from "commander";
 import { InputError } from "../../model/errors.ts";
 import { redact } from "../../model/secrets.ts";
 import { printNote, shellQuote } from "./command-line.ts";
+import { isModule } from "./names.ts";
 
 /** The help of `--yes`, for the commands that repeat what a file describes. */
 export const consentHelp = "do not ask before executing, reading or connecting to what the file names";
@@ -28,6 +29,11 @@ export async function requireConsent(what: string, items: readonly string[], yes
 /** `--variant`, for the commands that repeat a run or a trace. */
 export function variantFileOption(): Option {
   return new Option("--variant <file>", "the file of your variant, if it was made with one");
+}
+
+/** The words that a command needs to repeat a run with this variant; none unless that is a file. */
+export function variantFileWords(variant: unknown): readonly string[] {
+  return typeof variant === "string" && isModule(variant) ? ["--variant", variant] : [];
 }
 
 /** For a run or a trace that has no variant from a file. Throws InputError if the user has given one. */

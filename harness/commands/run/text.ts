@@ -9,6 +9,7 @@ import {
   suggestedElection,
 } from "../../terminal/brief-verdicts.ts";
 import { marked, noMark } from "../../terminal/marked-lines.ts";
+import { variantFileWords } from "../../terminal/consent.ts";
 import { isModule } from "../../terminal/names.ts";
 import {
   commandLines,
@@ -104,11 +105,12 @@ function nextCommand(
 ): string {
   const hasFailed = outcome === "violated" || outcome === "known-defect";
   // A search has already tried to shrink its failing trial.
-  const { variant } = spec;
-  const variantFile =
-    typeof variant === "string" && isModule(variant) ? ["--variant", shortPath(variant)] : [];
   if (hasFailed && cluster.kind !== "connected")
-    return commandOf(search === undefined ? "shrink" : "replay", folder, ...variantFile);
+    return commandOf(
+      search === undefined ? "shrink" : "replay",
+      folder,
+      ...variantFileWords(spec["variant"]),
+    );
 
   // `check` executes a user's module only if the command line names it.
   const module = isModule(spec.workload) ? ["--workload", shortPath(spec.workload)] : [];
