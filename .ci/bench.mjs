@@ -3,7 +3,7 @@ import { readdirSync } from "node:fs";
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 
-const root = "dist-bench";
+const root = "dist-tools";
 const all = readdirSync(root, { recursive: true })
   .map((path) => join(root, path))
   .filter((path) => path.endsWith(".bench.js"))

@@ -1,8 +1,8 @@
 #!/usr/bin/env node
 import { existsSync } from "node:fs";
 import { redact } from "../model/secrets.ts";
-import { exitCodes } from "./terminal/exit-codes.ts";
-import { endWithWaitingParent } from "./terminal/interruption.ts";
+import { exitCodes } from "./io/terminal/exit-codes.ts";
+import { endWithWaitingParent } from "./io/terminal/interruption.ts";
 
 // By default, Node exits with code 1 on an uncaught error. Here, that code means a violation.
 process.on("uncaughtException", (error: unknown) => {

@@ -1,10 +1,10 @@
 import { Command } from "commander";
 import { InputError } from "../model/errors.ts";
 import { learnSecrets } from "../model/secrets.ts";
-import { hintOfNames } from "./terminal/names.ts";
-import { exitCodeOfCommand } from "./terminal/run-command.ts";
-import { version } from "./terminal/version.ts";
-import { throwsWrongUsage } from "./terminal/wrong-usage.ts";
+import { hintOfNames } from "./io/terminal/names.ts";
+import { exitCodeOfCommand } from "./io/terminal/run-command.ts";
+import { version } from "./io/terminal/version.ts";
+import { throwsWrongUsage } from "./io/terminal/wrong-usage.ts";
 
 /** Adds a command's arguments, options and action. `isHelp` says that only its help will be shown. */
 type Define = (command: Command, isHelp: boolean) => void | Promise<void>;
@@ -37,12 +37,12 @@ const commands: { readonly [heading: string]: readonly Row[] } = {
     {
       name: "nightly",
       summary: "run a plan of runs and explorations, and write a summary",
-      load: async () => (await import("./nightly/commands/nightly.ts")).defineNightly,
+      load: async () => (await import("./commands/nightly/nightly.ts")).defineNightly,
     },
     {
       name: "worker",
       summary: "take the jobs of plans from a queue, on any number of hosts",
-      load: async () => (await import("./nightly/commands/worker.ts")).defineWorker,
+      load: async () => (await import("./commands/nightly/worker.ts")).defineWorker,
     },
     {
       name: "embedded",

@@ -20,4 +20,4 @@ export { createIfAbsent } from "./clients/create-if-absent.ts";
 // Checks.
 export { pairOperations, type Event, type Operation } from "../model/index.ts";
 export { GuaranteeCheck, type Outcome, type Verdict } from "../checkers/index.ts";
-export { analyzeRun, type RunAnalysis } from "./analysis/analyze-run.ts";
+export { analyzeRun, type RunAnalysis } from "./run/analysis/analyze-run.ts";

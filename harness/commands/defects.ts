@@ -10,8 +10,8 @@ import {
 } from "../../model/index.ts";
 import { releaseLines, upgradeLines } from "../defects/table-text.ts";
 import { compareDefects, defectsOf } from "../defects/table.ts";
-import { printJson, print } from "../terminal/command-line.ts";
-import { hintOfNames } from "../terminal/names.ts";
+import { printJson, print } from "../io/terminal/command-line.ts";
+import { hintOfNames } from "../io/terminal/names.ts";
 
 interface DefectsFlags {
   readonly json?: boolean;

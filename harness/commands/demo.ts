@@ -18,15 +18,15 @@ import { prepareRun } from "../run/prepare.ts";
 import { runTrace } from "../run/run-trace.ts";
 import { performRun, type RunEnvironment, type RunResult } from "../run/run.ts";
 import type { RunOptions } from "../run/spec.ts";
-import { briefVerdictLines } from "../terminal/brief-verdicts.ts";
-import { exitWith, print, parseSeed, resultsOption } from "../terminal/command-line.ts";
-import { withInterruption } from "../terminal/interruption.ts";
-import { decidingOutcomes, type KnownDefects, knownDefectsOption } from "../terminal/known-defects.ts";
-import { marked, namesLine } from "../terminal/marked-lines.ts";
-import { makeProgress, type Progress } from "../terminal/progress.ts";
-import { addVerbosity, fileLine, type Verbosity, wrap } from "../terminal/summary.ts";
-import { allVerdictLines, printVerdictsAsJson } from "../terminal/verdicts.ts";
-import { sameHistory } from "../traces/same-history.ts";
+import { briefVerdictLines } from "../io/terminal/brief-verdicts.ts";
+import { exitWith, print, parseSeed, resultsOption } from "../io/terminal/command-line.ts";
+import { withInterruption } from "../io/terminal/interruption.ts";
+import { decidingOutcomes, type KnownDefects, knownDefectsOption } from "../io/terminal/known-defects.ts";
+import { marked, namesLine } from "../io/terminal/marked-lines.ts";
+import { makeProgress, type Progress } from "../io/terminal/progress.ts";
+import { addVerbosity, fileLine, type Verbosity, wrap } from "../io/terminal/summary.ts";
+import { allVerdictLines, printVerdictsAsJson } from "../io/terminal/verdicts.ts";
+import { sameHistory } from "../run/traces/same-history.ts";
 import { addRunFlags, serverOptions } from "./run/flags.ts";
 
 interface DemoFlags extends Verbosity {

@@ -1,9 +1,9 @@
 import { type Command, Option } from "commander";
-import { tryFamilies } from "../faults/choose-faults.ts";
-import { allFamilies } from "../faults/families/index.ts";
+import { tryFamilies } from "../schedules/choose-faults.ts";
+import { allFamilies } from "../schedules/faults/index.ts";
 import { makeCluster } from "../run/clusters.ts";
 import { parseRunSpec } from "../run/parse-spec.ts";
-import { printJson, print, printNote } from "../terminal/command-line.ts";
+import { printJson, print, printNote } from "../io/terminal/command-line.ts";
 import { addRunFlags, serverOptions } from "./run/flags.ts";
 
 /** `zabcheck faults`: lists the names for `--faults`, and which of them work here. */

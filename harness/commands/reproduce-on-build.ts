@@ -9,12 +9,12 @@ import {
   nameOfBuild,
   reproductionsForBuilds,
 } from "../defects/reproductions.ts";
-import { type SoughtChange, exitForBisect } from "../terminal/bisect.ts";
-import { exitWith, print } from "../terminal/command-line.ts";
-import { withInterruption } from "../terminal/interruption.ts";
-import { makeProgress } from "../terminal/progress.ts";
-import { commandLines, fileLine, wrap, paragraph } from "../terminal/summary.ts";
-import { printVerdictsAsJson } from "../terminal/verdicts.ts";
+import { type SoughtChange, exitForBisect } from "../io/terminal/bisect.ts";
+import { exitWith, print } from "../io/terminal/command-line.ts";
+import { withInterruption } from "../io/terminal/interruption.ts";
+import { makeProgress } from "../io/terminal/progress.ts";
+import { commandLines, fileLine, wrap, paragraph } from "../io/terminal/summary.ts";
+import { printVerdictsAsJson } from "../io/terminal/verdicts.ts";
 
 /** The options of `zabcheck reproduce` that apply to a user's build. */
 export interface BuildFlags {

@@ -11,13 +11,13 @@ import {
   reproductions,
 } from "../defects/reproductions.ts";
 import { openTrackRecord, talliesOf } from "../defects/track-record.ts";
-import { bisectOption } from "../terminal/bisect.ts";
-import { exitWith, integerBetween, printJson, resultsOption, print } from "../terminal/command-line.ts";
-import { GivenOptions } from "../terminal/given-options.ts";
-import { withInterruption } from "../terminal/interruption.ts";
-import { makeProgress } from "../terminal/progress.ts";
-import { fileLine, wrap, wrapList, paragraph } from "../terminal/summary.ts";
-import { printVerdictsAsJson } from "../terminal/verdicts.ts";
+import { bisectOption } from "../io/terminal/bisect.ts";
+import { exitWith, integerBetween, printJson, resultsOption, print } from "../io/terminal/command-line.ts";
+import { GivenOptions } from "../io/terminal/given-options.ts";
+import { withInterruption } from "../io/terminal/interruption.ts";
+import { makeProgress } from "../io/terminal/progress.ts";
+import { fileLine, wrap, wrapList, paragraph } from "../io/terminal/summary.ts";
+import { printVerdictsAsJson } from "../io/terminal/verdicts.ts";
 import { type BuildFlags, buildCommand } from "./reproduce-on-build.ts";
 import { addRunFlags } from "./run/flags.ts";
 

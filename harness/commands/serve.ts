@@ -13,11 +13,11 @@ import {
   servePage,
   writeSite,
 } from "../../results/site/index.ts";
-import { integerBetween, resultsOption, print } from "../terminal/command-line.ts";
-import { GivenOptions } from "../terminal/given-options.ts";
-import { withInterruption } from "../terminal/interruption.ts";
-import { unusablePort } from "../terminal/ports.ts";
-import { version } from "../terminal/version.ts";
+import { integerBetween, resultsOption, print } from "../io/terminal/command-line.ts";
+import { GivenOptions } from "../io/terminal/given-options.ts";
+import { withInterruption } from "../io/terminal/interruption.ts";
+import { unusablePort } from "../io/terminal/ports.ts";
+import { version } from "../io/terminal/version.ts";
 
 /** The options of `zabcheck serve`. */
 interface ServeFlags {

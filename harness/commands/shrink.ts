@@ -3,13 +3,13 @@ import { type Incident, incidentsOf, worst } from "../../checkers/index.ts";
 import { nsPerMs } from "../../checkers/support/time-units.ts";
 import { InputError, plural } from "../../model/index.ts";
 import { type RunManifest, findRun, readRunManifest, renderRun } from "../../results/index.ts";
-import { dimensionsIn } from "../dimensions/choose.ts";
-import { scheduleOfRun } from "../faults/schedule.ts";
+import { dimensionsIn } from "../run/dimensions/choose.ts";
+import { scheduleOfRun } from "../schedules/schedule.ts";
 import type { RunOptions } from "../run/spec.ts";
 import { specOfRun, secretOptions } from "../run/stored-spec.ts";
-import { shrinkByDeltaDebugging } from "../shrink/by-delta-debugging.ts";
-import { type Candidate, effective, heldMs, sizeOf } from "../shrink/candidate.ts";
-import { type SmallestFailure, Trials } from "../shrink/trials.ts";
+import { shrinkByDeltaDebugging } from "../run/shrink/by-delta-debugging.ts";
+import { type Candidate, effective, heldMs, sizeOf } from "../run/shrink/candidate.ts";
+import { type SmallestFailure, Trials } from "../run/shrink/trials.ts";
 import {
   exitWith,
   integerBetween,
@@ -17,14 +17,14 @@ import {
   parseDurationMs,
   resultsOption,
   print,
-} from "../terminal/command-line.ts";
-import { consentHelp, variantFileOption, variantFileWords } from "../terminal/consent.ts";
-import { withInterruption } from "../terminal/interruption.ts";
-import { hintOfNames } from "../terminal/names.ts";
-import { makeProgress } from "../terminal/progress.ts";
-import { commandOf, fileLine, shortPath } from "../terminal/summary.ts";
-import { briefVerdictLines } from "../terminal/brief-verdicts.ts";
-import { printVerdictsAsJson } from "../terminal/verdicts.ts";
+} from "../io/terminal/command-line.ts";
+import { consentHelp, variantFileOption, variantFileWords } from "../io/terminal/consent.ts";
+import { withInterruption } from "../io/terminal/interruption.ts";
+import { hintOfNames } from "../io/terminal/names.ts";
+import { makeProgress } from "../io/terminal/progress.ts";
+import { commandOf, fileLine, shortPath } from "../io/terminal/summary.ts";
+import { briefVerdictLines } from "../io/terminal/brief-verdicts.ts";
+import { printVerdictsAsJson } from "../io/terminal/verdicts.ts";
 import { addRunFlags } from "./run/flags.ts";
 
 /** The options of `zabcheck shrink`. */

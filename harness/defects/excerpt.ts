@@ -12,8 +12,8 @@ import {
   serverName,
 } from "../../model/index.ts";
 import { type RunExcerpt, type ExcerptEntry, runFiles } from "../../results/index.ts";
-import { parseStep } from "../faults/step-text.ts";
-import type { ScheduleStep } from "../faults/step.ts";
+import { parseStep } from "../schedules/step-text.ts";
+import type { ScheduleStep } from "../schedules/step.ts";
 import type { RunResult } from "../run/run.ts";
 import { finalDisk } from "./final-disk.ts";
 

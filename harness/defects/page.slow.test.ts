@@ -2,7 +2,7 @@ import { relative } from "node:path";
 import { expect } from "vitest";
 import { type ReproductionManifest, RunDirectory } from "../../results/index.ts";
 import { pageTests } from "../../results/page/testing/index.ts";
-import { hostOf } from "../terminal/host.ts";
+import { hostOf } from "../io/terminal/host.ts";
 import { reportOf } from "./report.ts";
 import { findReproduction } from "./reproductions.ts";
 import { readTrackRecord } from "./track-record.ts";

@@ -10,9 +10,9 @@ import {
   writeAtomically,
 } from "../../results/index.ts";
 import type { RunEnvironment } from "../run/run.ts";
-import { shellQuote } from "../terminal/command-line.ts";
-import { hostOf } from "../terminal/host.ts";
-import { version } from "../terminal/version.ts";
+import { shellQuote } from "../io/terminal/command-line.ts";
+import { hostOf } from "../io/terminal/host.ts";
+import { version } from "../io/terminal/version.ts";
 import { reportOf } from "./report.ts";
 import { describeDecisive, stepsOf } from "./reproduction-runs.ts";
 import type { NamedReproduction } from "./reproductions.ts";

@@ -13,12 +13,12 @@ import {
 } from "../../model/index.ts";
 import { parametersOfExploration, zookeeperModel } from "../../model/zookeeper/index.ts";
 import type { ModelPicture } from "../../results/index.ts";
-import { formatStep } from "../faults/step-text.ts";
-import type { Progress } from "../terminal/progress.ts";
+import { formatStep } from "../schedules/step-text.ts";
+import type { Progress } from "../io/terminal/progress.ts";
 import { javaApplication, libraryPrograms } from "./libraries.ts";
 import type { NamedReproduction } from "./reproductions.ts";
-import { modelPicture } from "../translation/model-picture.ts";
-import { translate } from "../translation/translation.ts";
+import { modelPicture } from "../schedules/from-model/model-picture.ts";
+import { translate } from "../schedules/from-model/translation.ts";
 
 /*
  * Turns the reproductions in the defects' records into runs.

@@ -10,7 +10,7 @@ import {
   shortId,
 } from "../../model/index.ts";
 import type { RunOptions } from "../run/spec.ts";
-import { hintOfNames } from "../terminal/names.ts";
+import { hintOfNames } from "../io/terminal/names.ts";
 
 /* Names the reproductions in the defects' records. reproduction-runs.ts turns them into runs. */
 

@@ -5,7 +5,7 @@ import { z } from "zod";
 import { packagePath, runTool } from "../../clusters/index.ts";
 import { type Defect, InputError, type Reproduction, isServerDefect } from "../../model/index.ts";
 import { type RunExcerpt, runExcerptSchema } from "../../results/index.ts";
-import { firstIssue, readJsonFile } from "../input/json-file.ts";
+import { firstIssue, readJsonFile } from "../io/files/json-file.ts";
 import { describeDecisive, variantOf } from "./reproduction-runs.ts";
 import type { NamedReproduction } from "./reproductions.ts";
 

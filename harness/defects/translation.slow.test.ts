@@ -9,8 +9,8 @@ import {
 } from "../../checkers/models/exploration/index.ts";
 import { type Parameters, serverDefect, type Value } from "../../model/index.ts";
 import { zookeeperModel, parametersOfExploration } from "../../model/zookeeper/index.ts";
-import { formatStep } from "../faults/step-text.ts";
-import { noProgress } from "../terminal/progress.ts";
+import { formatStep } from "../schedules/step-text.ts";
+import { noProgress } from "../io/terminal/progress.ts";
 import { stepsOf } from "./reproduction-runs.ts";
 import { reproductions } from "./reproductions.ts";
 import {
@@ -18,7 +18,7 @@ import {
   translations,
   type Translation,
   type TranslatedSchedule,
-} from "../translation/translation.ts";
+} from "../schedules/from-model/translation.ts";
 
 async function translationOf(id: string): Promise<Translation> {
   const given = parametersOfExploration(id, serverDefect(id)!.explorations![0]!);

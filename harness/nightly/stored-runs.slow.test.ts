@@ -15,14 +15,14 @@ import { type Event, type Finding, type JsonObject, fieldsOf, shortId } from "..
 import { readRunManifest, runFiles } from "../../results/index.ts";
 import { findReproduction } from "../defects/reproductions.ts";
 import { symptomIn } from "../defects/symptom.ts";
-import { scheduleOfRun } from "../faults/schedule.ts";
-import { checksFor } from "../analysis/check-table.ts";
-import { causeEvidenceIn, evidenceInRun, readLogsOfRun } from "../analysis/evidence.ts";
-import { analyzeRun } from "../analysis/analyze-run.ts";
-import { present } from "../analysis/missing.ts";
+import { scheduleOfRun } from "../schedules/schedule.ts";
+import { checksFor } from "../run/analysis/check-table.ts";
+import { causeEvidenceIn, evidenceInRun, readLogsOfRun } from "../run/analysis/evidence.ts";
+import { analyzeRun } from "../run/analysis/analyze-run.ts";
+import { present } from "../run/analysis/missing.ts";
 import { main } from "../main.ts";
 import { catchPrinted, stdout } from "../testing/printed.ts";
-import { collapseKnownDefects, exitOutcome } from "../terminal/known-defects.ts";
+import { collapseKnownDefects, exitOutcome } from "../io/terminal/known-defects.ts";
 import { loadWorkload } from "../workloads/index.ts";
 import fc from "fast-check";
 
@@ -47,7 +47,7 @@ function unpack(name: string): string {
   const directory = mkdtempSync(join(scratch, "run-"));
   execFileSync("tar", [
     "-xzf",
-    join(import.meta.dirname, "../analysis/testing/runs", `${name}.tar.gz`),
+    join(import.meta.dirname, "../run/analysis/testing/runs", `${name}.tar.gz`),
     "-C",
     directory,
   ]);
@@ -281,7 +281,7 @@ test.each([
 
 test("a nightly run on 3.10.0 found a write that overtakes another through an observer's master", async () => {
   const { events } = await readHistory(
-    join(import.meta.dirname, "../analysis/testing/runs/observer-master.jsonl.gz"),
+    join(import.meta.dirname, "../run/analysis/testing/runs/observer-master.jsonl.gz"),
   );
   const violations = checkZookeeper(events)
     .flatMap(({ findings = [] }) => findings)

@@ -1,6 +1,6 @@
 import { expect, test, vi } from "vitest";
 import { readManifest } from "../../results/index.ts";
-import { noProgress } from "../terminal/progress.ts";
+import { noProgress } from "../io/terminal/progress.ts";
 import { resultsFolder } from "../testing/results-folder.ts";
 import { runOutputOf } from "./library.ts";
 import { parseRunSpec } from "./parse-spec.ts";

@@ -14,11 +14,11 @@ import {
   parseSettings,
 } from "../../clusters/index.ts";
 import { type Breakpoint, defectIdsIn, serverDefect, serverDefects } from "../../model/index.ts";
-import { effectOfRun } from "../dimensions/choose.ts";
-import { drawActions } from "../dimensions/styles.ts";
-import { findMutant } from "../faults/mutant-files.ts";
-import { readTextFile } from "../input/json-file.ts";
-import { lookUpByName } from "../terminal/named.ts";
+import { effectOfRun } from "./dimensions/choose.ts";
+import { drawActions } from "./dimensions/styles.ts";
+import { findMutant } from "../schedules/mutant-files.ts";
+import { readTextFile } from "../io/files/json-file.ts";
+import { lookUpByName } from "../io/terminal/named.ts";
 import { askBefore, parseServers, readCredentials } from "./connected.ts";
 import { type RunSpec, clusterKindOf, hasFailpoints, onlyRecords } from "./spec.ts";
 

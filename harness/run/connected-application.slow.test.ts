@@ -18,7 +18,8 @@ catchPrinted();
 const results = mkdtempSync(join(tmpdir(), "zabcheck-connected-app-"));
 afterAll(() => rmSync(results, { recursive: true }));
 
-const program = (name: string): string => `node ${packagePath(`harness/programs/testing/${name}.mjs`)}`;
+const program = (name: string): string =>
+  `node ${packagePath(`harness/workloads/programs/testing/${name}.mjs`)}`;
 
 function run(...words: readonly string[]): Promise<number> {
   forgetPrinted();

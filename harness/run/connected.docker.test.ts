@@ -4,7 +4,7 @@ import { dockerForTests } from "../../clusters/testing/index.ts";
 import { largeTest } from "../../model/testing/index.ts";
 import { readManifest } from "../../results/index.ts";
 import { startProcess } from "../../results/testing/index.ts";
-import { dimensionsIn, effectOf } from "../dimensions/choose.ts";
+import { dimensionsIn, effectOf } from "./dimensions/choose.ts";
 import { installed } from "../testing/index.ts";
 import { passingRun } from "../testing/passing-run.ts";
 import { resultsFolder } from "../testing/results-folder.ts";

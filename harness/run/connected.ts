@@ -4,9 +4,9 @@ import { z } from "zod";
 import type { ConnectedOptions, Endpoint } from "../../clusters/index.ts";
 import { messageOf } from "../../model/errors.ts";
 import { InputError, learnSecrets, plural } from "../../model/index.ts";
-import { fields, firstIssue, readJsonFile } from "../input/json-file.ts";
-import { requireConsent } from "../terminal/consent.ts";
-import { isLoopback } from "../terminal/ports.ts";
+import { fields, firstIssue, readJsonFile } from "../io/files/json-file.ts";
+import { requireConsent } from "../io/terminal/consent.ts";
+import { isLoopback } from "../io/terminal/ports.ts";
 
 const serversMax = 9;
 const expected = `expected HOST:PORT,HOST:PORT,..., for ${serversMax} servers at most`;

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { noProgress } from "../terminal/progress.ts";
+import { noProgress } from "../io/terminal/progress.ts";
 import { parseRunSpec } from "./parse-spec.ts";
 import { prepareRun } from "./prepare.ts";
 import { performRun } from "./run.ts";

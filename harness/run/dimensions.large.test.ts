@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { dockerForTests } from "../../clusters/testing/index.ts";
-import { chooseFaults } from "../faults/choose-faults.ts";
+import { chooseFaults } from "../schedules/choose-faults.ts";
 import { runWithExit } from "../testing/passing-run.ts";
 import { type DimensionRun, dimensionRuns } from "./testing/dimension-runs.ts";
 

@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { dimensionsIn, effectOf, effectOfRun } from "../dimensions/choose.ts";
-import { dimensions } from "../dimensions/index.ts";
-import { allFamilies } from "../faults/families/index.ts";
+import { dimensionsIn, effectOf, effectOfRun } from "./dimensions/choose.ts";
+import { dimensions } from "./dimensions/index.ts";
+import { allFamilies } from "../schedules/faults/index.ts";
 import { workloadNames } from "../workloads/index.ts";
 import { withOnlyDimensions } from "./drawn-options.ts";
 import { formatRunSpec, parseRunSpec } from "./parse-spec.ts";

@@ -7,10 +7,10 @@ import {
   effectOf,
   formatDimensions,
   requireFit,
-} from "../dimensions/choose.ts";
-import type { Dimension } from "../dimensions/dimension.ts";
-import { drawFaults, drawStyle, drawWorkload, styleOf } from "../dimensions/styles.ts";
-import { needsMessages } from "../faults/schedule.ts";
+} from "./dimensions/choose.ts";
+import type { Dimension } from "./dimensions/dimension.ts";
+import { drawFaults, drawStyle, drawWorkload, styleOf } from "./dimensions/styles.ts";
+import { needsMessages } from "../schedules/schedule.ts";
 import { type RunSpec, kindsOfRun } from "./spec.ts";
 
 /** The options that the user has given, with a seed. */

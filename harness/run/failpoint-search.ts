@@ -3,12 +3,12 @@ import { join } from "node:path";
 import { cacheDirectory } from "../../clusters/index.ts";
 import { Random } from "../../model/index.ts";
 import type { RunDirectory } from "../../results/index.ts";
-import { wholeRun } from "../analysis/run-coverage.ts";
+import { wholeRun } from "./analysis/run-coverage.ts";
 import type { FaultContext } from "../clients/run-context.ts";
-import { StrikeCounts } from "../faults/failpoints/counts.ts";
-import { FailpointSearch } from "../faults/failpoints/search.ts";
-import type { Striker } from "../faults/failpoints/striker.ts";
-import { type TimedFault, type WrittenSchedule, faultsMax, formatSchedule } from "../faults/schedule.ts";
+import { StrikeCounts } from "../schedules/failpoints/counts.ts";
+import { FailpointSearch } from "../schedules/failpoints/search.ts";
+import type { Striker } from "../schedules/failpoints/striker.ts";
+import { type TimedFault, type WrittenSchedule, faultsMax, formatSchedule } from "../schedules/schedule.ts";
 import type { PreparedRun } from "./prepare.ts";
 
 /**

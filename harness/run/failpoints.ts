@@ -1,9 +1,9 @@
 import { type FailpointOptions, breakpointAt, isInputOutput } from "../../clusters/index.ts";
 import { Random, placeOf } from "../../model/index.ts";
-import { drawActions } from "../dimensions/styles.ts";
-import type { StrikeAction } from "../faults/failpoints/strike.ts";
-import { failpointFamily } from "../faults/families/failpoints.ts";
-import type { Schedule } from "../faults/schedule.ts";
+import { drawActions } from "./dimensions/styles.ts";
+import type { StrikeAction } from "../schedules/failpoints/strike.ts";
+import { failpointFamily } from "../schedules/faults/failpoints.ts";
+import type { Schedule } from "../schedules/schedule.ts";
 import { type RunSpec, hasFailpoints } from "./spec.ts";
 
 /*

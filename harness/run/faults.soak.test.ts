@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { dockerForTests } from "../../clusters/testing/index.ts";
 import { testSeed } from "../../model/testing/index.ts";
-import { dockerFamilies } from "../faults/families/index.ts";
+import { dockerFamilies } from "../schedules/faults/index.ts";
 import { passingRun } from "../testing/passing-run.ts";
 
 const docker = await dockerForTests();

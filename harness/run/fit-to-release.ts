@@ -13,10 +13,10 @@ import {
   defaultRelease,
   releaseBefore,
 } from "../../model/index.ts";
-import { changesServers, dimensionsIn } from "../dimensions/choose.ts";
-import type { Dimension } from "../dimensions/dimension.ts";
-import { chooseFaults } from "../faults/choose-faults.ts";
-import type { Schedule } from "../faults/schedule.ts";
+import { changesServers, dimensionsIn } from "./dimensions/choose.ts";
+import type { Dimension } from "./dimensions/dimension.ts";
+import { chooseFaults } from "../schedules/choose-faults.ts";
+import type { Schedule } from "../schedules/schedule.ts";
 import { withOnlyDimensions } from "./drawn-options.ts";
 import type { LeaveOut } from "./server-faults.ts";
 import { type RunSpec, clusterKindOf, kindsOfRun } from "./spec.ts";

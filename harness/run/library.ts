@@ -1,8 +1,8 @@
 import { type Incident, type Outcome, type Verdict, incidentsOf } from "../../checkers/index.ts";
 import { InputError } from "../../model/index.ts";
 import type { RunEvidence } from "../../results/index.ts";
-import { defaultResults } from "../terminal/command-line.ts";
-import { noProgress } from "../terminal/progress.ts";
+import { defaultResults } from "../io/terminal/command-line.ts";
+import { noProgress } from "../io/terminal/progress.ts";
 import { validWorkload } from "../workloads/from-module.ts";
 import { workloadNames } from "../workloads/index.ts";
 import type { Workload } from "../workloads/workload.ts";

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { dockerForTests } from "../../clusters/testing/index.ts";
-import { soloWorkloads } from "../dimensions/load.ts";
+import { soloWorkloads } from "./dimensions/load.ts";
 import { performIn, trial } from "../testing/trial.ts";
 import { workloadNames } from "../workloads/index.ts";
 

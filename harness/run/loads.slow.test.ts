@@ -5,7 +5,7 @@ import { afterAll, expect, test } from "vitest";
 import { readHistory } from "../../checkers/index.ts";
 import { type Event, faultEvents, fieldsOf, parseSessionEvent } from "../../model/index.ts";
 import { beginsIdle } from "../../model/recipes/index.ts";
-import { effectOfRun } from "../dimensions/choose.ts";
+import { effectOfRun } from "./dimensions/choose.ts";
 import { performIn, trial } from "../testing/trial.ts";
 
 const results = mkdtempSync(join(tmpdir(), "zabcheck-loads-"));

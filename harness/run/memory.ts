@@ -2,10 +2,10 @@ import { statSync } from "node:fs";
 import { sumBy } from "../../checkers/support/collections.ts";
 import { InputError, formatCount } from "../../model/index.ts";
 import type { RunDirectory } from "../../results/index.ts";
-import { effectOfRun } from "../dimensions/choose.ts";
-import type { Schedule } from "../faults/schedule.ts";
-import { formatDuration } from "../terminal/command-line.ts";
-import { chosenHeapBytes, largestHeapBytes, usableHeapBytes } from "../terminal/larger-heap.ts";
+import { effectOfRun } from "./dimensions/choose.ts";
+import type { Schedule } from "../schedules/schedule.ts";
+import { formatDuration } from "../io/terminal/command-line.ts";
+import { chosenHeapBytes, largestHeapBytes, usableHeapBytes } from "../io/terminal/larger-heap.ts";
 import { type RunSpec, hasPrograms } from "./spec.ts";
 
 /*

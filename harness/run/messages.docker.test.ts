@@ -10,7 +10,7 @@ import {
   type DockerCluster,
 } from "../../clusters/index.ts";
 import { dockerForTests } from "../../clusters/testing/index.ts";
-import { SeenMessages } from "../faults/seen-messages.ts";
+import { SeenMessages } from "../schedules/seen-messages.ts";
 
 const docker = await dockerForTests();
 

@@ -3,8 +3,8 @@ import { join } from "node:path";
 import { parseSettings } from "../../clusters/index.ts";
 import { InputError, isRecord } from "../../model/index.ts";
 import { runFiles } from "../../results/index.ts";
-import { type Schedule, parseSchedule, scheduleForm } from "../faults/schedule.ts";
-import { readList, readTextFile } from "../input/json-file.ts";
+import { type Schedule, parseSchedule, scheduleForm } from "../schedules/schedule.ts";
+import { readList, readTextFile } from "../io/files/json-file.ts";
 
 /* Reads the options of a run that are given as a file, or as a list in JSON. Both throw InputError. */
 

@@ -2,9 +2,9 @@ import { InvalidArgumentError } from "commander";
 import { z } from "zod";
 import type { Cluster } from "../../clusters/cluster.ts";
 import type { Json } from "../../model/index.ts";
-import type { Schedule } from "../faults/schedule.ts";
-import { parsedText } from "../input/json-file.ts";
-import { formatDuration, oneOf, parseZnodePath, parseDurationMs } from "../terminal/command-line.ts";
+import type { Schedule } from "../schedules/schedule.ts";
+import { parsedText } from "../io/files/json-file.ts";
+import { formatDuration, oneOf, parseZnodePath, parseDurationMs } from "../io/terminal/command-line.ts";
 
 /**
  * One option of a run. `Value` is what the run uses, such as 60000. `Written` is what plans, manifests and

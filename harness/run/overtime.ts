@@ -1,4 +1,4 @@
-import { lacksResponses, outage } from "../analysis/run-coverage.ts";
+import { lacksResponses, outage } from "./analysis/run-coverage.ts";
 import type { RunContext } from "../clients/run-context.ts";
 
 /** A run is inconclusive if outages take more than `outage.shareMax` of it. This share comes close. */

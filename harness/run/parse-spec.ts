@@ -1,8 +1,8 @@
 import type { Cluster } from "../../clusters/index.ts";
 import { InputError, isRecord, learnSecrets, redactionMark } from "../../model/index.ts";
 import type { RunManifest } from "../../results/index.ts";
-import { fields, firstIssue } from "../input/json-file.ts";
-import { flagOf } from "../terminal/command-line.ts";
+import { fields, firstIssue } from "../io/files/json-file.ts";
+import { flagOf } from "../io/terminal/command-line.ts";
 import { type GivenSpec, withDrawnOptions } from "./drawn-options.ts";
 import type { DecidingOptions, DerivedDefault, RunOption } from "./option-kinds.ts";
 import { refuseConflicts } from "./spec-conflicts.ts";

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { dockerForTests } from "../../clusters/testing/index.ts";
 import { sampled } from "../../model/testing/index.ts";
 import { coveringPaths } from "../../model/zookeeper/index.ts";
-import { analyzeRun } from "../analysis/analyze-run.ts";
+import { analyzeRun } from "./analysis/analyze-run.ts";
 import { resultsFolder } from "../testing/results-folder.ts";
 import { run } from "./library.ts";
 

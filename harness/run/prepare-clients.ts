@@ -1,7 +1,7 @@
 import { serverVariants, systems } from "../../clusters/index.ts";
 import { InputError, addVariant } from "../../model/index.ts";
-import { lookUpByName } from "../terminal/named.ts";
-import { hintOfNames, isModule } from "../terminal/names.ts";
+import { lookUpByName } from "../io/terminal/named.ts";
+import { hintOfNames, isModule } from "../io/terminal/names.ts";
 import { api, harmfulApiOptions } from "../workloads/api.ts";
 import { type PreparedWorkload, prepareWorkload } from "../workloads/prepare.ts";
 import { withApplication } from "../workloads/with-application.ts";
@@ -64,7 +64,7 @@ export async function withVariantOf({ variant }: RunSpec, workload: Workload): P
       `the workload ${workload.name} takes no variant from a file`,
       "choose the workload of a recipe, such as leader-election or lock",
     );
-  const { importVariant, withLocatedErrors } = await import("../input/variant-file.ts");
+  const { importVariant, withLocatedErrors } = await import("../io/files/variant-file.ts");
   const changes = withLocatedErrors((await importVariant(workload.recipe, variant)).variant, variant);
   const recipe = addVariant(workload.recipe, variant, changes);
   return { ...workload, recipe, variants: [...(workload.variants ?? []), variant] };

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { formatSchedule } from "../faults/schedule.ts";
-import { noProgress } from "../terminal/progress.ts";
+import { formatSchedule } from "../schedules/schedule.ts";
+import { noProgress } from "../io/terminal/progress.ts";
 import { parseRunSpec } from "./parse-spec.ts";
 import { prepareRun } from "./prepare.ts";
 

@@ -1,6 +1,6 @@
 import type { Cluster } from "../../clusters/cluster.ts";
 import type { RunManifest } from "../../results/index.ts";
-import { effectOfRun } from "../dimensions/choose.ts";
+import { effectOfRun } from "./dimensions/choose.ts";
 import type { LeaveOut } from "./server-faults.ts";
 import type { RunSpec } from "./spec.ts";
 

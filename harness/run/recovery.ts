@@ -7,9 +7,9 @@ import { type Finding, type ServerName, OperationError } from "../../model/index
 import type { RunContext } from "../clients/run-context.ts";
 import { Session } from "../clients/session.ts";
 import { writeOnceMore } from "../clients/steady-writes.ts";
-import type { FaultRunner } from "../faults/fault-runner.ts";
-import { faultsIn } from "../faults/schedule.ts";
-import { duration } from "../terminal/progress.ts";
+import type { FaultRunner } from "../schedules/fault-runner.ts";
+import { faultsIn } from "../schedules/schedule.ts";
+import { duration } from "../io/terminal/progress.ts";
 import type { Settle } from "../workloads/workload.ts";
 import type { PreparedRun } from "./prepare.ts";
 import { needsSteadyWrites } from "./run-workload.ts";

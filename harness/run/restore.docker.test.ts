@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { dockerForTests } from "../../clusters/testing/index.ts";
-import { analyzeRun } from "../analysis/analyze-run.ts";
+import { analyzeRun } from "./analysis/analyze-run.ts";
 import { main } from "../main.ts";
 import { catchPrinted, stderr, stdout } from "../testing/printed.ts";
 

@@ -12,7 +12,7 @@ import {
 } from "../../clusters/index.ts";
 import { type CrashState, makeZxid, messageOf, plural, redact } from "../../model/index.ts";
 import { type RunDirectory, writeAtomically } from "../../results/index.ts";
-import type { Progress } from "../terminal/progress.ts";
+import type { Progress } from "../io/terminal/progress.ts";
 
 /** Servers write the snapshots of 0:0 and 1:0 before their first transaction. */
 function isLaterSnapshot(path: string): boolean {

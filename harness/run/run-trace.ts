@@ -1,9 +1,9 @@
 import type { Trace } from "../../checkers/models/exploration/index.ts";
 import { InputError, type JsonObject, defaultRelease, fieldsOf } from "../../model/index.ts";
 import { zookeeperModel } from "../../model/zookeeper/index.ts";
-import type { Progress } from "../terminal/progress.ts";
-import { builtInTrace } from "../traces/server-path.ts";
-import { type LoadedTrace, traceWorkload } from "../traces/trace-workload.ts";
+import type { Progress } from "../io/terminal/progress.ts";
+import { builtInTrace } from "./traces/server-path.ts";
+import { type LoadedTrace, traceWorkload } from "./traces/trace-workload.ts";
 import { formatRunSpec, parseRunSpec } from "./parse-spec.ts";
 import { type PreparedRun, prepareRun } from "./prepare.ts";
 import { type RunEnvironment, type RunResult, performRun } from "./run.ts";

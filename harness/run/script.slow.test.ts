@@ -5,7 +5,7 @@ import { afterAll, expect, test } from "vitest";
 import { readHistory } from "../../checkers/index.ts";
 import type { Event } from "../../model/index.ts";
 import { readManifest } from "../../results/index.ts";
-import type { WrittenSchedule } from "../faults/schedule.ts";
+import type { WrittenSchedule } from "../schedules/schedule.ts";
 import { performIn } from "../testing/trial.ts";
 import type { RunResult } from "./run.ts";
 

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { loadavg, tmpdir } from "node:os";
 import { join } from "node:path";
 import { describeSearch } from "../../results/text/index.ts";
-import { noProgress } from "../terminal/progress.ts";
+import { noProgress } from "../io/terminal/progress.ts";
 import { prepareRun } from "./prepare.ts";
 import { runOrSearch } from "./search.ts";
 import { parseRunSpec } from "./parse-spec.ts";
@@ -11,7 +11,7 @@ import { parseRunSpec } from "./parse-spec.ts";
 
 const formerSeconds = 80;
 const results = mkdtempSync(join(tmpdir(), "zabcheck-bench-"));
-const program = `${process.execPath} harness/programs/testing/turns.mjs`;
+const program = `${process.execPath} harness/workloads/programs/testing/turns.mjs`;
 
 const startMs = performance.now();
 const run = await prepareRun(parseRunSpec("leader-election", { program }, String), noProgress);

@@ -46,6 +46,6 @@ test.each([
   ),
   ...["setup-once", "no-sync", "crashes"].map((name) => ["lock", name] as const),
 ])("the default search of %s finds %s", async (workload, mistake) => {
-  const wrong = `${process.execPath} ${packagePath("harness/programs/testing/turns.mjs")} ${mistake}`;
+  const wrong = `${process.execPath} ${packagePath("harness/workloads/programs/testing/turns.mjs")} ${mistake}`;
   expect((await run({ workload, program: wrong, results })).verdict).toBe("violated");
 });

@@ -33,7 +33,7 @@ test("a search refuses a program whose session would outlast every fault", async
 });
 
 test("a search stores its first failure as a schedule", async () => {
-  const wrong = `${process.execPath} ${packagePath("harness/programs/testing/recipes.mjs")} wrong`;
+  const wrong = `${process.execPath} ${packagePath("harness/workloads/programs/testing/recipes.mjs")} wrong`;
   const { verdict, directory } = await run({ ...lock, program: wrong, sessionTimeout: "1s" });
   expect(verdict).toBe("violated");
   expect(readRunManifest(directory).schedule).toContain("all take turns");
@@ -41,7 +41,7 @@ test("a search stores its first failure as a schedule", async () => {
 
 /** The kinds of findings of a program with these mistakes. */
 async function findingsOf(workload: string, mistakes: string, steps: string): Promise<readonly string[]> {
-  const turns = `${process.execPath} ${packagePath("harness/programs/testing/turns.mjs")} ${mistakes}`;
+  const turns = `${process.execPath} ${packagePath("harness/workloads/programs/testing/turns.mjs")} ${mistakes}`;
   const schedule = [...steps.split(", "), "end"];
   const { directory } = await run({ workload, program: turns, clients: 2, schedule, results });
   const { verdicts } = readRunManifest(directory);

@@ -5,8 +5,8 @@ import { sumBy } from "../../checkers/support/collections.ts";
 import { plural } from "../../model/plural.ts";
 import { RunDirectory, type RunManifest, renderRun } from "../../results/index.ts";
 import { describeSearch } from "../../results/text/index.ts";
-import { type ProgramStep, copiesIn, formatProgramStep } from "../faults/program-steps.ts";
-import { type TrialCounts, TrialQueue, levelOf } from "../scenarios/trial-queue.ts";
+import { type ProgramStep, copiesIn, formatProgramStep } from "../schedules/program-steps.ts";
+import { type TrialCounts, TrialQueue, levelOf } from "../workloads/programs/systematic/trial-queue.ts";
 import {
   type FaultTrial,
   isSlow,
@@ -14,9 +14,9 @@ import {
   scenariosFor,
   takeTurns,
   withOneMoreFault,
-} from "../scenarios/trials.ts";
-import { tryCleanup } from "../terminal/cleanup.ts";
-import { noProgress } from "../terminal/progress.ts";
+} from "../workloads/programs/systematic/trials.ts";
+import { tryCleanup } from "../io/terminal/cleanup.ts";
+import { noProgress } from "../io/terminal/progress.ts";
 import { LaneLimit } from "./lane-limit.ts";
 import { type PreparedRun, prepareRun } from "./prepare.ts";
 import { type RunEnvironment, type RunResult, performRun, warningsTo } from "./run.ts";
@@ -27,7 +27,7 @@ import { Lane, type TrialOutcome, noSums } from "./search-lane.ts";
  *
  * - A *copy* is one process of that program. A *scenario* says in which order the copies join and leave.
  * - A *trial* is a scenario with no, one or two faults. Each trial that passes adds those with one more fault
- *   to the queue (../scenarios/trials.ts).
+ *   to the queue (../workloads/programs/systematic/trials.ts).
  * - The *level* of a trial is its number of faults: "scenarios" have none, "singles" one, and "pairs" two.
  * - A *lane* is a set of copies that plays one trial after another. All lanes share one ensemble.
  *

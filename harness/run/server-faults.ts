@@ -2,17 +2,17 @@
 import type { Cluster, Support } from "../../clusters/cluster.ts";
 import { ServedCluster } from "../../clusters/index.ts";
 import { InputError } from "../../model/index.ts";
-import { effectOfRun } from "../dimensions/choose.ts";
-import { drawActions } from "../dimensions/styles.ts";
-import { type ChosenFaults, chooseFaults, drawSchedule, tryFamilies } from "../faults/choose-faults.ts";
-import { type StrikeAction, parseStrike } from "../faults/failpoints/strike.ts";
-import { failpointFamily } from "../faults/families/failpoints.ts";
-import { type Family, kindsOf } from "../faults/families/fault-family.ts";
-import { allFamilies } from "../faults/families/index.ts";
-import { type Schedule, kindsOfFaults } from "../faults/schedule.ts";
-import { formatStep } from "../faults/step-text.ts";
-import { type ScheduleStep, needsInterposer } from "../faults/step.ts";
-import { drawTargetedSchedule } from "../faults/targeted-schedule.ts";
+import { effectOfRun } from "./dimensions/choose.ts";
+import { drawActions } from "./dimensions/styles.ts";
+import { type ChosenFaults, chooseFaults, drawSchedule, tryFamilies } from "../schedules/choose-faults.ts";
+import { type StrikeAction, parseStrike } from "../schedules/failpoints/strike.ts";
+import { failpointFamily } from "../schedules/faults/failpoints.ts";
+import { type Family, kindsOf } from "../schedules/faults/fault-family.ts";
+import { allFamilies } from "../schedules/faults/index.ts";
+import { type Schedule, kindsOfFaults } from "../schedules/schedule.ts";
+import { formatStep } from "../schedules/step-text.ts";
+import { type ScheduleStep, needsInterposer } from "../schedules/step.ts";
+import { drawTargetedSchedule } from "../schedules/targeted-schedule.ts";
 import type { RunSpec } from "./spec.ts";
 
 /** The faults of a run that hit its servers. */

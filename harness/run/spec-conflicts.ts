@@ -1,5 +1,5 @@
 import { InputError } from "../../model/index.ts";
-import { chooseFaults } from "../faults/choose-faults.ts";
+import { chooseFaults } from "../schedules/choose-faults.ts";
 import { type RunSpec, hasFailpoints, hasPrograms } from "./spec.ts";
 
 /** An option's name as the user wrote it: as a flag, or as a key of a plan. */

@@ -2,13 +2,13 @@ import { randomBytes } from "node:crypto";
 import { z } from "zod";
 import type { Cluster } from "../../clusters/cluster.ts";
 import { type FaultKind, defaultRelease, previousRelease, serverDefectNamed } from "../../model/index.ts";
-import { drawTargetedPace } from "../faults/targeted-schedule.ts";
-import { chooseFaults } from "../faults/choose-faults.ts";
-import { failpointFamily } from "../faults/families/failpoints.ts";
-import { kindsOf } from "../faults/families/fault-family.ts";
-import { type Schedule, type WrittenSchedule, formatSchedule, kindsOfFaults } from "../faults/schedule.ts";
-import { type WrittenLogPattern, readLogPatterns } from "../analysis/log-patterns.ts";
-import { durationMsMax, formatDuration } from "../terminal/command-line.ts";
+import { drawTargetedPace } from "../schedules/targeted-schedule.ts";
+import { chooseFaults } from "../schedules/choose-faults.ts";
+import { failpointFamily } from "../schedules/faults/failpoints.ts";
+import { kindsOf } from "../schedules/faults/fault-family.ts";
+import { type Schedule, type WrittenSchedule, formatSchedule, kindsOfFaults } from "../schedules/schedule.ts";
+import { type WrittenLogPattern, readLogPatterns } from "./analysis/log-patterns.ts";
+import { durationMsMax, formatDuration } from "../io/terminal/command-line.ts";
 import { readConfiguration, readSchedule } from "./option-files.ts";
 import {
   type Assignments,

@@ -1,9 +1,9 @@
 import { attribute, checkZookeeper, worst } from "../../checkers/index.ts";
 import { ServedCluster, serverVariants } from "../../clusters/index.ts";
 import { InputError, isResponse, type Event } from "../../model/index.ts";
-import { RequestedFaults, type ServedState } from "../faults/requested-faults.ts";
-import { SeenMessages } from "../faults/seen-messages.ts";
-import { hintOfNames } from "../terminal/names.ts";
+import { RequestedFaults, type ServedState } from "../schedules/requested-faults.ts";
+import { SeenMessages } from "../schedules/seen-messages.ts";
+import { hintOfNames } from "../io/terminal/names.ts";
 import { runCheck } from "../workloads/checks.ts";
 import type { Check } from "../workloads/workload.ts";
 import { isServerVariant } from "./clusters.ts";

@@ -2,8 +2,8 @@ import { join } from "node:path";
 import { omitUndefined } from "../../checkers/support/collections.ts";
 import { InputError, type JsonObject, fieldsOf, locatingErrors, redactData } from "../../model/index.ts";
 import { type RunManifest, runFiles } from "../../results/index.ts";
-import { missingVariant, refuseVariantFile, requireConsent } from "../terminal/consent.ts";
-import { isModule } from "../terminal/names.ts";
+import { missingVariant, refuseVariantFile, requireConsent } from "../io/terminal/consent.ts";
+import { isModule } from "../io/terminal/names.ts";
 import { flagOfOption, parseRunSpec, refuseRedacted, runOptions } from "./parse-spec.ts";
 import type { RunOptionName, RunOptions, RunSpec } from "./spec.ts";
 

@@ -6,7 +6,7 @@ import { sampled, sized } from "../../model/testing/index.ts";
 import { readHistory } from "../../checkers/index.ts";
 import { readServerDisks } from "../../clusters/index.ts";
 import { readRunManifest } from "../../results/index.ts";
-import { scheduleOfRun } from "../faults/schedule.ts";
+import { scheduleOfRun } from "../schedules/schedule.ts";
 import { catchPrinted, expectSameWhenChecked } from "../testing/printed.ts";
 import { performIn } from "../testing/trial.ts";
 import { workloadNames } from "../workloads/index.ts";

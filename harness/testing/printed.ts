@@ -2,7 +2,7 @@ import { afterEach, beforeEach, vi, expect } from "vitest";
 import type { Verdict } from "../../checkers/index.ts";
 import { readRunManifest } from "../../results/index.ts";
 import { main } from "../main.ts";
-import { exitCodeOf } from "../terminal/exit-codes.ts";
+import { exitCodeOf } from "../io/terminal/exit-codes.ts";
 
 /** What this process has printed since the test began, or since the last `forgetPrinted`. */
 export let stdout: string = "";

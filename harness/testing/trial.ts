@@ -7,7 +7,7 @@ import { parseRunSpec } from "../run/parse-spec.ts";
 import { prepareRun, type PreparedRun } from "../run/prepare.ts";
 import { performRun, type RunResult } from "../run/run.ts";
 import type { RunOptions } from "../run/spec.ts";
-import { noProgress } from "../terminal/progress.ts";
+import { noProgress } from "../io/terminal/progress.ts";
 
 /** The result of a run in virtual time. */
 export interface TrialRun {

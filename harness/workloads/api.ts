@@ -4,7 +4,7 @@ import { ClientOperations } from "../clients/client-operations.ts";
 import { createIfAbsent } from "../clients/create-if-absent.ts";
 import { Session } from "../clients/session.ts";
 import type { Worker } from "../clients/worker.ts";
-import { createLargeTree } from "../loads/large-tree.ts";
+import { createLargeTree } from "./loads/large-tree.ts";
 import { ApiRequests, apiRoot, rootPaths, quotasIn, ephemeralPrefix } from "./api-requests.ts";
 import { type Alphabet, ascii, unicode } from "./api-texts.ts";
 import { progress } from "./checks.ts";

@@ -13,7 +13,7 @@ import { ClientOperations } from "../clients/client-operations.ts";
 import { createIfAbsent, existsAfter } from "../clients/create-if-absent.ts";
 import { RecipeClient } from "../clients/recipe-client.ts";
 import type { Worker } from "../clients/worker.ts";
-import { barrierTask } from "../programs/barrier-task.ts";
+import { barrierTask } from "./programs/barrier-task.ts";
 import { progress } from "./checks.ts";
 import { count, milliseconds, probability } from "./options.ts";
 import { type Workload, root, type Check } from "./workload.ts";

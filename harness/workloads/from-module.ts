@@ -2,8 +2,8 @@ import { resolve } from "node:path";
 import { z } from "zod";
 import { placeOfError, shownPath } from "../../checkers/models/exploration/index.ts";
 import { InputError, OperationError, isRecord, messageOf } from "../../model/index.ts";
-import { importModule } from "../input/import-module.ts";
-import { fields, firstIssue } from "../input/json-file.ts";
+import { importModule } from "../io/files/import-module.ts";
+import { fields, firstIssue } from "../io/files/json-file.ts";
 import type { Workload } from "./workload.ts";
 
 const method = z.custom((value) => typeof value === "function", "expected a function");

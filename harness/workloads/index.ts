@@ -1,5 +1,5 @@
 import { InputError } from "../../model/errors.ts";
-import { hintOfNames, isModule } from "../terminal/names.ts";
+import { hintOfNames, isModule } from "../io/terminal/names.ts";
 import type { Workload } from "./workload.ts";
 
 /**

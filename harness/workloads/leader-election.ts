@@ -22,7 +22,7 @@ import { ClientOperations } from "../clients/client-operations.ts";
 import { createIfAbsent } from "../clients/create-if-absent.ts";
 import { RecipeClient } from "../clients/recipe-client.ts";
 import type { Worker } from "../clients/worker.ts";
-import { oneAtATime } from "../programs/one-at-a-time.ts";
+import { oneAtATime } from "./programs/one-at-a-time.ts";
 import { turns, writesLinearizable } from "./checks.ts";
 import { count, milliseconds, probability } from "./options.ts";
 import { type Workload, type Check, root, anyVersion } from "./workload.ts";

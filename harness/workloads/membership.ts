@@ -20,7 +20,7 @@ import { ClientOperations } from "../clients/client-operations.ts";
 import { createIfAbsent } from "../clients/create-if-absent.ts";
 import { RecipeClient } from "../clients/recipe-client.ts";
 import type { Worker } from "../clients/worker.ts";
-import { membershipTask } from "../programs/membership-task.ts";
+import { membershipTask } from "./programs/membership-task.ts";
 import { progress } from "./checks.ts";
 import { catchUpPauseMs, consume, groupPath } from "./membership-consumer.ts";
 import { count, milliseconds, probability } from "./options.ts";

@@ -3,9 +3,9 @@ import { InputError, type ServerName, type Variant } from "../../model/index.ts"
 import { RunContext } from "../clients/run-context.ts";
 import { Session } from "../clients/session.ts";
 import type { Worker } from "../clients/worker.ts";
-import type { StrikeClients } from "../faults/client-faults.ts";
-import type { TakeProgramStep } from "../faults/program-steps.ts";
-import { fields, firstIssue } from "../input/json-file.ts";
+import type { StrikeClients } from "../schedules/client-faults.ts";
+import type { TakeProgramStep } from "../schedules/program-steps.ts";
+import { fields, firstIssue } from "../io/files/json-file.ts";
 import type { Settle, Workload } from "./workload.ts";
 
 /** A workload with the values of its options. */

@@ -1,6 +1,6 @@
-import { ApplicationRelay, type RelayOptions } from "../programs/application-relay.ts";
-import { Application, type ApplicationCommand } from "../programs/application.ts";
-import { isLoopback } from "../terminal/ports.ts";
+import { ApplicationRelay, type RelayOptions } from "./programs/application-relay.ts";
+import { Application, type ApplicationCommand } from "./programs/application.ts";
+import { isLoopback } from "../io/terminal/ports.ts";
 import { application } from "./application.ts";
 import { type PreparedWorkload, prepareWorkload } from "./prepare.ts";
 

@@ -3,7 +3,7 @@ import type { Verdict } from "../../checkers/index.ts";
 import type { ServerName, Event, ModelDefinition } from "../../model/index.ts";
 import { Session } from "../clients/session.ts";
 import type { Worker } from "../clients/worker.ts";
-import type { ProgramTask } from "../programs/task.ts";
+import type { ProgramTask } from "./programs/task.ts";
 
 /** The parent of all znodes of workloads. Their checks look there. */
 export const root = "/zabcheck";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { checksFor } from "../analysis/check-table.ts";
-import { evidenceInHistory } from "../analysis/evidence.ts";
+import { checksFor } from "../run/analysis/check-table.ts";
+import { evidenceInHistory } from "../run/analysis/evidence.ts";
 import { findCheckers } from "./checks.ts";
 import { allWorkloads, loadWorkload, workloadNames } from "./index.ts";
 import { prepareWorkload } from "./prepare.ts";

@@ -60,7 +60,7 @@ const mistakes: readonly (readonly [ModelDefinition, string, number])[] = [
 ];
 
 /**
- * Correct recipes, within bounds that take a second or two. See harness/shipped-models.large.test.ts for the
+ * Correct recipes, within bounds that take a second or two. See harness/testing/package/shipped-models.large.test.ts for the
  * default bounds.
  */
 const right: readonly (readonly [ModelDefinition, string | undefined, Parameters])[] = [

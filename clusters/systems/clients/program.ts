@@ -16,7 +16,7 @@ interface Request {
   readonly value?: Json;
 }
 
-/** ZABCHECK_SYSTEM, as harness/programs/client.ts writes it. */
+/** ZABCHECK_SYSTEM, as harness/workloads/programs/client.ts writes it. */
 interface SystemDescription {
   readonly name: string;
   readonly addresses: ClientOptions["addresses"];

@@ -4,7 +4,7 @@ import { isPipe } from "../../../checkers/histories/readers/index.ts";
 import { describeFinding } from "../../../checkers/verdicts/sentences/index.ts";
 import { disguisedPath, newDataDisguise, newDisguise } from "../../../clusters/index.ts";
 import { type Finding, InputError, OperationError, encodeEvent, encodeHeader } from "../../../model/index.ts";
-import { withInterruption } from "../../terminal/interruption.ts";
+import { withInterruption } from "../../io/terminal/interruption.ts";
 import { checkDecoded, checkHandshakes } from "./capture-account.ts";
 import { CaptureInput, capturesIn } from "./capture-input.ts";
 import { type FileOutcome, outcomeOf } from "./file-outcome.ts";

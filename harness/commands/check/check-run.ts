@@ -2,7 +2,7 @@ import { readHistory } from "../../../checkers/index.ts";
 import { livenessOf, ownerSchema } from "../../../clusters/index.ts";
 import { InputError } from "../../../model/index.ts";
 import { RunDirectory, renderRun } from "../../../results/index.ts";
-import { analyzeRun, saveAnalysis } from "../../analysis/analyze-run.ts";
+import { analyzeRun, saveAnalysis } from "../../run/analysis/analyze-run.ts";
 import { loadWorkload } from "../../workloads/index.ts";
 import type { FileOutcome } from "./file-outcome.ts";
 import { type CheckFlags, electionOptions, searchOptions } from "./flags.ts";

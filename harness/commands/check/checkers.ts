@@ -3,7 +3,7 @@ import type { FileHistory } from "../../../checkers/index.ts";
 import { EventError, InputError } from "../../../model/errors.ts";
 import type { Event, Partiality } from "../../../model/index.ts";
 import { operationNamed, sessionsProcess } from "../../../model/sequential/znodes/index.ts";
-import { isModule } from "../../terminal/names.ts";
+import { isModule } from "../../io/terminal/names.ts";
 import type { HistoryAnalysis } from "./check-object.ts";
 import { type CheckFlags, electionOptions, searchOptions } from "./flags.ts";
 import { parseInitial } from "./initial-value.ts";

@@ -10,7 +10,7 @@ import { readHistory } from "../../../checkers/histories/readers/index.ts";
 import { storedVerdict } from "../../../checkers/verdicts/verdict.ts";
 import { type Event, InputError } from "../../../model/index.ts";
 import { Random } from "../../../model/random.ts";
-import { GivenOptions } from "../../terminal/given-options.ts";
+import { GivenOptions } from "../../io/terminal/given-options.ts";
 import { evaluate } from "./checkers.ts";
 import { soundHistory } from "./testing/sound-histories.ts";
 import { soundTypes } from "./testing/sound-objects.ts";

@@ -1,6 +1,6 @@
-import type { GivenOptions } from "../../terminal/given-options.ts";
-import type { KnownDefects } from "../../terminal/known-defects.ts";
-import type { Verbosity } from "../../terminal/summary.ts";
+import type { GivenOptions } from "../../io/terminal/given-options.ts";
+import type { KnownDefects } from "../../io/terminal/known-defects.ts";
+import type { Verbosity } from "../../io/terminal/summary.ts";
 
 /** The options of `zabcheck check`. */
 export interface CheckFlags extends Verbosity {

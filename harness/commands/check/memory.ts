@@ -2,7 +2,7 @@ import { readdirSync, statSync } from "node:fs";
 import { freemem } from "node:os";
 import { join } from "node:path";
 import { isCaptureFile, isPipe, textBytesOf } from "../../../checkers/histories/readers/index.ts";
-import { chosenHeapBytes, usableHeapBytes } from "../../terminal/larger-heap.ts";
+import { chosenHeapBytes, usableHeapBytes } from "../../io/terminal/larger-heap.ts";
 import { type CheckFlags, needsAllEvents } from "./flags.ts";
 
 /** The heap in bytes that a check may need for each byte of its input. */

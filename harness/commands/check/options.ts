@@ -7,11 +7,11 @@ import {
   parseDurationMs,
   parseSizeBytes,
   parseZnodePath,
-} from "../../terminal/command-line.ts";
-import { GivenOptions } from "../../terminal/given-options.ts";
-import { knownDefectsOption } from "../../terminal/known-defects.ts";
-import { addShortHelp } from "../../terminal/short-help.ts";
-import { addVerbosity } from "../../terminal/summary.ts";
+} from "../../io/terminal/command-line.ts";
+import { GivenOptions } from "../../io/terminal/given-options.ts";
+import { knownDefectsOption } from "../../io/terminal/known-defects.ts";
+import { addShortHelp } from "../../io/terminal/short-help.ts";
+import { addVerbosity } from "../../io/terminal/summary.ts";
 import { workloadNames } from "../../workloads/index.ts";
 import type { CheckFlags } from "./flags.ts";
 import { historyTypes } from "./history-types.ts";

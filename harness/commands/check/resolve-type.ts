@@ -1,7 +1,7 @@
 import type { FileHistory, NamedCheck, Verdict } from "../../../checkers/index.ts";
 import { InputError } from "../../../model/errors.ts";
 import type { Event } from "../../../model/index.ts";
-import { hintOfNames, isModule } from "../../terminal/names.ts";
+import { hintOfNames, isModule } from "../../io/terminal/names.ts";
 import { loadWorkload, workloadNames } from "../../workloads/index.ts";
 import { historyTypes } from "./history-types.ts";
 
@@ -75,8 +75,8 @@ async function findObjectOrRecipe(name: string): Promise<ResolvedType | undefine
 /** A workload's history gets those checks of a run that need nothing but the events. */
 async function workloadType(name: string, allEvents: readonly Event[]): Promise<ResolvedType> {
   const { findCheckers } = await import("../../workloads/checks.ts");
-  const { checksFor } = await import("../../analysis/check-table.ts");
-  const { evidenceInHistory } = await import("../../analysis/evidence.ts");
+  const { checksFor } = await import("../../run/analysis/check-table.ts");
+  const { evidenceInHistory } = await import("../../run/analysis/evidence.ts");
   const { checksRequest } = await import("../../../checkers/index.ts");
 
   const workload = await loadWorkload(name);

@@ -6,8 +6,8 @@ import {
   briefObservationLines,
   briefVerdictLines,
   suggestedElection,
-} from "../../terminal/brief-verdicts.ts";
-import { marked } from "../../terminal/marked-lines.ts";
+} from "../../io/terminal/brief-verdicts.ts";
+import { marked } from "../../io/terminal/marked-lines.ts";
 import {
   columnsMax,
   commandLines,
@@ -16,8 +16,8 @@ import {
   shortPath,
   type TerminalSummary,
   paragraph,
-} from "../../terminal/summary.ts";
-import { allVerdictLines, observationLines } from "../../terminal/verdicts.ts";
+} from "../../io/terminal/summary.ts";
+import { allVerdictLines, observationLines } from "../../io/terminal/verdicts.ts";
 import type { FileOutcome } from "./file-outcome.ts";
 import type { CheckFlags } from "./flags.ts";
 import { initialLine } from "./initial-value.ts";

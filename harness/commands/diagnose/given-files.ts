@@ -13,8 +13,8 @@ import {
   unpackingBudget,
 } from "../../../clusters/index.ts";
 import { InputError, messageOf } from "../../../model/index.ts";
-import type { Progress } from "../../terminal/progress.ts";
-import { shortPath } from "../../terminal/summary.ts";
+import type { Progress } from "../../io/terminal/progress.ts";
+import { shortPath } from "../../io/terminal/summary.ts";
 import { type CollectedServer, CollectedServers } from "./collected-servers.ts";
 import { type TextOptions, type UnreadFile, notRegular, readTexts } from "./text-files.ts";
 

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { type Diagnosis, diagnose } from "../../../checkers/index.ts";
 import { blamedServers, defaultRelease } from "../../../model/index.ts";
 import { sized, testSeed } from "../../../model/testing/index.ts";
-import { makeProgress } from "../../terminal/progress.ts";
+import { makeProgress } from "../../io/terminal/progress.ts";
 import { gather } from "./given-files.ts";
 import { OperatedEnsemble, actions, without, writesIn } from "./testing/operated-ensemble.ts";
 import { type OperatedServers, operatedServers } from "./testing/operated-servers.ts";

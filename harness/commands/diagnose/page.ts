@@ -1,7 +1,7 @@
 import type { Diagnosis, GivenServer } from "../../../checkers/index.ts";
 import { describeFinding } from "../../../checkers/verdicts/sentences/index.ts";
 import { renderHistory } from "../../../results/index.ts";
-import { readableLogs } from "../../analysis/readable-log.ts";
+import { readableLogs } from "../../run/analysis/readable-log.ts";
 import { cautions, serverTable, timelineRows, warningColumns, warningRows } from "./text.ts";
 
 /** A browser is slow with longer tables. */

@@ -8,7 +8,7 @@ import {
 } from "../../../checkers/index.ts";
 import { readRestoreResult, restoreWithRelease } from "../../../clusters/index.ts";
 import { plural } from "../../../model/index.ts";
-import type { Progress } from "../../terminal/progress.ts";
+import type { Progress } from "../../io/terminal/progress.ts";
 
 /**
  * Lets the release that each server will run restore copies of its snapshots. Throws OperationError without

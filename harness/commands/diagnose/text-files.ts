@@ -12,7 +12,7 @@ import {
 } from "../../../checkers/index.ts";
 import { placeOfServer } from "../../../clusters/index.ts";
 import { messageOf } from "../../../model/index.ts";
-import type { Progress } from "../../terminal/progress.ts";
+import type { Progress } from "../../io/terminal/progress.ts";
 import { type CollectedServers, placeOfText } from "./collected-servers.ts";
 import { type Block, blocksIn, linesOfServer } from "./pasted-servers.ts";
 

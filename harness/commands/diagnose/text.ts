@@ -2,10 +2,10 @@ import { basename, dirname } from "node:path";
 import type { Diagnosis } from "../../../checkers/index.ts";
 import { isDiskFile } from "../../../clusters/index.ts";
 import { formatLoggedZxid, parseZxid, plural } from "../../../model/index.ts";
-import { briefVerdictLines } from "../../terminal/brief-verdicts.ts";
-import { marked, namesLine } from "../../terminal/marked-lines.ts";
-import { wrap, paragraph } from "../../terminal/summary.ts";
-import { allVerdictLines } from "../../terminal/verdicts.ts";
+import { briefVerdictLines } from "../../io/terminal/brief-verdicts.ts";
+import { marked, namesLine } from "../../io/terminal/marked-lines.ts";
+import { wrap, paragraph } from "../../io/terminal/summary.ts";
+import { allVerdictLines } from "../../io/terminal/verdicts.ts";
 import type { GivenFiles } from "./given-files.ts";
 
 const timelineMax = 20;

@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import { plural } from "../../../model/plural.ts";
 import { type Swept, connectEngine, sweep } from "../../../clusters/index.ts";
-import { print, printJson } from "../../terminal/command-line.ts";
+import { print, printJson } from "../../io/terminal/command-line.ts";
 
 interface CleanFlags {
   readonly all?: boolean;

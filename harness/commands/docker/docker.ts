@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import { InputError } from "../../../model/index.ts";
-import { hintOfNames } from "../../terminal/names.ts";
-import { throwsWrongUsage } from "../../terminal/wrong-usage.ts";
+import { hintOfNames } from "../../io/terminal/names.ts";
+import { throwsWrongUsage } from "../../io/terminal/wrong-usage.ts";
 import { defineClean } from "./clean.ts";
 import { defineImage } from "./image.ts";
 

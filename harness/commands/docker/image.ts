@@ -1,6 +1,6 @@
 import type { Command } from "commander";
 import { connectEngine, makeServerImage } from "../../../clusters/index.ts";
-import { print, printJson, printNote } from "../../terminal/command-line.ts";
+import { print, printJson, printNote } from "../../io/terminal/command-line.ts";
 
 interface ImageFlags {
   readonly release?: string;

@@ -1,7 +1,7 @@
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { InputError, OperationError } from "../../../model/index.ts";
-import type { RequestedFaults } from "../../faults/requested-faults.ts";
+import type { RequestedFaults } from "../../schedules/requested-faults.ts";
 
 export interface ControlServer {
   /** "http://127.0.0.1:2180/" */

@@ -4,11 +4,11 @@ import type { Command } from "commander";
 import { ServedCluster } from "../../../clusters/index.ts";
 import { type EventDraft, InputError } from "../../../model/index.ts";
 import type { HistoryRecorder } from "../../../results/index.ts";
-import { RequestedFaults } from "../../faults/requested-faults.ts";
-import { SeenMessages } from "../../faults/seen-messages.ts";
-import { integerBetween, parseSeed, printJson, print } from "../../terminal/command-line.ts";
-import { withInterruption } from "../../terminal/interruption.ts";
-import { unusablePort } from "../../terminal/ports.ts";
+import { RequestedFaults } from "../../schedules/requested-faults.ts";
+import { SeenMessages } from "../../schedules/seen-messages.ts";
+import { integerBetween, parseSeed, printJson, print } from "../../io/terminal/command-line.ts";
+import { withInterruption } from "../../io/terminal/interruption.ts";
+import { unusablePort } from "../../io/terminal/ports.ts";
 import { type ControlServer, serveControl } from "./control-server.ts";
 
 /** The options of `zabcheck embedded`. */

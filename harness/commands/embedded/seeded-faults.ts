@@ -8,10 +8,10 @@ import {
   Random,
 } from "../../../model/index.ts";
 import type { FaultContext } from "../../clients/run-context.ts";
-import { drawSchedule, tryFamilies } from "../../faults/choose-faults.ts";
-import { families } from "../../faults/families/index.ts";
-import { FaultRunner } from "../../faults/fault-runner.ts";
-import { lookUpByName } from "../../terminal/named.ts";
+import { drawSchedule, tryFamilies } from "../../schedules/choose-faults.ts";
+import { families } from "../../schedules/faults/index.ts";
+import { FaultRunner } from "../../schedules/fault-runner.ts";
+import { lookUpByName } from "../../io/terminal/named.ts";
 
 /** A new schedule is drawn after this time, from the next seed. */
 const roundMs = 600_000;

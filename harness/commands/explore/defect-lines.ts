@@ -1,6 +1,6 @@
 import type { ExplorationResult } from "../../../checkers/models/exploration/index.ts";
 import { type Impact, type ServerDefect, impacts, plural, shortId } from "../../../model/index.ts";
-import { commandLines, paragraph, wrapList } from "../../terminal/summary.ts";
+import { commandLines, paragraph, wrapList } from "../../io/terminal/summary.ts";
 import type { DefectChoice } from "./known-defects.ts";
 
 /**

@@ -6,12 +6,12 @@ import {
   parseSeed,
   parseSizeBytes,
   resultsOption,
-} from "../../terminal/command-line.ts";
-import { GivenOptions } from "../../terminal/given-options.ts";
-import { hintOfNames, isModule } from "../../terminal/names.ts";
-import { addShortHelp } from "../../terminal/short-help.ts";
-import { addVerbosity, type Verbosity, wrap } from "../../terminal/summary.ts";
-import { throwsWrongUsage } from "../../terminal/wrong-usage.ts";
+} from "../../io/terminal/command-line.ts";
+import { GivenOptions } from "../../io/terminal/given-options.ts";
+import { hintOfNames, isModule } from "../../io/terminal/names.ts";
+import { addShortHelp } from "../../io/terminal/short-help.ts";
+import { addVerbosity, type Verbosity, wrap } from "../../io/terminal/summary.ts";
+import { throwsWrongUsage } from "../../io/terminal/wrong-usage.ts";
 import { addParameters } from "./parameter-options.ts";
 
 /** The options of `zabcheck explore NAME`, other than the model's parameters. */

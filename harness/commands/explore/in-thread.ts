@@ -1,8 +1,8 @@
 import { Worker } from "node:worker_threads";
 import { watchThreads } from "../../../checkers/models/running-calls.ts";
 import { InputError, OperationError } from "../../../model/errors.ts";
-import { parseDurationMs } from "../../terminal/command-line.ts";
-import { supervisedVariable, withInterruption } from "../../terminal/interruption.ts";
+import { parseDurationMs } from "../../io/terminal/command-line.ts";
+import { supervisedVariable, withInterruption } from "../../io/terminal/interruption.ts";
 
 /**
  * The thread's input: the command's arguments, and details of the terminal, which only the main thread knows.

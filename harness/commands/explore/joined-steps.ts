@@ -1,5 +1,5 @@
 import { type PathRow, rowHead } from "../../../checkers/models/exploration/index.ts";
-import { columnsMax } from "../../terminal/summary.ts";
+import { columnsMax } from "../../io/terminal/summary.ts";
 
 /** The width of "11-14. " */
 const headWidth = 7;

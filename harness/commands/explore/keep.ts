@@ -6,9 +6,9 @@ import {
 import { omitUndefined } from "../../../checkers/support/collections.ts";
 import { equal, type Model } from "../../../model/index.ts";
 import { ExplorationLog, renderRun, storeExploration, type KeptExploration } from "../../../results/index.ts";
-import { shellQuote } from "../../terminal/command-line.ts";
-import { hostOf } from "../../terminal/host.ts";
-import { version } from "../../terminal/version.ts";
+import { shellQuote } from "../../io/terminal/command-line.ts";
+import { hostOf } from "../../io/terminal/host.ts";
+import { version } from "../../io/terminal/version.ts";
 import type { Flags } from "./flags.ts";
 import {
   historyFiles,

@@ -13,7 +13,7 @@ import {
   serverDefects,
   shortId,
 } from "../../../model/index.ts";
-import { hintOfNames } from "../../terminal/names.ts";
+import { hintOfNames } from "../../io/terminal/names.ts";
 import { type Flags, hasKnownDefects } from "./flags.ts";
 import type { ShownExploration } from "./histories.ts";
 

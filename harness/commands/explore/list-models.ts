@@ -1,6 +1,6 @@
 import type { ModelDefinition } from "../../../model/index.ts";
 import { models } from "../../../model/registry.ts";
-import { print, printJson } from "../../terminal/command-line.ts";
+import { print, printJson } from "../../io/terminal/command-line.ts";
 
 /** `zabcheck explore` without a model: lists the built-in ones. JSON also has their bounds and variants. */
 export function listModels(isJson: boolean): void {

@@ -9,9 +9,9 @@ import {
 } from "../../../checkers/models/exploration/index.ts";
 import { InputError, type Model, type ModelDefinition } from "../../../model/index.ts";
 import { models } from "../../../model/registry.ts";
-import { importModule } from "../../input/import-module.ts";
-import type { VariantFile } from "../../input/variant-file.ts";
-import { hintOfNames, isModule } from "../../terminal/names.ts";
+import { importModule } from "../../io/files/import-module.ts";
+import type { VariantFile } from "../../io/files/variant-file.ts";
+import { hintOfNames, isModule } from "../../io/terminal/names.ts";
 
 /** A definition, and where to load it from again. */
 export interface FoundModel {
@@ -30,7 +30,7 @@ export interface FoundModel {
 export async function withVariantFile(found: FoundModel, variant: string | undefined): Promise<FoundModel> {
   if (variant === undefined || !isModule(variant)) return found;
   if (Object.hasOwn(found.definition.variants ?? {}, variant)) return found;
-  const { importVariant } = await import("../../input/variant-file.ts");
+  const { importVariant } = await import("../../io/files/variant-file.ts");
   const variantFile = await importVariant(found.definition, variant);
   return { ...found, definition: variantFile.definition, variantFile };
 }

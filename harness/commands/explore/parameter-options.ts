@@ -9,8 +9,8 @@ import {
   describeSubstitution,
   knownRelease,
 } from "../../../model/index.ts";
-import { integerBetween } from "../../terminal/command-line.ts";
-import { hintOfNames } from "../../terminal/names.ts";
+import { integerBetween } from "../../io/terminal/command-line.ts";
+import { hintOfNames } from "../../io/terminal/names.ts";
 
 /**
  * Adds a model's parameters to the options of its command. Throws InputError for one that is not declared

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { plainProgress } from "../../terminal/progress.ts";
+import { plainProgress } from "../../io/terminal/progress.ts";
 import { progressOf } from "./progress-text.ts";
 
 test("progress says how many states there are, how fast they are found, how deep, how many wait, and the memory", () => {

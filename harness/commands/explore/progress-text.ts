@@ -1,6 +1,6 @@
 import type { ExplorationProgress } from "../../../checkers/models/exploration/index.ts";
 import { plural } from "../../../model/index.ts";
-import type { Progress } from "../../terminal/progress.ts";
+import type { Progress } from "../../io/terminal/progress.ts";
 
 /** The rate is that of the last few seconds. */
 const rateMs = 5000;

@@ -18,7 +18,7 @@ import {
   type ModelDefinition,
   formatCount,
 } from "../../../model/index.ts";
-import { hintOfNames } from "../../terminal/names.ts";
+import { hintOfNames } from "../../io/terminal/names.ts";
 import { withDeparture } from "./departure.ts";
 import type { Flags } from "./flags.ts";
 import { furtherSearchesOf, searchAll } from "./further-searches.ts";

@@ -10,8 +10,8 @@ import { groupBy } from "../../../checkers/support/collections.ts";
 import type { Incident } from "../../../checkers/verdicts/incidents/index.ts";
 import { type Outcome, type Verdict, isUntested, worst } from "../../../checkers/verdicts/verdict.ts";
 import { inWords, isMeasuring, plural, type Model, type ModelDefinition } from "../../../model/index.ts";
-import { briefVerdictLines } from "../../terminal/brief-verdicts.ts";
-import { marked, namesLine } from "../../terminal/marked-lines.ts";
+import { briefVerdictLines } from "../../io/terminal/brief-verdicts.ts";
+import { marked, namesLine } from "../../io/terminal/marked-lines.ts";
 import {
   commandLines,
   commandOf,
@@ -21,7 +21,7 @@ import {
   wrap,
   wrapList,
   paragraph,
-} from "../../terminal/summary.ts";
+} from "../../io/terminal/summary.ts";
 import { briefDefectLines, defectLines } from "./defect-lines.ts";
 import type { ShownExploration } from "./histories.ts";
 import { joinSteps } from "./joined-steps.ts";

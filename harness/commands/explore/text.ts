@@ -12,8 +12,8 @@ import {
 import { groupBy } from "../../../checkers/support/collections.ts";
 import type { Verdict } from "../../../checkers/verdicts/verdict.ts";
 import { isMeasuring, type Event, formatZxid, plural, formatCount } from "../../../model/index.ts";
-import { marked } from "../../terminal/marked-lines.ts";
-import { allVerdictLines } from "../../terminal/verdicts.ts";
+import { marked } from "../../io/terminal/marked-lines.ts";
+import { allVerdictLines } from "../../io/terminal/verdicts.ts";
 import { historyFiles, type ShownExploration } from "./histories.ts";
 import type { StepLabels } from "./step-labels.ts";
 import type { ViolationReason } from "./why-broken.ts";

@@ -1,6 +1,6 @@
 import { parentPort, workerData } from "node:worker_threads";
-import { codeOfSignal } from "../../terminal/interruption.ts";
-import { exitCodeOfCommand } from "../../terminal/run-command.ts";
+import { codeOfSignal } from "../../io/terminal/interruption.ts";
+import { exitCodeOfCommand } from "../../io/terminal/run-command.ts";
 import type { ThreadInput, ThreadOutput } from "./in-thread.ts";
 
 /**

@@ -9,7 +9,7 @@ import {
 } from "../../../checkers/models/exploration/index.ts";
 import { OperationError, type Model, eventsOf, messageOf, formatCount } from "../../../model/index.ts";
 import { type Recipe, scriptOf } from "../../../model/recipes/index.ts";
-import { commandLines, commandOf } from "../../terminal/summary.ts";
+import { commandLines, commandOf } from "../../io/terminal/summary.ts";
 import type { Flags } from "./flags.ts";
 import { writeHistory, type ShownExploration, withItsGuarantees } from "./histories.ts";
 import { traceFor, type FoundModel } from "./load-model.ts";
@@ -85,7 +85,7 @@ async function writePathHistory(model: Model<unknown>, path: Counterexample, fil
   }
 
   // Only the history of a recipe needs this code, so other explorations do not load it.
-  const { modelHistory } = await import("../../traces/perform.ts");
+  const { modelHistory } = await import("../../run/traces/perform.ts");
   const script = scriptOf(model.recipe as Recipe, states, taken);
   // The history names the checks for it: the recipe's own if its clients claim a role, or else ZooKeeper's.
   const checkAs = script.recipe.role ? model.name : "zookeeper";

@@ -5,7 +5,7 @@ import { afterAll, expect, test } from "vitest";
 import { findRun } from "../../../results/index.ts";
 import { main } from "../../main.ts";
 import { catchPrinted, expectSameWhenChecked, forgetPrinted, stderr, stdout } from "../../testing/printed.ts";
-import { counterexampleOf, mistakes } from "../../traces/testing/index.ts";
+import { counterexampleOf, mistakes } from "../../run/traces/testing/index.ts";
 
 catchPrinted();
 const results = mkdtempSync(join(tmpdir(), "zabcheck-trace-"));

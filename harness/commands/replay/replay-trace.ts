@@ -10,10 +10,10 @@ import {
 } from "../../../checkers/models/exploration/index.ts";
 import { withGuarantees } from "../../../checkers/models/model-histories/index.ts";
 import { InputError, type ModelDefinition } from "../../../model/index.ts";
-import { exitWith, print } from "../../terminal/command-line.ts";
-import { refuseVariantFile, requireConsent } from "../../terminal/consent.ts";
-import { printVerdictsAsJson } from "../../terminal/verdicts.ts";
-import { type LoadedTrace, loadTrace, readTrace } from "../../traces/trace-workload.ts";
+import { exitWith, print } from "../../io/terminal/command-line.ts";
+import { refuseVariantFile, requireConsent } from "../../io/terminal/consent.ts";
+import { printVerdictsAsJson } from "../../io/terminal/verdicts.ts";
+import { type LoadedTrace, loadTrace, readTrace } from "../../run/traces/trace-workload.ts";
 import { loadModule } from "../explore/load-model.ts";
 
 type Flags = {

@@ -3,12 +3,12 @@ import { explorationTrace, findRun, isRun } from "../../../results/index.ts";
 import { flagOfOption } from "../../run/parse-spec.ts";
 import type { RunOptions } from "../../run/spec.ts";
 import { buildOptions, secretOptions } from "../../run/stored-spec.ts";
-import { bisectOption } from "../../terminal/bisect.ts";
-import { integerBetween, resultsOption } from "../../terminal/command-line.ts";
-import { consentHelp, variantFileOption } from "../../terminal/consent.ts";
-import { GivenOptions } from "../../terminal/given-options.ts";
-import { knownDefectsOption } from "../../terminal/known-defects.ts";
-import { addVerbosity } from "../../terminal/summary.ts";
+import { bisectOption } from "../../io/terminal/bisect.ts";
+import { integerBetween, resultsOption } from "../../io/terminal/command-line.ts";
+import { consentHelp, variantFileOption } from "../../io/terminal/consent.ts";
+import { GivenOptions } from "../../io/terminal/given-options.ts";
+import { knownDefectsOption } from "../../io/terminal/known-defects.ts";
+import { addVerbosity } from "../../io/terminal/summary.ts";
 import { addRunFlags, serverOptions } from "../run/flags.ts";
 import type { ReplayFlags } from "./replay-run.ts";
 

@@ -7,8 +7,8 @@ import {
   notApplied,
   withoutEffect,
 } from "../../../results/index.ts";
-import { namesWithin } from "../../terminal/marked-lines.ts";
-import { duration } from "../../terminal/progress.ts";
+import { namesWithin } from "../../io/terminal/marked-lines.ts";
+import { duration } from "../../io/terminal/progress.ts";
 
 /** What a run has exercised, for people: a line of figures, and the faults that had no effect. */
 export function evidenceLines(evidence: RunEvidence): readonly string[] {

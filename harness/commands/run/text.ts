@@ -7,10 +7,10 @@ import {
   briefObservationLines,
   briefVerdictLines,
   suggestedElection,
-} from "../../terminal/brief-verdicts.ts";
-import { marked, noMark } from "../../terminal/marked-lines.ts";
-import { variantFileWords } from "../../terminal/consent.ts";
-import { isModule } from "../../terminal/names.ts";
+} from "../../io/terminal/brief-verdicts.ts";
+import { marked, noMark } from "../../io/terminal/marked-lines.ts";
+import { variantFileWords } from "../../io/terminal/consent.ts";
+import { isModule } from "../../io/terminal/names.ts";
 import {
   commandLines,
   commandOf,
@@ -19,8 +19,8 @@ import {
   type TerminalSummary,
   wrap,
   paragraph,
-} from "../../terminal/summary.ts";
-import { allVerdictLines, observationLines } from "../../terminal/verdicts.ts";
+} from "../../io/terminal/summary.ts";
+import { allVerdictLines, observationLines } from "../../io/terminal/verdicts.ts";
 import {
   describeMachineLimits,
   describeNotChecked,

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import type { Outcome } from "../../../checkers/index.ts";
 import { type CodeCoverage, makeNightlyDirectory } from "../../../results/nightly/index.ts";
-import { summarize } from "../commands/summarize.ts";
+import { summarize } from "../../commands/nightly/summarize.ts";
 import { notRun } from "../scheduler/job-result.ts";
 import type { NightlyRun } from "../scheduler/nightly.ts";
 import { retainCoverage } from "../scheduler/retention.ts";

@@ -18,7 +18,7 @@ import {
   nightlyFiles,
 } from "../../../results/nightly/index.ts";
 import { flagsOfRun } from "../../run/spec-flags.ts";
-import { shellQuote } from "../../terminal/command-line.ts";
+import { shellQuote } from "../../io/terminal/command-line.ts";
 import { specOfJob } from "../plan/jobs-of-plan.ts";
 import { jobId } from "../plan/make-job.ts";
 import { replayCommand } from "../scheduler/job-files.ts";

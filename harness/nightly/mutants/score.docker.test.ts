@@ -9,7 +9,7 @@ import type { RunOptions } from "../../run/spec.ts";
 import { installed } from "../../testing/index.ts";
 import { runJob } from "../plan/make-job.ts";
 import { doJob } from "../scheduler/do-job.ts";
-import { findMutants } from "../../faults/mutant-files.ts";
+import { findMutants } from "../../schedules/mutant-files.ts";
 import { type MutantScore, scoreMutants } from "./score.ts";
 import { trialsIn, whyUnfit } from "./trial.ts";
 

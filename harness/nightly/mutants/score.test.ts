@@ -6,7 +6,7 @@ import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { expect, onTestFinished, test } from "vitest";
 import { job, standIn } from "../testing/jobs.ts";
-import { findMutants } from "../../faults/mutant-files.ts";
+import { findMutants } from "../../schedules/mutant-files.ts";
 import { type MutantScore, scoreMutants } from "./score.ts";
 import { trialsIn } from "./trial.ts";
 import { openScoreSheet } from "./score-sheet.ts";

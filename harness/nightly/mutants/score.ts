@@ -1,5 +1,5 @@
 import { OperationError } from "../../../model/index.ts";
-import { mutantName } from "../../faults/mutant-files.ts";
+import { mutantName } from "../../schedules/mutant-files.ts";
 import type { Job } from "../plan/job.ts";
 
 /*

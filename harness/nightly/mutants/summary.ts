@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { plural } from "../../../model/index.ts";
-import { duration } from "../../terminal/progress.ts";
-import { type TerminalSummary, fileLine, wrap } from "../../terminal/summary.ts";
+import { duration } from "../../io/terminal/progress.ts";
+import { type TerminalSummary, fileLine, wrap } from "../../io/terminal/summary.ts";
 import type { MutantScore } from "./score.ts";
 import { scoresFile } from "./score-sheet.ts";
 

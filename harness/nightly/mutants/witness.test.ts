@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { findMutant, findMutants, lackingWitness, witnessFileOf } from "../../faults/mutant-files.ts";
+import { findMutant, findMutants, lackingWitness, witnessFileOf } from "../../schedules/mutant-files.ts";
 import { mutantsTerminalSummary } from "./summary.ts";
 import { readWitness } from "./witness.ts";
 

@@ -1,7 +1,7 @@
 import { dirname, join } from "node:path";
 import { InputError, type Json, fieldsOf } from "../../../model/index.ts";
-import { witnessFileOf } from "../../faults/mutant-files.ts";
-import { readJsonFile } from "../../input/json-file.ts";
+import { witnessFileOf } from "../../schedules/mutant-files.ts";
+import { readJsonFile } from "../../io/files/json-file.ts";
 import { parseRunSpec } from "../../run/parse-spec.ts";
 import type { RunSpec } from "../../run/spec.ts";
 

@@ -5,7 +5,7 @@ import { afterAll, describe, expect, test } from "vitest";
 import { incidentsOf } from "../../../checkers/verdicts/incidents/index.ts";
 import { dockerForTests } from "../../../clusters/testing/index.ts";
 import { sourceOf } from "../../../model/findings/index.ts";
-import { findMutants, mutantName, witnessFileOf } from "../../faults/mutant-files.ts";
+import { findMutants, mutantName, witnessFileOf } from "../../schedules/mutant-files.ts";
 import { installed } from "../../testing/index.ts";
 import { runJob } from "../plan/make-job.ts";
 import { doJob } from "../scheduler/do-job.ts";

@@ -1,6 +1,6 @@
 import { redact } from "../../../model/secrets.ts";
 import type { PlannedJob } from "../../../results/nightly/index.ts";
-import { shellQuote } from "../../terminal/command-line.ts";
+import { shellQuote } from "../../io/terminal/command-line.ts";
 
 /** One run, exploration or reproduction of a plan. It is plain JSON, so that it can be stored and sent. */
 export interface Job extends PlannedJob {

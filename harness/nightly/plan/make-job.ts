@@ -5,7 +5,7 @@ import { nameOfBuild } from "../../defects/reproductions.ts";
 import { weightOfLoads } from "../../run/memory.ts";
 import { wordsOfRun } from "../../run/spec-flags.ts";
 import { type RunSpec, clusterKindOf, hasPrograms } from "../../run/spec.ts";
-import { formatDuration } from "../../terminal/command-line.ts";
+import { formatDuration } from "../../io/terminal/command-line.ts";
 import type { Job } from "./job.ts";
 import { wordsOfOptions, type NightlyPlan, type PlannedExploration } from "./plan.ts";
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { dimensions } from "../../dimensions/index.ts";
-import { settingDimensions } from "../../dimensions/settings.ts";
+import { dimensions } from "../../run/dimensions/index.ts";
+import { settingDimensions } from "../../run/dimensions/settings.ts";
 import { type Job, dimensionsOfJob } from "./job.ts";
 import { jobsOf } from "./jobs-of-plan.ts";
 import { pairsOf } from "./pairwise.ts";

@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import { basename, dirname, resolve } from "node:path";
 import { type Json, isRecord } from "../../../model/index.ts";
-import { readJsonFile } from "../../input/json-file.ts";
-import { isModule } from "../../terminal/names.ts";
+import { readJsonFile } from "../../io/files/json-file.ts";
+import { isModule } from "../../io/terminal/names.ts";
 import { parsePlan, planHint } from "./parse-plan.ts";
 import type { WrittenPlan } from "./plan.ts";
 

@@ -1,10 +1,10 @@
 import { z } from "zod";
 import { newestOfEachLine } from "../../../model/index.ts";
-import { type WrittenLogPattern, logPatternsSchema } from "../../analysis/log-patterns.ts";
-import { fields, parsedText } from "../../input/json-file.ts";
+import { type WrittenLogPattern, logPatternsSchema } from "../../run/analysis/log-patterns.ts";
+import { fields, parsedText } from "../../io/files/json-file.ts";
 import { runOptions } from "../../run/parse-spec.ts";
 import type { RunOptions } from "../../run/spec.ts";
-import { parseDurationMs, parseSizeBytes } from "../../terminal/command-line.ts";
+import { parseDurationMs, parseSizeBytes } from "../../io/terminal/command-line.ts";
 import type { NightlyPlan } from "./plan.ts";
 
 /* The form of a plan's file (docs/plans.md). */

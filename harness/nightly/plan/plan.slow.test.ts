@@ -7,12 +7,13 @@ import { defaultRelease } from "../../../model/releases.ts";
 import { repairs } from "../../../model/zookeeper/index.ts";
 import type { NightlySummary } from "../../../results/nightly/index.ts";
 import { reproductions } from "../../defects/reproductions.ts";
-import { dimensions } from "../../dimensions/index.ts";
-import { drawActions } from "../../dimensions/styles.ts";
-import { dockerFamilies, families } from "../../faults/families/index.ts";
+import { dimensions } from "../../run/dimensions/index.ts";
+import { drawActions } from "../../run/dimensions/styles.ts";
+import { dockerFamilies, families } from "../../schedules/faults/index.ts";
 import { makeProgram } from "../../main.ts";
 import { workloadNames } from "../../workloads/index.ts";
-import { choosePlan } from "../commands/choose-plan.ts";
+import { checkExplorations } from "../../commands/nightly/check-explorations.ts";
+import { choosePlan } from "../../commands/nightly/choose-plan.ts";
 import { exercisedIn } from "../summary/coverage-gaps.ts";
 import { type Job, commandOfJob, dimensionsOfJob } from "./job.ts";
 import { jobsOf, specOfJob } from "./jobs-of-plan.ts";
@@ -32,7 +33,7 @@ const run = { workloads: ["register"], faults: ["kill"] };
 /** The message and hint of the error for an invalid plan. */
 async function refusal(plan: unknown): Promise<string> {
   try {
-    await parsePlan(plan, "plan.json");
+    await checkExplorations(await parsePlan(plan, "plan.json"), "plan.json");
   } catch (error) {
     const { name, message, hint } = error as { name: string; message: string; hint: string };
     return `${name}: ${message} (${hint})`;

@@ -1,7 +1,7 @@
 import type { Json } from "../../../model/index.ts";
 import type { OwnBuild } from "../../defects/reproductions.ts";
 import type { RunOptions } from "../../run/spec.ts";
-import { flagOf } from "../../terminal/command-line.ts";
+import { flagOf } from "../../io/terminal/command-line.ts";
 
 /** A plan as users write it and `--print` shows it. See docs/plans.md. */
 export type WrittenPlan = { readonly [name: string]: Json };

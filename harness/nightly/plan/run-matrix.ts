@@ -1,6 +1,6 @@
 import { type FaultKind, InputError } from "../../../model/index.ts";
-import type { WrittenLogPattern } from "../../analysis/log-patterns.ts";
-import { chooseFaults } from "../../faults/choose-faults.ts";
+import type { WrittenLogPattern } from "../../run/analysis/log-patterns.ts";
+import { chooseFaults } from "../../schedules/choose-faults.ts";
 import { parseRunSpec } from "../../run/parse-spec.ts";
 import { prepareClients, withVariantOf } from "../../run/prepare-clients.ts";
 import { type RunOptions, clusterKindOf, kindsOfRun } from "../../run/spec.ts";

@@ -1,6 +1,6 @@
 import { defaultRelease, type JsonObject } from "../../../model/index.ts";
 import { repairs } from "../../../model/zookeeper/index.ts";
-import { formatDuration } from "../../terminal/command-line.ts";
+import { formatDuration } from "../../io/terminal/command-line.ts";
 
 /**
  * Random walks with many kinds of faults. The known defects are repaired, so that only a new one fails the

@@ -3,9 +3,9 @@ import { EmbeddedCluster, type Cluster } from "../../../clusters/index.ts";
 import { defaultRelease } from "../../../model/index.ts";
 import { coveringPaths } from "../../../model/zookeeper/index.ts";
 import { reproductions } from "../../defects/reproductions.ts";
-import { styleOf, turnsOfRuns } from "../../dimensions/styles.ts";
-import { families } from "../../faults/families/index.ts";
-import { formatDuration } from "../../terminal/command-line.ts";
+import { styleOf, turnsOfRuns } from "../../run/dimensions/styles.ts";
+import { families } from "../../schedules/faults/index.ts";
+import { formatDuration } from "../../io/terminal/command-line.ts";
 import { workloadNames } from "../../workloads/index.ts";
 import { dockerOverheadMs } from "./make-job.ts";
 import { seedsMax } from "./plan-schema.ts";
@@ -83,7 +83,7 @@ const essentialRuns = [
 
 /**
  * As many runs as fit into the time (an hour by default). The seed of each draws its workload, its faults
- * and its dimensions (harness/dimensions).
+ * and its dimensions (harness/run/dimensions).
  */
 async function dockerPlan(
   timeMs: number = dockerTimeMs,

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { Queue, QueueEvents, type Job as Entry } from "bullmq";
 import type { Redis } from "ioredis";
-import { version } from "../../terminal/version.ts";
+import { version } from "../../io/terminal/version.ts";
 import type { Job } from "../plan/job.ts";
 import type { JobEvents, JobExecutor } from "../scheduler/job-executor.ts";
 import { notRun, type JobOutcome } from "../scheduler/job-result.ts";

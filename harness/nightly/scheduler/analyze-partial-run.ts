@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { readRunManifest, runFiles } from "../../../results/index.ts";
 import type { JobResult } from "../../../results/nightly/index.ts";
-import { collapseKnownDefects } from "../../terminal/known-defects.ts";
+import { collapseKnownDefects } from "../../io/terminal/known-defects.ts";
 import type { Job } from "../plan/job.ts";
 import { runTool } from "./child.ts";
 import { newestRun } from "./job-files.ts";

@@ -4,7 +4,7 @@ import { closeSync, openSync, readFileSync } from "node:fs";
 import { devNull } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import { OperationError } from "../../../model/index.ts";
-import { supervisedVariable } from "../../terminal/interruption.ts";
+import { supervisedVariable } from "../../io/terminal/interruption.ts";
 
 /** How to run a child process, and when to end it. */
 export interface ChildOptions {

@@ -3,7 +3,7 @@ import { basename, dirname, join } from "node:path";
 import { encodeHeader } from "../../../model/index.ts";
 import { readManifest, runFiles, runsNamed, type Manifest } from "../../../results/index.ts";
 import { nightlyFiles } from "../../../results/nightly/index.ts";
-import { commandOf } from "../../terminal/summary.ts";
+import { commandOf } from "../../io/terminal/summary.ts";
 import type { Job } from "../plan/job.ts";
 
 /* What a job leaves in the directory of its nightly run: stored runs, and its output. */

@@ -9,9 +9,9 @@ import { worst, type Outcome, type Verdict } from "../../../checkers/verdicts/ve
 import { omitUndefined } from "../../../checkers/support/collections.ts";
 import type { Manifest } from "../../../results/index.ts";
 import type { JobFailure, JobResult } from "../../../results/nightly/index.ts";
-import { exitCodeOf, exitCodes } from "../../terminal/exit-codes.ts";
-import { collapseKnownDefects, exitOutcome } from "../../terminal/known-defects.ts";
-import { duration } from "../../terminal/progress.ts";
+import { exitCodeOf, exitCodes } from "../../io/terminal/exit-codes.ts";
+import { collapseKnownDefects, exitOutcome } from "../../io/terminal/known-defects.ts";
+import { duration } from "../../io/terminal/progress.ts";
 import { commandOfJob, type Job } from "../plan/job.ts";
 import type { ChildEnd } from "./child.ts";
 import { type KeptRun, hasBegun, lastLine, logOf, newestRun, replayCommand } from "./job-files.ts";

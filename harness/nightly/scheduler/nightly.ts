@@ -14,7 +14,7 @@ import {
   topicSchema,
 } from "../../../results/nightly/index.ts";
 import { wordsOfRun } from "../../run/spec-flags.ts";
-import { version } from "../../terminal/version.ts";
+import { version } from "../../io/terminal/version.ts";
 import type { Job } from "../plan/job.ts";
 import { jobsOf, specOfJob } from "../plan/jobs-of-plan.ts";
 import { parsePlan } from "../plan/parse-plan.ts";

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { InputError } from "../../../model/index.ts";
 import { readManifest, runFiles, type Manifest } from "../../../results/index.ts";
 import { isGreen, nightlyFiles, nightlyRunsOfPlan } from "../../../results/nightly/index.ts";
-import { exitOutcome } from "../../terminal/known-defects.ts";
+import { exitOutcome } from "../../io/terminal/known-defects.ts";
 import type { NightlyPlan } from "../plan/plan.ts";
 import { earlierNightlyRuns } from "../summary/earlier-runs.ts";
 

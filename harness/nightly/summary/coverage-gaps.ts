@@ -5,9 +5,9 @@ import type {
   JobTopic,
   NightlySummary,
 } from "../../../results/nightly/index.ts";
-import { dimensions } from "../../dimensions/index.ts";
-import { chooseFaults } from "../../faults/choose-faults.ts";
-import { allFamilies } from "../../faults/families/index.ts";
+import { dimensions } from "../../run/dimensions/index.ts";
+import { chooseFaults } from "../../schedules/choose-faults.ts";
+import { allFamilies } from "../../schedules/faults/index.ts";
 import { workloadNames } from "../../workloads/index.ts";
 import type { Job } from "../plan/job.ts";
 

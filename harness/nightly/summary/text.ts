@@ -17,7 +17,7 @@ import {
   notCovered,
   type NightlySummary,
 } from "../../../results/nightly/index.ts";
-import { marked, namesLine, noMark } from "../../terminal/marked-lines.ts";
+import { marked, namesLine, noMark } from "../../io/terminal/marked-lines.ts";
 import {
   commandLines,
   commandOf,
@@ -26,8 +26,8 @@ import {
   type TerminalSummary,
   type Verbosity,
   wrap,
-} from "../../terminal/summary.ts";
-import { verdictMarks } from "../../terminal/verdicts.ts";
+} from "../../io/terminal/summary.ts";
+import { verdictMarks } from "../../io/terminal/verdicts.ts";
 
 /** The number of failures that are spelled out without `--verbose`. The page has all of them. */
 const failuresMax = 3;

@@ -10,7 +10,7 @@ import type {
   JobTopic,
   TriageReport,
 } from "../../../results/nightly/index.ts";
-import { fields, firstIssue, readJsonFile, readTextFile } from "../../input/json-file.ts";
+import { fields, firstIssue, readJsonFile, readTextFile } from "../../io/files/json-file.ts";
 
 const defaultFile = "zabcheck-triage.json";
 const hint = "expected a list of entries as in docs/triage.md";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { JobResult } from "../../../results/nightly/index.ts";
-import { runEvidence } from "../../analysis/run-evidence.ts";
+import { runEvidence } from "../../run/analysis/run-evidence.ts";
 import { parseRunSpec } from "../../run/parse-spec.ts";
 import { runJob } from "../plan/make-job.ts";
 import { notRun } from "../scheduler/job-result.ts";

@@ -1,7 +1,7 @@
 import { InputError } from "../../../model/index.ts";
-import { effectOf } from "../../dimensions/choose.ts";
-import { dimensions } from "../../dimensions/index.ts";
-import { dockerFamilies } from "../../faults/families/index.ts";
+import { effectOf } from "../dimensions/choose.ts";
+import { dimensions } from "../dimensions/index.ts";
+import { dockerFamilies } from "../../schedules/faults/index.ts";
 import { parseRunSpec } from "../parse-spec.ts";
 
 /** A run of the workload `api`, which every dimension fits. */

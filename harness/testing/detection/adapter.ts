@@ -1,8 +1,8 @@
 import { type Verdict, checkZookeeper, committedLog } from "../../../checkers/index.ts";
 import { readServerDisks } from "../../../clusters/index.ts";
 import { type Event, ensembleTraits } from "../../../model/index.ts";
-import { checksFor } from "../../analysis/check-table.ts";
-import { evidenceInHistory } from "../../analysis/evidence.ts";
+import { checksFor } from "../../run/analysis/check-table.ts";
+import { evidenceInHistory } from "../../run/analysis/evidence.ts";
 import { WindowCheck } from "../../commands/check/window-check.ts";
 import { loadWorkload } from "../../workloads/index.ts";
 import type { StockRecording } from "./recordings.ts";

@@ -67,7 +67,13 @@ async function runVitest(
   files: readonly string[],
   variables: NodeJS.ProcessEnv,
 ): Promise<{ readonly hasPassed: boolean; readonly output: string }> {
-  const words = ["node_modules/vitest/vitest.mjs", "run", "--config", "vitest.mutation.config.ts", ...files];
+  const words = [
+    "node_modules/vitest/vitest.mjs",
+    "run",
+    "--config",
+    "harness/testing/mutation/vitest.config.ts",
+    ...files,
+  ];
   // With a seed, a property tries the same cases on each mutant. With CI, no mutant can write a snapshot.
   const env = { ZABCHECK_TEST_SEED: "1", ...process.env, CI: "1", ...variables };
   const child = spawn(process.execPath, ["--max-old-space-size=1024", ...words], { env });

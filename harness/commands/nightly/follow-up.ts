@@ -1,0 +1,155 @@
+import type { FailureGroup, JobFailure, JobResult } from "../../../results/nightly/index.ts";
+import { readSchedule } from "../../run/option-files.ts";
+import { flagsOfRun } from "../../run/spec-flags.ts";
+import { type RunSpec, clusterKindOf, hasFailpoints } from "../../run/spec.ts";
+import { secretOptions } from "../../run/stored-spec.ts";
+import { formatDuration } from "../../io/terminal/command-line.ts";
+import { ownCommand } from "../../io/terminal/own-command.ts";
+import type { Job } from "../../nightly/plan/job.ts";
+import { specOfJob } from "../../nightly/plan/jobs-of-plan.ts";
+import { jobId, runJob } from "../../nightly/plan/make-job.ts";
+import { doJob } from "../../nightly/scheduler/do-job.ts";
+import { newestRun, replayCommand } from "../../nightly/scheduler/job-files.ts";
+import type { NightlyRun } from "../../nightly/scheduler/nightly.ts";
+
+export interface FollowUpOptions {
+  /** The release that repeats each failure. */
+  readonly baseline: string | undefined;
+  /** The time that remains for shrinking, in ms. */
+  readonly leftMs: number;
+  readonly stop: AbortSignal;
+  readonly note: (line: string) => void;
+}
+
+/** Real servers do not repeat a run exactly, so one pass proves little. */
+const baselineRuns = 3;
+/** A search on real servers needs a few runs to find anything. */
+const shrinkingMsMin = 180_000;
+const shrinkingMsMax = 1_800_000;
+
+type FollowUp = Pick<FailureGroup, "baseline" | "shrunk">;
+
+/** A run with an incident. */
+interface Violation {
+  readonly job: Job;
+  readonly spec: RunSpec;
+  readonly directory: string;
+  readonly incident: FailureGroup;
+  /** Its place among the failures of the nightly run, from 1. */
+  readonly number: number;
+}
+
+/**
+ * Repeats the first job of each incident on a stock release, and shrinks it if time remains. Only the
+ * summary changes.
+ */
+export async function followUp(
+  nightlyRun: NightlyRun,
+  failures: readonly FailureGroup[],
+  options: FollowUpOptions,
+): Promise<readonly FailureGroup[]> {
+  const deadlineMs = performance.now() + options.leftMs;
+  const followed: FailureGroup[] = [];
+  // The incidents of one job share its runs on the stock release.
+  const results = new Map<string, JobResult>();
+  const perform = async (job: Job): Promise<JobResult> => {
+    const { directory } = nightlyRun;
+    if (!results.has(job.id))
+      results.set(job.id, (await doJob(job, { directory, command: ownCommand() }, options.stop)).result);
+    return results.get(job.id)!;
+  };
+  for (const group of failures) {
+    const violation = firstViolation(nightlyRun, group, followed.length + 1);
+    const isSkipped = violation === undefined || options.stop.aborted;
+    const found = isSkipped ? {} : await investigate(violation, nightlyRun, deadlineMs, options, perform);
+    followed.push({ ...group, ...found });
+  }
+  return followed;
+}
+
+/** Undefined unless the group is an incident, and its first job is a run that was stored. */
+function firstViolation(nightlyRun: NightlyRun, group: FailureGroup, number: number): Violation | undefined {
+  const job = nightlyRun.jobs.find(({ id }) => id === group.jobs[0]?.id);
+  if (job?.topic.kind !== "run" || group.verdict !== "violated") return undefined;
+  const run = newestRun(nightlyRun.directory, job);
+  if (run?.manifest.kind !== "run") return undefined;
+  const spec = specOfJob(nightlyRun.plan, job);
+  return spec && { job, spec, directory: run.directory, incident: group, number };
+}
+
+async function investigate(
+  violation: Violation,
+  nightlyRun: NightlyRun,
+  deadlineMs: number,
+  { baseline, note }: FollowUpOptions,
+  perform: (job: Job) => Promise<JobResult>,
+): Promise<FollowUp> {
+  const { job, spec, incident } = violation;
+  const { title, mayFollow } = incident;
+  const found: { baseline?: string; shrunk?: string } = {};
+  if (baseline !== undefined && clusterKindOf(spec) === "docker") {
+    note(`${title} in ${job.id}: baseline`);
+    found.baseline = await compareWithBaseline(job, withStrikes(violation), baseline, incident, perform);
+  }
+
+  // Keep the time of one run in reserve, so that the search's last run can end before the deadline.
+  const leftMs = Math.floor(deadlineMs - performance.now() - job.expectedMs);
+  if (leftMs < shrinkingMsMin || mayFollow !== undefined) return found;
+  const search = shrinkJob(violation, Math.min(leftMs, shrinkingMsMax));
+  note(`${title} in ${job.id}: shrink`);
+  await perform(search);
+  const smallest = newestRun(nightlyRun.directory, search);
+  if (smallest?.manifest.outcome === "violated") found.shrunk = replayCommand(nightlyRun.directory, smallest);
+  return found;
+}
+
+/** A seed does not repeat what a search for failpoints has struck. The run's schedule does. */
+function withStrikes({ spec, directory }: Violation): RunSpec {
+  return hasFailpoints(spec) ? { ...spec, schedule: readSchedule(directory) } : spec;
+}
+
+/** The sentence that says whether the stock release has the same incident. */
+export async function compareWithBaseline(
+  job: Job,
+  spec: RunSpec,
+  release: string,
+  { title, checks = [] }: Pick<JobFailure, "title" | "checks">,
+  perform: (job: Job) => Promise<JobResult>,
+): Promise<string> {
+  const stock = runJob(job.topic.name, {
+    ...spec,
+    release,
+    image: undefined,
+    distribution: undefined,
+    // The baseline cannot be upgraded from itself, so it takes the release before.
+    upgradeFrom: undefined,
+    fixed: undefined,
+    mutant: undefined,
+  });
+  let doubt: string | undefined;
+  for (let run = 1; run <= baselineRuns; run++) {
+    const { status, detail, failed } = await perform({
+      ...stock,
+      id: jobId("baseline", job.id, String(run)),
+    });
+    // A violation counts even in a run that did not finish. A pass does not, hence this order.
+    if (failed.some((failure) => failure.title === title && failure.verdict === "violated"))
+      return `The stock release fails too: ${release} has this incident in run ${run} of the same job.`;
+    if (status !== "done") return `The job did not run to its end on ${release}: ${detail}`;
+    // The same bug can have another title, or pass for a known defect of the stock release.
+    const open = failed.find(
+      (each) => each.verdict !== "known-defect" || each.checks?.some((check) => checks.includes(check)),
+    );
+    if (open !== undefined)
+      doubt ??= `on ${release}, run ${run} of the same job ends with the verdict ${open.verdict} for ${open.title}`;
+  }
+  if (doubt !== undefined) return `The comparison is inconclusive: ${doubt}.`;
+  return `${release} did not have this incident in ${baselineRuns} runs of the same job. Real servers do not repeat a run exactly, so it may still have the defect.`;
+}
+
+function shrinkJob({ job, spec, directory, incident, number }: Violation, timeMs: number): Job {
+  const words = ["shrink", directory, "--incident", incident.title, "--time", formatDuration(timeMs)];
+  // We stored this run ourselves, so it needs no consent. Its secrets come from the plan.
+  words.push("--yes", ...flagsOfRun(spec, secretOptions));
+  return { ...job, id: jobId("shrink", job.id, String(number)), words, limitMs: timeMs + job.limitMs };
+}

@@ -1,0 +1,314 @@
+import { existsSync } from "node:fs";
+import { availableParallelism } from "node:os";
+import { machineMemory } from "../../../checkers/support/machine-memory.ts";
+import { InputError, plural, redact, redactData } from "../../../model/index.ts";
+import { verdictsOf, type NightlySummary } from "../../../results/nightly/index.ts";
+import { type RunOptions, clusterKindOf } from "../../run/spec.ts";
+import { tryCleanup } from "../../io/terminal/cleanup.ts";
+import { print, printNote } from "../../io/terminal/command-line.ts";
+import type { GivenOptions } from "../../io/terminal/given-options.ts";
+import { exitCodeOf, exitCodes } from "../../io/terminal/exit-codes.ts";
+import { withInterruption } from "../../io/terminal/interruption.ts";
+import type { KnownDefects } from "../../io/terminal/known-defects.ts";
+import { ownCommand } from "../../io/terminal/own-command.ts";
+import { commandOf, printSummary, type Verbosity } from "../../io/terminal/summary.ts";
+import { printVerdictsAsJson } from "../../io/terminal/verdicts.ts";
+import { withCodeCoverage } from "../../nightly/coverage/report-code.ts";
+import { type Sources, readSources } from "../../nightly/coverage/sources.ts";
+import { parsePlan } from "../../nightly/plan/parse-plan.ts";
+import { formatPlan } from "../../nightly/plan/plan-file.ts";
+import type { NightlyPlan } from "../../nightly/plan/plan.ts";
+import type { QueueAddress } from "../../nightly/queue/address.ts";
+import { localExecutor, type JobExecutor } from "../../nightly/scheduler/job-executor.ts";
+import { runJobs } from "../../nightly/scheduler/job-scheduler.ts";
+import type { OwnedNightlyState } from "../../nightly/scheduler/journal.ts";
+import { type Capacity, memoryShare } from "../../nightly/scheduler/next-job.ts";
+import { openNightlyRun, type NightlyRun } from "../../nightly/scheduler/nightly.ts";
+import { retain, retainCoverage } from "../../nightly/scheduler/retention.ts";
+import { earlierNightlyRuns } from "../../nightly/summary/earlier-runs.ts";
+import { nightlyTerminalSummary } from "../../nightly/summary/text.ts";
+import { type TriageFile, readTriage } from "../../nightly/summary/triage.ts";
+import { writeSummary } from "../../nightly/summary/write-summary.ts";
+import { checkExplorations } from "./check-explorations.ts";
+import { type PlanFlags, choosePlan } from "./choose-plan.ts";
+import { makeDisplay, type Display } from "./display.ts";
+import { followUp } from "./follow-up.ts";
+import { requirePartitions } from "./require-partitions.ts";
+import { decidingOutcome, summarize } from "./summarize.ts";
+
+/** The options of `zabcheck nightly`. */
+export interface NightlyFlags extends PlanFlags, Verbosity {
+  readonly print?: boolean;
+  readonly memory?: number;
+  readonly seed?: number;
+  readonly fresh?: boolean;
+  readonly queue?: QueueAddress;
+  readonly mutants?: string;
+  readonly triage?: string;
+  readonly sources?: string;
+  readonly knownDefects?: KnownDefects;
+  readonly results: string;
+  readonly json?: boolean;
+}
+
+/**
+ * Runs `zabcheck nightly PLAN`. The exit code is 1 after a violation that is not accepted, 3 after a known
+ * defect with `--known-defects fail`, 2 if too few jobs were checked, 64 for an invalid plan, and 70 if
+ * nothing could start or the disk is full.
+ */
+export async function nightlyCommand(
+  planName: string,
+  flags: NightlyFlags,
+  build: RunOptions,
+  given: GivenOptions,
+): Promise<void> {
+  if (flags.print === true) given.refuse(optionsOfExecution, "--print");
+  if (flags.coverage === false) given.refuse(["--sources"], "a nightly run with --no-coverage");
+  refuseLimitsWithQueue(flags);
+  if (planName === "mutants" && !existsSync(planName)) {
+    given.allowOnly(optionsOfMutants, "the plan 'mutants'");
+    const { mutantsCommand } = await import("./mutants-command.ts");
+    return mutantsCommand(flags);
+  }
+  if (flags.mutants !== undefined)
+    throw new InputError("--mutants needs the plan 'mutants'", "use: zabcheck nightly mutants");
+
+  const triage = readTriage(flags.triage);
+  const { name, written } = await choosePlan(planName, flags, build, triage.repairs);
+  const parsed = await parsePlan(written, name);
+  await checkExplorations(parsed, planName);
+  refuseIgnored(given, parsed, name);
+  if (flags.print === true) {
+    print(formatPlan(redactData(written)));
+    return;
+  }
+
+  // They are read now, because the checkout may change during the night.
+  const sources = flags.sources === undefined ? undefined : readSources(flags.sources);
+  await requireEnvironment(parsed, flags);
+  const { results, seed, fresh } = flags;
+  // `state` exists if an unfinished nightly run of this plan is resumed.
+  const { nightlyRun, state } = await openNightlyRun({ results, name, written, seed, fresh: fresh === true });
+  const display = await makeDisplay(nightlyRun.jobs.length, state?.results.size ?? 0, flags);
+  display.note(
+    state === undefined
+      ? `nightly run ${nightlyRun.directory}, seed ${nightlyRun.seed}, ${plural(nightlyRun.jobs.length, "job")}`
+      : `resuming ${nightlyRun.directory}: ${state.results.size} of ${nightlyRun.jobs.length} jobs are done`,
+  );
+
+  const command = repeatCommand(planName, nightlyRun.seed, flags, given);
+  const summary = await executePlan(nightlyRun, state, display, { command, triage, sources }, flags);
+  printResult(summary, nightlyRun, flags);
+  process.exitCode = exitCodeOfNightlyRun(summary);
+}
+
+/** Throws if the plan's jobs could not start, so that no nightly run is created in vain. */
+async function requireEnvironment(plan: NightlyPlan, { queue, quiet }: NightlyFlags): Promise<void> {
+  if (queue === undefined) {
+    await requirePartitions(plan, quiet === true ? () => {} : printNote);
+  } else {
+    const { tryRedis } = await import("../../nightly/queue/address.ts");
+    await tryRedis(queue);
+  }
+}
+
+function printResult(summary: NightlySummary, { directory }: NightlyRun, flags: NightlyFlags): void {
+  if (flags.json === true)
+    printVerdictsAsJson({ verdict: summary.verdict, checks: verdictsOf(summary), directory, summary });
+  else printSummary(nightlyTerminalSummary(summary, directory, flags), flags);
+}
+
+/** The command that runs the same jobs again. */
+function repeatCommand(planName: string, seed: number, flags: NightlyFlags, given: GivenOptions): string {
+  const omittedFlags = ["--seed", "--fresh", "--record", "--json", "--verbose", "--quiet"];
+  const words = given.words(omittedFlags);
+  // The size of the plan `docker` depends on the number of processors, so the command has to fix it.
+  const usesAllProcessors = flags.processors === undefined && flags.queue === undefined;
+  if (planName === "docker" && usesAllProcessors) words.push("--processors", String(availableParallelism()));
+  return commandOf("nightly", planName, ...words.map(redact), "--fresh", "--seed", String(seed));
+}
+
+/** The options that matter only when jobs run. */
+const optionsOfExecution = [
+  "--seed",
+  "--fresh",
+  "--queue",
+  "--known-defects",
+  "--memory",
+  "--mutants",
+  "--sources",
+];
+
+const optionsOfMutants = [
+  "--mutants",
+  "--time",
+  "--seed",
+  "--processors",
+  "--fresh",
+  "--print",
+  "--results",
+  "--json",
+  "--verbose",
+  "--quiet",
+];
+
+/**
+ * Throws InputError for an option that no job of the plan would use. It also refuses the user's settings for
+ * a plan with reproductions, because those would run without them.
+ */
+function refuseIgnored(
+  given: GivenOptions,
+  { runs, reproductions, reproduceOn }: NightlyPlan,
+  name: string,
+): void {
+  // If reproductions use the user's build, its flags are of use even without runs in Docker.
+  const buildFlags = reproduceOn === undefined ? ["--distribution", "--image", "--fixed"] : [];
+  const settingFlags = ["--config", "--set", "--jvm"];
+  if (reproductions.length === 0)
+    given.refuse(["--record"], `the plan '${name}', which has no reproductions`);
+  else
+    given.refuse(
+      settingFlags,
+      `the reproductions of the plan '${name}', which have their own settings`,
+      "use a plan without them",
+    );
+  const hasDockerRuns = runs
+    .flatMap(({ combinations }) => combinations)
+    .some(({ options }) => clusterKindOf(options) === "docker");
+  if (!hasDockerRuns)
+    given.refuse(
+      [
+        ...buildFlags,
+        ...settingFlags,
+        "--baseline",
+        "--log-patterns",
+        "--no-repairs",
+        "--no-coverage",
+        "--sources",
+      ],
+      `the plan '${name}', which has no runs on ZooKeeper in Docker`,
+      "use the plan docker",
+    );
+}
+
+/** What a summary needs besides the results of the jobs. */
+interface SummaryInput {
+  /** The command that repeats this nightly run. */
+  readonly command: string;
+  readonly triage: TriageFile;
+  readonly sources: Sources | undefined;
+}
+
+/**
+ * Runs the jobs, writes the summary, adds the code coverage, follows up on the failures, and deletes old
+ * runs. The display is closed at the end.
+ */
+async function executePlan(
+  nightlyRun: NightlyRun,
+  state: OwnedNightlyState | undefined,
+  display: Display,
+  { command, triage, sources }: SummaryInput,
+  flags: NightlyFlags,
+): Promise<NightlySummary> {
+  const { plan, directory, name } = nightlyRun;
+  const { results, baseline } = flags;
+  const { note } = display;
+  const makeRoom = (): void => deleteEarlierRuns(nightlyRun, results, display);
+  try {
+    const earlier = earlierNightlyRuns(results, nightlyRun, note);
+    const budgetMs = flags.time ?? plan.time;
+    const { executor, capacity, close } = await chooseExecutor(nightlyRun, flags, display);
+    // Without a time limit, no time counts as left over, so the follow-up below shrinks nothing.
+    const deadlineMs = performance.now() + (budgetMs ?? 0);
+    const setup = { nightlyRun, state, makeRoom, executor, capacity, budgetMs, observer: display };
+    const jobs = withInterruption((interruption) => runJobs({ ...setup, interruption }), note);
+    // The queue's connection must not stay open while the follow-up checks runs.
+    await Promise.allSettled([jobs]);
+    await tryCleanup(close, note);
+    const outcome = await jobs;
+    const earlierSummaries = earlier.map(({ summary }) => summary);
+    let summary = summarize(nightlyRun, outcome, earlierSummaries, command, flags.knownDefects, triage);
+    // The summary is written before the follow-up too, because that takes long and may be killed.
+    writeSummary(directory, summary);
+
+    if (outcome.ending === "finished" || outcome.ending === "out of time") {
+      summary = await withCodeCoverage(nightlyRun, summary, { baseline, sources, earlier, note });
+      if (summary.code !== undefined) writeSummary(directory, summary);
+      const options = { baseline, leftMs: deadlineMs - performance.now(), note };
+      const failures = await withInterruption(
+        (stop) => followUp(nightlyRun, summary.failures, { ...options, stop }),
+        note,
+      );
+      summary = { ...summary, failures };
+      writeSummary(directory, summary);
+    }
+    await tryCleanup(() => {
+      retainCoverage(results, nightlyRun, plan.keep);
+      const { runs } = retain(results, name, plan.keep, Date.now());
+      if (runs > 0) note(`${runs} old runs were deleted`);
+    }, note);
+    return summary;
+  } finally {
+    display.done();
+  }
+}
+
+/** Frees the disk, but spares new violations, and the runs of this nightly run. */
+function deleteEarlierRuns({ name, directory }: NightlyRun, results: string, display: Display): void {
+  const { runs } = retain(results, name, { days: 0 }, Date.now(), (run) => run.startsWith(directory));
+  if (runs > 0)
+    display.note(`the disk is nearly full: ${runs} earlier runs without a new violation were deleted`);
+}
+
+function refuseLimitsWithQueue({ queue, memory, processors }: NightlyFlags): void {
+  if (queue === undefined || (memory === undefined && processors === undefined)) return;
+  throw new InputError(
+    "--memory and --processors limit this machine, which runs no jobs with --queue",
+    "use them with zabcheck worker",
+  );
+}
+
+interface Execution {
+  readonly executor: JobExecutor;
+  readonly capacity: Capacity;
+  readonly close: () => Promise<void>;
+}
+
+/**
+ * Jobs run on this machine, or on workers that take them from the queue. A job that is too large for one
+ * worker waits for another.
+ */
+async function chooseExecutor(
+  nightlyRun: NightlyRun,
+  flags: NightlyFlags,
+  display: Display,
+): Promise<Execution> {
+  if (flags.queue === undefined) {
+    const executor = localExecutor({ directory: nightlyRun.directory, command: ownCommand() });
+    return { executor, capacity: capacityOf(nightlyRun.plan, flags), close: async () => undefined };
+  }
+  // This module imports BullMQ, which only users of `--queue` have to install.
+  const { openQueue } = await import("../../nightly/queue/queue-executor.ts");
+  const executor = await openQueue(flags.queue, nightlyRun, display.note);
+  // Every job goes into the queue at once. The workers enforce their own limits.
+  const unlimited = { memoryBytes: Number.POSITIVE_INFINITY, processors: Number.POSITIVE_INFINITY };
+  return { executor, capacity: unlimited, close: () => executor.close() };
+}
+
+function capacityOf(
+  plan: Pick<NightlyPlan, "memory" | "processors">,
+  { memory, processors }: NightlyFlags,
+): Capacity {
+  return {
+    memoryBytes: memory ?? plan.memory ?? memoryShare * machineMemory(),
+    processors: processors ?? plan.processors ?? availableParallelism(),
+  };
+}
+
+function exitCodeOfNightlyRun(summary: NightlySummary): number {
+  const { ending, jobs } = summary;
+  const verdict = decidingOutcome(summary);
+  if (verdict === "violated") return exitCodes.violated;
+  const nothingStarted = jobs.every(({ status }) => status === "could not start");
+  return ending === "the disk is full" || nothingStarted ? exitCodes.internal : exitCodeOf(verdict);
+}

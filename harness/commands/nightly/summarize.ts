@@ -1,0 +1,102 @@
+import { type Outcome, worst } from "../../../checkers/index.ts";
+import { summarizeRecoveries } from "../../../checkers/verdicts/recoveries.ts";
+import {
+  failuresOf,
+  goneSince,
+  isInconclusive,
+  nightlyRunBefore,
+  type JobResult,
+  type JobSummary,
+  type NightlySummary,
+} from "../../../results/nightly/index.ts";
+import { decidingOutcomes, type KnownDefects } from "../../io/terminal/known-defects.ts";
+import { version } from "../../io/terminal/version.ts";
+import type { Job } from "../../nightly/plan/job.ts";
+import { noTimeLeft, notRun } from "../../nightly/scheduler/job-result.ts";
+import type { NightlyRunOutcome } from "../../nightly/scheduler/job-scheduler.ts";
+import type { NightlyRun } from "../../nightly/scheduler/nightly.ts";
+import { coverageOf } from "../../nightly/summary/coverage.ts";
+import { Triage, type TriageFile, noTriage } from "../../nightly/summary/triage.ts";
+
+/** Summarises a nightly run and compares it with earlier ones. `command` repeats it. */
+export function summarize(
+  nightlyRun: NightlyRun,
+  outcome: NightlyRunOutcome,
+  earlierSummaries: readonly NightlySummary[],
+  command: string,
+  knownDefects: KnownDefects = "fail",
+  triageFile: TriageFile = noTriage,
+): NightlySummary {
+  const { jobs, startedAt, name, seed } = nightlyRun;
+  const { starts, ending } = outcome;
+  const triage = new Triage(triageFile, startedAt);
+  const results = new Map<string, JobResult>();
+  for (const { id, topic } of jobs) {
+    const result = outcome.results.get(id);
+    if (result !== undefined) results.set(id, triage.apply(topic, result));
+  }
+  const before = nightlyRunBefore(earlierSummaries);
+  const failures = failuresOf(jobs, results, startedAt, earlierSummaries, ending);
+  const summaries: JobSummary[] = [];
+  const dropped: JobSummary[] = [];
+  for (const job of jobs) {
+    const result = results.get(job.id);
+    const startCount = starts.get(job.id) ?? 0;
+    if (result === undefined) dropped.push(summarizeJob(job, notRun(job, noTimeLeft), startCount));
+    else summaries.push(summarizeJob(job, result, startCount));
+  }
+  const deciding = decidingOutcome({ jobs: summaries, ending, knownDefects });
+  return {
+    format: "zabcheck-nightly-summary",
+    formatVersion: 3,
+    zabcheck: version(),
+    plan: name,
+    seed,
+    startedAt,
+    endedAt: new Date().toISOString(),
+    ending,
+    // A known defect that is only reported must not hide the outcome that fails the nightly run.
+    verdict: deciding === "holds" ? decidingOutcome({ jobs: summaries, ending }) : deciding,
+    knownDefects,
+    failures,
+    gone: goneSince(before, failures, jobs, results),
+    comparedWith: before?.startedAt ?? null,
+    jobs: summaries,
+    dropped,
+    coverage: coverageOf(jobs, results, earlierSummaries),
+    ...recoveriesOf(results, startedAt, earlierSummaries),
+    triage: triage.report(),
+    command,
+  };
+}
+
+/** So many fit into one line of a terminal. */
+const earlierRecoveriesMax = 4;
+
+function recoveriesOf(
+  results: ReadonlyMap<string, JobResult>,
+  startedAt: string,
+  earlierSummaries: readonly NightlySummary[],
+): Pick<NightlySummary, "recoveries"> {
+  const times = summarizeRecoveries(
+    [...results.values()].flatMap(({ evidence }) => evidence?.recoveries ?? []),
+  );
+  if (times === undefined) return {};
+  const earlier = earlierSummaries.flatMap(({ recoveries }) => recoveries?.[0] ?? []).toReversed();
+  return { recoveries: [{ startedAt, ...times }, ...earlier.slice(0, earlierRecoveriesMax)] };
+}
+
+function summarizeJob({ id, topic }: Job, result: JobResult, starts: number): JobSummary {
+  // The evidence goes into the coverage instead.
+  const { evidence: _, ...rest } = result;
+  return { id, topic, ...rest, starts };
+}
+
+/** The outcome that decides a nightly run's exit code. */
+export function decidingOutcome(summary: Pick<NightlySummary, "jobs" | "ending" | "knownDefects">): Outcome {
+  const decided = summary.jobs.map(({ verdict }) => verdict).filter((verdict) => verdict !== "unknown");
+  return worst([
+    ...decidingOutcomes(decided, summary.knownDefects),
+    isInconclusive(summary) ? "unknown" : "holds",
+  ]);
+}

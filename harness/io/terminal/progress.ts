@@ -1,0 +1,133 @@
+import { redact } from "../../../model/secrets.ts";
+import { duration } from "../../../results/text/index.ts";
+
+/** Shows the current stage, its progress and the remaining time on standard error. */
+export interface Progress {
+  /** A new stage begins: "starting 3 servers". */
+  stage(text: string): void;
+  /**
+   * The progress of the stage, from 0 to 1, or null if it is not known, with a few words. Can be called at
+   * any rate.
+   */
+  update(fraction: number | null, text: string): void;
+  /** A line that stays. */
+  note(text: string): void;
+  /** Ends the display, so that later output begins on a new line. */
+  done(): void;
+}
+
+export { duration };
+
+export const noProgress: Progress = { stage: () => {}, update: () => {}, note: () => {}, done: () => {} };
+
+/** Without a terminal, progress is printed this often. */
+const plainIntervalMs = 10_000;
+
+/** A bar on a terminal, plain lines elsewhere, and nothing with `--quiet`. */
+export async function makeProgress({ quiet }: { readonly quiet?: boolean } = {}): Promise<Progress> {
+  const stream = process.stderr;
+  if (quiet === true) return noProgress;
+  if (stream.isTTY && process.env["TERM"] !== "dumb") return barProgress(stream);
+  return plainProgress((line) => stream.write(`${redact(line)}\n`), Date.now);
+}
+
+/** Exported for tests, which pass their own clock and output. */
+export function plainProgress(write: (line: string) => void, nowMs: () => number): Progress {
+  let stage = "";
+  let stageAtMs = nowMs();
+  let printedAtMs = nowMs();
+  return {
+    stage(text) {
+      stage = text;
+      stageAtMs = printedAtMs = nowMs();
+      write(text);
+    },
+    update(fraction, text) {
+      const now = nowMs();
+      if (now - printedAtMs < plainIntervalMs) return;
+      printedAtMs = now;
+      const left = fraction === null ? "" : remaining(fraction, now - stageAtMs);
+      const parts = [fraction === null ? "" : percent(fraction), left, text];
+      write(`${stage}: ${parts.filter((part) => part !== "").join(", ")}`);
+    },
+    note: (text) => write(text),
+    done() {},
+  };
+}
+
+/** The current line on a terminal. */
+interface BarLine {
+  readonly stage: string;
+  /** From 0 to `barSteps`. */
+  readonly steps: number;
+  readonly isKnown: boolean;
+  readonly rest: string;
+  readonly text: string;
+}
+
+/** The bar counts in whole steps, and is full after this many. */
+const barSteps = 1000;
+
+/** Exported for tests, which pass their own terminal. */
+export async function barProgress(stream: NodeJS.WriteStream): Promise<Progress> {
+  // Node does not find every name that this CommonJS module exports.
+  const { SingleBar, Format } = (await import("cli-progress")).default;
+  const bar = new SingleBar({
+    stream,
+    format: (options, { progress }, { stage, isKnown, rest, text }: BarLine) =>
+      isKnown
+        ? `${stage} ${Format.BarFormat(progress, options)} ${percent(progress)}  ${rest}  ${text}`
+        : `${stage}  ${text}`,
+    barCompleteChar: "█",
+    barIncompleteChar: "░",
+    barsize: 24,
+    hideCursor: true,
+    clearOnComplete: true,
+    stopOnComplete: false,
+    fps: 8,
+    gracefulExit: false,
+  });
+  /** What the bar shows; undefined while there is no bar. */
+  let line: BarLine | undefined;
+  let stageStartMs = Date.now();
+  const show = (next: BarLine): void => {
+    line = next;
+    bar.start(barSteps, next.steps, next);
+  };
+  const hide = (): void => {
+    if (line !== undefined) bar.stop();
+    line = undefined;
+  };
+  return {
+    stage(text) {
+      hide();
+      stageStartMs = Date.now();
+      show({ stage: redact(text), steps: 0, isKnown: false, rest: "", text: "" });
+    },
+    update(fraction, text) {
+      if (line === undefined) return;
+      const steps = Math.round(barSteps * (fraction ?? 0));
+      const rest = remaining(fraction ?? 0, Date.now() - stageStartMs);
+      line = { stage: line.stage, steps, isKnown: fraction !== null, rest, text: redact(text) };
+      bar.update(steps, line);
+    },
+    note(text) {
+      // The note takes the bar's line, so the bar is drawn again below it.
+      const interruptedLine = line;
+      hide();
+      stream.write(`${redact(text)}\n`);
+      if (interruptedLine !== undefined) show(interruptedLine);
+    },
+    done: hide,
+  };
+}
+
+function percent(fraction: number): string {
+  return `${Math.round(100 * Math.min(1, fraction))} %`;
+}
+
+function remaining(fraction: number, elapsedMs: number): string {
+  if (fraction <= 0.01) return "";
+  const leftMs = (elapsedMs * (1 - Math.min(1, fraction))) / fraction;
+  return `${duration(leftMs)} left`;
+}

@@ -1,0 +1,302 @@
+import { join } from "node:path";
+import {
+  type ElectionOptions,
+  type Observation,
+  type Outcome,
+  type ReadServerLog,
+  type Verdict,
+  attribute,
+  observe,
+  readEvents,
+  readHistory,
+  storedVerdict,
+  worst,
+} from "../../../checkers/index.ts";
+import { omitUndefined } from "../../../checkers/support/collections.ts";
+import { nsPerMs } from "../../../checkers/support/time-units.ts";
+import { type Event, InputError, type ServerDisk, messageOf, plural } from "../../../model/index.ts";
+import { programOf } from "../../../model/recipes/index.ts";
+import {
+  type RunDirectory,
+  type RunEvidence,
+  type RunManifest,
+  readRunManifest,
+  runFiles,
+} from "../../../results/index.ts";
+import { scheduleOfRun } from "../../schedules/schedule.ts";
+import { isModule } from "../../io/terminal/names.ts";
+import { type Progress, noProgress } from "../../io/terminal/progress.ts";
+import { loadWorkload } from "../../workloads/index.ts";
+import type { Check, Workload } from "../../workloads/workload.ts";
+import { bypassWarnings, hasGaps } from "./analyze-application.ts";
+import { checksFor } from "./check-table.ts";
+import {
+  type AvailableEvidence,
+  type StoredRun,
+  causeEvidenceIn,
+  evidenceInRun,
+  readLogsOfRun,
+} from "./evidence.ts";
+import { present } from "./missing.ts";
+import { runEvidence } from "./run-evidence.ts";
+import { checkRunCoverage } from "./run-coverage.ts";
+import { totalIdleMs, totalOutageMs } from "../../clients/outages.ts";
+
+/** The result of checking a run. */
+export interface RunAnalysis {
+  readonly outcome: Outcome;
+  readonly verdicts: readonly Verdict[];
+  readonly operations: number;
+  /** What the run has exercised; absent for other systems, because it counts what happens to ZooKeeper. */
+  readonly evidence?: RunEvidence;
+  readonly observations?: readonly Observation[];
+  /** What was not checked now, and why. */
+  readonly warnings: readonly string[];
+}
+
+/** Options of `analyzeRun`. A caller can pass in data that it has already loaded. */
+export interface CheckingOptions {
+  /** The run's history. By default it is read from the directory. */
+  readonly events?: readonly Event[];
+  /** The run's workload. By default, the built-in workload that the manifest names. */
+  readonly workload?: Workload | undefined;
+  /** For an application: these replace the run's own options. */
+  readonly election?: string | undefined;
+  readonly guards?: readonly string[] | undefined;
+  readonly progress?: Progress;
+  /** Receives the decoded disks with the run's verdicts. */
+  readonly onDisks?: (disks: readonly ServerDisk[], verdicts: readonly Verdict[]) => void;
+}
+
+/**
+ * Checks a run from its directory alone: history, disks, messages and logs. A run calls this at its end, and
+ * `zabcheck check` at any later time, so both give the same verdicts. A run that was killed can be violated,
+ * but cannot hold. Writes nothing. Throws InputError if the directory does not hold a run.
+ *
+ * @example
+ * import { analyzeRun } from "zabcheck/harness";
+ *
+ * const { outcome, verdicts } = await analyzeRun("zabcheck-results/register/latest");
+ */
+export async function analyzeRun(directory: string, options: CheckingOptions = {}): Promise<RunAnalysis> {
+  const { progress = noProgress } = options;
+  const run = await readRun(directory, options.events);
+  const { manifest, events } = run;
+  const lookup = await findWorkload(run, options.workload);
+  const workload = lookup.kind === "found" ? lookup.workload : undefined;
+  const operations = countOperations(events);
+
+  progress.stage("comparing the servers' disks");
+  // Other systems than ZooKeeper have no logs that we can read. Then `logs` is undefined.
+  const logs = await readLogsOfRun(run);
+  const election = electionOf(run, options);
+  const evidence = { ...evidenceInRun(run, workload, logs ?? []), election };
+  const disks = present(evidence.disks);
+
+  progress.stage(`checking ${plural(operations, "operation")}`);
+  const byCheck = withoutPrevented(await runChecks(checksFor(evidence), events, progress), manifest);
+  const newVerdicts = [coverageVerdict(run, evidence, byCheck), ...allVerdicts(byCheck)];
+  const oldVerdicts = lookup.kind === "found" ? [] : keptVerdicts(manifest, newVerdicts, lookup.problem);
+
+  // Known defects are blamed only now, because a finding of one check can explain those of another.
+  const causes = {
+    ...causeEvidenceIn(manifest),
+    isRun: true,
+    events,
+    logs: present(evidence.serverLogs)?.logs,
+    disks: disks?.disks,
+  };
+  const verdicts = [...attribute(newVerdicts, causes).map(storedVerdict), ...oldVerdicts];
+  if (disks !== undefined) options.onDisks?.(disks.disks, verdicts);
+
+  const isOfApplication = evidence.application !== undefined;
+  const observations = isOfApplication ? observe(readEvents(events), election?.election) : undefined;
+  // The manifest calls these figures `evidence`. They are unrelated to the evidence that checks need.
+  const exercised = logs === undefined ? undefined : countExercised(run, logs, verdicts);
+  const warnings = isOfApplication ? [...bypassWarnings(events)] : [];
+  if (lookup.kind !== "found")
+    warnings.push(`the workload's own checks did not run again: ${lookup.problem}`);
+  return {
+    outcome: worst(verdicts.map(({ verdict }) => verdict)),
+    verdicts,
+    operations,
+    ...omitUndefined({ observations, evidence: exercised }),
+    warnings,
+  };
+}
+
+/** What the run has exercised: its elections, the effects of its faults, and so on. No check reads this. */
+function countExercised(
+  { manifest, events, schedule, stoppedNs }: StoredRun,
+  logs: readonly ReadServerLog[],
+  verdicts: readonly Verdict[],
+): RunEvidence {
+  const { logsZeroMs: zeroMs = 0, failpoints } = manifest;
+  return runEvidence({ events, schedule, verdicts, logs, zeroMs, stoppedNs, failpoints });
+}
+
+/**
+ * The application's election, as the caller or else the run names it. A run has one clock. On the user's
+ * ensemble, it lacks the requests of other clients, which may take part in the election.
+ */
+function electionOf(
+  { manifest: { spec, cluster }, events }: StoredRun,
+  options: CheckingOptions,
+): ElectionOptions | undefined {
+  const { election, guards } = options.election === undefined ? spec : options;
+  if (typeof election !== "string") return undefined;
+  return {
+    election,
+    guards: Array.isArray(guards) ? guards.map(String) : [],
+    hasAllRequests: cluster.kind !== "connected" && !hasGaps(events),
+    clockErrorMs: 0,
+  };
+}
+
+/**
+ * Stores the verdicts in the run's manifest. A run that never reached its end counts as interrupted from now
+ * on.
+ */
+export function saveAnalysis(directory: RunDirectory, analysis: RunAnalysis): void {
+  const { warnings: _, ...stored } = analysis;
+  const { endedAt } = directory.manifest;
+  let { status } = directory.manifest;
+  if (status === "running") status = "interrupted";
+  if (status === "checking") status = "complete";
+  directory.update({
+    ...stored,
+    status,
+    endedAt: endedAt ?? new Date().toISOString(),
+  });
+}
+
+async function readRun(directory: string, preloaded: readonly Event[] | undefined): Promise<StoredRun> {
+  const manifest = readRunManifest(directory);
+  const events = preloaded ?? (await readHistory(join(directory, runFiles.history), "zabcheck")).events;
+  // A run that was killed has not stored when its workload ended, so its last event stands in.
+  const stoppedNs = manifest.stoppedNs ?? events.at(-1)?.time ?? 0;
+  return { directory, manifest, events, schedule: scheduleOfRun(manifest, directory), stoppedNs };
+}
+
+/** The run's workload, or why it cannot be loaded. */
+type WorkloadLookup =
+  | { readonly kind: "found"; readonly workload: Workload }
+  | { readonly kind: "unavailable"; readonly problem: string };
+
+async function findWorkload(
+  { directory, manifest: { spec, origin } }: StoredRun,
+  preloaded: Workload | undefined,
+): Promise<WorkloadLookup> {
+  if (preloaded !== undefined) return { kind: "found", workload: preloaded };
+  // The directory may come from a stranger, so we never load a module only because its manifest names it.
+  if (isModule(spec.workload)) {
+    return {
+      kind: "unavailable",
+      problem: `they would execute the module ${spec.workload}; if you trust it, give it with --workload`,
+    };
+  }
+
+  try {
+    if (origin?.kind === "trace") {
+      // Only a replayed trace needs this code, so other runs do not load it.
+      const { loadTrace, readTrace, traceWorkload } = await import("../traces/trace-workload.ts");
+      const path = join(directory, runFiles.trace);
+      return { kind: "found", workload: await traceWorkload(await loadTrace(readTrace(path), path)) };
+    }
+    return { kind: "found", workload: await loadWorkload(spec.workload) };
+  } catch (error) {
+    if (!(error instanceof InputError)) throw error;
+    return { kind: "unavailable", problem: error.message };
+  }
+}
+
+type VerdictsByCheck = ReadonlyMap<Check, readonly Verdict[]>;
+
+/** A check that fails with an error gives `unknown`, with the reason. */
+async function runChecks(
+  checks: readonly Check[],
+  events: readonly Event[],
+  progress: Progress,
+): Promise<VerdictsByCheck> {
+  const byCheck = new Map<Check, readonly Verdict[]>();
+  for (const check of checks) {
+    progress.update(byCheck.size / checks.length, check.name);
+    try {
+      byCheck.set(check, [await check.run(events)].flat());
+    } catch (error) {
+      const detail = `The checker failed: ${messageOf(error)}`;
+      byCheck.set(check, [{ name: check.name, verdict: "unknown", detail }]);
+    }
+  }
+  return byCheck;
+}
+
+/** A check can give several verdicts, so a prevented one is dropped by the name of its verdict. */
+function withoutPrevented(byCheck: VerdictsByCheck, { notChecked = [] }: RunManifest): VerdictsByCheck {
+  const isPossible = ({ name }: Verdict): boolean => !notChecked.some((check) => check.name === name);
+  return new Map([...byCheck].map(([check, verdicts]) => [check, verdicts.filter(isPossible)]));
+}
+
+function allVerdicts(byCheck: VerdictsByCheck): readonly Verdict[] {
+  return [...byCheck.values()].flat();
+}
+
+/** The verdicts of the check that the workload exists for. The run must have exercised one of them. */
+function primaryVerdicts(evidence: AvailableEvidence, byCheck: VerdictsByCheck): readonly Verdict[] {
+  if (evidence.testsResponses !== undefined)
+    return [...byCheck].filter(([check]) => check.name === "zookeeper").flatMap(([, verdicts]) => verdicts);
+  const firstCheck = present(evidence.workload)?.[0];
+  return (firstCheck && byCheck.get(firstCheck)) ?? [];
+}
+
+function coverageVerdict(run: StoredRun, evidence: AvailableEvidence, byCheck: VerdictsByCheck): Verdict {
+  const { manifest, events, schedule, stoppedNs } = run;
+  const { clients, requestedFaults, machineLimits, notChecked, durationMs } = manifest;
+  // A long outage counts against a run only if clients wrote all the time and no step directed the ensemble.
+  const isSteady = evidence.timeouts !== undefined && schedule.steps.length === 0;
+  return checkRunCoverage({
+    events,
+    clients,
+    schedule,
+    requestedFaults,
+    machineLimits,
+    notChecked,
+    durationMs,
+    search: manifest.search,
+    isViolated: allVerdicts(byCheck).some(({ verdict }) => verdict === "violated"),
+    workedMs: stoppedNs / nsPerMs,
+    // Only a run that has reached its end has a verdict on recovery.
+    interrupted: manifest.status === "interrupted" || manifest.recovery === undefined,
+    outageMs: isSteady ? totalOutageMs(events, stoppedNs) : undefined,
+    idleMs: totalIdleMs(events, stoppedNs),
+    workloadVerdicts: primaryVerdicts(evidence, byCheck),
+  });
+}
+
+/**
+ * The verdicts for a workload that cannot be loaded: one that says so, and the stored ones that did not hold
+ * and were not checked again. Stored passes are dropped, because nothing has confirmed them.
+ */
+function keptVerdicts(
+  { verdicts }: RunManifest,
+  freshVerdicts: readonly Verdict[],
+  problem: string,
+): readonly Verdict[] {
+  const missingVerdict: Verdict = {
+    name: "workload",
+    verdict: "unknown",
+    detail: `Its own checks did not run: ${problem}`,
+  };
+  const checked = new Set([missingVerdict, ...freshVerdicts].map(({ name }) => name));
+  return [
+    missingVerdict,
+    ...verdicts.filter(({ name, verdict }) => verdict !== "holds" && !checked.has(name)),
+  ];
+}
+
+/** The requests of programs are not visible, so their operations count instead. */
+function countOperations(events: readonly Event[]): number {
+  // The process of an operation has a name, and that of a request has a number.
+  const processType = programOf(events) === undefined ? "number" : "string";
+  return events.filter(({ type, process }) => type === "invoke" && typeof process === processType).length;
+}

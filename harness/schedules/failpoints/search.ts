@@ -1,0 +1,262 @@
+import type { Random, ServerName } from "../../../model/index.ts";
+import type { FaultContext } from "../../clients/run-context.ts";
+import type { TimedFault } from "../schedule.ts";
+import { BackgroundThreads } from "./background-threads.ts";
+import type { StrikeCounts } from "./counts.ts";
+import { KnownPoints, type Skipping } from "./known-points.ts";
+import type { StrikeAction } from "./strike.ts";
+import { failpointFamily } from "../faults/failpoints.ts";
+import type { Arrival, Striker } from "./striker.ts";
+
+/*
+ * A site is a place in the server's code where a thread can be stopped. A point is a site with a call stack
+ * and the server's role. An arrival is a thread that waits at a point, and a strike applies an action, such
+ * as a kill, while it waits.
+ *
+ * Three kinds of loop compete for the arrivals. One delays foreground threads, one for each server delays its
+ * background threads, and one runs episodes:
+ *
+ *   calm -> first strike, at a routine point -> follow-ups, at points of the recovery -> repair -> calm
+ *
+ * A point is routine if it was seen while the ensemble was calm and healthy. All others belong to recoveries.
+ */
+
+/**
+ * How often each action is drawn, and how long it lasts. A reset is the cheapest way to a recovery, because
+ * no JVM starts.
+ */
+const actionProfiles: {
+  readonly [action in StrikeAction]: {
+    readonly weight: number;
+    readonly holdMs: readonly [min: number, max: number];
+  };
+} = {
+  delay: { weight: 1, holdMs: [30, 1500] },
+  reset: { weight: 5, holdMs: [200, 2000] },
+  kill: { weight: 2, holdMs: [10, 1000] },
+  "power-cut": { weight: 3, holdMs: [10, 1000] },
+  "io-error": { weight: 4, holdMs: [1000, 2000] },
+  "short-write": { weight: 2, holdMs: [1000, 2000] },
+};
+
+/**
+ * A background thread is started for one task, such as the writing of a snapshot. Clients continue while it
+ * waits, so it is delayed more often and longer than the others. During a server's background turn, which
+ * lasts `turnMs`, this `share` of the arrivals of such threads is delayed.
+ */
+const background = { share: 0.25, holdMs: [20, 2000], turnMs: 5000 } as const;
+
+/** The most strikes during the recovery from a first one. */
+const followUpsMax = 4;
+/** How long clients work after an episode: a time, and a share of its length. */
+const quietPeriod = { ms: 1500, share: 0.2 };
+/** How long a strike waits for its thread, and an episode for the servers. */
+const waitMsMax = 10_000;
+/** A server may take this long to show that it was struck. */
+const noticedMs = 1000;
+const noDeadline = (): boolean => false;
+
+/**
+ * How many arrivals pass before a foreground delay, before the first strike of an episode, and before a
+ * follow-up. Delays are cheap, so they let the fewest pass.
+ */
+const skipping: Readonly<Record<"delay" | "first" | "followUp", Skipping>> = {
+  delay: { share: 0.01, halvesMs: 200 },
+  first: { share: 0.3, halvesMs: 300 },
+  followUp: { share: 0.7, halvesMs: 2000 },
+};
+
+export interface SearchInput {
+  readonly context: FaultContext;
+  readonly striker: Striker;
+  readonly counts: StrikeCounts;
+  readonly random: Random;
+  /** The actions that this run may take. */
+  readonly actions: readonly StrikeAction[];
+  /** Adds a fault to the run's schedule, and returns its number. */
+  recordStrike(fault: TimedFault): number;
+}
+
+/**
+ * Chooses strikes while the servers run. An episode strikes a healthy ensemble once, and then again while it
+ * recovers. Beside that, threads are delayed all the time. Points that were seldom struck are preferred, as
+ * in CrashFuzz (Gao et al., ICSE 2023) and Legolas (Wu et al., NSDI 2024). Differs: the call stack and the
+ * role stand for the server's state.
+ */
+export class FailpointSearch {
+  readonly #input: SearchInput;
+  readonly #points: KnownPoints;
+  readonly #startNs: number;
+  readonly #backgroundThreads = new BackgroundThreads();
+  /** False from the first strike of an episode until the episode ends. */
+  #isCalm = true;
+
+  constructor(input: SearchInput) {
+    this.#input = input;
+    this.#startNs = input.context.now();
+    this.#points = new KnownPoints(input, () => this.#nowMs());
+    input.striker.onArrival = (arrival) => this.#recordArrival(arrival);
+  }
+
+  /** Resolves when the run has ended, and every strike is undone. */
+  async run(): Promise<void> {
+    const { actions } = this.#input;
+    const lanes = actions.includes("delay") ? [this.#delayForeground(), this.#delayBackground()] : [];
+    if (actions.some((action) => action !== "delay")) lanes.push(this.#runEpisodes());
+    await Promise.all(lanes);
+  }
+
+  #recordArrival(arrival: Arrival): void {
+    const { site } = arrival;
+    this.#backgroundThreads.noteArrival(arrival);
+    if (site.kind === "lock" && this.#backgroundThreads.has(arrival)) {
+      this.#points.markContested(site);
+      // A server reports each call stack only once in a period. `recall` makes it report this one again, so
+      // that the thread can be delayed at this lock many times during its turn.
+      if (this.#isBackgroundTurn(arrival)) arrival.recall();
+    }
+    this.#points.add(arrival, { isRoutine: this.#isCalm && this.#input.striker.isHealthy });
+  }
+
+  /**
+   * A race needs one thread to overtake another. So on each server, the background and the other threads take
+   * turns at being slow.
+   */
+  #isBackgroundTurn({ server }: Arrival): boolean {
+    const { actions, context } = this.#input;
+    // Adding the server's position gives neighbouring servers opposite turns.
+    const turn = Math.floor(this.#nowMs() / background.turnMs) + context.cluster.servers.indexOf(server);
+    return actions.includes("delay") && turn % 2 === 1;
+  }
+
+  async #delayForeground(): Promise<void> {
+    const { context, striker } = this.#input;
+    while (!context.stopping) {
+      const isSampled = this.#points.createSampler(
+        "delay",
+        skipping.delay,
+        ({ point }) => point.role !== "none",
+      );
+      const isForegroundDue = (arrival: Arrival): boolean =>
+        !this.#isBackgroundTurn(arrival) && !this.#backgroundThreads.has(arrival);
+      const isWanted = (arrival: Arrival): boolean => isForegroundDue(arrival) && isSampled(arrival);
+      const arrival = await striker.next("delay", isWanted, noDeadline);
+      if (arrival !== undefined) await this.#strike("delay", arrival, this.#nowMs());
+    }
+  }
+
+  async #delayBackground(): Promise<void> {
+    const { context, striker, random } = this.#input;
+    const lane = async (server: ServerName): Promise<void> => {
+      const isWanted = (arrival: Arrival): boolean => {
+        if (arrival.server !== server || !this.#isBackgroundTurn(arrival)) return false;
+        return this.#backgroundThreads.has(arrival) && random.chance(background.share);
+      };
+      while (!context.stopping) {
+        const arrival = await striker.next("delay", isWanted, noDeadline);
+        if (arrival !== undefined) await this.#strike("delay", arrival, this.#nowMs(), background.holdMs);
+      }
+    };
+    await Promise.all(context.cluster.servers.map(lane));
+  }
+
+  async #runEpisodes(): Promise<void> {
+    const { context, striker } = this.#input;
+    let struckMs = 0;
+    while (!context.stopping) {
+      this.#isCalm = true;
+      const lastEpisodeMs = this.#nowMs() - struckMs;
+      await striker.sleep(quietPeriod.ms + quietPeriod.share * lastEpisodeMs);
+
+      const action = this.#drawAction();
+      const isWanted = this.#points.createSampler(action, skipping.first, ({ isRoutine }) => isRoutine);
+      const arrival = await striker.next(action, isWanted, this.#deadlineIn(waitMsMax));
+      struckMs = this.#nowMs();
+      if (arrival === undefined) continue;
+
+      this.#isCalm = false;
+      const firstStrike = this.#strike(action, arrival, this.#nowMs());
+      await this.#followUp(firstStrike, followUpsMax);
+      await this.#repairUntilHealthy();
+    }
+  }
+
+  async #repairUntilHealthy(): Promise<void> {
+    const { context, striker } = this.#input;
+    const isOver = this.#deadlineIn(waitMsMax);
+    while (!striker.isHealthy && !isOver() && !context.stopping) {
+      await striker.repair();
+      await context.sleep(noticedMs / 2);
+    }
+  }
+
+  /**
+   * Strikes again, at most `strikesLeft` times, until the ensemble has recovered. `lastStrike` resolves when
+   * the previous strike is undone. The wait for the next thread begins at once, so strikes can overlap. The
+   * method calls itself for each new strike, and resolves when all of them are undone.
+   */
+  async #followUp(lastStrike: Promise<void>, strikesLeft: number): Promise<void> {
+    const { striker } = this.#input;
+    if (strikesLeft === 0) return lastStrike;
+    // A replay's recovery will not take the same time. So the schedule has the next strike wait from now on,
+    // and not from the moment at which its thread came.
+    const startMs = this.#nowMs();
+    let undoneMs: number | undefined;
+    const undone = lastStrike.finally(() => (undoneMs = this.#nowMs()));
+    const isOver = (): boolean => {
+      if (undoneMs === undefined) return false;
+      // An ensemble that looks healthy may not have noticed the strike yet, so even then we wait a little.
+      const patienceMs = striker.isHealthy ? noticedMs : waitMsMax;
+      return this.#nowMs() > undoneMs + patienceMs;
+    };
+
+    const action = this.#drawAction();
+    const isWanted = this.#points.createSampler(action, skipping.followUp, ({ isRoutine }) => !isRoutine);
+    const strikeAgain = async (): Promise<void> => {
+      const arrival = await striker.next(action, isWanted, isOver);
+      if (arrival === undefined) return;
+      const strike = this.#strike(action, arrival, startMs);
+      await this.#followUp(strike, strikesLeft - 1);
+    };
+    await Promise.all([undone, strikeAgain()]);
+  }
+
+  #drawAction(): StrikeAction {
+    const { random, actions } = this.#input;
+    return random.pick(
+      actions.flatMap((action) => Array.from({ length: actionProfiles[action].weight }, () => action)),
+    );
+  }
+
+  /**
+   * Counts a strike, adds it to the run's schedule, and applies it. A replay begins to wait for its thread at
+   * `startMs`. Resolves when the strike is undone.
+   */
+  #strike(
+    action: StrikeAction,
+    arrival: Arrival,
+    startMs: number,
+    [min, max] = actionProfiles[action].holdMs,
+  ): Promise<void> {
+    const { random, counts, striker } = this.#input;
+    // Every order of magnitude is equally likely.
+    const holdMs = Math.round(min * (max / min) ** random.fraction());
+    // In a recovery, roles change faster than they are polled, so a replay could wait in vain for the same
+    // role. With "none", it accepts any.
+    const role = this.#points.isRoutine(arrival.point) ? arrival.point.role : "none";
+    const plan = { action, ...arrival.point, role, stalls: action === "reset" && random.chance(0.5) };
+
+    counts.add(action, arrival.point, 1);
+    const id = this.#input.recordStrike({ startMs, holdMs, family: failpointFamily.name, plan });
+    return striker.strike(id, arrival, plan, holdMs);
+  }
+
+  #deadlineIn(ms: number): () => boolean {
+    const untilMs = this.#nowMs() + ms;
+    return () => this.#nowMs() > untilMs;
+  }
+
+  #nowMs(): number {
+    return Math.round((this.#input.context.now() - this.#startNs) / 1e6);
+  }
+}

@@ -1,0 +1,18 @@
+import { test } from "vitest";
+import { dockerForTests } from "../../../clusters/testing/index.ts";
+import { follow } from "./sessions.ts";
+
+const docker = await dockerForTests();
+
+test("the guide to locks finds the mistake that it describes", () => follow("docs/guides/lock.md", "large"));
+
+test("the guide to ensembles records an application over TLS", () =>
+  follow("docs/guides/ensemble.md", "large"));
+
+test.skipIf(docker.reason !== undefined)(docker.title("the guide to nightly runs runs on real servers"), () =>
+  follow("docs/guides/nightly.md", "large"),
+);
+
+test.skipIf(docker.reason !== undefined)(docker.title("the guide to elections runs on real servers"), () =>
+  follow("docs/guides/election.md", "large"),
+);

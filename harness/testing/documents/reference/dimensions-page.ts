@@ -1,0 +1,55 @@
+import type { Dimension } from "../../../run/dimensions/dimension.ts";
+import { dimensions } from "../../../run/dimensions/index.ts";
+import { faultStyles } from "../../../run/dimensions/styles.ts";
+import { formatDuration } from "../../../io/terminal/command-line.ts";
+
+const percent = (share: number): string => `${Math.round(100 * share)} %`;
+
+/** The text of docs/reference/dimensions.md. */
+export function dimensionsPage(): string {
+  const styles = Object.entries(faultStyles).map(
+    ([name, { summary, share, timeMs }]) =>
+      `| ${name} | ${percent(share)} | ${formatDuration(timeMs)} | ${summary} |`,
+  );
+  const rows = dimensions.map(
+    (each) => `| \`${each.name}\` | ${percent(each.share)} | ${each.summary} | ${conditionsOf(each)} |`,
+  );
+  return `# Dimensions
+
+A dimension is one way in which a run on real servers differs from the plain one. With \`--vary\`, the seed draws the faults, the workload and
+the dimensions. \`--dimensions\` names them instead. See [what a seed draws](../builds.md#what-a-seed-draws).
+
+| faults | share of runs | time | |
+|---|---|---|---|
+${styles.join("\n")}
+
+The share of a dimension counts only the runs that it fits. A seed draws at most two heavy ones, and one beside failpoints or a given upgrade.
+
+| dimension | share | | fits |
+|---|---|---|---|
+${rows.join("\n")}
+`;
+}
+
+function conditionsOf({
+  since,
+  workloads,
+  needs,
+  comesWith,
+  excludes = [],
+  isQuiet,
+  isHeavy,
+}: Dimension): string {
+  const others = excludes.filter((name) => name !== "none");
+  const conditions = [
+    isHeavy === true && "heavy",
+    since !== undefined && `from ${since}`,
+    workloads !== undefined && `only in ${workloads.join(", ")}`,
+    needs !== undefined && `with ${needs.join(", ")}`,
+    comesWith !== undefined && `always with ${comesWith.join(", ")}`,
+    isQuiet === true && "without faults",
+    excludes.includes("none") && "with faults",
+    others.length > 0 && `not with ${others.join(", ")}`,
+  ];
+  return conditions.filter((condition) => condition !== false).join("; ");
+}

@@ -1,0 +1,97 @@
+import type { RecipeTolerance } from "../../../../../checkers/index.ts";
+import type { ToleranceRow } from "./row.ts";
+
+export const recipeTolerances: Record<RecipeTolerance, ToleranceRow> = {
+  "overlaps with a zombie": {
+    checks: "OneLeader Exclusion mutual-exclusion guard-readers",
+    reason: "A client cannot know at once that its session has expired.",
+    bound:
+      "The history must show that the session ended before the overlap. Our clients must step down when they learn of it. A program gets 1.25 timeouts, unless it relies on fencing and has the lower token. In a system without sessions, nobody may take over in the first quarter of a timeout, and the 1.25 timeouts count from the first takeover.",
+    tests: [
+      "checkers/histories/recipes/session-ends.test.ts",
+      "lead2 second5 resign1",
+      "lead2 second6 resign1",
+    ],
+    inPieces: [
+      "checkers/histories/recipes/holders.test.ts",
+      "many short takeovers do not hide a holder that stays",
+    ],
+  },
+  "lost participants": {
+    checks: "double-barrier",
+    reason: "A participant's znode goes with its session.",
+    bound:
+      "One place in one round, for an unanswered entry, a loss before its next entry, or a session that ends without another write.",
+    tests: ["checkers/histories/recipes/edges.test.ts", "it has expired", "nothing shows its expiry"],
+  },
+  "missing members": {
+    checks: "membership",
+    reason: "A list may be stale, and a member goes with its session.",
+    bound:
+      "Only if the list may be older than the join, or the member's session is not seen to write afterwards.",
+    tests: ["checkers/histories/recipes/edges.test.ts", "one zxid earlier", "at the zxid of its join"],
+  },
+  "elements of unanswered dequeues": {
+    checks: "queue-elements queue-remains",
+    reason: "The dequeue may have taken effect.",
+    bound: "One for each.",
+    tests: [
+      "checkers/histories/recipes/testing/data-rules.ts",
+      "somebody may have taken it",
+      "one unanswered dequeue takes only one",
+    ],
+  },
+  "balances with unanswered transfers": {
+    checks: "final-balances",
+    reason: "The transfer may have taken effect.",
+    bound: "Their amounts. The sum at one zxid must be right.",
+    tests: [
+      "checkers/histories/recipes/testing/data-rules.ts",
+      "all of an open one",
+      "more than an open one",
+    ],
+  },
+  "failed attempts after the faults": {
+    checks: "progress EveryCandidateLeads SomebodyWillLead WhoWaitsHolds SomebodyWillHold",
+    reason: "An old session or an old request can still fail.",
+    bound: "A client's last 2.",
+    tests: ["checkers/histories/recipes/rules.test.ts", "it gives up twice", "it gives up three times"],
+  },
+  "exits after a loss of contact": {
+    checks: "exits",
+    reason: "An exit is a safe way to step down.",
+    bound: "From a broken connection, or half a timeout of silence, until its next successful request.",
+    tests: [
+      "checkers/histories/recipes/rules.test.ts",
+      "after a loss of contact",
+      "with a healthy connection",
+    ],
+    inPieces: "instant",
+  },
+  "herds of unknown changes": {
+    checks: "NoHerd",
+    reason: "NodeChildrenChanged does not say whether a child came or went.",
+    bound: "Only zxids without an answered create, delete or closeSession.",
+    tests: ["checkers/histories/recipes/turns.test.ts", "a change without a response", "a deleted child"],
+  },
+  "reads in flight at a takeover": {
+    checks: "OneLeader",
+    reason: "An application's session may have expired after it sent them.",
+    bound: "Those sent before its first response from after the takeover.",
+    tests: [
+      "checkers/histories/applications/election.slow.test.ts",
+      "c1 ping`",
+      "a stolen lock whose owner only pings",
+    ],
+  },
+  "creates by others than the owner": {
+    checks: "guarded-writes",
+    reason: "Applications set up their znodes before they elect.",
+    bound: "The first create of a guarded znode, and empty persistent znodes before the session joins.",
+    tests: [
+      "checkers/histories/applications/election.slow.test.ts",
+      "a stranger that creates the znode",
+      "one that creates it again",
+    ],
+  },
+};

@@ -1,0 +1,548 @@
+import { omitUndefined } from "../../../checkers/support/collections.ts";
+import { ConnectionDecoder, Recording } from "../../../clusters/capture/index.ts";
+import { type EventDraft, type Json, type ServerName, nameOfClient } from "../../../model/index.ts";
+import { type ProgramEvent, programProcess } from "../../../model/recipes/index.ts";
+import { ClientOperations } from "../../clients/client-operations.ts";
+import type { Worker } from "../../clients/worker.ts";
+import { ClientNetwork } from "./client-network.ts";
+import { Contact } from "./contact.ts";
+import { type ProgramClientOptions, ProgramLauncher } from "./launcher.ts";
+import { type ResponseShape, type ProgramResponse, parseResponseValue } from "./lines.ts";
+import { ProgramProcess } from "./program.ts";
+
+/** How often to check whether the run is over. */
+const pollMs = 20;
+/** The longest sleep within a pause. */
+const sleepMsMax = 100;
+/** How long a client may have stale data after changes have stopped, in session timeouts. */
+const catchUpTimeouts = 5;
+/** The pause before a failed start or a stale read is repeated. */
+const retryPauseMs = 100;
+/** How long we wait for a leader to step down after it has answered `leave`, in session timeouts. */
+const stepDownTimeouts = 2;
+/** If a timer with this period is late by more than `lateMin`, the machine has starved its processes. */
+const heartbeatMs = { period: 100, lateMin: 50 };
+
+/** The result of an operation that has succeeded. */
+export interface Done {
+  readonly value: Json;
+}
+
+/** An operation, and how to read its response. */
+interface ProgramOperation {
+  readonly op: string;
+  readonly value?: Json;
+  /** Absent if the value in the response means nothing. The history then repeats that of the request. */
+  readonly shape?: ResponseShape | undefined;
+}
+
+/** Resolves to undefined if the copy dies first. */
+type PendingResponse = Promise<ProgramResponse | undefined>;
+
+interface OpenOperation {
+  readonly response: PendingResponse;
+  readonly shape: ResponseShape | undefined;
+  /** A time of `performance.now()`. */
+  readonly askedMs: number;
+}
+
+/** How the wait for a response has ended. */
+type WaitEnd =
+  | { readonly kind: "responded"; readonly response: ProgramResponse }
+  | { readonly kind: "copy died" }
+  /** The response may still come. */
+  | { readonly kind: "run stopped" };
+
+// Programs have no request `lead`, so the client makes up these two responses for it.
+const alreadyJoined: ProgramResponse = { id: 0, ok: true };
+const gaveUpWaiting: ProgramResponse = { id: 0, ok: false, error: "did not wait any longer" };
+
+/**
+ * One client of a run, played by a copy of the program under test. After its program has died, another one
+ * takes its place.
+ *
+ * The client has at most one open operation. `perform` begins it, and `finish` records its end. If the run
+ * stops in between, the operation stays open until `finish` is called again. A copy is started on demand, by
+ * the operation `start`.
+ *
+ *     no copy  --launch-->  starting (`isRunning`)  --answers `start`-->  ready (`isReady`)
+ *
+ * An exit or a `restart` leads back to "no copy". A *copy* is one process of the program; the client keeps
+ * its name and its network across copies. The *claim* is what the copy says: that it leads, or holds the
+ * lock.
+ */
+export class ProgramClient {
+  readonly #worker: Worker;
+  readonly #options: ProgramClientOptions;
+  readonly #operations: ClientOperations;
+  readonly network: ClientNetwork;
+  #program: ProgramProcess | undefined;
+  readonly #launcher: ProgramLauncher;
+  /** The operation that waits for its response. */
+  #pending: OpenOperation | undefined;
+  /** Gets each request, reply and watch event of its copies. */
+  onTraffic: ((event: EventDraft) => void) | undefined;
+  readonly #contact: Contact;
+  readonly #heartbeat: NodeJS.Timeout;
+  #claimsRole = false;
+  /** True once any copy has reported the end of a claim. */
+  #hasSteppedDown = false;
+  #reliesOnFencing = false;
+  #isFrozen = false;
+  /** True between `lead` and `leave`, even while another client leads. */
+  #isCandidate = false;
+  /** True between `acquire` and `release`, even if the program has said that it lost the lock. */
+  #hasAcquired = false;
+  /** True from the request `release` until its response. */
+  #isReleasing = false;
+  #nextNumber = 0;
+  #copy = 0;
+  #inventedSessions = 0;
+
+  private constructor(worker: Worker, options: ProgramClientOptions, network: ClientNetwork) {
+    this.#worker = worker;
+    this.#options = options;
+    this.network = network;
+    network.onSession = (session) => this.recordEvent("session", session);
+    this.#operations = new ClientOperations(worker);
+    this.#launcher = new ProgramLauncher(worker, options, network);
+    this.#contact = new Contact(worker.context.options.sessionTimeoutMs);
+    network.onHeard = () => this.#contact.noteHeard();
+    network.onBroken = () => this.#contact.noteBroken();
+    this.#heartbeat = this.#recordStarvation();
+  }
+
+  /** While our own timers are late, the copy may not run, and we may not read what it says. */
+  #recordStarvation(): NodeJS.Timeout {
+    const { context } = this.#worker;
+    let lastNs = context.now();
+    return setInterval(() => {
+      const lateMs = Math.round((context.now() - lastNs) / 1e6 - heartbeatMs.period);
+      if (lateMs > heartbeatMs.lateMin && this.isReady && !this.#isFrozen)
+        this.recordEvent("starved", lateMs);
+      lastNs = context.now();
+    }, heartbeatMs.period).unref();
+  }
+
+  static async open(worker: Worker, options: ProgramClientOptions): Promise<ProgramClient> {
+    const { context, number } = worker;
+    const recording = new Recording({
+      record(event) {
+        context.record(event);
+        client.onTraffic?.(event);
+      },
+      // The same process numbers as for our own workers (`RunContext.successor`), so clients never collide.
+      processes: { first: number, step: context.options.workers + 1 },
+    });
+    const record = (server: ServerName): ConnectionDecoder =>
+      new ConnectionDecoder(recording, nameOfClient(number), server).expectHandshake();
+    const network = await ClientNetwork.open(
+      options.endpoints,
+      context.cluster.kind === "system" ? undefined : record,
+    );
+    const client = new ProgramClient(worker, options, network);
+    return client;
+  }
+
+  /** The operation that waits for its response. `start` does not count, because nobody requested it. */
+  get operation(): string | undefined {
+    return this.#isStarting ? undefined : this.#operations.open;
+  }
+
+  /** Its process in the history: "client-0". */
+  get name(): string {
+    return this.#operations.process;
+  }
+
+  /** True once any copy has answered `start`. */
+  get hasStarted(): boolean {
+    return this.#launcher.hasStarted;
+  }
+
+  get isRunning(): boolean {
+    return this.#program !== undefined;
+  }
+
+  get isReady(): boolean {
+    return this.isRunning && !this.#isStarting;
+  }
+
+  /** True from the launch of a copy until `finish` has recorded the end of its operation `start`. */
+  get #isStarting(): boolean {
+    return this.#operations.open === "start";
+  }
+
+  /** True while the copy says that it leads, or holds the lock. */
+  get claimsRole(): boolean {
+    return this.#claimsRole;
+  }
+
+  /** True if it must step down soon once another copy has the role. */
+  get canStepDown(): boolean {
+    return this.#claimsRole && !this.#isFrozen && !this.#reliesOnFencing;
+  }
+
+  /** True until `resume` ends a fault of its process or its network. */
+  get hasActiveFault(): boolean {
+    return this.#isFrozen || this.network.hasActiveFault;
+  }
+
+  get isCandidate(): boolean {
+    return this.#isCandidate;
+  }
+
+  /** How long the user wants a client to keep its role; 0 for a random time. */
+  get keepMs(): number {
+    return this.#options.keepMs;
+  }
+
+  get hasAcquired(): boolean {
+    return this.#hasAcquired;
+  }
+
+  /** Returns 0, 1, 2 and so on. */
+  nextNumber(): number {
+    return this.#nextNumber++;
+  }
+
+  /** A name that no other client of the run uses. */
+  uniqueName(): string {
+    return `${this.#worker.number}.${this.nextNumber()}`;
+  }
+
+  /** The number of the current copy of the program; changes when it dies. */
+  get copy(): number {
+    return this.#copy;
+  }
+
+  /**
+   * Performs an operation and returns the program's response. Returns undefined if the operation failed, its
+   * outcome is unknown, or the run ends first. In the last case `finish` waits for it later, and no other
+   * operation begins until then.
+   */
+  perform(op: string, value: Json = null, shape?: ResponseShape): Promise<Done | undefined> {
+    if (op === "lead") return this.#perform({ op, value, shape }, (program) => this.#lead(program));
+    // This runs before the program's next line is handled. After an `await`, a notification such as "I have
+    // lost the lock" could overtake the response that grants it.
+    const updateClaim = ({ ok, token }: ProgramResponse): void => {
+      this.#isReleasing = false;
+      if (op === "acquire" && ok === true) this.#setClaim(true, token);
+    };
+    return this.#perform({ op, value, shape }, (program) => {
+      this.#isReleasing = op === "release";
+      return program.request(op, value, updateClaim);
+    });
+  }
+
+  /** Takes part in an election, and leaves it if it `givesUp` before it leads. */
+  leadUnless(givesUp: () => boolean): Promise<Done | undefined> {
+    return this.#perform({ op: "lead" }, (program) => this.#lead(program, givesUp));
+  }
+
+  /** Starts a copy unless one is ready, and tries again until the run ends. */
+  async start(): Promise<void> {
+    while (!this.#worker.context.stopping) {
+      const program = await this.#ensureRunning();
+      if (program !== undefined) return;
+      await this.pause(retryPauseMs);
+    }
+  }
+
+  /** Starts a copy if necessary, and lets `ask` send the request. Does nothing while an operation is open. */
+  async #perform(
+    operation: ProgramOperation,
+    ask: (program: ProgramProcess) => PendingResponse,
+  ): Promise<Done | undefined> {
+    if (this.operation !== undefined) return undefined;
+    const program = await this.#ensureRunning();
+    if (program === undefined) return undefined;
+    return this.#begin(operation, ask(program));
+  }
+
+  /** Records the invocation of an operation whose request was just sent, and waits for its end. */
+  async #begin(
+    { op, value = null, shape }: ProgramOperation,
+    response: PendingResponse,
+  ): Promise<Done | undefined> {
+    this.#operations.invoke(op, value);
+    this.#pending = { response, shape, askedMs: performance.now() };
+    return this.finish();
+  }
+
+  /** Waits for the response to the open operation, if any, and records it. Returns what `perform` does. */
+  async finish(): Promise<Done | undefined> {
+    const pending = this.#pending;
+    if (pending === undefined) return undefined;
+    const end = await this.#awaitResponse(pending.response);
+    // `#pending` stays set, so that a later call can wait for the same response.
+    if (end.kind === "run stopped") return undefined;
+    this.#pending = undefined;
+    if (end.kind === "copy died") {
+      this.#operations.info("the program died");
+      return undefined;
+    }
+
+    const { response } = end;
+    if (response.ok === true) return this.#recordSuccess(response, pending);
+    if (response.ok === false) this.#operations.fail(response.error ?? "the program says so");
+    else this.#operations.info(response.error ?? "the program died");
+    return undefined;
+  }
+
+  #recordSuccess(response: ProgramResponse, { shape, askedMs }: OpenOperation): Done {
+    // `#begin` has opened the operation, and only `finish` closes it.
+    const op = this.#operations.open!;
+    const value = parseResponseValue(this.#options.command, op, response, shape);
+
+    // A copy that has died since its response holds nothing.
+    if (op === "acquire") this.#hasAcquired = this.isRunning;
+    if (op === "lead") this.#isCandidate = this.isRunning;
+    if (op === "release") this.#hasAcquired = false;
+    if (op === "leave") this.#isCandidate = false;
+    // To give something up, a copy needs no session. The first contact comes during `start`.
+    if (op !== "release" && op !== "leave")
+      this.#contact.noteSuccess(op === "start" ? performance.now() : askedMs);
+    if (op === "start" && response.fencing === true) {
+      this.#reliesOnFencing = true;
+      this.recordEvent("fences");
+    }
+
+    this.#operations.ok(this.#inventSession(), value);
+    return { value: value ?? null };
+  }
+
+  /**
+   * Asks repeatedly until the response is right, for as long as it may take to hear that a session has
+   * expired. The history shows one operation `catch-up` with the last response. If the copy dies, that
+   * operation ends with `info`, and the next copy gets a new one.
+   */
+  async catchUp(op: string, shape: ResponseShape, isRight: (value: Json) => boolean): Promise<void> {
+    const { context } = this.#worker;
+    const untilNs = context.cluster.clock.now() + catchUpTimeouts * context.options.sessionTimeoutMs * 1e6;
+    while (!context.stopping) {
+      const program = await this.#ensureRunning();
+      if (program === undefined) {
+        await this.pause(retryPauseMs);
+        continue;
+      }
+
+      // After a wrong or failed response, the operation is still open from the previous iteration.
+      if (this.#operations.open === undefined) this.#operations.invoke("catch-up");
+      const end = await this.#awaitResponse(program.request(op));
+      if (end.kind === "run stopped") return;
+      if (end.kind === "copy died") this.#operations.info("the program died");
+      if (end.kind === "responded" && end.response.ok === true) {
+        const value = parseResponseValue(this.#options.command, op, end.response, shape);
+        const isTimeUp = context.cluster.clock.now() > untilNs;
+        if (isRight(value ?? null) || isTimeUp) return this.#operations.ok(this.#inventSession(), value);
+      }
+      await this.pause(retryPauseMs);
+    }
+  }
+
+  /** Sleeps, but wakes up when the run stops or `isOver` returns true. */
+  async pause(ms: number, isOver: () => boolean = () => false): Promise<void> {
+    const { context } = this.#worker;
+    const untilNs = context.cluster.clock.now() + ms * 1e6;
+    let leftMs = ms;
+    while (leftMs > 0 && !context.stopping && !isOver()) {
+      await context.sleep(Math.min(leftMs, sleepMsMax));
+      leftMs = (untilNs - context.cluster.clock.now()) / 1e6;
+    }
+  }
+
+  /** Releases the lock, or leaves the election, if this copy takes part. Returns what `perform` does. */
+  async giveUp(op: "release" | "leave"): Promise<Done | undefined> {
+    if (!this.#hasAcquired && !this.#isCandidate) return undefined;
+    if (op === "leave") return this.#perform({ op }, (program) => this.#leave(program));
+    // We play the lock's caller, whose critical section ends with this call.
+    this.#setClaim(false);
+    return this.perform(op);
+  }
+
+  /** Only the program ends a leader's claim. One that never does so has misread the contract. */
+  async #leave(program: ProgramProcess): PendingResponse {
+    const response = await program.request("leave");
+    if (response?.ok !== true) return response;
+    const { context } = this.#worker;
+    await this.pause(stepDownTimeouts * context.options.sessionTimeoutMs, () => !this.#claimsRole);
+    if (this.#claimsRole && !this.#hasSteppedDown && !this.#isFrozen && !context.stopping)
+      program.fail(
+        "it answered 'leave', and did not say that it has stopped leading",
+        'send {"event": "leader", "value": false} before you give up the lead',
+      );
+    return response;
+  }
+
+  /** Changes the claim, and records it if that is news. */
+  #setClaim(isHeld: boolean, token?: number): void {
+    if (isHeld && token === undefined && this.#reliesOnFencing)
+      return this.#program?.fail(
+        "it relies on fencing, and made a claim without a token",
+        'add a number such as "token": 17 to that line',
+      );
+    // A lock may be announced first, and get its token with the response.
+    const hasToken = isHeld && token !== undefined;
+    if (isHeld === this.#claimsRole && !hasToken) return;
+    this.#claimsRole = isHeld;
+    this.#hasSteppedDown ||= !isHeld;
+    this.recordEvent(isHeld ? "believes" : "believes-no-more", hasToken ? { token } : null);
+  }
+
+  /** Kills the copy. The next operation starts another one. */
+  async restart(): Promise<void> {
+    const program = this.#program;
+    this.#dropCopy();
+    await program?.kill();
+  }
+
+  /** Stops its process until `resume`. */
+  freeze(): void {
+    this.#program?.freeze();
+    this.#isFrozen = true;
+    this.recordEvent("frozen");
+  }
+
+  /** Lets no byte pass until `resume`. Its connections stay open. */
+  silence(): void {
+    this.network.cut();
+    this.recordEvent("cut");
+  }
+
+  /** Ends all faults of its process and its network. */
+  resume(): void {
+    if (this.network.isCut) {
+      this.network.heal();
+      this.recordEvent("mended");
+    }
+    this.network.resume();
+    if (!this.#isFrozen) return;
+    this.#isFrozen = false;
+    this.recordEvent("awake");
+    this.#program?.thaw();
+  }
+
+  /** Records the request that the program has not answered, if there is one. */
+  noteUnanswered(): void {
+    const line = this.#program?.oldestOpenRequest;
+    if (line !== undefined) this.recordEvent("unanswered", line);
+  }
+
+  /** Ends the program and its network. Idempotent. */
+  async close(): Promise<void> {
+    clearInterval(this.#heartbeat);
+    const program = this.#program;
+    this.#program = undefined;
+    await program?.close();
+    await this.network.close();
+  }
+
+  /** Forgets the current copy and all that it held, and records its end. */
+  #dropCopy(): void {
+    if (this.#program === undefined) return;
+    this.#program = undefined;
+    this.#copy++;
+    this.#claimsRole = false;
+    this.#isFrozen = false;
+    this.#isCandidate = false;
+    this.#hasAcquired = false;
+    this.#isReleasing = false;
+    this.recordEvent("killed");
+  }
+
+  /** The running program; starts one if there is none. Undefined if the run ends before it is ready. */
+  async #ensureRunning(): Promise<ProgramProcess | undefined> {
+    this.#launcher.throwIfContractBroken();
+    // An earlier call has left this copy starting when the run stopped. Wait for it instead of launching one.
+    if (this.#isStarting) {
+      const started = await this.finish();
+      if (started === undefined) return this.#handleFailedStart();
+    }
+    if (this.#program !== undefined) return this.#program;
+
+    const program = await this.#launch();
+    const { command, system } = this.#options;
+    const sessionMs = this.#worker.context.options.sessionTimeoutMs;
+    this.#program = program;
+    this.recordEvent("program", omitUndefined({ command, sessionMs, system: system?.name }));
+    const started = await this.#begin({ op: "start" }, this.#launcher.requestStart(program));
+    return started === undefined ? this.#handleFailedStart() : program;
+  }
+
+  #launch(): Promise<ProgramProcess> {
+    const copy = this.#copy;
+    this.#contact.reset();
+    return this.#launcher.launch({
+      onEvent: ({ value, token }) => {
+        // The copy may have regained its lock before it read `release`. Its caller has left by now.
+        if (!this.#isReleasing) this.#setClaim(value, token);
+      },
+      onExit: (how) => {
+        // A copy that was replaced may report its end late.
+        if (this.#copy !== copy) return;
+        if (how !== undefined) this.recordEvent("exited", { how, hasLostContact: this.#contact.wasLost });
+        this.#dropCopy();
+      },
+    });
+  }
+
+  /** A copy that could not start is replaced later. One that is still starting gets more time. */
+  async #handleFailedStart(): Promise<undefined> {
+    if (!this.#isStarting) await this.restart();
+  }
+
+  /** Programs have no request `lead`. This sends `join`, and waits until the program claims the role. */
+  async #lead(program: ProgramProcess, givesUp = (): boolean => false): PendingResponse {
+    const joined = this.#isCandidate ? alreadyJoined : await program.request("join");
+    if (joined?.ok !== true) return joined;
+
+    const { context } = this.#worker;
+    const isAlive = (): boolean => this.#program === program;
+    // This loop continues after the run has stopped, because a later `finish` may wait for its result.
+    while (!this.claimsRole && isAlive()) {
+      await context.sleep(pollMs);
+      if (this.claimsRole) break;
+      if (givesUp() && !context.stopping) return this.#withdraw(program);
+    }
+    return isAlive() ? joined : undefined;
+  }
+
+  /** Leaves the election without having led. If that succeeds, the operation `lead` has failed. */
+  async #withdraw(program: ProgramProcess): Promise<ProgramResponse | undefined> {
+    const response = await this.#leave(program);
+    const hasDied = response === undefined;
+    const hasLeft = response?.ok === true;
+    // If `leave` has failed, the program is taken to be still in the election, so `lead` will not join again.
+    this.#isCandidate = !hasDied && !hasLeft;
+    return hasLeft ? gaveUpWaiting : response;
+  }
+
+  /** Adds an event about the program itself to the history, such as "killed". It is not an operation. */
+  recordEvent(f: ProgramEvent, value: Json = null): void {
+    const { number, context } = this.#worker;
+    context.record({ process: programProcess(number), type: "info", f, value });
+  }
+
+  /** Waits until the copy responds or dies, or the run stops. Throws if the program broke its contract. */
+  async #awaitResponse(pending: PendingResponse): Promise<WaitEnd> {
+    // This flag ends the polling once `pending` has won.
+    let isRaceDecided = false;
+    const runEnd = async (): Promise<"run stopped"> => {
+      while (!isRaceDecided && !this.#worker.context.stopping) await this.pause(pollMs);
+      return "run stopped";
+    };
+    const first = await Promise.race([pending, runEnd()]);
+    isRaceDecided = true;
+    this.#launcher.throwIfContractBroken();
+    if (first === "run stopped") return { kind: "run stopped" };
+    return first === undefined ? { kind: "copy died" } : { kind: "responded", response: first };
+  }
+
+  /**
+   * We cannot see which session a program has used for an operation, and a new session may see older data.
+   * So each operation gets an invented session of its own, and the checks assume no order between them.
+   */
+  #inventSession(): string {
+    return `${this.#operations.process}.${this.#inventedSessions++}`;
+  }
+}

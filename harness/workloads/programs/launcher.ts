@@ -1,0 +1,126 @@
+import { dirname, join } from "node:path";
+import type { Endpoint } from "../../../clusters/cluster.ts";
+import { OperationError, type ServerName, nameOfClient } from "../../../model/index.ts";
+import type { Worker } from "../../clients/worker.ts";
+import { ClientNetwork } from "./client-network.ts";
+import type { ProgramResponse } from "./lines.ts";
+import { ProgramProcess, type ProgramProcessOptions } from "./program.ts";
+
+export interface ProgramClientOptions {
+  /** The command line that starts the program. */
+  readonly command: string;
+  /** By default, it runs as a process of this machine. */
+  readonly image?: string;
+  /** The system that it is a client of, if zabcheck supplies the program, and the settings chosen for it. */
+  readonly system?: { readonly name: string; readonly settings: Readonly<Record<string, string>> };
+  /** The znode below which the program keeps everything. */
+  readonly path: string;
+  readonly endpoints: ReadonlyMap<ServerName, Endpoint>;
+  /** How long a client holds an exclusive resource, or stays a candidate; 0 for a random time. */
+  readonly keepMs: number;
+}
+
+/** How long a program may take to connect for the first time. A JVM on a busy machine needs a while. */
+const startMs = 60_000;
+const pollMs = 20;
+
+interface CopyListener {
+  /** The copy says that it has gained or lost its role. */
+  readonly onEvent: ProgramProcessOptions["onEvent"];
+  /** The copy has ended by itself in this way, or without `exit`, has broken its contract. */
+  readonly onExit: (exit?: string) => void;
+}
+
+/**
+ * Starts the *copies* of one client, the processes of the program under test, and notices if the program
+ * breaks its contract (docs/programs.md).
+ */
+export class ProgramLauncher {
+  readonly #worker: Worker;
+  readonly #options: ProgramClientOptions;
+  readonly #network: ClientNetwork;
+  #hasStarted = false;
+  /** When the first start must have succeeded, in ns of the run. */
+  #startDueNs: number | undefined;
+  /** The first breach of the contract. */
+  #failure: OperationError | undefined;
+
+  constructor(worker: Worker, options: ProgramClientOptions, network: ClientNetwork) {
+    this.#worker = worker;
+    this.#options = options;
+    this.#network = network;
+  }
+
+  /** True once any copy has started. From then on, the exit of a copy is no longer an error. */
+  get hasStarted(): boolean {
+    return this.#hasStarted;
+  }
+
+  throwIfContractBroken(): void {
+    if (this.#failure !== undefined) throw this.#failure;
+  }
+
+  launch({ onEvent, onExit }: CopyListener): Promise<ProgramProcess> {
+    const { context, number } = this.#worker;
+    const { command, image } = this.#options;
+    const container = image === undefined ? {} : { image, ports: this.#network.ports };
+    return ProgramProcess.start({
+      command,
+      ...container,
+      environment: this.#environment(),
+      transcript: join(dirname(context.recorder.path), `${nameOfClient(number)}.txt`),
+      now: () => context.now(),
+      onEvent,
+      onFailure: (error, exit) => {
+        // `checkExits` judges an exit. The program is started again, as a supervisor would.
+        if (exit === undefined || !this.#hasStarted) this.#failure ??= error;
+        onExit(exit);
+      },
+    });
+  }
+
+  #environment(): Record<string, string> {
+    const { context, number } = this.#worker;
+    const { path, system, endpoints } = this.#options;
+    const variables = {
+      ZABCHECK_SERVERS: this.#network.addresses,
+      ZABCHECK_PATH: path,
+      ZABCHECK_CLIENT: nameOfClient(number),
+      ZABCHECK_SESSION_MS: String(context.options.sessionTimeoutMs),
+    };
+    if (system === undefined) return variables;
+
+    const addresses = [...endpoints.values()].map(({ host, address = host }) => address);
+    return { ...variables, ZABCHECK_SYSTEM: JSON.stringify({ ...system, addresses }) };
+  }
+
+  /** Sends `start` to a new copy. Resolves to undefined if that dies first, or misses the deadline. */
+  requestStart(program: ProgramProcess): Promise<ProgramResponse | undefined> {
+    return this.#hasStarted ? program.request("start") : this.#firstResponse(program);
+  }
+
+  /** A program that has never started within `startMs` does not keep its contract. */
+  async #firstResponse(program: ProgramProcess): Promise<ProgramResponse | undefined> {
+    let isSettled = false;
+    const request = program.request("start").finally(() => (isSettled = true));
+    const { context } = this.#worker;
+    // All copies share one deadline, so that failed starts do not extend it.
+    this.#startDueNs ??= context.now() + startMs * 1e6;
+    const dueNs = this.#startDueNs;
+    do {
+      await context.sleep(pollMs);
+    } while (!isSettled && context.now() < dueNs);
+
+    const response = isSettled ? await request : undefined;
+    if (response?.ok === true) this.#hasStarted = true;
+    else if (context.now() >= dueNs) {
+      const what = response === undefined ? "has not answered" : `answered ${JSON.stringify(response)}`;
+      this.#failure ??= new OperationError(
+        "program",
+        `'${this.#options.command}' ${what} after ${startMs / 1000} s, when it was sent {"id": 1, "op": "start"}`,
+        "see docs/programs.md",
+      );
+    }
+    return response;
+  }
+}

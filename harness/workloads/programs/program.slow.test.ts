@@ -1,0 +1,115 @@
+import { spawn } from "node:child_process";
+import { mkdtempSync, readFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { connectEngine, imageOfRelease } from "../../../clusters/index.ts";
+import { dockerForTests } from "../../../clusters/testing/index.ts";
+import type { OperationError } from "../../../model/index.ts";
+import type { ProgramNotification } from "./lines.ts";
+import { startWatchdog } from "./launch.ts";
+import { ProgramProcess } from "./program.ts";
+
+interface Started {
+  readonly program: ProgramProcess;
+  readonly events: ProgramNotification[];
+  readonly failure: Promise<OperationError>;
+  readonly transcript: string;
+}
+
+async function start(script: string, image?: string): Promise<Started> {
+  const transcript = join(mkdtempSync(join(tmpdir(), "zabcheck-program-")), "c0.txt");
+  const events: ProgramNotification[] = [];
+  let fail: (error: OperationError) => void;
+  const failure = new Promise<OperationError>((resolve) => (fail = resolve));
+  const program = await ProgramProcess.start({
+    command: script,
+    ...(image === undefined ? {} : { image }),
+    environment: {},
+    transcript,
+    now: () => 0,
+    onEvent: (event) => events.push(event),
+    onFailure: (error) => fail(error),
+  });
+  return { program, events, failure, transcript };
+}
+
+const echo = `while read line; do echo '{"event": "leader", "value": true}'; echo '{"id": 1, "ok": true, "value": 7}'; done`;
+
+test("it answers, reports events, and exits when its standard input closes", async () => {
+  const { program, events, transcript } = await start(echo);
+  expect(await program.request("start")).toEqual({ id: 1, ok: true, value: 7 });
+  expect(events).toEqual([{ event: "leader", value: true }]);
+  await program.close();
+  expect(readFileSync(transcript, "utf8")).toContain('> {"id":1,"op":"start"}\n');
+});
+
+test.each([
+  ["nonsense", "echo hello; sleep 60", /it wrote "hello", which is not a response/],
+  [
+    "a response to nobody",
+    `echo '{"id": 9, "ok": true}'; sleep 60`,
+    /it answered the request 9, which is not open/,
+  ],
+  ["a flood", 'yes \'{"event": "leader", "value": true}\'', /it wrote more than 10000 lines in a second/],
+  ["a line without end", "tr '\\0' x < /dev/zero", /it wrote a line of over a million characters/],
+  ["errors without end", "yes retrying >&2", /it logged more than 64 MiB/],
+  ["why it ends", "echo no module >&2; exit 1", /exit code 1, and its last error was "no module"/],
+  ["no more", "exit 3", /it ended with exit code 3/],
+])("a program that writes %s is ended, and named", async (_, script, message) => {
+  const { program, failure } = await start(script);
+  const response = program.request("start");
+  const { message: text, hint } = await failure;
+  expect(text).toMatch(message);
+  expect(text).toContain(script);
+  expect(hint).toContain("c0.txt");
+  expect(await response).toBeUndefined();
+  await program.close();
+});
+
+test("nothing that it has started outlives it", async () => {
+  const { program, transcript } = await start(`sleep 1234 & echo $! >&2; ${echo}`);
+  await program.request("start");
+  await program.close();
+  const child = Number(/^ +0\.000 (\d+)$/m.exec(readFileSync(transcript, "utf8"))?.[1]);
+  expect(child).toBeGreaterThan(1);
+  await expect.poll(() => isRunning(child)).toBe(false);
+});
+
+test("a program is killed when zabcheck is, even if it is frozen", async () => {
+  const frozen = spawn("sleep", ["1234"], { detached: true });
+  const group = frozen.pid ?? 0;
+  process.kill(-group, "SIGSTOP");
+  // What the kernel does when a process dies.
+  startWatchdog(group).stdin?.destroy();
+  await expect.poll(() => isRunning(group)).toBe(false);
+});
+
+const docker = await dockerForTests();
+
+test.skipIf(docker.reason !== undefined)(
+  docker.title("a program in a container answers, freezes, and leaves nothing behind"),
+  async () => {
+    const engine = await connectEngine();
+    const filters = { label: [`zabcheck.pid=${process.pid}`] };
+    const states = async (): Promise<readonly string[]> =>
+      (await engine.listContainers({ all: true, filters })).map(({ State }) => State).sort();
+    const image = await imageOfRelease(engine, "3.9.5", () => {});
+    const { program, transcript } = await start(echo, image);
+    expect(await program.request("start")).toEqual({ id: 1, ok: true, value: 7 });
+    program.freeze();
+    await expect.poll(states).toEqual(["paused", "running"]);
+    program.thaw();
+    await program.close();
+    expect(readFileSync(transcript, "utf8")).toContain('{"id": 1, "ok": true, "value": 7}');
+    await expect.poll(states).toEqual([]);
+  },
+);
+
+function isRunning(pid: number): boolean {
+  try {
+    return !/^State:\s+Z/m.test(readFileSync(`/proc/${pid}/status`, "utf8"));
+  } catch {
+    return false;
+  }
+}

@@ -1,0 +1,228 @@
+import { appendFileSync } from "node:fs";
+import { OperationError, type Json, redact } from "../../../model/index.ts";
+import { type ProcessHandle, type LaunchOptions, launchProgram } from "./launch.ts";
+import {
+  expectedLine,
+  isProgramNotification,
+  parseProgramLine,
+  type ProgramResponse,
+  type ProgramNotification,
+  type ProgramRequest,
+} from "./lines.ts";
+import { readWholeLines } from "./whole-lines.ts";
+
+/** The longest line that a program may write, in characters. */
+const lineMax = 1_000_000;
+/** A program that writes more lines per second than this is flooding the harness. */
+const linesPerSecondMax = 10_000;
+/** How long a program may take to end after its standard input was closed. */
+const shutdownGraceMs = 3_000;
+/** How much of a wrong line a message shows. */
+const shownMax = 120;
+/**
+ * How much one copy may write to standard error. A program that logs in an endless loop must not fill the
+ * disk.
+ */
+const transcriptMebibytesMax = 64;
+
+export interface ProgramProcessOptions extends LaunchOptions {
+  /** A file that records everything the program writes and everything it was sent. */
+  readonly transcript: string;
+  /** The time of the history in ns, with which each line of the transcript begins. */
+  readonly now: () => number;
+  readonly onEvent: (event: ProgramNotification) => void;
+  /**
+   * Called once if the program ends without being asked to, or breaks the contract. `exit` is "exit code 1".
+   */
+  readonly onFailure: (error: OperationError, exit?: string) => void;
+}
+
+/**
+ * One running copy of the program under test. It reads requests from standard input, and writes responses and
+ * notifications to standard output, each as a line of JSON.
+ *
+ * It ends by `close`, by `kill` or by a failure. Then all open requests resolve to undefined, and later
+ * failures are ignored. So an exit is reported only if nobody asked for it.
+ */
+export class ProgramProcess {
+  readonly #options: ProgramProcessOptions;
+  readonly #process: ProcessHandle;
+  readonly #exited: Promise<void>;
+  /** The requests without a response, by id. */
+  readonly #waiting = new Map<
+    number,
+    { readonly line: string; resolve(response: ProgramResponse | undefined): void }
+  >();
+  #requests = 0;
+  #partialLine = "";
+  #stderrCharacters = 0;
+  /** The end of its standard error. */
+  #stderrTail = "";
+  #rateWindow = { begunMs: 0, lines: 0 };
+  /** "ending" after `close`, `kill` or a failure. The process may still exist. */
+  #phase: "running" | "ending" = "running";
+
+  private constructor(options: ProgramProcessOptions, child: ProcessHandle) {
+    this.#options = options;
+    this.#process = child;
+    // A write to a program that has exited fails. The exit itself is reported below.
+    child.stdin.on("error", () => {});
+    child.stdout.setEncoding("utf8").on("data", (text: string) => this.#readStdout(text));
+    readWholeLines(child.stderr, (lines) => this.#readStderr(lines));
+    // Every exit goes to `fail`, which ignores it if we have asked for it.
+    this.#exited = child.ended.then((how) =>
+      this.fail(`it ended with ${how}${this.#describeLastError()}`, "start it by hand to see why", how),
+    );
+  }
+
+  static async start(options: ProgramProcessOptions): Promise<ProgramProcess> {
+    return new ProgramProcess(options, await launchProgram(options));
+  }
+
+  /**
+   * Resolves to undefined if the program ends before it answers. `onResponse` gets the response before any
+   * later line of the program takes effect.
+   */
+  async request(
+    op: string,
+    value?: Json,
+    onResponse?: (response: ProgramResponse) => void,
+  ): Promise<ProgramResponse | undefined> {
+    if (this.#phase === "ending") return undefined;
+    const request: ProgramRequest = { id: ++this.#requests, op, ...(value === undefined ? {} : { value }) };
+    const line = `${JSON.stringify(request)}\n`;
+    return new Promise((resolve) => {
+      this.#waiting.set(request.id, {
+        line: line.trim(),
+        resolve(response) {
+          if (response !== undefined) onResponse?.(response);
+          resolve(response);
+        },
+      });
+      this.#appendToTranscript(`> ${line}`);
+      this.#process.stdin.write(line);
+    });
+  }
+
+  /** The oldest request without a response, as it was sent. */
+  get oldestOpenRequest(): string | undefined {
+    return this.#waiting.values().next().value?.line;
+  }
+
+  freeze(): void {
+    this.#process.freeze();
+  }
+
+  thaw(): void {
+    this.#process.thaw();
+  }
+
+  /** As if its machine died. */
+  async kill(): Promise<void> {
+    this.#beginEnding();
+    this.#process.kill();
+    await this.#exited;
+  }
+
+  /** Closes its standard input, and kills it if it does not end. */
+  async close(): Promise<void> {
+    this.#beginEnding();
+    // A frozen process could not notice that its input has ended.
+    this.thaw();
+    this.#process.stdin.end();
+    const timer = setTimeout(() => this.#process.kill(), shutdownGraceMs);
+    await this.#exited;
+    clearTimeout(timer);
+    // Processes that the program started may keep running without it.
+    this.#process.kill();
+  }
+
+  #readStderr(lines: string): void {
+    const text = redact(lines);
+    this.#stderrTail = (this.#stderrTail + text).slice(-shownMax);
+    this.#stderrCharacters += text.length;
+    if (this.#stderrCharacters <= transcriptMebibytesMax * 2 ** 20) return this.#appendToTranscript(text);
+    this.fail(
+      `it logged more than ${transcriptMebibytesMax} MiB${this.#describeLastError()}`,
+      "let it log less",
+    );
+  }
+
+  #describeLastError(): string {
+    const line = this.#stderrTail.trim().split("\n").at(-1);
+    return line === "" ? "" : `, and its last error was ${JSON.stringify(line)}`;
+  }
+
+  #appendToTranscript(text: string): void {
+    if (text === "") return;
+    const time = (this.#options.now() / 1e9).toFixed(3).padStart(8);
+    const lines = redact(text).replace(/\n$/, "").split("\n").join(`\n${time} `);
+    try {
+      appendFileSync(this.#options.transcript, `${time} ${lines}\n`);
+    } catch (error) {
+      this.fail(`its output cannot be stored: ${String(error)}`, "free some disk space");
+    }
+  }
+
+  /** Stops the exchange of lines, and resolves all open requests to undefined. */
+  #beginEnding(): void {
+    // This must come first. If the transcript cannot be written, `fail` would otherwise call us again.
+    this.#phase = "ending";
+    this.#appendToTranscript(this.#partialLine);
+    this.#partialLine = "";
+    for (const { resolve } of this.#waiting.values()) resolve(undefined);
+    this.#waiting.clear();
+  }
+
+  #readStdout(text: string): void {
+    if (this.#phase === "ending") return;
+    const lines = (this.#partialLine + text).split("\n");
+    this.#partialLine = lines.pop() ?? "";
+    this.#appendToTranscript(lines.join("\n"));
+    if (this.#partialLine.length > lineMax)
+      return this.fail("it wrote a line of over a million characters", protocolHint);
+    for (const line of lines) {
+      this.#countLine();
+      if (this.#rateWindow.lines > linesPerSecondMax)
+        return this.fail(`it wrote more than ${linesPerSecondMax} lines in a second`, protocolHint);
+      if (line.trim() !== "") this.#handleLine(line);
+    }
+  }
+
+  #countLine(): void {
+    const nowMs = performance.now();
+    if (nowMs - this.#rateWindow.begunMs > 1000) this.#rateWindow = { begunMs: nowMs, lines: 0 };
+    this.#rateWindow.lines++;
+  }
+
+  #handleLine(line: string): void {
+    const parsed = parseProgramLine(line);
+    if (parsed === undefined) {
+      const shown = JSON.stringify(line.slice(0, shownMax));
+      return this.fail(`it wrote ${shown}, which is not a response`, protocolHint);
+    }
+    if (isProgramNotification(parsed)) return this.#options.onEvent(parsed);
+    const resolve = this.#waiting.get(parsed.id)?.resolve;
+    if (resolve === undefined) {
+      return this.fail(`it answered the request ${parsed.id}, which is not open`, "answer each request once");
+    }
+    this.#waiting.delete(parsed.id);
+    resolve(parsed);
+  }
+
+  /** Kills the copy and reports the failure, unless the copy is already ending. */
+  fail(what: string, hint: string, exit?: string): void {
+    if (this.#phase === "ending") return;
+    this.#beginEnding();
+    this.#process.kill();
+    const { command, transcript, onFailure } = this.#options;
+    const error = new OperationError(
+      "program",
+      `'${command}' failed: ${what}`,
+      `${hint}; all that it wrote is in ${transcript}`,
+    );
+    onFailure(error, exit);
+  }
+}
+
+const protocolHint = `expected ${expectedLine}; write anything else to standard error`;
