@@ -1,5 +1,5 @@
 import type { ConnectionOptions as TlsOptions } from "node:tls";
-import type { LoadedRepairs } from "../model/defects/index.ts";
+import type { LoadedPatches } from "../model/defects/index.ts";
 import type { CrashState, PlannedRestore } from "../model/server-disk.ts";
 import type {
   AuthId,
@@ -7,7 +7,7 @@ import type {
   InitialZnode,
   MessageEvent,
   ProcessFact,
-  Repair,
+  AutomaticRepair,
   ServerSettings,
   ServingRole,
   WatchEvent,
@@ -162,7 +162,7 @@ export interface Cluster {
    */
   readonly clocksAhead?: ClockReading | undefined;
   /** The servers that have needed a repair so far. Here, `timeNs` is a time of `clock`. */
-  readonly repairs: readonly Repair[];
+  readonly repairs: readonly AutomaticRepair[];
   /** What each connection of `connect` has by its certificate and by SASL. Known after the start. */
   readonly identities?: readonly AuthId[];
   /** Present after the start, if the cluster was made with failpoints. */
@@ -290,7 +290,7 @@ export type ServerBuild = {
   /** Their zoo.cfg, without the members. Passwords are left out. */
   readonly settings: { readonly [name: string]: string };
   readonly jvmFlags: readonly string[];
-  readonly repairs?: LoadedRepairs;
+  readonly patches?: LoadedPatches;
 };
 
 /** The times that follow from the servers' tick, in ms. */

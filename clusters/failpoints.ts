@@ -6,7 +6,7 @@ import type { CrashState, DiskFailure, ServerName } from "../model/index.ts";
  */
 export type FailpointKind = "write" | "sync" | "file" | "send" | "reply" | "lock" | "hand-over";
 
-/** A call in the server's code at which a fault can strike. */
+/** A call in the server's code at which a fault can be injected. */
 export interface FailpointSite {
   /** With its package. */
   readonly className: string;

@@ -14,7 +14,7 @@ export type OperationErrorCode =
   | "audit-failed"
   | "base-image"
   | "changed"
-  | "repairs"
+  | "patches"
   | "classes"
   | "clock"
   | "confirm"

@@ -26,8 +26,8 @@ export class Keeper {
   /** True from the expiry of a session until its successor has created the marker. */
   #isMarkerMissing = false;
   #isKeepingAlive = false;
-  /** The loop's latest call of `#repair`. */
-  #lastRepair: Promise<void> = Promise.resolve();
+  /** The loop's latest call of `#renew`. */
+  #lastRenewal: Promise<void> = Promise.resolve();
 
   private constructor(servers: readonly ServerName[], dial: Dial, client: ClusterClient) {
     this.#servers = servers;
@@ -52,13 +52,13 @@ export class Keeper {
   /** From now on, recreates the existing ephemeral znode at this path whenever its session expires. */
   keepAlive(marker: string): void {
     this.#isKeepingAlive = true;
-    void this.#repairLoop(marker);
+    void this.#renewLoop(marker);
   }
 
-  /** Ends the loop. It waits for a repair in progress, which may still open a connection. */
+  /** Ends the loop. It waits for a renewal in progress, which may still open a connection. */
   async stopKeepingAlive(): Promise<void> {
     this.#isKeepingAlive = false;
-    await this.#lastRepair;
+    await this.#lastRenewal;
   }
 
   async close(): Promise<void> {
@@ -66,17 +66,17 @@ export class Keeper {
     await this.#client.close();
   }
 
-  async #repairLoop(marker: string): Promise<void> {
+  async #renewLoop(marker: string): Promise<void> {
     for (let round = 0; ; round++) {
       await new Promise((resolve) => setTimeout(resolve, pauseMs).unref());
       if (!this.#isKeepingAlive) return;
-      this.#lastRepair = this.#repair(this.#servers[round % this.#servers.length]!, marker);
-      await this.#lastRepair;
+      this.#lastRenewal = this.#renew(this.#servers[round % this.#servers.length]!, marker);
+      await this.#lastRenewal;
     }
   }
 
   /** Makes one attempt to restore the connection and the marker, as far as they are missing. */
-  async #repair(server: ServerName, marker: string): Promise<void> {
+  async #renew(server: ServerName, marker: string): Promise<void> {
     if (!this.#client.connected) await this.#reconnect(server);
     if (!this.#client.connected || !this.#isMarkerMissing) return;
     const outcome = await this.#client.request({ op: "create", path: marker, data: "", mode: "ephemeral" });

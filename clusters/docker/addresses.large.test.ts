@@ -9,8 +9,8 @@ import { createDockerCluster, type DockerCluster } from "./docker-cluster.ts";
 const docker = await dockerForTests();
 
 async function started(deployment: Deployment, kinds: readonly FaultKind[]): Promise<DockerCluster> {
-  const drawn = { settings: {}, jvmFlags: [], deployment };
-  const cluster = await createDockerCluster({ release: "3.9.5", servers: 3, drawn });
+  const randomSetup = { settings: {}, jvmFlags: [], deployment };
+  const cluster = await createDockerCluster({ release: "3.9.5", servers: 3, randomSetup });
   onTestFinished(() => cluster.stop());
   await cluster.prepare(kinds);
   await cluster.start();

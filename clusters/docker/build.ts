@@ -14,7 +14,7 @@ import type { DockerClusterOptions } from "./options.ts";
  * Completes the options with settings from all sources, and prints those that the user may not expect.
  *
  * `configuration` is a whole zoo.cfg: the user's, or else that of the user's image. `settings` are single
- * values on top of it. Drawn settings were chosen at random for this run, and the user's own win over them.
+ * values on top of it. Random settings were chosen for this run, and the user's own win over them.
  */
 export async function withAllSettings(
   engine: Engine,
@@ -24,25 +24,26 @@ export async function withAllSettings(
   const ofImage = options.image === undefined ? undefined : await settingsOfImage(engine, image);
   const configuration = options.configuration ?? ofImage?.configuration;
   // A user's own zoo.cfg is tested as it is.
-  const drawn = configuration === undefined ? options.drawn : undefined;
-  const settings = drawn === undefined ? options.settings : { ...drawn.settings, ...options.settings };
+  const randomSetup = configuration === undefined ? options.randomSetup : undefined;
+  const settings =
+    randomSetup === undefined ? options.settings : { ...randomSetup.settings, ...options.settings };
   const { inForce, overridden } = ensembleSettings(configuration, settings);
   // A user's image may contain its key stores. Without one, they can only come from this machine.
   if (options.image === undefined) refuseMissingKeyStores(inForce);
 
   if (overridden.length > 0)
     options.progress?.(`zabcheck must override these settings: ${overridden.join("; ")}`);
-  if (drawn !== undefined) {
+  if (randomSetup !== undefined) {
     // The values come from `settings`, so that one which the user has replaced is shown as it is in force.
-    const assignments = Object.keys(drawn.settings).map((name) => `${name}=${settings?.[name]}`);
-    options.progress?.(`drawn settings: ${[...assignments, ...drawn.jvmFlags].join(" ") || "none"}`);
+    const assignments = Object.keys(randomSetup.settings).map((name) => `${name}=${settings?.[name]}`);
+    options.progress?.(`random settings: ${[...assignments, ...randomSetup.jvmFlags].join(" ") || "none"}`);
   }
 
-  const ownFlags = [ofImage, drawn, options].flatMap((source) => source?.jvmFlags ?? []);
+  const ownFlags = [ofImage, randomSetup, options].flatMap((source) => source?.jvmFlags ?? []);
   const byteman = bytemanAgent(options, firstCounterRules(firstCounterIn(inForce, ownFlags)));
   // The user's flags come last, so that they win.
-  const jvmFlags = [ofImage, drawn, byteman, options].flatMap((source) => source?.jvmFlags ?? []);
-  return { ...options, drawn, configuration, settings, jvmFlags, bytemanRules: byteman?.rules };
+  const jvmFlags = [ofImage, randomSetup, byteman, options].flatMap((source) => source?.jvmFlags ?? []);
+  return { ...options, randomSetup, configuration, settings, jvmFlags, bytemanRules: byteman?.rules };
 }
 
 /** Undefined if the servers need no agent. The rules of failpoints differ by server, and are added later. */

@@ -7,7 +7,7 @@ import { type JavaClass, parseJavap } from "../bytecode/index.ts";
 import { cachedFolder } from "../host-tools/cache.ts";
 import type { Engine } from "./engine.ts";
 import { oneLine } from "./faults/effect.ts";
-import { stageImage } from "./images/tools-image.ts";
+import { dockerfileStageImage } from "./images/tools-image.ts";
 import { temporaryLabels } from "./owner.ts";
 import { type Trial, tryOut } from "./try-out.ts";
 
@@ -55,7 +55,7 @@ const disassemble = `${unpackJars}
 /** ZooKeeper's classes in a folder of jars. Throws OperationError "classes". */
 export async function classesOfJars(engine: Engine, jars: string): Promise<readonly JavaClass[]> {
   const fill = async (into: string): Promise<void> => {
-    const image = await stageImage(engine, "tools", () => {});
+    const image = await dockerfileStageImage(engine, "tools", () => {});
     const files = jarFiles(jars);
     await readClasses(engine, { image, script: disassemble, files, copy: { from: "/out", into } });
   };

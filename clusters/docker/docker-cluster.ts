@@ -11,7 +11,7 @@ import {
   OperationError,
   type PlannedRestore,
   type ProcessFact,
-  type Repair,
+  type AutomaticRepair,
   describeSubstitution,
   serverName,
 } from "../../model/index.ts";
@@ -70,7 +70,7 @@ import { temporaryLabels } from "./owner.ts";
 import { planMembers } from "./plans.ts";
 import { awaitQuorum, awaitServing, exitedServers, statusesOf, type QuorumView } from "./quorum.ts";
 import { removeNetwork } from "./removal.ts";
-import { type FittedRepairs, fitRepairs } from "./repair-rules.ts";
+import { type FittedPatches, fitPatches } from "./patch-rules.ts";
 import { restoreSnapshots } from "./restore.ts";
 import { makeScratch, removeScratch } from "./scratch.ts";
 import { attachTo } from "./shell.ts";
@@ -117,9 +117,9 @@ export class DockerCluster implements Cluster {
   readonly #engine: Engine;
   readonly #options: DockerClusterOptions;
   readonly #images: Images;
-  /** The Byteman rules of repairs and mutants, without those of faults. */
+  /** The Byteman rules of patches and mutants, without those of faults. */
   readonly #buildRules: string;
-  readonly #loadedRepairs: FittedRepairs | undefined;
+  readonly #loadedPatches: FittedPatches | undefined;
   readonly #progress: ProgressListener;
   readonly #scratch: string;
   readonly #journal: UndoJournal;
@@ -128,7 +128,7 @@ export class DockerCluster implements Cluster {
   readonly #faults: FaultControl;
   readonly #quorumView: QuorumView;
   readonly #entrance: Entrance;
-  readonly #repairs: Repair[] = [];
+  readonly #repairs: AutomaticRepair[] = [];
   readonly #probes = new FaultProbes(() => this.#createProbeEnvironment());
   /** The release of each image, if known: from the image's name or label, or from a server. */
   readonly #releases = new Map<string, string>();
@@ -158,10 +158,10 @@ export class DockerCluster implements Cluster {
     const progress = options.progress ?? (() => {});
     await sweep(engine);
     const images = await imagesOf(engine, options, progress);
-    const { repairs = [] } = options;
-    const fitted = repairs.length === 0 ? undefined : await fitRepairs(engine, images, repairs);
+    const { patches = [] } = options;
+    const fitted = patches.length === 0 ? undefined : await fitPatches(engine, images, patches);
     for (const { name, reason } of fitted?.unfit ?? [])
-      progress(`the repair of ${name} does not fit: ${reason}`);
+      progress(`the patch of ${name} does not fit: ${reason}`);
     const bytemanRules = [fitted?.rules, options.bytemanRules].filter(Boolean).join("\n");
     const tested = options.upgradeFrom === undefined ? images.servers[0] : images.upgrade;
     const completed = await withAllSettings(engine, { ...options, bytemanRules }, tested!);
@@ -175,13 +175,13 @@ export class DockerCluster implements Cluster {
     options: DockerClusterOptions,
     images: Images,
     buildRules: string,
-    loadedRepairs: FittedRepairs | undefined,
+    loadedPatches: FittedPatches | undefined,
     jacoco: Jacoco | undefined,
   ) {
     this.coverage = jacoco?.support;
     this.#jacocoFiles = jacoco?.files;
     this.#buildRules = buildRules;
-    this.#loadedRepairs = loadedRepairs;
+    this.#loadedPatches = loadedPatches;
     this.#engine = engine;
     this.#options = options;
     this.#images = images;
@@ -211,9 +211,9 @@ export class DockerCluster implements Cluster {
   get build(): ServerBuild | undefined {
     if (this.kind === "system") return undefined;
     const build = buildOf(this.#options, this.#settings(), this.#images.ids);
-    if (this.#loadedRepairs === undefined) return build;
-    const { loaded, unfit } = this.#loadedRepairs;
-    return { ...build, repairs: { loaded, unfit } };
+    if (this.#loadedPatches === undefined) return build;
+    const { loaded, unfit } = this.#loadedPatches;
+    return { ...build, patches: { loaded, unfit } };
   }
 
   /** Undefined if the servers have only our settings for tests. */
@@ -229,18 +229,18 @@ export class DockerCluster implements Cluster {
     return ensembleSettings(configuration, settings, { holdsMessages }).inForce;
   }
 
-  /** What was drawn, and what the prepared faults need. */
+  /** The random setup, and what the prepared faults need. */
   get #deployment(): Deployment {
-    const drawn = this.#options.drawn?.deployment ?? {};
+    const randomSetup = this.#options.randomSetup?.deployment ?? {};
     return {
-      ...drawn,
-      hasHostNames: drawn.hasHostNames === true || this.#preparations.has("host-names"),
-      hasTwoAddresses: drawn.hasTwoAddresses === true || this.#preparations.has("two-addresses"),
+      ...randomSetup,
+      hasHostNames: randomSetup.hasHostNames === true || this.#preparations.has("host-names"),
+      hasTwoAddresses: randomSetup.hasTwoAddresses === true || this.#preparations.has("two-addresses"),
     };
   }
 
   get initialZnodes(): readonly InitialZnode[] | undefined {
-    return this.#options.drawn?.deployment.initialZnodes;
+    return this.#options.randomSetup?.deployment.initialZnodes;
   }
 
   get spares(): readonly ServerName[] {
@@ -259,7 +259,7 @@ export class DockerCluster implements Cluster {
     return this.#failpoints;
   }
 
-  get repairs(): readonly Repair[] {
+  get repairs(): readonly AutomaticRepair[] {
     return this.#repairs;
   }
 
@@ -405,7 +405,7 @@ export class DockerCluster implements Cluster {
     this.#addresses = new AddressBook(network.subnet, names, this.#deployment);
     const { entrance } = this.#addresses;
     const copyRules =
-      this.#failpoints && this.#loadedRepairs?.survivesCrashes ? crashStateRules(this.#failpoints.sites) : "";
+      this.#failpoints && this.#loadedPatches?.survivesCrashes ? crashStateRules(this.#failpoints.sites) : "";
     const credentials = await makeCredentials(this.#deployment, environment, network.subnet);
     this.#entrance.credentials = credentials;
     const plannedMembers = await planMembers({

@@ -5,7 +5,7 @@ import type { ServerName } from "../../model/server-names.ts";
 import { inParallel } from "./all.ts";
 import { faultEntries, type DockerEnsemble, mechanismsInOrder } from "./faults/index.ts";
 import { lifecycle } from "./faults/lifecycle.ts";
-import type { UndoJournal, UndoStep } from "./undo-journal.ts";
+import type { UndoJournal, UndoEntry } from "./undo-journal.ts";
 
 /** A fault from the moment at which it is in the journal. */
 interface Active {
@@ -175,7 +175,7 @@ export class FaultControl {
    * The undo steps for the journal. A fault without mechanisms may leave a server dead between two of its
    * steps, so it gets those of `lifecycle`, which start the server.
    */
-  #undoStepsOf(fault: Fault): readonly UndoStep[] {
+  #undoStepsOf(fault: Fault): readonly UndoEntry[] {
     const { mechanisms } = faultEntries[fault.kind];
     const undone = mechanisms.length === 0 ? [lifecycle] : mechanisms;
     return serversOf(fault).flatMap((server) =>

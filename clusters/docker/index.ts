@@ -5,7 +5,7 @@ export { connectEngine } from "./engine.ts";
 export { probePartitions } from "./faults/packets.ts";
 export { jaasFlag } from "./credentials.ts";
 export type { Deployment } from "./deployment.ts";
-export type { DrawnSetup } from "./options.ts";
+export type { RandomSetup } from "./options.ts";
 export { buildHasZooCfg, librariesMissingInBuild, releasesOf } from "./images/of-ensemble.ts";
 export { imageOfRelease, makeServerImage } from "./images/server-image.ts";
 export { imageOfSystem } from "./images/system-image.ts";
@@ -16,9 +16,9 @@ export { prepareProgramImage, startProgramContainer } from "./program-container.
 export { sweep, type Swept } from "./undo-killed-runs.ts";
 
 export { ownStores, parseSettings } from "./configuration.ts";
-export { complaintAboutRules } from "./repair-rules.ts";
+export { complaintAboutRules } from "./patch-rules.ts";
 export { restoreWithRelease } from "./restore.ts";
-export type { RepairRules } from "./options.ts";
+export type { PatchRules } from "./options.ts";
 export { copiesFolder, readCopies } from "./failpoints/crash-states.ts";
 export { classesOfJars, digestOfJars, jarsOfImage } from "./classes.ts";
 export {

@@ -10,7 +10,7 @@ import { connectEngine, type Engine } from "./engine.ts";
 import type { DockerClusterOptions } from "./options.ts";
 import { buildImage } from "./images/build-image.ts";
 import { imageOfRelease } from "./images/server-image.ts";
-import { stageImage } from "./images/tools-image.ts";
+import { dockerfileStageImage } from "./images/tools-image.ts";
 import { runLabel } from "./owner.ts";
 import { sweep } from "./undo-killed-runs.ts";
 
@@ -174,7 +174,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("a cluster that cannot
   });
 
   test("if the image contains no server", async () => {
-    const image = await stageImage(await connectEngine(), "java", () => {});
+    const image = await dockerfileStageImage(await connectEngine(), "java", () => {});
     expect((await failureOf({ image })).hint).toContain("compatible");
   });
 

@@ -6,8 +6,8 @@ import { requireRelease } from "./images/names.ts";
 import type { System } from "../systems/index.ts";
 import type { ProgressListener } from "../host-tools/tool.ts";
 
-/** Byteman rules that remove a defect from the servers. Several repairs may have the same rules. */
-export interface RepairRules {
+/** Byteman rules that remove a defect from the servers. Several patches may have the same rules. */
+export interface PatchRules {
   readonly name: string;
   readonly rules: string;
   /** Only a release with this defect gets them. Absent for the user's own. */
@@ -15,7 +15,7 @@ export interface RepairRules {
 }
 
 /** The part of a run's dimensions that changes its servers. */
-export interface DrawnSetup {
+export interface RandomSetup {
   readonly settings: Settings;
   readonly jvmFlags: readonly string[];
   readonly deployment: Deployment;
@@ -51,14 +51,14 @@ export interface DockerClusterOptions {
   readonly settings?: Settings | undefined;
   readonly jvmFlags?: readonly string[] | undefined;
   /**
-   * What was drawn at random. It applies only if neither `configuration` nor `image` has a zoo.cfg.
+   * What the seed has chosen. It applies only if neither `configuration` nor `image` has a zoo.cfg.
    * `settings` and `jvmFlags` win over it.
    */
-  readonly drawn?: DrawnSetup | undefined;
+  readonly randomSetup?: RandomSetup | undefined;
   /** The text of Byteman rules that change what the servers do. */
   readonly bytemanRules?: string | undefined;
   /** The servers get those that they need, and that fit them. */
-  readonly repairs?: readonly RepairRules[] | undefined;
+  readonly patches?: readonly PatchRules[] | undefined;
   /** The breakpoints that faults may set. A server must know them when its process starts. */
   readonly breakpoints?: readonly Breakpoint[] | undefined;
   /** The failpoints at which the servers' threads stop. None by default. */

@@ -159,7 +159,7 @@ function serverFiles(request: MembersRequest, member: DockerServer): Record<stri
   const settings = disk === undefined ? request.settings : { ...request.settings, dataLogDir: "/data" };
   const peers = peersKnownTo(id, request);
   const { type } = peers.find((peer) => peer.id === id)!;
-  const grouping = options.drawn?.deployment.grouping;
+  const grouping = options.randomSetup?.deployment.grouping;
 
   // A spare exists only for reconfig, which needs the members in a file of their own.
   const files = preparations.has("spare")
@@ -179,8 +179,8 @@ function serverFiles(request: MembersRequest, member: DockerServer): Record<stri
   return { ...files, ...keyStoresOf(settings), ...request.credentials.files, "data/myid": `${id}\n` };
 }
 
-function initialData({ drawn }: DockerClusterOptions): Record<string, string | Buffer> {
-  const znodes = drawn?.deployment.initialZnodes;
+function initialData({ randomSetup }: DockerClusterOptions): Record<string, string | Buffer> {
+  const znodes = randomSetup?.deployment.initialZnodes;
   if (znodes === undefined) return {};
   // The folder is listed so that it belongs to the server's user.
   return { "data/version-2/": "", "data/version-2/snapshot.0": snapshotOf(initialTree(znodes)) };
@@ -190,7 +190,7 @@ function initialData({ drawn }: DockerClusterOptions): Record<string, string | B
 function peersKnownTo(id: number, request: MembersRequest): readonly Peer[] {
   const { names, voters, spares, options, addresses } = request;
   const firstSpare = names.length - spares;
-  const ownHosts = options.drawn?.deployment.hasWildcard === true ? ["0.0.0.0"] : undefined;
+  const ownHosts = options.randomSetup?.deployment.hasWildcard === true ? ["0.0.0.0"] : undefined;
   const peers = names.map((name, i): Peer => ({
     id: myidOf(i, options),
     hosts: (myidOf(i, options) === id ? ownHosts : undefined) ?? addresses.hostsOf(name),

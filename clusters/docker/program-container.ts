@@ -3,7 +3,7 @@ import type { Container, ContainerCreateOptions } from "dockerode";
 import type { ProgressListener } from "../host-tools/tool.ts";
 import { connectEngine, type Engine, engineFailure, streamingEngine } from "./engine.ts";
 import { requireImage } from "./images/pull.ts";
-import { stageImage } from "./images/tools-image.ts";
+import { dockerfileStageImage } from "./images/tools-image.ts";
 import { temporaryLabels } from "./owner.ts";
 import { removeContainer } from "./removal.ts";
 import { startTunnelContainer } from "./tunnel-container.ts";
@@ -35,7 +35,7 @@ export interface ContainerProgram {
 export async function prepareProgramImage(image: string, progress: ProgressListener): Promise<string> {
   const engine = await connectEngine();
   await requireImage(engine, image, progress);
-  return stageImage(engine, "tools", progress);
+  return dockerfileStageImage(engine, "tools", progress);
 }
 
 /**

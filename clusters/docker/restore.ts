@@ -14,7 +14,7 @@ import { type Engine, connectEngine } from "./engine.ts";
 import type { CopiedState } from "../failpoints.ts";
 import { bytemanFlag, bytemanRulesFile } from "./faults/index.ts";
 import { imageOfRelease } from "./images/server-image.ts";
-import { serverTools, stageImage } from "./images/tools-image.ts";
+import { serverTools, dockerfileStageImage } from "./images/tools-image.ts";
 import { temporaryLabels } from "./owner.ts";
 import { tryOut } from "./try-out.ts";
 
@@ -24,7 +24,7 @@ export interface RestoringBuild {
   readonly toolsImage: string;
   readonly settings: Settings;
   readonly jvmFlags?: readonly string[] | undefined;
-  /** The Byteman rules of repairs and seeded defects. */
+  /** The Byteman rules of patches and seeded defects. */
   readonly rules?: string | undefined;
   /** JaCoCo's agent, if the restores count for the coverage. */
   readonly jacocoFiles?: FilesByPath | undefined;
@@ -121,7 +121,7 @@ export async function restoreWithRelease(
   const engine = await connectEngine();
   const build = {
     image: await imageOfRelease(engine, release, progress),
-    toolsImage: await stageImage(engine, "tools", progress),
+    toolsImage: await dockerfileStageImage(engine, "tools", progress),
     settings: ensembleSettings(undefined).inForce,
     // The limits of the servers that wrote the files are unknown.
     jvmFlags: ["-Xmx4g", `-Djute.maxbuffer=${2 ** 26}`],

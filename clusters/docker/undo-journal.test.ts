@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import type { Fault } from "../../model/fault.ts";
-import { openSteps, UndoJournal, type UndoStep } from "./undo-journal.ts";
+import { openSteps, UndoJournal, type UndoEntry } from "./undo-journal.ts";
 
 let folder: string;
 
@@ -13,7 +13,7 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 const fault: Fault = { kind: "pause", servers: ["s1"] };
-const unpause = (container: string): UndoStep => ({ step: "unpause", container });
+const unpause = (container: string): UndoEntry => ({ step: "unpause", container });
 
 test("returns the steps that were not undone, the latest first", () => {
   const journal = new UndoJournal(folder);
@@ -28,7 +28,7 @@ test("returns the steps that were not undone, the latest first", () => {
 test("reads back every kind of step", () => {
   const journal = new UndoJournal(folder);
   const steps = (["start", "unpause", "unlimit", "remove", "open-network"] as const).map(
-    (step): UndoStep => ({ step, container: "a" }),
+    (step): UndoEntry => ({ step, container: "a" }),
   );
   journal.intend(fault, steps);
   expect(openSteps(folder)).toEqual(steps);

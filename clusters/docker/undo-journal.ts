@@ -10,7 +10,7 @@ import type { Fault } from "../../model/fault.ts";
  */
 
 /** One undo step. It works in any state, and repeating it does no harm. */
-export type UndoStep =
+export type UndoEntry =
   | { readonly step: "start"; readonly container: string }
   | { readonly step: "unpause"; readonly container: string }
   /** Removes a limit of processor time. */
@@ -40,7 +40,7 @@ export class UndoJournal {
   }
 
   /** Writes down how to undo `fault`, and returns its number. Afterwards, the fault may be applied. */
-  intend(fault: Fault, undo: readonly UndoStep[]): number {
+  intend(fault: Fault, undo: readonly UndoEntry[]): number {
     const number = this.#faults++;
     this.#write({ fault: number, what: fault, undo });
     return number;
@@ -64,8 +64,8 @@ export class UndoJournal {
  * The undo steps that remain in a run's journal, those of the latest fault first. If the journal is missing
  * or torn, returns what can be read.
  */
-export function openSteps(folder: string): readonly UndoStep[] {
-  const open = new Map<number, readonly UndoStep[]>();
+export function openSteps(folder: string): readonly UndoEntry[] {
+  const open = new Map<number, readonly UndoEntry[]>();
   for (const line of readLines(join(folder, fileName))) {
     const parsed = lineSchema.safeParse(line);
     if (!parsed.success) continue;

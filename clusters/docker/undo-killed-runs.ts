@@ -1,5 +1,5 @@
 import { type Engine, engineFailure } from "./engine.ts";
-import { openSteps, type UndoStep } from "./undo-journal.ts";
+import { openSteps, type UndoEntry } from "./undo-journal.ts";
 import { openNetwork, processorLimit } from "./docker-server.ts";
 import { type Owner, livenessOf, ownerOf, runLabel, thisOwner } from "./owner.ts";
 import { removeContainer, removeNetwork, removeVolume } from "./removal.ts";
@@ -90,7 +90,7 @@ function isAbandoned(owner: Owner | undefined, here: Owner, options: SweepOption
  * Takes one undo step of a dead run. It counts as done if the object no longer exists or is already in the
  * wanted state.
  */
-async function takeStep(engine: Engine, step: UndoStep): Promise<void> {
+async function takeStep(engine: Engine, step: UndoEntry): Promise<void> {
   try {
     switch (step.step) {
       case "unpause":

@@ -5,7 +5,7 @@ import {
   InputError,
   type MessageEvent,
   OperationError,
-  type Repair,
+  type AutomaticRepair,
   type Fault,
   type FaultKind,
   type ServerName,
@@ -43,7 +43,7 @@ export class EmbeddedCluster implements Cluster {
   readonly servers: readonly ServerName[];
   readonly voters: readonly ServerName[];
   readonly spares: readonly ServerName[] = [];
-  readonly repairs: readonly Repair[] = [];
+  readonly repairs: readonly AutomaticRepair[] = [];
   readonly ensemble: EmbeddedEnsemble;
   readonly #faults: EmbeddedFaults;
   #started = false;

@@ -27,7 +27,7 @@ import { makeProgress, type Progress } from "../io/terminal/progress.ts";
 import { addVerbosity, fileLine, type Verbosity, wrap } from "../io/terminal/summary.ts";
 import { allVerdictLines, printVerdictsAsJson } from "../io/terminal/verdicts.ts";
 import { sameHistory } from "../run/traces/same-history.ts";
-import { addRunFlags, serverOptions } from "./run/flags.ts";
+import { addRunFlags } from "./run/flags.ts";
 
 interface DemoFlags extends Verbosity {
   readonly seed: number;
@@ -40,7 +40,7 @@ interface DemoFlags extends Verbosity {
 
 /** `zabcheck demo`, which `npm start` runs. */
 export function defineDemo(command: Command): void {
-  const given = addRunFlags(command, serverOptions);
+  const given = addRunFlags(command, ["cluster", "release"]);
   command
     .option("--seed <number>", "seed of every run", parseSeed, 7)
     .addOption(knownDefectsOption())
@@ -166,7 +166,7 @@ async function* performParts(demo: Demo): AsyncGenerator<Part> {
 
 /** The counterexample to a common mistake in the election recipe. */
 async function exploreElection(progress: Progress): Promise<Part & { readonly trace: Trace }> {
-  progress.stage("exploring the model of an election");
+  progress.phase("exploring the model of an election");
   const model = buildModel(leaderElectionModel, { variant: "lead-when-notified" });
   const { counterexample, verdicts } = await explore(model, { symmetry: true });
   assert(counterexample !== null, "the variant has no counterexample");
@@ -194,7 +194,7 @@ async function exploreElection(progress: Progress): Promise<Part & { readonly tr
  */
 async function replayCounterexample(name: string, trace: Trace, demo: Demo): Promise<Part> {
   const { flags, progress } = demo;
-  progress.stage("replaying the counterexample");
+  progress.phase("replaying the counterexample");
   const options = { ...flags.servers, seed: flags.seed };
   const { manifest, directory } = await runTrace(
     { trace, definition: leaderElectionModel },
@@ -218,7 +218,7 @@ async function replayCounterexample(name: string, trace: Trace, demo: Demo): Pro
 }
 
 async function exploreZab(progress: Progress): Promise<Part> {
-  progress.stage("exploring the model of ZAB");
+  progress.phase("exploring the model of ZAB");
   const result = await explore(zabModel, { parameters: bounds, symmetry: true, liveness: false });
   const verdict = worst(result.verdicts.map((verdict) => verdict.verdict));
   return {
@@ -304,7 +304,7 @@ function linesOf(verdicts: readonly Verdict[], where: string): readonly string[]
 }
 
 async function perform(workload: string, options: RunOptions, demo: Demo): Promise<RunResult> {
-  demo.progress.stage(`running ${workload}`);
+  demo.progress.phase(`running ${workload}`);
   const sharedEnvironment = environment(demo);
   return performRun(
     await prepareRun(parseRunSpec(workload, options), sharedEnvironment.progress),
@@ -312,12 +312,12 @@ async function perform(workload: string, options: RunOptions, demo: Demo): Promi
   );
 }
 
-/** The stages of a run share one line of progress, so that the whole demonstration fits on a screen. */
+/** The phases of a run share one line of progress, so that the whole demonstration fits on a screen. */
 function environment({ flags, progress: whole, interruption: signal }: Demo): RunEnvironment {
   const { results, seed } = flags;
   const progress: Progress = {
     ...whole,
-    stage: (text) => whole.update(null, text),
+    phase: (text) => whole.update(null, text),
     // Every run would announce the same seed.
     note: (text) => (text === `seed ${seed}` ? undefined : whole.note(text)),
   };

@@ -1,4 +1,4 @@
-import { type Command, Option } from "commander";
+import { type Command } from "commander";
 import { InputError, isServerDefect } from "../../model/index.ts";
 import { defectFile } from "../../results/index.ts";
 import { reproduce } from "../defects/reproduce.ts";
@@ -10,7 +10,7 @@ import {
   nameOfBuild,
   reproductions,
 } from "../defects/reproductions.ts";
-import { openTrackRecord, talliesOf } from "../defects/track-record.ts";
+import { talliesOf } from "../defects/track-record.ts";
 import { bisectOption } from "../io/terminal/bisect.ts";
 import { exitWith, integerBetween, printJson, resultsOption, print } from "../io/terminal/command-line.ts";
 import { GivenOptions } from "../io/terminal/given-options.ts";
@@ -23,10 +23,6 @@ import { addRunFlags } from "./run/flags.ts";
 
 interface ReproduceFlags extends BuildFlags {
   readonly release?: string;
-  readonly control?: boolean;
-  readonly repaired?: boolean;
-  /** The path of a checkout; `true` if the option was given without one. */
-  readonly record?: string | true;
 }
 
 /**
@@ -45,13 +41,6 @@ export function defineReproduce(command: Command): void {
       integerBetween(1, 100),
     )
     .option("--release <list>", "run on each of these releases, or with each of these settings, instead")
-    .option("--control", "only run the schedule without its decisive step, which must show nothing")
-    .addOption(
-      new Option("--repaired", "only run it on servers with the repairs, which must show nothing").conflicts(
-        "control",
-      ),
-    )
-    .option("--record [checkout]", "add the result to the track record in zabcheck's Git checkout")
     .addOption(bisectOption())
     .addOption(resultsOption())
     .option("--json", "print one JSON object")
@@ -85,7 +74,7 @@ async function reproduceCommand(
     return;
   }
   if (nameOfBuild(build) !== undefined) {
-    given.refuse(["--release", "--control", "--repaired", "--record"], "your own build");
+    given.refuse(["--release"], "your own build");
     return buildCommand(name, build, flags);
   }
   const hint = "name your build with --distribution or --image";
@@ -100,10 +89,6 @@ async function reproduceOnReleases(
   flags: ReproduceFlags,
 ): Promise<void> {
   const isJson = flags.json === true;
-  const { record } = flags;
-  // The record is opened first, so that a problem with the checkout is reported before the long runs.
-  const checkout = record === true ? undefined : record;
-  const trackRecord = record === undefined ? undefined : await openTrackRecord(checkout);
   const progress = await makeProgress();
   const { directory, manifest, results } = await withInterruption(
     (signal) =>
@@ -113,9 +98,6 @@ async function reproduceOnReleases(
         signal,
         runs: flags.runs,
         only: flags.release?.split(","),
-        isControl: flags.control,
-        isRepaired: flags.repaired,
-        trackRecord,
         onResult(sentence, symptom) {
           if (isJson) return;
           const symptomLines = symptom.flatMap((each) => wrap("  ", each, { linesMax: 3 }));

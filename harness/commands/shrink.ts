@@ -103,7 +103,7 @@ async function shrinkCommand(name: string, flags: ShrinkFlags, supplied: RunOpti
     const over = AbortSignal.any([interruption, deadline.signal]);
     const trials = new Trials({ ...setup, over });
     try {
-      progress.stage(`shrinking ${sizeOf(original)}`);
+      progress.phase(`shrinking ${sizeOf(original)}`);
       // If the original does not fail again, the passes of smaller candidates would mean nothing.
       const failsAgain = await trials.fails(original);
       if (failsAgain) await search(trials, original, startNs, over);

@@ -35,7 +35,7 @@ export function defectsPage(): string {
     "",
     ...matrix(measured, "impact", "runs that show it"),
     "",
-    "The runs count only if they show the defect's own symptom. `zabcheck reproduce NAME --record` stores them in",
+    "The runs count only if they show the defect's own symptom. `npm run track-record -- NAME` stores them in",
     "`harness/defects/track-record`. This file is generated from that folder and from `model/defects/records`:",
     "`npx vitest run harness/defects/table -u`.",
     "",

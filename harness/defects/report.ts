@@ -12,7 +12,7 @@ import { headlineOfSides } from "./headline.ts";
 import { describeRanges } from "./ranges.ts";
 import { type NamedReproduction, findReproduction, reproductions } from "./reproductions.ts";
 import type { DefectRow } from "./table.ts";
-import { describeTally, readTrackRecord, repairedTalliesOf, talliesOf } from "./track-record.ts";
+import { describeTally, readTrackRecord, patchedTalliesOf, talliesOf } from "./track-record.ts";
 
 /*
  * Builds the report about a defect from three sources: its record in model/defects, its *finding* (an
@@ -100,7 +100,7 @@ function defectFacts(
     ["Issue", `${describeIssues(defect)} ${finding?.related ?? ""}`.trim()],
   ];
   if (defect.harmless !== undefined) facts.push(["Harmless", defect.harmless]);
-  const hasRemedy = (defect.repair ?? defect.proposal) !== undefined || finding !== undefined;
+  const hasRemedy = (defect.patch ?? defect.proposal) !== undefined || finding !== undefined;
   if (hasRemedy && defect.fixedIn.length === 0) facts.push(["Remedy", describeRemedy(defect)]);
   facts.push([
     "Settings",
@@ -117,17 +117,17 @@ function describeIssues(defect: ServerDefect): string {
   return "no issue found. We searched the commits and pull requests of apache/zookeeper, but could not search its tracker.";
 }
 
-/** The repair or else the proposed fix, and whether it was tried on servers. */
-export function describeRemedy({ id, repair, proposal = "see below", proposalTried }: ServerDefect): string {
-  if (repair !== undefined) {
+/** The patch or else the proposed fix, and whether it was tried on servers. */
+export function describeRemedy({ id, patch, proposal = "see below", proposalTried }: ServerDefect): string {
+  if (patch !== undefined) {
     const tallies = reproductions
       .filter(({ defect }) => defect.id === id)
-      .flatMap((each) => repairedTalliesOf(each).map((tally) => describeTally(each, tally)));
+      .flatMap((each) => patchedTalliesOf(each).map((tally) => describeTally(each, tally)));
     const tried =
       tallies.length === 0
         ? "Not tried on servers."
-        : `Tried on servers. With the repairs, something broke in ${tallies.join(", and ")}.`;
-    return `${repair.does} (\`harness/defects/repairs/${repair.rules}.btm\`). ${tried}`;
+        : `Tried on servers. With the patches, something broke in ${tallies.join(", and ")}.`;
+    return `${patch.does} (\`harness/defects/patches/${patch.rules}.btm\`). ${tried}`;
   }
   return `${proposal}. ${proposalTried === undefined ? "Not tried on servers." : `Tried on servers. ${proposalTried}`}`;
 }

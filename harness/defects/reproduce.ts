@@ -26,7 +26,7 @@ import { checkResult, describeResult, headlineOfResults } from "./side-verdict.t
  * - unaffected: the same steps with the fix. Its runs must break no guarantee at all.
  * - control, if there is no fix: the affected release without the *decisive* steps, which trigger the defect.
  *   These runs must break nothing either.
- * - repaired, if the defect has a repair: the affected release with the repairs, and all steps.
+ * - patched, if the defect has a patch: the affected release with the patches, and all steps.
  *
  * The verdict "holds" means that a side behaved as expected, even if that is to fail.
  */
@@ -36,8 +36,8 @@ export interface ReproduceOptions extends SideOptions {
   readonly only?: readonly string[] | undefined;
   /** Only the runs without the decisive steps. */
   readonly isControl?: boolean | undefined;
-  /** Only the runs with the repairs. */
-  readonly isRepaired?: boolean | undefined;
+  /** Only the runs with the patches. */
+  readonly isPatched?: boolean | undefined;
   /** Receives a sentence on each release, and the symptom, as soon as its runs have ended. */
   readonly onResult: (sentence: string, symptom: readonly string[]) => void;
 }
@@ -72,10 +72,11 @@ export async function reproduce(
   }
 
   const verdicts = results.map((result) => checkResult(chosenReproduction, result, options.runs));
-  let command = `zabcheck reproduce ${chosenReproduction.name}`;
+  const program = options.trackRecord === undefined ? "zabcheck reproduce" : "npm run track-record --";
+  let command = `${program} ${chosenReproduction.name}`;
   if (options.only !== undefined) command += ` --release ${shellQuote(options.only.join())}`;
   if (options.isControl === true) command += " --control";
-  if (options.isRepaired === true) command += " --repaired";
+  if (options.isPatched === true) command += " --patched";
   if (options.runs !== undefined) command += ` --runs ${options.runs}`;
 
   const report = reportOf(chosenReproduction, {
@@ -125,10 +126,10 @@ export async function storeReproduction(
   return directory;
 }
 
-/** By default: a release with the defect, one with the fix or else the control run, and the repair. */
+/** By default: a release with the defect, one with the fix or else the control run, and the patch. */
 function chooseSides(
   chosenReproduction: NamedReproduction,
-  { only, isControl = false, isRepaired = false }: ReproduceOptions,
+  { only, isControl = false, isPatched = false }: ReproduceOptions,
 ): readonly ReproductionSide[] {
   const { affected, unaffected = [] } = chosenReproduction.reproduction;
   const hasControl = describeDecisive(chosenReproduction.reproduction) !== undefined;
@@ -138,13 +139,12 @@ function chooseSides(
     isControl: false,
   });
   const control = (on: string): ReproductionSide => ({ ...plain(on), isAffected: false, isControl: true });
-  const repaired = (on: string): ReproductionSide => ({ ...plain(on), isAffected: false, isRepaired: true });
+  const patched = (on: string): ReproductionSide => ({ ...plain(on), isAffected: false, isPatched: true });
   const { defect, name } = chosenReproduction;
-  const hasRepair = isServerDefect(defect) && defect.repair !== undefined;
+  const hasPatch = isServerDefect(defect) && defect.patch !== undefined;
 
-  if (isRepaired && !hasRepair)
-    throw new InputError(`--repaired: ${name} has no repair`, "leave the option out");
-  if (isRepaired) return (only ?? [affected[0]]).map(repaired);
+  if (isPatched && !hasPatch) throw new InputError(`--patched: ${name} has no patch`, "leave the option out");
+  if (isPatched) return (only ?? [affected[0]]).map(patched);
   if (isControl && !hasControl)
     throw new InputError(`--control: ${name} has no decisive step`, "leave the option out");
   if (isControl) return (only ?? [affected[0]]).map(control);
@@ -154,7 +154,7 @@ function chooseSides(
   const sides = [plain(affected[0])];
   if (fixed !== undefined) sides.push(plain(fixed));
   else if (hasControl) sides.push(control(affected[0]));
-  if (hasRepair) sides.push(repaired(affected[0]));
+  if (hasPatch) sides.push(patched(affected[0]));
   return sides;
 }
 

@@ -144,7 +144,7 @@ export async function stepsOf(
 
   const [exploration] = isServerDefect(defect) ? (defect.explorations ?? []) : [];
   assert(exploration !== undefined, `an exploration in the record of ${defect.id}`);
-  progress.stage(`exploring the servers of ${exploration.release}`);
+  progress.phase(`exploring the servers of ${exploration.release}`);
   const { parameters, counterexample } = await explore(zookeeperModel, {
     parameters: parametersOfExploration(defect.id, exploration),
     symmetry: true,

@@ -9,7 +9,7 @@ import { excerptOf } from "./excerpt.ts";
 import { type ReproductionSteps, specOfReproduction, variantOf } from "./reproduction-runs.ts";
 import type { NamedReproduction } from "./reproductions.ts";
 import { symptomIn } from "./symptom.ts";
-import { type Series, type TrackRecorder, recipeOf, repairHashOf } from "./track-record.ts";
+import { type Series, type TrackRecorder, recipeOf, patchHashOf } from "./track-record.ts";
 
 /**
  * One side of a reproduction's comparison: a release with the defect, one with its fix, or a *control*, which
@@ -22,8 +22,8 @@ export interface ReproductionSide {
   readonly isAffected: boolean;
   /** True if its runs lack the decisive steps. */
   readonly isControl: boolean;
-  /** True if its servers have the repairs. */
-  readonly isRepaired?: boolean;
+  /** True if its servers have the patches. */
+  readonly isPatched?: boolean;
 }
 
 /** The results of a reproduction's runs with one release or setting. */
@@ -83,13 +83,13 @@ export async function runSide(
   const { workload, options } = await specOfReproduction(variant, side.on, steps, progress.note);
   const origin = { kind: "reproduction", of: chosenReproduction.defect.id } as const;
 
-  // As in a nightly run. With one repair alone, the same steps could meet the next defect.
-  const repairs = side.isRepaired === true ? { repairs: "all" } : {};
+  // As in a nightly run. With one patch alone, the same steps could meet the next defect.
+  const patches = side.isPatched === true ? { patches: "all" } : {};
 
   const attempts: Attempt[] = [];
   for (let seed = 1; seed <= (runs ?? attemptsMax) && !signal.aborted; seed++) {
     const beginMs = performance.now();
-    const prepared = await prepareRun(parseRunSpec(workload, { ...options, ...repairs, seed }), progress);
+    const prepared = await prepareRun(parseRunSpec(workload, { ...options, ...patches, seed }), progress);
     const run = await performRun(prepared, { results, progress, signal, origin, model });
     // An interrupted run proves nothing, so it is not counted.
     if (signal.aborted) break;
@@ -173,7 +173,7 @@ function summarizeAttempts(
 /** The entry for the track record, which keeps only figures. */
 function toSeries(
   { defect, reproduction }: NamedReproduction,
-  { on, isControl, isRepaired, runs, shown, unfinished }: ReproductionResult,
+  { on, isControl, isPatched, runs, shown, unfinished }: ReproductionResult,
   attempts: readonly Attempt[],
 ): Omit<Series, "date" | "commit"> {
   const violatedByRun = attempts.filter(countsAsShown).map(({ run }) => violatedChecks(run));
@@ -183,7 +183,7 @@ function toSeries(
   return omitUndefined({
     on,
     isControl: isControl ? true : undefined,
-    repair: isRepaired === true ? repairHashOf(defect) : undefined,
+    patch: isPatched === true ? patchHashOf(defect) : undefined,
     recipe: recipeOf(reproduction, isControl),
     runs,
     shown,

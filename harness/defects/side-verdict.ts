@@ -33,11 +33,11 @@ export function checkResult(
 
 function describeExpectation(
   { defect: { id }, reproduction }: NamedReproduction,
-  { on, isAffected, isControl, isRepaired }: ReproductionSide,
+  { on, isAffected, isControl, isPatched }: ReproductionSide,
 ): Pick<Verdict, "name" | "meaning"> {
   if (isAffected) return { name: `shows-on-${on}`, meaning: `The runs show ${id} on ${on}.` };
-  if (isRepaired === true)
-    return { name: `repaired-on-${on}`, meaning: `The runs show nothing on ${on} with the repairs.` };
+  if (isPatched === true)
+    return { name: `patched-on-${on}`, meaning: `The runs show nothing on ${on} with the patches.` };
   if (isControl)
     return {
       name: `control-on-${on}`,
@@ -49,18 +49,9 @@ function describeExpectation(
 /** "3.9.3, which has the defect: 1 of 1 runs showed ZOOKEEPER-4712." */
 export function describeResult(
   { defect, reproduction }: NamedReproduction,
-  {
-    on,
-    isAffected,
-    isControl,
-    isRepaired,
-    runs,
-    shown,
-    unfinished,
-    otherViolations = [],
-  }: ReproductionResult,
+  { on, isAffected, isControl, isPatched, runs, shown, unfinished, otherViolations = [] }: ReproductionResult,
 ): string {
-  const absence = isRepaired === true ? "with the repairs" : "which does not have it";
+  const absence = isPatched === true ? "with the patches" : "which does not have it";
   const presence = isAffected ? "which has the defect" : absence;
   const expected = isControl ? `without ${describeDecisive(reproduction)}` : presence;
   const missed =
@@ -81,7 +72,7 @@ export function headlineOfResults(
 /** A run that broke a guarantee in another way shows neither the defect nor its absence. */
 function concludeResult(result: ReproductionResult): SideConclusion {
   const { isAffected, isControl, runs, shown, unfinished, otherViolations = [] } = result;
-  const on = result.isRepaired === true ? `${result.on} with the repairs` : result.on;
+  const on = result.isPatched === true ? `${result.on} with the patches` : result.on;
   // On a side that should be free of the defect, `shown` counts the runs that broke any guarantee.
   const isUnexpectedlyBroken = isAffected ? shown === 0 && otherViolations.length > 0 : shown > 0;
   if (isUnexpectedlyBroken) return { on, isControl, conclusion: "undecided" };

@@ -85,7 +85,7 @@ test.each([...allRows.values()].filter(({ isConfirmed }) => isConfirmed))(
     const all = readTrackRecord(name).series;
     const series = all.filter(
       (each) =>
-        each.on === on && !each.isControl && !each.repair && each.recipe === recipeOf(reproduction, false),
+        each.on === on && !each.isControl && !each.patch && each.recipe === recipeOf(reproduction, false),
     );
     expect(defect).toBe(serverDefect(issue));
     expect(shown).toBeGreaterThan(0);

@@ -10,7 +10,7 @@ import { describeDecisive, variantOf } from "./reproduction-runs.ts";
 import type { NamedReproduction } from "./reproductions.ts";
 
 /*
- * What `zabcheck reproduce --record` has measured. Each reproduction has its own file, so measurements of
+ * What `npm run track-record` has measured. Each reproduction has its own file, so measurements of
  * different defects never conflict. Series are only ever added, and all series of the current recipe count:
  * nobody can keep the lucky ones.
  */
@@ -27,8 +27,8 @@ export interface Series {
   readonly on: string;
   /** True for runs without the decisive steps. */
   readonly isControl?: true;
-  /** For runs with the repairs: a hash of this defect's rules. After a change, they no longer count. */
-  readonly repair?: string;
+  /** For runs with the patches: a hash of this defect's rules. After a change, they no longer count. */
+  readonly patch?: string;
   /** A hash of the steps, the options and the symptom. After a change, earlier series no longer count. */
   readonly recipe: string;
   /** The recipe at the time of the measurement, if its symptom was still described by our sentences. */
@@ -65,7 +65,7 @@ const trackRecordSchema: z.ZodType<TrackRecord> = z.strictObject({
         commit: z.string().regex(/^[0-9a-f]{7,40}\+?$/),
         on: z.string(),
         isControl: z.literal(true).exactOptional(),
-        repair: z.string().exactOptional(),
+        patch: z.string().exactOptional(),
         recipe: z.string(),
         runs: count,
         shown: count,
@@ -85,7 +85,7 @@ const trackRecordSchema: z.ZodType<TrackRecord> = z.strictObject({
 export function readTrackRecord(name: string, from: string = packagePath(folder)): TrackRecord {
   const path = join(from, `${name}.json`);
   if (!existsSync(path)) return { series: [] };
-  const hint = "only zabcheck reproduce --record writes this file";
+  const hint = "only npm run track-record writes this file";
   const parsed = trackRecordSchema.safeParse(readJsonFile(path, hint));
   if (!parsed.success) throw new InputError(`${path}: ${firstIssue(parsed.error)}`, hint);
   return parsed.data;
@@ -100,10 +100,10 @@ export function recipeOf(reproduction: Reproduction, isControl: boolean): string
   return shortHash(text);
 }
 
-/** Undefined for a defect without a repair. */
-export function repairHashOf(defect: Defect): string | undefined {
-  if (!isServerDefect(defect) || defect.repair === undefined) return undefined;
-  return shortHash(readFileSync(packagePath(`harness/defects/repairs/${defect.repair.rules}.btm`), "utf8"));
+/** Undefined for a defect without a patch. */
+export function patchHashOf(defect: Defect): string | undefined {
+  if (!isServerDefect(defect) || defect.patch === undefined) return undefined;
+  return shortHash(readFileSync(packagePath(`harness/defects/patches/${defect.patch.rules}.btm`), "utf8"));
 }
 
 function shortHash(text: string): string {
@@ -123,18 +123,18 @@ export function talliesOf(
 ): readonly RunTally[] {
   return sumUp(
     reproduction,
-    series.filter(({ repair }) => repair === undefined),
+    series.filter(({ patch }) => patch === undefined),
   );
 }
 
-/** The same for servers with the defect's repair as it is now. */
-export function repairedTalliesOf({ name, defect, reproduction }: NamedReproduction): readonly RunTally[] {
-  const hash = repairHashOf(defect);
+/** The same for servers with the defect's patch as it is now. */
+export function patchedTalliesOf({ name, defect, reproduction }: NamedReproduction): readonly RunTally[] {
+  const hash = patchHashOf(defect);
   return hash === undefined
     ? []
     : sumUp(
         reproduction,
-        readTrackRecord(name).series.filter(({ repair }) => repair === hash),
+        readTrackRecord(name).series.filter(({ patch }) => patch === hash),
       );
 }
 
@@ -183,10 +183,7 @@ export async function openTrackRecord(
   const commit =
     existsSync(into) && existsSync(join(checkout, ".git")) ? await commitOf(checkout) : undefined;
   if (commit === undefined)
-    throw new InputError(
-      `--record: ${checkout} is not a Git checkout of zabcheck`,
-      "name one: --record FOLDER",
-    );
+    throw new InputError(`${checkout} is not a Git checkout of zabcheck`, "run this in a clone");
   return {
     add(name, series, excerpt) {
       const before = readTrackRecord(name, into);

@@ -48,7 +48,7 @@ async function judge(workload: string, kind?: BrokenKind) {
     "zookeeper",
   );
   const capture = await outcomeOf("check", `${results}.pcap`);
-  return { run, history, capture, strikes: ensemble.defect.strikes };
+  return { run, history, capture, injections: ensemble.defect.timesActed };
 }
 
 const kinds = Object.keys(brokenKinds) as BrokenKind[];
@@ -72,9 +72,9 @@ const hiddenInCaptures: readonly BrokenKind[] = [
 test.concurrent.for(sampled(kinds, (kind) => inGate.includes(kind)))(
   "%s is found, and more evidence gives no milder verdict",
   async (kind, { expect }) => {
-    const { run, history, capture, strikes } = await judge(brokenKinds[kind][0], kind);
+    const { run, history, capture, injections } = await judge(brokenKinds[kind][0], kind);
     console.log(`${kind}: run ${run.outcome}, history ${history.outcome}, capture ${capture.outcome}`);
-    expect(strikes).toBeGreaterThan(0);
+    expect(injections).toBeGreaterThan(0);
     expect(run.outcome, run.text).toBe("violated");
     expect(history.outcome, history.text).toBe("violated");
     expect(capture.outcome, capture.text).toBeOneOf(outcomes.slice(hiddenInCaptures.includes(kind) ? 0 : 1));

@@ -1,10 +1,10 @@
 import {
   type Cluster,
   ConnectedCluster,
-  type DrawnSetup,
+  type RandomSetup,
   EmbeddedCluster,
   type FailpointOptions,
-  type RepairRules,
+  type PatchRules,
   ServedCluster,
   type ServerVariant,
   createDockerCluster,
@@ -54,13 +54,13 @@ export async function makeCluster(
     return needsPorts ? new ServedCluster({ ...options, port: 0 }) : new EmbeddedCluster(options);
   }
 
-  const drawn = spec.dimensions === undefined ? undefined : drawnFor(spec);
+  const randomSetup = spec.dimensions === undefined ? undefined : randomSetupFor(spec);
   return createDockerCluster({
-    drawn,
+    randomSetup,
     breakpoints,
     failpoints,
     coverage: spec.coverage,
-    repairs: repairRulesOf(spec),
+    patches: patchRulesOf(spec),
     bytemanRules: spec.mutant === undefined ? undefined : readRules(findMutant(spec.mutant)),
     // Only a connected ensemble has no number of servers.
     servers: servers!,
@@ -83,22 +83,22 @@ function readRules(file: string): string {
   return readTextFile(file, "expected a file of Byteman rules");
 }
 
-/** A repair would hide whether the user's own fix works, so rules that serve a fixed defect are left out. */
-function repairRulesOf({ repairs = "none", fixed = "", ownRepair = [] }: RunSpec): readonly RepairRules[] {
-  const rulesOfFixed = defectIdsIn(fixed).map((id) => serverDefect(id)!.repair?.rules);
-  const wanted = serverDefects.filter(({ id }) => repairs === "all" || defectIdsIn(repairs).includes(id));
+/** A patch would hide whether the user's own fix works, so rules that serve a fixed defect are left out. */
+function patchRulesOf({ patches = "none", fixed = "", ownPatch = [] }: RunSpec): readonly PatchRules[] {
+  const rulesOfFixed = defectIdsIn(fixed).map((id) => serverDefect(id)!.patch?.rules);
+  const wanted = serverDefects.filter(({ id }) => patches === "all" || defectIdsIn(patches).includes(id));
   const builtIn = wanted.flatMap((defect) => {
-    const name = defect.repair?.rules;
+    const name = defect.patch?.rules;
     if (name === undefined || rulesOfFixed.includes(name)) return [];
-    return { name: defect.id, defect, rules: readRules(packagePath(`harness/defects/repairs/${name}.btm`)) };
+    return { name: defect.id, defect, rules: readRules(packagePath(`harness/defects/patches/${name}.btm`)) };
   });
-  return [...builtIn, ...ownRepair.map((name) => ({ name, rules: readRules(name) }))];
+  return [...builtIn, ...ownPatch.map((name) => ({ name, rules: readRules(name) }))];
 }
 
 /** Failpoints must meet snapshots. Delays find races with them only if the servers take very many. */
 const snapCountOfSearch = { usual: 100, withDelays: 30 };
 
-function drawnFor(spec: RunSpec): DrawnSetup {
+function randomSetupFor(spec: RunSpec): RandomSetup {
   const { settings, jvmFlags, deployment } = effectOfRun(spec);
   if (!hasFailpoints(spec)) return { settings, jvmFlags, deployment };
   const hasDelays = drawActions(spec.seed, spec.servers).includes("delay");

@@ -57,8 +57,8 @@ describe.skipIf(docker.reason !== undefined)(docker.title("--connect to healthy 
 
   for (const group of settingGroups)
     largeTest(`raises no false alarm with ${group}`, async () => {
-      const drawn = effectOf(dimensionsIn(group), 1);
-      const options = await start({ observers: drawn.options.observers, drawn });
+      const randomSetup = effectOf(dimensionsIn(group), 1);
+      const options = await start({ observers: randomSetup.options.observers, randomSetup });
       await pass("register", options);
       // The optimized manager has a true defect, which `api` often meets.
       if (group !== "optimized-watches") await pass("api", options);

@@ -22,7 +22,7 @@ const kinds = [
 const results = mkdtempSync(join(tmpdir(), "zabcheck-bench-"));
 
 async function run(options: RunOptions) {
-  const spec = parseRunSpec("api", { ...options, cluster: "docker", repairs: "all" });
+  const spec = parseRunSpec("api", { ...options, cluster: "docker", patches: "all" });
   const environment = { results, progress: noProgress, signal: new AbortController().signal, report: false };
   return (await performRun(await prepareRun(spec, noProgress), environment)).manifest;
 }

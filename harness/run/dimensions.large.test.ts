@@ -10,8 +10,8 @@ const docker = await dockerForTests();
 async function leftOutBy(run: DimensionRun, seed: number, ...more: string[]): Promise<readonly string[]> {
   // `--vary` gives the run the length and the rate that a nightly run would.
   const drawn = ["--vary", "--faults", run.faults.join(), "--dimensions", run.dimensions.join()];
-  const words = ["api", "--cluster", "docker", "--repairs", "all", ...drawn, ...more];
-  // 3 means that the run has named a known defect without a repair, and has found nothing else.
+  const words = ["api", "--cluster", "docker", "--patches", "all", ...drawn, ...more];
+  // 3 means that the run has named a known defect without a patch, and has found nothing else.
   const manifest = await runWithExit([0, 3], seed, words);
 
   const recorded = manifest.kind === "run" ? (manifest.evidence?.faults ?? []) : [];

@@ -20,7 +20,7 @@ async function run(...words: readonly string[]): Promise<string> {
 }
 
 describe.skipIf(docker.reason !== undefined)(docker.title("failpoints"), () => {
-  largeTest("a search stores what it has struck", async () => {
+  largeTest("a search stores what it has injected", async () => {
     // On a busy machine, the server reaches too few failpoints in five seconds.
     const directory = await run("--faults", "failpoints", "--time", "20s");
     const { schedule, failpoints, command } = readRunManifest(directory);

@@ -1,14 +1,14 @@
 import { type FailpointOptions, breakpointAt, isInputOutput } from "../../clusters/index.ts";
 import { Random, placeOf } from "../../model/index.ts";
 import { drawActions } from "./dimensions/styles.ts";
-import type { StrikeAction } from "../schedules/failpoints/strike.ts";
+import type { InjectionAction } from "../schedules/failpoints/injection.ts";
 import { failpointFamily } from "../schedules/faults/failpoints.ts";
 import type { Schedule } from "../schedules/schedule.ts";
 import { type RunSpec, hasFailpoints } from "./spec.ts";
 
 /*
- * A *failpoint* is a place (*site*) in the servers' code at which we can stop a thread. A *strike* is what we
- * then do, such as a delay or a kill. A *search* (`--faults failpoints`) chooses its strikes while it runs,
+ * A *failpoint* is a place (*site*) in the servers' code at which we can stop a thread. An *injection* is what we
+ * then do, such as a delay or a kill. A *search* (`--faults failpoints`) chooses its injections while it runs,
  * and a schedule repeats them.
  *
  * An *input/output site* is a call whose effect other servers, or a later process, can see. The remaining
@@ -27,10 +27,10 @@ export function failpointsOf(spec: RunSpec, schedule: Schedule | undefined): Fai
   return hasFailpoints(spec) ? failpointsOfSearch(spec) : undefined;
 }
 
-/** Only the sites that the schedule strikes; undefined if it strikes none. */
+/** Only the sites that the schedule names; undefined if it names none. */
 function failpointsOfSchedule({ faults }: Schedule): FailpointOptions | undefined {
-  const strikes = faults.filter(({ family }) => family === failpointFamily.name);
-  const places = new Set(strikes.map(({ plan }) => plan["at"]));
+  const injections = faults.filter(({ family }) => family === failpointFamily.name);
+  const places = new Set(injections.map(({ plan }) => plan["at"]));
   if (places.size === 0) return undefined;
   return { isWanted: (site) => places.has(placeOf(breakpointAt(site))), periodMs: () => periodMs.schedule };
 }
@@ -52,7 +52,7 @@ function failpointsOfSearch({ seed, servers }: RunSpec): FailpointOptions {
  */
 const threadShares = { onlyDelays: 1, someDelays: 0.6, noDelays: 0.15 };
 
-function threadSitesShare(actions: readonly StrikeAction[]): number {
+function threadSitesShare(actions: readonly InjectionAction[]): number {
   if (actions.every((action) => action === "delay")) return threadShares.onlyDelays;
   return actions.includes("delay") ? threadShares.someDelays : threadShares.noDelays;
 }

@@ -16,7 +16,7 @@ async function run(...words: readonly string[]): Promise<{ readonly [name: strin
  * Stock servers have known defects, and any fault may hit one: a plain partition has caused ZOOKEEPER-1549
  * here. Every other violation still fails.
  */
-const stockServers = ["--cluster", "docker", "--repairs", "all", "--known-defects", "report"];
+const stockServers = ["--cluster", "docker", "--patches", "all", "--known-defects", "report"];
 
 describe.skipIf(docker.reason !== undefined)(docker.title("every fault against real servers"), () => {
   for (const { name } of dockerFamilies) {

@@ -17,7 +17,7 @@ import { changesServers, dimensionsIn } from "./dimensions/choose.ts";
 import type { Dimension } from "./dimensions/dimension.ts";
 import { chooseFaults } from "../schedules/choose-faults.ts";
 import type { Schedule } from "../schedules/schedule.ts";
-import { withOnlyDimensions } from "./drawn-options.ts";
+import { withOnlyDimensions } from "./random-options.ts";
 import type { LeaveOut } from "./server-faults.ts";
 import { type RunSpec, clusterKindOf, kindsOfRun } from "./spec.ts";
 

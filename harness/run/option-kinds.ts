@@ -16,6 +16,8 @@ export interface RunOption<Value, Written = NonNullable<Value>> {
   /** The name of its value in `--help`; absent for a switch. */
   readonly placeholder?: string;
   readonly help: string;
+  /** Present if the option has no flag. Plans have no key for one that a dimension sets. */
+  readonly setBy?: "plan" | "dimension";
   /** No value names code, a file or an address, so a stored run may set it without the user's consent. */
   readonly isHarmless?: true;
   /** `replay` and `shrink` have its flag, so that the user can supply what was redacted. */

@@ -3,7 +3,7 @@ import { InputError, isRecord, learnSecrets, redactionMark } from "../../model/i
 import type { RunManifest } from "../../results/index.ts";
 import { fields, firstIssue } from "../io/files/json-file.ts";
 import { flagOf } from "../io/terminal/command-line.ts";
-import { type GivenSpec, withDrawnOptions } from "./drawn-options.ts";
+import { type GivenSpec, withRandomOptions } from "./random-options.ts";
 import type { DecidingOptions, DerivedDefault, RunOption } from "./option-kinds.ts";
 import { refuseConflicts } from "./spec-conflicts.ts";
 import { type RunOptionName, RunOptionTable, type RunSpec, clusterKindOf } from "./spec.ts";
@@ -50,7 +50,7 @@ export function parseRunSpec(
   const kind = clusterKindOf(given);
   refuseInapplicable(given, kind, spell);
   given["seed"] ??= defaultOf(optionTable.seed, given as DecidingOptions, kind);
-  const spec: { [name: string]: unknown } = { ...withDrawnOptions(given as GivenSpec) };
+  const spec: { [name: string]: unknown } = { ...withRandomOptions(given as GivenSpec) };
   // The order of the table matters: a derived default sees only the defaults of the rows above it.
   for (const [name, option] of runOptions) spec[name] ??= defaultOf(option, spec as DecidingOptions, kind);
   refuseConflicts(spec as RunSpec, spell);

@@ -6,7 +6,7 @@ import type { MachineLimit, RunManifest } from "../../results/index.ts";
 import { drawTargetedPace } from "../schedules/targeted-schedule.ts";
 import type { ChosenFaults } from "../schedules/choose-faults.ts";
 import { drawClientFaults } from "../schedules/client-faults.ts";
-import type { StrikeAction } from "../schedules/failpoints/strike.ts";
+import type { InjectionAction } from "../schedules/failpoints/injection.ts";
 import { type Schedule, scriptedClientsIn } from "../schedules/schedule.ts";
 import { copiesIn } from "../schedules/program-steps.ts";
 import { tryCleanup } from "../io/terminal/cleanup.ts";
@@ -37,7 +37,7 @@ export interface PreparedRun extends PossibleChecks {
   readonly cluster: Cluster;
   readonly schedule: Schedule;
   /** What a search for failpoints may do. Empty if the run has no such search. */
-  readonly searchActions: readonly StrikeAction[];
+  readonly searchActions: readonly InjectionAction[];
   readonly requestedFaults: RunManifest["requestedFaults"];
   readonly machineLimits: readonly MachineLimit[];
   /**
@@ -101,7 +101,7 @@ export async function prepareRun(
   const breakpoints = fixedSchedule?.steps.flatMap((step) => (step.do === "break" ? [step.breakpoint] : []));
   const cluster = await makeCluster(spec, progress.note, breakpoints, failpointsOf(spec, fixedSchedule));
   progress.note(`seed ${spec.seed}`);
-  if (spec.dimensions !== undefined) progress.note(describeDrawn(spec));
+  if (spec.dimensions !== undefined) progress.note(describeRandomSettings(spec));
 
   try {
     const serverFaults = await (fixedSchedule === undefined
@@ -119,7 +119,7 @@ export async function prepareRun(
   }
 }
 
-function describeDrawn({ workload, faults, clients, dimensions }: RunSpec): string {
+function describeRandomSettings({ workload, faults, clients, dimensions }: RunSpec): string {
   return `${workload} with ${plural(clients, "client")}; faults: ${faults}; dimensions: ${dimensions}`;
 }
 
@@ -130,7 +130,7 @@ function completeSpec(requested: RunSpec, workload: Workload, fixedSchedule: Sch
   const spec = withScriptedClients(requested, fixedSchedule);
   return {
     ...spec,
-    // A spec with drawn faults stays without a schedule, even if an override replaces them.
+    // A spec with random faults stays without a schedule, even if an override replaces them.
     schedule: requested.schedule === undefined ? undefined : fixedSchedule,
     clients: Math.max(spec.clients, programCopiesIn(fixedSchedule)),
   };

@@ -49,7 +49,7 @@ export async function restoreCollected(
       : [];
     if (plans.length + copies.length === 0) return;
     const crashes = copies.length === 0 ? "" : ` and ${plural(copies.length, "crash state")}`;
-    progress.stage(`restoring ${plural(plans.length, "snapshot")}${crashes}`);
+    progress.phase(`restoring ${plural(plans.length, "snapshot")}${crashes}`);
     const states = await cluster.restore(plans, folder, copies);
     if (states.length > 0) storeCrashStates(states, copies, directory);
   } catch (error) {

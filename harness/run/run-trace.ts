@@ -18,7 +18,7 @@ export async function runTrace(
   return performRun(await prepareTrace(trace, servers, environment.progress), environment);
 }
 
-/** For `run register --path NAME`. A build of the user's own is compared with the newest release's model. */
+/** For the key `path` of a plan. A build of the user's own is compared with the newest release's model. */
 export function preparePath(spec: RunSpec, progress: Progress): Promise<PreparedRun> {
   const { workload: _, ...options } = formatRunSpec({ ...spec, path: undefined });
   const trace = builtInTrace(spec.path!, spec.release ?? defaultRelease);

@@ -5,7 +5,7 @@ import { RunContext, type FaultContext } from "../clients/run-context.ts";
 import { writeSteadily } from "../clients/steady-writes.ts";
 import { makeWorker } from "../clients/worker.ts";
 import { effectOfRun } from "./dimensions/choose.ts";
-import type { StrikeCounts } from "../schedules/failpoints/counts.ts";
+import type { InjectionCounts } from "../schedules/failpoints/counts.ts";
 import { FaultRunner } from "../schedules/fault-runner.ts";
 import { SeenMessages } from "../schedules/seen-messages.ts";
 import { wholeRun } from "./analysis/run-coverage.ts";
@@ -28,14 +28,14 @@ interface WorkloadEnvironment {
 interface WorkloadResult {
   readonly faults: FaultRunner;
   readonly settles: readonly (Settle | void)[];
-  readonly strikeCounts: StrikeCounts | undefined;
+  readonly injectionCounts: InjectionCounts | undefined;
 }
 
 /**
  * Lets the clients work under the faults until the time is up. Returns what the recovery needs: the faults,
  * and each client's `Settle`, which finishes its work once the ensemble has healed.
  *
- * The run ends in two stages, so that clients can see what the last faults did. `isTimeUp` ends it for the
+ * The run ends in two phases, so that clients can see what the last faults did. `isTimeUp` ends it for the
  * faults, and `context.stop()` for everybody. Each wait before that races with `failure`, so that an error in
  * any task ends the run at once.
  */
@@ -49,11 +49,11 @@ export async function runWorkload(
   const faultContext = endingWhen(context, () => isTimeUp);
   const faults = new FaultRunner(faultContext, request.schedule, seenMessages, {
     scripted: context.options.scripted,
-    strike: clients.strike,
+    inject: clients.inject,
     direct: clients.direct,
   });
 
-  progress.stage(stageOf(request));
+  progress.phase(phaseOf(request));
   let startNs = cluster.clock.now();
   const progressTimer = setInterval(() => {
     const elapsedMs = (cluster.clock.now() - startNs) / 1e6;
@@ -72,9 +72,9 @@ export async function runWorkload(
 
     const faulting = Promise.all([
       faults.run(),
-      // A run with a search has servers with failpoints, and so it has a striker.
+      // A run with a search has servers with failpoints, and so it has an injector.
       searchActions.length > 0
-        ? searchFailpoints(request, faultContext, faults.striker!, directory)
+        ? searchFailpoints(request, faultContext, faults.failpointInjector!, directory)
         : undefined,
     ]);
     const isSteady = needsSteadyWrites(request, context);
@@ -89,10 +89,10 @@ export async function runWorkload(
     if (isSteady) await Promise.race([workOvertime(context, spec.time), failure]);
 
     context.stop();
-    const [, strikeCounts] = await faulting;
+    const [, injectionCounts] = await faulting;
     const settles = await Promise.all(workers);
     await Promise.all(background);
-    return { faults, settles, strikeCounts };
+    return { faults, settles, injectionCounts };
   } finally {
     clearInterval(progressTimer);
   }
@@ -105,7 +105,7 @@ function startBackground({ spec }: PreparedRun, context: RunContext): readonly P
 }
 
 /** A trace ends with its last step, whatever the time limit is. */
-function stageOf({ clients, spec, trace }: PreparedRun): string {
+function phaseOf({ clients, spec, trace }: PreparedRun): string {
   if (runsUntilStopped(spec)) return "recording until Ctrl-C";
   return `running ${clients.name}${trace === undefined ? ` for ${duration(spec.time)}` : ""}`;
 }

@@ -19,7 +19,7 @@ import { RunContext } from "../clients/run-context.ts";
 import { ScriptedOperations } from "../clients/scripted-operations.ts";
 import { Session } from "../clients/session.ts";
 import { effectOfRun } from "./dimensions/choose.ts";
-import type { StrikeCounts } from "../schedules/failpoints/counts.ts";
+import type { InjectionCounts } from "../schedules/failpoints/counts.ts";
 import { repairsOf } from "../schedules/fault-injector.ts";
 import { needsMessages, formatSchedule, scriptedClientsIn } from "../schedules/schedule.ts";
 import { SeenMessages } from "../schedules/seen-messages.ts";
@@ -78,12 +78,12 @@ export interface RunEnvironment {
 export async function performRun(request: PreparedRun, environment: RunEnvironment): Promise<RunResult> {
   const { progress, model, search, report = true } = environment;
   try {
-    const { directory, strikeCounts } = await recordRun(request, environment);
+    const { directory, injectionCounts } = await recordRun(request, environment);
     await checkRun(request, directory, progress, model);
-    if (directory.manifest.verdicts.some(({ name }) => name === checkedToEnd)) strikeCounts?.takeBack();
+    if (directory.manifest.verdicts.some(({ name }) => name === checkedToEnd)) injectionCounts?.takeBack();
 
     if (report) {
-      progress.stage("writing the report");
+      progress.phase("writing the report");
       await renderRun(directory.path);
     }
     if (search === undefined) directory.link();
@@ -100,7 +100,7 @@ export async function performRun(request: PreparedRun, environment: RunEnvironme
 async function recordRun(
   request: PreparedRun,
   { results, progress, signal, origin, search }: RunEnvironment,
-): Promise<{ readonly directory: RunDirectory; readonly strikeCounts: StrikeCounts | undefined }> {
+): Promise<{ readonly directory: RunDirectory; readonly injectionCounts: InjectionCounts | undefined }> {
   const { cluster, trace } = request;
   try {
     const directory = RunDirectory.create(results, {
@@ -114,10 +114,10 @@ async function recordRun(
 
     const seenMessages = needsMessages(request.schedule) ? new SeenMessages(cluster) : undefined;
     const context = await startCluster(request, directory, progress);
-    const strikeCounts = await recordHistory(request, directory, progress, signal, context, seenMessages);
+    const injectionCounts = await recordHistory(request, directory, progress, signal, context, seenMessages);
     if (!signal.aborted) await restoreCollected(cluster, directory, progress);
     await tryCleanup(() => cluster.stop(), warningsTo(directory));
-    return { directory, strikeCounts };
+    return { directory, injectionCounts };
   } catch (error) {
     await tryCleanup(() => cluster.stop(), progress.note);
     throw error;
@@ -155,10 +155,10 @@ const commandCharactersMax = 400;
 
 /** Null for a workload that a program has passed as an object, because no command can name it. */
 function repeatingCommand(spec: RunSpec, { path, manifest: { origin } }: RunDirectory): string | null {
-  const repairs = spec.repairs === undefined ? "" : ` --repairs ${spec.repairs}`;
+  const patches = spec.patches === undefined ? "" : ` --patches ${spec.patches}`;
   const replay =
-    ["zabcheck", "replay", path, ...variantFileWords(spec.variant)].map(shellQuote).join(" ") + repairs;
-  // What a search for failpoints strikes depends on earlier runs and on timing, so its seed does not repeat
+    ["zabcheck", "replay", path, ...variantFileWords(spec.variant)].map(shellQuote).join(" ") + patches;
+  // What a search for failpoints injects depends on earlier runs and on timing, so its seed does not repeat
   // it.
   if (origin?.kind === "trace" || hasFailpoints(spec)) return replay;
   const hasNamedWorkload =
@@ -177,7 +177,7 @@ async function startCluster(
 ): Promise<RunContext> {
   const { cluster, spec } = request;
   const serverCount = plural(cluster.servers.length, "server");
-  progress.stage(cluster.kind === "connected" ? `connecting to ${serverCount}` : `starting ${serverCount}`);
+  progress.phase(cluster.kind === "connected" ? `connecting to ${serverCount}` : `starting ${serverCount}`);
   try {
     if (request.recordsMessages) cluster.recordMessages?.(directory.file("messages"));
     if (spec.diskEvents) cluster.recordDisks?.(directory.file("disks"));
@@ -231,9 +231,9 @@ async function recordHistory(
   interruption: AbortSignal,
   context: RunContext,
   seenMessages: SeenMessages | undefined,
-): Promise<StrikeCounts | undefined> {
+): Promise<InjectionCounts | undefined> {
   const { cluster, clients } = request;
-  let strikeCounts: StrikeCounts | undefined;
+  let injectionCounts: InjectionCounts | undefined;
   const interrupted = (): void => context.stop();
   interruption.addEventListener("abort", interrupted);
   if (interruption.aborted) context.stop();
@@ -245,8 +245,8 @@ async function recordHistory(
     await setUp(request, context);
     const worked = await runWorkload(request, context, { directory, progress, seenMessages });
     const { faults, settles } = worked;
-    strikeCounts = worked.strikeCounts;
-    progress.stage("healing, and reading from every server");
+    injectionCounts = worked.injectionCounts;
+    progress.phase("healing, and reading from every server");
     const recovery = storedVerdict(await recover(request, context, faults, settles));
     if (cluster.kind === "docker" && recovery.verdict === "holds")
       await saveWatchLists(context, directory.file("servers"));
@@ -278,7 +278,7 @@ async function recordHistory(
   if (runsUntilStopped(request.spec))
     directory.update({ status: "checking", durationMs: Math.ceil(context.stoppedNs / 1e6) });
   else directory.update({ status: interruption.aborted ? "interrupted" : "checking" });
-  return strikeCounts;
+  return injectionCounts;
 }
 
 async function setUp(request: PreparedRun, context: RunContext): Promise<void> {

@@ -8,7 +8,7 @@ import { HistoryRecorder, type Recorded, type RunManifest, runFiles } from "../.
 import { RunContext } from "../clients/run-context.ts";
 import { makeWorker } from "../clients/worker.ts";
 import type { ProgramStep } from "../schedules/program-steps.ts";
-import { Stage } from "../workloads/programs/systematic/stage.ts";
+import { Director } from "../workloads/programs/systematic/director.ts";
 import type { FaultPlace, FaultTrial } from "../workloads/programs/systematic/trials.ts";
 import { ProgramClient } from "../workloads/programs/client.ts";
 import { runCheck } from "../workloads/checks.ts";
@@ -22,7 +22,7 @@ import { recoveryMs } from "./recovery.ts";
 export interface TrialOutcome {
   /** "stuck" means that its history holds, but a copy has not finished. */
   readonly failure: "stuck" | "violated" | undefined;
-  /** True if the packet at which a fault should strike never came. */
+  /** True if the packet at which a fault should be injected never came. */
   readonly isMissed: boolean;
   /** The places after its last fault. Later trials add one more fault at each of them. */
   readonly places: readonly FaultPlace[];
@@ -82,7 +82,7 @@ export class Lane {
   readonly #context: RunContext;
   readonly #clients: ProgramClient[] = [];
   /** Set by `start`, which must be called first. */
-  #stage!: Stage;
+  #director!: Director;
 
   constructor(run: PreparedRun, parent: string, number: number) {
     const { seed, clients: workers, rate, sessionTimeout } = run.spec;
@@ -115,7 +115,7 @@ export class Lane {
     };
     for (let i = 0; i < copies; i++)
       this.#clients.push(await ProgramClient.open(makeWorker(context, i), options));
-    this.#stage = new Stage(this.#clients, workload.programs!.task.turns!, context);
+    this.#director = new Director(this.#clients, workload.programs!.task.turns!, context);
     await Promise.all(this.#clients.map((client) => client.start()));
   }
 
@@ -138,7 +138,7 @@ export class Lane {
   /** Takes the trial's steps, and checks the history that they produce. */
   async play({ steps, faults }: FaultTrial): Promise<TrialOutcome> {
     this.#recorder.beginTrial();
-    this.#stage.beginTrial();
+    this.#director.beginTrial();
     this.recentSteps = [...this.recentSteps, steps].slice(-recentMax);
 
     const places: FaultPlace[] = [];
@@ -147,17 +147,17 @@ export class Lane {
       const before = this.#clients.map((_, client) => ({
         at,
         client,
-        situation: this.#stage.situationOf(client),
+        situation: this.#director.situationOf(client),
       }));
       if (pendingFaults.size === 0) places.push(...before);
       // A packet is identified by counting within its step: for example, the second create of a client.
       const counts = new Map<string, number>();
-      this.#stage.onPacket = (client, packet) => {
+      this.#director.onPacket = (client, packet) => {
         const nth = (counts.get(client + packet) ?? 0) + 1;
         counts.set(client + packet, nth);
         if (pendingFaults.size === 0) places.push({ ...before[client]!, packet, nth });
       };
-      await this.#stage.performStep(step, () => pendingFaults.delete(step));
+      await this.#director.performStep(step, () => pendingFaults.delete(step));
     }
 
     this.#requireSessionTimeout();
@@ -178,7 +178,7 @@ export class Lane {
 
   /** Gives the copies more time, and returns true if the last trial has then ended well. */
   async awaitRecovery(patienceMs: number): Promise<boolean> {
-    await this.#stage.drain(patienceMs);
+    await this.#director.drain(patienceMs);
     return (await this.#findFailure()) === undefined;
   }
 
@@ -195,7 +195,7 @@ export class Lane {
       exits: events.filter(({ f }) => f === "exited").length,
     };
     if ([...verdicts, checkExits(events)].some(({ verdict }) => verdict !== "holds")) return "violated";
-    return this.#stage.isEmpty ? undefined : "stuck";
+    return this.#director.isEmpty ? undefined : "stuck";
   }
 
   /** Makes the other methods return soon. Their results then mean nothing. */

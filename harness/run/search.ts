@@ -142,15 +142,15 @@ class Search {
     const scenarios = scenariosFor(workload.programs!.task.turns!, spec.clients);
     this.#queue.add(scenarios);
 
-    progress.stage(`starting ${plural(cluster.servers.length, "server")}`);
+    progress.phase(`starting ${plural(cluster.servers.length, "server")}`);
     await cluster.start();
-    progress.stage("trying each fault at each request");
+    progress.phase("trying each fault at each request");
     await this.#runLanes();
     // The error's message may name a file in the temporary folder, so the folder is not deleted.
     if (this.#laneError !== undefined && this.#violatingRun === undefined) throw this.#laneError.error;
     await tryCleanup(() => cluster.stop(), this.#warn);
 
-    progress.stage("writing the report");
+    progress.phase("writing the report");
     const first = scenarios[0]!;
     const result = this.#violatingRun ?? (await this.#runAfresh(first, first.steps, this.#passedByLevel));
     for (const [i, { folder }] of this.#unconfirmedLanes.entries())

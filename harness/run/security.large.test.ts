@@ -20,7 +20,7 @@ interface ObservedRun {
 
 async function runWith(dimensions: string, ...more: readonly string[]): Promise<ObservedRun> {
   const { zabcheck } = await installed();
-  const options = "--cluster docker --faults none --time 20s --rate 200 --seed 1 --repairs all --json";
+  const options = "--cluster docker --faults none --time 20s --rate 200 --seed 1 --patches all --json";
   const words = [...options.split(" "), "--dimensions", dimensions, "--results", resultsFolder(), ...more];
   const { stdout } = await startProcess(zabcheck, ["run", "api", ...words]).ended;
   const { directory } = JSON.parse(stdout) as { directory: string };

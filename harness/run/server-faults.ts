@@ -5,7 +5,7 @@ import { InputError } from "../../model/index.ts";
 import { effectOfRun } from "./dimensions/choose.ts";
 import { drawActions } from "./dimensions/styles.ts";
 import { type ChosenFaults, chooseFaults, drawSchedule, tryFamilies } from "../schedules/choose-faults.ts";
-import { type StrikeAction, parseStrike } from "../schedules/failpoints/strike.ts";
+import { type InjectionAction, parseInjection } from "../schedules/failpoints/injection.ts";
 import { failpointFamily } from "../schedules/faults/failpoints.ts";
 import { type Family, kindsOf } from "../schedules/faults/fault-family.ts";
 import { allFamilies } from "../schedules/faults/index.ts";
@@ -19,7 +19,7 @@ import type { RunSpec } from "./spec.ts";
 export interface ServerFaults {
   readonly schedule: Schedule;
   /** What a search for failpoints may do. Empty if the run has no such search. */
-  readonly searchActions: readonly StrikeAction[];
+  readonly searchActions: readonly InjectionAction[];
   /** The families that the run must try. */
   readonly families: readonly Family[];
 }
@@ -61,7 +61,7 @@ export async function drawServerFaults(
     ...paceOf(cluster, isSearch ? paceBesideSearch : effectOfRun(spec).pace),
   };
   const draw = spec.faults === "targeted" ? drawTargetedSchedule : drawSchedule;
-  // A search chooses its strikes while the servers run.
+  // A search chooses its injections while the servers run.
   const timedFamilies = usableFamilies.filter((family) => family !== failpointFamily);
   return { families, searchActions, schedule: draw(spec.seed, timedFamilies, bounds) };
 }
@@ -72,7 +72,7 @@ export async function prepareSchedule(cluster: Cluster, schedule: Schedule): Pro
   await prepareFaults(cluster, families, refuse);
   await prepareSteps(cluster, schedule.steps);
   const failpoints = schedule.faults.filter(({ family }) => family === failpointFamily.name);
-  const actions = failpoints.map(({ plan }) => parseStrike(plan).action);
+  const actions = failpoints.map(({ plan }) => parseInjection(plan).action);
   await prepareActions(cluster, actions, refuse);
   return { families, schedule, searchActions: [] };
 }
@@ -92,7 +92,7 @@ const pace = {
 /** The servers for which `pace` was chosen give up on each other after this time. */
 const usualDetectionMs = 2000;
 
-/** A search strikes a healthy ensemble, so other faults must leave it time. */
+/** A search needs a healthy ensemble, so other faults must leave it time. */
 const paceBesideSearch = { hold: 1, gap: 3 };
 
 /** Slower servers need longer faults to notice them, and longer to recover. */
@@ -157,9 +157,9 @@ async function prepareFaults(
  */
 async function prepareActions(
   cluster: Cluster,
-  actions: readonly StrikeAction[],
+  actions: readonly InjectionAction[],
   leaveOut: LeaveOut,
-): Promise<readonly StrikeAction[]> {
+): Promise<readonly InjectionAction[]> {
   const needed = allFamilies.filter(
     ({ name }) => name !== "delay" && actions.some((action) => action === name),
   );

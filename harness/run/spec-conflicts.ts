@@ -34,13 +34,13 @@ function refuseSeveralBuilds(spec: RunSpec, spell: Spell): void {
     throw exclusionError("upgradeFrom", "upgradeTo", spell);
 }
 
-/** A path fixes the clients, the faults and the ensemble, and its model has no repairs. */
+/** A path fixes the clients, the faults and the ensemble, and its model has no patches. */
 function refusePathConflicts(spec: RunSpec, spell: Spell): void {
   if (spec.workload !== "register")
     throw new InputError(`${spell("path")} needs the workload register`, "run register");
   const fixed = {
     faults: "none",
-    repairs: "none",
+    patches: "none",
     servers: 3,
     observers: 0,
     vary: false,
@@ -81,7 +81,7 @@ function refuseFaultConflicts(
   { families, clientFaults, isOpen }: ReturnType<typeof chooseFaults>,
   spell: Spell,
 ): void {
-  // "failpoints" may stand beside a schedule. That replays a search: the schedule has its strikes, and the
+  // "failpoints" may stand beside a schedule. That replays a search: the schedule has its injections, and the
   // option makes the run draw the same settings for the servers.
   const drawsFaults = families.length > 0 && !hasFailpoints(spec);
   if (spec.schedule !== undefined && drawsFaults) throw exclusionError("schedule", "faults", spell);
@@ -90,7 +90,7 @@ function refuseFaultConflicts(
   if (isOpen) return;
   if (clientFaults.length > 0 && !hasPrograms(spec))
     throw new InputError(
-      `${spell("faults")}: ${clientFaults[0]} strikes programs`,
+      `${spell("faults")}: ${clientFaults[0]} is a fault of programs`,
       `add ${spell("program")}, or leave it out`,
     );
   if (clientFaults.includes("lose-reply") && spec.system !== undefined)

@@ -2,6 +2,9 @@ import { isRecord } from "../../model/index.ts";
 import { flagOfOption, formatRunSpec, runOptions } from "./parse-spec.ts";
 import type { RunOptionName, RunSpec } from "./spec.ts";
 
+/** The command of a plan's job names a built-in path of the model as its schedule: "model:truncation". */
+export const pathPrefix = "model:";
+
 /** The arguments of the command that repeats a run, without the option for the results. */
 export function wordsOfRun(spec: RunSpec): readonly string[] {
   return ["run", spec.workload, ...flagsOfRun(spec)];
@@ -10,10 +13,11 @@ export function wordsOfRun(spec: RunSpec): readonly string[] {
 /** The flags that set these options as the run has them; by default, all options. */
 export function flagsOfRun(spec: RunSpec, only?: readonly RunOptionName[]): readonly string[] {
   const written = formatRunSpec(spec);
-  return runOptions.flatMap(([name, { default: defaultValue, placeholder }]) => {
+  return runOptions.flatMap(([name, { default: defaultValue, placeholder, setBy }]) => {
     const flag = flagOfOption(name);
     const value = written[name];
-    if (value === undefined || only?.includes(name) === false) return [];
+    if (value === undefined || only?.includes(name) === false || setBy === "dimension") return [];
+    if (name === "path") return ["--schedule", `${pathPrefix}${String(value)}`];
 
     // Switches and observers are left out while they have their default.
     const isSwitch = placeholder === undefined;

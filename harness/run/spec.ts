@@ -75,6 +75,7 @@ export class RunOptionTable {
     ...text("name"),
     group: "Faults",
     help: "take this built-in path of the model zookeeper instead, and compare the servers with it (docs/traces.md)",
+    setBy: "plan",
     isHarmless: true,
     clusters: zookeeperInDocker,
   };
@@ -204,7 +205,7 @@ export class RunOptionTable {
   readonly vary: RunOption<boolean> = {
     ...onOrOff,
     group: "Servers",
-    help: "let the seed draw what you leave out: the workload, the faults and the dimensions",
+    help: "let the seed choose what you leave out: the workload, the faults and the dimensions",
     isHarmless: true,
     clusters: zookeeperInDocker,
     default: false,
@@ -237,6 +238,7 @@ export class RunOptionTable {
     ...wholeNumber(1, 236),
     group: "Servers",
     help: "the myid of s1; the other servers get the following ids",
+    setBy: "dimension",
     isHarmless: true,
     clusters: zookeeperInDocker,
   };
@@ -299,20 +301,20 @@ export class RunOptionTable {
     isHarmless: true,
     clusters: zookeeperInDocker,
   };
-  readonly repairs: RunOption<string | undefined> = {
+  readonly patches: RunOption<string | undefined> = {
     ...text(
       "defects",
-      z.string().refine(namesRepairs, "expected all, none, or defects with a repair, such as 4882,kept-ack"),
+      z.string().refine(namesPatches, "expected all, none, or defects with a patch, such as 4882,kept-ack"),
     ),
     group: "Servers",
-    help: "repair these known defects in the servers, or all that have a repair (docs/triage.md)",
+    help: "patch these known defects in the servers, or all that have a patch (docs/triage.md)",
     isHarmless: true,
     clusters: zookeeperInDocker,
   };
-  readonly ownRepair: RunOption<readonly string[] | undefined> = {
+  readonly ownPatch: RunOption<readonly string[] | undefined> = {
     ...repeated("file"),
     group: "Servers",
-    help: "a repair of yours, as a file of Byteman rules; may be repeated",
+    help: "a patch of yours, as a file of Byteman rules; may be repeated",
     clusters: zookeeperInDocker,
   };
   readonly config: RunOption<readonly string[] | undefined, readonly string[] | string> = {
@@ -370,7 +372,7 @@ export class RunOptionTable {
   readonly faultCommand: RunOption<string | undefined> = {
     ...text("command"),
     group: "Your own ensemble",
-    help: "a command of yours that breaks something, and repairs it",
+    help: "a command of yours that breaks something, and undoes that",
     mayHoldSecret: true,
     clusters: connectedClusters,
   };
@@ -477,10 +479,10 @@ function namesDefects(list: string): boolean {
   return list.split(",").every((name) => serverDefectNamed(name) !== undefined);
 }
 
-function namesRepairs(list: string): boolean {
+function namesPatches(list: string): boolean {
   return (
     list === "all" ||
     list === "none" ||
-    list.split(",").every((name) => serverDefectNamed(name)?.repair !== undefined)
+    list.split(",").every((name) => serverDefectNamed(name)?.patch !== undefined)
   );
 }

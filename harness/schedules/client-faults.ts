@@ -26,7 +26,7 @@ const streams: readonly (readonly ClientFault[])[] = [
   ["lose-reply"],
 ];
 
-/** A fault of a schedule that strikes programs. Its plan names one client, or none for all. */
+/** A fault of a schedule that affects programs. Its plan names one client, or none for all. */
 export interface TimedClientFault {
   readonly startMs: number;
   readonly holdMs: number;
@@ -35,7 +35,7 @@ export interface TimedClientFault {
 }
 
 /** Applies such a fault for `holdMs`, and calls `begun` if and when it takes effect. */
-export type StrikeClients = (
+export type InjectIntoClients = (
   fault: Pick<TimedClientFault, "family" | "holdMs"> & { readonly plan: JsonObject },
   begun: () => void,
 ) => Promise<void>;

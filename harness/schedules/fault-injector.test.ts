@@ -1,10 +1,16 @@
 import { expect, test } from "vitest";
 import { EmbeddedCluster } from "../../clusters/index.ts";
-import { type FaultEvent, type Repair, parseFaultEvent } from "../../model/index.ts";
+import { type FaultEvent, type AutomaticRepair, parseFaultEvent } from "../../model/index.ts";
 import { FaultInjector } from "./fault-injector.ts";
 
 test("a repair that a later undo records keeps its own time, on the history's clock", async () => {
-  const repair: Repair = { server: "s1", kind: "refusal", isEmptied: true, timeNs: 30e9, summary: "" };
+  const repair: AutomaticRepair = {
+    server: "s1",
+    kind: "refusal",
+    isEmptied: true,
+    timeNs: 30e9,
+    summary: "",
+  };
   const events: FaultEvent[] = [];
   const injector = new FaultInjector({
     cluster: Object.assign(new EmbeddedCluster({ seed: 1 }), { repairs: [repair] }),

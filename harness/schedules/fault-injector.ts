@@ -3,7 +3,7 @@ import type { AppliedFault } from "../../clusters/index.ts";
 import {
   OperationError,
   type Fault,
-  type Repair,
+  type AutomaticRepair,
   type ServerName,
   type FaultEvent,
   faultEventDraft,
@@ -32,14 +32,14 @@ export interface ResolvedFault {
 }
 
 /** The cluster's repairs so far, with their times converted from its clock to the history's. */
-export function repairsOf({ cluster, startNs }: FaultContext): readonly Repair[] {
+export function repairsOf({ cluster, startNs }: FaultContext): readonly AutomaticRepair[] {
   return cluster.repairs.map((repair) =>
     repair.timeNs === undefined ? repair : { ...repair, timeNs: repair.timeNs - startNs },
   );
 }
 
 /**
- * Applies and undoes single faults, and writes each stage to the history: "apply", "applied", "undo" and
+ * Applies and undoes single faults, and writes each phase to the history: "apply", "applied", "undo" and
  * "undone". An OperationError of the cluster is recorded as "skipped" or "failed", and is not thrown.
  */
 export class FaultInjector {

@@ -1,9 +1,9 @@
 import { nsPerMs } from "../../checkers/support/time-units.ts";
 import type { FaultContext } from "../clients/run-context.ts";
-import { type ClientFault, type StrikeClients, isClientFault } from "./client-faults.ts";
-import { isAwaited, parseStrike } from "./failpoints/strike.ts";
+import { type ClientFault, type InjectIntoClients, isClientFault } from "./client-faults.ts";
+import { isAwaited, parseInjection } from "./failpoints/injection.ts";
 import { failpointFamily } from "./faults/failpoints.ts";
-import { type Arrival, type StrikeRecorder, Striker } from "./failpoints/striker.ts";
+import { type Arrival, type InjectionRecorder, FailpointInjector } from "./failpoints/failpoint-injector.ts";
 import type { TargetedFamily } from "./faults/fault-family.ts";
 import { plainFamilies } from "./faults/index.ts";
 import {
@@ -36,17 +36,17 @@ type TimedEntry = TimedFault & NumberedPlan;
 /** What a schedule can do with the clients of a run. */
 interface FaultClients extends StepClients {
   /** Absent unless they are programs. */
-  readonly strike?: StrikeClients | undefined;
+  readonly inject?: InjectIntoClients | undefined;
 }
 
 /**
  * Performs a schedule. Its timed faults run concurrently, each at its own time, and may overlap. A timed
- * fault is a plain fault of the cluster, a fault of clients, a strike at a failpoint, or a targeted fault,
+ * fault is a plain fault of the cluster, a fault of clients, an injection at a failpoint, or a targeted fault,
  * which is a short script. Beside them, `StepRunner` takes the schedule's own steps.
  */
 export class FaultRunner {
   /** Exists if the servers have failpoints. */
-  readonly striker: Striker | undefined;
+  readonly failpointInjector: FailpointInjector | undefined;
   readonly #context: FaultContext;
   readonly #schedule: Schedule;
   readonly #injector: FaultInjector;
@@ -72,7 +72,8 @@ export class FaultRunner {
     this.#injector = new FaultInjector(context);
     this.#steps = new StepRunner(context, this.#injector, schedule);
     const { failpoints } = context.cluster;
-    this.striker = failpoints && new Striker(context, failpoints, this.#strikeRecorder);
+    this.failpointInjector =
+      failpoints && new FailpointInjector(context, failpoints, this.#injectionRecorder);
   }
 
   /** The number of faults that took effect. */
@@ -91,7 +92,7 @@ export class FaultRunner {
     await Promise.all([
       ...this.#schedule.faults.map((fault, id) => this.#runTimedFault({ ...fault, id }, startNs)),
       this.#steps.run(this.#seenMessages, this.#clients),
-      this.striker?.watch(),
+      this.failpointInjector?.watch(),
     ]);
   }
 
@@ -154,23 +155,24 @@ export class FaultRunner {
   }
 
   async #awaitFailpoint(entry: TimedEntry): Promise<void> {
-    const strike = parseStrike(entry.plan);
+    const injection = parseInjection(entry.plan);
     const deadlineNs = this.#context.now() + refusedMsMax * nsPerMs;
     const isOver = (): boolean => this.#context.now() > deadlineNs;
     const isWanted = ({ point, recall }: Arrival): boolean => {
-      if (!isAwaited(strike, point)) return false;
-      // A server reports each call stack only once in a period. The schedule may strike this point several
+      if (!isAwaited(injection, point)) return false;
+      // A server reports each call stack only once in a period. The schedule may name this point several
       // times in a row, so we ask the server to report it again.
       recall();
       return true;
     };
-    const arrival = await this.striker?.next(strike.action, isWanted, isOver);
-    if (arrival !== undefined) return this.striker?.strike(entry.id, arrival, strike, entry.holdMs);
-    this.#injector.recordSkipped(entry, `no thread reached ${strike.at}`);
+    const arrival = await this.failpointInjector?.next(injection.action, isWanted, isOver);
+    if (arrival !== undefined)
+      return this.failpointInjector?.inject(entry.id, arrival, injection, entry.holdMs);
+    this.#injector.recordSkipped(entry, `no thread reached ${injection.at}`);
   }
 
-  /** How the striker gets its faults into the history. */
-  readonly #strikeRecorder: StrikeRecorder = {
+  /** How the injector gets its faults into the history. */
+  readonly #injectionRecorder: InjectionRecorder = {
     apply: async (id, plan, fault) => {
       const entry = { id, family: failpointFamily.name, plan };
       const handle = await this.#injector.apply(entry, { fault });
@@ -190,7 +192,7 @@ export class FaultRunner {
     const { family, id, plan } = entry;
     // The callback says that the fault has really hit a client. That may happen several times, or never.
     let hasBegun = false;
-    await this.#clients.strike?.(entry, () => {
+    await this.#clients.inject?.(entry, () => {
       if (hasBegun) return;
       hasBegun = true;
       this.#injector.countApplied();

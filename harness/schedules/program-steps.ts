@@ -12,9 +12,9 @@ export type ProgramStep = { readonly do: "program" } & (
 export interface CopyFault {
   readonly act: "lose" | "delay" | "lag" | "expire" | "disconnect" | "silence" | "freeze";
   readonly client: number;
-  /** "create request", "getChildren reply" or "watch event". Without it, the fault strikes at once. */
+  /** "create request", "getChildren reply" or "watch event". Without it, the fault is injected at once. */
   readonly packet?: string;
-  /** Which of these packets it strikes, counted from this step on. */
+  /** Which of these packets it affects, counted from this step on. */
   readonly nth?: number;
   /** Without it, `delay`, `disconnect`, `silence` and `freeze` last until `resume`. */
   readonly length?: keyof typeof faultLengths;
@@ -36,10 +36,10 @@ export const faultLengths: Readonly<
 };
 
 /**
- * Takes a step. If it is a fault, `struck` is called if and when it takes effect, which may be during a later
+ * Takes a step. If it is a fault, `injected` is called if and when it takes effect, which may be during a later
  * step.
  */
-export type TakeProgramStep = (step: ProgramStep, struck: () => void) => Promise<void>;
+export type TakeProgramStep = (step: ProgramStep, injected: () => void) => Promise<void>;
 
 const copy = String.raw`c(?<client>\d)`;
 const packets = `(?:${requestNames.join("|")}) (?:request|reply)|watch event`;

@@ -6,7 +6,7 @@ import { isOfMover } from "../clients/scripted-operations.ts";
 import { firstIssue } from "../io/files/json-file.ts";
 import { lookUpByName } from "../io/terminal/named.ts";
 import { isClientFault } from "./client-faults.ts";
-import { parseStrike } from "./failpoints/strike.ts";
+import { parseInjection } from "./failpoints/injection.ts";
 import { failpointFamily } from "./faults/failpoints.ts";
 import { type TargetedFamily, type FaultPlan, kindsOf } from "./faults/fault-family.ts";
 import { allFamilies, scriptedFamilies } from "./faults/index.ts";
@@ -146,7 +146,7 @@ function validateStepOrder(earlierSteps: readonly ScheduleStep[], step: Schedule
 function validateFault(fault: TimedFault): TimedFault {
   if (!isClientFault(fault.family)) lookUpByName("fault", fault.family, allFamilies);
   targetedFamily(fault.family)?.steps(fault.plan);
-  if (fault.family === failpointFamily.name) parseStrike(fault.plan);
+  if (fault.family === failpointFamily.name) parseInjection(fault.plan);
   return fault;
 }
 

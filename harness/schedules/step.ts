@@ -90,7 +90,7 @@ export function kindOfStep(step: ScheduleStep): FaultKind | undefined {
   return step.do === "hold" ? "hold" : undefined;
 }
 
-/** True if the step strikes servers or programs. */
+/** True if the step injects a fault into servers or programs. */
 export function isFaultStep(step: ScheduleStep): boolean {
   return step.do === "program" ? isProgramFault(step) : kindOfStep(step) !== undefined;
 }

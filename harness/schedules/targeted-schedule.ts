@@ -44,7 +44,7 @@ export function drawTargetedSchedule(
   return { faults, steps: [] };
 }
 
-/** The other settings that are drawn for a run with targeted faults, unless the user sets them. */
+/** The other random settings of a run with targeted faults, unless the user sets them. */
 export interface TargetedPace {
   /**
    * Operations per second. The rate is low enough that a server that was briefly away is synchronized by

@@ -3,7 +3,7 @@ import { InputError, type ServerName, type Variant } from "../../model/index.ts"
 import { RunContext } from "../clients/run-context.ts";
 import { Session } from "../clients/session.ts";
 import type { Worker } from "../clients/worker.ts";
-import type { StrikeClients } from "../schedules/client-faults.ts";
+import type { InjectIntoClients } from "../schedules/client-faults.ts";
 import type { TakeProgramStep } from "../schedules/program-steps.ts";
 import { fields, firstIssue } from "../io/files/json-file.ts";
 import type { Settle, Workload } from "./workload.ts";
@@ -22,8 +22,8 @@ export interface PreparedWorkload {
   read(session: Session, server: ServerName): Promise<void>;
   /** True if the clients are third-party programs. */
   readonly hasPrograms?: true;
-  /** Applies the faults that strike such programs. */
-  readonly strike?: StrikeClients;
+  /** Applies the faults of such programs. */
+  readonly inject?: InjectIntoClients;
   /** Present if such programs do only what the steps of the schedule say. */
   readonly direct?: TakeProgramStep;
   /** Resolves when all workers have begun, if that takes time. Faults wait for it. */

@@ -8,9 +8,9 @@ import type { Session } from "../clients/session.ts";
 import type { Worker } from "../clients/worker.ts";
 import type { TakeProgramStep } from "../schedules/program-steps.ts";
 import type { TimedFault } from "../schedules/schedule.ts";
-import { Stage } from "./programs/systematic/stage.ts";
+import { Director } from "./programs/systematic/director.ts";
 import { ProgramClient } from "./programs/client.ts";
-import { strike } from "./programs/strike.ts";
+import { inject } from "./programs/inject.ts";
 import type { ProgramTask, Turns } from "./programs/task.ts";
 import { milliseconds, choice } from "./options.ts";
 import { type PreparedWorkload, prepareWorkload } from "./prepare.ts";
@@ -21,7 +21,7 @@ import { root, type Settle, type Workload } from "./workload.ts";
  * the user's, or our built-in client of a *system* other than ZooKeeper. There are two modes:
  *
  * - Normally, each copy repeats the workload's *task*, such as to acquire a lock and release it.
- * - *Directed* copies do only what the steps of the schedule say, and a `Stage` takes those steps. That needs
+ * - *Directed* copies do only what the steps of the schedule say, and a `Director` takes those steps. That needs
  *   a task with `turns`, which are the operations that take and give up a lock or the leadership.
  */
 
@@ -74,7 +74,9 @@ export function withPrograms({ name, programs }: Workload, givenClients: Program
   const command = builtIn === undefined ? (givenClients.command ?? "") : clientCommand(builtIn);
   const clients: ProgramClient[] = [];
   const driver =
-    givenClients.isDirected === true && task.turns !== undefined ? stageDriver(task.turns) : taskDriver(task);
+    givenClients.isDirected === true && task.turns !== undefined
+      ? directedDriver(task.turns)
+      : taskDriver(task);
 
   const workload: Workload<ProgramOptions> = {
     name,
@@ -96,14 +98,14 @@ export function withPrograms({ name, programs }: Workload, givenClients: Program
     ...prepareWorkload(workload, givenClients.options),
     hasPrograms: true,
     ...(driver.takeStep && { direct: driver.takeStep }),
-    async strike(fault, begun) {
-      await Promise.all(targetsOf(fault, clients).map((client) => strike(client, fault, begun)));
+    async inject(fault, begun) {
+      await Promise.all(targetsOf(fault, clients).map((client) => inject(client, fault, begun)));
     },
     async begun(context) {
       const isReady = (): boolean =>
         clients.length === context.options.workers && clients.every((client) => driver.hasBegun(client));
       while (!isReady() && !context.stopping) await context.sleep(pollMs);
-      // The clients were added as they opened. The stage finds them by position, so c0 must come first.
+      // The clients were added as they opened. The director finds them by position, so c0 must come first.
       clients.sort((one, other) => one.name.localeCompare(other.name, "en", { numeric: true }));
       driver.onAllBegun?.(clients, context);
     },
@@ -136,25 +138,25 @@ function taskDriver(task: ProgramTask): CopyDriver {
   };
 }
 
-/** A worker only starts its copy. One `Stage` then drives all copies. */
-function stageDriver(turns: Turns): CopyDriver {
-  /** The stage needs all copies, so it exists only after `onAllBegun`. */
-  let stage: Stage | undefined;
-  /** The stage's final phase. The first worker begins it, and all wait for it. */
+/** A worker only starts its copy. One `Director` then drives all copies. */
+function directedDriver(turns: Turns): CopyDriver {
+  /** The director needs all copies, so it exists only after `onAllBegun`. */
+  let director: Director | undefined;
+  /** The director's final phase. The first worker begins it, and all wait for it. */
   let draining: Promise<void> | undefined;
   return {
     async work(client) {
       await client.start();
       return async () => {
-        draining ??= stage?.takeTurns(Infinity);
+        draining ??= director?.takeTurns(Infinity);
         await draining;
       };
     },
     hasBegun: (client) => client.isReady,
     onAllBegun(clients, context) {
-      stage = new Stage(clients, turns, context);
+      director = new Director(clients, turns, context);
     },
-    takeStep: async (step, struck) => stage?.performStep(step, struck),
+    takeStep: async (step, injected) => director?.performStep(step, injected),
   };
 }
 

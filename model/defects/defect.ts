@@ -43,7 +43,7 @@ export interface ServerDefect extends DefectRecord {
   readonly proposal?: string;
   /** What happened when servers ran with that fix, in sentences. Absent if nobody has tried it. */
   readonly proposalTried?: string;
-  readonly repair?: DefectRepair;
+  readonly patch?: DefectPatch;
   /** Issues that describe it under another name than its id, and how we know, in sentences. */
   readonly reportedAs?: string;
   /**
@@ -61,15 +61,15 @@ export interface ServerDefect extends DefectRecord {
 }
 
 /** Byteman rules that remove a defect from a running server. `zabcheck reproduce` proves that. */
-export interface DefectRepair {
-  /** The name of their file in harness/defects/repairs, without ".btm". */
+export interface DefectPatch {
+  /** The name of their file in harness/defects/patches, without ".btm". */
   readonly rules: string;
-  /** What a repaired server does, as a clause. */
+  /** What a patched server does, as a clause. */
   readonly does: string;
 }
 
-/** What became of the repairs of a run. Each is named by its defect's id, or by the user's file. */
-export type LoadedRepairs = {
+/** What became of the patches of a run. Each is named by its defect's id, or by the user's file. */
+export type LoadedPatches = {
   readonly loaded: readonly string[];
   /** These were left out, because one of their rules does not fit the build. */
   readonly unfit: readonly { readonly name: string; readonly reason: string }[];
@@ -114,7 +114,7 @@ export interface LogSignature {
 }
 
 /**
- * An exploration of the model `zookeeper`. All other defects are repaired in it, as the shallowest one hides
+ * An exploration of the model `zookeeper`. All other defects are patched in it, as the shallowest one hides
  * the rest.
  */
 export interface DefectExploration {
@@ -130,8 +130,8 @@ export interface DefectExploration {
    * Other defects that stay unfixed. Without them this one cannot happen, or something else shows it earlier.
    */
   readonly beside?: readonly string[];
-  /** What takes more than a few seconds: exploring the repaired release, or both releases. */
-  readonly large?: "repaired" | "both";
+  /** What takes more than a few seconds: exploring the patched release, or both releases. */
+  readonly large?: "patched" | "both";
 }
 
 /** The same run with a defect and without it. */

@@ -1,5 +1,5 @@
 import type { JsonObject } from "../json.ts";
-import type { DefectRepair, Reproduction, Sign } from "./defect.ts";
+import type { DefectPatch, Reproduction, Sign } from "./defect.ts";
 
 /*
  * Parts that the reproductions of several defects share. In steps (docs/schedules.md), L is the server that
@@ -96,14 +96,14 @@ export function delaysAt(method: string, count: number): [string, ...string[]] {
   return [setBreakpoint, ...delay, ...laterRounds.flat()];
 }
 
-/** It repairs all defects that begin with a failed write of the log. */
-export const logErrorRepair: DefectRepair = {
+/** It patches all defects that begin with a failed write of the log. */
+export const logErrorPatch: DefectPatch = {
   rules: "log-errors",
   does: "after a failed write of its log, a server begins another file, and reads its database from the disk again",
 };
 
-/** It repairs both defects in which a leader truncates a write of its own epoch. */
-export const earlyTruncRepair: DefectRepair = {
+/** It patches both defects in which a leader truncates a write of its own epoch. */
+export const earlyTruncPatch: DefectPatch = {
   rules: "early-trunc",
   does: "a leader synchronizes a follower only after it has applied all that this follower has logged in its epoch",
 };

@@ -1,7 +1,7 @@
 import type { FindingKind } from "../findings/index.ts";
 
 /**
- * What must happen to a server before a defect can strike. The more specific one comes first: if two triggers
+ * What must happen to a server before a defect can show. The more specific one comes first: if two triggers
  * fit a finding, the earlier one in this list names the defect.
  *
  * A *fuzzy* snapshot was written while transactions went on, so it has some of those after its zxid. A
@@ -103,7 +103,7 @@ export type TriggerKind = (typeof triggerKinds)[number] | FindingKind;
 
 /** One way in which a defect shows. It explains a symptom only after the trigger, on the same server. */
 export interface DefectMechanism {
-  /** Absent if nothing looks for it, because the defect has a repair. A symptom then only resembles it. */
+  /** Absent if nothing looks for it, because the defect has a patch. A symptom then only resembles it. */
   readonly trigger?: TriggerKind;
   readonly symptoms: readonly FindingKind[];
   /** The first release of each line that no longer shows the defect in this way, although it still has it. */

@@ -51,7 +51,7 @@ function build(parameters: Parameters, variant: string | undefined): Model<Fle> 
     name: "fast-leader-election",
     parameters,
     ...(variant === undefined ? {} : { variant }),
-    reduction: isUnreduced ? undefined : "merged steps",
+    reduction: isUnreduced ? undefined : "reduced",
     identities: [all],
     initial: [initialState(all)],
     actions: [...(isUnreduced ? election : reduced(all, election)), ...terms(all)],

@@ -279,7 +279,7 @@ export class HistoryLines {
   }
 
   #errorAt(line: number, what: string): InputError {
-    return new InputError(`${this.#file}:${line}: ${what}`, "repair the history, or record it again");
+    return new InputError(`${this.#file}:${line}: ${what}`, "correct the history, or record it again");
   }
 }
 

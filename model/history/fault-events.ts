@@ -29,13 +29,13 @@ export interface FaultEvent {
   readonly fault?: Fault;
   readonly leader?: ServerName | null;
   /** With "finding". */
-  readonly repair?: Repair;
+  readonly repair?: AutomaticRepair;
   /** Why it was skipped, failed, or did not fire. */
   readonly error?: string;
 }
 
 /** A server that could not continue with its disk after a fault. */
-export interface Repair {
+export interface AutomaticRepair {
   readonly server: ServerName;
   /** Its transaction log has lost records, or it refuses to start. Its own log says why it refuses. */
   readonly kind: (typeof repairKinds)[number];
@@ -95,7 +95,7 @@ export function parseFaultEvent({
   };
 }
 
-function parseRepair(value: JsonObject): Repair | undefined {
+function parseRepair(value: JsonObject): AutomaticRepair | undefined {
   // Older histories have no kind. They mark a hole in the log by naming this defect.
   const legacyKind = value["issue"] === "ZOOKEEPER-4882" ? "hole-in-log" : "refusal";
   const { server, kind: recordedKind = legacyKind, zxid, lastZxid, isEmptied, timeNs, summary } = value;

@@ -105,7 +105,7 @@ export class HistoryRules<Item = Event, Head extends EventHead = Event> {
   }
 
   #errorAt(event: Head, what: string): InputError {
-    return new InputError(`${this.#locate(event)}: ${what}`, "repair the history, or record it again");
+    return new InputError(`${this.#locate(event)}: ${what}`, "correct the history, or record it again");
   }
 }
 

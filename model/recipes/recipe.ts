@@ -125,7 +125,7 @@ export const allowHerd: { readonly [name: string]: ParameterDeclaration } = {
 
 /** For `Model.reduction`. */
 export function reductionOf(parameters: Parameters): string | undefined {
-  return parameters["unreduced"] === true ? undefined : "merged steps";
+  return parameters["unreduced"] === true ? undefined : "reduced";
 }
 
 /** The model of ZooKeeper that a recipe runs on: with state reductions, or without them. */

@@ -3,7 +3,7 @@ import { canonical, type Client, type Now, type Taken, type Value } from "../spe
 import type { Claim } from "./claims.ts";
 import type { RecipeEvent } from "./decisions.ts";
 import { isQuiet } from "./recipe.ts";
-import { isRead, serviceStepOf, tagOf, type Players, type ServiceState } from "./service/index.ts";
+import { isRead, serviceStepOf, tagOf, type Participants, type ServiceState } from "./service/index.ts";
 
 /*
  * Turns a path of a recipe's model into a script that a real ensemble can perform. Each step becomes moves:
@@ -13,7 +13,7 @@ import { isRead, serviceStepOf, tagOf, type Players, type ServiceState } from ".
 
 /** What is needed to perform a model's paths on an ensemble: its `Model.recipe`. */
 export interface Recipe<S extends Value = Value, State extends ServiceState = ServiceState> {
-  readonly players: Players<S>;
+  readonly participants: Participants<S>;
   /**
    * Present for elections and locks. Their histories have claims, and are checked by the workload of the
    * model's name.
@@ -90,7 +90,7 @@ export function scriptOf(
     recipe,
     paths: states[0]!.tree.nodes.map((node) => node.path),
     moves: withoutLag(moves),
-    endsAtRest: isAtRest(states.at(-1)!, recipe.players),
+    endsAtRest: isAtRest(states.at(-1)!, recipe.participants),
   };
 }
 
@@ -201,9 +201,11 @@ function movesUpToReads(moves: readonly TraceMove[], commitCount: number): reado
 }
 
 /** True if no message is pending, and users can only begin something new: "join", but not "resign". */
-function isAtRest(now: State, players: Players<Value>): boolean {
-  return players.all.members.every((client) => {
-    const commands = players.decisions(client).commands(now.client[client] as Value);
-    return isQuiet(now, client) && commands.every((command) => players.begins.commands.includes(command));
+function isAtRest(now: State, participants: Participants<Value>): boolean {
+  return participants.all.members.every((client) => {
+    const commands = participants.decisions(client).commands(now.client[client] as Value);
+    return (
+      isQuiet(now, client) && commands.every((command) => participants.begins.commands.includes(command))
+    );
   });
 }

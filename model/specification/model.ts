@@ -224,7 +224,7 @@ export interface Model<State> {
    * adds it.
    */
   readonly original?: () => Model<unknown>;
-  /** What the model does to save states, if that can hide a violation: "merged steps". Verdicts name it. */
+  /** What the model does to save states, if that can hide a violation: "reduced". Verdicts name it. */
   readonly reduction?: string | undefined;
   /** Every set of identities that occurs in states. */
   readonly identities: readonly IdentitySet<Identity>[];
@@ -309,9 +309,9 @@ export type PartShape =
   | { readonly parts: VariantShape };
 
 /** A defect of the modelled system that its developers know, or that this model has found. */
-export interface RepairableIssue extends KnownIssue {
-  /** The model's parameters with which this defect is repaired, and nothing else is different. */
-  readonly repaired: Parameters;
+export interface PatchableIssue extends KnownIssue {
+  /** The model's parameters with which this defect is patched, and nothing else is different. */
+  readonly patched: Parameters;
 }
 
 /** A search for what the main search cannot see, usually within smaller bounds. */
@@ -351,7 +351,7 @@ export interface ModelDefinition {
    * The known defects that the model has with these parameters. A violation names those without which it does
    * not happen.
    */
-  readonly defects?: (parameters: Parameters) => readonly RepairableIssue[];
+  readonly defects?: (parameters: Parameters) => readonly PatchableIssue[];
   // The state's type is hidden here: explorations treat states as opaque.
   build(parameters: Parameters, variant?: string): Model<unknown>;
 }

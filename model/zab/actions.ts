@@ -2,23 +2,25 @@ import { disabled, isTaken, type Action, type Server, type Taken } from "../spec
 import { isDurable } from "./properties.ts";
 import type { Zab } from "./protocol/state.ts";
 import type { Protocol, StepName, StepParameters } from "./protocol/steps.ts";
-import { mergedSteps, takeMerged, type Take } from "./reduction.ts";
+import { immediateSteps, takeImmediate, type Take } from "./reduction.ts";
 
 /** A protocol, and what limits its exploration. Each new epoch needs a failure, so epochs need no bound. */
 export interface Setting extends Protocol {
   readonly transactionsMax: number;
   readonly failuresMax: number;
   /** Whether some steps are no actions of their own, but follow another step at once (reduction.ts). */
-  readonly isMerged: boolean;
+  readonly isReduced: boolean;
 }
 
 const failures: readonly StepName[] = ["Crash", "CrashInSync", "DropFollower"];
 
 /** The steps of the protocol as actions for the model checker. */
 export function actionsOf(setting: Setting): readonly Action<Zab>[] {
-  const { steps, isMerged, transactionsMax } = setting;
+  const { steps, isReduced, transactionsMax } = setting;
   const lists = parameterLists(setting);
-  const names = (Object.keys(steps) as StepName[]).filter((name) => !isMerged || !mergedSteps.includes(name));
+  const names = (Object.keys(steps) as StepName[]).filter(
+    (name) => !isReduced || !immediateSteps.includes(name),
+  );
   return names.map((name) => {
     const fault = failures.includes(name);
     return {
@@ -48,11 +50,11 @@ function mayFail({ failuresMax, rules }: Setting, zab: Zab, step: StepName): boo
 }
 
 /**
- * Takes a step, and those that are merged with it, by changing `zab` in place. `onStep` is called after each.
+ * Takes a step, and those that follow it at once, by changing `zab` in place. `onStep` is called after each.
  * Returns false if the first step is not possible.
  */
 export function perform(setting: Setting, zab: Zab, taken: Taken, onStep?: (step: Taken) => void): boolean {
-  const { steps, rules, isMerged } = setting;
+  const { steps, rules, isReduced } = setting;
   const take: Take = (name, ...parameters) => {
     if (!isTaken(steps[name](zab, rules, ...parameters))) return false;
     onStep?.({ action: name, parameters });
@@ -62,10 +64,10 @@ export function perform(setting: Setting, zab: Zab, taken: Taken, onStep?: (step
   const [actor] = parameters;
   const leaderBefore = zab.leader[actor];
   if (!take(taken.action as StepName, ...parameters)) return false;
-  // The merged steps happen under the actor's leader. The actor has one before the step, except in Follow,
+  // The immediate steps happen under the actor's leader. The actor has one before the step, except in Follow,
   // which gives it one. After a step such as Crash, it has none any more.
   const leader = leaderBefore ?? zab.leader[actor]!;
-  if (isMerged) takeMerged(zab, rules.servers, take, leader, actor);
+  if (isReduced) takeImmediate(zab, rules.servers, take, leader, actor);
   return true;
 }
 

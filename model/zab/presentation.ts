@@ -81,7 +81,7 @@ function itemsOf(zab: Zab, earlier: readonly Zab[], server: Server): readonly Pi
 }
 
 /**
- * The messages that a step sends, receives and loses. The model may merge several steps of the protocol into
+ * The messages that a step sends, receives and loses. The model may reduce several steps of the protocol to
  * one. A message that is both sent and received within it is in neither the state before nor the one after.
  * So the step is taken once more, and the queues are compared after each part.
  */
@@ -103,7 +103,7 @@ function trafficOf(setting: Setting, start: Zab, taken: Taken): readonly Traffic
   return traffic;
 }
 
-/** The traffic of one unmerged step, found by comparing the lengths of each queue before and after it. */
+/** The traffic of one step of the protocol, found by comparing the lengths of each queue before and after it. */
 function trafficBetween(before: Zab, after: Zab, step: StepName): readonly Traffic[] {
   const traffic: Traffic[] = [];
   const removal = closingSteps.includes(step) ? "lose" : "receive";

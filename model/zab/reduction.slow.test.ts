@@ -46,7 +46,7 @@ it.each(
     ],
     (_, at) => at === 0,
   ),
-)("merged steps reach the same disks, deliveries and verdicts: %j", async (bounds) => {
-  const merged = await reachable({ ...bounds, unreduced: false }, disksAndDeliveries);
-  expect(merged).toEqual(await reachable({ ...bounds, unreduced: true }, disksAndDeliveries));
+)("the reduced search reaches the same disks, deliveries and verdicts: %j", async (bounds) => {
+  const reduced = await reachable({ ...bounds, unreduced: false }, disksAndDeliveries);
+  expect(reduced).toEqual(await reachable({ ...bounds, unreduced: true }, disksAndDeliveries));
 });

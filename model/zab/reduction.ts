@@ -1,7 +1,7 @@
 /*
  * Most states of ZAB differ only in which messages are still under way. So a search interleaves only the
  * steps in which a server connects, proposes, fails, steps down, or writes to its disk as a follower. The
- * other steps follow at once. Each merged step is a sequence of real steps, so every counterexample is real.
+ * other steps follow at once. Each step of the reduced search is a sequence of real steps, so every counterexample is real.
  *
  * The converse is false, because these steps do not commute with failures: no ACK is ever late, and no
  * connection is half open. That can hide a mistake, so zab.ts asks for further searches with single steps.
@@ -13,14 +13,14 @@ import type { StepName, StepParameters } from "./protocol/steps.ts";
 /** Takes a step if it is possible, and says whether it was. */
 export type Take = <Name extends StepName>(name: Name, ...parameters: StepParameters[Name]) => boolean;
 
-/** The steps of a leader, and those of a follower, that can be merged into the step before them. */
+/** The steps of a leader, and those of a follower, that can follow the step before them at once. */
 const ofLeader = ["CountEpoch", "CountPromise", "CountSynced", "CountAck", "LoseFollower"] as const;
 const ofFollower = ["StartServing", "Deliver", "LoseLeader"] as const;
 
-export const mergedSteps: readonly StepName[] = [...ofLeader, ...ofFollower];
+export const immediateSteps: readonly StepName[] = [...ofLeader, ...ofFollower];
 
 /** Takes the steps that follow at once, after `actor` has taken one under this leader. */
-export function takeMerged(
+export function takeImmediate(
   zab: Zab,
   servers: readonly Server[],
   take: Take,

@@ -1,7 +1,7 @@
 /*
  * One witness for each decision of the protocol. Bounds that never reach it say "not exercised".
  *
- * With merged steps, a leader handles a reply at once. So most witnesses describe the follower that is about
+ * In a reduced search, a leader handles a reply at once. So most witnesses describe the follower that is about
  * to send it.
  */
 import { vocabulary, type Server, type Witness } from "../specification/index.ts";

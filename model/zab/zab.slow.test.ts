@@ -82,7 +82,7 @@ it.each(sampled(ofProtocol, ([name]) => name === "own-history" || name === "sile
 );
 
 it.each(sampled(ofProtocol, ([name]) => name === "corrupted-proposal"))(
-  "%s ends the same without merged steps",
+  "%s ends the same without the reduction",
   async (variant, { property: breaks }) => {
     const options = { variant, parameters: { unreduced: true }, symmetry: true };
     expect((await explore(zabModel, options)).counterexample?.property).toBe(breaks);

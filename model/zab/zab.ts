@@ -71,14 +71,14 @@ function build(parameters: Parameters, variant: ZabVariant): Model<unknown> {
     ...protocolOf(servers.members, variant),
     transactionsMax: Number(parameters["transactions"]),
     failuresMax: Number(parameters["failures"]),
-    isMerged: parameters["unreduced"] !== true,
+    isReduced: parameters["unreduced"] !== true,
   };
   const actions = actionsOf(setting);
   const common = {
     name: "zab",
     parameters,
     identities: [servers],
-    reduction: setting.isMerged ? "merged steps" : undefined,
+    reduction: setting.isReduced ? "reduced" : undefined,
     invariants: [
       ...guarantees.map(({ name, meaning, holds }) => invariant({ name, meaning }, each(servers), holds)),
       {
@@ -119,12 +119,12 @@ function build(parameters: Parameters, variant: ZabVariant): Model<unknown> {
 
 /** The searches that add what these parameters leave out: single steps, a larger quorum, and histories. */
 function furtherSearches(parameters: Parameters): readonly FurtherSearch[] {
-  const isMerged = parameters["unreduced"] !== true;
+  const isReduced = parameters["unreduced"] !== true;
   const hasHistories = parameters["reads"] !== 0;
   const small = atMost(parameters, { servers: 3, transactions: 2, failures: 1 });
   const single = { ...small, reads: 0, unreduced: true };
   const singleWithClient = { parameters: { ...single, servers: 2, reads: 1 } };
-  if (!isMerged) return hasHistories ? [] : [singleWithClient];
+  if (!isReduced) return hasHistories ? [] : [singleWithClient];
 
   const safety = { parameters: single, isSafetyOnly: true };
   if (hasHistories) return [safety, singleWithClient];

@@ -67,7 +67,7 @@ export function codeOf(
  * The value of the model's parameter `with`, such as "4712,4925", that adds every fix that a release lacks.
  * The defects with the ids in `leftUnfixed` stay.
  */
-export function repairs(release: string, leftUnfixed: readonly string[] = []): string {
+export function patches(release: string, leftUnfixed: readonly string[] = []): string {
   const missing = modelledDefects.filter(
     (defect) => !isFixedIn(release, defect) && !leftUnfixed.includes(defect.id),
   );
@@ -79,5 +79,5 @@ export function parametersOfExploration(
   id: string,
   { release, bounds, beside = [] }: DefectExploration,
 ): Parameters {
-  return { ...bounds, release, with: repairs(release, [id, ...beside]) };
+  return { ...bounds, release, with: patches(release, [id, ...beside]) };
 }

@@ -1,5 +1,5 @@
 export { zookeeperModel } from "./zookeeper.ts";
-export { parametersOfExploration, repairs } from "./code.ts";
+export { parametersOfExploration, patches } from "./code.ts";
 export type { Read as ZooKeeperState } from "./state.ts";
 export { breakpoints } from "./sources.ts";
 export { firstSyncPacket } from "./learner-handler.ts";

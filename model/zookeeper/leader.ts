@@ -18,7 +18,7 @@ import { counterMax, counterOf, epochOf, isStartOfEpoch, makeZxid, type Zxid } f
 
 /*
  * What an elected leader does. It waits until a quorum has acknowledged NEWLEADER, and then serves. Each
- * write passes through these stages:
+ * write passes through these phases:
  *
  *     proposed    it is in `outstandingProposals`, where it collects the followers' ACKs
  *     logged      at once; with `bounds.slowLeaderDisk`, after a wait in `queuedRequests`

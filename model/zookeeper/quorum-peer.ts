@@ -327,11 +327,11 @@ function start(
   const isEpochStale = epochOfZxid > disk.currentEpoch;
   // A release with the fix then raises the epoch. So does 3.4, in which a marker file says that the server
   // was about to write the epoch. All others refuse to start.
-  const repairsEpoch = serverConstants.code.is34 || serverConstants.code.fixed("ZOOKEEPER-1653");
-  next.disk[server] = isEpochStale && repairsEpoch ? { ...disk, currentEpoch: epochOfZxid } : disk;
+  const correctsEpoch = serverConstants.code.is34 || serverConstants.code.fixed("ZOOKEEPER-1653");
+  next.disk[server] = isEpochStale && correctsEpoch ? { ...disk, currentEpoch: epochOfZxid } : disk;
   next.database[server] = database;
   next.peer[server] =
-    isEpochStale && !repairsEpoch
+    isEpochStale && !correctsEpoch
       ? {
           state: "DOWN",
           exception: "IOException in QuorumPeer.loadDataBase: the epoch is older than the last zxid",

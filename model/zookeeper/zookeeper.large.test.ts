@@ -1,11 +1,11 @@
 import { expect, it } from "vitest";
 import { exploreEachDefect } from "../../checkers/models/exploration/explore-each-defect.ts";
 import { explore } from "../../checkers/models/exploration/explore.ts";
-import { repairs, zookeeperModel } from "./index.ts";
-import { testDefects, testRepairs, defectRows } from "./testing/index.ts";
+import { patches, zookeeperModel } from "./index.ts";
+import { testDefects, testPatches, defectRows } from "./testing/index.ts";
 
 testDefects(defectRows.filter(({ large }) => large === "both"));
-testRepairs(defectRows.filter(({ large }) => large !== undefined));
+testPatches(defectRows.filter(({ large }) => large !== undefined));
 
 it("finds that a rolling upgrade from 3.9.3 loses data without any fault", async () => {
   const { counterexamples } = await exploreEachDefect(zookeeperModel, {
@@ -18,7 +18,7 @@ it("finds that a rolling upgrade from 3.9.3 loses data without any fault", async
 it("finds that two disk errors can stop a whole ensemble of 3.9.5 for good", async () => {
   const { counterexample } = await explore(zookeeperModel, {
     parameters: {
-      with: repairs("3.9.5", ["ZOOKEEPER-4882"]),
+      with: patches("3.9.5", ["ZOOKEEPER-4882"]),
       transactions: 3,
       epochs: 2,
       crashes: 2,

@@ -6,8 +6,8 @@ import type { ExplorationResult } from "../../checkers/models/exploration/findin
 import { completeParameters } from "../../checkers/models/exploration/input/parameters.ts";
 import { exploreNaively } from "../../checkers/models/exploration/testing/slow-twin.ts";
 import { InputError, type Parameters } from "../index.ts";
-import { repairs, zookeeperModel } from "./index.ts";
-import { repaired, testDefects, testRepairs, defectRows } from "./testing/index.ts";
+import { patches, zookeeperModel } from "./index.ts";
+import { patched, testDefects, testPatches, defectRows } from "./testing/index.ts";
 
 // An exploration takes seconds, but on a busy machine minutes.
 vi.setConfig({ testTimeout: 900_000 });
@@ -19,7 +19,7 @@ testDefects(
   ),
 );
 // The rows without bounds share one exploration.
-testRepairs(
+testPatches(
   sampled(
     defectRows.filter(({ large }) => large === undefined),
     ({ release, bounds }) => bounds === undefined && !release.startsWith("3.4."),
@@ -40,8 +40,8 @@ largeTest("finds each defect of a release, one after the other", async () => {
   expect(violated.map(({ name }) => name)).toEqual(["SameHistory", "StartsAgain"]);
 });
 
-it("counts the states of a repaired server", async () => {
-  const { generated, distinct, depth, witnesses } = await repaired("3.9.5", {});
+it("counts the states of a patched server", async () => {
+  const { generated, distinct, depth, witnesses } = await patched("3.9.5", {});
   expect([generated, distinct, depth]).toEqual([165_159, 65_134, 37]);
   expect(witnesses.filter(({ seen }) => !seen)).toEqual([]);
 });
@@ -49,7 +49,7 @@ it("counts the states of a repaired server", async () => {
 largeTest("finds a leader by votes, in place of one step", async () => {
   const parameters = {
     ...{ rounds: 2, epochs: 2, transactions: 0, departures: 0, crashesBetweenWrites: false },
-    with: repairs("3.9.5", []),
+    with: patches("3.9.5", []),
   };
   const { counterexample } = await explore(zookeeperModel, {
     parameters,
@@ -74,7 +74,7 @@ it("refuses a fix that a release has already, and to take away one that it lacks
 });
 
 it("agrees with the slow twin", async () => {
-  const parameters = { with: repairs("3.9.5", []), transactions: 1, crashes: 0, epochs: 2 };
+  const parameters = { with: patches("3.9.5", []), transactions: 1, crashes: 0, epochs: 2 };
   const fast = await explore(zookeeperModel, { parameters });
   const slow = exploreNaively(zookeeperModel.build(completeParameters(zookeeperModel, parameters)));
   expect([fast.generated, fast.distinct, fast.depth]).toEqual([slow.generated, slow.distinct, slow.depth]);

@@ -7,7 +7,7 @@ import {
   type Parameters,
   type Value,
 } from "../specification/index.ts";
-import { codeOf, type Code, modelledDefects, repairs } from "./code.ts";
+import { codeOf, type Code, modelledDefects, patches } from "./code.ts";
 import { constantsOf, type Bounds } from "./constants.ts";
 import { faults } from "./faults.ts";
 import { broadcast } from "./follower.ts";
@@ -46,7 +46,7 @@ export const zookeeperModel: ModelDefinition = {
     const choice = choiceOf(parameters);
     return modelledDefects
       .filter(({ id }) => choice.codes.some((code) => !code.fixed(id)))
-      .map((defect) => ({ ...asIssue(defect), repaired: withFix(parameters, choice, defect.id) }));
+      .map((defect) => ({ ...asIssue(defect), patched: withFix(parameters, choice, defect.id) }));
   },
   build(parameters) {
     const [code, upgradedCode] = choiceOf(parameters).codes;
@@ -113,7 +113,7 @@ function choiceOf(parameters: Parameters): CodeChoice {
   const { release, upgradeTo } = parameters;
   const addsAll = String(parameters["with"]).split(",").includes("all");
   // `--with all` stands for every fix that the release lacks.
-  const added = idsIn(addsAll ? repairs(String(release)) : parameters["with"]);
+  const added = idsIn(addsAll ? patches(String(release)) : parameters["with"]);
   const removed = idsIn(parameters["without"]);
   const code = codeOf(String(release), added, removed);
   if (upgradeTo === "none") return { codes: [code], added, removed };

@@ -7,7 +7,7 @@ export {
   countsOf,
   describeFailure,
   describeStatus,
-  describeRepairs,
+  describePatches,
   notCovered,
   headline,
   headlineSoFar,

@@ -77,14 +77,14 @@ export function isGreen(summary: NightlySummary): boolean {
   return !hasFailed && !isInconclusive(summary) && summary.ending !== "the disk is full";
 }
 
-/** How the servers differed from stock. Undefined if they had no repairs. */
-export function describeRepairs({
+/** How the servers differed from stock. Undefined if they had no patches. */
+export function describePatches({
   jobs,
 }: Pick<NightlySummary, "jobs">): { sentence: string; names: string } | undefined {
-  const loaded = new Set(jobs.flatMap(({ repairs }) => repairs?.loaded ?? []));
+  const loaded = new Set(jobs.flatMap(({ patches }) => patches?.loaded ?? []));
   if (loaded.size === 0) return undefined;
   return {
-    sentence: `The servers had ${plural(loaded.size, "repair")} of known defects (--no-repairs turns them off)`,
+    sentence: `The servers had ${plural(loaded.size, "patch")} of known defects (--no-patches turns them off)`,
     names: [...loaded].join(", "),
   };
 }
@@ -107,9 +107,9 @@ export function remarksOn({
 }: Pick<NightlySummary, "jobs" | "triage" | "codeError">): readonly string[] {
   const remarks = [
     ...(codeError === undefined ? [] : [`The code coverage cannot be reported: ${codeError}`]),
-    ...jobs.flatMap(({ repairs, topic }) =>
-      (repairs?.unfit ?? []).map(
-        ({ name, reason }) => `The repair of ${name} does not fit ${topic.where}: ${reason}.`,
+    ...jobs.flatMap(({ patches, topic }) =>
+      (patches?.unfit ?? []).map(
+        ({ name, reason }) => `The patch of ${name} does not fit ${topic.where}: ${reason}.`,
       ),
     ),
     ...jobs.flatMap(({ release = "" }) => describeSubstitution(release) ?? []),

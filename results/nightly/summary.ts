@@ -1,8 +1,8 @@
 import { z } from "zod";
 import type { Outcome, Verdict } from "../../checkers/index.ts";
 import type { RecoveryTimes } from "../../checkers/verdicts/recoveries.ts";
-import type { LoadedRepairs } from "../../model/index.ts";
-import { loadedRepairsSchema } from "../schemas/loaded-repairs.ts";
+import type { LoadedPatches } from "../../model/index.ts";
+import { loadedPatchesSchema } from "../schemas/loaded-patches.ts";
 import { type MachineLimit, machineLimitsSchema } from "../schemas/machine-limits.ts";
 import { outcomeSchema } from "../schemas/verdict.ts";
 import type { RunEvidence, RunManifest, SynchronizationCounts } from "../store/index.ts";
@@ -129,7 +129,7 @@ export interface JobSummary {
   readonly notChecked?: NonNullable<RunManifest["notChecked"]>;
   /** As the servers have named it. */
   readonly release?: string;
-  readonly repairs?: LoadedRepairs;
+  readonly patches?: LoadedPatches;
   readonly operations: number;
   readonly seconds: number;
   readonly starts: number;
@@ -214,8 +214,8 @@ export interface NightlyCoverage {
   readonly figures: readonly CoverageFigures[];
   /** What no nightly run of this plan has exercised yet, in words. */
   readonly never: readonly string[];
-  /** For each build: the failpoints that all its runs so far have seen and struck. */
-  readonly failpoints?: readonly { readonly where: string; readonly struck: number; readonly seen: number }[];
+  /** For each build: the failpoints that all its runs so far have seen and tested. */
+  readonly failpoints?: readonly { readonly where: string; readonly tested: number; readonly seen: number }[];
   /** For each run in which a server restarted: its dimensions. */
   readonly restartedWith?: readonly (readonly string[])[];
   /** Workloads and faults that the plan does not contain. */
@@ -298,7 +298,7 @@ const outcomeFields = {
     .exactOptional()
     .describe("checks that a dimension or a setting has prevented"),
   release: z.string().exactOptional(),
-  repairs: loadedRepairsSchema.exactOptional(),
+  patches: loadedPatchesSchema.exactOptional(),
   operations: count,
   seconds: z.number().nonnegative(),
 };
@@ -381,7 +381,7 @@ export const nightlySummarySchema: z.ZodType<NightlySummary> = z.object({
       }),
     ),
     never: z.array(z.string()).describe("what no nightly run of this plan has exercised yet"),
-    failpoints: z.array(z.object({ where: z.string(), struck: count, seen: count })).exactOptional(),
+    failpoints: z.array(z.object({ where: z.string(), tested: count, seen: count })).exactOptional(),
     restartedWith: z
       .array(z.array(z.string()))
       .exactOptional()
@@ -421,6 +421,6 @@ export function verdictsOf({ failures }: NightlySummary): readonly Verdict[] {
 /** One sentence for each build with failpoints. */
 export function describeFailpoints({ failpoints = [] }: NightlyCoverage): readonly string[] {
   return failpoints.map(
-    ({ where, struck, seen }) => `The runs on ${where} have struck ${struck} of ${seen} failpoints so far.`,
+    ({ where, tested, seen }) => `The runs on ${where} have tested ${tested} of ${seen} failpoints so far.`,
   );
 }

@@ -14,11 +14,11 @@ export interface WriteOutage {
 }
 
 /**
- * Of the combinations of call stack, role and action that were seen, how many were struck: in one run, and in
+ * Of the combinations of call stack, role and action that were seen, how many were tested: in one run, and in
  * all on its build.
  */
 export type FailpointCoverage = {
-  readonly [scope in "run" | "build"]: { readonly struck: number; readonly seen: number };
+  readonly [scope in "run" | "build"]: { readonly tested: number; readonly seen: number };
 };
 
 /**
@@ -96,10 +96,10 @@ export type EffectName = (typeof effectNames)[number];
 
 const count = z.int().nonnegative();
 
-const struckOfSeen = z.object({ struck: count, seen: count });
+const testedOfSeen = z.object({ tested: count, seen: count });
 
 export const failpointCoverageSchema: z.ZodType<FailpointCoverage> = z
-  .object({ run: struckOfSeen, build: struckOfSeen })
+  .object({ run: testedOfSeen, build: testedOfSeen })
   .describe("combinations of call stack, role and action: in this run, and in all on its build");
 
 export const runEvidenceSchema: z.ZodType<RunEvidence> = z.object({

@@ -43,7 +43,7 @@ export class StoreReader {
     if (directory === undefined || entry === undefined) return undefined;
     const files: StoredFile[] = [];
     const inner: Entry[] = [];
-    const walk = (folder: string): void => {
+    const visit = (folder: string): void => {
       for (const item of itemsIn(join(directory, folder))) {
         const path = folder === "" ? item.name : `${folder}/${item.name}`;
         if (files.length >= filesMax) return;
@@ -53,12 +53,12 @@ export class StoreReader {
         } else if (item.isDirectory() && !jacocoPages.test(path)) {
           // A run within a nightly run is an entry of its own, so its files are not listed here.
           const entry = this.#entry(join(directory, path), `${id}/${path}`);
-          if (entry === undefined) walk(path);
+          if (entry === undefined) visit(path);
           else inner.push(entry);
         }
       }
     };
-    walk("");
+    visit("");
     return { entry, files, inner: newestFirst(inner) };
   }
 

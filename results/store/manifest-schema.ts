@@ -4,7 +4,7 @@ import { defectReportSchema } from "../defects/report.ts";
 import { failpointCoverageSchema, runEvidenceSchema } from "../schemas/run-evidence.ts";
 import { outcomeSchema, verdictSchema, observationsSchema } from "../schemas/verdict.ts";
 import { type Manifest, manifestVersion } from "./manifest.ts";
-import { loadedRepairsSchema } from "../schemas/loaded-repairs.ts";
+import { loadedPatchesSchema } from "../schemas/loaded-patches.ts";
 import { machineLimitsSchema } from "../schemas/machine-limits.ts";
 
 const base = {
@@ -62,7 +62,7 @@ export const manifestSchema: z.ZodType<Manifest> = z.discriminatedUnion("kind", 
         imageIds: names,
         settings: z.record(z.string(), z.string()),
         jvmFlags: names,
-        repairs: loadedRepairsSchema.exactOptional(),
+        patches: loadedPatchesSchema.exactOptional(),
       })
       .exactOptional(),
     schedule: z.array(z.json()),

@@ -1,6 +1,6 @@
-import type { LoadedRepairs } from "../../model/defects/index.ts";
+import type { LoadedPatches } from "../../model/defects/index.ts";
 import type { Outcome, Verdict, Observation } from "../../checkers/index.ts";
-import type { Json, JsonObject, Repair } from "../../model/index.ts";
+import type { Json, JsonObject, AutomaticRepair } from "../../model/index.ts";
 import type { DefectReport } from "../defects/report.ts";
 import type { FailpointCoverage, RunEvidence } from "../schemas/run-evidence.ts";
 import type { MachineLimit } from "../schemas/machine-limits.ts";
@@ -78,7 +78,7 @@ export interface RunManifest extends ManifestBase {
     readonly imageIds: readonly string[];
     readonly settings: { readonly [name: string]: string };
     readonly jvmFlags: readonly string[];
-    readonly repairs?: LoadedRepairs;
+    readonly patches?: LoadedPatches;
   };
   /** As `--schedule` reads it. */
   readonly schedule: readonly Json[];
@@ -91,7 +91,7 @@ export interface RunManifest extends ManifestBase {
   readonly machineLimits?: readonly MachineLimit[];
   /** The checks that a dimension or a setting has prevented. They have no verdict. */
   readonly notChecked?: readonly { readonly name: string; readonly reason: string }[];
-  /** Present if the run has searched for failpoints. Its `schedule` is then what it has struck. */
+  /** Present if the run has searched for failpoints. Its `schedule` is then what it has injected. */
   readonly failpoints?: FailpointCoverage;
   /** The directory of the run that this one repeats or shrinks, or the defect that it reproduces. */
   readonly origin?: { readonly kind: "replay" | "shrink" | "reproduction" | "trace"; readonly of: string };
@@ -129,7 +129,7 @@ export interface RunManifest extends ManifestBase {
   /** Whether the servers served again at the end. */
   readonly recovery?: Verdict;
   /** The servers that needed a repair after a fault. */
-  readonly repairs?: readonly Repair[];
+  readonly repairs?: readonly AutomaticRepair[];
 
   /** What the run has exercised; absent before it is checked. */
   readonly evidence?: RunEvidence;

@@ -19,9 +19,9 @@ import {
 } from "./ownership.ts";
 import { type ImpliedTenure, findOverlap, impliedTenures } from "./tenures.ts";
 import { unknownBlame } from "../../verdicts/blame.ts";
-import type { Step } from "../zookeeper/history/steps.ts";
+import type { ZnodeCall } from "../zookeeper/history/calls.ts";
 import { writesOf } from "../zookeeper/history/written.ts";
-import { buildTimeline } from "../zookeeper/walk/timeline.ts";
+import { buildTimeline } from "../zookeeper/scan/timeline.ts";
 import { referTo } from "../zookeeper/history/describe.ts";
 
 /** Checks an application's election or lock by its traffic, which may be partial (docs/captures.md). */
@@ -88,8 +88,8 @@ function checkOwners(
   const verdict = checkOverlaps(guarantee, overlaps, []);
   const eviction = findUncheckedEviction(evictionsIn(deletions, history, options), tenures);
   if (verdict.verdict !== "holds" || eviction === undefined) return verdict;
-  const { step, znode } = eviction;
-  const detail = `session ${step.session} deleted ${znode} of another session at ${formatZxid(step.zxid)}, and the traffic does not show whether that one stepped down`;
+  const { call, znode } = eviction;
+  const detail = `session ${call.session} deleted ${znode} of another session at ${formatZxid(call.zxid)}, and the traffic does not show whether that one stepped down`;
   return { ...verdict, verdict: "unknown", detail };
 }
 
@@ -100,13 +100,13 @@ function evictionsIn(
   options: ElectionOptions,
 ): readonly OwnerDeletion[] {
   const knowsCandidates = candidatesKnown(history, options);
-  return deletions.filter(({ step, candidacy }) => {
+  return deletions.filter(({ call, candidacy }) => {
     const ownerNames = [...(candidacy?.sessions ?? [])];
-    if (ownerNames.includes(step.session)) return false;
+    if (ownerNames.includes(call.session)) return false;
     // Without its handshake, a session is named after its connection. So two names may mean one session.
-    const haveDifferentIds = isSessionId(step.session) && ownerNames.some(isSessionId);
+    const haveDifferentIds = isSessionId(call.session) && ownerNames.some(isSessionId);
     // If we know all candidates of the deleting session, this znode is not among them.
-    return knowsCandidates(step) || haveDifferentIds;
+    return knowsCandidates(call) || haveDifferentIds;
   });
 }
 
@@ -116,8 +116,8 @@ function findUncheckedEviction(
   tenures: readonly ImpliedTenure[],
 ): OwnerDeletion | undefined {
   const byCandidacy = new Map(tenures.map((tenure) => [tenure.candidacy, tenure]));
-  return evictions.find(({ step, candidacy }) => {
-    const successor = tenures.find(({ begin }) => begin.zxid >= step.zxid);
+  return evictions.find(({ call, candidacy }) => {
+    const successor = tenures.find(({ begin }) => begin.zxid >= call.zxid);
     if (successor === undefined) return false;
     const evicted = candidacy && byCandidacy.get(candidacy);
     // Without a tenure, the traffic does not even show whether the session knew that it was the owner.
@@ -160,7 +160,7 @@ function checkGuardedWrites(
     const standing = standingAt(write);
     if (standing === "owner") {
       guarantee.checked();
-    } else if (preparesLayout(write.step, candidacies) || (write.isSetup && isFirst)) {
+    } else if (preparesLayout(write.call, candidacies) || (write.isSetup && isFirst)) {
       guarantee.notChecked("they only set up the znodes");
       guarantee.tolerate("creates by others than the owner");
     } else if (standing === "unknown") {
@@ -207,23 +207,23 @@ function standingTest(
 
   /** For a writer that is not known to have the lowest candidate. */
   const isSurelyNotOwner = (write: GuardedWrite): boolean => {
-    const { step, lowest, writerCandidacy } = write;
+    const { call, lowest, writerCandidacy } = write;
     // The lowest candidate blocks the writer only if it still existed.
-    const isBehind = lowest !== undefined && existsAt(lowest, step);
-    if (knowsCandidates(step)) return writerCandidacy === undefined || isBehind;
+    const isBehind = lowest !== undefined && existsAt(lowest, call);
+    if (knowsCandidates(call)) return writerCandidacy === undefined || isBehind;
     // The writer may have unseen candidates, so only two different session ids are proof.
-    return isBehind && ownerId(write) !== undefined && isSessionId(step.session);
+    return isBehind && ownerId(write) !== undefined && isSessionId(call.session);
   };
 
   return (write) => {
-    const { step, lowest, isLowestSurelyFirst, writerCandidacy } = write;
+    const { call, lowest, isLowestSurelyFirst, writerCandidacy } = write;
     const hasLowest = lowest !== undefined && writerCandidacy === lowest;
     if (hasLowest) return isLowestSurelyFirst ? "owner" : "unknown";
     if (isSurelyNotOwner(write)) return "not-owner";
 
     // If the owner's session or the writer's is unknown, they may be the same.
     const isOwnerUnknown = lowest?.sessions.size === 0;
-    const isWriterUnknown = !isSessionId(step.session) && !competitors.has(step.session);
+    const isWriterUnknown = !isSessionId(call.session) && !competitors.has(call.session);
     return isOwnerUnknown || isWriterUnknown ? "unknown" : "seemingly-not-owner";
   };
 }
@@ -234,7 +234,7 @@ function ownerId({ lowest, isLowestSurelyFirst }: GuardedWrite): string | undefi
 }
 
 function preparesLayout(
-  { op, mode, data, session, zxid }: Step,
+  { op, mode, data, session, zxid }: ZnodeCall,
   candidacies: readonly SeenCandidacy[],
 ): boolean {
   if (op !== "create" || mode !== "persistent" || data) return false;
@@ -244,14 +244,14 @@ function preparesLayout(
 }
 
 function reportWrite(write: GuardedWrite, election: string): BrokenGuarantee {
-  const { step, path, lowest, writerCandidacy } = write;
+  const { call, path, lowest, writerCandidacy } = write;
   return {
     kind: "unguarded-write",
-    details: { write: referTo(step), session: step.session, guarded: path, election, owner: ownerId(write) },
+    details: { write: referTo(call), session: call.session, guarded: path, election, owner: ownerId(write) },
     path: election,
-    at: step.reply,
+    at: call.reply,
     with: [
-      step.invocation,
+      call.invocation,
       writerCandidacy?.firstSighting.reply,
       lowest?.firstSighting.reply,
       lowest?.lastSighting.reply,
@@ -267,7 +267,7 @@ function reportWrite(write: GuardedWrite, election: string): BrokenGuarantee {
 function existenceTest(
   history: ZookeeperHistory,
   { hasAllRequests }: ElectionOptions,
-): (candidacy: SeenCandidacy, write: Step) => boolean {
+): (candidacy: SeenCandidacy, write: ZnodeCall) => boolean {
   const { gaps } = buildTimeline(history, false);
   const writes = history.writesWithZxid.filter(
     ({ outcome, op }) => outcome === "ok" && op !== "closeSession",

@@ -1,7 +1,7 @@
 import { nodeName, noOwner, parentPath, sequenceNumber } from "../../../model/sequential/znodes/index.ts";
 import { plural } from "../../../model/plural.ts";
 import { isSessionId } from "./ownership.ts";
-import type { Step } from "../zookeeper/history/steps.ts";
+import type { ZnodeCall } from "../zookeeper/history/calls.ts";
 import { writesOf } from "../zookeeper/history/written.ts";
 import type { ZookeeperHistory } from "../zookeeper/history/zookeeper-history.ts";
 import { groupBy } from "../../support/collections.ts";
@@ -80,21 +80,21 @@ function summarize({ path, sibling, foreignWrites }: LikelyElection, otherCount:
   return `${summary} ${plural(foreignWrites, "write")} of ${sibling} came from sessions not seen as candidates; if only the leader may write it, add --guards ${sibling}.`;
 }
 
-function updatesIn(step: Step): readonly { path: string; session: string }[] {
-  if (step.outcome !== "ok") return [];
-  return writesOf(step)
+function updatesIn(call: ZnodeCall): readonly { path: string; session: string }[] {
+  if (call.outcome !== "ok") return [];
+  return writesOf(call)
     .filter(({ op }) => op === "setData")
-    .map(({ path }) => ({ path, session: step.session }));
+    .map(({ path }) => ({ path, session: call.session }));
 }
 
 /** The ephemeral znodes that a request shows, creates, or tries to create although they exist. */
-function candidaciesIn(step: Step): readonly Candidacy[] {
-  const owner = step.readsTree ? (step.stat?.ephemeralOwner ?? noOwner) : noOwner;
-  if (owner !== noOwner) return [candidacyOf(step.path, owner, step)];
-  if (step.outcome !== "ok" && step.error !== "NodeExists") return [];
-  return writesOf(step)
+function candidaciesIn(call: ZnodeCall): readonly Candidacy[] {
+  const owner = call.readsTree ? (call.stat?.ephemeralOwner ?? noOwner) : noOwner;
+  if (owner !== noOwner) return [candidacyOf(call.path, owner, call)];
+  if (call.outcome !== "ok" && call.error !== "NodeExists") return [];
+  return writesOf(call)
     .filter(({ mode }) => mode.startsWith("ephemeral"))
-    .map(({ path }) => candidacyOf(path, step.session, step));
+    .map(({ path }) => candidacyOf(path, call.session, call));
 }
 
 /**
@@ -103,10 +103,10 @@ function candidaciesIn(step: Step): readonly Candidacy[] {
  * - a queue, such as /app/n-0000000007, whose path is the parent: a waiter watches another session's znode;
  * - a fixed name, such as /controller: a waiter's create is refused.
  */
-function candidacyOf(znode: string, candidate: string, step: Step): Candidacy {
+function candidacyOf(znode: string, candidate: string, call: ZnodeCall): Candidacy {
   const isQueued = sequenceNumber(znode) !== undefined;
   const path = isQueued ? parentPath(znode) : znode;
-  const waits = isQueued ? step.setsWatches && candidate !== step.session : step.error === "NodeExists";
+  const waits = isQueued ? call.setsWatches && candidate !== call.session : call.error === "NodeExists";
   const hasElectionName = electionNames.test(nodeName(path)) || electionNames.test(nodeName(znode));
   return { path, session: candidate, suggestsElection: waits || hasElectionName };
 }

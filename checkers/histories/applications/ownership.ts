@@ -2,7 +2,7 @@ import { childPath, noOwner, parentPath, sequenceNumber } from "../../../model/s
 import type { Zxid } from "../../../model/zxid.ts";
 import { groupBy, minBy } from "../../support/collections.ts";
 import { EventReference } from "../../verdicts/recorded-events.ts";
-import type { Step } from "../zookeeper/history/steps.ts";
+import type { ZnodeCall } from "../zookeeper/history/calls.ts";
 import { writesOf } from "../zookeeper/history/written.ts";
 import type { ZookeeperHistory } from "../zookeeper/history/zookeeper-history.ts";
 import { hasZxid } from "../../support/zxids.ts";
@@ -33,7 +33,7 @@ export interface ElectionOptions {
 }
 
 /** A response or notification that shows a znode, with the zxid at which it does. */
-type Sighting = Pick<Step, "zxid" | "reply">;
+type Sighting = Pick<ZnodeCall, "zxid" | "reply">;
 
 export interface SeenCandidacy {
   readonly znode: string;
@@ -44,13 +44,13 @@ export interface SeenCandidacy {
   /** The known names of its session: its id, or a connection whose handshake is not in the history. */
   readonly sessions: Set<string>;
   /** The first operation that shows it. */
-  readonly firstSighting: Step;
+  readonly firstSighting: ZnodeCall;
   /** The newest proof that it exists. */
   lastSighting: Sighting;
   /** True from the zxid at which all candidates before it are known. */
   arePredecessorsKnown: boolean;
   /** The responses that told its session that it is the owner. */
-  readonly grants: Step[];
+  readonly grants: ZnodeCall[];
 }
 
 /**
@@ -58,7 +58,7 @@ export interface SeenCandidacy {
  * zxid.
  */
 export interface GuardedWrite {
-  readonly step: Step;
+  readonly call: ZnodeCall;
   readonly path: string;
   /** True if it only creates a znode that `guards` names. */
   readonly isSetup: boolean;
@@ -72,7 +72,7 @@ export interface GuardedWrite {
 
 /** A request that deleted a candidate with no known one before it. */
 export interface OwnerDeletion {
-  readonly step: Step;
+  readonly call: ZnodeCall;
   readonly znode: string;
   /** Undefined if nothing else shows the znode. */
   readonly candidacy: SeenCandidacy | undefined;
@@ -111,12 +111,12 @@ function* effectsIn(
   { answered, watches, events }: ZookeeperHistory,
   options: ElectionOptions,
 ): Generator<QueueEffect> {
-  for (const step of answered) {
-    if (step.outcome === "ok" && step.hasOwnZxid) {
-      yield* candidateChanges(step, options.election);
-      yield* guardedWrites(step, options);
+  for (const call of answered) {
+    if (call.outcome === "ok" && call.hasOwnZxid) {
+      yield* candidateChanges(call, options.election);
+      yield* guardedWrites(call, options);
     }
-    if (hasZxid(step)) yield* readResults(step, options.election);
+    if (hasZxid(call)) yield* readResults(call, options.election);
   }
   for (const { type, path, zxid, index } of watches.filter(hasZxid)) {
     if (type !== "NodeDeleted") continue;
@@ -125,46 +125,48 @@ function* effectsIn(
   }
 }
 
-function* candidateChanges(step: Step, election: string): Generator<QueueEffect> {
-  const { zxid, session } = step;
-  const createsAndDeletes = writesOf(step).filter(({ op }) => op !== "setData");
+function* candidateChanges(call: ZnodeCall, election: string): Generator<QueueEffect> {
+  const { zxid, session } = call;
+  const createsAndDeletes = writesOf(call).filter(({ op }) => op !== "setData");
   // A multi may create and delete the same path. Only its last operation on the path has a lasting effect.
   const lastByPath = new Map(createsAndDeletes.map((write) => [write.path, write]));
   for (const { op, path, mode } of lastByPath.values()) {
     if (!isCandidate(path, election)) continue;
-    if (op === "delete") yield { zxid, phase: "delete", apply: (queue) => queue.onDeleteRequest(path, step) };
-    else if (mode.startsWith("ephemeral")) yield creation(path, zxid, session, step);
+    if (op === "delete") yield { zxid, phase: "delete", apply: (queue) => queue.onDeleteRequest(path, call) };
+    else if (mode.startsWith("ephemeral")) yield creation(path, zxid, session, call);
   }
-  if (step.op === "closeSession")
+  if (call.op === "closeSession")
     yield { zxid, phase: "delete", apply: (queue) => queue.onSessionEnd(session) };
 }
 
 /** What only the owner may do below a guard. A new ACL can lock the owner out. */
-export function guardableWritesOf(step: Step): readonly { readonly op: string; readonly path: string }[] {
-  return step.op === "setACL" ? [step] : writesOf(step);
+export function guardableWritesOf(
+  call: ZnodeCall,
+): readonly { readonly op: string; readonly path: string }[] {
+  return call.op === "setACL" ? [call] : writesOf(call);
 }
 
-function* guardedWrites(step: Step, { election, guards = [] }: ElectionOptions): Generator<QueueEffect> {
-  for (const { op, path } of guardableWritesOf(step)) {
+function* guardedWrites(call: ZnodeCall, { election, guards = [] }: ElectionOptions): Generator<QueueEffect> {
+  for (const { op, path } of guardableWritesOf(call)) {
     const isGuarded = guards.some((root) => isWithin(path, root));
     // The election may lie below a guarded znode. Everybody may still create and delete candidates.
     if (!isGuarded || isCandidate(path, election)) continue;
-    const write = { step, path, isSetup: op === "create" && guards.includes(path) };
-    yield { zxid: step.zxid, phase: "write", apply: (queue) => queue.onGuardedWrite(write) };
+    const write = { call, path, isSetup: op === "create" && guards.includes(path) };
+    yield { zxid: call.zxid, phase: "write", apply: (queue) => queue.onGuardedWrite(write) };
   }
 }
 
-function* readResults(step: Step, election: string): Generator<QueueEffect> {
-  const { zxid, path, stat, children } = step;
-  const znode = step.createdPath || path;
+function* readResults(call: ZnodeCall, election: string): Generator<QueueEffect> {
+  const { zxid, path, stat, children } = call;
+  const znode = call.createdPath || path;
   if (stat !== undefined && stat.ephemeralOwner !== noOwner && isCandidate(znode, election))
-    yield creation(znode, stat.czxid, stat.ephemeralOwner, step);
-  if (step.error === "NoNode") yield { zxid, phase: "read", apply: (queue) => queue.onAbsence(path) };
+    yield creation(znode, stat.czxid, stat.ephemeralOwner, call);
+  if (call.error === "NoNode") yield { zxid, phase: "read", apply: (queue) => queue.onAbsence(path) };
   if (children !== undefined && path === election)
-    yield { zxid, phase: "read", apply: (queue) => queue.onList(step, children) };
+    yield { zxid, phase: "read", apply: (queue) => queue.onList(call, children) };
 }
 
-function creation(znode: string, czxid: Zxid, session: string, shownBy: Step): QueueEffect {
+function creation(znode: string, czxid: Zxid, session: string, shownBy: ZnodeCall): QueueEffect {
   return { zxid: czxid, phase: "create", apply: (queue) => queue.onCreation(znode, czxid, session, shownBy) };
 }
 
@@ -181,25 +183,25 @@ class CandidateQueue implements Ownership {
     this.#election = election;
   }
 
-  /** The znode of `session` has existed from `czxid` up to the response of `step`. */
-  onCreation(znode: string, czxid: Zxid, session: string, step: Step): void {
+  /** The znode of `session` has existed from `czxid` up to the response of `call`. */
+  onCreation(znode: string, czxid: Zxid, session: string, call: ZnodeCall): void {
     // The same path with another czxid is another life of the znode, which replaces the earlier one.
     const knownCandidacy = this.#liveCandidacies.get(znode);
     const candidacy =
-      knownCandidacy?.czxid === czxid ? knownCandidacy : this.#addCandidacy(znode, step, czxid);
+      knownCandidacy?.czxid === czxid ? knownCandidacy : this.#addCandidacy(znode, call, czxid);
     candidacy.sessions.add(session);
-    markSeen(candidacy, step);
+    markSeen(candidacy, call);
     // If the election is a single znode, a session that sees its own znode knows that it is the owner.
-    if (znode === this.#election && candidacy.sessions.has(step.session)) candidacy.grants.push(step);
+    if (znode === this.#election && candidacy.sessions.has(call.session)) candidacy.grants.push(call);
   }
 
-  onGuardedWrite(write: Pick<GuardedWrite, "step" | "path" | "isSetup">): void {
+  onGuardedWrite(write: Pick<GuardedWrite, "call" | "path" | "isSetup">): void {
     const lowest = lowestOf(this.#liveCandidacies.values());
     this.writes.push({
       ...write,
       lowest,
       isLowestSurelyFirst: lowest?.arePredecessorsKnown === true,
-      writerCandidacy: lowestOf(this.#candidaciesOf(write.step.session)),
+      writerCandidacy: lowestOf(this.#candidaciesOf(write.call.session)),
     });
   }
 
@@ -212,13 +214,13 @@ class CandidateQueue implements Ownership {
     this.#liveCandidacies.delete(znode);
   }
 
-  onDeleteRequest(znode: string, step: Step): void {
+  onDeleteRequest(znode: string, call: ZnodeCall): void {
     const number = queuePosition(znode, this.#election)!;
     const lowest = lowestOf(this.#liveCandidacies.values());
     // The deleted znode may be one that we never saw, so its number can be below that of `lowest`.
     const isOwner = lowest === undefined || number <= lowest.number;
-    if (isOwner) this.deletions.push({ step, znode, candidacy: this.#liveCandidacies.get(znode) });
-    this.onDeletion(znode, step);
+    if (isOwner) this.deletions.push({ call, znode, candidacy: this.#liveCandidacies.get(znode) });
+    this.onDeletion(znode, call);
   }
 
   /** A request or a notification shows that the znode was deleted at its zxid. */
@@ -234,7 +236,7 @@ class CandidateQueue implements Ownership {
   }
 
   /** A list of the election's children shows exactly which candidates exist, and who is the owner. */
-  onList(step: Step, children: readonly string[]): void {
+  onList(call: ZnodeCall, children: readonly string[]): void {
     // An ephemeral znode has no children, so its empty list says nothing about the election.
     if (this.#liveCandidacies.has(this.#election)) return;
     const listed = new Set(children.map((name) => childPath(this.#election, name)));
@@ -242,15 +244,15 @@ class CandidateQueue implements Ownership {
       if (!listed.has(znode)) this.#liveCandidacies.delete(znode);
     for (const znode of listed) {
       if (!isCandidate(znode, this.#election)) continue;
-      const candidacy = this.#liveCandidacies.get(znode) ?? this.#addCandidacy(znode, step);
+      const candidacy = this.#liveCandidacies.get(znode) ?? this.#addCandidacy(znode, call);
       candidacy.arePredecessorsKnown = true;
-      markSeen(candidacy, step);
+      markSeen(candidacy, call);
     }
     const lowest = lowestOf(this.#liveCandidacies.values());
-    if (lowest?.sessions.has(step.session) === true) lowest.grants.push(step);
+    if (lowest?.sessions.has(call.session) === true) lowest.grants.push(call);
   }
 
-  #addCandidacy(znode: string, firstSighting: Step, czxid?: Zxid): SeenCandidacy {
+  #addCandidacy(znode: string, firstSighting: ZnodeCall, czxid?: Zxid): SeenCandidacy {
     const number = queuePosition(znode, this.#election)!;
     const sessions = new Set<string>();
     const candidacy = {
@@ -311,9 +313,9 @@ export function isSessionId(session: string): boolean {
 export function candidatesKnown(
   { sessions, open }: ZookeeperHistory,
   { election, hasAllRequests }: ElectionOptions,
-): (write: Step) => boolean {
+): (write: ZnodeCall) => boolean {
   const eventsBySession = groupBy(sessions, ({ event }) => event.session);
-  const unansweredCreates = open.filter((step) => mayCreateCandidate(step, election));
+  const unansweredCreates = open.filter((call) => mayCreateCandidate(call, election));
   const unansweredBySession = groupBy(unansweredCreates, ({ session }) => session);
 
   return ({ session, server, invokedAt }) => {
@@ -332,8 +334,8 @@ export function candidatesKnown(
   };
 }
 
-function mayCreateCandidate(step: Step, election: string): boolean {
-  return writesOf(step).some(
+function mayCreateCandidate(call: ZnodeCall, election: string): boolean {
+  return writesOf(call).some(
     ({ op, path }) => op === "create" && (path === election || parentPath(path) === election),
   );
 }

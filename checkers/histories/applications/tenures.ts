@@ -4,7 +4,7 @@ import { nodeName } from "../../../model/sequential/znodes/index.ts";
 import { searchIndex } from "../../support/ascending.ts";
 import { groupBy } from "../../support/collections.ts";
 import { type HistoryMoment, inOrderOfEvents } from "../zookeeper/history/moments.ts";
-import type { Step } from "../zookeeper/history/steps.ts";
+import type { ZnodeCall } from "../zookeeper/history/calls.ts";
 import { writesOf } from "../zookeeper/history/written.ts";
 import type { ZookeeperHistory } from "../zookeeper/history/zookeeper-history.ts";
 import { initialZxid } from "../../support/zxids.ts";
@@ -20,18 +20,18 @@ import { outlastsFailover } from "../zookeeper/partial/epochs.ts";
  *
  *     getChildren: its znode is first     a grant: the tenure begins
  *     setData: ok                         served while it surely believes that it is the owner
- *     notification about the election     it may step down now, and the traffic would not show that
+ *     notification about the election     it may call down now, and the traffic would not show that
  *     setData: ok                         so this only raises `doubtfulZxid`
  *     getChildren: its znode is first     another grant: its belief is sure again
  *     delete of its znode                 the release: the tenure ends
  *
  * A *moment* is one thing that happens to a session: a response (`answered`, or `other` for pings and for
- * reads that are not a `Step`), a request that never got one (`invoked`), a notification (`watch`), or a
+ * reads that are not a `ZnodeCall`), a request that never got one (`invoked`), a notification (`watch`), or a
  * change of its connection (`sessionEvent`).
  */
 
 /** A response to a session that had every reason to act as the owner when it asked. */
-type OwnerResponse = Pick<Step, "invokedAt" | "completedAt" | "zxid"> & { readonly isWrite: boolean };
+type OwnerResponse = Pick<ZnodeCall, "invokedAt" | "completedAt" | "zxid"> & { readonly isWrite: boolean };
 
 /**
  * The claim that traffic implies: from the response that makes a session the owner, until it gives that up or
@@ -44,7 +44,7 @@ export interface ImpliedTenure extends Tenure {
   readonly begin: Event & { readonly zxid: number };
   readonly ownerResponses: OwnerResponse[];
   /** Its request to delete its znode, if it surely had heard of no loss before. */
-  release?: Step;
+  release?: ZnodeCall;
   /** The newest zxid at which it was served, but may have stepped down unseen; `initialZxid` if none. */
   doubtfulZxid: number;
 }
@@ -96,14 +96,14 @@ function traceTenure(
   const grants = new Set(candidacy.grants);
   let belief: OwnerBelief = { kind: "doubtful" };
   for (const moment of momentsFrom(moments, begin)) {
-    const step = answeredAt(moment);
-    if (step !== undefined && grants.has(step)) belief = { kind: "granted", server: step.server };
+    const call = answeredAt(moment);
+    if (call !== undefined && grants.has(call)) belief = { kind: "granted", server: call.server };
     const isSure = isSureAt(moment, belief, options);
 
     // The first moment is the grant itself. It can be a create of the znode, which `endsTenure` would take
     // for the beginning of the znode's next life.
     if (moment.index > begin.index && endsTenure(candidacy, moment, options.election)) {
-      if (isSure && step?.op === "delete") tenure.release = step;
+      if (isSure && call?.op === "delete") tenure.release = call;
       tenure.end = events.at(endIndex(moment, begin));
       break;
     }
@@ -142,7 +142,7 @@ function isSureAt(
   return hasAllRequests || belief.server === connectionOf(moment).server;
 }
 
-/** True if the application may step down after this moment, and the traffic would not show that. */
+/** True if the application may call down after this moment, and the traffic would not show that. */
 function raisesDoubt(
   moment: HistoryMoment,
   { znode }: SeenCandidacy,
@@ -158,11 +158,11 @@ function raisesDoubt(
  * counts, unless that came before the grant.
  */
 function endIndex(last: HistoryMoment, begin: Event): number {
-  const step = answeredAt(last);
-  return step?.isWrite === true ? Math.max(begin.index, step.invokedAt) : last.index;
+  const call = answeredAt(last);
+  return call?.isWrite === true ? Math.max(begin.index, call.invokedAt) : last.index;
 }
 
-function answeredAt(moment: HistoryMoment): Step | undefined {
+function answeredAt(moment: HistoryMoment): ZnodeCall | undefined {
   return "answered" in moment ? moment.answered : undefined;
 }
 
@@ -180,23 +180,23 @@ function endsTenure(candidacy: SeenCandidacy, moment: HistoryMoment, election: s
   if ("sessionEvent" in moment) return moment.sessionEvent.f === "session-expired";
   if ("watch" in moment) return moment.watch.type === "NodeDeleted" && moment.watch.path === znode;
   if ("other" in moment) return false;
-  const step = "invoked" in moment ? moment.invoked : moment.answered;
-  return givesUpZnode(step, znode) || revealsLoss(step, candidacy, election);
+  const call = "invoked" in moment ? moment.invoked : moment.answered;
+  return givesUpZnode(call, znode) || revealsLoss(call, candidacy, election);
 }
 
 /** A create of the same path counts too, because it succeeds only if the old znode is gone. */
-function givesUpZnode(step: Step, znode: string): boolean {
-  if (step.op === "closeSession") return true;
-  return writesOf(step)
+function givesUpZnode(call: ZnodeCall, znode: string): boolean {
+  if (call.op === "closeSession") return true;
+  return writesOf(call)
     .filter(({ path }) => path === znode)
-    .some(({ op }) => op === "delete" || (op === "create" && step.outcome === "ok"));
+    .some(({ op }) => op === "delete" || (op === "create" && call.outcome === "ok"));
 }
 
 /** True if the response tells the session that its znode is gone. */
-function revealsLoss(step: Step, { znode, czxid }: SeenCandidacy, election: string): boolean {
-  const { path, error, stat, children } = step;
+function revealsLoss(call: ZnodeCall, { znode, czxid }: SeenCandidacy, election: string): boolean {
+  const { path, error, stat, children } = call;
   // An owner that guards its writes with a `check` learns of its loss when that check fails.
-  if (step.op === "multi") return error !== undefined && mayHaveFailedCheck(step);
+  if (call.op === "multi") return error !== undefined && mayHaveFailedCheck(call);
   if (path !== znode && path !== election) return false;
   if (error === "NoNode") return true;
 
@@ -206,7 +206,7 @@ function revealsLoss(step: Step, { znode, czxid }: SeenCandidacy, election: stri
 }
 
 /** True if a failed multi has failed at a `check`, or has one and does not show where it failed. */
-function mayHaveFailedCheck({ operations, results }: Step): boolean {
+function mayHaveFailedCheck({ operations, results }: ZnodeCall): boolean {
   for (const [index, result] of (results ?? []).entries()) {
     // The operations before the one that failed have the error "ok".
     if (result.op === "error" && result.error !== "ok") return operations[index]?.op === "check";

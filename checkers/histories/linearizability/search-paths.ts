@@ -1,6 +1,6 @@
 import { noConfiguration, type Configurations } from "./configurations.ts";
 import type { Problem, SearchMove, UnansweredClass } from "./problem.ts";
-import { SuccessorBuilder, type PathReplay } from "./successor.ts";
+import { SuccessorBuilder, type LinearizationReplay } from "./successor.ts";
 
 /** The `moveId` of a configuration that was reached without linearizing anything. */
 export const noMove = -1;
@@ -31,7 +31,7 @@ export class SearchPaths<State> {
     const path = this.#pathTo(last);
     const moveIds = new Set(path.map((configuration) => this.#store.move(configuration)));
     const takeMember = memberDispenser();
-    const replay: PathReplay = {
+    const replay: LinearizationReplay = {
       order: [],
       moveIds,
       operationFor: (move) => (move.kind === "answered" ? move.index : takeMember(move)!.operation),

@@ -18,7 +18,7 @@ import { impossible } from "./state-table.ts";
  */
 
 /** Collects the linearization while the moves of a path are made again. */
-export interface PathReplay {
+export interface LinearizationReplay {
   /** The operations linearized so far. */
   readonly order: number[];
   /** All moves of the path. Such an operation gets its place from its move, not when it is overwritten. */
@@ -34,9 +34,9 @@ export interface PathReplay {
 export class SuccessorBuilder<State> {
   readonly row: ConfigurationRow;
   readonly #problem: Problem<State>;
-  readonly #replay: PathReplay | undefined;
+  readonly #replay: LinearizationReplay | undefined;
 
-  constructor(problem: Problem<State>, replay?: PathReplay) {
+  constructor(problem: Problem<State>, replay?: LinearizationReplay) {
     this.row = new ConfigurationRow(problem.slotWords);
     this.#problem = problem;
     this.#replay = replay;

@@ -81,7 +81,7 @@ export class JepsenLogReader implements HistoryReader {
       if (!mustBeEdn) return { value: this.#texts.intern(text), error: "" };
       throw new InputError(
         `${this.#file}:${this.#lines.line}: the value ${text.slice(0, 60)} is not valid EDN: ${error.message}`,
-        "is the log cut off or edited? leave this line out, or repair it",
+        "is the log cut off or edited? leave this line out, or correct it",
       );
     }
   }

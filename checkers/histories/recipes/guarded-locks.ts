@@ -5,7 +5,7 @@ import { groupBy } from "../../support/collections.ts";
 import { GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
 import { referTo } from "../zookeeper/history/describe.ts";
 import { readEvents } from "../zookeeper/history/read-events.ts";
-import type { Step } from "../zookeeper/history/steps.ts";
+import type { ZnodeCall } from "../zookeeper/history/calls.ts";
 import { certainPart, collectHolds, lockOperations } from "./locks.ts";
 import { SessionEnds, signsOfLife } from "./session-ends.ts";
 
@@ -27,27 +27,27 @@ export function checkGuardWriters(events: readonly Event[], isGuard: (path: stri
     "guard-writers",
     "Only one holder of a lock at a time writes to what the lock guards.",
   );
-  const writes = readEvents(events).steps.filter(
-    (step) => step.op === "setData" && step.outcome === "ok" && isGuard(step.path),
+  const writes = readEvents(events).calls.filter(
+    (call) => call.op === "setData" && call.outcome === "ok" && isGuard(call.path),
   );
   // By path: the write with the greatest token so far. A violation does not replace it, so each further write
   // of the outdated holder is reported, too.
-  const greatestByPath = new Map<string, { readonly token: number; readonly step: Step }>();
-  for (const step of writes.toSorted((a, b) => a.zxid - b.zxid)) {
+  const greatestByPath = new Map<string, { readonly token: number; readonly call: ZnodeCall }>();
+  for (const call of writes.toSorted((a, b) => a.zxid - b.zxid)) {
     guarantee.checked();
-    const token = Number(step.data);
-    const before = greatestByPath.get(step.path);
+    const token = Number(call.data);
+    const before = greatestByPath.get(call.path);
     if (before === undefined || token >= before.token) {
-      greatestByPath.set(step.path, { token, step });
+      greatestByPath.set(call.path, { token, call });
       continue;
     }
     guarantee.broken({
       kind: "overlapping-writers",
-      details: { write: referTo(step), token, earlier: before.token },
-      at: step.completion ?? step.invocation,
-      with: [step.invocation, before.step.invocation, before.step.completion],
+      details: { write: referTo(call), token, earlier: before.token },
+      at: call.completion ?? call.invocation,
+      with: [call.invocation, before.call.invocation, before.call.completion],
       blame: unknownBlame,
-      path: step.path,
+      path: call.path,
     });
   }
   return guarantee.verdict("the writes of different lock holders do not interleave", "guarded writes");
@@ -79,7 +79,7 @@ export function checkGuardReaders(
     if (guard === undefined) continue;
 
     const sessionReads = reads.get(`${from.session} ${guard}`) ?? [];
-    const within = sessionReads.filter((step) => step.invokedAt > from.index && step.completedAt < endIndex);
+    const within = sessionReads.filter((call) => call.invokedAt > from.index && call.completedAt < endIndex);
     const [first] = within;
     // It takes two reads to notice a write between them.
     if (first?.stat === undefined || within.length < 2) continue;

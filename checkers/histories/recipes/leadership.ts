@@ -12,13 +12,13 @@ import { blameFor, unknownBlame } from "../../verdicts/blame.ts";
 import { GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import { readEvents } from "../zookeeper/history/read-events.ts";
-import type { Step } from "../zookeeper/history/steps.ts";
+import type { ZnodeCall } from "../zookeeper/history/calls.ts";
 import type { ZookeeperHistory } from "../zookeeper/history/zookeeper-history.ts";
 import { referTo } from "../zookeeper/history/describe.ts";
 import { checkHolders } from "./holders.ts";
 import { groupBy } from "../../support/collections.ts";
-import { countCauses } from "../zookeeper/walk/gaps.ts";
-import { buildTimeline, effectsOf } from "../zookeeper/walk/timeline.ts";
+import { countCauses } from "../zookeeper/scan/gaps.ts";
+import { buildTimeline, effectsOf } from "../zookeeper/scan/timeline.ts";
 
 export interface LeadershipOptions {
   /** The parent of the candidates; by default that of the workload leader-election. */
@@ -91,22 +91,22 @@ function eventsWithNewZxid(events: readonly Event[]): Event[] {
  */
 function checkTokens(history: ZookeeperHistory, guard: string): Verdict {
   const guarantee = new GuaranteeCheck(fencing.name, fencing.meaning);
-  const steps = history.steps.filter((step) => step.path === guard && step.outcome === "ok" && step.zxid > 0);
-  steps.sort((a, b) => a.zxid - b.zxid);
+  const calls = history.calls.filter((call) => call.path === guard && call.outcome === "ok" && call.zxid > 0);
+  calls.sort((a, b) => a.zxid - b.zxid);
 
-  let newest: { readonly token: Zxid; readonly step: Step } | undefined;
-  for (const step of steps) {
-    const data = step.op === "setData" || step.op === "getData" ? step.data : undefined;
+  let newest: { readonly token: Zxid; readonly call: ZnodeCall } | undefined;
+  for (const call of calls) {
+    const data = call.op === "setData" || call.op === "getData" ? call.data : undefined;
     if (typeof data !== "string") continue;
     const tokens = parseTokens(data);
     guarantee.checked();
-    const completion = step.reply;
+    const completion = call.reply;
     if (tokens === undefined) {
       guarantee.broken({
         kind: "malformed-tokens",
-        details: { operation: referTo(step), data },
+        details: { operation: referTo(call), data },
         at: completion,
-        blame: blameFor(step),
+        blame: blameFor(call),
         path: guard,
       });
       continue;
@@ -116,9 +116,9 @@ function checkTokens(history: ZookeeperHistory, guard: string): Verdict {
     if (outOfOrder !== undefined) {
       guarantee.broken({
         kind: "tokens-out-of-order",
-        details: { operation: referTo(step), token: outOfOrder },
+        details: { operation: referTo(call), token: outOfOrder },
         at: completion,
-        with: [step.invocation],
+        with: [call.invocation],
         blame: unknownBlame,
         path: guard,
       });
@@ -129,14 +129,14 @@ function checkTokens(history: ZookeeperHistory, guard: string): Verdict {
     if (newest !== undefined && last < newest.token) {
       guarantee.broken({
         kind: "guard-goes-back",
-        details: { operation: referTo(step), token: last, earlier: newest.token },
+        details: { operation: referTo(call), token: last, earlier: newest.token },
         at: completion,
-        with: [newest.step.invocation, newest.step.completion],
+        with: [newest.call.invocation, newest.call.completion],
         blame: unknownBlame,
         path: guard,
       });
     }
-    newest = { token: last, step };
+    newest = { token: last, call };
   }
   return guarantee.verdict("the guarded znode accepts tokens only in increasing order", "lists of tokens");
 }

@@ -9,7 +9,7 @@ import {
   sequenceNumber,
 } from "../../../model/index.ts";
 import { readEvents } from "../zookeeper/history/read-events.ts";
-import type { Step } from "../zookeeper/history/steps.ts";
+import type { ZnodeCall } from "../zookeeper/history/calls.ts";
 import { writesOf } from "../zookeeper/history/written.ts";
 import { searchFirst } from "../../support/ascending.ts";
 
@@ -38,11 +38,11 @@ export class SessionEnds {
   readonly #sessions = new Map<string | undefined, SessionEvidence>();
 
   constructor(events: readonly Event[]) {
-    const { steps } = readEvents(events);
-    for (const { session, invokedAt } of steps.filter(provesLife))
+    const { calls } = readEvents(events);
+    for (const { session, invokedAt } of calls.filter(provesLife))
       this.#evidenceOf(session).lastWrite = invokedAt;
 
-    const znodes = new VanishedZnodes(steps);
+    const znodes = new VanishedZnodes(calls);
     for (const { session, shownBy, provesSessionEnd } of znodes.disappearances) {
       // The response `shownBy` proves that the znode was gone at its zxid, but it may have arrived late. The
       // first event with that zxid or a later one therefore gives an earlier bound for the session's end.
@@ -130,14 +130,14 @@ export class SessionEnds {
 /**
  * Only a successful write proves that a session lives, because a server that is cut off still answers reads.
  */
-function provesLife({ outcome, hasOwnZxid, op }: Step): boolean {
+function provesLife({ outcome, hasOwnZxid, op }: ZnodeCall): boolean {
   return outcome === "ok" && hasOwnZxid && op !== "closeSession";
 }
 
 interface Ephemeral {
   readonly path: string;
   readonly session: string;
-  readonly firstShownBy: Step;
+  readonly firstShownBy: ZnodeCall;
 }
 
 /** How many digits a server appends to the name of a sequential znode. */
@@ -146,7 +146,7 @@ const sequenceDigits = 10;
 /** An ephemeral znode is gone, although no delete of it is known to have succeeded. */
 interface Disappearance {
   readonly session: string;
-  readonly shownBy: Step;
+  readonly shownBy: ZnodeCall;
   /** False if another session's unanswered delete explains it, too. */
   readonly provesSessionEnd: boolean;
 }
@@ -164,7 +164,7 @@ interface Disappearance {
 class VanishedZnodes {
   readonly disappearances: Disappearance[] = [];
   /** The deletes that succeeded or stayed unanswered. */
-  readonly #deletesByPath = new Map<string, Step[]>();
+  readonly #deletesByPath = new Map<string, ZnodeCall[]>();
   /** The sessions that have an unanswered create of an ephemeral sequential znode. */
   readonly #creatorsByPrefix = new Map<string, Set<string>>();
   /** The ephemeral znodes at the current zxid of the replay. */
@@ -172,14 +172,14 @@ class VanishedZnodes {
   /** Unlike `#znodes`, this keeps a path after its znode is gone. */
   readonly #lastOwnerByPath = new Map<string, string>();
 
-  constructor(steps: readonly Step[]) {
+  constructor(calls: readonly ZnodeCall[]) {
     // An unanswered request has no zxid, and so no place in the replay. All requests are indexed beforehand.
-    for (const step of steps) this.#noteRequest(step);
+    for (const call of calls) this.#noteRequest(call);
 
     // A read with the zxid of a write comes after it.
-    const writesFirst = (a: Step, b: Step): number => Number(b.isWrite) - Number(a.isWrite);
-    const responses = steps.filter((step) => step.isAnswered && step.zxid > 0);
-    for (const step of responses.sort((a, b) => a.zxid - b.zxid || writesFirst(a, b))) this.#replay(step);
+    const writesFirst = (a: ZnodeCall, b: ZnodeCall): number => Number(b.isWrite) - Number(a.isWrite);
+    const responses = calls.filter((call) => call.isAnswered && call.zxid > 0);
+    for (const call of responses.sort((a, b) => a.zxid - b.zxid || writesFirst(a, b))) this.#replay(call);
   }
 
   /**
@@ -191,14 +191,14 @@ class VanishedZnodes {
     return isSequential && !this.#deletesByPath.has(path) ? this.#lastOwnerByPath.get(path) : undefined;
   }
 
-  #noteRequest(step: Step): void {
-    const { session, outcome } = step;
+  #noteRequest(call: ZnodeCall): void {
+    const { session, outcome } = call;
     if (outcome !== "ok" && outcome !== "unknown") return;
 
-    for (const { op, path, mode } of writesOf(step)) {
+    for (const { op, path, mode } of writesOf(call)) {
       if (op === "delete") {
         const deletes = this.#deletesByPath.get(path) ?? [];
-        deletes.push(step);
+        deletes.push(call);
         this.#deletesByPath.set(path, deletes);
       }
       if (outcome === "unknown" && mode === "ephemeral-sequential") {
@@ -209,26 +209,26 @@ class VanishedZnodes {
   }
 
   /** Updates the ephemeral znodes with what a response shows. */
-  #replay(step: Step): void {
-    const { path, stat, children } = step;
+  #replay(call: ZnodeCall): void {
+    const { path, stat, children } = call;
     // For a create, NoNode is about the parent and not about `path`.
-    if (step.error === "NoNode" && step.op !== "create") this.#noteAbsence(path, step);
-    if (step.outcome !== "ok") return;
+    if (call.error === "NoNode" && call.op !== "create") this.#noteAbsence(path, call);
+    if (call.outcome !== "ok") return;
 
-    for (const { op, path: writtenPath, mode } of writesOf(step)) {
+    for (const { op, path: writtenPath, mode } of writesOf(call)) {
       // A successful delete explains the znode's absence, so no disappearance is recorded.
       if (op === "delete") this.#znodes.delete(writtenPath);
       // A successful create shows that an earlier znode with this path was gone.
-      if (op === "create") this.#noteAbsence(writtenPath, step);
-      if (mode.startsWith("ephemeral")) this.#noteOwner(writtenPath, step.session, step);
+      if (op === "create") this.#noteAbsence(writtenPath, call);
+      if (mode.startsWith("ephemeral")) this.#noteOwner(writtenPath, call.session, call);
     }
 
     const owner = stat?.ephemeralOwner ?? noOwner;
-    if (step.readsTree && owner !== noOwner) this.#noteOwner(path, owner, step);
-    if (children !== undefined) this.#noteList(new Set(children.map((name) => childPath(path, name))), step);
+    if (call.readsTree && owner !== noOwner) this.#noteOwner(path, owner, call);
+    if (children !== undefined) this.#noteList(new Set(children.map((name) => childPath(path, name))), call);
   }
 
-  #noteList(paths: ReadonlySet<string>, list: Step): void {
+  #noteList(paths: ReadonlySet<string>, list: ZnodeCall): void {
     for (const path of this.#znodes.keys())
       if (parentPath(path) === list.path && !paths.has(path)) this.#noteAbsence(path, list);
 
@@ -240,7 +240,7 @@ class VanishedZnodes {
     }
   }
 
-  #noteOwner(path: string, session: string, shownBy: Step): void {
+  #noteOwner(path: string, session: string, shownBy: ZnodeCall): void {
     if (this.#znodes.get(path)?.session === session) return;
 
     // If the path had another owner, that session's znode is gone.
@@ -249,13 +249,13 @@ class VanishedZnodes {
     this.#lastOwnerByPath.set(path, session);
   }
 
-  #noteAbsence(path: string, shownBy: Step): void {
+  #noteAbsence(path: string, shownBy: ZnodeCall): void {
     const znode = this.#znodes.get(path);
     if (znode === undefined) return;
     this.#znodes.delete(path);
 
     // Only unanswered deletes are left as causes: after a successful one, `#replay` has forgotten the znode.
-    const overlapsLifetime = ({ invokedAt, completedAt }: Step): boolean =>
+    const overlapsLifetime = ({ invokedAt, completedAt }: ZnodeCall): boolean =>
       completedAt > znode.firstShownBy.invokedAt && invokedAt < shownBy.completedAt;
     const deletes = this.#deletesByPath.get(path) ?? [];
     const possibleCauses = deletes.filter((deletion) => !deletion.isAnswered && overlapsLifetime(deletion));
@@ -277,7 +277,7 @@ class VanishedZnodes {
  */
 export function signsOfLife(events: readonly Event[]): ReadonlyMap<string, number> {
   const alive = new Map<string, number>();
-  for (const { session, hasOwnZxid, invokedAt } of readEvents(events).steps)
+  for (const { session, hasOwnZxid, invokedAt } of readEvents(events).calls)
     if (hasOwnZxid) alive.set(session, Math.max(invokedAt, alive.get(session) ?? -1));
   return alive;
 }

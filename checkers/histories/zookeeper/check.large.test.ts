@@ -4,7 +4,7 @@ import { checkZookeeper } from "./check.ts";
 import { simulatedHistory, stepChoices } from "./testing/simulated-history.ts";
 
 /**
- * Far more lost responses and ended sessions than in a real run, so that the walk has to cross many unseen
+ * Far more lost responses and ended sessions than in a real run, so that the scan has to cross many unseen
  * writes.
  */
 test("never blames an ensemble that keeps its guarantees, in 20,000 histories", { timeout: 600_000 }, () => {

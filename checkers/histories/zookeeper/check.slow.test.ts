@@ -131,7 +131,7 @@ describe("checkZookeeper", () => {
     history.ok(one, "delete", { path: "/d/b", version: -1 }, 101);
     history.ok(one, "getChildren", { path: "/d" }, 103, { children: ["a"] });
     expect(violatedIn(checkZookeeper(history.events))).toEqual([]);
-    // But the walk has to know what the excerpt itself created.
+    // But the scan has to know what the excerpt itself created.
     history.ok(one, "getChildren", { path: "/d" }, 104, { children: ["a", "b"] });
     expect(violatedIn(checkZookeeper(history.events))).toContain("acknowledged-writes");
   });

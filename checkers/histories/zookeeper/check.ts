@@ -16,7 +16,7 @@ import { checkSyncedReads } from "./guarantees/synced-reads.ts";
 import { TreeGuarantees } from "./guarantees/tree.ts";
 import { unknownOperation } from "./history/operation-kinds.ts";
 import { readEvents } from "./history/read-events.ts";
-import { visitSteps } from "./history/step-lists.ts";
+import { visitCalls } from "./history/call-lists.ts";
 import type { ZookeeperHistory } from "./history/zookeeper-history.ts";
 import type { Expiry } from "./lease/early-ends.ts";
 import { checkLeases } from "./lease/lease.ts";
@@ -29,9 +29,9 @@ import {
 import { coverageVerdict } from "./partial/coverage.ts";
 import { checkEpochs } from "./partial/epochs.ts";
 import { checkRollback } from "./partial/suspicions.ts";
-import { KnownServers } from "./walk/servers.ts";
-import type { TransactionLog } from "./walk/timeline.ts";
-import { Walk } from "./walk/walk.ts";
+import { KnownServers } from "./scan/servers.ts";
+import type { TransactionLog } from "./scan/timeline.ts";
+import { ZxidScan } from "./scan/zxid-scan.ts";
 import { WatchedChanges } from "./watches/changes.ts";
 import { checkWatches } from "./watches/watches.ts";
 
@@ -86,7 +86,7 @@ export function checkZookeeper(events: readonly Event[], options: ZookeeperOptio
 export function analyzeZookeeper(history: ZookeeperHistory, options: ZookeeperOptions = {}): Verdict[] {
   if (history.unknown !== undefined) throw unknownOperation(history.unknown);
   const { log, traits } = options;
-  const lacksZxids = history.answered.length > 0 && history.answered.every((step) => step.zxid <= 0);
+  const lacksZxids = history.answered.length > 0 && history.answered.every((call) => call.zxid <= 0);
   if (lacksZxids && options.partial === undefined) return withoutZxids(history, options);
   // A write that was sent before a cut may take effect at any time after it.
   const partial = options.partial ?? (history.lacksBeginning ? { hasOneClock: true } : undefined);
@@ -94,7 +94,7 @@ export function analyzeZookeeper(history: ZookeeperHistory, options: ZookeeperOp
 
   const changes = new WatchedChanges(history);
   const { isWatched, onSetWatches } = changes;
-  const walk = new Walk(history, {
+  const scan = new ZxidScan(history, {
     isWhole,
     servers: new KnownServers(traits, isWhole, history.facts),
     log,
@@ -104,27 +104,27 @@ export function analyzeZookeeper(history: ZookeeperHistory, options: ZookeeperOp
   const hasOneClock = partial?.hasOneClock ?? true;
   const tree = new TreeGuarantees();
   const order = (hasOneClock ? [history] : splitByServer(history)).flatMap((view) =>
-    checkOrder(view, walk, tree.writes, options),
+    checkOrder(view, scan, tree.writes, options),
   );
-  const isContradicted = walk.contradictions.length + walk.timeline.unrequested.length > 0;
+  const isContradicted = scan.contradictions.length + scan.timeline.unrequested.length > 0;
   const refused = isContradicted ? new RefusedWrites(history) : undefined;
-  const { writes, reads, multi, ephemerals } = tree.verdicts(history, walk, refused);
-  const transactions = walk.transactions?.verdict(
+  const { writes, reads, multi, ephemerals } = tree.verdicts(history, scan, refused);
+  const transactions = scan.transactions?.verdict(
     "the znode model prepares the same transactions",
     "transactions",
   );
-  const lostWrites = refused === undefined ? [] : findLostWrites(history, walk, refused);
+  const lostWrites = refused === undefined ? [] : findLostWrites(history, scan, refused);
   const verdicts = [
     // A partial history can show that a write was lost, but not that none was.
     ...(isWhole || lostWrites.length > 0 ? [checkAcknowledgedWrites(history, lostWrites)] : []),
     writes,
     reads,
     ...[...groupBy(order, ({ name }) => name).values()].map(mergeVerdicts),
-    checkSessionLeases(history, options, isWhole, isWhole ? expiriesIn(history, walk) : []),
-    checkClientOrder(history, walk, hasOneClock),
+    checkSessionLeases(history, options, isWhole, isWhole ? expiriesIn(history, scan) : []),
+    checkClientOrder(history, scan, hasOneClock),
     multi,
     ephemerals,
-    checkWatches(history, walk, changes, {
+    checkWatches(history, scan, changes, {
       hasOneClock,
       isInWireOrder: options.isInWireOrder === true,
     }).verdict("watches report each change once and in order", "events"),
@@ -132,22 +132,22 @@ export function analyzeZookeeper(history: ZookeeperHistory, options: ZookeeperOp
     ...history.facts.verdicts(),
   ];
   if (isWhole) return [...verdicts, ...checkWithoutZxids(history), ...unlessIdle(checkEpochs(history, 0))];
-  return [...checkTraffic(history, walk, partial), ...verdicts];
+  return [...checkTraffic(history, scan, partial), ...verdicts];
 }
 
 /** The guarantees about real time and sessions. The history must have one clock. */
 function checkOrder(
   history: ZookeeperHistory,
-  walk: Walk,
+  scan: ZxidScan,
   writes: GuaranteeCheck,
   options: ZookeeperOptions,
 ): Verdict[] {
-  visitSteps(history.writesWithZxid, [writeOrderVisitor(history, walk.timeline.acknowledged, writes)]);
+  visitCalls(history.writesWithZxid, [writeOrderVisitor(history, scan.timeline.acknowledged, writes)]);
   const sessionOrder = new SessionOrderCheck();
   const future = new FutureCheck(history);
   const staleness = new StalenessCheck(history, options);
-  const sessionEnds = new SessionEndCheck(history, walk.options.isWhole);
-  visitSteps(history.steps, [sessionOrder.visit, future.visit, staleness.visit, sessionEnds.visit]);
+  const sessionEnds = new SessionEndCheck(history, scan.options.isWhole);
+  visitCalls(history.calls, [sessionOrder.visit, future.visit, staleness.visit, sessionEnds.visit]);
   return [
     sessionOrder.sameServer.verdict("a session never sees older data than before", "pairs of replies"),
     sessionOrder.acrossServers.verdict("a session that moves never sees older data than before", "moves"),
@@ -170,9 +170,9 @@ function checkSessionLeases(
 }
 
 /** The sessions that have ended without a response, each with the first response from after its end. */
-function expiriesIn({ newestReplies }: ZookeeperHistory, { tree }: Walk): readonly Expiry[] {
+function expiriesIn({ newestReplies }: ZookeeperHistory, { tree }: ZxidScan): readonly Expiry[] {
   return [...tree.endedSessions].flatMap(([session, { write, witness }]) => {
-    const isOnlyLogged = write !== undefined && write.step === undefined;
+    const isOnlyLogged = write !== undefined && write.call === undefined;
     const seenBy = isOnlyLogged ? newestReplies.reads.firstAbove(write.zxid - 1) : witness;
     return seenBy?.isAnswered === true ? [{ session, seenAt: seenBy.completedAt }] : [];
   });
@@ -186,13 +186,13 @@ function unlessIdle(verdict: Verdict): readonly Verdict[] {
 /** These need all writes, but do not believe the servers' zxids. */
 function checkWithoutZxids(history: ZookeeperHistory): Verdict[] {
   const versionOrder = new VersionOrderCheck(history);
-  visitSteps(history.steps, [versionOrder.visit]);
+  visitCalls(history.calls, [versionOrder.visit]);
   return [versionOrder.verdict(), checkSequentialNodes(history), checkFinalReads(history)];
 }
 
 /** How much a partial history shows, and what it shows about the servers themselves. */
-function checkTraffic(history: ZookeeperHistory, walk: Walk, partial: PartialOptions): Verdict[] {
-  const { timeline, options } = walk;
+function checkTraffic(history: ZookeeperHistory, scan: ZxidScan, partial: PartialOptions): Verdict[] {
+  const { timeline, options } = scan;
   const { hasOneClock, clockErrorMs, reportsSuspicions = false } = partial;
   const verdicts = [
     coverageVerdict(history, {
@@ -206,8 +206,8 @@ function checkTraffic(history: ZookeeperHistory, walk: Walk, partial: PartialOpt
     ),
     checkEpochs(history, clockErrorMs),
   ];
-  // With a log, the walk decides what this only suspects.
-  if (reportsSuspicions && options.log === undefined) verdicts.push(checkRollback(history, walk));
+  // With a log, the scan decides what this only suspects.
+  if (reportsSuspicions && options.log === undefined) verdicts.push(checkRollback(history, scan));
   if (!hasOneClock && clockErrorMs !== undefined)
     verdicts.push(checkWritesAcrossClocks(history, clockErrorMs));
   return verdicts;
@@ -215,7 +215,7 @@ function checkTraffic(history: ZookeeperHistory, walk: Walk, partial: PartialOpt
 
 function withoutZxids(history: ZookeeperHistory, options: ZookeeperOptions): Verdict[] {
   const sessionEnds = new SessionEndCheck(history, !history.lacksBeginning);
-  visitSteps(history.steps, [sessionEnds.visit]);
+  visitCalls(history.calls, [sessionEnds.visit]);
   const { writes, reads } = new TreeGuarantees();
   const { sameServer, acrossServers } = new SessionOrderCheck();
   const unknown = ({ name, meaning }: GuaranteeCheck): Verdict => ({

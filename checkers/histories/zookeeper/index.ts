@@ -6,4 +6,4 @@ export { readZookeeperFile } from "./history/read-file.ts";
 export type { ZookeeperHistory } from "./history/zookeeper-history.ts";
 export { ServerGroups } from "./partial/server-groups.ts";
 export { HistoryWindow } from "./partial/window.ts";
-export type { TransactionLog } from "./walk/timeline.ts";
+export type { TransactionLog } from "./scan/timeline.ts";

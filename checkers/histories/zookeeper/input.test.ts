@@ -20,7 +20,7 @@ test("an unknown request is bad input, because it may have written something", (
 
 test.each(["getConfig"])("%s is counted, but not checked", (f) => {
   expect(readEvents(invoking(0, f))).toMatchObject({
-    steps: [],
+    calls: [],
     otherOperationCounts: new Map([[f, 1]]),
     unknown: undefined,
   });

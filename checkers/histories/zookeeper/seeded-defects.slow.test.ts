@@ -5,7 +5,7 @@ import type { Verdict } from "../../verdicts/verdict.ts";
 import { checkZookeeper } from "./check.ts";
 import { type SimulatedDefect, simulatedRun } from "./testing/simulated-history.ts";
 
-/** In how many of three histories each kind of evidence shows a defect. It need not strike in each. */
+/** In how many of three histories each kind of evidence shows a defect. It need not act in each. */
 const caught: { readonly [defect in SimulatedDefect | "none"]: object } = {
   none: { whole: 0, log: 0, capture: 0 },
   "lost-write": { whole: 1, log: 1, capture: 1 },

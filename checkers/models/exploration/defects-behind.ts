@@ -2,7 +2,7 @@ import {
   evaluateInvariant,
   evaluateStepProperty,
   take,
-  type RepairableIssue,
+  type PatchableIssue,
   type Model,
   type ModelDefinition,
   type Parameters,
@@ -14,9 +14,9 @@ import type { ExplorationOptions } from "./options.ts";
 import { decodeValue } from "./states/value-codec.ts";
 
 /**
- * Finds the known defects that cause a counterexample. A defect is a candidate if, with it repaired, the same
- * steps no longer break the property. Among several candidates, those are preferred whose repair makes the
- * property hold on all paths of that length. The repair of another one may only disable a step of this path,
+ * Finds the known defects that cause a counterexample. A defect is a candidate if, with it patched, the same
+ * steps no longer break the property. Among several candidates, those are preferred whose patch makes the
+ * property hold on all paths of that length. The patch of another one may only disable a step of this path,
  * while a similar path still breaks the property.
  *
  * Empty if no known defect explains the counterexample. Undefined if the model knows no defects, or the
@@ -27,19 +27,19 @@ export async function defectsBehind(
   parameters: Parameters,
   counterexample: Counterexample,
   options: Pick<ExplorationOptions, "symmetry" | "signal" | "timeMs">,
-): Promise<readonly RepairableIssue[] | undefined> {
+): Promise<readonly PatchableIssue[] | undefined> {
   const { kind, property, length } = counterexample;
   if (definition.defects === undefined || (kind !== "invariant" && kind !== "step")) return undefined;
   const candidates = definition
     .defects(parameters)
-    .filter(({ repaired }) => !isBrokenAgain(definition.build(repaired), counterexample));
+    .filter(({ patched }) => !isBrokenAgain(definition.build(patched), counterexample));
   if (candidates.length < 2) return candidates;
 
-  const decisive: RepairableIssue[] = [];
+  const decisive: PatchableIssue[] = [];
   for (const defect of candidates) {
     const { verdicts, ending } = await explore(definition, {
       ...options,
-      parameters: defect.repaired,
+      parameters: defect.patched,
       properties: [property],
       depthMax: length,
       recoverability: false,
@@ -48,7 +48,7 @@ export async function defectsBehind(
     const hasTriedAllPaths = ending === "depth" || ending === "complete";
     if (!isBroken && hasTriedAllPaths) decisive.push(defect);
   }
-  // If no single repair is enough, or the searches were cut short, we cannot choose among the candidates.
+  // If no single patch is enough, or the searches were cut short, we cannot choose among the candidates.
   return decisive.length === 0 ? candidates : decisive;
 }
 
@@ -57,7 +57,7 @@ export async function withDefects(
   definition: ModelDefinition,
   result: ExplorationResult,
   options: Pick<ExplorationOptions, "signal" | "timeMs">,
-): Promise<{ readonly result: ExplorationResult; readonly defects: readonly RepairableIssue[] }> {
+): Promise<{ readonly result: ExplorationResult; readonly defects: readonly PatchableIssue[] }> {
   const { counterexample, parameters, symmetry } = result;
   if (counterexample === null) return { result, defects: [] };
   const defects = await defectsBehind(definition, parameters, counterexample, { ...options, symmetry });
@@ -78,7 +78,7 @@ function isBrokenAgain(model: Model<unknown>, { initial, steps, property }: Coun
   for (const { action: name, parameters } of steps) {
     const action = model.actions.find((action) => action.name === name);
     const next = action && take(action, state, parameters.map(decodeValue));
-    // The repair has removed or disabled this step, so the counterexample is gone.
+    // The patch has removed or disabled this step, so the counterexample is gone.
     if (next === undefined) return false;
     before = state;
     state = next;

@@ -9,7 +9,7 @@ import { completeParameters } from "./input/parameters.ts";
 import { afterSpending, type ExplorationOptions } from "./options.ts";
 
 /**
- * Continues after a violation, with the known defect behind it repaired, and finds a shortest counterexample
+ * Continues after a violation, with the known defect behind it patched, and finds a shortest counterexample
  * for each defect. Ends when nothing is violated any more, or with a violation that no known defect explains.
  * The counts are those of the last exploration.
  */
@@ -37,8 +37,8 @@ export async function exploreEachDefect(
       violatedVerdicts.push(...result.verdicts.filter(({ name }) => name === counterexample.property));
     }
 
-    const [defectToRepair] = defects;
-    if (defectToRepair === undefined || options.signal?.aborted === true) {
+    const [defectToPatch] = defects;
+    if (defectToPatch === undefined || options.signal?.aborted === true) {
       return {
         ...result,
         parameters: initialParameters,
@@ -47,8 +47,8 @@ export async function exploreEachDefect(
         counterexamples,
       };
     }
-    // These are the current parameters with one more repair, so the earlier repairs stay.
-    parameters = defectToRepair.repaired;
+    // These are the current parameters with one more patch, so the earlier patches stay.
+    parameters = defectToPatch.patched;
   }
 }
 

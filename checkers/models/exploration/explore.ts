@@ -32,7 +32,7 @@ import { watch } from "./watch-search.ts";
 import { checkWholeGraph, type ExploredSpace } from "./whole-graph.ts";
 
 /*
- * The stages of an exploration:
+ * The phases of an exploration:
  *
  * 1. `exploreWithTableDepths` builds and validates the model.
  * 2. `runSearch` turns it into a `Program`, which packs states and caches what the model's functions

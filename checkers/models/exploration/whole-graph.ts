@@ -47,11 +47,11 @@ const statesMax = 1_000_000;
 const temporalBytesPerState = 64;
 
 /**
- * An *orbit* is the states that symmetry merges into one. The estimate of the unmerged states assumes at most
+ * An *orbit* is the states that symmetry merges into one. The estimate of the unreduced states assumes at most
  * this many in each orbit, as with three servers.
  */
 const assumedOrbitMax = 6;
-/** By default, the search of the unmerged states is not even tried if their estimate is above this. */
+/** By default, the search of the unreduced states is not even tried if their estimate is above this. */
 const estimatedStatesMax = 2 * statesMax;
 
 /** The option that switches a kind of property on or off. */
@@ -86,9 +86,9 @@ export async function checkWholeGraph(
 }
 
 /**
- * Uses `exploredGraph`, the graph of the first search, unless that search has merged states. Symmetry and
+ * Uses `exploredGraph`, the graph of the first search, unless that search was reduced. Symmetry and
  * views merge states that differ only in which client waits, and would hide one that waits forever. A second
- * search then explores the *unmerged* states.
+ * search then explores the *unreduced* states.
  */
 async function checkTemporalProperties(
   explored: ExploredSpace,
@@ -101,15 +101,15 @@ async function checkTemporalProperties(
   const unchecked = whyUnchecked("liveness", explored, options);
   if (unchecked !== undefined) return temporalProperties.map(() => unchecked);
 
-  const isMerged = explored.program.fingerprints.permutations.length > 1 || options.view === true;
-  if (!isMerged) return checkOnGraph(explored.program, exploredGraph, "first-search");
+  const isReduced = explored.program.fingerprints.permutations.length > 1 || options.view === true;
+  if (!isReduced) return checkOnGraph(explored.program, exploredGraph, "first-search");
 
-  const unmerged = await exploreUnmerged(explored, options);
-  if ("why" in unmerged) return temporalProperties.map(() => unmerged);
-  const { program, visited } = unmerged;
-  const unmergedGraph = (): StateGraph =>
+  const unreduced = await exploreUnreduced(explored, options);
+  if ("why" in unreduced) return temporalProperties.map(() => unreduced);
+  const { program, visited } = unreduced;
+  const unreducedGraph = (): StateGraph =>
     new StateGraph(program, visited, memoryMax(options), throwIfStopped);
-  const results = checkOnGraph(program, unmergedGraph, "second-search");
+  const results = checkOnGraph(program, unreducedGraph, "second-search");
   // The second search has its own auditor. The caller finishes that of the first.
   program.auditor.finish();
   return results;
@@ -133,7 +133,7 @@ function checkOnGraph(
       const { graph, conditions } = prepare();
       return {
         ...checkTemporalProperty(graph, conditions, property),
-        statesUnmerged: origin === "second-search" ? graph.states : undefined,
+        statesUnreduced: origin === "second-search" ? graph.states : undefined,
       };
     }),
   );
@@ -185,7 +185,7 @@ function makeStopCheck(
 }
 
 /** Explores all states once more, without symmetry and without a view. */
-async function exploreUnmerged(
+async function exploreUnreduced(
   explored: ExploredSpace,
   options: ExplorationOptions,
 ): Promise<ExploredSpace | WhyUnchecked> {
@@ -196,7 +196,7 @@ async function exploreUnmerged(
   if (!isForced && estimatedStates > estimatedStatesMax) return tooMany("liveness", how);
 
   const values = makeValueLog();
-  const program = unmergedProgram(explored.program.model, values, options);
+  const program = unreducedProgram(explored.program.model, values, options);
   const memory = makeSharedMemory(values, program.knowledge.buffer);
   const isTooLarge = (): boolean => !isForced && search.visited.distinct > statesMax;
   const search: BreadthFirst = new BreadthFirst(program, memory, {
@@ -226,7 +226,7 @@ async function exploreUnmerged(
   return { why: "impossible", reason: `not all states were explored${how}; raise --time or --memory` };
 }
 
-function unmergedProgram(
+function unreducedProgram(
   model: Model<unknown>,
   values: SharedArrayBuffer,
   { audit }: ExplorationOptions,

@@ -111,7 +111,7 @@ class Causes {
     isTriggered: boolean,
   ): string | undefined {
     if (this.#facts.fixed.includes(defect.id))
-      return isTriggered ? "the servers have its fix or its repair" : undefined;
+      return isTriggered ? "the servers have its fix or its patch" : undefined;
     // If nothing names the release, a defect is possible, but the build may also have its fix. So even a
     // defect that was triggered can fail to count as the cause.
     if (isPossibleIn(releases, defect.id)) {
@@ -157,7 +157,7 @@ function concludeVerdict(
  *
  *     no cause is a defect (none, or all by design)   the outcome stays
  *     an unexplained finding violates the check       the outcome stays, and the verdict shows that finding
- *     an explained finding is a violation             the outcome stays: a known cause repairs no guarantee
+ *     an explained finding is a violation             the outcome stays: a known cause restores no guarantee
  *     a milder finding is unexplained                 `unknown`
  *     everything but warnings is explained            `known-defect`
  */

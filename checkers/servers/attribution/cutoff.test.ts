@@ -13,7 +13,7 @@ test.for<readonly [string, string, Scene, ...Finding[]]>([
   ["one just after it", "not checked", diskError, hole, read(20.1)],
   ["a second hole", "not checked", diskError, hole, found("hole-in-log", "s3", { zxids: "8:1" })],
   ["a trigger without a sighting", "new", diskError, read(21)],
-  ["a defect that was repaired", "new", { ...diskError, fixed: ["ZOOKEEPER-4882"] }, hole, read(21)],
+  ["a defect that was patched", "new", { ...diskError, fixed: ["ZOOKEEPER-4882"] }, hole, read(21)],
   ["a defect that harms no data", "new", {}, found("stale-acl", "", { at: 1 }), read(21)],
 ])("%s: %s", async ([, expected, scene, ...findings]) => {
   const evidence = { ...(await evidenceOf(scene)), isRun: true };

@@ -42,11 +42,11 @@ export class Cutoff {
 
   /** Keeps the run from passing, even if known defects are only reported. */
   verdict(findings: readonly Finding[]): Verdict & { readonly name: typeof checkedToEnd } {
-    const { id, repair } = this.#first.defect;
+    const { id, patch } = this.#first.defect;
     const onsetNs = onsetOf(this.#first);
     const count = findings.filter((finding) => this.hides(finding)).length;
     const when = onsetNs > 0 ? ` at ${(onsetNs / 1e9).toFixed(1)} s` : "";
-    const advice = repair === undefined ? "" : " With --repairs all, the servers get a repair for it.";
+    const advice = patch === undefined ? "" : " With --patches all, the servers get a patch for it.";
     return {
       name: "checked-to-end",
       meaning: "No known defect harms the servers, so that every finding can be judged.",

@@ -1,7 +1,7 @@
 import { type Event, faultEvents } from "../../../model/history/index.ts";
 import { epochOf } from "../../../model/zxid.ts";
 import { maxBy } from "../../support/collections.ts";
-import type { Finding, Repair, ServerDisk, ServerName, Zxid } from "../../../model/index.ts";
+import type { Finding, AutomaticRepair, ServerDisk, ServerName, Zxid } from "../../../model/index.ts";
 import type { ReadServerLog } from "../server-logs/index.ts";
 import { type LogClock, logClock } from "../server-logs/log-clock.ts";
 import { endOfTime } from "../../support/time-units.ts";
@@ -16,7 +16,7 @@ export interface CauseEvidence {
   readonly zeroMs?: number | undefined;
   readonly disks?: readonly ServerDisk[] | undefined;
   /** The run's repairs. The history lacks those that came after its last fault was undone. */
-  readonly repairs?: readonly Repair[] | undefined;
+  readonly repairs?: readonly AutomaticRepair[] | undefined;
   /** The release of servers whose logs do not name it. */
   readonly release?: string | undefined;
   /** The ids of defects that this build has fixed, whatever its release says. */
@@ -39,7 +39,7 @@ export class Facts {
   readonly fixed: readonly string[];
   readonly clock: LogClock;
   readonly #release: string | undefined;
-  readonly #repairs: readonly Repair[];
+  readonly #repairs: readonly AutomaticRepair[];
   #terms: readonly { server: ServerName; epoch: number | undefined; fromNs: number }[] | undefined;
 
   constructor(evidence: CauseEvidence) {

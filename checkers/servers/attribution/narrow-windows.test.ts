@@ -47,7 +47,7 @@ table("crash-in-truncate", [
   ["no truncation", log(starts, reloads, holeAtCut), refusal(3)],
   ["another server", crashed, refusal(4, "s1")],
   ["a later hole, on a new disk", log(cut, starts, holeAtCut, starts, looks, holeElsewhere), refusal(6)],
-  ["servers with the repair", { ...crashed, fixed: ["crash-in-truncate"] }, refusal(4)],
+  ["servers with the patch", { ...crashed, fixed: ["crash-in-truncate"] }, refusal(4)],
   ["another exception in a crash state", crashed, found("crash-prevents-start", "s3", { at: 4 })],
 ]);
 table("crash-in-truncate", [
@@ -73,7 +73,7 @@ test.for(["commit-skips-proposal", "commit-out-of-order"] as const)(
 const lateWrite = found("late-write-after-end", "s3");
 table("write-after-end", [
   ["a late write of a session that has ended", {}, lateWrite],
-  ["servers with the repair", { fixed: ["write-after-end"] }, lateWrite],
+  ["servers with the patch", { fixed: ["write-after-end"] }, lateWrite],
 ]);
 
 const runs = "Configuring CommitProcessor with 2 worker threads";

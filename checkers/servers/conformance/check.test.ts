@@ -5,7 +5,7 @@ import { checkConformance } from "./check.ts";
 import { Hindsight } from "./hindsight.ts";
 import { checkSyncedAcks } from "./synced-acks.ts";
 import { oneIsOpen, recordOf } from "./testing/records.ts";
-import { walk } from "./walk.ts";
+import { validateMessages } from "./validation.ts";
 
 /**
  * What three servers of 3.9.5 sent each other while single ones were killed three times; pings and requests
@@ -48,7 +48,7 @@ it("rejects followers that all name epoch 99 in ACKEPOCH", () => {
 
 it("rejects a proposal with an absurd counter without proposing up to it", () => {
   const record = recordOf([...oneIsOpen, "2>3 2.1 PROPOSAL 1ffffffff"]);
-  expect(walk(record, 3).deviation?.wrong.kind).toBe("impossible-message");
+  expect(validateMessages(record, 3).deviation?.wrong.kind).toBe("impossible-message");
 });
 
 it("explains a run on healthy servers to its end", () => {
@@ -78,7 +78,7 @@ it("rejects a server that reports a history other than its own", () => {
   const at = indexOf(({ type, zxid }) => type === "ACKEPOCH" && zxid !== "0");
   const event = recorded[at]!;
   const zxid = (BigInt(`0x${event.zxid}`) - 1n).toString(16);
-  const { deviation } = walk(recorded.with(at, { ...event, zxid }), 3);
+  const { deviation } = validateMessages(recorded.with(at, { ...event, zxid }), 3);
   expect(deviation?.server).toBe(event.from);
   expect(deviation?.wrong.kind).toBe("history-changed");
 });
@@ -86,14 +86,16 @@ it("rejects a server that reports a history other than its own", () => {
 it("rejects a commit before a quorum has acknowledged", () => {
   const { zxid } = recorded.filter(({ type }) => type === "PROPOSAL")[20]!;
   const without = recorded.filter((event) => event.type !== "ACK" || event.zxid !== zxid);
-  expect(walk(without, 3).deviation?.wrong.kind).toBe("commit-without-quorum");
+  expect(validateMessages(without, 3).deviation?.wrong.kind).toBe("commit-without-quorum");
 });
 
 it("rejects nearly every record that lacks one message", () => {
   const messages = recorded.flatMap(({ type }, at) =>
     type === undefined || type === "NOTIFICATION" || at % 23 !== 0 ? [] : [at],
   );
-  const rejected = messages.filter((at) => walk(recorded.toSpliced(at, 1), 3).deviation !== undefined);
+  const rejected = messages.filter(
+    (at) => validateMessages(recorded.toSpliced(at, 1), 3).deviation !== undefined,
+  );
   expect(messages.length).toBeGreaterThan(15);
   expect(rejected.length / messages.length).toBeGreaterThan(0.9);
 });
@@ -147,7 +149,7 @@ it("lets a learner lose what was still open when it was synchronized, and nothin
       "2>1 2.3 LEADERINFO 100000000",
       `1>2 2.3 ACKEPOCH ${end} epoch=-1`,
     ]);
-    return walk(record, 3).deviation?.wrong.kind;
+    return validateMessages(record, 3).deviation?.wrong.kind;
   };
   const acknowledgement = "1>2 2.2 ACK 100000000";
   expect(deviationWith("100000002", acknowledgement)).toBeUndefined();
@@ -179,7 +181,7 @@ it("lets a leader continue if its learner leaves and returns before it notices",
       "1>2 1.1 LEADERINFO 200000000",
       "2>1 1.1 ACKEPOCH 100000005 epoch=1",
     ]);
-    return walk(record, 3).deviation?.wrong.kind;
+    return validateMessages(record, 3).deviation?.wrong.kind;
   };
   expect(deviationWith("3>2 2.2 ACK 100000002")).toBeUndefined();
   expect(deviationWith()).toBe("commit-without-quorum");
@@ -196,7 +198,7 @@ it("lets a learner accept an epoch and lose its leader before it says so", () =>
       "2>1 2.3 LEADERINFO 100000000",
       `1>2 2.3 ACKEPOCH 0 epoch=${accepted === "0" ? 0 : -1}`,
     ]);
-    return walk(record, 3).deviation?.wrong.kind;
+    return validateMessages(record, 3).deviation?.wrong.kind;
   };
   expect(deviationWith("100000000")).toBeUndefined();
   expect(deviationWith("0")).toBeUndefined();
@@ -217,7 +219,7 @@ it("lets a leader synchronize a learner that is ahead of it once it has a quorum
       "3>2 3.2 TRUNC 100000001",
       "3>2 3.2 NEWLEADER 200000000",
     ]);
-    return walk(record, 3).deviation?.wrong.kind;
+    return validateMessages(record, 3).deviation?.wrong.kind;
   };
   expect(deviationWith("1>3 3.1 ACKEPOCH 0 epoch=0")).toBeUndefined();
   expect(deviationWith()).toBe("phase-without-quorum");
@@ -247,7 +249,7 @@ it("takes from its next vote whether a server wrote the epoch of a synchronizati
       "3>1 3.3 TRUNC 100000001",
       "3>1 3.3 NEWLEADER 400000000",
     ]);
-    return walk(record, 3).deviation?.wrong.kind;
+    return validateMessages(record, 3).deviation?.wrong.kind;
   };
   expect(deviationWith(2, 0)).toBeUndefined();
   expect(deviationWith(2, 3)).toBe("phase-without-quorum");
@@ -282,7 +284,7 @@ it("lets a leader without a quorum propose to the learners that it still has", (
       // Its vote names requests that it logged later.
       "5>2 2.5 NOTIFICATION 100000003 state=LOOKING leader=5 round=2 epoch=1",
     ]);
-    return walk(record, 5).deviation?.wrong.kind;
+    return validateMessages(record, 5).deviation?.wrong.kind;
   };
   expect(deviationWith("100000001")).toBeUndefined();
   expect(deviationWith("100000002")).toBe("ack-out-of-order");
@@ -292,9 +294,9 @@ it("lets a leader send a proposal to a slow learner before it sends UPTODATE to 
   const proposal = "5>3 5.3 PROPOSAL 100000001";
   const joining = joinFive(1, 2, 3);
   const beforeAcknowledgements = joining.length - 3;
-  expect(walk(recordOf([...joining.slice(0, -1), proposal]), 5).deviation).toBeUndefined();
+  expect(validateMessages(recordOf([...joining.slice(0, -1), proposal]), 5).deviation).toBeUndefined();
   const tooEarly = [...joining.slice(0, beforeAcknowledgements), proposal];
-  expect(walk(recordOf(tooEarly), 5).deviation?.wrong.kind).toBe("impossible-message");
+  expect(validateMessages(recordOf(tooEarly), 5).deviation?.wrong.kind).toBe("impossible-message");
 });
 
 it("accepts a vote that appears before the end of the connection that its server has abandoned", () => {
@@ -341,7 +343,7 @@ it("knows that a leader has the epoch that it proposed, even if nobody heard of 
     "6.0 pass 1>2 2888 2.1 1 FOLLOWERINFO 100000000 server=1",
     "7.0 pass 2>1 2888 2.1 1 LEADERINFO 200000000",
   ].map(parseMessageLine);
-  expect(walk(events, 3).deviation).toBeUndefined();
+  expect(validateMessages(events, 3).deviation).toBeUndefined();
 });
 
 it("lets a learner lead in an epoch whose announcement it never received", () => {
@@ -355,7 +357,7 @@ it("lets a learner lead in an epoch whose announcement it never received", () =>
       "6.0 close 1>2 2888 2.1",
       "7.0 pass 2>1 2888 1.1 1 FOLLOWERINFO 100000000 server=2",
     ].map(parseMessageLine);
-    return walk(events, 3).deviation?.wrong.kind;
+    return validateMessages(events, 3).deviation?.wrong.kind;
   };
   expect(leads("100000000")).toBeUndefined();
   expect(leads("300000000")).toBe("wrong-new-epoch");
@@ -372,7 +374,7 @@ it("lets a leader accept an epoch and lose its learner before it can announce it
     "3>1 3.1 LEADERINFO 400000000",
   ];
   const deviationWith = (...lines: readonly string[]): string | undefined =>
-    walk(recordOf(lines), 3).deviation?.wrong.kind;
+    validateMessages(recordOf(lines), 3).deviation?.wrong.kind;
   expect(deviationWith(...unanswered, ...leads("200000000"))).toBeUndefined();
   expect(deviationWith(...unanswered, ...leads("100000000"))).toBeUndefined();
   expect(deviationWith(...leads("200000000"))).toBe("wrong-new-epoch");
@@ -394,7 +396,7 @@ it("tells a leader that has forgotten its accepted epoch from one that ignores i
       `${follower}>3 3.1 FOLLOWERINFO ${accepted} server=${follower}`,
       `3>${follower} 3.1 LEADERINFO 100000000`,
     ];
-    return walk(recordOf([...accepts, ...leads]), 3).deviation;
+    return validateMessages(recordOf([...accepts, ...leads]), 3).deviation;
   };
   expect(deviationWith(1, "0")).toMatchObject({ server: 3, wrong: { kind: "accepted-epoch-forgotten" } });
   expect(deviationWith(2, "100000000")?.wrong.kind).toBe("wrong-new-epoch");
@@ -421,7 +423,7 @@ it("identifies a history by its epoch alone if a server has led in it or got its
     const leader = server === 2 ? 1 : 2;
     const next = ["FOLLOWERINFO 200000000", "LEADERINFO 300000000", "ACKEPOCH 200000000 epoch=2"];
     const lines = [...ended(...synchronization), ...joins(server, leader, "9.9", ...next)];
-    return walk(recordOf(lines), 3).deviation?.wrong.kind;
+    return validateMessages(recordOf(lines), 3).deviation?.wrong.kind;
   };
   const snapshot = ["SNAP 200000000"];
   expect(deviationOf(1, snapshot)).toBeUndefined();
@@ -455,13 +457,16 @@ it("accepts a transaction that a leader of 3.4 sends twice in one synchronizatio
       recorded.slice(at).some((each) => each.link === link && each.type === "NEWLEADER"),
   );
   const again = recorded.toSpliced(at, 0, ...recorded.slice(at, at + 2));
-  expect(walk(again, 3).deviation).toBeUndefined();
+  expect(validateMessages(again, 3).deviation).toBeUndefined();
 });
 
 it("recognises the defect of a follower that acknowledges a proposal before its leader", () => {
   const joining = joinFive(1, 2, 3).slice(0, -1);
   const record = recordOf([...joining, "5>3 5.3 PROPOSAL 100000001", "3>5 5.3 ACK 100000001"]);
-  expect(walk(record, 5).deviation).toMatchObject({ server: 3, wrong: { kind: "ack-before-newleader" } });
+  expect(validateMessages(record, 5).deviation).toMatchObject({
+    server: 3,
+    wrong: { kind: "ack-before-newleader" },
+  });
 });
 
 it("lets a server lead one that has a later zxid in an older epoch", () => {

@@ -12,7 +12,7 @@ import { type Verdict, violatedWith } from "../../verdicts/verdict.ts";
 import { nsPerMs } from "../../support/time-units.ts";
 import { checkBroadcast, isBroadcast } from "./broadcast-rules.ts";
 import { type Deviation, type WrongMessage, messagesAround } from "./deviation.ts";
-import { walk, type WalkOptions } from "./walk.ts";
+import { validateMessages, type ValidationOptions } from "./validation.ts";
 import { parseZxid } from "./zxids.ts";
 import { type LearnerConnection, collectLinks } from "./links.ts";
 
@@ -21,7 +21,7 @@ const meaning =
   "The model of ZAB can send the same messages as the leaders and followers, and keeps its invariants.";
 
 /** What is known about an ensemble besides its messages. */
-export interface ConformanceOptions extends WalkOptions {
+export interface ConformanceOptions extends ValidationOptions {
   /** The number of voting servers; they are numbered from 1. */
   readonly voters: number;
   /** The start of the run on the messages' clock, in ms; the time of the first message by default. */
@@ -48,19 +48,19 @@ export function checkConformance(events: readonly MessageEvent[], options: Confo
   const { sorted, moved } = withGreetingsInOrder(events.toSorted((one, other) => one.timeMs - other.timeMs));
   const zeroMs = options.zeroMs ?? sorted[0]?.timeMs ?? 0;
 
-  const stages = checkInStages(sorted, options);
-  const { end, byModel, byRules } = stages;
+  const phases = checkInPhases(sorted, options);
+  const { end, byModel, byRules } = phases;
   byModel.tolerated.add("late greetings", moved);
   const tolerated = byModel.tolerated.field;
   const deviations = [byModel.deviation, ...(byRules?.deviations ?? [])].filter(
     (found) => found !== undefined,
   );
 
-  const steps = countSteps(stages);
+  const steps = countSteps(phases);
   const recorded = sorted.filter(({ action }) => action === "pass").length;
   const examined = byModel.checked + (byRules?.checked ?? 0);
   const coverage = { examined, skipped: recorded - examined };
-  const counts = countsOf(stages, coverage.skipped);
+  const counts = countsOf(phases, coverage.skipped);
 
   const [deviation] = deviations;
   if (deviation !== undefined) {
@@ -85,11 +85,11 @@ export function checkConformance(events: readonly MessageEvent[], options: Confo
   return steps === 0 ? { ...verdict, vacuous: true } : verdict;
 }
 
-interface Stages {
+interface Phases {
   /** Where the model had to stop even without a deviation. */
   readonly end: RecordEnd | undefined;
-  readonly byModel: ReturnType<typeof walk>;
-  /** Undefined if the middle part of the picture at `checkInStages` is empty. */
+  readonly byModel: ReturnType<typeof validateMessages>;
+  /** Undefined if the middle part of the picture at `checkInPhases` is empty. */
   readonly byRules: ReturnType<typeof checkBroadcast> | undefined;
 }
 
@@ -100,13 +100,13 @@ interface Stages {
  *            first deviation or dropped                  first undecoded
  *            message, or `options.end`                   message
  */
-function checkInStages(sorted: readonly MessageEvent[], options: ConformanceOptions): Stages {
+function checkInPhases(sorted: readonly MessageEvent[], options: ConformanceOptions): Phases {
   const reliableEnd = findEnd(sorted, "undecoded");
   const [end] = [reliableEnd, findEnd(sorted, "drop"), options.end]
     .filter((candidate) => candidate !== undefined)
     .toSorted((a, b) => a.timeMs - b.timeMs);
   const forModel = eventsBefore(sorted, end);
-  const byModel = walk(forModel, options.voters, options);
+  const byModel = validateMessages(forModel, options.voters, options);
 
   // `forModel` and `reliable` are both prefixes of `sorted`, so a position means the same message in each.
   const restFrom = byModel.deviation === undefined ? forModel.length : byModel.deviation.at + 1;
@@ -118,16 +118,16 @@ function checkInStages(sorted: readonly MessageEvent[], options: ConformanceOpti
   return { end, byModel, byRules };
 }
 
-function countSteps({ byModel }: Stages): number {
+function countSteps({ byModel }: Phases): number {
   return sumBy(byModel.stepCounts.values(), (count) => count);
 }
 
 /** The verdict's statistics, in the order in which reports show them. */
-function countsOf(stages: Stages, skipped: number): Record<string, number> {
-  const { byModel, byRules } = stages;
+function countsOf(phases: Phases, skipped: number): Record<string, number> {
+  const { byModel, byRules } = phases;
   const counts: Record<string, number> = {
     messages: byModel.checked,
-    steps: countSteps(stages),
+    steps: countSteps(phases),
     "choices of DIFF, TRUNC or SNAP": byModel.syncModes,
   };
   if (byRules !== undefined) counts["by the rules of the broadcast"] = byRules.checked;

@@ -2,7 +2,7 @@ import { FaultPeriods } from "../../histories/zookeeper/history/fault-periods.ts
 import { type Finding, type ServerDisk, plural } from "../../../model/index.ts";
 import { type CauseEvidence, attribute } from "../attribution/index.ts";
 import { describeWarning } from "../../verdicts/sentences/index.ts";
-import { type RepairStep, describeRepairStep } from "../../verdicts/sentences/repairs.ts";
+import { type ManualRepairStep, describeManualRepairStep } from "../../verdicts/sentences/repairs.ts";
 import { type ReadServerLog, analyzeServerLogs, preventsStart } from "../server-logs/index.ts";
 import { checkTransactionLogs, type TransactionLogOptions } from "../transaction-logs/index.ts";
 import { type Verdict, storedVerdict } from "../../verdicts/verdict.ts";
@@ -19,7 +19,7 @@ import {
   nextRelease,
 } from "./server.ts";
 import { type ServerOverview, differingZnodes, overviewOf } from "./overview.ts";
-import { planRepair } from "./repair.ts";
+import { planManualRepair } from "./repair.ts";
 import { Replicas } from "./replicas.ts";
 import { checkServes } from "./service.ts";
 import { checkStarts, remediesFor } from "./start-check.ts";
@@ -55,7 +55,7 @@ export interface Diagnosis {
   readonly overview: readonly ServerOverview[];
   readonly remedies: readonly string[];
   /** How to repair the disks, in this order; empty if none is broken. */
-  readonly steps: readonly (RepairStep & { readonly text: string })[];
+  readonly steps: readonly (ManualRepairStep & { readonly text: string })[];
   readonly checks: readonly Verdict[];
   /** The znodes that differ, if something is wrong. */
   readonly differences: readonly string[];
@@ -102,7 +102,7 @@ export function diagnose(givenServers: readonly GivenServer[], options: Diagnosi
   const violations = findings.filter(({ severity }) => severity === "violation");
   const missing = [...replicas.missing];
   if (unread.length > 0) missing.push({ part: "unread" });
-  const steps = planRepair(replicas, { divergences, violations, missing });
+  const steps = planManualRepair(replicas, { divergences, violations, missing });
 
   // A remedy makes a server start on its own disk. If the disks have diverged, that can erase a history. If
   // the repair moves a disk aside, that takes the remedy's place.
@@ -112,7 +112,7 @@ export function diagnose(givenServers: readonly GivenServer[], options: Diagnosi
     summary: summaryOf(checks, servers, observed[0]),
     overview: servers.map(overviewOf),
     remedies: needsRemedies ? remediesFor(servers) : [],
-    steps: steps.map((step) => ({ ...step, text: describeRepairStep(step) })),
+    steps: steps.map((step) => ({ ...step, text: describeManualRepairStep(step) })),
     checks,
     differences: isWrong ? differingZnodes(servers) : [],
     warnings,

@@ -1,7 +1,7 @@
 import { type Finding, blamedServers, diskKinds } from "../../../model/index.ts";
 import { maxBy } from "../../support/collections.ts";
 import { names } from "../names-of.ts";
-import type { MissingFiles, RepairStep } from "../../verdicts/sentences/repairs.ts";
+import type { MissingFiles, ManualRepairStep } from "../../verdicts/sentences/repairs.ts";
 import { initialZxid } from "../../support/zxids.ts";
 import type { DiskDivergence } from "./divergences.ts";
 import { hasOnlyMyid } from "./server.ts";
@@ -46,7 +46,7 @@ const blockingKinds: ReadonlySet<Finding["kind"]> = new Set([
 ]);
 
 /** The steps that repair the disks without losing a znode (README.md); none if no disk is broken. */
-export function planRepair(replicas: Replicas, evidence: RepairEvidence): readonly RepairStep[] {
+export function planManualRepair(replicas: Replicas, evidence: RepairEvidence): readonly ManualRepairStep[] {
   const { divergences, violations, missing } = evidence;
   // That nothing links two disks does not show a loss: a purge may have deleted the link.
   const losses = divergences.filter(({ kind }) => kind !== "unrelated-disks");
@@ -58,7 +58,7 @@ export function planRepair(replicas: Replicas, evidence: RepairEvidence): readon
   const curableLosses = losses.filter(({ kind, isReplaced }) => !isReplaced && kind !== "writes-dropped");
   const needsRepair = damagedReplicas.length > 0 || curableLosses.length > 0;
 
-  const steps: RepairStep[] = [{ kind: "copy" }];
+  const steps: ManualRepairStep[] = [{ kind: "copy" }];
   const endangered = curableLosses
     .filter(
       ({ lacking }) =>
@@ -82,7 +82,7 @@ export function planRepair(replicas: Replicas, evidence: RepairEvidence): readon
 
 /** A repair that only stops and starts servers changes no disk, so it needs no files of empty servers. */
 function filesNeededFor(
-  repair: readonly RepairStep[],
+  repair: readonly ManualRepairStep[],
   missingFiles: readonly MissingFiles[],
   replicas: Replicas,
 ): readonly MissingFiles[] {
@@ -101,7 +101,7 @@ function chooseRepair(
   damagedReplicas: readonly DiskReplica[],
   losses: readonly DiskDivergence[],
   evidence: RepairEvidence,
-): readonly RepairStep[] {
+): readonly ManualRepairStep[] {
   // `replicas.all` is sorted by vote, so this finds the suitable server that an election would prefer.
   const source = replicas.all.find(
     (replica) => !damagedReplicas.includes(replica) && isSource(replica, replicas, evidence),
@@ -162,7 +162,7 @@ function resynchronize(
   source: DiskReplica,
   targets: readonly DiskReplica[],
   replicas: Replicas,
-): readonly RepairStep[] {
+): readonly ManualRepairStep[] {
   // A server that serves can have acknowledged writes since its files were collected. So it must be stopped
   // and diagnosed again before its disk is given up.
   const serving = targets.filter(isServing);
@@ -175,7 +175,7 @@ function resynchronize(
   const candidates = [source, ...keptReplicas, ...targets].filter(({ isVoter }) => isVoter);
   const first = candidates.slice(0, replicas.quorum);
   const laterReplicas = replicas.all.filter((replica) => !first.includes(replica));
-  const steps: readonly (RepairStep & { readonly servers: readonly string[] })[] = [
+  const steps: readonly (ManualRepairStep & { readonly servers: readonly string[] })[] = [
     { kind: "stop", servers: names(targets) },
     { kind: "move-aside", servers: names(withData), source: source.name },
     { kind: "start", servers: names(first) },
@@ -192,7 +192,7 @@ function isServing({ status }: DiskReplica): boolean {
  * No disk can replace the others. The history that most servers share stays, and the znodes of the others are
  * read from copies.
  */
-function salvage(replicas: Replicas, damagedReplicas: readonly DiskReplica[]): readonly RepairStep[] {
+function salvage(replicas: Replicas, damagedReplicas: readonly DiskReplica[]): readonly ManualRepairStep[] {
   const countContainedDisks = (replica: DiskReplica): number => {
     if (damagedReplicas.includes(replica)) return 0;
     return replicas.all.filter(({ branch }) => replicas.contains(replica.branch, branch)).length;
@@ -202,7 +202,9 @@ function salvage(replicas: Replicas, damagedReplicas: readonly DiskReplica[]): r
   // These servers may have something that the main history lacks.
   const holders = replicas.all.filter(({ branch }) => !replicas.contains(main.branch, branch));
   // If the main history contains all others but could not be the source, no disk may be given up.
-  const steps: RepairStep[] = [{ kind: "keep", servers: names(holders.length > 0 ? holders : replicas.all) }];
+  const steps: ManualRepairStep[] = [
+    { kind: "keep", servers: names(holders.length > 0 ? holders : replicas.all) },
+  ];
   for (const { name, branch } of holders) {
     const znodes = replicas.lineage(branch, main.branch).unmatchedPaths;
     if (znodes.length > 0) steps.push({ kind: "extract", server: name, files: branch.files, znodes });

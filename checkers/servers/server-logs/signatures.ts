@@ -52,8 +52,8 @@ export function preventsStart(kind: string): boolean {
   return signatures.some((signature) => signature.kind === kind && signature.preventsStart === true);
 }
 
-/** How far the server has come towards the race. Each stage needs the one before it. */
-type Stage = "no thread" | "thread runs" | "thread outlives term" | "overtaken";
+/** How far the server has come towards the race. Each phase needs the one before it. */
+type Phase = "no thread" | "thread runs" | "thread outlives term" | "overtaken";
 
 const threadStarts = /^Configuring CommitProcessor with \w+ worker threads/;
 const termEnds = "shutdown of request processor complete";
@@ -69,28 +69,28 @@ const shutdownIsOver = /^(New election\. |Reading configuration from)/;
  * cache lacks exactly one transaction, and the replay throws.
  */
 export class OvertakenCommit {
-  #stage: Stage = "no thread";
+  #phase: Phase = "no thread";
 
   /** True from the replay's first error until the server's next election or start. */
   get isOvertaken(): boolean {
-    return this.#stage === "overtaken";
+    return this.#phase === "overtaken";
   }
 
   read({ message }: LogEntry): void {
-    this.#stage = nextStage(this.#stage, message);
+    this.#phase = nextPhase(this.#phase, message);
   }
 }
 
-function nextStage(stage: Stage, message: string): Stage {
+function nextPhase(phase: Phase, message: string): Phase {
   if (shutdownIsOver.test(message)) return "no thread";
   // The server repeats its shutdown, and fails again with a wider gap.
-  if (stage === "overtaken") return stage;
+  if (phase === "overtaken") return phase;
 
   if (threadStarts.test(message)) return "thread runs";
   if (message === threadEnds) return "no thread";
-  if (stage === "thread runs" && message === termEnds) return "thread outlives term";
-  if (stage === "thread outlives term" && skipsOneTransaction(message)) return "overtaken";
-  return stage;
+  if (phase === "thread runs" && message === termEnds) return "thread outlives term";
+  if (phase === "thread outlives term" && skipsOneTransaction(message)) return "overtaken";
+  return phase;
 }
 
 function skipsOneTransaction(message: string): boolean {

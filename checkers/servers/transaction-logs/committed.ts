@@ -31,7 +31,7 @@ interface LogOutline<Of extends LogPiece> extends Pick<ServerLog, "snapshots" | 
 
 /**
  * Merges disks that agree into one log, as far back as it has no gap. No single disk has it all: a server
- * that got a snapshot lacks transactions, and keeps some that were never committed. So this walks back from
+ * that got a snapshot lacks transactions, and keeps some that were never committed. So this goes back from
  * the newest transaction. `after` is the zxid before the first piece: `initialZxid` if the log is complete,
  * and undefined if it is unknown.
  */
@@ -148,7 +148,7 @@ function endOfPreviousEpoch(first: Zxid, servers: readonly LogOutline<LogPiece>[
   if (direct !== undefined) return direct.lastLogged;
 
   // Every witness has a snapshot after its last record, so that snapshot says where the epoch ended. One with
-  // the counter 0 is the last choice: it names no transaction, so the walk back would stop there.
+  // the counter 0 is the last choice: it names no transaction, so the search would stop there.
   const snapshotZxids = witnesses.flatMap(({ snapshotBetween }) => snapshotBetween ?? []);
   return snapshotZxids.find((zxid) => counterOf(zxid) > 0) ?? snapshotZxids[0];
 }

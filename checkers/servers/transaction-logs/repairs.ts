@@ -1,4 +1,4 @@
-import type { Finding, Repair } from "../../../model/index.ts";
+import type { Finding, AutomaticRepair } from "../../../model/index.ts";
 import { describeFinding, type RuleReport } from "../../verdicts/sentences/index.ts";
 import { type Verdict, violatedWith } from "../../verdicts/verdict.ts";
 
@@ -7,7 +7,7 @@ import { type Verdict, violatedWith } from "../../verdicts/verdict.ts";
  * end of the run. A refusal to start needs no finding here, because the server's own log has it. Returns
  * nothing if there was no hole.
  */
-export function checkRepairs(repairs: readonly Repair[]): readonly Verdict[] {
+export function checkRepairs(repairs: readonly AutomaticRepair[]): readonly Verdict[] {
   const findings = repairs.flatMap((repair): readonly Finding[] => {
     // The time of the repair is not that of the hole.
     const { server, kind, summary, isEmptied: _isEmptied, timeNs: _timeNs, ...lost } = repair;

@@ -44,7 +44,7 @@ export type MissingFiles =
   | { readonly part: "configuration" | "voters" | "unread" };
 
 /** One thing for an operator to do. Only `move-aside` changes a disk. */
-export type RepairStep =
+export type ManualRepairStep =
   | { readonly kind: "copy" | "diagnose" }
   | { readonly kind: "collect"; readonly missing: readonly MissingFiles[] }
   | { readonly kind: "protect" | "stop" | "start" | "keep"; readonly servers: readonly string[] }
@@ -59,7 +59,7 @@ export type RepairStep =
 const shownMax = 5;
 
 /** A step as an instruction. */
-export function describeRepairStep(step: RepairStep): string {
+export function describeManualRepairStep(step: ManualRepairStep): string {
   switch (step.kind) {
     case "protect":
       return `Stop ${inWords(step.servers)} now, and prevent automatic restarts. A quorum serves without those data, and erases them on any server that joins.`;

@@ -1,6 +1,11 @@
 import { type Fault, type FaultKind, type FaultOf, keepsDead, serversOf } from "../../../model/fault.ts";
 import type { ServerName } from "../../../model/server-names.ts";
-import { type Repair, type ZnodeResponse, type ZnodeRequest, compareReleases } from "../../../model/index.ts";
+import {
+  type AutomaticRepair,
+  type ZnodeResponse,
+  type ZnodeRequest,
+  compareReleases,
+} from "../../../model/index.ts";
 import type { ServerRole } from "../../cluster.ts";
 import type { MessageRule } from "../../interposer/rules.ts";
 import type { AddressBook } from "../address-book.ts";
@@ -8,7 +13,7 @@ import type { Deployment, Grouping } from "../deployment.ts";
 import type { Disks } from "../disks.ts";
 import type { DockerServer } from "../docker-server.ts";
 import type { Engine } from "../engine.ts";
-import type { UndoStep } from "../undo-journal.ts";
+import type { UndoEntry } from "../undo-journal.ts";
 
 /** The ensemble, as faults use it. */
 export interface DockerEnsemble {
@@ -43,7 +48,7 @@ export interface DockerEnsemble {
     timeoutMs: number,
   ): Promise<ZnodeResponse | undefined>;
   /** Adds to `Cluster.repairs`. It repairs nothing itself. */
-  recordRepair(repair: Repair): void;
+  recordRepair(repair: AutomaticRepair): void;
 }
 
 /**
@@ -58,7 +63,7 @@ export interface Mechanism {
   /**
    * The steps with which another process can undo this one's changes to a server, after this one was killed.
    */
-  undo(member: DockerServer, fault: Fault): readonly UndoStep[];
+  undo(member: DockerServer, fault: Fault): readonly UndoEntry[];
   /**
    * Checks a server that no fault should hinder. Returns what still hinders it, as the end of a sentence
    * about the server ("is still frozen"); undefined if nothing does.

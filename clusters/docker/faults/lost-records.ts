@@ -1,7 +1,7 @@
-import { type Repair, type Zxid, formatZxid, plural, successorOf } from "../../../model/index.ts";
+import { type AutomaticRepair, type Zxid, formatZxid, plural, successorOf } from "../../../model/index.ts";
 import { bufferSource, ProtocolError, readLog } from "../../protocol/index.ts";
 
-type LostRecords = Required<Pick<Repair, "kind" | "zxid" | "lastZxid" | "summary">>;
+type LostRecords = Required<Pick<AutomaticRepair, "kind" | "zxid" | "lastZxid" | "summary">>;
 
 /** The zxids in a log. A server stops at a torn record: of "1 2 (torn) 4 5", it reads only 1 and 2. */
 interface LoggedZxids {

@@ -6,7 +6,7 @@
 import type { ProgressListener } from "../../host-tools/tool.ts";
 import { sideHost } from "../containers.ts";
 import { connectEngine } from "../engine.ts";
-import { stageImage } from "../images/tools-image.ts";
+import { dockerfileStageImage } from "../images/tools-image.ts";
 import { temporaryLabels } from "../owner.ts";
 import { tryOut } from "../try-out.ts";
 import { filterOf, filterPrograms, openFilter, type PacketFilter, tableOf } from "../packet-filter.ts";
@@ -69,7 +69,7 @@ export const loss: FaultEntry = {
  */
 export async function probePartitions(progress: ProgressListener): Promise<string | undefined> {
   const engine = await connectEngine();
-  const toolsImage = await stageImage(engine, "tools", progress);
+  const toolsImage = await dockerfileStageImage(engine, "tools", progress);
   return probeFilter({ engine, toolsImage, labels: temporaryLabels("probe") }, dropping);
 }
 

@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test, vi } from "vitest";
-import type { Repair } from "../../../model/index.ts";
+import type { AutomaticRepair } from "../../../model/index.ts";
 import type { Fault } from "../../../model/fault.ts";
 import { logFile, snapshotFile } from "../../protocol/disk/testing/index.ts";
 import { small } from "../../testing/disk-contents.ts";
@@ -13,7 +13,7 @@ import { repairIfStartRefused, restartAndRepair, rollingRestarts } from "./repai
  */
 function ensembleOf(startedMeanwhile: boolean) {
   const did: string[] = [];
-  const findings: Repair[] = [];
+  const findings: AutomaticRepair[] = [];
   let running = false;
   const member = {
     name: "s2",
@@ -30,7 +30,7 @@ function ensembleOf(startedMeanwhile: boolean) {
     inForce: () => [{ kind: "kill", servers: ["s2"] }],
     roles: async () => new Map([["s1", "leader"]]),
     awaitServing: async () => "ended",
-    recordRepair: (finding: Repair) => void findings.push(finding),
+    recordRepair: (finding: AutomaticRepair) => void findings.push(finding),
     inTurn: async <T>(work: () => Promise<T>) => {
       running = startedMeanwhile;
       return await work();

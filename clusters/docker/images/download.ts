@@ -6,7 +6,7 @@ import { connectEngine, streamingEngine } from "../engine.ts";
 import { temporaryLabels } from "../owner.ts";
 import { type Trial, tryOut } from "../try-out.ts";
 import { proxySettings, reportLastLine } from "./build-image.ts";
-import { stageImage } from "./tools-image.ts";
+import { dockerfileStageImage } from "./tools-image.ts";
 
 /** Files that a script fetches from a package repository. It puts them into /out/lib. */
 export interface Download extends Pick<Trial, "script" | "files"> {
@@ -28,7 +28,7 @@ export async function download(
   progress: ProgressListener,
 ): Promise<void> {
   const { name, otherwise, script, files } = wantedDownload;
-  const image = await stageImage(await connectEngine(), "tools", progress);
+  const image = await dockerfileStageImage(await connectEngine(), "tools", progress);
   const certificates = ownCertificates();
   progress(`getting ${name}`);
   const reporting = reportLastLine(() => `still getting ${name}`, progress);

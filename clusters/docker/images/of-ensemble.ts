@@ -9,7 +9,7 @@ import { settingsOfImage } from "./own-settings.ts";
 import { requireImage } from "./pull.ts";
 import { imageOfRelease } from "./server-image.ts";
 import { imageOfSystem } from "./system-image.ts";
-import { stageImage } from "./tools-image.ts";
+import { dockerfileStageImage } from "./tools-image.ts";
 
 /** The images for an ensemble's containers. */
 export interface Images {
@@ -40,7 +40,7 @@ export async function imagesOf(
   const upgrade = upgradeFrom === undefined ? otherRelease : tested[0];
   const distinct = [...new Set([...servers, ...tested])];
   const ids = await Promise.all(distinct.map(async (image) => (await engine.getImage(image).inspect()).Id));
-  return { servers, ids, upgrade, tools: await stageImage(engine, "tools", progress) };
+  return { servers, ids, upgrade, tools: await dockerfileStageImage(engine, "tools", progress) };
 }
 
 /**

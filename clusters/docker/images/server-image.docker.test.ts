@@ -11,7 +11,7 @@ import { Shell } from "../shell.ts";
 import { sweep } from "../undo-killed-runs.ts";
 import { releaseLabel } from "./names.ts";
 import { makeServerImage } from "./server-image.ts";
-import { stageImage } from "./tools-image.ts";
+import { dockerfileStageImage } from "./tools-image.ts";
 
 const docker = await dockerForTests();
 const run = `image-test-${process.pid}`;
@@ -33,7 +33,7 @@ describe.skipIf(docker.reason !== undefined)(
       await container.remove({ v: true });
       await makeServerImage(engine, {
         jars: join(jars, "lib"),
-        base: await stageImage(engine, "tools", () => {}),
+        base: await dockerfileStageImage(engine, "tools", () => {}),
         tag,
       });
     });

@@ -9,7 +9,7 @@ import { jarsIn, releaseOfJars, resolveClassPath } from "./class-path.ts";
 import { findImage, firstLocal } from "./local-images.ts";
 import { officialImageTag, ownImageTag, requireRelease, releaseLabel } from "./names.ts";
 import { pullImage, requireImage } from "./pull.ts";
-import { stageImage } from "./tools-image.ts";
+import { dockerfileStageImage } from "./tools-image.ts";
 
 export interface ImageOptions {
   /** The release, such as "3.9.4"; by default, that of `jars`. */
@@ -46,7 +46,7 @@ export async function makeServerImage(engine: Engine, options: ImageOptions): Pr
   await ensureImage(engine, { tag, progress, reuse: options.reuse === true }, async (scratch) => {
     // Both sources of jars put them into scratch/lib.
     await gatherJars(options.jars, release, scratch, progress);
-    const base = options.base ?? (await stageImage(engine, "java", progress));
+    const base = options.base ?? (await dockerfileStageImage(engine, "java", progress));
     await requireImage(engine, base, progress);
     const folders = { root: packagePath("clusters/docker/images/root"), lib: join(scratch, "lib") };
     const hint = "a base image needs Java, a shell, getent and a way to add users";

@@ -8,7 +8,7 @@ import { buildImage, ensureImage } from "./build-image.ts";
 import { download } from "./download.ts";
 import { copyJars } from "./maven.ts";
 import { releaseLabel } from "./names.ts";
-import { stageImage } from "./tools-image.ts";
+import { dockerfileStageImage } from "./tools-image.ts";
 
 type Software = Pick<System, "name" | "version" | "installation">;
 
@@ -30,7 +30,7 @@ export async function imageOfSystem(
     for (const [file, text] of Object.entries(files)) writeFileSync(join(folder, file), text);
     if (artifacts !== undefined) await copyJars({ ...wanted, artifacts }, folder, progress);
     if (script !== undefined) await download({ ...wanted, script }, folder, progress);
-    const dockerfile = dockerfileOf(await stageImage(engine, "java", progress), system);
+    const dockerfile = dockerfileOf(await dockerfileStageImage(engine, "java", progress), system);
     const hint = "can the Engine's containers reach Debian's packages?";
     await buildImage({ dockerfile, folders: { files: folder }, tag, hint }, progress);
   });

@@ -11,7 +11,7 @@ import { filesInImage } from "./local-images.ts";
  * The image of a stage of the Dockerfile in this folder. The Engine builds it if necessary. Its tag follows
  * from the file's text, so a change of the file gives a new image. Throws OperationError.
  */
-export function stageImage(
+export function dockerfileStageImage(
   engine: Engine,
   target: "java" | "tools",
   progress: ProgressListener,

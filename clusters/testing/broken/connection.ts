@@ -80,7 +80,7 @@ export class BrokenConnection implements Watcher {
       if (this.#state === "new") this.#shakeHands(frame);
       else this.#queue.push(readRequest(new JuteReader(frame)));
     }
-    if (!(replica.isOdd && defect.strikesAs("early-expiry"))) sessions.touch(this.session);
+    if (!(replica.isOdd && defect.actsAs("early-expiry"))) sessions.touch(this.session);
     setImmediate(() => this.#serve());
   }
 
@@ -98,7 +98,7 @@ export class BrokenConnection implements Watcher {
     const acceptsAny = defect.is("rollback-same-epoch") || (replica.isOdd && defect.is("accepts-ahead"));
     if (request.lastZxidSeen > replica.zxid) {
       if (!acceptsAny) return this.hangUp();
-      defect.strikes++;
+      defect.timesActed++;
     }
 
     sessions.admit(request, this, replica, (record: SessionRecord | undefined) => {
@@ -146,13 +146,13 @@ export class BrokenConnection implements Watcher {
     };
     const [behind] = this.#queue;
     const next = request.op === "closeSession" ? undefined : behind?.request;
-    if (next && isWrite(next) && next.op !== "closeSession" && defect.strikesAs("writes-reordered")) {
+    if (next && isWrite(next) && next.op !== "closeSession" && defect.actsAs("writes-reordered")) {
       this.#queue.shift();
       return submit(behind!, next, (second) =>
         submit(received, request, (first) => this.#finish([received, first], [behind!, second])),
       );
     }
-    if ((next?.op === "getData" || next?.op === "exists") && defect.strikesAs("read-overtakes")) {
+    if ((next?.op === "getData" || next?.op === "exists") && defect.actsAs("read-overtakes")) {
       const second = replica.read(next, this);
       this.#queue.shift();
       return submit(received, request, (first) => this.#finish([received, first], [behind!, second]));

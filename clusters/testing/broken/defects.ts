@@ -75,11 +75,11 @@ export const brokenKinds: Readonly<Record<BrokenKind, readonly [workload: string
   "session-id-twice": ["sessions", "two clients get one session"],
 };
 
-/** Says whether the ensemble's defect strikes now. It is asleep until `isAwake` is set. */
+/** Says whether the ensemble's defect acts now. It is asleep until `isAwake` is set. */
 export class Defect {
   isAwake = false;
-  /** How often it has struck. */
-  strikes = 0;
+  /** How often it has acted. */
+  timesActed = 0;
   readonly #kind: BrokenKind | undefined;
 
   constructor(kind: BrokenKind | undefined) {
@@ -90,8 +90,8 @@ export class Defect {
     return this.isAwake && kinds.some((kind) => kind === this.#kind);
   }
 
-  /** Like `is`, but it counts a strike, and stops after this many. Test all other conditions first. */
-  strikesAs(kind: BrokenKind, timesMax: number = Infinity): boolean {
-    return this.is(kind) && this.strikes < timesMax && ++this.strikes > 0;
+  /** Like `is`, but it counts an injection, and stops after this many. Test all other conditions first. */
+  actsAs(kind: BrokenKind, timesMax: number = Infinity): boolean {
+    return this.is(kind) && this.timesActed < timesMax && ++this.timesActed > 0;
   }
 }

@@ -68,7 +68,7 @@ export class BrokenEnsemble {
     if (!this.defect.isAwake && this.#leader.log.length >= healthyTransactions) this.#wake();
   }
 
-  /** The defects of elections strike at once. */
+  /** The defects of elections act at once. */
   #wake(): void {
     const { defect } = this;
     const { log, zxid } = this.#leader;
@@ -76,12 +76,12 @@ export class BrokenEnsemble {
     defect.isAwake = true;
     const lastWrite = log.findLastIndex(({ body }) => body.type === "create");
     if (!this.#hasDefect) this.#elect(log, epoch(2));
-    if (defect.strikesAs("lose-one-write")) this.#elect(log.slice(0, lastWrite), epoch(2));
-    if (defect.strikesAs("rollback-new-epoch")) this.#elect(log.slice(0, -10), epoch(2));
-    if (defect.strikesAs("rollback-same-epoch")) this.#elect(log.slice(0, -10), zxid - 10);
-    if (defect.strikesAs("sequence-reused")) this.#elect(log.map(withLowerCounter), epoch(2));
-    if (defect.strikesAs("split-same-epoch")) s3.follow(this.#newLeader(log, zxid));
-    if (defect.strikesAs("split-old-leader")) {
+    if (defect.actsAs("lose-one-write")) this.#elect(log.slice(0, lastWrite), epoch(2));
+    if (defect.actsAs("rollback-new-epoch")) this.#elect(log.slice(0, -10), epoch(2));
+    if (defect.actsAs("rollback-same-epoch")) this.#elect(log.slice(0, -10), zxid - 10);
+    if (defect.actsAs("sequence-reused")) this.#elect(log.map(withLowerCounter), epoch(2));
+    if (defect.actsAs("split-same-epoch")) s3.follow(this.#newLeader(log, zxid));
+    if (defect.actsAs("split-old-leader")) {
       this.#elect(log, epoch(2), [s1, s2]);
       this.#timers.push(setTimeout(() => s3.follow(this.#leader), 2000));
     }

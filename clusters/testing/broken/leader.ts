@@ -58,24 +58,20 @@ export class BrokenLeader {
     const { origin } = caller;
     let body = this.#prepare(request, caller);
     const { error, at = 0 } = refusalIn(body) ?? {};
-    if (error === "NoAuth" && defect.strikesAs("acl-writes"))
+    if (error === "NoAuth" && defect.actsAs("acl-writes"))
       body = this.#prepare(request, { ...caller, identities: superUser });
 
     if (request.op === "setData" && request.version >= 0) {
       const isOneBehind = this.tree.node(request.path)?.version === request.version + 1;
-      if (isOneBehind && defect.strikesAs("cas-both-win", 1))
+      if (isOneBehind && defect.actsAs("cas-both-win", 1))
         body = this.#prepare({ ...request, version: -1 }, caller);
-      if (error === undefined && defect.strikesAs("failed-but-applied", 1))
+      if (error === undefined && defect.actsAs("failed-but-applied", 1))
         return this.commit(
           respondingWith(caller, ({ zxid }) => ({ error: "BadVersion", zxid })),
           body,
         );
     }
-    if (
-      request.op === "create" &&
-      request.mode.includes("sequential") &&
-      defect.strikesAs("write-twice", 1)
-    ) {
+    if (request.op === "create" && request.mode.includes("sequential") && defect.actsAs("write-twice", 1)) {
       this.commit({ ...caller, origin: undefined }, body);
       body = this.#prepare(request, caller);
     }
@@ -85,15 +81,15 @@ export class BrokenLeader {
       this.tree.ephemeralsOf(caller.session).size > 0
     ) {
       const emptyClose = respondingWith(caller, ({ zxid }) => ({ error: null, zxid, result: {} }));
-      if (defect.strikesAs("ephemeral-after-close")) return this.commit(emptyClose, noChange);
+      if (defect.actsAs("ephemeral-after-close")) return this.commit(emptyClose, noChange);
     }
     if (request.op !== "multi" || body.type !== "multi") return this.commit(caller, body);
 
     const before = this.#prepare({ op: "multi", operations: request.operations.slice(0, at) }, caller);
-    if (changesIn(before).length > 0 && defect.strikesAs("failed-multi-applies", 1))
+    if (changesIn(before).length > 0 && defect.actsAs("failed-multi-applies", 1))
       return this.#commitInstead(caller, body, before);
     const changes = changesIn(body);
-    if (changes.length > 1 && defect.strikesAs("multi-half", 1))
+    if (changes.length > 1 && defect.actsAs("multi-half", 1))
       return this.#commitInstead(caller, body, { type: "multi", transactions: changes.slice(0, -1) });
     this.commit(caller, body);
   }

@@ -71,14 +71,14 @@ export class BrokenReplica {
 
   read(request: LocalRequest, watcher: Watcher): ZnodeResponse {
     const defect = this.#defect;
-    if (request.op === "setWatches" && defect.strikesAs("setwatches-ignored"))
+    if (request.op === "setWatches" && defect.actsAs("setwatches-ignored"))
       return { error: null, zxid: this.zxid, result: {} };
-    const skipsMissed = request.op === "setWatches" && defect.strikesAs("setwatches-no-replay");
+    const skipsMissed = request.op === "setWatches" && defect.actsAs("setwatches-no-replay");
     const response = this.#server.respond(
       skipsMissed ? { ...request, relativeZxid: Infinity } : request,
       watcher,
     );
-    if (response.error !== "NoAuth" || !this.isOdd || !defect.strikesAs("acl-reads-on-one")) return response;
+    if (response.error !== "NoAuth" || !this.isOdd || !defect.actsAs("acl-reads-on-one")) return response;
     this.#skipsAcls = true;
     const permitted = this.#server.respond(request, watcher);
     this.#skipsAcls = false;
@@ -88,7 +88,7 @@ export class BrokenReplica {
   /** Calls `resume` when it has all that the leader has committed by now. */
   sync(resume: () => void): void {
     const count = this.leader.log.length;
-    if (count === this.#applied || (this.isOdd && this.#defect.strikesAs("sync-noop"))) resume();
+    if (count === this.#applied || (this.isOdd && this.#defect.actsAs("sync-noop"))) resume();
     else this.#waiting.push({ count, resume });
   }
 
@@ -112,7 +112,7 @@ export class BrokenReplica {
         this.isOdd &&
         second !== undefined &&
         this.#halved !== commit &&
-        this.#defect.strikesAs("multi-not-isolated")
+        this.#defect.actsAs("multi-not-isolated")
       ) {
         this.#halved = commit;
         this.#server.apply(header, first!);
@@ -132,21 +132,21 @@ export class BrokenReplica {
   #apply({ header, body }: Commit): ZnodeResponse {
     const defect = this.#defect;
     const endsOwner = body.type === "closeSession" && this.#server.tree.ephemeralsOf(header.session).size > 0;
-    const skipsCreate = this.isOdd && body.type === "create" && defect.strikesAs("replica-skips", 1);
-    if (skipsCreate || (this.isOdd && endsOwner && defect.strikesAs("ephemeral-on-one"))) {
+    const skipsCreate = this.isOdd && body.type === "create" && defect.actsAs("replica-skips", 1);
+    if (skipsCreate || (this.isOdd && endsOwner && defect.actsAs("ephemeral-on-one"))) {
       const response = this.#server.tree.copy().apply(header, body);
       this.#server.apply(header, noChange);
       return response;
     }
 
-    this.#isMuted = endsOwner && defect.strikesAs("no-event-on-expiry");
+    this.#isMuted = endsOwner && defect.actsAs("no-event-on-expiry");
     const response = this.#server.apply(header, body);
     this.#isMuted = false;
     if (this.isOdd && body.type === "setData" && defect.is("replica-doubles-often")) {
       const previous = this.leader.log
         .slice(0, this.#applied)
         .findLast((each) => each.body.type === "setData" && each.body.path === body.path);
-      if (previous !== undefined && defect.strikesAs("replica-doubles-often", 20)) {
+      if (previous !== undefined && defect.actsAs("replica-doubles-often", 20)) {
         this.#server.apply(previous.header, previous.body);
         this.#server.apply(header, noChange);
       }
@@ -155,8 +155,7 @@ export class BrokenReplica {
   }
 
   #deliver(watcher: Watcher, event: WatchEvent): void {
-    if (this.isOdd && this.#defect.strikesAs("event-after-data"))
-      setTimeout(() => watcher.notify(event), 100);
+    if (this.isOdd && this.#defect.actsAs("event-after-data")) setTimeout(() => watcher.notify(event), 100);
     else if (!this.#isMuted) watcher.notify(event);
   }
 }

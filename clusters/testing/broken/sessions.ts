@@ -42,7 +42,7 @@ export class BrokenSessions {
     const other = [...this.#records.values()].findLast((each) => each.connection !== undefined);
     const id = `0x${(++this.#lastId).toString(16)}`;
     const record =
-      other !== undefined && this.#defect.strikesAs("session-id-twice", 1)
+      other !== undefined && this.#defect.actsAs("session-id-twice", 1)
         ? other
         : {
             session: id,
@@ -77,7 +77,7 @@ export class BrokenSessions {
     const record = this.#records.get(connection.session);
     if (record?.connection !== connection) return;
     record.connection = undefined;
-    if (this.#ownsZnodes(record) && this.#defect.strikesAs("ephemeral-on-disconnect"))
+    if (this.#ownsZnodes(record) && this.#defect.actsAs("ephemeral-on-disconnect"))
       this.#deleteZnodes(record);
   }
 
@@ -85,9 +85,9 @@ export class BrokenSessions {
   tick(): void {
     for (const record of this.#records.values()) {
       const { session, connection, heardMs, timeoutMs } = record;
-      if (connection && this.#ownsZnodes(record) && this.#defect.strikesAs("zombie-worker", 3))
+      if (connection && this.#ownsZnodes(record) && this.#defect.actsAs("zombie-worker", 3))
         this.#deleteZnodes(record);
-      if (Date.now() <= heardMs + timeoutMs || this.#defect.strikesAs("never-expires")) continue;
+      if (Date.now() <= heardMs + timeoutMs || this.#defect.actsAs("never-expires")) continue;
       this.forget(session);
       this.#leader().write({ op: "closeSession" }, { session, xid: 0, identities: [] });
     }

@@ -85,7 +85,7 @@ const wrongExcerpts = fc.record({
   from: fc.nat(50),
   length: fc.integer({ min: 1, max: 70 }),
   hasInitial: fc.boolean(),
-  // Each look at the clock takes this long, so the time runs out at any stage of a check or an explanation.
+  // Each look at the clock takes this long, so the time runs out at any phase of a check or an explanation.
   tickMs: fc.constantFrom(20, 100, 300, 1000, 5000),
 });
 

@@ -176,7 +176,7 @@ async function diagnoseFiles(
   const restores =
     flags.restore === true ? await restoreCopies(files.servers, flags.release, scratch, progress) : undefined;
 
-  progress.stage("comparing the servers");
+  progress.phase("comparing the servers");
   const voters = flags.voters ?? manifest?.cluster.voters;
   const damaged = history && damagedOnPurpose(history);
   const diagnosis = diagnose(files.servers, {

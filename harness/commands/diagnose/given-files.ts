@@ -126,7 +126,7 @@ function isDiskFileOrMyid(path: string): boolean {
 
 /** One server for each disk below `roots`. */
 function readDisks(roots: readonly string[], all: readonly string[], progress: Progress): CollectedServers {
-  progress.stage("reading the disks");
+  progress.phase("reading the disks");
   const withDisks = roots.filter((root) => filesBelow(root).some(isDiskFileOrMyid));
   const bytes = all
     .filter(isDiskFile)

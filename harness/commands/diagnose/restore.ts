@@ -27,8 +27,8 @@ export async function restoreCopies(
       disk !== undefined && releases[i] === release ? planRestores(disk) : [],
     );
     if (plans.length === 0) continue;
-    progress.stage(`restoring ${plural(plans.length, "snapshot")} with ${release}`);
-    await restoreWithRelease(release, plans, folder, (text) => progress.stage(text));
+    progress.phase(`restoring ${plural(plans.length, "snapshot")} with ${release}`);
+    await restoreWithRelease(release, plans, folder, (text) => progress.phase(text));
   }
   const disks = servers.flatMap(({ disk }) => disk ?? []);
   return checkRestores(disks, (plan) => readRestoreResult(folder, plan));

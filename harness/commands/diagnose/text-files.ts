@@ -90,7 +90,7 @@ export async function readTexts(
     }
   }
 
-  options.progress.stage("reading the logs");
+  options.progress.phase("reading the logs");
   for (const [place, parts] of partsByPlace) {
     const inOrder = parts.toSorted((a, b) => (a.timeMs ?? 0) - (b.timeMs ?? 0));
     const isUntimed = parts.every(({ timeMs }) => timeMs === undefined);

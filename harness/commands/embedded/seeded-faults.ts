@@ -73,7 +73,7 @@ export async function seededFaults(options: SeededFaults): Promise<() => Promise
     ...pace,
   };
 
-  const strikeServers = async (): Promise<void> => {
+  const injectServerFaults = async (): Promise<void> => {
     for (let round = 0; !context.stopping; round++) {
       await new FaultRunner(context, drawSchedule(seed + round, chosenFamilies, bounds)).run();
       // A schedule ends with its last fault. Waiting out the round makes every round begin at a fixed time.
@@ -82,7 +82,7 @@ export async function seededFaults(options: SeededFaults): Promise<() => Promise
     }
   };
   return async () => {
-    const tasks = [strikeServers()];
+    const tasks = [injectServerFaults()];
     if (names.includes("lose-reply")) tasks.push(loseReplies({ ...options, log: logWithTime }));
     await Promise.all(tasks);
   };

@@ -108,7 +108,7 @@ describe("zabcheck explore zab", () => {
     const { text } = await zabcheck("explore", "zab", ...harmless, "--no-keep", "--history", history);
     expect(text).toMatch(/unknown +VariantDeparts +not exercised/);
     expect(text).toMatch(/not exercised: .*StaleEpoch/);
-    expect(text).toMatch(/explored +all \d+ states and all \d+ histories with single steps/);
+    expect(text).toMatch(/explored +all \d+ states and all \d+ histories \(unreduced\)/);
     expect((await zabcheck("check", history)).code).toBe(0);
   });
 

@@ -31,7 +31,7 @@ import type { ShownDetails } from "./text.ts";
 import { labelSteps, withSentences, type StepLabels } from "./step-labels.ts";
 import { watchOf } from "./watched.ts";
 import { type ViolationReason, whyBroken } from "./why-broken.ts";
-import { writeFiles, writeTests } from "./written-files.ts";
+import { writeFiles } from "./written-files.ts";
 
 /**
  * Runs `zabcheck explore`. The options depend on the model's parameters, so the model must be named first,
@@ -65,7 +65,7 @@ async function parseRequest(name: string, rest: readonly string[]): Promise<Expl
   const named = await loadModel(name);
   const command = commandFor(name, named.definition);
   command.parse(rest, { from: "user" });
-  refuseIgnored(command, named.definition);
+  refuseIgnored(command);
   const flags = command.opts<Flags>();
   const foundModel = await withVariantFile(named, flags.variant);
   const { definition } = foundModel;
@@ -82,11 +82,6 @@ async function parseRequest(name: string, rest: readonly string[]): Promise<Expl
 async function exploreAndReport(request: ExplorationRequest): Promise<void> {
   const { foundModel, flags, choice, commandArguments } = request;
   const { definition } = foundModel;
-  const { tests } = flags;
-  if (tests !== undefined) {
-    for (const line of await writeTests(foundModel, request.model, { ...flags, tests })) print(line);
-    return;
-  }
 
   // Storing begins before the search, because the stored log follows its progress. With --no-keep, the code
   // for that is not even loaded.
@@ -148,7 +143,7 @@ async function exploreWithProgress(
   const { foundModel, model, flags } = request;
   const { definition } = foundModel;
   const progress = await makeProgress(flags);
-  progress.stage(`exploring ${definition.name}`);
+  progress.phase(`exploring ${definition.name}`);
   const show = progressOf(progress, flags.time);
   const startMs = performance.now();
   const options: ExplorationOptions = {

@@ -42,7 +42,6 @@ export interface Flags extends Verbosity {
   readonly show?: string;
   readonly hide?: readonly string[];
   readonly watch?: readonly string[];
-  readonly tests?: number;
   readonly dot?: string;
   readonly results: string;
   readonly keep: boolean;
@@ -99,16 +98,10 @@ function variantsHelp({ variants = {} }: ModelDefinition): string {
  * Throws InputError for an option that this kind of exploration would ignore. The command must have parsed
  * its arguments.
  */
-export function refuseIgnored(command: Command, definition: ModelDefinition): void {
+export function refuseIgnored(command: Command): void {
   const given = new GivenOptions(command);
-  const { simulate, tests, show, history } = command.opts<Flags>();
-  if (tests !== undefined) {
-    // A throwaway command tells us which options the model's parameters have.
-    const ofModel = new Command();
-    addParameters(ofModel, definition);
-    const parameters = ofModel.options.flatMap(({ long }) => long ?? []);
-    given.allowOnly([...parameters, ...optionsOfTests], "--tests, which does not explore");
-  } else if (simulate === true) {
+  const { simulate, show, history } = command.opts<Flags>();
+  if (simulate === true) {
     given.refuse(["--spill", "--liveness", "--recoverability"], "random walks");
   } else {
     // If nothing is broken, --history may write a random walk, which uses the seed.
@@ -119,18 +112,6 @@ export function refuseIgnored(command: Command, definition: ModelDefinition): vo
   // A checkpoint belongs to one search, and --continue starts a new search after each violation.
   if (command.opts<Flags>().continue === true) given.refuse(["--checkpoint", "--resume"], "--continue");
 }
-
-const optionsOfTests = [
-  "--tests",
-  "--variant",
-  "--defect",
-  "--trace",
-  "--depth",
-  "--seed",
-  "--no-keep",
-  "--results",
-  "--verbose",
-];
 
 /** True for the built-in model `zookeeper`. */
 export function hasKnownDefects({ name, defects }: ModelDefinition): boolean {
@@ -231,11 +212,6 @@ function addOutputOptions(command: Command): void {
       "--watch <expression>",
       "show its value in every state: 'now.log[s1].length'; can be repeated",
       appendValue,
-    )
-    .option(
-      "--tests <n>",
-      "do not explore: write different random walks, as a starting point for tests of an implementation (see --trace, --depth and --seed)",
-      integerBetween(1, 1000),
     )
     .option(
       "--trace <file>",

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { ExplorationResult } from "../../../checkers/models/exploration/index.ts";
 import type { Parameters } from "../../../model/index.ts";
-import { repairs, zookeeperModel } from "../../../model/zookeeper/index.ts";
+import { patches, zookeeperModel } from "../../../model/zookeeper/index.ts";
 import { defectLines } from "./defect-lines.ts";
 import { type DefectChoice, chooseDefect } from "./known-defects.ts";
 
@@ -36,7 +36,7 @@ test("--defect takes a release that has it, and its bounds unless others are giv
     crashes: 0,
   });
   expect(fixesOf(choose({ release: "3.9.4" }, { defect: "4712" }))).toEqual(
-    repairs("3.9.4").split(",").toSorted(),
+    patches("3.9.4").split(",").toSorted(),
   );
 });
 

@@ -48,7 +48,7 @@ export interface DefectChoice {
   /** The defects of the servers that the user has asked about, the worst first. */
   readonly present: readonly ServerDefect[];
   /**
-   * The defect whose bounds are explored. The others are repaired, because the search stops at the first
+   * The defect whose bounds are explored. The others are patched, because the search stops at the first
    * violation, and a defect with a shorter path would hide this one.
    */
   readonly chosen?: ServerDefect;
@@ -68,7 +68,7 @@ const codeParameters: readonly string[] = ["release", "with", "without"];
 export function chooseDefect(
   definition: ModelDefinition,
   givenParameters: Parameters,
-  flags: Pick<Flags, "defect" | "property" | "show" | "continue" | "simulate" | "tests">,
+  flags: Pick<Flags, "defect" | "property" | "show" | "continue" | "simulate">,
 ): DefectChoice | undefined {
   if (!hasKnownDefects(definition)) return undefined;
   const asked = flags.defect === undefined ? undefined : findModelledDefect(flags.defect);
@@ -79,7 +79,7 @@ export function chooseDefect(
   const chosen = asked ?? (hasGoal ? undefined : defaultDefect(present, givenParameters));
   if (chosen === undefined) return { parameters: givenParameters, present };
 
-  // Repair all defects except the chosen one, those that its exploration keeps `beside` it, and those that
+  // Patch all defects except the chosen one, those that its exploration keeps `beside` it, and those that
   // the user has put back.
   const { bounds, beside = [] } = explorationOn(chosen, release);
   // If these servers lack the chosen defect, nothing is kept, and the search shows that its bounds are safe.
@@ -118,10 +118,10 @@ function defaultReleaseFor(asked: ServerDefect | undefined): string {
 /** True if the user has given bounds, or a question to answer. */
 function hasOwnGoal(
   givenParameters: Parameters,
-  flags: Pick<Flags, "property" | "show" | "continue" | "simulate" | "tests">,
+  flags: Pick<Flags, "property" | "show" | "continue" | "simulate">,
 ): boolean {
   const hasBounds = Object.keys(givenParameters).some((name) => !codeParameters.includes(name));
-  const questions = [flags.property, flags.show, flags.continue, flags.simulate, flags.tests];
+  const questions = [flags.property, flags.show, flags.continue, flags.simulate];
   return hasBounds || questions.some((flag) => flag !== undefined);
 }
 
@@ -142,10 +142,10 @@ function fixesExcept(
     without: givenParameters["without"] ?? "",
   };
   // `defects` lists what this code still has. `hasKnownDefects` has checked that the function exists.
-  const repaired = definition.defects!(code)
+  const patched = definition.defects!(code)
     .map(({ issue }) => issue)
     .filter((id) => !kept.includes(id) && !isListed({ id }, givenParameters["without"]));
-  const fixes = [String(code.with), ...repaired.map(shortId)].filter((each) => each !== "");
+  const fixes = [String(code.with), ...patched.map(shortId)].filter((each) => each !== "");
   return fixes.join(",");
 }
 

@@ -9,7 +9,7 @@ test("progress says how many states there are, how fast they are found, how deep
     (line) => lines.push(line),
     () => (nowMs += 20_000),
   );
-  progress.stage("exploring zab");
+  progress.phase("exploring zab");
   const show = progressOf(progress, undefined);
   show({ distinct: 1_200_000, level: 14, waiting: 45_000, bytes: 312e6 });
   expect(lines.at(-1)).toBe(

@@ -86,8 +86,8 @@ function describeOutcome(result: ExplorationResult, outcome: Outcome): string {
   const subject = isHarmless ? `the variant ${result.variant} departs, and breaks no property` : result.model;
   const { searches } = result;
   if (searches === undefined) return `${subject} within these bounds; explored ${states}`;
-  const kinds = [...new Set(searches.map(({ reduction }) => reduction ?? "single steps"))];
-  return `${subject} within these bounds; ${searches.length} searches with ${inWords(kinds)}, in ${seconds.toFixed(1)} s`;
+  const kinds = [...new Set(searches.map(({ reduction }) => reduction ?? "unreduced"))];
+  return `${subject} within these bounds; ${searches.length} searches (${inWords(kinds)}), in ${seconds.toFixed(1)} s`;
 }
 
 function nextCommand({ explored, directory, commandArguments }: ExplorationView): string {

@@ -1,4 +1,4 @@
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -106,15 +106,6 @@ largeTest("a path to a witness is shown, and an expression in each of its states
 largeTest("random walks are written as traces that can be replayed", async () => {
   const simulated = await explore("--simulate", "--property", "Grows", "--trace", "walk.json");
   expect(simulated.stdout).toContain("trace: walk.json");
-  const { code, stdout } = await explore("--tests", "3", "--trace", "test.json", "--depth", "5");
-  expect({ code, lines: stdout.split("\n").length }).toEqual({ code: 0, lines: 4 });
-  expect(readdirSync(folder)).toEqual(
-    expect.arrayContaining(["test-1.json", "test-2.json", "test-3.itf.json"]),
-  );
-  for (const file of ["walk.json", "test-3.json"]) {
-    const replayed = await zabcheck("replay", file, "--yes");
-    expect(replayed.stdout, replayed.stderr).toMatch(
-      /all \d+ steps are possible, and lead to the same states/,
-    );
-  }
+  const replayed = await zabcheck("replay", "walk.json", "--yes");
+  expect(replayed.stdout, replayed.stderr).toMatch(/all \d+ steps are possible, and lead to the same states/);
 });

@@ -92,20 +92,6 @@ async function writePathHistory(model: Model<unknown>, path: Counterexample, fil
   writeHistory(file, await modelHistory(script), { as: checkAs });
 }
 
-/** `--tests N`: writes different traces, "lock-1.json" and so on. Returns a message about them. */
-export async function writeTests(
-  found: FoundModel,
-  model: Model<unknown>,
-  flags: Flags & { readonly tests: number },
-): Promise<string[]> {
-  const walks = drawWalks(model, flags, flags.tests);
-  const base = (flags.trace ?? `${model.name}.json`).replace(/(\.itf)?\.json$/, "");
-  const fullModel = await withItsGuarantees(model);
-  const lines = walks.map((walk, index) => writeTrace(found, fullModel, walk, `${base}-${index + 1}.json`));
-  const fewer = `there are only ${walks.length} different walks of this length`;
-  return walks.length < flags.tests ? [...lines, fewer] : lines;
-}
-
 /** One random walk, short enough to read on a page. */
 export function sampleWalk(
   model: Model<unknown>,
@@ -120,12 +106,8 @@ export function sampleWalk(
   }
 }
 
-function drawWalks(model: Model<unknown>, { seed, depth }: Flags, count: number): readonly Counterexample[] {
-  return walksOf(model, { count, seed, depthMax: depth ?? walkStepsMax });
-}
-
-function drawOneWalk(model: Model<unknown>, flags: Flags): Counterexample | undefined {
-  return drawWalks(model, flags, 1)[0];
+function drawOneWalk(model: Model<unknown>, { seed, depth }: Flags): Counterexample | undefined {
+  return walksOf(model, { count: 1, seed, depthMax: depth ?? walkStepsMax })[0];
 }
 
 /** Writes "x.json" in our format and "x.itf.json" in Apalache's. If `file` is the latter, only that one. */

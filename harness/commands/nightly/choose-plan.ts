@@ -17,11 +17,10 @@ export interface PlanFlags {
   /** The release that the build is compared with, that repeats failures, and on which upgrades start. */
   readonly baseline?: string;
   readonly processors?: number;
-  /** False after `--no-repairs`. */
-  readonly repairs?: boolean;
+  /** False after `--no-patches`. */
+  readonly patches?: boolean;
   /** False after `--no-coverage`. */
   readonly coverage?: boolean;
-  readonly record?: boolean;
   readonly logPatterns?: string;
 }
 
@@ -39,7 +38,7 @@ export async function choosePlan(
   planName: string,
   flags: PlanFlags,
   build: RunOptions,
-  ownRepairs: readonly string[] = [],
+  ownPatches: readonly string[] = [],
 ): Promise<NamedPlan> {
   const loadedPlan = await loadPlan(planName, flags, build);
   let { written } = loadedPlan;
@@ -47,9 +46,8 @@ export async function choosePlan(
     written = { ...written, logPatterns: readLogPatterns(flags.logPatterns) as unknown as readonly Json[] };
   if (Object.keys(build).length > 0) written = withBuild(written, build);
   if (flags.baseline !== undefined) written = withUpgradesFrom(written, flags.baseline);
-  written = flags.repairs === false ? withoutRepairs(written) : withRepairs(written, ownRepairs);
+  written = flags.patches === false ? withoutPatches(written) : withPatches(written, ownPatches);
   written = withCoverage(written, flags.coverage !== false);
-  if (flags.record === true) written = { ...written, record: true };
   return { name: loadedPlan.name, written };
 }
 
@@ -124,11 +122,11 @@ function withUpgradesFrom(plan: WrittenPlan, upgradeFrom: string): WrittenPlan {
   return changeDockerRuns(plan, (run) => (run["upgradeTo"] === undefined ? { upgradeFrom, ...run } : run));
 }
 
-/** A run's own choice of `repairs` wins. */
-export function withRepairs(plan: WrittenPlan, own: readonly string[]): WrittenPlan {
+/** A run's own choice of `patches` wins. */
+export function withPatches(plan: WrittenPlan, own: readonly string[]): WrittenPlan {
   return changeDockerRuns(plan, (run) => {
-    const ownRepair = [run["ownRepair"] ?? [], own].flat();
-    return { ...run, repairs: run["repairs"] ?? "all", ...(ownRepair.length > 0 && { ownRepair }) };
+    const ownPatch = [run["ownPatch"] ?? [], own].flat();
+    return { ...run, patches: run["patches"] ?? "all", ...(ownPatch.length > 0 && { ownPatch }) };
   });
 }
 
@@ -137,10 +135,10 @@ function withCoverage(plan: WrittenPlan, isWanted: boolean): WrittenPlan {
   return changeDockerRuns(plan, (run) => ({ ...run, coverage: isWanted && (run["coverage"] ?? true) }));
 }
 
-function withoutRepairs(plan: WrittenPlan): WrittenPlan {
+function withoutPatches(plan: WrittenPlan): WrittenPlan {
   return changeDockerRuns(plan, (run) => {
-    const { ownRepair: _, ...stock } = run;
-    return { ...stock, repairs: "none" };
+    const { ownPatch: _, ...stock } = run;
+    return { ...stock, patches: "none" };
   });
 }
 

@@ -89,7 +89,7 @@ async function investigate(
   const found: { baseline?: string; shrunk?: string } = {};
   if (baseline !== undefined && clusterKindOf(spec) === "docker") {
     note(`${title} in ${job.id}: baseline`);
-    found.baseline = await compareWithBaseline(job, withStrikes(violation), baseline, incident, perform);
+    found.baseline = await compareWithBaseline(job, withInjections(violation), baseline, incident, perform);
   }
 
   // Keep the time of one run in reserve, so that the search's last run can end before the deadline.
@@ -103,8 +103,8 @@ async function investigate(
   return found;
 }
 
-/** A seed does not repeat what a search for failpoints has struck. The run's schedule does. */
-function withStrikes({ spec, directory }: Violation): RunSpec {
+/** A seed does not repeat what a search for failpoints has injected. The run's schedule does. */
+function withInjections({ spec, directory }: Violation): RunSpec {
   return hasFailpoints(spec) ? { ...spec, schedule: readSchedule(directory) } : spec;
 }
 

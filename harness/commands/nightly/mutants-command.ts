@@ -17,7 +17,7 @@ import { parsePlan } from "../../nightly/plan/parse-plan.ts";
 import { formatPlan } from "../../nightly/plan/plan-file.ts";
 import type { WrittenPlan } from "../../nightly/plan/plan.ts";
 import { shippedPlans } from "../../nightly/plan/shipped.ts";
-import { withRepairs } from "./choose-plan.ts";
+import { withPatches } from "./choose-plan.ts";
 
 interface MutantsFlags {
   readonly mutants?: string;
@@ -90,7 +90,7 @@ async function planForOneMutant(timeMs: number): Promise<WrittenPlan> {
   const parallelJobs = 1;
   const { explorations: _, ...written } = await shippedPlans["docker"]!(timeMs, parallelJobs);
   const runs = [written["runs"] ?? []].flat().filter((run) => fieldsOf(run)["path"] === undefined);
-  return withRepairs({ ...written, runs }, []);
+  return withPatches({ ...written, runs }, []);
 }
 
 function showScore(score: MutantScore, { quiet, json }: MutantsFlags): void {

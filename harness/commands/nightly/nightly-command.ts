@@ -74,7 +74,7 @@ export async function nightlyCommand(
     throw new InputError("--mutants needs the plan 'mutants'", "use: zabcheck nightly mutants");
 
   const triage = readTriage(flags.triage);
-  const { name, written } = await choosePlan(planName, flags, build, triage.repairs);
+  const { name, written } = await choosePlan(planName, flags, build, triage.patches);
   const parsed = await parsePlan(written, name);
   await checkExplorations(parsed, planName);
   refuseIgnored(given, parsed, name);
@@ -120,7 +120,7 @@ function printResult(summary: NightlySummary, { directory }: NightlyRun, flags: 
 
 /** The command that runs the same jobs again. */
 function repeatCommand(planName: string, seed: number, flags: NightlyFlags, given: GivenOptions): string {
-  const omittedFlags = ["--seed", "--fresh", "--record", "--json", "--verbose", "--quiet"];
+  const omittedFlags = ["--seed", "--fresh", "--json", "--verbose", "--quiet"];
   const words = given.words(omittedFlags);
   // The size of the plan `docker` depends on the number of processors, so the command has to fix it.
   const usesAllProcessors = flags.processors === undefined && flags.queue === undefined;
@@ -164,9 +164,7 @@ function refuseIgnored(
   // If reproductions use the user's build, its flags are of use even without runs in Docker.
   const buildFlags = reproduceOn === undefined ? ["--distribution", "--image", "--fixed"] : [];
   const settingFlags = ["--config", "--set", "--jvm"];
-  if (reproductions.length === 0)
-    given.refuse(["--record"], `the plan '${name}', which has no reproductions`);
-  else
+  if (reproductions.length > 0)
     given.refuse(
       settingFlags,
       `the reproductions of the plan '${name}', which have their own settings`,
@@ -182,7 +180,7 @@ function refuseIgnored(
         ...settingFlags,
         "--baseline",
         "--log-patterns",
-        "--no-repairs",
+        "--no-patches",
         "--no-coverage",
         "--sources",
       ],

@@ -54,7 +54,7 @@ function addPlanOptions(command: Command): void {
     )
     .option(
       "--seed <number>",
-      "seed from which the runs' seeds are drawn (default: a random one, printed)",
+      "seed from which the runs' seeds are derived (default: a random one, printed)",
       parseSeed,
     )
     .option(
@@ -65,19 +65,15 @@ function addPlanOptions(command: Command): void {
     .option(
       "--mutants <list>",
       "for the plan mutants: names such as m07, the set real, or files of Byteman rules (default: m01 to m40)",
-    )
-    .option(
-      "--record",
-      "add the results of the plan's reproductions to the track record in zabcheck's Git checkout",
     );
 }
 
 function addExecutionOptions(command: Command): void {
   command
-    .option("--no-repairs", "do not repair known defects in the servers (docs/triage.md)")
+    .option("--no-patches", "do not patch known defects in the servers (docs/triage.md)")
     .option("--no-coverage", "do not measure which code the servers execute (docs/coverage.md)")
     .option("--sources <folder>", "the sources of your build, for JaCoCo's HTML report")
-    .option("--triage <file>", "accepted failures, and your own repairs (default: zabcheck-triage.json)")
+    .option("--triage <file>", "accepted failures, and your own patches (default: zabcheck-triage.json)")
     .option("--fresh", "start a new nightly run even if the last one was not finished")
     .option(
       "--queue <url>",

@@ -66,7 +66,7 @@ function nightlyRun(
   const summary = summarize(of, outcome, earlier, "plan.json", knownDefects, {
     file: "t.json",
     accepted,
-    repairs: [],
+    patches: [],
   });
   expect(nightlySummarySchema.safeParse(summary).error).toBeUndefined();
   return summary;

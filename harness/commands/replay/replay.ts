@@ -21,7 +21,7 @@ export function defineReplay(command: Command): void {
   const givenServerOptions = addRunFlags(command, ensembleOptions);
   command.options.find(({ long }) => long === "--cluster")!.description =
     "perform a trace on an ensemble: embedded or docker";
-  const givenSecrets = addRunFlags(command, [...secretOptions, "repairs"]);
+  const givenSecrets = addRunFlags(command, [...secretOptions, "patches"]);
   command
     .argument(
       "<run|trace>",
@@ -98,7 +98,7 @@ async function replayTarget(
     return replayRun(target.directory, flags, { ...servers, ...secrets }, given);
   }
 
-  given.refuse([...secretOptions.map(flagOfOption), "--repairs", "--runs", "--bisect"], "a counterexample");
+  given.refuse([...secretOptions.map(flagOfOption), "--patches", "--runs", "--bisect"], "a counterexample");
   // Options for the servers, such as --cluster, ask for an ensemble.
   const wantsEnsemble = Object.keys(servers).length > 0;
   if (wantsEnsemble) {

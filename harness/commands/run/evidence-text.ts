@@ -69,11 +69,11 @@ export function faultSentences(evidence: RunEvidence | undefined): readonly stri
   const applied = evidence.faults.filter(({ outcome }) => outcome === "applied");
   const injected = `${plural(applied.length, "fault was", "faults were")} injected`;
   if (evidence.failpoints !== undefined) {
-    // A failpoint is "seen" if a thread has reached it, and "struck" if a fault was injected there.
+    // A failpoint is "seen" if a thread has reached it, and "tested" if a fault was injected there.
     const { run, build } = evidence.failpoints;
     return [
-      `${injected}, at ${run.struck} of ${run.seen} failpoints.`,
-      `All runs on this build have covered ${build.struck} of ${build.seen}.`,
+      `${injected}, at ${run.tested} of ${run.seen} failpoints.`,
+      `All runs on this build have covered ${build.tested} of ${build.seen}.`,
     ];
   }
 

@@ -9,12 +9,10 @@ import type { RunOptionName, RunOptions } from "../../run/spec.ts";
  */
 export function addRunFlags(command: Command, only?: readonly RunOptionName[]): () => RunOptions {
   const flags = runOptions
-    .filter(([name]) => only?.includes(name) ?? true)
+    .filter(([name, { setBy }]) => setBy === undefined && (only?.includes(name) ?? true))
     .map(([name, option]) => ({ name, group: option.group, flag: flagFor(name, option) }));
-  for (const { name, group, flag } of flags) {
+  for (const { group, flag } of flags)
     command.addOption(only === undefined ? flag.helpGroup(`${group}:`) : flag);
-    if (name === "program" || name === "programImage") addFormerName(command, flag);
-  }
   return () => {
     // Commander gives a `--no-` flag the value true by itself. Only what the user has typed may count,
     // because the defaults come later, from the run's spec.
@@ -23,14 +21,6 @@ export function addRunFlags(command: Command, only?: readonly RunOptionName[]): 
       given.map(({ name, flag }) => [name, command.getOptionValue(flag.attributeName())]),
     );
   };
-}
-
-/** `--program` was called `--subject`. */
-function addFormerName(command: Command, flag: Option): void {
-  const former = new Option(flag.flags.replace("--program", "--subject")).hideHelp();
-  command.addOption(former).on(`option:${former.name()}`, (value: string) => {
-    command.setOptionValueWithSource(flag.attributeName(), value, "cli");
-  });
 }
 
 function flagFor(name: RunOptionName, option: AnyRunOption): Option {

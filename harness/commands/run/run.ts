@@ -8,7 +8,8 @@ import { parseRunSpec } from "../../run/parse-spec.ts";
 import { prepareRun } from "../../run/prepare.ts";
 import { runOrSearch } from "../../run/search.ts";
 import { type RunOptions, type RunSpec, kindsOfRun, runsUntilStopped } from "../../run/spec.ts";
-import { exitWith, printJson, resultsOption, print } from "../../io/terminal/command-line.ts";
+import { pathPrefix } from "../../run/spec-flags.ts";
+import { exitWith, flagOf, printJson, resultsOption, print } from "../../io/terminal/command-line.ts";
 import { GivenOptions } from "../../io/terminal/given-options.ts";
 import { withInterruption } from "../../io/terminal/interruption.ts";
 import { type KnownDefects, knownDefectsOption, exitOutcome } from "../../io/terminal/known-defects.ts";
@@ -111,11 +112,19 @@ Examples:
   zabcheck run ./my-workload.ts --faults all`;
 }
 
+/** `--schedule` also names the latest run, or a built-in path of the model. */
+function scheduleIn({ schedule }: RunOptions, results: string): RunOptions {
+  if (schedule === "latest") return { schedule: findRun(schedule, results) };
+  const isPath = typeof schedule === "string" && schedule.startsWith(pathPrefix);
+  return isPath ? { schedule: undefined, path: schedule.slice(pathPrefix.length) } : {};
+}
+
+const spell = (name: string): string => (name === "path" ? `--schedule ${pathPrefix}NAME` : flagOf(name));
+
 async function runCommand(workload: string | undefined, options: RunOptions, flags: RunFlags): Promise<void> {
   const { results } = flags;
-  const schedule = options.schedule === "latest" ? findRun("latest", results) : options.schedule;
   const progress = await makeProgress(flags);
-  const spec = parseRunSpec(workload, { ...options, schedule });
+  const spec = parseRunSpec(workload, { ...options, ...scheduleIn(options, results) }, spell);
   refuseIgnored(spec, options);
   if (flags.printSchedule === true && spec.faults === "systematic")
     throw new InputError(

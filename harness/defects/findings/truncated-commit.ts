@@ -28,7 +28,7 @@ export const truncatedCommit: DefectFinding = {
       says: "`startForwarding` sends the committed write again, but the follower has cut its log by then.",
     },
   ],
-  fix: "A follower must never be told to truncate what it has logged in the leader's own epoch. It is simplest for `LearnerHandler` to wait, before `syncFollower`, until the leader has applied the follower's last zxid. That also repairs kept-ack.",
+  fix: "A follower must never be told to truncate what it has logged in the leader's own epoch. It is simplest for `LearnerHandler` to wait, before `syncFollower`, until the leader has applied the follower's last zxid. That also patches kept-ack.",
   likelihood:
     "Rare. A follower must reconnect while a committed write waits for the leader's CommitProcessor, the other follower must lag or be down, and the leader must die during that synchronization. No disk needs to be slow.",
   related: "In kept-ack, the leader commits the write after the same TRUNC.",

@@ -30,5 +30,5 @@ export const zookeeper4689: DefectFinding = {
   likelihood:
     "Plausible where new ACLs are frequent, such as one for each user or job. It cannot happen while the set of ACLs in use stays the same.",
   related:
-    "ZOOKEEPER-3306 and ZOOKEEPER-4846 repair the ACL when the znode's create is replayed. Pull request 2425 proposes a fix for the rest.",
+    "ZOOKEEPER-3306 and ZOOKEEPER-4846 restore the ACL when the znode's create is replayed. Pull request 2425 proposes a fix for the rest.",
 };

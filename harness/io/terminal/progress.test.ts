@@ -6,7 +6,7 @@ test("the bar continues below a note, unless it was done", async () => {
   const terminal = { isTTY: true, columns: 100, write: (text: string) => (output += text) };
   const progress = await barProgress(terminal as unknown as NodeJS.WriteStream);
   try {
-    progress.stage("shrinking");
+    progress.phase("shrinking");
     progress.note("a note");
     progress.update(0.5, "trial 2");
     await expect.poll(() => output).toMatch(/a note\n.*shrinking.*50 %.*trial 2/s);

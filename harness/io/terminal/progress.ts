@@ -1,12 +1,12 @@
 import { redact } from "../../../model/secrets.ts";
 import { duration } from "../../../results/text/index.ts";
 
-/** Shows the current stage, its progress and the remaining time on standard error. */
+/** Shows the current phase, its progress and the remaining time on standard error. */
 export interface Progress {
-  /** A new stage begins: "starting 3 servers". */
-  stage(text: string): void;
+  /** A new phase begins: "starting 3 servers". */
+  phase(text: string): void;
   /**
-   * The progress of the stage, from 0 to 1, or null if it is not known, with a few words. Can be called at
+   * The progress of the phase, from 0 to 1, or null if it is not known, with a few words. Can be called at
    * any rate.
    */
   update(fraction: number | null, text: string): void;
@@ -18,7 +18,7 @@ export interface Progress {
 
 export { duration };
 
-export const noProgress: Progress = { stage: () => {}, update: () => {}, note: () => {}, done: () => {} };
+export const noProgress: Progress = { phase: () => {}, update: () => {}, note: () => {}, done: () => {} };
 
 /** Without a terminal, progress is printed this often. */
 const plainIntervalMs = 10_000;
@@ -33,22 +33,22 @@ export async function makeProgress({ quiet }: { readonly quiet?: boolean } = {})
 
 /** Exported for tests, which pass their own clock and output. */
 export function plainProgress(write: (line: string) => void, nowMs: () => number): Progress {
-  let stage = "";
-  let stageAtMs = nowMs();
+  let phase = "";
+  let phaseAtMs = nowMs();
   let printedAtMs = nowMs();
   return {
-    stage(text) {
-      stage = text;
-      stageAtMs = printedAtMs = nowMs();
+    phase(text) {
+      phase = text;
+      phaseAtMs = printedAtMs = nowMs();
       write(text);
     },
     update(fraction, text) {
       const now = nowMs();
       if (now - printedAtMs < plainIntervalMs) return;
       printedAtMs = now;
-      const left = fraction === null ? "" : remaining(fraction, now - stageAtMs);
+      const left = fraction === null ? "" : remaining(fraction, now - phaseAtMs);
       const parts = [fraction === null ? "" : percent(fraction), left, text];
-      write(`${stage}: ${parts.filter((part) => part !== "").join(", ")}`);
+      write(`${phase}: ${parts.filter((part) => part !== "").join(", ")}`);
     },
     note: (text) => write(text),
     done() {},
@@ -57,7 +57,7 @@ export function plainProgress(write: (line: string) => void, nowMs: () => number
 
 /** The current line on a terminal. */
 interface BarLine {
-  readonly stage: string;
+  readonly phase: string;
   /** From 0 to `barSteps`. */
   readonly steps: number;
   readonly isKnown: boolean;
@@ -74,10 +74,10 @@ export async function barProgress(stream: NodeJS.WriteStream): Promise<Progress>
   const { SingleBar, Format } = (await import("cli-progress")).default;
   const bar = new SingleBar({
     stream,
-    format: (options, { progress }, { stage, isKnown, rest, text }: BarLine) =>
+    format: (options, { progress }, { phase, isKnown, rest, text }: BarLine) =>
       isKnown
-        ? `${stage} ${Format.BarFormat(progress, options)} ${percent(progress)}  ${rest}  ${text}`
-        : `${stage}  ${text}`,
+        ? `${phase} ${Format.BarFormat(progress, options)} ${percent(progress)}  ${rest}  ${text}`
+        : `${phase}  ${text}`,
     barCompleteChar: "█",
     barIncompleteChar: "░",
     barsize: 24,
@@ -89,7 +89,7 @@ export async function barProgress(stream: NodeJS.WriteStream): Promise<Progress>
   });
   /** What the bar shows; undefined while there is no bar. */
   let line: BarLine | undefined;
-  let stageStartMs = Date.now();
+  let phaseStartMs = Date.now();
   const show = (next: BarLine): void => {
     line = next;
     bar.start(barSteps, next.steps, next);
@@ -99,16 +99,16 @@ export async function barProgress(stream: NodeJS.WriteStream): Promise<Progress>
     line = undefined;
   };
   return {
-    stage(text) {
+    phase(text) {
       hide();
-      stageStartMs = Date.now();
-      show({ stage: redact(text), steps: 0, isKnown: false, rest: "", text: "" });
+      phaseStartMs = Date.now();
+      show({ phase: redact(text), steps: 0, isKnown: false, rest: "", text: "" });
     },
     update(fraction, text) {
       if (line === undefined) return;
       const steps = Math.round(barSteps * (fraction ?? 0));
-      const rest = remaining(fraction ?? 0, Date.now() - stageStartMs);
-      line = { stage: line.stage, steps, isKnown: fraction !== null, rest, text: redact(text) };
+      const rest = remaining(fraction ?? 0, Date.now() - phaseStartMs);
+      line = { phase: line.phase, steps, isKnown: fraction !== null, rest, text: redact(text) };
       bar.update(steps, line);
     },
     note(text) {

@@ -4,7 +4,7 @@ import { groupBy } from "../../../checkers/support/collections.ts";
 import { ExecutionData, digestOfJars, executionDataFile, filesBelow } from "../../../clusters/index.ts";
 import { fieldsOf } from "../../../model/index.ts";
 import { type RunManifest, runFiles } from "../../../results/index.ts";
-import { parseStrike } from "../../schedules/failpoints/strike.ts";
+import { parseInjection } from "../../schedules/failpoints/injection.ts";
 import { failpointFamily } from "../../schedules/faults/failpoints.ts";
 import type { Job } from "../plan/job.ts";
 import { newestRun } from "../scheduler/job-files.ts";
@@ -48,7 +48,7 @@ export function executionDataOf(runs: readonly MeasuredRun[], servers: readonly 
 export interface AppliedFault {
   /** In the history's time. */
   readonly fromMs: number;
-  /** The frames of the thread that it has struck, as "FileTxnLog.commit:394". Empty unless at a failpoint. */
+  /** The frames of the thread that it has tested, as "FileTxnLog.commit:394". Empty unless at a failpoint. */
   readonly stack: readonly string[];
 }
 
@@ -59,7 +59,7 @@ export function appliedFaults({ evidence, schedule }: RunManifest): readonly App
     .filter(({ outcome }) => outcome === "applied")
     .map(({ id, fromMs = 0 }) => {
       const { family, plan } = fieldsOf(planned[id]);
-      return { fromMs, stack: family === failpointFamily.name ? parseStrike(fieldsOf(plan)).stack : [] };
+      return { fromMs, stack: family === failpointFamily.name ? parseInjection(fieldsOf(plan)).stack : [] };
     })
     .toSorted((a, b) => a.fromMs - b.fromMs);
 }

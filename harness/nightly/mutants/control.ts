@@ -40,7 +40,7 @@ export type Observe = (job: Job, mutants: readonly string[], timeMs?: number) =>
 
 /** Trials whose catches a control confirms. Each job gets one control at most, and no mutant pays for it. */
 export function withControls(observe: Observe, stop: AbortSignal): TryMutants {
-  /** By the job's command. Two searches of one job strike other failpoints, so their replays differ. */
+  /** By the job's command. Two searches of one job choose other failpoints, so their replays differ. */
   const controls = new Map<string, Promise<Observation>>();
   const controlOf = (job: Job): Promise<Observation> => {
     const key = JSON.stringify([job.id, job.words]);

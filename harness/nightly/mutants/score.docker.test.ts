@@ -28,7 +28,11 @@ describe.skipIf(docker.reason !== undefined)(docker.title("the workload api on r
 
   largeTest("a stock server answers like the znode model", async () => {
     // On a busy machine, a few seconds are not enough for a watch to fire.
-    const { result } = await doJob(jobFor("20s", { firstId: 201, options: { loneCheck: 1 } }), place, signal);
+    const { result } = await doJob(
+      jobFor("20s", { dimensions: "high-ids", options: { loneCheck: 1 } }),
+      place,
+      signal,
+    );
     expect(result.failed).toEqual([]);
     expect(result.held).toEqual(
       expect.arrayContaining([
@@ -69,7 +73,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("the workload api on r
   });
 
   largeTest("a server starts with all built-in mutants at once, as in the first job of a score", async () => {
-    const job = jobFor("2s", { servers: 1, repairs: "all" });
+    const job = jobFor("2s", { servers: 1, patches: "all" });
     const trial = await trialsIn(place, signal)(job, findMutants(undefined), 240_000);
     expect(trial.noStart).toBeUndefined();
   });

@@ -115,7 +115,7 @@ test.each([
   const schedule = [
     { startMs: 0, holdMs: 1, family: "failpoints", plan: { action, at: "Log.a before flush" } },
   ];
-  const counts = { struck: 1, seen: 1 };
+  const counts = { tested: 1, seen: 1 };
   const failpoints = isSearch ? { run: counts, build: counts } : undefined;
   const search = job("search", ["writes", JSON.stringify({ schedule, failpoints })]);
   const { replay, directory } = await trialsIn(place, new AbortController().signal)(search, rules, 60_000);

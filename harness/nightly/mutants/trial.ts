@@ -131,9 +131,9 @@ export async function whyUnfit(mutant: string, imageIds: readonly string[]): Pro
 }
 
 /**
- * The job that repeats the strikes of a run with failpoints. The same seed is not enough, because a new
- * search avoids the points that were struck before. A search with only delays needs no replay, because a new
- * one also strikes over a hundred times.
+ * The job that repeats the injections of a run with failpoints. The same seed is not enough, because a new
+ * search avoids the points that were tested before. A search with only delays needs no replay, because a new
+ * one also injects a delay over a hundred times.
  */
 function replayOf(job: Job, { manifest, directory }: KeptRun): Job | undefined {
   if (manifest.kind !== "run" || manifest.failpoints === undefined) return undefined;

@@ -20,6 +20,6 @@ export function readWitness(rules: string): RunSpec {
   if (options["mutant"] !== undefined)
     throw new InputError(`${path}: names a mutant`, "leave it out; a witness also runs without its rule");
   const source = workload.startsWith("./") ? join(dirname(path), workload) : workload;
-  // As in a nightly run, the servers' known defects are repaired.
-  return parseRunSpec(source, { cluster: "docker", repairs: "all", ...options }, (name) => name);
+  // As in a nightly run, the servers' known defects are patched.
+  return parseRunSpec(source, { cluster: "docker", patches: "all", ...options }, (name) => name);
 }

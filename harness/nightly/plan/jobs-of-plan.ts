@@ -61,7 +61,7 @@ function groupRuns(
       const key = [...new Set(matrix.combinations.map(({ options }) => options.faults))].join(" ");
       groups.set(key, [...(groups.get(key) ?? []), ...runs]);
     } else {
-      // The seed breaks ties. Drawn seeds are random, so the cut does not always keep the same combinations.
+      // The seed breaks ties. The seeds are random, so the cut does not always keep the same combinations.
       const mostNeededFirst = runs.toSorted((a, b) => byNeed(a, b) || a.seed - b.seed);
       groups.set(String(i), mostNeededFirst.slice(0, matrix.runsMax));
     }

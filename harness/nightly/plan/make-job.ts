@@ -133,13 +133,12 @@ export function explorationJob(
  * One run on a release with the defect and one on a release without it, plus two more if the defect does not
  * show at once. A user's build gets up to five runs.
  */
-export function reproductionJob(name: string, { record, reproduceOn = {} }: NightlyPlan): Job {
+export function reproductionJob(name: string, { reproduceOn = {} }: NightlyPlan): Job {
   const build = nameOfBuild(reproduceOn);
   const where = build === undefined ? "stock servers" : `zookeeper ${build}`;
   const servers = 3;
   const runs = { expected: build === undefined ? 2 : 3, allowed: 6 };
   const words = ["reproduce", name, ...wordsOfOptions(reproduceOn)];
-  if (record === true) words.push("--record");
   return {
     id: jobId("reproduce", name),
     topic: { kind: "reproduction", name, where, faults: "", seed: null },

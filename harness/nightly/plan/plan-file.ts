@@ -23,7 +23,7 @@ function nameFromPath(path: string): string {
 }
 
 /** Keys whose values are paths, and keys whose values are either paths or built-in names. */
-const pathKeys = ["distribution", "config", "schedule", "credentials", "mutant", "ownRepair"];
+const pathKeys = ["distribution", "config", "schedule", "credentials", "mutant", "ownPatch"];
 const moduleKeys = ["workload", "workloads", "model", "variant"];
 /** Below these keys, users choose the names, so a name does not say that its value is a path. */
 const freeFormKeys = ["options", "set"];

@@ -54,10 +54,12 @@ const axis = (example: string) =>
     .optional();
 
 /** `parseRunSpec` checks the options of a run later. Their schemas are here only for editors. */
-const uncheckedRunOptions = runOptions.map(([name, { help, schema }]) => {
-  const documentation = { ...jsonSchemaOf(schema), description: help };
-  return [name, z.unknown().meta(documentation).optional()] as const;
-});
+const uncheckedRunOptions = runOptions
+  .filter(([, { setBy }]) => setBy !== "dimension")
+  .map(([name, { help, schema }]) => {
+    const documentation = { ...jsonSchemaOf(schema), description: help };
+    return [name, z.unknown().meta(documentation).optional()] as const;
+  });
 
 /** The options of `zabcheck run`, and the lists whose combinations make the runs. */
 const runMatrix = fields({
@@ -112,10 +114,7 @@ export const planSchema: z.ZodType<ParsedPlan> = fields({
       "expected either a distribution or an image",
     )
     .exactOptional(),
-  record: z.boolean().optional(),
-}).superRefine(({ runs, explorations, reproductions, reproduceOn, record }, context) => {
-  if (reproduceOn !== undefined && record === true)
-    context.addIssue("the track record is only for stock releases");
+}).superRefine(({ runs, explorations, reproductions }, context) => {
   if ([runs, explorations, reproductions].flat().length === 0)
     context.addIssue("the plan has no runs, explorations or reproductions");
 });

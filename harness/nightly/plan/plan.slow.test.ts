@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { recipeModels } from "../../../model/registry.ts";
 import { defaultRelease } from "../../../model/releases.ts";
-import { repairs } from "../../../model/zookeeper/index.ts";
+import { patches } from "../../../model/zookeeper/index.ts";
 import type { NightlySummary } from "../../../results/nightly/index.ts";
 import { reproductions } from "../../defects/reproductions.ts";
 import { dimensions } from "../../run/dimensions/index.ts";
@@ -390,7 +390,7 @@ test("a longer nightly run explores more models, and begins with walks of a ZooK
   expect((await of(5)).explorations).toEqual([]);
   const short = await of(8);
   expect(short.explorations).toMatchObject([
-    { model: "zookeeper", options: { simulate: true, with: repairs(defaultRelease) } },
+    { model: "zookeeper", options: { simulate: true, with: patches(defaultRelease) } },
   ]);
   // The id is the name of a folder.
   expect(jobsOf(short, 1)[0]!.id.length).toBeLessThan(100);
@@ -445,7 +445,6 @@ test("reproductions run on the plan's build, or the plan is refused", async () =
   const plan = { reproductions: ["4925"], reproduceOn: { image: "mine", fixed: "4882" } };
   const [job] = jobsOf(await parsePlan(plan, "plan.json"), 1);
   expect(job?.words.join(" ")).toMatch(/^reproduce 4925 --image[ =]mine --fixed[ =]4882$/);
-  await expect(parsePlan({ ...plan, record: true }, "plan.json")).rejects.toThrow("only for stock");
   await expect(parsePlan({ ...plan, reproductions: ["kazoo-lock"] }, "plan.json")).rejects.toThrow(
     "not of a build",
   );

@@ -29,8 +29,6 @@ export interface NightlyPlan {
   readonly reproductions: readonly string[];
   /** The build on which they run, in place of stock releases. */
   readonly reproduceOn?: OwnBuild;
-  /** Whether they add their results to the track record in zabcheck's Git checkout. */
-  readonly record?: boolean | undefined;
 }
 
 type OptionValues = Readonly<Record<string, string | number | boolean>>;

@@ -1,9 +1,9 @@
 import { defaultRelease, type JsonObject } from "../../../model/index.ts";
-import { repairs } from "../../../model/zookeeper/index.ts";
+import { patches } from "../../../model/zookeeper/index.ts";
 import { formatDuration } from "../../io/terminal/command-line.ts";
 
 /**
- * Random walks with many kinds of faults. The known defects are repaired, so that only a new one fails the
+ * Random walks with many kinds of faults. The known defects are patched, so that only a new one fails the
  * nightly run.
  */
 const walks = {
@@ -26,7 +26,7 @@ const walks = {
   crashesInDiscovery: true,
   readOnlyMode: true,
   movingClients: true,
-  with: repairs(defaultRelease),
+  with: patches(defaultRelease),
 };
 
 interface ShippedExploration {

@@ -100,7 +100,7 @@ async function dockerPlan(
   const essentials = essentialRuns.filter(
     (_, i) => i === 0 || expectedMsOf(essentialRuns.slice(0, i + 1)) <= releaseMs,
   );
-  const seeds = drawnRunsWithin(releaseMs - expectedMsOf(essentialRuns));
+  const seeds = randomRunsWithin(releaseMs - expectedMsOf(essentialRuns));
   const varied = { releases, cluster: "docker", vary: true };
   return {
     name: "docker",
@@ -121,7 +121,7 @@ function expectedMsOf(runs: typeof essentialRuns): number {
 }
 
 /** How many runs fit into this time, if the styles of faults take their turns. */
-function drawnRunsWithin(timeMs: number): number {
+function randomRunsWithin(timeMs: number): number {
   const turns = turnsOfRuns();
   let leftMs = timeMs;
   for (let runs = 0; runs < seedsMax; runs++) {
@@ -131,12 +131,12 @@ function drawnRunsWithin(timeMs: number): number {
   return seedsMax;
 }
 
-/** The model describes servers without repairs. */
+/** The model describes servers without patches. */
 function pathRuns(countMax: number) {
   const common = {
     workloads: ["register"],
     cluster: "docker",
-    repairs: "none",
+    patches: "none",
     time: formatDuration(pathMs),
   };
   return Object.keys(coveringPaths)

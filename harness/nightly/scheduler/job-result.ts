@@ -133,7 +133,7 @@ function buildResult(
     machineLimits: manifest?.machineLimits,
     notChecked: manifest?.notChecked,
     release: /^zookeeper (\d[\d.]+)/.exec(manifest?.cluster.version ?? "")?.[1],
-    repairs: manifest?.build?.repairs,
+    patches: manifest?.build?.patches,
     operations: manifest?.operations ?? 0,
     seconds: Math.max(0, ms / 1000),
     evidence: manifest?.evidence ?? null,
@@ -175,8 +175,8 @@ function asFailure(incident: Incident): JobFailure {
 /** A command with a whole schedule in it is too long to read, so such a run offers to replay itself. */
 function commandToRepeat(job: Job, nightlyRun: string, run: KeptRun | undefined): string {
   if (run?.manifest.command?.startsWith("zabcheck replay") !== true) return commandOfJob(job);
-  const repairs = run.manifest.kind === "run" ? run.manifest.spec["repairs"] : undefined;
-  return `${replayCommand(nightlyRun, run)}${typeof repairs === "string" ? ` --repairs ${repairs}` : ""}`;
+  const patches = run.manifest.kind === "run" ? run.manifest.spec["patches"] : undefined;
+  return `${replayCommand(nightlyRun, run)}${typeof patches === "string" ? ` --patches ${patches}` : ""}`;
 }
 
 /** What the stored verdicts mean for a nightly run depends on the kind of job. */

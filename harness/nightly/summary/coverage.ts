@@ -50,7 +50,7 @@ function ofRealServers(runs: readonly DoneRun[]): Pick<NightlyCoverage, "failpoi
   });
   // Each run reports the totals of all runs on its build so far, so the greatest totals are the latest. A Map
   // keeps the last entry for a key, so they are sorted to the end.
-  const ascendingTotals = totals.toSorted((a, b) => a.struck - b.struck);
+  const ascendingTotals = totals.toSorted((a, b) => a.tested - b.tested);
   const latestByBuild = new Map(ascendingTotals.map((total) => [total.where, total]));
 
   const restarted = runs.filter(

@@ -1,7 +1,7 @@
 import { markup, type Html } from "../../../results/text/index.ts";
 import {
   describeFailure,
-  describeRepairs,
+  describePatches,
   describeStatus,
   type JobFailure,
   headline,
@@ -31,9 +31,9 @@ export function junitOf(summary: NightlySummary): string {
     const suite = `${each.job.topic.name} on ${each.job.topic.where}`;
     suites.set(suite, [...(suites.get(suite) ?? []), each]);
   }
-  const repairs = describeRepairs(summary);
-  const repairLines = repairs === undefined ? [] : [`${repairs.sentence}: ${repairs.names}.`];
-  const output = [headline(summary), ...remarksOn(summary), ...repairLines].join("\n");
+  const patches = describePatches(summary);
+  const patchLines = patches === undefined ? [] : [`${patches.sentence}: ${patches.names}.`];
+  const output = [headline(summary), ...remarksOn(summary), ...patchLines].join("\n");
   const document = xml`<testsuites name="zabcheck nightly ${plan}" ${countAttributes(jobs)} time="${totalSeconds(jobs)}">
 ${[...suites].map(([name, cases]) => testsuite(name, cases, startedAt))}  <system-out>${output}</system-out>
 </testsuites>`;

@@ -7,7 +7,7 @@ import {
   describeSuspects,
   percentOf,
   withNames,
-  describeRepairs,
+  describePatches,
   type CoverageCell,
   type FailureGroup,
   headline,
@@ -48,8 +48,8 @@ export function markdownOf(summary: NightlySummary): string {
   for (const build of code) blocks.push(codeSection(build, code.length > 1));
   for (const group of failures) blocks.push(failureSection(group, summary));
   for (const sentence of remarksOn(summary)) blocks.push(`⚠️ ${escapeMarkdown(sentence)}`);
-  const repairs = describeRepairs(summary);
-  if (repairs !== undefined) blocks.push(folded(repairs.sentence, escapeMarkdown(repairs.names)));
+  const patches = describePatches(summary);
+  if (patches !== undefined) blocks.push(folded(patches.sentence, escapeMarkdown(patches.names)));
   if (gone.length > 0) blocks.push(goneList(gone));
   const recoveries = recoveryTable(summary);
   if (recoveries !== undefined) blocks.push(tableOf(recoveries));

@@ -6,7 +6,7 @@ import {
   describeFailure,
   describeSuspects,
   withNames,
-  describeRepairs,
+  describePatches,
   describeFailpoints,
   type FailureGroup,
   headline,
@@ -122,8 +122,8 @@ function fullLines(summary: NightlySummary): readonly string[] {
     lines.push(...adviceLines(summary, failure));
   }
   lines.push(...describeFailpoints(coverage), ...recoverySentences(summary), ...remarksOn(summary));
-  const repairs = describeRepairs(summary);
-  if (repairs !== undefined) lines.push(`${repairs.sentence}: ${repairs.names}.`);
+  const patches = describePatches(summary);
+  if (patches !== undefined) lines.push(`${patches.sentence}: ${patches.names}.`);
   for (const { title, where } of gone) lines.push(`gone      ${title}, ${where}`);
   for (const gap of notCovered(coverage)) lines.push(`not covered yet: ${gap}`);
   return lines;
@@ -146,8 +146,8 @@ function briefLines(summary: NightlySummary): readonly string[] {
   lines.push(...namesLine("holds", `${plural(holding.length, "job")}: `, distinctNames(holding)));
   lines.push(...namesLine("skipped", "not exercised by any job: ", distinctNames(unexercisedChecks(jobs))));
   for (const sentence of remarksOn(summary)) lines.push(...marked("note", sentence));
-  const repairs = describeRepairs(summary);
-  if (repairs !== undefined) lines.push(...marked("note", `${repairs.sentence}.`));
+  const patches = describePatches(summary);
+  if (patches !== undefined) lines.push(...marked("note", `${patches.sentence}.`));
   lines.push(...namesLine("skipped", "not covered yet: ", distinctNames(notCovered(coverage))));
   lines.push(...namesLine("gone", "", failureLabels(gone)));
 

@@ -13,11 +13,11 @@ function read(...entries: readonly object[]): TriageFile {
   return readTriage(join(folder, "triage.json"));
 }
 
-test("a repair's path is relative to the file", () => {
+test("a patch's path is relative to the file", () => {
   writeFileSync(join(folder, "own.btm"), "");
-  expect(read(entry, { repair: "own.btm" })).toMatchObject({
+  expect(read(entry, { patch: "own.btm" })).toMatchObject({
     accepted: [entry],
-    repairs: [join(folder, "own.btm")],
+    patches: [join(folder, "own.btm")],
   });
 });
 
@@ -27,7 +27,7 @@ test.each([
   [{ ...entry, issue: undefined }, /entry 2: issue/],
   [{ ...entry, incident: ["lost write", "herd"] }, /entry 2: incident: expected the title/],
   [{ ...entry, incident: undefined, findings: ["lost-write"] }, /entry 2: incident: expected the title/],
-  [{ repair: "gone.btm" }, /gone.btm/],
+  [{ patch: "gone.btm" }, /gone.btm/],
 ])("refuses %j", (wrong, message) => {
   expect(() => read(entry, wrong)).toThrow(message);
 });

@@ -17,7 +17,7 @@ const hint = "expected a list of entries as in docs/triage.md";
 const suggestedMs = 30 * 86_400_000;
 
 const text = z.string().min(1);
-const repairSchema = fields({ repair: text, issue: text.exactOptional() });
+const patchSchema = fields({ patch: text, issue: text.exactOptional() });
 const acceptedSchema = fields({
   incident: z.string("expected the title of an incident, as the summary prints it").min(1),
   on: text.exactOptional(),
@@ -31,10 +31,10 @@ export interface TriageFile {
   readonly file: string;
   readonly accepted: readonly AcceptedFailure[];
   /** The absolute paths of files with Byteman rules. */
-  readonly repairs: readonly string[];
+  readonly patches: readonly string[];
 }
 
-export const noTriage: TriageFile = { file: defaultFile, accepted: [], repairs: [] };
+export const noTriage: TriageFile = { file: defaultFile, accepted: [], patches: [] };
 
 /** Reads that file, or else the one in the working directory, if there is one. Throws InputError. */
 export function readTriage(given: string | undefined): TriageFile {
@@ -46,14 +46,14 @@ export function readTriage(given: string | undefined): TriageFile {
     return parsed.data;
   };
   const accepted: AcceptedFailure[] = [];
-  const repairs: string[] = [];
+  const patches: string[] = [];
   for (const [at, entry] of parse(z.array(z.looseObject({})), readJsonFile(file, hint), file).entries()) {
     const place = `${file}: entry ${at + 1}`;
-    if ("repair" in entry) repairs.push(resolve(dirname(file), parse(repairSchema, entry, place).repair));
+    if ("patch" in entry) patches.push(resolve(dirname(file), parse(patchSchema, entry, place).patch));
     else accepted.push(parse(acceptedSchema, entry, place));
   }
-  for (const path of repairs) readTextFile(path, `${file} names it as a repair`);
-  return { file, accepted, repairs };
+  for (const path of patches) readTextFile(path, `${file} names it as a patch`);
+  return { file, accepted, patches };
 }
 
 /** Applies a triage file to the jobs of one nightly run. */

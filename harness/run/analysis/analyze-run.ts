@@ -86,14 +86,14 @@ export async function analyzeRun(directory: string, options: CheckingOptions = {
   const workload = lookup.kind === "found" ? lookup.workload : undefined;
   const operations = countOperations(events);
 
-  progress.stage("comparing the servers' disks");
+  progress.phase("comparing the servers' disks");
   // Other systems than ZooKeeper have no logs that we can read. Then `logs` is undefined.
   const logs = await readLogsOfRun(run);
   const election = electionOf(run, options);
   const evidence = { ...evidenceInRun(run, workload, logs ?? []), election };
   const disks = present(evidence.disks);
 
-  progress.stage(`checking ${plural(operations, "operation")}`);
+  progress.phase(`checking ${plural(operations, "operation")}`);
   const byCheck = withoutPrevented(await runChecks(checksFor(evidence), events, progress), manifest);
   const newVerdicts = [coverageVerdict(run, evidence, byCheck), ...allVerdicts(byCheck)];
   const oldVerdicts = lookup.kind === "found" ? [] : keptVerdicts(manifest, newVerdicts, lookup.problem);

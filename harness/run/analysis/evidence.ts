@@ -14,7 +14,7 @@ import {
   type CrashState,
   type EnsembleTimeouts,
   type Event,
-  type Repair,
+  type AutomaticRepair,
   type ServerName,
   ensembleTraits,
   faultEvents,
@@ -70,7 +70,7 @@ export interface EvidenceKinds {
   readonly timeouts: EnsembleTimeouts;
   /** Whether the servers recovered at the end of the run. */
   readonly recovery: Verdict;
-  readonly repairs: readonly Repair[];
+  readonly repairs: readonly AutomaticRepair[];
   readonly disks: ComparedDisks;
   /** The folder with the trees that the build has restored from the servers' snapshots. */
   readonly restores: string;
@@ -280,7 +280,7 @@ export function causeEvidenceIn({
     release: cluster.kind === "connected" ? /\d+\.\d+\.\d+/.exec(cluster.version)?.[0] : undefined,
     zeroMs: logsZeroMs,
     repairs,
-    fixed: [...defectIdsIn(String(fixed ?? "")), ...(build?.repairs?.loaded ?? [])],
+    fixed: [...defectIdsIn(String(fixed ?? "")), ...(build?.patches?.loaded ?? [])],
     isEmbedded: cluster.kind === "embedded",
   };
 }

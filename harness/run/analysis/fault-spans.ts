@@ -15,7 +15,7 @@ export function faultSpans(events: readonly Event[]): readonly FaultSpan[] {
   const all = faultEvents(events);
   return all.flatMap(({ id, family, fault, time }, at): FaultSpan[] => {
     if (fault === undefined) return [];
-    // The faults of one strike share their id.
+    // The faults of one injection share their id.
     const later = all.slice(at + 1).filter((event) => event.id === id && event.family === family);
     const end = later.findLast(({ action }) => action === "undone");
     const span = { servers: serversOf(fault), fromNs: time, toNs: end?.time ?? Infinity };

@@ -141,8 +141,8 @@ test.each([
   ["follows-zab", "holds"],
   ["partition", "unknown"],
 ])("on a machine without %s, the verdict is %s and has the reason", (name, verdict) => {
-  const struck = { ...run(5, "ok", [["applied"]]), schedule: of(kill), requestedFaults: "any" } as const;
-  expect(checkRunCoverage({ ...struck, machineLimits: [{ name, reason: "EPERM" }] })).toMatchObject({
+  const injected = { ...run(5, "ok", [["applied"]]), schedule: of(kill), requestedFaults: "any" } as const;
+  expect(checkRunCoverage({ ...injected, machineLimits: [{ name, reason: "EPERM" }] })).toMatchObject({
     verdict,
     coverage: { skipped: 1 },
     detail: expect.stringContaining(`${name}: EPERM`),

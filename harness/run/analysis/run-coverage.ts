@@ -338,12 +338,12 @@ function missingFailpoints(timed: readonly TimedEntry[]): readonly string[] {
   ];
 }
 
-const drawnAdvice = "Try another --seed, or other faults.";
+const randomFaultsAdvice = "Try another --seed, or other faults.";
 /** A seed does not change the steps that a user has written. */
 const stepAdvice = "Check that step and those before it.";
 
 /** The reason why the first of these faults had no effect, and what to change. */
-function explainNoEffect(entries: readonly ScheduleEntry[], advice: string = drawnAdvice): string {
+function explainNoEffect(entries: readonly ScheduleEntry[], advice: string = randomFaultsAdvice): string {
   const reason = entries.map(({ result }) => result?.reason).find((each) => each !== undefined);
   if (reason === undefined) return "the run ended first. Increase --time.";
   return `${reason}. ${advice}`;

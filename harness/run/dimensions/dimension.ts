@@ -37,7 +37,7 @@ export interface Dimension {
 /** What a dimension changes in a run. A later dimension wins over an earlier one, and the user over both. */
 export interface Effect {
   /** Defaults for options of the run. */
-  readonly options?: DrawnOptions;
+  readonly options?: RandomOptions;
   /** Defaults for options of the workload. */
   readonly workloadOptions?: { readonly [name: string]: string };
   /** Families of faults that the run gets besides its others. */
@@ -54,7 +54,7 @@ export interface Effect {
 }
 
 /** The options of a run that a dimension may set. */
-export interface DrawnOptions {
+export interface RandomOptions {
   readonly clients?: number;
   readonly servers?: number;
   readonly observers?: number;

@@ -34,7 +34,7 @@ export const edgeDimensions: readonly Dimension[] = [
     name: "last-versions",
     summary: "versions and aversions pass 2^31 and -1, and cversions pass 2^31",
     share: 0.12,
-    // The repair of ZOOKEEPER-4743 does not fit 3.4.
+    // The patch of ZOOKEEPER-4743 does not fit 3.4.
     since: "3.5.3",
     // A cversion is twice the count of creates, less the children.
     draw: (random) => nearLastCounts(random, 2 ** 30 - 1),

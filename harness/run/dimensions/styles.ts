@@ -1,6 +1,6 @@
 import { Random } from "../../../model/index.ts";
 import { breaksDisks, chooseFaults } from "../../schedules/choose-faults.ts";
-import type { StrikeAction } from "../../schedules/failpoints/strike.ts";
+import type { InjectionAction } from "../../schedules/failpoints/injection.ts";
 import { dockerFamilies } from "../../schedules/faults/index.ts";
 import { workloadNames } from "../../workloads/index.ts";
 import { drawDimensions, effectOf } from "./choose.ts";
@@ -167,7 +167,7 @@ export function drawWorkload(seed: number, { apiShare, workloads }: FaultStyle):
 }
 
 /** The share of searches for failpoints that take each action. */
-const actionShares: { readonly [action in StrikeAction]: number } = {
+const actionShares: { readonly [action in InjectionAction]: number } = {
   delay: 0.5,
   reset: 0.6,
   kill: 0.45,
@@ -177,14 +177,14 @@ const actionShares: { readonly [action in StrikeAction]: number } = {
 };
 
 /**
- * The actions with which a search for failpoints may strike. Each takes time from the others, so a run has
+ * The actions with which a search for failpoints may inject faults. Each takes time from the others, so a run has
  * only some. With fewer than three servers, they spare the disks, because no quorum would have the data that
  * one disk loses.
  */
-export function drawActions(seed: number, servers: number = 3): readonly StrikeAction[] {
+export function drawActions(seed: number, servers: number = 3): readonly InjectionAction[] {
   if (servers < 3) return ["delay", "kill"];
   const random = new Random(seed).fork("failpoint actions");
-  const actions = Object.keys(actionShares) as StrikeAction[];
+  const actions = Object.keys(actionShares) as InjectionAction[];
   const drawn = actions.filter((action) => random.chance(actionShares[action]));
   return drawn.length > 0 ? drawn : ["delay"];
 }

@@ -3,7 +3,7 @@ import { join, resolve } from "node:path";
 import { incidentsOf } from "../../../checkers/index.ts";
 import { OperationError } from "../../../model/index.ts";
 import { RunDirectory, type RunManifest, unwritable } from "../../../results/index.ts";
-import { withOnlyDimensions } from "../drawn-options.ts";
+import { withOnlyDimensions } from "../random-options.ts";
 import { prepareRun } from "../prepare.ts";
 import { performRun } from "../run.ts";
 import type { RunSpec } from "../spec.ts";

@@ -7,8 +7,8 @@ import {
   type TraceScript,
 } from "../../../model/recipes/index.ts";
 import { root } from "../../workloads/workload.ts";
-import { TracePlayer, type PlayerContext } from "./player.ts";
-import { ModelStage, type TraceStage } from "./stage.ts";
+import { TraceClient, type TraceClientContext } from "./trace-client.ts";
+import { ModelService, type TraceService } from "./trace-service.ts";
 import { OffScript, SteppedSession, type HighWaterMark } from "./stepped-session.ts";
 
 /** How long the servers get to send something more, when the model says that nothing is left to happen. */
@@ -19,7 +19,7 @@ const restMs = 1000;
  * resource.
  */
 export function workersOf({ recipe }: TraceScript): number {
-  return recipe.players.all.members.length + 1;
+  return recipe.participants.all.members.length + 1;
 }
 
 /**
@@ -27,18 +27,18 @@ export function workersOf({ recipe }: TraceScript): number {
  * service.
  */
 export async function modelHistory(script: TraceScript): Promise<readonly Event[]> {
-  const stage = new ModelStage();
-  const obstacle = await performScript(script, stage);
+  const service = new ModelService();
+  const obstacle = await performScript(script, service);
   if (obstacle !== undefined) throw new Error(`the model of znodes cannot follow this path: ${obstacle}`);
-  return stage.events;
+  return service.events;
 }
 
 /**
  * Makes a script's moves, one at a time. If the servers do not follow, it stops, and records and returns the
  * reason. The sessions stay open, as in the last state of the model.
  */
-export async function performScript(script: TraceScript, stage: TraceStage): Promise<string | undefined> {
-  const runner = new ScriptRunner(script, stage);
+export async function performScript(script: TraceScript, service: TraceService): Promise<string | undefined> {
+  const runner = new ScriptRunner(script, service);
   try {
     await runner.begin();
     for (const move of script.moves) await runner.make(move);
@@ -46,20 +46,20 @@ export async function performScript(script: TraceScript, stage: TraceStage): Pro
     return undefined;
   } catch (error) {
     if (!(error instanceof OffScript)) throw error;
-    stage.record({ process: "run", type: "info", f: "off-script", value: error.message });
+    service.record({ process: "run", type: "info", f: "off-script", value: error.message });
     return error.message;
   } finally {
     runner.disconnect();
   }
 }
 
-/** Gives each move of a script to the player of its client, and holds what the players share. */
-class ScriptRunner implements PlayerContext {
-  readonly stage: TraceStage;
-  readonly role: PlayerContext["role"];
+/** Gives each move of a script to its client, and holds what the clients share. */
+class ScriptRunner implements TraceClientContext {
+  readonly service: TraceService;
+  readonly role: TraceClientContext["role"];
   readonly czxids = new Map<number, number>();
   readonly #script: TraceScript;
-  readonly #players = new Map<Client, TracePlayer>();
+  readonly #traceClients = new Map<Client, TraceClient>();
   readonly #sessions: SteppedSession[] = [];
   readonly #highWaterMark: HighWaterMark = { zxid: 0 };
   readonly #setupSession: SteppedSession;
@@ -68,15 +68,15 @@ class ScriptRunner implements PlayerContext {
   /** The fencing tokens that the guarded resource has accepted, in order. */
   readonly #tokens: number[] = [];
 
-  constructor(script: TraceScript, stage: TraceStage) {
-    const { players, role } = script.recipe;
-    this.stage = stage;
+  constructor(script: TraceScript, service: TraceService) {
+    const { participants, role } = script.recipe;
+    this.service = service;
     this.role = role;
     this.#script = script;
     this.#processes = Array.from({ length: workersOf(script) }, () => 0);
     this.#setupSession = this.newSession(0);
-    for (const [index, client] of players.all.members.entries())
-      this.#players.set(client, new TracePlayer(this, index + 1, players.decisions(client)));
+    for (const [index, client] of participants.all.members.entries())
+      this.#traceClients.set(client, new TraceClient(this, index + 1, participants.decisions(client)));
   }
 
   /** An election or a lock uses the paths of its workload. Any other recipe's znodes go below `root`. */
@@ -87,14 +87,14 @@ class ScriptRunner implements PlayerContext {
   };
 
   newSession(worker: number): SteppedSession {
-    const { servers } = this.stage;
+    const { servers } = this.service;
     // A worker takes a new process number for each session, and after each request without a reply. As in
     // `RunContext.successor`, the number modulo `stride` is the worker: with a stride of 4, c1 uses 1, 5, 9.
     const stride = workersOf(this.#script) + 1;
     const nextProcess = (): number => worker + stride * this.#processes[worker]!++;
     // c1 uses s1, and so on. c0 gets the last server.
     const server = servers.at((worker - 1) % servers.length)!;
-    const session = new SteppedSession(this.stage, server, nextProcess, this.#highWaterMark);
+    const session = new SteppedSession(this.service, server, nextProcess, this.#highWaterMark);
     this.#sessions.push(session);
     return session;
   }
@@ -103,20 +103,20 @@ class ScriptRunner implements PlayerContext {
     const paths = [...this.#script.paths.map(this.realPath), ...(this.role?.resource ? [guardPath] : [])];
     for (const path of new Set(paths.flatMap(withAncestors)))
       await this.#setupSession.perform({ op: "create", path, data: "", mode: "persistent" });
-    for (const player of this.#players.values()) await player.openSession();
+    for (const traceClient of this.#traceClients.values()) await traceClient.openSession();
   }
 
   make(move: TraceMove): Promise<unknown> {
-    const player = this.#players.get(move.client)!;
+    const traceClient = this.#traceClients.get(move.client)!;
     switch (move.do) {
       case "learn":
-        return player.learn(move.event);
+        return traceClient.learn(move.event);
       case "serve":
-        return player.serve();
+        return traceClient.serve();
       case "reconnect":
-        return player.session.connect();
+        return traceClient.session.connect();
       case "end-session":
-        return player.endSession(move.session);
+        return traceClient.endSession(move.session);
       case "write-resource":
         return this.#writeResource(move.token);
     }
@@ -139,11 +139,11 @@ class ScriptRunner implements PlayerContext {
   async finish(): Promise<void> {
     const { endsAtRest } = this.#script;
     if (endsAtRest) {
-      this.stage.record(settlingDraft("settling"));
-      await this.stage.sleep(restMs);
+      this.service.record(settlingDraft("settling"));
+      await this.service.sleep(restMs);
     }
     for (const session of this.#sessions) await session.catchUp();
-    if (endsAtRest) this.stage.record(settlingDraft("settled"));
+    if (endsAtRest) this.service.record(settlingDraft("settled"));
   }
 
   disconnect(): void {

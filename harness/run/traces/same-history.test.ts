@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import type { Event, WatchEvent } from "../../../model/index.ts";
 import { modelHistory, performScript } from "./perform.ts";
 import { compareWithModel } from "./same-history.ts";
-import { ModelStage } from "./stage.ts";
+import { ModelService } from "./trace-service.ts";
 import { randomScript } from "./testing/index.ts";
 
 const script = randomScript("leader-election", 1, { "sessions-expire": 0, "connection-losses": 0, lag: 0 });
@@ -32,19 +32,19 @@ test("a history that ends early differs there", async () => {
 });
 
 test("servers that send no watch events stop the script, and the missing event is the first difference", async () => {
-  const stage = new ModelStage();
-  const connect = stage.connect.bind(stage);
-  stage.connect = (options) => connect({ ...options, onEvent: () => {} });
-  expect(await performScript(script, stage)).toContain("has not sent NodeDeleted");
-  const { evidence } = compareWithModel(await modelHistory(script), stage.events);
+  const service = new ModelService();
+  const connect = service.connect.bind(service);
+  service.connect = (options) => connect({ ...options, onEvent: () => {} });
+  expect(await performScript(script, service)).toContain("has not sent NodeDeleted");
+  const { evidence } = compareWithModel(await modelHistory(script), service.events);
   expect(evidence).toMatchObject({ model: expect.stringContaining("watches info NodeDeleted") });
 });
 
 /** A server that answers this many syncs from its old state, whenever a commit has fired a watch. */
-function laggingStage(staleSyncs: number): ModelStage {
-  const stage = new ModelStage();
-  const connect = stage.connect.bind(stage);
-  stage.connect = async (options) => {
+function laggingStage(staleSyncs: number): ModelService {
+  const service = new ModelService();
+  const connect = service.connect.bind(service);
+  service.connect = async (options) => {
     const heldEvents: WatchEvent[] = [];
     const result = await connect({ ...options, onEvent: (event) => void heldEvents.push(event) });
     if (!result.connected) return result;
@@ -64,13 +64,13 @@ function laggingStage(staleSyncs: number): ModelStage {
     };
     return result;
   };
-  return stage;
+  return service;
 }
 
 test("a server that answers a sync before it has applied a commit still gives the model's history", async () => {
-  const stage = laggingStage(2);
-  expect(await performScript(script, stage)).toBeUndefined();
-  expect(compareWithModel(await modelHistory(script), stage.events).verdict).toBe("holds");
+  const service = laggingStage(2);
+  expect(await performScript(script, service)).toBeUndefined();
+  expect(compareWithModel(await modelHistory(script), service.events).verdict).toBe("holds");
 });
 
 test("a server that never applies a commit stops the script", async () => {
@@ -78,7 +78,7 @@ test("a server that never applies a commit stops the script", async () => {
 });
 
 test("a reply that is not the one in the trace stops the script", async () => {
-  expect(await performScript({ ...script, paths: [] }, new ModelStage())).toContain("another reply");
+  expect(await performScript({ ...script, paths: [] }, new ModelService())).toContain("another reply");
 });
 
 test("random scripts have every kind of move, and replies that a commit overtakes", () => {

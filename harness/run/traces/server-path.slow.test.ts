@@ -7,7 +7,7 @@ import { parseRunSpec } from "../parse-spec.ts";
 import { builtInTrace, compareServers, scheduleOfTrace } from "./server-path.ts";
 
 /**
- * Histories of `run register --cluster docker --path truncation` on 3.10.0, the second with `--mutant m18`.
+ * Histories of `run register --cluster docker --schedule model:truncation` on 3.10.0, the second with `--mutant m18`.
  */
 async function recorded(name: "stock" | "m18"): Promise<readonly Event[]> {
   return (await readHistory(`${import.meta.dirname}/testing/truncation-${name}.jsonl.gz`)).events;
@@ -70,7 +70,7 @@ test("a run that ends before the last checkpoint does not hold", async () => {
   expect(compare(cut)).toMatchObject([{ verdict: "unknown" }, { verdict: "unknown" }]);
 });
 
-test.each([{ faults: "kill" }, { repairs: "all" }, { servers: 5 }])("a path refuses %j", (options) => {
+test.each([{ faults: "kill" }, { patches: "all" }, { servers: 5 }])("a path refuses %j", (options) => {
   expect(() => parseRunSpec("register", { cluster: "docker", path: "truncation", ...options })).toThrow(
     "exclude each other",
   );

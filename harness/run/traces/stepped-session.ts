@@ -13,7 +13,7 @@ import {
   type ZnodeRequest,
   type Zxid,
 } from "../../../model/index.ts";
-import type { TraceStage } from "./stage.ts";
+import type { TraceService } from "./trace-service.ts";
 import { SteppedWatches } from "./stepped-watches.ts";
 
 /** Thrown if the servers do something else than the script says, so that it cannot continue. */
@@ -57,7 +57,7 @@ type RequestProgress =
  * `disconnect` can come in any phase.
  */
 export class SteppedSession {
-  readonly #stage: TraceStage;
+  readonly #service: TraceService;
   readonly #server: ServerName;
   readonly #nextProcess: () => number;
   readonly #highWaterMark: HighWaterMark;
@@ -71,12 +71,12 @@ export class SteppedSession {
   #inTransit: WatchEvent[] = [];
 
   constructor(
-    stage: TraceStage,
+    service: TraceService,
     server: ServerName,
     nextProcess: () => number,
     highWaterMark: HighWaterMark,
   ) {
-    this.#stage = stage;
+    this.#service = service;
     this.#server = server;
     this.#nextProcess = nextProcess;
     this.#highWaterMark = highWaterMark;
@@ -100,7 +100,7 @@ export class SteppedSession {
     const inTransit: WatchEvent[] = [];
     this.#inTransit = inTransit;
     const onEvent = (event: WatchEvent): void => void inTransit.push(event);
-    const result = await this.#stage.connect({
+    const result = await this.#service.connect({
       server: this.#server,
       ...longTimeouts,
       ...omitUndefined({ resume }),
@@ -115,7 +115,7 @@ export class SteppedSession {
       timeoutMs: this.#credentials.timeoutMs,
       lastZxidSeen: resume?.lastZxidSeen ?? 0,
     };
-    this.#stage.record(sessionEventDraft({ f: "connect", ...this.#origin, ...handshake }));
+    this.#service.record(sessionEventDraft({ f: "connect", ...this.#origin, ...handshake }));
     await this.#setWatchesAgain();
   }
 
@@ -135,7 +135,7 @@ export class SteppedSession {
   send({ request, synced }: SteppedRequest): void {
     if (this.#progress.phase !== "idle" || this.#connection === undefined) return;
     this.#progress = { phase: "sent", request, synced };
-    this.#stage.record({ ...znodeInvocation(this.#process, request, { synced }), ...this.#origin });
+    this.#service.record({ ...znodeInvocation(this.#process, request, { synced }), ...this.#origin });
   }
 
   /** Lets an up-to-date server answer a request. The reply stays in the network. */
@@ -158,7 +158,7 @@ export class SteppedSession {
     assert(served.phase === "served", "a request that was served");
     const { request, synced, reply } = served;
     this.#progress = { phase: "idle" };
-    this.#stage.record(znodeCompletion(this.#process, request, reply, this.#origin, { synced }));
+    this.#service.record(znodeCompletion(this.#process, request, reply, this.#origin, { synced }));
     const response = responseIn(reply);
     this.#watches.addFrom(request, response);
     return response;
@@ -183,7 +183,7 @@ export class SteppedSession {
       const { zxid } = responseIn(await this.#connection.request({ op: "sync", path: "/" }));
       this.#recordEvents();
       if (zxid >= awaitedZxid) return;
-      await this.#stage.sleep(syncIntervalMs);
+      await this.#service.sleep(syncIntervalMs);
     }
     throw new OffScript(`${this.#server} has not applied zxid ${formatZxid(awaitedZxid)}`);
   }
@@ -215,7 +215,7 @@ export class SteppedSession {
   /** Abandons the session. If the session has ended, a server must report it as expired. */
   async giveUp(): Promise<void> {
     if (!this.#isEnded) return this.#closeConnection("the client gave its session up");
-    const result = await this.#stage.connect({
+    const result = await this.#service.connect({
       server: this.#server,
       ...longTimeouts,
       resume: this.#credentials!,
@@ -223,13 +223,15 @@ export class SteppedSession {
     if (result.connected) result.client.disconnect();
     if (result.connected || result.failure !== "expired")
       throw new OffScript(`${this.#server} does not say that the session has expired`);
-    this.#stage.record(sessionEventDraft({ f: "session-expired", session: this.id, process: this.#process }));
+    this.#service.record(
+      sessionEventDraft({ f: "session-expired", session: this.id, process: this.#process }),
+    );
   }
 
   #closeConnection(reason: string): void {
     if (this.#connection === undefined) return;
     this.#loseRequest(reason);
-    this.#stage.record(sessionEventDraft({ f: "disconnect", ...this.#origin, reason }));
+    this.#service.record(sessionEventDraft({ f: "disconnect", ...this.#origin, reason }));
     this.#credentials = this.#connection.credentials;
     this.#connection.disconnect();
     this.#connection = undefined;
@@ -244,14 +246,14 @@ export class SteppedSession {
     if (lost.phase === "idle") return;
     const xid = lost.phase === "served" && lost.reply.outcome === "answered" ? { xid: lost.reply.xid } : {};
     const invocation = znodeInvocation(this.#process, lost.request, { synced: lost.synced });
-    this.#stage.record({ ...invocation, type: "info", ...this.#origin, ...xid, error: reason });
+    this.#service.record({ ...invocation, type: "info", ...this.#origin, ...xid, error: reason });
     this.#process = this.#nextProcess();
     this.#progress = { phase: "idle" };
   }
 
   #recordEvents(): void {
     for (const event of this.#inTransit.splice(0)) {
-      this.#stage.record(watchEventDraft(event, this.#origin));
+      this.#service.record(watchEventDraft(event, this.#origin));
       this.#watches.fire(event);
     }
   }

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { BackgroundThreads } from "./background-threads.ts";
-import type { Arrival } from "./striker.ts";
+import type { Arrival } from "./failpoint-injector.ts";
 
 function arrival(code: string, thread: number): Arrival {
   const stack = [`${code}.run:${thread}`];

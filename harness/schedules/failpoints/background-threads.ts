@@ -1,5 +1,5 @@
 import type { ServerName } from "../../../model/index.ts";
-import type { Arrival } from "./striker.ts";
+import type { Arrival } from "./failpoint-injector.ts";
 
 /** A pool, or the threads of two connections, can also appear in ascending order, but seldom this often. */
 const newThreadsMin = 3;

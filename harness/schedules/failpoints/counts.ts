@@ -2,20 +2,20 @@ import { mkdirSync, readFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { z } from "zod";
 import { type FailpointCoverage, writeAtomically } from "../../../results/index.ts";
-import type { StrikeAction, StrikePoint } from "./strike.ts";
+import type { InjectionAction, InjectionPoint } from "./injection.ts";
 
 const countsSchema = z.record(z.string(), z.int().nonnegative());
 
 /** The same for equal points. */
-export function keyOf({ at, stack, role }: StrikePoint): string {
+export function keyOf({ at, stack, role }: InjectionPoint): string {
   return `${role} ${at} in ${stack.join(" < ")}`;
 }
 
 /**
- * How often each action has struck at each point, in all runs on one build. A point that was only seen has
+ * How often each action was injected at each point, in all runs on one build. A point that was only seen has
  * the count 0.
  */
-export class StrikeCounts {
+export class InjectionCounts {
   readonly #path: string;
   readonly #earlierCounts: ReadonlyMap<string, number>;
   readonly #ofThisRun = new Map<string, number>();
@@ -25,14 +25,14 @@ export class StrikeCounts {
     this.#earlierCounts = readCounts(path);
   }
 
-  countOf(action: StrikeAction, point: StrikePoint): number {
+  countOf(action: InjectionAction, point: InjectionPoint): number {
     const key = `${action} ${keyOf(point)}`;
     return (this.#earlierCounts.get(key) ?? 0) + (this.#ofThisRun.get(key) ?? 0);
   }
 
-  add(action: StrikeAction, point: StrikePoint, strikes: number): void {
+  add(action: InjectionAction, point: InjectionPoint, injections: number): void {
     const key = `${action} ${keyOf(point)}`;
-    this.#ofThisRun.set(key, (this.#ofThisRun.get(key) ?? 0) + strikes);
+    this.#ofThisRun.set(key, (this.#ofThisRun.get(key) ?? 0) + injections);
   }
 
   /** Adds this run's counts to the file, which other runs may have changed in the meantime. Call it once. */
@@ -40,15 +40,15 @@ export class StrikeCounts {
     return { run: coverageOf(this.#ofThisRun), build: coverageOf(this.#addToFile(1)) };
   }
 
-  /** Undoes `save`, for a run that was not checked to its end. Later runs then strike its points again. */
+  /** Undoes `save`, for a run that was not checked to its end. Later runs then test its points again. */
   takeBack(): void {
     this.#addToFile(-1);
   }
 
   #addToFile(sign: 1 | -1): ReadonlyMap<string, number> {
     const all = readCounts(this.#path);
-    for (const [key, strikes] of this.#ofThisRun)
-      all.set(key, Math.max(0, (all.get(key) ?? 0) + sign * strikes));
+    for (const [key, injections] of this.#ofThisRun)
+      all.set(key, Math.max(0, (all.get(key) ?? 0) + sign * injections));
     try {
       mkdirSync(dirname(this.#path), { recursive: true });
       writeAtomically(this.#path, JSON.stringify(Object.fromEntries(all), null, 1));
@@ -60,7 +60,7 @@ export class StrikeCounts {
 }
 
 function coverageOf(counts: ReadonlyMap<string, number>): FailpointCoverage["run"] {
-  return { struck: [...counts.values()].filter((count) => count > 0).length, seen: counts.size };
+  return { tested: [...counts.values()].filter((count) => count > 0).length, seen: counts.size };
 }
 
 /** The counts only guide the search, so it begins again if they cannot be read. */

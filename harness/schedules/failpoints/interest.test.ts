@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import type { FailpointKind, ServerRole } from "../../../clusters/index.ts";
 import { interestOf } from "./interest.ts";
-import type { StrikeAction } from "./strike.ts";
+import type { InjectionAction } from "./injection.ts";
 
 function worth(
-  action: StrikeAction,
+  action: InjectionAction,
   kind: FailpointKind,
   role: ServerRole = "follower",
   isContested = false,

@@ -1,8 +1,8 @@
 import type { FailpointKind, FailpointSite, ServerRole } from "../../../clusters/index.ts";
-import type { StrikeAction } from "./strike.ts";
+import type { InjectionAction } from "./injection.ts";
 
 /*
- * Weights for the random choice of *strikes*. 1 is the normal weight, and a higher one is chosen more often.
+ * Weights for the random choice of *injections*. 1 is the normal weight, and a higher one is chosen more often.
  */
 
 /**
@@ -25,17 +25,17 @@ const crashInterest: typeof interest = {
   // Recovery code seldom sees a file that was only just created or renamed (Pillai et al., OSDI 2014).
   file: 5,
 };
-/** A strike at the leader leads to an election, which is the richest recovery. */
+/** An injection at the leader leads to an election, which is the richest recovery. */
 const leaderInterest = 3;
 /** A delay shows a race if another thread reads the same data meanwhile (TSVD; Li et al., SOSP 2019). */
 const contestedInterest = 20;
 
 /**
- * How much a strike is worth, apart from its rarity. `isContested`: a background thread takes locks in the
+ * How much an injection is worth, apart from its rarity. `isContested`: a background thread takes locks in the
  * site's class.
  */
 export function interestOf(
-  action: StrikeAction,
+  action: InjectionAction,
   { kind }: FailpointSite,
   role: ServerRole,
   isContested: boolean,

@@ -1,19 +1,19 @@
 import type { FailpointSite } from "../../../clusters/index.ts";
 import type { Random } from "../../../model/index.ts";
-import { type StrikeCounts, keyOf } from "./counts.ts";
-import { type StrikeAction, type StrikePoint, breaksDisk, isApplicable } from "./strike.ts";
+import { type InjectionCounts, keyOf } from "./counts.ts";
+import { type InjectionAction, type InjectionPoint, breaksDisk, isApplicable } from "./injection.ts";
 import { interestOf } from "./interest.ts";
-import type { Arrival } from "./striker.ts";
+import type { Arrival } from "./failpoint-injector.ts";
 
 /*
  * Chooses the stopped thread at which the next fault is applied.
  *
  * A *site* is a call in the server's code at which threads can be stopped. A *point* is a site together with
- * a call stack and the server's role. An *arrival* is a thread that waits at a point. A *strike* applies an
+ * a call stack and the server's role. An *arrival* is a thread that waits at a point. An *injection* applies an
  * action, such as a kill, while the thread waits.
  *
- * If we struck the first arrival, we would nearly always hit the busiest code. So a run remembers the points
- * that it has seen, and gives each a *weight*, which is high if the point is promising and was seldom struck.
+ * If we took the first arrival, we would nearly always hit the busiest code. So a run remembers the points
+ * that it has seen, and gives each a *weight*, which is high if the point is promising and was seldom tested.
  * A *sampler* then lets a random amount of weight pass before it accepts an arrival.
  */
 
@@ -27,23 +27,23 @@ export interface Skipping {
 
 /**
  * A sampler assumes at least this many candidate points, and gives each missing one the weight 1. Otherwise
- * a run that has not seen a recovery yet would have no weight to let pass, and would always strike the first
+ * a run that has not seen a recovery yet would have no weight to let pass, and would always take the first
  * point of the recovery. Actions that break a disk are exempt, because they really have few points.
  */
 const candidatesMin = 15;
 
 interface KnownPoint {
-  readonly point: StrikePoint;
+  readonly point: InjectionPoint;
   readonly site: FailpointSite;
   /** True if a thread has come here while all was well. The other points belong to a recovery. */
   isRoutine: boolean;
 }
 
 interface SamplingInput {
-  readonly counts: StrikeCounts;
+  readonly counts: InjectionCounts;
   readonly random: Random;
   /** The actions that this run may take. */
-  readonly actions: readonly StrikeAction[];
+  readonly actions: readonly InjectionAction[];
 }
 
 /** The points at which a run has seen threads. `add` each arrival before `isRoutine` or a sampler gets it. */
@@ -69,7 +69,7 @@ export class KnownPoints {
     }
 
     this.#pointsByKey.set(key, { point, site, isRoutine });
-    // A count of zero strikes makes the point known to the coverage figures.
+    // A count of zero injections makes the point known to the coverage figures.
     for (const action of actions) if (isApplicable(action, site)) counts.add(action, point, 0);
   }
 
@@ -80,7 +80,7 @@ export class KnownPoints {
     this.#contestedClasses.add(site.className);
   }
 
-  isRoutine(point: StrikePoint): boolean {
+  isRoutine(point: InjectionPoint): boolean {
     return this.#pointsByKey.get(keyOf(point))!.isRoutine;
   }
 
@@ -91,10 +91,10 @@ export class KnownPoints {
    *
    * With a budget of 1.2, arrivals of weight 1 and 0.1 pass, and a third of weight 0.25 is accepted. The
    * heavier an arrival is, the likelier it crosses the limit. Each call of the sampler spends budget, so it
-   * serves for one strike, and must be the last condition that an arrival is tested for.
+   * serves for one injection, and must be the last condition that an arrival is tested for.
    */
   createSampler(
-    action: StrikeAction,
+    action: InjectionAction,
     { share, halvesMs }: Skipping,
     isCandidate: (known: KnownPoint) => boolean,
   ): (arrival: Arrival) => boolean {

@@ -12,9 +12,9 @@ import { type FaultEvent, Random, parseFaultEvent } from "../../../model/index.t
 import type { FaultContext } from "../../clients/run-context.ts";
 import { FaultRunner } from "../fault-runner.ts";
 import { type TimedFault, parseSchedule } from "../schedule.ts";
-import { StrikeCounts } from "./counts.ts";
+import { InjectionCounts } from "./counts.ts";
 import { FailpointSearch } from "./search.ts";
-import { type StrikeAction, isAwaited, parseStrike } from "./strike.ts";
+import { type InjectionAction, isAwaited, parseInjection } from "./injection.ts";
 
 function countsFile(): string {
   const folder = mkdtempSync(join(tmpdir(), "zabcheck-failpoints-"));
@@ -28,8 +28,8 @@ function countsFile(): string {
  */
 async function perform(
   faults: readonly TimedFault[],
-  actions: readonly StrikeAction[],
-  counts = new StrikeCounts(countsFile()),
+  actions: readonly InjectionAction[],
+  counts = new InjectionCounts(countsFile()),
 ) {
   let listener: ((hit: FailpointHit) => void) | undefined;
   const failpoints: Failpoints = {
@@ -73,29 +73,29 @@ async function perform(
     }
   };
   const runner = new FaultRunner(context, { faults, steps: [] });
-  const struck: TimedFault[] = [];
-  const recordStrike = (fault: TimedFault): number => struck.push(fault) - 1;
+  const injected: TimedFault[] = [];
+  const recordInjection = (fault: TimedFault): number => injected.push(fault) - 1;
   const search = new FailpointSearch({
     context,
-    striker: runner.striker!,
+    failpointInjector: runner.failpointInjector!,
     counts,
     random,
     actions,
-    recordStrike,
+    recordInjection,
   });
   await Promise.all([threads(), runner.run(), actions.length === 0 ? undefined : search.run()]);
   await cluster.stop();
   expect(waiting.size, "threads that were never released").toBe(0);
   return {
-    struck,
+    injected,
     having: (action: FaultEvent["action"]) => events.filter((each) => each.action === action),
   };
 }
 
-test("strikes again during a recovery, undoes everything, and leaves a schedule that replays", async () => {
-  const { struck, having } = await perform([], ["delay", "kill"]);
-  expect(having("undone")).toHaveLength(struck.length);
-  const kills = struck.filter(({ plan }) => plan["action"] === "kill");
+test("injects again during a recovery, undoes everything, and leaves a schedule that replays", async () => {
+  const { injected, having } = await perform([], ["delay", "kill"]);
+  expect(having("undone")).toHaveLength(injected.length);
+  const kills = injected.filter(({ plan }) => plan["action"] === "kill");
   const followUp = kills.findIndex(({ plan }) => plan["at"] === "Log.recover before flush");
   expect(followUp).toBeGreaterThan(0);
   const { faults } = parseSchedule(kills.slice(followUp - 1, followUp + 1), "test");
@@ -103,14 +103,14 @@ test("strikes again during a recovery, undoes everything, and leaves a schedule 
   expect(again.having("apply").map(({ plan }) => plan)).toEqual(faults.map(({ plan }) => plan));
 });
 
-test("prefers what earlier runs have not struck", async () => {
+test("prefers what earlier runs have not tested", async () => {
   const path = countsFile();
-  const earlier = new StrikeCounts(path);
+  const earlier = new InjectionCounts(path);
   for (const role of ["leader", "follower"] as const)
     earlier.add("kill", { at: "Log.a before flush", stack: [], role }, 1000);
-  expect(earlier.save().build).toEqual({ struck: 2, seen: 2 });
-  const { struck } = await perform([], ["kill"], new StrikeCounts(path));
-  const places = struck.flatMap(({ plan }) =>
+  expect(earlier.save().build).toEqual({ tested: 2, seen: 2 });
+  const { injected } = await perform([], ["kill"], new InjectionCounts(path));
+  const places = injected.flatMap(({ plan }) =>
     plan["action"] === "kill" && plan["role"] !== "none" ? plan["at"] : [],
   );
   expect(places).toContain("Log.b before flush");
@@ -135,20 +135,20 @@ test("says which failpoint no thread has reached", async () => {
 test("adds up the counts of overlapping runs, and survives a damaged file", () => {
   const path = countsFile();
   writeFileSync(path, "{");
-  const [one, other] = [new StrikeCounts(path), new StrikeCounts(path)];
+  const [one, other] = [new InjectionCounts(path), new InjectionCounts(path)];
   const point = { at: "x", stack: [], role: "none" } as const;
   one.add("kill", point, 1);
   other.add("reset", point, 0);
   one.save();
-  expect(other.save()).toEqual({ run: { struck: 0, seen: 1 }, build: { struck: 1, seen: 2 } });
+  expect(other.save()).toEqual({ run: { tested: 0, seen: 1 }, build: { tested: 1, seen: 2 } });
 });
 
 test("reports its counts even if it cannot store them", () => {
   const file = countsFile();
   writeFileSync(file, "");
-  const counts = new StrikeCounts(join(file, "below-a-file.json"));
+  const counts = new InjectionCounts(join(file, "below-a-file.json"));
   counts.add("kill", { at: "x", stack: [], role: "none" }, 1);
-  expect(counts.save().run).toEqual({ struck: 1, seen: 1 });
+  expect(counts.save().run).toEqual({ tested: 1, seen: 1 });
 });
 
 test.each([
@@ -159,6 +159,6 @@ test.each([
   [{ stack: ["C.d"] }, false],
   [{ role: "follower" }, false],
 ])("a plan with %j waits for this thread: %s", (more, expected) => {
-  const strike = parseStrike({ action: "kill", at: "x", ...more });
-  expect(isAwaited(strike, { at: "x", stack: ["A.b:12", "C.d:3"], role: "leader" })).toBe(expected);
+  const injection = parseInjection({ action: "kill", at: "x", ...more });
+  expect(isAwaited(injection, { at: "x", stack: ["A.b:12", "C.d:3"], role: "leader" })).toBe(expected);
 });

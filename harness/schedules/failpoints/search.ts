@@ -2,21 +2,21 @@ import type { Random, ServerName } from "../../../model/index.ts";
 import type { FaultContext } from "../../clients/run-context.ts";
 import type { TimedFault } from "../schedule.ts";
 import { BackgroundThreads } from "./background-threads.ts";
-import type { StrikeCounts } from "./counts.ts";
+import type { InjectionCounts } from "./counts.ts";
 import { KnownPoints, type Skipping } from "./known-points.ts";
-import type { StrikeAction } from "./strike.ts";
+import type { InjectionAction } from "./injection.ts";
 import { failpointFamily } from "../faults/failpoints.ts";
-import type { Arrival, Striker } from "./striker.ts";
+import type { Arrival, FailpointInjector } from "./failpoint-injector.ts";
 
 /*
  * A site is a place in the server's code where a thread can be stopped. A point is a site with a call stack
- * and the server's role. An arrival is a thread that waits at a point, and a strike applies an action, such
+ * and the server's role. An arrival is a thread that waits at a point, and an injection applies an action, such
  * as a kill, while it waits.
  *
  * Three kinds of loop compete for the arrivals. One delays foreground threads, one for each server delays its
  * background threads, and one runs episodes:
  *
- *   calm -> first strike, at a routine point -> follow-ups, at points of the recovery -> repair -> calm
+ *   calm -> first injection, at a routine point -> follow-ups, at points of the recovery -> repair -> calm
  *
  * A point is routine if it was seen while the ensemble was calm and healthy. All others belong to recoveries.
  */
@@ -26,7 +26,7 @@ import type { Arrival, Striker } from "./striker.ts";
  * no JVM starts.
  */
 const actionProfiles: {
-  readonly [action in StrikeAction]: {
+  readonly [action in InjectionAction]: {
     readonly weight: number;
     readonly holdMs: readonly [min: number, max: number];
   };
@@ -46,18 +46,18 @@ const actionProfiles: {
  */
 const background = { share: 0.25, holdMs: [20, 2000], turnMs: 5000 } as const;
 
-/** The most strikes during the recovery from a first one. */
+/** The most injections during the recovery from a first one. */
 const followUpsMax = 4;
 /** How long clients work after an episode: a time, and a share of its length. */
 const quietPeriod = { ms: 1500, share: 0.2 };
-/** How long a strike waits for its thread, and an episode for the servers. */
+/** How long an injection waits for its thread, and an episode for the servers. */
 const waitMsMax = 10_000;
-/** A server may take this long to show that it was struck. */
+/** A server may take this long to show the effect of a fault. */
 const noticedMs = 1000;
 const noDeadline = (): boolean => false;
 
 /**
- * How many arrivals pass before a foreground delay, before the first strike of an episode, and before a
+ * How many arrivals pass before a foreground delay, before the first injection of an episode, and before a
  * follow-up. Delays are cheap, so they let the fewest pass.
  */
 const skipping: Readonly<Record<"delay" | "first" | "followUp", Skipping>> = {
@@ -68,18 +68,18 @@ const skipping: Readonly<Record<"delay" | "first" | "followUp", Skipping>> = {
 
 export interface SearchInput {
   readonly context: FaultContext;
-  readonly striker: Striker;
-  readonly counts: StrikeCounts;
+  readonly failpointInjector: FailpointInjector;
+  readonly counts: InjectionCounts;
   readonly random: Random;
   /** The actions that this run may take. */
-  readonly actions: readonly StrikeAction[];
+  readonly actions: readonly InjectionAction[];
   /** Adds a fault to the run's schedule, and returns its number. */
-  recordStrike(fault: TimedFault): number;
+  recordInjection(fault: TimedFault): number;
 }
 
 /**
- * Chooses strikes while the servers run. An episode strikes a healthy ensemble once, and then again while it
- * recovers. Beside that, threads are delayed all the time. Points that were seldom struck are preferred, as
+ * Chooses injections while the servers run. An episode injects a fault into a healthy ensemble, and more while it
+ * recovers. Beside that, threads are delayed all the time. Points that were seldom tested are preferred, as
  * in CrashFuzz (Gao et al., ICSE 2023) and Legolas (Wu et al., NSDI 2024). Differs: the call stack and the
  * role stand for the server's state.
  */
@@ -88,17 +88,17 @@ export class FailpointSearch {
   readonly #points: KnownPoints;
   readonly #startNs: number;
   readonly #backgroundThreads = new BackgroundThreads();
-  /** False from the first strike of an episode until the episode ends. */
+  /** False from the first injection of an episode until the episode ends. */
   #isCalm = true;
 
   constructor(input: SearchInput) {
     this.#input = input;
     this.#startNs = input.context.now();
     this.#points = new KnownPoints(input, () => this.#nowMs());
-    input.striker.onArrival = (arrival) => this.#recordArrival(arrival);
+    input.failpointInjector.onArrival = (arrival) => this.#recordArrival(arrival);
   }
 
-  /** Resolves when the run has ended, and every strike is undone. */
+  /** Resolves when the run has ended, and every injection is undone. */
   async run(): Promise<void> {
     const { actions } = this.#input;
     const lanes = actions.includes("delay") ? [this.#delayForeground(), this.#delayBackground()] : [];
@@ -115,7 +115,7 @@ export class FailpointSearch {
       // that the thread can be delayed at this lock many times during its turn.
       if (this.#isBackgroundTurn(arrival)) arrival.recall();
     }
-    this.#points.add(arrival, { isRoutine: this.#isCalm && this.#input.striker.isHealthy });
+    this.#points.add(arrival, { isRoutine: this.#isCalm && this.#input.failpointInjector.isHealthy });
   }
 
   /**
@@ -130,7 +130,7 @@ export class FailpointSearch {
   }
 
   async #delayForeground(): Promise<void> {
-    const { context, striker } = this.#input;
+    const { context, failpointInjector } = this.#input;
     while (!context.stopping) {
       const isSampled = this.#points.createSampler(
         "delay",
@@ -140,88 +140,88 @@ export class FailpointSearch {
       const isForegroundDue = (arrival: Arrival): boolean =>
         !this.#isBackgroundTurn(arrival) && !this.#backgroundThreads.has(arrival);
       const isWanted = (arrival: Arrival): boolean => isForegroundDue(arrival) && isSampled(arrival);
-      const arrival = await striker.next("delay", isWanted, noDeadline);
-      if (arrival !== undefined) await this.#strike("delay", arrival, this.#nowMs());
+      const arrival = await failpointInjector.next("delay", isWanted, noDeadline);
+      if (arrival !== undefined) await this.#inject("delay", arrival, this.#nowMs());
     }
   }
 
   async #delayBackground(): Promise<void> {
-    const { context, striker, random } = this.#input;
+    const { context, failpointInjector, random } = this.#input;
     const lane = async (server: ServerName): Promise<void> => {
       const isWanted = (arrival: Arrival): boolean => {
         if (arrival.server !== server || !this.#isBackgroundTurn(arrival)) return false;
         return this.#backgroundThreads.has(arrival) && random.chance(background.share);
       };
       while (!context.stopping) {
-        const arrival = await striker.next("delay", isWanted, noDeadline);
-        if (arrival !== undefined) await this.#strike("delay", arrival, this.#nowMs(), background.holdMs);
+        const arrival = await failpointInjector.next("delay", isWanted, noDeadline);
+        if (arrival !== undefined) await this.#inject("delay", arrival, this.#nowMs(), background.holdMs);
       }
     };
     await Promise.all(context.cluster.servers.map(lane));
   }
 
   async #runEpisodes(): Promise<void> {
-    const { context, striker } = this.#input;
-    let struckMs = 0;
+    const { context, failpointInjector } = this.#input;
+    let injectedMs = 0;
     while (!context.stopping) {
       this.#isCalm = true;
-      const lastEpisodeMs = this.#nowMs() - struckMs;
-      await striker.sleep(quietPeriod.ms + quietPeriod.share * lastEpisodeMs);
+      const lastEpisodeMs = this.#nowMs() - injectedMs;
+      await failpointInjector.sleep(quietPeriod.ms + quietPeriod.share * lastEpisodeMs);
 
       const action = this.#drawAction();
       const isWanted = this.#points.createSampler(action, skipping.first, ({ isRoutine }) => isRoutine);
-      const arrival = await striker.next(action, isWanted, this.#deadlineIn(waitMsMax));
-      struckMs = this.#nowMs();
+      const arrival = await failpointInjector.next(action, isWanted, this.#deadlineIn(waitMsMax));
+      injectedMs = this.#nowMs();
       if (arrival === undefined) continue;
 
       this.#isCalm = false;
-      const firstStrike = this.#strike(action, arrival, this.#nowMs());
-      await this.#followUp(firstStrike, followUpsMax);
+      const firstInjection = this.#inject(action, arrival, this.#nowMs());
+      await this.#followUp(firstInjection, followUpsMax);
       await this.#repairUntilHealthy();
     }
   }
 
   async #repairUntilHealthy(): Promise<void> {
-    const { context, striker } = this.#input;
+    const { context, failpointInjector } = this.#input;
     const isOver = this.#deadlineIn(waitMsMax);
-    while (!striker.isHealthy && !isOver() && !context.stopping) {
-      await striker.repair();
+    while (!failpointInjector.isHealthy && !isOver() && !context.stopping) {
+      await failpointInjector.repair();
       await context.sleep(noticedMs / 2);
     }
   }
 
   /**
-   * Strikes again, at most `strikesLeft` times, until the ensemble has recovered. `lastStrike` resolves when
-   * the previous strike is undone. The wait for the next thread begins at once, so strikes can overlap. The
-   * method calls itself for each new strike, and resolves when all of them are undone.
+   * Injects again, at most `injectionsLeft` times, until the ensemble has recovered. `lastInjection` resolves when
+   * the previous injection is undone. The wait for the next thread begins at once, so injections can overlap. The
+   * method calls itself for each new injection, and resolves when all of them are undone.
    */
-  async #followUp(lastStrike: Promise<void>, strikesLeft: number): Promise<void> {
-    const { striker } = this.#input;
-    if (strikesLeft === 0) return lastStrike;
-    // A replay's recovery will not take the same time. So the schedule has the next strike wait from now on,
+  async #followUp(lastInjection: Promise<void>, injectionsLeft: number): Promise<void> {
+    const { failpointInjector } = this.#input;
+    if (injectionsLeft === 0) return lastInjection;
+    // A replay's recovery will not take the same time. So the schedule has the next injection wait from now on,
     // and not from the moment at which its thread came.
     const startMs = this.#nowMs();
     let undoneMs: number | undefined;
-    const undone = lastStrike.finally(() => (undoneMs = this.#nowMs()));
+    const undone = lastInjection.finally(() => (undoneMs = this.#nowMs()));
     const isOver = (): boolean => {
       if (undoneMs === undefined) return false;
-      // An ensemble that looks healthy may not have noticed the strike yet, so even then we wait a little.
-      const patienceMs = striker.isHealthy ? noticedMs : waitMsMax;
+      // An ensemble that looks healthy may not have noticed the injection yet, so even then we wait a little.
+      const patienceMs = failpointInjector.isHealthy ? noticedMs : waitMsMax;
       return this.#nowMs() > undoneMs + patienceMs;
     };
 
     const action = this.#drawAction();
     const isWanted = this.#points.createSampler(action, skipping.followUp, ({ isRoutine }) => !isRoutine);
-    const strikeAgain = async (): Promise<void> => {
-      const arrival = await striker.next(action, isWanted, isOver);
+    const injectAgain = async (): Promise<void> => {
+      const arrival = await failpointInjector.next(action, isWanted, isOver);
       if (arrival === undefined) return;
-      const strike = this.#strike(action, arrival, startMs);
-      await this.#followUp(strike, strikesLeft - 1);
+      const injection = this.#inject(action, arrival, startMs);
+      await this.#followUp(injection, injectionsLeft - 1);
     };
-    await Promise.all([undone, strikeAgain()]);
+    await Promise.all([undone, injectAgain()]);
   }
 
-  #drawAction(): StrikeAction {
+  #drawAction(): InjectionAction {
     const { random, actions } = this.#input;
     return random.pick(
       actions.flatMap((action) => Array.from({ length: actionProfiles[action].weight }, () => action)),
@@ -229,16 +229,16 @@ export class FailpointSearch {
   }
 
   /**
-   * Counts a strike, adds it to the run's schedule, and applies it. A replay begins to wait for its thread at
-   * `startMs`. Resolves when the strike is undone.
+   * Counts an injection, adds it to the run's schedule, and applies it. A replay begins to wait for its thread at
+   * `startMs`. Resolves when the injection is undone.
    */
-  #strike(
-    action: StrikeAction,
+  #inject(
+    action: InjectionAction,
     arrival: Arrival,
     startMs: number,
     [min, max] = actionProfiles[action].holdMs,
   ): Promise<void> {
-    const { random, counts, striker } = this.#input;
+    const { random, counts, failpointInjector } = this.#input;
     // Every order of magnitude is equally likely.
     const holdMs = Math.round(min * (max / min) ** random.fraction());
     // In a recovery, roles change faster than they are polled, so a replay could wait in vain for the same
@@ -247,8 +247,8 @@ export class FailpointSearch {
     const plan = { action, ...arrival.point, role, stalls: action === "reset" && random.chance(0.5) };
 
     counts.add(action, arrival.point, 1);
-    const id = this.#input.recordStrike({ startMs, holdMs, family: failpointFamily.name, plan });
-    return striker.strike(id, arrival, plan, holdMs);
+    const id = this.#input.recordInjection({ startMs, holdMs, family: failpointFamily.name, plan });
+    return failpointInjector.inject(id, arrival, plan, holdMs);
   }
 
   #deadlineIn(ms: number): () => boolean {

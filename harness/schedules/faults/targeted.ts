@@ -52,7 +52,7 @@ export const targetedFamilies: readonly TargetedFamily[] = [
     lastsMs: 8000,
     plans: plansForThreeOrMore({
       at: fc.constantFrom("LEADERINFO", "DIFF,TRUNC,SNAP", "NEWLEADER", "ACK", "UPTODATE"),
-      strike: fc.constantFrom("kill L", "kill L", "reset L", "kill joining", "kill all"),
+      inject: fc.constantFrom("kill L", "kill L", "reset L", "kill joining", "kill all"),
       awayMs: fc.integer({ min: 50, max: 1500 }),
       restMs: fc.integer({ min: 0, max: 1000 }),
     }),
@@ -61,8 +61,9 @@ export const targetedFamilies: readonly TargetedFamily[] = [
       const types = parseMessageTypes(textOf(plan, "at", "NEWLEADER"));
       // Of the drawn messages, only the ACK goes from the follower to the leader.
       const [from, to] = types[0] === "ACK" ? [joining, "L"] : ["L", joining];
-      const strike = textOf(plan, "strike", "kill L").replace("joining", joining);
-      const strikes = strike === "kill all" ? ["L", joining, other].map(step.kill) : [parseStep(strike)];
+      const injection = textOf(plan, "inject", "kill L").replace("joining", joining);
+      const injections =
+        injection === "kill all" ? ["L", joining, other].map(step.kill) : [parseStep(injection)];
       return [
         // A follower falls behind.
         step.kill(joining),
@@ -72,7 +73,7 @@ export const targetedFamilies: readonly TargetedFamily[] = [
         step.start(joining),
         step.awaitMessage(types, from, to, 5000),
         // The fault hits while that message is held.
-        ...strikes,
+        ...injections,
         step.releaseAll,
         wait(plan, "restMs"),
         // The followers start, if they are dead, and try to form a quorum.

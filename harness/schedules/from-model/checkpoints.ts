@@ -8,7 +8,7 @@ import type { ZooKeeperState } from "../../../model/zookeeper/index.ts";
 import type { TranslationContext } from "./context.ts";
 import { hasAction, serves } from "./transitions.ts";
 
-/** The failures that strike between two steps of a server. */
+/** The failures that happen between two steps of a server. */
 export const comparedFailures: readonly string[] = [
   "Crash",
   "PowerCut",

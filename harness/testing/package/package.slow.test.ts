@@ -70,7 +70,7 @@ test("a small check loads only what it needs", async () => {
   for (const heavy of [
     "model/zab",
     "checkers/models/exploration/search",
-    "checkers/histories/zookeeper/walk",
+    "checkers/histories/zookeeper/scan",
     "clusters",
     "results",
     "harness/commands/explore",

@@ -24,7 +24,7 @@ export type ConnectionRecorder = Pick<ConnectionDecoder, "fromClient" | "fromSer
 export interface NetworkOptions {
   /** Where to listen, for each server in turn. By default, on free ports of the loopback. */
   readonly listen?: readonly Endpoint[] | undefined;
-  /** True if no fault will strike. Bytes then pass as they come, and so does the end of a client's stream. */
+  /** True if no fault will be injected. Bytes then pass as they come, and so does the end of a client's stream. */
   readonly isTransparent?: boolean;
 }
 
@@ -34,7 +34,7 @@ interface Link {
   readonly server: Socket;
   /** Absent for other protocols than ZooKeeper's, and once the connection's end is recorded. */
   decoder: ConnectionRecorder | undefined;
-  /** Absent if no fault can strike a single packet. */
+  /** Absent if no fault can affect a single packet. */
   readonly splitter: PacketSplitter | undefined;
   /** By sender: a delayed packet, and all that came after it. */
   readonly heldPackets: { readonly [from in Side]: Piece[] };

@@ -12,7 +12,7 @@ export const blockedAcceptor: ServerDefect = {
   method: "Learner.connectToLeader",
   since: ["3.6.0"],
   fixedIn: [],
-  repair: {
+  patch: {
     rules: "blocked-acceptor",
     does: "with TLS and SASL, a follower connects to one address of the leader",
   },

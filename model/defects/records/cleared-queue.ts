@@ -52,7 +52,7 @@ export const clearedQueue: ServerDefect = {
   // ZOOKEEPER-3437 began to clear the queue.
   since: ["3.6.0"],
   fixedIn: [],
-  repair: {
+  patch: {
     rules: "cleared-queue",
     does: "a leader sends nothing more to a learner that it has begun to drop",
   },

@@ -8,7 +8,7 @@ export const crashInTruncate: ServerDefect = {
   needs: "a crash during a TRUNC that spans two log files",
   method: "FileTxnLog.truncate",
   fixedIn: [],
-  repair: {
+  patch: {
     rules: "crash-in-truncate",
     does: "a server deletes its later logs, the newest first, before it shortens a log",
   },

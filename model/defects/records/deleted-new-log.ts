@@ -11,7 +11,7 @@ export const deletedNewLog: ServerDefect = {
   method: "FileTxnLog.FileTxnIterator.goToNextLog",
   since: ["3.9.3"],
   fixedIn: [],
-  repair: {
+  patch: {
     rules: "deleted-new-log",
     does: "a leader that reads its logs for a follower skips an empty last log, and does not delete it",
   },

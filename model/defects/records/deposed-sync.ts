@@ -10,7 +10,7 @@ export const deposedSync: ServerDefect = {
   // ZOOKEEPER-2845 began to replay the log at the end of a term.
   since: ["3.4.12", "3.5.4"],
   fixedIn: [],
-  repair: {
+  patch: {
     rules: "deposed-sync",
     does: "a leader that has begun to shut down hangs up on a learner that it is about to synchronize",
   },

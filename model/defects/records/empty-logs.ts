@@ -10,7 +10,7 @@ export const emptyLogs: ServerDefect = {
   // Before, one empty log was enough (ZOOKEEPER-2332).
   since: ["3.9.3"],
   fixedIn: [],
-  repair: { rules: "empty-logs", does: "a server deletes all but one of the empty logs at the end" },
+  patch: { rules: "empty-logs", does: "a server deletes all but one of the empty logs at the end" },
   mechanisms: [{ symptoms: ["refuses-empty-log"] }],
   reproductions: [
     {

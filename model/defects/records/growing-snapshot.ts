@@ -12,7 +12,7 @@ export const growingSnapshot: ServerDefect = {
   since: ["3.4.12", "3.5.4", "3.6.0", "3.7.0", "3.8.0", "3.9.4"],
   fixedIn: [],
   proposal: "a server waits for its snapshot before it adds the log to its database",
-  repair: {
+  patch: {
     rules: "growing-snapshot",
     does: "at the end of its term, a server waits for the snapshot in progress, or else deletes it",
   },
@@ -23,7 +23,7 @@ export const growingSnapshot: ServerDefect = {
       breaks: "SameHistory",
       states: 10,
       bounds: { snapshots: 1 },
-      large: "repaired",
+      large: "patched",
     },
   ],
   reproductions: [

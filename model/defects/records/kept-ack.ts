@@ -1,5 +1,5 @@
 import type { ServerDefect } from "../defect.ts";
-import { earlyTruncRepair } from "../fragments.ts";
+import { earlyTruncPatch } from "../fragments.ts";
 
 export const keptAck: ServerDefect = {
   id: "kept-ack",
@@ -13,7 +13,7 @@ export const keptAck: ServerDefect = {
     "a leader synchronizes a follower only after it has applied all that this follower has logged in its epoch",
   proposalTried:
     "On 3.9.5 with that wait in `LearnerHandler`, 3 of 3 runs took every step and passed every check. A leader that only forgot the ACKs of that follower still lost the write of truncated-commit.",
-  repair: earlyTruncRepair,
+  patch: earlyTruncPatch,
   mechanisms: [
     { trigger: "counted-ack-truncated", symptoms: ["counted-ack-truncated", "write-not-on-quorum"] },
     // If no COMMIT gets out, the messages alone are legal.
@@ -48,7 +48,7 @@ export const keptAck: ServerDefect = {
             "wait until A is down",
             "undo reset A",
             "wait for ACKEPOCH from A to L",
-            // A repaired leader may withhold these two messages, or the answer to the client. So the waits
+            // A patched leader may withhold these two messages, or the answer to the client. So the waits
             // for them have limits.
             "wait for TRUNC from L to A or 3s",
             "wait for UPTODATE from L to A or 2s",

@@ -8,7 +8,7 @@ export const lateProposal: ServerDefect = {
   needs: "a leader that is slow while it loses its quorum, and is elected again",
   method: "PrepRequestProcessor.shutdown",
   fixedIn: [],
-  repair: {
+  patch: {
     rules: "late-proposal",
     does: "a leader drops a request that it has prepared in an earlier term",
   },

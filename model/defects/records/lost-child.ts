@@ -11,7 +11,7 @@ export const lostChild: ServerDefect = {
   method: "DataTree.createNode",
   since: ["3.8.5", "3.9.4"],
   fixedIn: [],
-  repair: { rules: "lost-child", does: "a replay creates a znode again if its parent does not list it" },
+  patch: { rules: "lost-child", does: "a replay creates a znode again if its parent does not list it" },
   mechanisms: [
     {
       trigger: "parent-recreated-in-replay",

@@ -9,7 +9,7 @@ export const observerMasterGap: ServerDefect = {
   method: "ObserverMaster.startForwarding",
   since: ["3.6.0"],
   fixedIn: [],
-  repair: {
+  patch: {
     rules: "observer-master-gap",
     does: "a follower refuses observers until it has applied its own synchronization",
   },

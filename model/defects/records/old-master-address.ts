@@ -9,7 +9,7 @@ export const oldMasterAddress: ServerDefect = {
   method: "QuorumPeer.updateObserverMasterList",
   since: ["3.6.0"],
   fixedIn: [],
-  repair: {
+  patch: {
     rules: "observer-master-address",
     does: "an observer looks up all addresses of a master before it connects",
   },

@@ -13,7 +13,7 @@ export const optimizedWatches: ServerDefect = {
   method: "WatchManagerOptimized.triggerWatch",
   since: ["3.6.0"],
   fixedIn: [],
-  repair: {
+  patch: {
     rules: "optimized-watches",
     does: "a server looks a watcher up by its number among the data watches",
   },

@@ -9,7 +9,7 @@ export const paddedLog: ServerDefect = {
   method: "FileTxnLog.append",
   since: ["3.9.0"],
   fixedIn: [],
-  repair: { rules: "padded-log", does: "a server does not pad a log that is long enough" },
+  patch: { rules: "padded-log", does: "a server does not pad a log that is long enough" },
   mechanisms: [{ symptoms: ["damaged-log", "records-behind-end", "hole-in-log"] }],
   reproductions: [
     {

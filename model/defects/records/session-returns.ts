@@ -28,7 +28,7 @@ export const sessionReturns: ServerDefect = {
       breaks: "WritesKeepOrder",
       states: 13,
       bounds: { connections: 3, crashes: 0, departures: 0 },
-      large: "repaired",
+      large: "patched",
     },
   ],
   reproductions: [

@@ -9,5 +9,5 @@ export const sharedVoteBuffer: ServerDefect = {
   seenOn: ["3.10.0"],
   method: "QuorumCnxManager.SendWorker.send",
   fixedIn: [],
-  repair: { rules: "shared-vote-buffer", does: "each sender has its own position in that buffer" },
+  patch: { rules: "shared-vote-buffer", does: "each sender has its own position in that buffer" },
 };

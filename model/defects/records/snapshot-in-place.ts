@@ -15,7 +15,7 @@ export const snapshotInPlace: ServerDefect = {
   fixedIn: [],
   proposal: "every snapshot is written to another file, synced and renamed, as one that a leader sent",
   proposalTried: "With it, one run of the schedule on master (53a78e36f) showed nothing.",
-  repair: { rules: "snapshot-in-place", does: "a server replaces a snapshot by a rename" },
+  patch: { rules: "snapshot-in-place", does: "a server replaces a snapshot by a rename" },
   mechanisms: [{ symptoms: lostTransactions }],
   explorations: [
     {
@@ -23,7 +23,7 @@ export const snapshotInPlace: ServerDefect = {
       breaks: "ReadIsKept",
       states: 13,
       bounds: { departures: 2, committedLog: 1 },
-      large: "repaired",
+      large: "patched",
     },
   ],
   reproductions: [

@@ -8,7 +8,7 @@ export const staleAcl: ServerDefect = {
   needs: "a write right behind a setACL",
   method: "PrepRequestProcessor.pRequest2Txn",
   fixedIn: ["3.9.7"],
-  repair: {
+  patch: {
     rules: "stale-acl",
     does: "a leader checks a write against the ACL of the last setACL that it has prepared",
   },

@@ -9,7 +9,7 @@ export const staleChildren: ServerDefect = {
   needs: "a delete right behind the end of a session",
   method: "PrepRequestProcessor.pRequest2Txn",
   fixedIn: [],
-  repair: {
+  patch: {
     rules: "stale-children",
     does: "a leader stops counting ephemeral children when it prepares the end of their session",
   },

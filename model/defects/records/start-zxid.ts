@@ -9,7 +9,7 @@ export const startZxid: ServerDefect = {
   method: "Leader.startZkServer",
   fixedIn: [],
   proposal: "the leader sets its zxid before it starts the server",
-  repair: { rules: "start-zxid", does: "a new leader sets its zxid before it starts to serve" },
+  patch: { rules: "start-zxid", does: "a new leader sets its zxid before it starts to serve" },
   mechanisms: [{ symptoms: ["hole-in-log", "epoch-end-missing"] }],
   explorations: [{ release: "3.9.5", breaks: "SameHistory", states: 15, bounds: { slowStart: true } }],
   reproductions: [

@@ -9,7 +9,7 @@ export const stuckSequence: ServerDefect = {
   method: "DataTree.createNode",
   since: ["3.6.0"],
   fixedIn: [],
-  repair: { rules: "stuck-sequence", does: "a parent's count of creates wraps around, as it did up to 3.5" },
+  patch: { rules: "stuck-sequence", does: "a parent's count of creates wraps around, as it did up to 3.5" },
   mechanisms: [
     {
       trigger: "sequence-overflow",

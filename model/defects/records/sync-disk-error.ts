@@ -1,5 +1,5 @@
 import type { ServerDefect } from "../defect.ts";
-import { leaderIsAhead, lostByQuorum, logErrorRepair } from "../fragments.ts";
+import { leaderIsAhead, lostByQuorum, logErrorPatch } from "../fragments.ts";
 import { lostTransactions } from "../triggers.ts";
 
 export const syncDiskError: ServerDefect = {
@@ -14,7 +14,7 @@ export const syncDiskError: ServerDefect = {
   fixedIn: [],
   proposal:
     "after an error in syncWithLeader the database is read from the disk again, and the log is opened again",
-  repair: logErrorRepair,
+  patch: logErrorPatch,
   mechanisms: [{ trigger: "disk-error-in-sync", symptoms: lostTransactions }],
   explorations: [
     {

@@ -1,5 +1,5 @@
 import type { ServerDefect } from "../defect.ts";
-import { lostByQuorum, logErrorRepair } from "../fragments.ts";
+import { lostByQuorum, logErrorPatch } from "../fragments.ts";
 import { lostTransactions } from "../triggers.ts";
 
 export const tornRecord: ServerDefect = {
@@ -12,7 +12,7 @@ export const tornRecord: ServerDefect = {
   method: "FileTxnLog.append",
   fixedIn: [],
   proposal: "the server begins another log file after an error",
-  repair: logErrorRepair,
+  patch: logErrorPatch,
   mechanisms: [
     { trigger: "append-after-torn-record", symptoms: ["records-behind-end", ...lostTransactions] },
   ],

@@ -1,5 +1,5 @@
 import type { ServerDefect } from "../defect.ts";
-import { earlyTruncRepair } from "../fragments.ts";
+import { earlyTruncPatch } from "../fragments.ts";
 
 export const truncatedCommit: ServerDefect = {
   id: "truncated-commit",
@@ -12,7 +12,7 @@ export const truncatedCommit: ServerDefect = {
     "a leader synchronizes a follower only after it has applied all that this follower has logged in its epoch",
   proposalTried:
     "On 3.9.5 with that wait in `LearnerHandler`, 3 of 3 runs took every step and passed every check. A leader that only forgot the ACKs of that follower still lost the write of truncated-commit.",
-  repair: earlyTruncRepair,
+  patch: earlyTruncPatch,
   mechanisms: [{ trigger: "commit-truncated", symptoms: ["commit-truncated", "write-not-on-quorum"] }],
   explorations: [
     {
@@ -44,7 +44,7 @@ export const truncatedCommit: ServerDefect = {
             "wait until A is down",
             "undo reset A",
             "wait for ACKEPOCH from A to L",
-            // A repaired leader sends no TRUNC, so this wait has a limit.
+            // A patched leader sends no TRUNC, so this wait has a limit.
             "wait for TRUNC from L to A or 3s",
             "wait 1s",
           ],

@@ -1,6 +1,6 @@
 import type { ServerDefect } from "../defect.ts";
 
-/** A relative of ZOOKEEPER-1549, which that repair does not cover. */
+/** A relative of ZOOKEEPER-1549, which that patch does not cover. */
 export const truncatedSnapshot: ServerDefect = {
   id: "truncated-snapshot",
   summary:
@@ -17,7 +17,7 @@ export const truncatedSnapshot: ServerDefect = {
       breaks: "SynchronizationSucceeds",
       states: 12,
       bounds: { epochs: 4, crashes: 2, committedLog: 1 },
-      large: "repaired",
+      large: "patched",
     },
   ],
   reproductions: [

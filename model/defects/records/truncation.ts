@@ -11,7 +11,7 @@ export const truncation: ServerDefect = {
   fixedIn: [],
   proposal: "truncating removes every transaction after the zxid",
   proposalTried: "With it, one run of the schedule on master (53a78e36f) showed nothing.",
-  repair: { rules: "truncation", does: "a server truncates every transaction after the zxid" },
+  patch: { rules: "truncation", does: "a server truncates every transaction after the zxid" },
   mechanisms: [{ symptoms: ["uncommitted-kept"] }],
   explorations: [
     {

@@ -1,5 +1,5 @@
 import type { ServerDefect } from "../defect.ts";
-import { lostByQuorum, logErrorRepair } from "../fragments.ts";
+import { lostByQuorum, logErrorPatch } from "../fragments.ts";
 import { lostTransactions } from "../triggers.ts";
 
 export const unlinkedLog: ServerDefect = {
@@ -11,7 +11,7 @@ export const unlinkedLog: ServerDefect = {
   method: "FileTxnLog.FileTxnIterator.goToNextLog",
   since: ["3.9.3"],
   fixedIn: [],
-  repair: logErrorRepair,
+  patch: logErrorPatch,
   mechanisms: [{ trigger: "open-log-deleted", symptoms: lostTransactions }],
   reproductions: [
     {

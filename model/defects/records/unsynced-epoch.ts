@@ -10,7 +10,7 @@ export const unsyncedEpoch: ServerDefect = {
   fixedIn: [],
   reportedAs:
     "ZOOKEEPER-2562, whose title asks for this sync of the directory. We could not read the rest of the issue.",
-  repair: { rules: "unsynced-epoch", does: "a server syncs the directory after it has renamed a file" },
+  patch: { rules: "unsynced-epoch", does: "a server syncs the directory after it has renamed a file" },
   mechanisms: [
     {
       trigger: "power-cut",

@@ -10,7 +10,7 @@ export const unsyncedRestore: ServerDefect = {
   needs: "a crash or a disk error before an fsync, and a power cut soon after the restart",
   method: "FileTxnSnapLog.restore",
   fixedIn: [],
-  repair: { rules: "unsynced-restore", does: "a server syncs the snapshot and the logs that it loads" },
+  patch: { rules: "unsynced-restore", does: "a server syncs the snapshot and the logs that it loads" },
   mechanisms: [{ symptoms: lostTransactions }],
   reproductions: [
     {

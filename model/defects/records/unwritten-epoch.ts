@@ -12,7 +12,7 @@ export const unwrittenEpoch: ServerDefect = {
   proposal: "the leader writes the epoch before it sets waitingForNewEpoch to false",
   reportedAs:
     "Probably ZOOKEEPER-4781, according to a third party's review of the tracker. We could not read the issue.",
-  repair: { rules: "unwritten-epoch", does: "a leader announces its epoch only after it has written it" },
+  patch: { rules: "unwritten-epoch", does: "a leader announces its epoch only after it has written it" },
   mechanisms: [
     {
       trigger: "disk-error-in-election",

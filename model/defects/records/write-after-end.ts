@@ -10,7 +10,7 @@ export const writeAfterEnd: ServerDefect = {
   method: "LeaderSessionTracker.checkSession",
   since: ["3.5.0"],
   fixedIn: [],
-  repair: {
+  patch: {
     rules: "write-after-end",
     does: "a leader refuses the requests of a global session that it has seen end",
   },

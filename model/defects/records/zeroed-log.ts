@@ -1,5 +1,5 @@
 import type { ServerDefect } from "../defect.ts";
-import { logErrorRepair } from "../fragments.ts";
+import { logErrorPatch } from "../fragments.ts";
 
 export const zeroedLog: ServerDefect = {
   id: "zeroed-log",
@@ -9,7 +9,7 @@ export const zeroedLog: ServerDefect = {
   needs: "a full disk when a new log begins, and a restart",
   method: "FileTxnLog.append",
   fixedIn: [],
-  repair: logErrorRepair,
+  patch: logErrorPatch,
   mechanisms: [{ trigger: "disk-error-in-new-log", symptoms: ["refuses-zeroed-log"] }],
   logPatterns: [
     {

@@ -10,7 +10,7 @@ export const zookeeper1549: ServerDefect = {
   since: ["3.5.0"],
   fixedIn: [],
   proposal: "truncating also removes the snapshots that hold more",
-  repair: { rules: "1549", does: "a server deletes the snapshots of the transactions that it truncates" },
+  patch: { rules: "1549", does: "a server deletes the snapshots of the transactions that it truncates" },
   mechanisms: [
     {
       trigger: "snapshot-survives-truncation",

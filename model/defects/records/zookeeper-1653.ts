@@ -12,7 +12,7 @@ export const zookeeper1653: ServerDefect = {
   proposal: "the server takes the epoch of its last transaction, as 3.4 does",
   reportedAs:
     "ZOOKEEPER-1653 was fixed only in 3.4. The open issue for later releases is ZOOKEEPER-2354, with pull requests 1109 and 1110.",
-  repair: { rules: "1653", does: "such a server starts with its old epoch, and synchronizes again" },
+  patch: { rules: "1653", does: "such a server starts with its old epoch, and synchronizes again" },
   mechanisms: [
     { trigger: "crash-before-epoch", symptoms: ["current-epoch-behind", "refuses-current-epoch"] },
   ],

@@ -11,7 +11,7 @@ export const zookeeper2310: ServerDefect = {
   method: "FileTxnSnapLog.save",
   fixedIn: [],
   proposal: "every snapshot is synced to the disk",
-  repair: {
+  patch: {
     rules: "2310",
     does: "a server syncs its first snapshot, the one that completes a TRUNC, and the oldest that a purge keeps",
   },

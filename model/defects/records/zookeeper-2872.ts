@@ -14,7 +14,7 @@ export const zookeeper2872: ServerDefect = {
       breaks: "ReadIsKept",
       states: 12,
       bounds: { departures: 2, committedLog: 1, powerCuts: true },
-      // Its repair syncs every snapshot.
+      // Its patch syncs every snapshot.
       beside: ["ZOOKEEPER-2310"],
       large: "both",
     },

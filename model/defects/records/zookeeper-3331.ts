@@ -7,7 +7,7 @@ export const zookeeper3331: ServerDefect = {
   needs: "NettyServerCnxnFactory, and an ACL of the scheme `ip`",
   method: "NettyServerCnxn.NettyServerCnxn",
   fixedIn: ["3.6.0"],
-  repair: { rules: "3331", does: "a new connection gets the identity of its address" },
+  patch: { rules: "3331", does: "a new connection gets the identity of its address" },
   reproductions: [
     {
       affected: ["3.5.7"],

@@ -11,7 +11,7 @@ export const zookeeper3598: ServerDefect = {
   // The fix was merged and reverted in November 2019.
   fixedIn: [],
   proposal: "pull request 1130: the server waits for its CommitProcessor, or exits",
-  repair: {
+  patch: {
     rules: "3598",
     does: "at the end of its term, a server waits for the commit in progress, or else drops it",
   },

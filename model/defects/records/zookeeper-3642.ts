@@ -18,7 +18,7 @@ export const zookeeper3642: ServerDefect = {
       breaks: "AcknowledgedIsKept",
       states: 17,
       bounds: { crashes: 2, committedLog: 1 },
-      large: "repaired",
+      large: "patched",
     },
   ],
   reproductions: [

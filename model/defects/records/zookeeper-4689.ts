@@ -10,7 +10,7 @@ export const zookeeper4689: ServerDefect = {
   needs: "a znode whose ACL is replaced by a new one during a snapshot, and a restart or a SNAP",
   method: "ReferenceCountedACLCache.addUsage",
   fixedIn: [],
-  repair: {
+  patch: {
     rules: "4689",
     does: "a server keeps the ids of missing ACLs free, and replays a transaction without them",
   },

@@ -8,7 +8,7 @@ export const zookeeper4743: ServerDefect = {
   needs: "a znode that was written 2^32 times",
   method: "PrepRequestProcessor.checkAndIncVersion",
   fixedIn: ["3.10.0"],
-  repair: { rules: "4743", does: "the version after -2 is 0" },
+  patch: { rules: "4743", does: "the version after -2 is 0" },
   mechanisms: [selfEvident("version-minus-one")],
   reproductions: [
     {

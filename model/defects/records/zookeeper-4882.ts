@@ -1,5 +1,5 @@
 import type { ServerDefect } from "../defect.ts";
-import { lostByQuorum, logErrorRepair } from "../fragments.ts";
+import { lostByQuorum, logErrorPatch } from "../fragments.ts";
 import { lostTransactions, repeatedTransactions } from "../triggers.ts";
 
 export const zookeeper4882: ServerDefect = {
@@ -12,7 +12,7 @@ export const zookeeper4882: ServerDefect = {
   fixedIn: [],
   proposal: "pull request 2268: a database that is ahead of the disk is read from the disk again",
   proposalTried: "With it, one run of the schedule on master (53a78e36f) showed nothing.",
-  repair: logErrorRepair,
+  patch: logErrorPatch,
   mechanisms: [
     {
       trigger: "disk-error",

@@ -11,7 +11,7 @@ export const zookeeper5094: ServerDefect = {
   method: "Learner.shutdown",
   fixedIn: [],
   proposal: "pull request 2459: the database is read from the disk again",
-  repair: {
+  patch: {
     rules: "5094",
     does: "after an unfinished TRUNC, a server reads its database from the disk again",
   },

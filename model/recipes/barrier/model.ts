@@ -28,7 +28,7 @@ import {
   recipePresentation,
   unnumberedTreeOf,
   serviceFinding,
-  type Players,
+  type Participants,
   type ServiceState,
 } from "../service/index.ts";
 import { changed, clientShape } from "../variant.ts";
@@ -85,7 +85,7 @@ function build(parameters: Parameters, variant: BarrierVariant): Model<unknown> 
       changed(participantDecisions(barrierPath, nameOf(client), bounds.clients), variant),
     ]),
   );
-  const players: Players<ParticipantState> = {
+  const participants: Participants<ParticipantState> = {
     all,
     decisions: (client) => decisions.get(client)!,
     // The barrier is used once.
@@ -97,10 +97,10 @@ function build(parameters: Parameters, variant: BarrierVariant): Model<unknown> 
     name: "double-barrier",
     parameters,
     reduction: reductionOf(parameters),
-    recipe: { players },
+    recipe: { participants },
     identities: [all],
-    initial: [initial(unnumberedTreeOf(barrierPath), players)],
-    actions: actions(players, bounds),
+    initial: [initial(unnumberedTreeOf(barrierPath), participants)],
+    actions: actions(participants, bounds),
     ...properties(all),
     presentation: {
       ...recipePresentation("Double Barriers", "sc_doubleBarriers"),

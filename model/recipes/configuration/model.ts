@@ -31,7 +31,7 @@ import {
   recipePresentation,
   tagOf,
   treeOf,
-  type Players,
+  type Participants,
   type ServiceState,
 } from "../service/index.ts";
 import { changed, clientShape } from "../variant.ts";
@@ -89,7 +89,7 @@ function build(parameters: Parameters, variant: ConfigurationVariant): Model<unk
   const { first: writer, others: readers, all } = firstAndOthers(bounds);
   const reading = changed(readerDecisions(path), variant.reader);
   const writing = changed(writerDecisions(path), variant.writer);
-  const players: Players<ReaderState | WriterState> = {
+  const participants: Participants<ReaderState | WriterState> = {
     all,
     decisions: (client) => (client === writer ? writing : reading) as Decisions<ReaderState | WriterState>,
     begins: { commands: ["write"], times: Number(parameters["updates"]) },
@@ -100,10 +100,10 @@ function build(parameters: Parameters, variant: ConfigurationVariant): Model<unk
     name: "configuration",
     parameters,
     reduction: reductionOf(parameters),
-    recipe: { players },
+    recipe: { participants },
     identities: [readers],
-    initial: [initial(treeOf(parent), players)],
-    actions: actions(players, bounds),
+    initial: [initial(treeOf(parent), participants)],
+    actions: actions(participants, bounds),
     ...properties(writer, readers),
     presentation: {
       ...recipePresentation("Configuration", "sc_outOfTheBox"),

@@ -28,7 +28,7 @@ import {
   serviceWords,
   treeOf,
   serviceFinding,
-  type Players,
+  type Participants,
   type ServiceState,
   type ServiceBounds,
 } from "../service/index.ts";
@@ -174,10 +174,13 @@ function withFirstWrites(
  *
  * A write arrives in the step in which it is sent. A client that stalls before it stands for a delayed write.
  */
-function lateWrites(players: Players<CandidateState, CandidateCommand>, guard: Guard): Action<Election>[] {
+function lateWrites(
+  participants: Participants<CandidateState, CandidateCommand>,
+  guard: Guard,
+): Action<Election>[] {
   const late = (now: Now<Election>, client: Client): boolean =>
     believes(now, client) && tokenOf(now, client) < now.resource;
-  const guarded = action("GuardedWrite", each(players.all), (now, next, client) => {
+  const guarded = action("GuardedWrite", each(participants.all), (now, next, client) => {
     if (!late(now, client)) return disabled;
     const token = tokenOf(now, client);
     // A cleared client writes without a second check, although a successor has written since its first.
@@ -185,7 +188,7 @@ function lateWrites(players: Players<CandidateState, CandidateCommand>, guard: G
     if (now.cleared[client]) next.cleared[client] = false;
   });
   if (guard !== "client") return [guarded];
-  const ask = action("AskWhetherToWrite", each(players.all), (now, next, client) => {
+  const ask = action("AskWhetherToWrite", each(participants.all), (now, next, client) => {
     if (now.cleared[client] || !mayWrite(now, client, guard)) return disabled;
     next.cleared[client] = true;
   });
@@ -207,22 +210,25 @@ function build(parameters: Parameters, variant: ElectionVariant): Model<unknown>
   const { guard = "resource" } = variant;
   const all = clientsOf(bounds, { symmetric: true });
   const decisions = changed(candidateDecisions(electionPath), variant);
-  const players: Players<CandidateState, CandidateCommand> = {
+  const participants: Participants<CandidateState, CandidateCommand> = {
     all,
     decisions: () => decisions,
     begins: { commands: ["join"], times: Number(parameters["candidacies"]) },
     believes: ({ phase }) => phase === "leading",
   };
-  const steps = [...withFirstWrites(actions(players, bounds), guard), ...lateWrites(players, guard)];
+  const steps = [
+    ...withFirstWrites(actions(participants, bounds), guard),
+    ...lateWrites(participants, guard),
+  ];
 
   const model: Model<Election> = {
     name: "leader-election",
     parameters,
     reduction: reductionOf(parameters),
-    recipe: { players, role },
+    recipe: { participants, role },
     identities: [all],
     initial: [
-      { ...initial(treeOf(electionPath), players), resource: noToken, cleared: table(all, () => false) },
+      { ...initial(treeOf(electionPath), participants), resource: noToken, cleared: table(all, () => false) },
     ],
     actions: steps,
     fairness: fairness(steps, ["resign"]),

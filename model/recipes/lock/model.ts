@@ -39,7 +39,7 @@ import {
   clientsOf,
   recipePresentation,
   treeOf,
-  type Players,
+  type Participants,
   type ServiceState,
   type ServiceBounds,
 } from "../service/index.ts";
@@ -112,20 +112,20 @@ function build(name: LockKind, parameters: Parameters, variant: LockVariant): Mo
   const all = clientsOf(bounds, { symmetric: true });
   const decisions = lockClient(name, queuePath, variant);
   const isShared = name === "read-write-lock";
-  const players: Players<LockState> = {
+  const participants: Participants<LockState> = {
     all,
     decisions: () => decisions,
     begins: { commands: ["acquire-read", "acquire-write"], times: Number(parameters["times"]) },
     believes: ({ phase }) => phase === "holding",
   };
-  const steps = actions(players, bounds);
+  const steps = actions(participants, bounds);
   const model: Model<Locks> = {
     name,
     parameters,
     reduction: reductionOf(parameters),
-    recipe: { players, role: roleOf(`${name}-0`) },
+    recipe: { participants, role: roleOf(`${name}-0`) },
     identities: [all],
-    initial: [initial(treeOf(queuePath), players)],
+    initial: [initial(treeOf(queuePath), participants)],
     actions: steps,
     fairness: fairness(steps, ["release"]),
     ...properties(all, bounds, isShared),

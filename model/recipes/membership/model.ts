@@ -37,7 +37,7 @@ import {
   recipePresentation,
   treeOf,
   shortName,
-  type Players,
+  type Participants,
   type ServiceState,
 } from "../service/index.ts";
 import { changed, clientShape } from "../variant.ts";
@@ -85,7 +85,7 @@ function build(parameters: Parameters, variant: MembershipVariant): Model<unknow
       changed(memberDecisions(path, mention(member)), variant.member),
     ]),
   );
-  const players: Players<MemberState | MemberListState> = {
+  const participants: Participants<MemberState | MemberListState> = {
     all,
     decisions: (client) =>
       (decisionsOfMembers.get(client) ?? consumerDecisions) as Decisions<MemberState | MemberListState>,
@@ -97,10 +97,10 @@ function build(parameters: Parameters, variant: MembershipVariant): Model<unknow
     name: "membership",
     parameters,
     reduction: reductionOf(parameters),
-    recipe: { players },
+    recipe: { participants },
     identities: [members],
-    initial: [initial(treeOf(path), players)],
-    actions: actions(players, bounds),
+    initial: [initial(treeOf(path), participants)],
+    actions: actions(participants, bounds),
     ...properties(consumer, members),
     presentation: {
       ...recipePresentation("Group Membership", "sc_outOfTheBox"),

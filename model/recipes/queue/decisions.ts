@@ -47,7 +47,7 @@ export interface QueueVariant
   readonly guarantees?: readonly QueueGuarantee[];
 }
 
-export interface QueuePaths {
+export interface QueueZnodes {
   readonly queue: string;
   /** Where a multi records what was processed. */
   readonly done: string;
@@ -65,7 +65,7 @@ export function elementOf(name: string): string {
 const idle: ConsumerDecision = rest({ phase: "idle" });
 
 /** One client of a queue. */
-export function consumerDecisions({ queue, done }: QueuePaths, delivery: Delivery): ConsumerDecisions {
+export function consumerDecisions({ queue, done }: QueueZnodes, delivery: Delivery): ConsumerDecisions {
   const list: ConsumerDecision = send(
     { phase: "listing" },
     { op: "getChildren", path: queue, watch: false, sync: false },
@@ -122,7 +122,7 @@ function enqueue(queue: string, tag: string): ConsumerDecision {
   return send({ phase: "putting" }, { op: "create", path, data: "", ephemeral: false, sequential: true });
 }
 
-function take({ queue, done }: QueuePaths, delivery: Delivery, element: string): ConsumerDecision {
+function take({ queue, done }: QueueZnodes, delivery: Delivery, element: string): ConsumerDecision {
   if (delivery === "at-least-once") return rest({ phase: "processing", element });
   if (delivery === "at-most-once") return send({ phase: "deleting", element }, removal(queue, element));
   const record = {

@@ -37,7 +37,7 @@ import {
   treeOf,
   deletedPaths,
   shortName,
-  type Players,
+  type Participants,
   type ServiceState,
 } from "../service/index.ts";
 import { changed, clientShape } from "../variant.ts";
@@ -193,7 +193,7 @@ function build(parameters: Parameters, variant: QueueVariant): Model<unknown> {
   const all = clientsOf(bounds, { symmetric: true });
   const { delivery = "at-most-once" } = variant;
   const decisions = changed(consumerDecisions(paths, delivery), variant);
-  const players: Players<ConsumerState> = {
+  const participants: Participants<ConsumerState> = {
     all,
     decisions: () => decisions,
     begins: { commands: ["put"], times: Number(parameters["puts"]) },
@@ -203,10 +203,10 @@ function build(parameters: Parameters, variant: QueueVariant): Model<unknown> {
     name: "queue",
     parameters,
     reduction: reductionOf(parameters),
-    recipe: { players },
+    recipe: { participants },
     identities: [all],
-    initial: [{ ...initial(treeOf(paths.queue, paths.done), players), processed: table(all, () => []) }],
-    actions: withSideEffects<ConsumerState, Queue>(actions(players, bounds), recordProcessed),
+    initial: [{ ...initial(treeOf(paths.queue, paths.done), participants), processed: table(all, () => []) }],
+    actions: withSideEffects<ConsumerState, Queue>(actions(participants, bounds), recordProcessed),
     invariants: guarantees(all, delivery, variant.guarantees),
     stepProperties: [
       stepProperty(

@@ -17,7 +17,7 @@ import {
   loseConnection,
   missesEvents,
   tagOf,
-  type Players,
+  type Participants,
   type ServiceBounds,
   type ServiceKind,
   type ServiceState,
@@ -52,26 +52,27 @@ interface PlainState extends ServiceState<Opaque> {
  * twin has many more states.
  */
 export const plainService: ServiceKind = {
-  initial: (tree, players) => {
+  initial: (tree, participants) => {
     // A zxid of 0 instead of null turns czxids on, even if the recipe asks for the reduction without them.
     const numbered: Tree = { ...tree, zxid: 0 };
-    const state = { ...initialService(numbered, players), number: table(players.all, () => 1) };
+    const state = { ...initialService(numbered, participants), number: table(participants.all, () => 1) };
     return state;
   },
-  actions: (players, bounds) => actions(players as unknown as Players<Opaque>, bounds) as never,
+  actions: (participants, bounds) =>
+    actions(participants as unknown as Participants<Opaque>, bounds) as never,
 };
 
 const { action } = vocabulary<PlainState>();
 
-function actions(players: Players<Opaque>, bounds: ServiceBounds): Action<PlainState>[] {
-  return [...normalActions(players, bounds), ...faultsAndRecoveries(players, bounds)];
+function actions(participants: Participants<Opaque>, bounds: ServiceBounds): Action<PlainState>[] {
+  return [...normalActions(participants, bounds), ...faultsAndRecoveries(participants, bounds)];
 }
 
-function normalActions(players: Players<Opaque>, bounds: ServiceBounds): Action<PlainState>[] {
-  const { all, begins } = players;
+function normalActions(participants: Participants<Opaque>, bounds: ServiceBounds): Action<PlainState>[] {
+  const { all, begins } = participants;
   const allowedCommands = (now: Now<PlainState>, client: Client): [Client, string][] => {
     if (now.request[client] !== null) return [];
-    return players
+    return participants
       .decisions(client)
       .commands(now.client[client])
       .filter((command) => !begins.commands.includes(command) || now.begun[client] < begins.times)
@@ -84,16 +85,20 @@ function normalActions(players: Players<Opaque>, bounds: ServiceBounds): Action<
       (now) => all.members.flatMap((client) => allowedCommands(now, client)),
       (_, next, client: Client, command: string) => {
         if (begins.commands.includes(command)) next.begun[client]++;
-        deliver(players, next, client, { type: "command", command, tag: tagOf(client, next.begun[client]) });
+        deliver(participants, next, client, {
+          type: "command",
+          command,
+          tag: tagOf(client, next.begun[client]),
+        });
       },
     ),
     action("Answer", each(all), (now, next, client) => {
       const request = requestOf(now, client);
       if (request === undefined) return disabled;
-      deliver(players, next, client, {
+      deliver(participants, next, client, {
         type: "response",
         request,
-        response: perform(players, bounds, next, client, request),
+        response: perform(participants, bounds, next, client, request),
       });
     }),
     action("Notify", each(all), (now, next, client) => {
@@ -101,7 +106,7 @@ function normalActions(players: Players<Opaque>, bounds: ServiceBounds): Action<
       // A client handles an event only between its requests. Until then, the event waits in `events`.
       if (event === undefined || now.request[client] !== null || now.link[client] === "lost") return disabled;
       next.events[client] = later;
-      deliver(players, next, client, { type: "event", event });
+      deliver(participants, next, client, { type: "event", event });
     }),
     action("Apply", each(all), (now, next, client) => {
       if (now.backlog[client].length === 0) return disabled;
@@ -110,15 +115,18 @@ function normalActions(players: Players<Opaque>, bounds: ServiceBounds): Action<
   ];
 }
 
-function faultsAndRecoveries(players: Players<Opaque>, bounds: ServiceBounds): Action<PlainState>[] {
-  const { all } = players;
+function faultsAndRecoveries(
+  participants: Participants<Opaque>,
+  bounds: ServiceBounds,
+): Action<PlainState>[] {
+  const { all } = participants;
   return [
     action(
       "LoseRequest",
       each(all),
       (now, next, client) => {
         if (now.losses >= bounds.losses || now.link[client] === "lost") return disabled;
-        disconnect(players, next, client);
+        disconnect(participants, next, client);
       },
       { fault: true },
     ),
@@ -129,8 +137,13 @@ function faultsAndRecoveries(players: Players<Opaque>, bounds: ServiceBounds): A
       (now, next, client) => {
         const request = requestOf(now, client);
         if (now.losses >= bounds.losses || request === undefined || isRead(request)) return disabled;
-        commit(players, bounds, next, prepareWrite(next.tree, request, sessionOf(now, client)).transaction);
-        disconnect(players, next, client);
+        commit(
+          participants,
+          bounds,
+          next,
+          prepareWrite(next.tree, request, sessionOf(now, client)).transaction,
+        );
+        disconnect(participants, next, client);
       },
       { fault: true },
     ),
@@ -151,7 +164,7 @@ function faultsAndRecoveries(players: Players<Opaque>, bounds: ServiceBounds): A
         next.expiries++;
         next.session[client] = "expired";
         next.watches[client] = new FiniteSet<Watch>();
-        commit(players, bounds, next, endOfSession(now.tree as Tree, sessionOf(now, client)));
+        commit(participants, bounds, next, endOfSession(now.tree as Tree, sessionOf(now, client)));
       },
       { fault: true },
     ),
@@ -162,14 +175,19 @@ function faultsAndRecoveries(players: Players<Opaque>, bounds: ServiceBounds): A
       next.watches[client] = new FiniteSet<Watch>();
       next.events[client] = [];
       next.link[client] = "connected";
-      deliver(players, next, client, { type: "expired" });
+      deliver(participants, next, client, { type: "expired" });
     }),
   ];
 }
 
 /** The client learns of an event, and decides on its next state and request. */
-function deliver(players: Players<Opaque>, next: PlainState, client: Client, event: RecipeEvent): void {
-  const { state, request } = players.decisions(client).decide(next.client[client], event);
+function deliver(
+  participants: Participants<Opaque>,
+  next: PlainState,
+  client: Client,
+  event: RecipeEvent,
+): void {
+  const { state, request } = participants.decisions(client).decide(next.client[client], event);
   next.client[client] = state;
   next.request[client] = request;
 }
@@ -192,14 +210,14 @@ function catchUp(next: PlainState, client: Client, lagMax: number): void {
 
 /** Changes the tree, and queues the transaction at the server of each connected client. */
 function commit(
-  players: Players<Opaque>,
+  participants: Participants<Opaque>,
   bounds: ServiceBounds,
   next: PlainState,
   transaction: TreeChanges,
 ): void {
   if (transaction.length === 0) return;
   next.tree = apply(next.tree, transaction);
-  for (const client of players.all.members) {
+  for (const client of participants.all.members) {
     if (missesEvents(next, client)) {
       // This client will find an up-to-date server, so it needs no backlog.
       next.replica[client] = next.tree;
@@ -217,7 +235,7 @@ function sessionOf(now: Now<PlainState>, client: Client): string {
 
 /** Answers a read from the client's replica. A write is committed, and that replica then catches up. */
 function perform(
-  players: Players<Opaque>,
+  participants: Participants<Opaque>,
   bounds: ServiceBounds,
   next: PlainState,
   client: Client,
@@ -231,14 +249,14 @@ function perform(
   }
   const session = sessionOf(next as Now<PlainState>, client);
   const { transaction, response } = prepareWrite(next.tree, request, session);
-  commit(players, bounds, next, transaction);
+  commit(participants, bounds, next, transaction);
   catchUp(next, client, 0);
   return response;
 }
 
-function disconnect(players: Players<Opaque>, next: PlainState, client: Client): void {
+function disconnect(participants: Participants<Opaque>, next: PlainState, client: Client): void {
   loseConnection(next, client);
-  deliver(players, next, client, { type: "disconnected" });
+  deliver(participants, next, client, { type: "disconnected" });
 }
 
 /** The client's request in flight, if a server can answer it now. */

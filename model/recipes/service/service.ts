@@ -56,7 +56,7 @@ import { markMissed, setWatches, trigger, restoreUndelivered, watchOf, type Watc
  * 2. A session is just the client's name. Its znodes end with it, so the next session can reuse the name.
  * 3. A client learns of its session's expiry in the same step. Others cannot notice a delay, because its
  *    requests would be refused and its watches are gone. The exception is a *zombie*: a client that acts
- *    without asking the service, such as the holder of a lock (`Players.believes`). A zombie learns of the
+ *    without asking the service, such as the holder of a lock (`Participants.believes`). A zombie learns of the
  *    expiry in a later step, LearnExpiry.
  * 4. A client without a watch or a claim reconnects in the step in which it is disconnected. It has no event
  *    to miss, so a long disconnection would be the same as a stall.
@@ -83,7 +83,7 @@ export interface ServiceState<S = unknown> {
   request: PerClient<RecipeRequest | null>;
   /** What the recipe's client knows. */
   client: PerClient<S>;
-  /** How many commands of `Players.begins` its user has given. */
+  /** How many commands of `Participants.begins` its user has given. */
   begun: PerClient<number>;
   /** How many sessions have expired, and how many connections were lost. `ServiceBounds` limits both. */
   expiries: number;
@@ -101,7 +101,7 @@ export interface ServiceBounds {
 }
 
 /** Who the clients are, and what their users want. */
-export interface Players<S extends Value, Command extends string = string> {
+export interface Participants<S extends Value, Command extends string = string> {
   readonly all: IdentitySet<Client>;
   /** The recipe that this client runs. Clients may have different roles, such as writer and reader. */
   decisions(client: Client): Decisions<S, Command>;
@@ -145,8 +145,8 @@ export function firstAndOthers(bounds: ServiceBounds): {
   return { first, others: { kind: "identities", members: others, symmetric: true }, all };
 }
 
-export function initialService<S extends Value>(tree: Tree, players: Players<S>): ServiceState<S> {
-  const { all } = players;
+export function initialService<S extends Value>(tree: Tree, participants: Participants<S>): ServiceState<S> {
+  const { all } = participants;
   return {
     tree,
     replica: table(all, () => tree),
@@ -156,7 +156,7 @@ export function initialService<S extends Value>(tree: Tree, players: Players<S>)
     session: table(all, () => "alive" as const),
     link: table(all, () => "connected" as const),
     request: table(all, () => null),
-    client: table(all, (client) => players.decisions(client).start),
+    client: table(all, (client) => participants.decisions(client).start),
     begun: table(all, () => 0),
     expiries: 0,
     losses: 0,
@@ -174,20 +174,20 @@ type State = ServiceState<Opaque>;
 
 /** The actions of the service and of the clients' recipe. */
 export function serviceActions<S extends Value, Command extends string>(
-  players: Players<S, Command>,
+  participants: Participants<S, Command>,
   bounds: ServiceBounds,
 ): Action<ServiceState<S>>[] {
-  const service = new Service(players as unknown as Players<Opaque>, bounds);
+  const service = new Service(participants as unknown as Participants<Opaque>, bounds);
   return service.actions() as unknown as Action<ServiceState<S>>[];
 }
 
 /** Builds the actions. It has no mutable fields: its methods change only the `next` state that they get. */
 class Service {
-  readonly #players: Players<Opaque>;
+  readonly #participants: Participants<Opaque>;
   readonly #bounds: ServiceBounds;
 
-  constructor(players: Players<Opaque>, bounds: ServiceBounds) {
-    this.#players = players;
+  constructor(participants: Participants<Opaque>, bounds: ServiceBounds) {
+    this.#participants = participants;
     this.#bounds = bounds;
   }
 
@@ -197,7 +197,7 @@ class Service {
 
   #normalActions(): Action<State>[] {
     const { action } = vocabulary<State>();
-    const { all } = this.#players;
+    const { all } = this.#participants;
     return [
       action(
         "Command",
@@ -237,7 +237,7 @@ class Service {
 
   #faultsAndRecoveries(): Action<State>[] {
     const { action } = vocabulary<State>();
-    const { all } = this.#players;
+    const { all } = this.#participants;
     const { expiries, losses } = this.#bounds;
     return [
       action(
@@ -290,14 +290,14 @@ class Service {
   }
 
   #isLimited(command: string): boolean {
-    return this.#players.begins.commands.includes(command);
+    return this.#participants.begins.commands.includes(command);
   }
 
   #allowedCommands(now: Now<State>): [Client, string][] {
-    const { all, begins } = this.#players;
+    const { all, begins } = this.#participants;
     return all.members.flatMap((client) => {
       if (now.request[client] !== null) return [];
-      const commands = this.#players.decisions(client).commands(now.client[client]);
+      const commands = this.#participants.decisions(client).commands(now.client[client]);
       return commands
         .filter((command) => !this.#isLimited(command) || now.begun[client] < begins.times)
         .map((command): [Client, string] => [client, command]);
@@ -306,13 +306,13 @@ class Service {
 
   /** Each client with each number of pending transactions that its server may apply: from 0 to `lag`. */
   #answerParameters(): [Client, number][] {
-    return this.#players.all.members.flatMap((client) =>
+    return this.#participants.all.members.flatMap((client) =>
       Array.from({ length: this.#bounds.lag + 1 }, (_, applied): [Client, number] => [client, applied]),
     );
   }
 
   #decide(next: State, client: Client, event: RecipeEvent): void {
-    const { state, request } = this.#players.decisions(client).decide(next.client[client], event);
+    const { state, request } = this.#participants.decisions(client).decide(next.client[client], event);
     next.client[client] = state;
     next.request[client] = request;
   }
@@ -325,7 +325,7 @@ class Service {
 
   /** For a client whose session has expired: true if it still acts on its belief, as a lock's holder does. */
   #isZombie(next: State, client: Client): boolean {
-    const { believes } = this.#players;
+    const { believes } = this.#participants;
     return believes === undefined || believes(next.client[client]);
   }
 
@@ -342,7 +342,7 @@ class Service {
     loseConnection(next, client);
     this.#deliver(next, client, { type: "disconnected" });
     // Reduction 4.
-    const keepsClaim = this.#players.believes?.(next.client[client]) === true;
+    const keepsClaim = this.#participants.believes?.(next.client[client]) === true;
     if (next.watches[client].size === 0 && !keepsClaim) next.link[client] = "connected";
   }
 
@@ -364,7 +364,7 @@ class Service {
   #commit(next: State, transaction: TreeChanges): void {
     if (transaction.length === 0) return;
     next.tree = apply(next.tree, transaction);
-    for (const client of this.#players.all.members) {
+    for (const client of this.#participants.all.members) {
       if (missesEvents(next, client)) {
         // The client will find an up-to-date server, so its replica follows the tree without a backlog.
         next.watches[client] = markMissed(next.watches[client], transaction);

@@ -17,7 +17,7 @@ import {
  * recipes read no other zxids, so only creations use up a zxid. That merges states that are otherwise equal.
  * A test drives both trees with the same operations.
  *
- * As in ZooKeeper, a write has two stages. `prepare` checks it against the committed tree, and decides its
+ * As in ZooKeeper, a write has two phases. `prepare` checks it against the committed tree, and decides its
  * changes. `apply` cannot fail, and makes these changes in that tree and later in each replica.
  */
 

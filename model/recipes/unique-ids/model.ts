@@ -21,7 +21,13 @@ import {
   serviceOf,
   serviceParameters,
 } from "../recipe.ts";
-import { clientsOf, recipePresentation, treeOf, type Players, type ServiceState } from "../service/index.ts";
+import {
+  clientsOf,
+  recipePresentation,
+  treeOf,
+  type Participants,
+  type ServiceState,
+} from "../service/index.ts";
 import { changed, clientShape } from "../variant.ts";
 import { sequentialIds, versionIds, type UniqueIdsVariant, type TakerState } from "./decisions.ts";
 import { variants } from "./variants.ts";
@@ -41,7 +47,7 @@ function build(parameters: Parameters, variant: UniqueIdsVariant): Model<unknown
   const all = clientsOf(bounds, { symmetric: true });
   const recipe = variant.idsFrom === "versions" ? versionIds(counter) : sequentialIds(parent);
   const decisions = changed(recipe, variant);
-  const players: Players<TakerState> = {
+  const participants: Participants<TakerState> = {
     all,
     decisions: () => decisions,
     begins: { commands: ["generate"], times: Number(parameters["ids"]) },
@@ -51,10 +57,10 @@ function build(parameters: Parameters, variant: UniqueIdsVariant): Model<unknown
     name: "unique-ids",
     parameters,
     reduction: reductionOf(parameters),
-    recipe: { players },
+    recipe: { participants },
     identities: [all],
-    initial: [{ ...initial(treeOf(parent, counter), players), given: table(all, () => []) }],
-    actions: withSideEffects<TakerState, Ids>(actions(players, bounds), (next, client, before) => {
+    initial: [{ ...initial(treeOf(parent, counter), participants), given: table(all, () => []) }],
+    actions: withSideEffects<TakerState, Ids>(actions(participants, bounds), (next, client, before) => {
       const now = next.client[client];
       if (now.phase === "given" && before.phase === "taking")
         next.given[client] = [...next.given[client], now.id];

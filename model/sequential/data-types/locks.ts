@@ -11,7 +11,7 @@ import {
 } from "./lock-calls.ts";
 
 /*
- * Sequential specifications of mutexes and semaphores. A check has two stages. First `interpretLockCalls`
+ * Sequential specifications of mutexes and semaphores. A check has two phases. First `interpretLockCalls`
  * looks at the whole history, and rewrites each call so that it names its lock and its owner. Then `step`
  * judges one call at a time. For example, if each of two processes calls `acquire "/lock"`:
  *
@@ -216,7 +216,7 @@ export function refuseLockCall(
   return `there is no operation ${JSON.stringify(call.f)}, only ${known.join(", ")}`;
 }
 
-// The rest of this file is the first stage: `interpretLockCalls`, and the two ways in which it infers owners.
+// The rest of this file is the first phase: `interpretLockCalls`, and the two ways in which it infers owners.
 
 /** Infers the owner of a call that names none. Returns undefined if the owner may be anybody. */
 type OwnerInference = (call: RecordedCall, index: number) => string | undefined;

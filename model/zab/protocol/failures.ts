@@ -1,5 +1,5 @@
 /*
- * A failure strikes one server. The others notice it later, each by itself. So a leader that has lost its
+ * A failure affects one server. The others notice it later, each by itself. So a leader that has lost its
  * followers still takes writes and answers reads, while another leader may already commit. A partition needs
  * no step: its messages just wait.
  *

@@ -37,9 +37,9 @@ export function followersAt(
   zab: Zab,
   rules: Rules,
   leader: Server,
-  ...stages: Progress[]
+  ...phases: Progress[]
 ): readonly Server[] {
-  return rules.servers.filter((follower) => stages.includes(zab.progress[leader][follower]!));
+  return rules.servers.filter((follower) => phases.includes(zab.progress[leader][follower]!));
 }
 
 /** The leader closes its end of a connection. */

@@ -5,7 +5,7 @@ import type { ExplorationResult } from "../../../checkers/models/exploration/fin
 import type { DefectExploration } from "../../defects/index.ts";
 import type { Parameters } from "../../index.ts";
 import { modelledDefects, parametersOfExploration } from "../code.ts";
-import { zookeeperModel, repairs } from "../index.ts";
+import { zookeeperModel, patches } from "../index.ts";
 
 type DefectRow = DefectExploration & { readonly id: string };
 
@@ -33,9 +33,9 @@ export function testDefects(rows: readonly DefectRow[]): void {
  * Tests that no defect happens within the same bounds in the first fixed release, or with a fix where none
  * has it.
  */
-export function testRepairs(rows: readonly DefectRow[]): void {
+export function testPatches(rows: readonly DefectRow[]): void {
   it.each(rows)("$id of $release does not happen with its fix", async ({ release, fixed, bounds = {} }) => {
-    const { ending, verdicts } = await repaired(fixed ?? release, bounds);
+    const { ending, verdicts } = await patched(fixed ?? release, bounds);
     expect(ending).toBe("complete");
     expect(verdicts.filter(({ verdict }) => verdict !== "holds")).toEqual([]);
   });
@@ -44,14 +44,14 @@ export function testRepairs(rows: readonly DefectRow[]): void {
 const explored = new Map<string, Promise<ExplorationResult>>();
 
 /**
- * Explores a release with all repairs that it lacks. All releases of 3.5 and later are then the same, so one
+ * Explores a release with all patches that it lacks. All releases of 3.5 and later are then the same, so one
  * stands for them.
  */
-export function repaired(release: string, bounds: Parameters): Promise<ExplorationResult> {
+export function patched(release: string, bounds: Parameters): Promise<ExplorationResult> {
   const key = JSON.stringify([release.startsWith("3.4."), bounds]);
   const known = explored.get(key);
   if (known !== undefined) return known;
-  const parameters = { ...bounds, release, with: repairs(release, []) };
+  const parameters = { ...bounds, release, with: patches(release, []) };
   // By default, recoverability is not checked beyond a million states.
   const result = explore(zookeeperModel, { parameters, symmetry: true, recoverability: true });
   explored.set(key, result);

@@ -44,7 +44,7 @@ beforeAll(async () => {
   noProtection = await keep(leaderElectionModel, "no-protection");
 });
 
-test("keys, the slider and clicks walk along a counterexample, and the address remembers the step", async () => {
+test("keys, the slider and clicks move along a counterexample, and the address remembers the step", async () => {
   await served({ hash: `#/exploration/${halfQuorum}?pane=step` }, async ({ page, text }) => {
     await text("two orders");
     const now = page.locator(".path-now");

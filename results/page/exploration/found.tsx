@@ -3,9 +3,9 @@ import { useState } from "preact/hooks";
 import { showCall } from "../../../checkers/models/exploration/index.ts";
 import type { KeptExploration } from "../../exploration/kept-exploration.ts";
 import { Show, useLoaded } from "../common/loading.tsx";
-import { askModel } from "../walk/ask-model.ts";
-import { NextSteps } from "../walk/next.tsx";
-import type { ChosenPath } from "../walk/walk.ts";
+import { askModel } from "../stepping/ask-model.ts";
+import { NextSteps } from "../stepping/next.tsx";
+import type { ChosenPath } from "../stepping/chosen-path.ts";
 import type { ShownPath } from "../workspace/path.ts";
 import { Workspace } from "../workspace/workspace.tsx";
 
@@ -23,20 +23,20 @@ export function Found({
   readonly parameters: URLSearchParams;
 }): ComponentChild {
   const { model, variant } = result;
-  const walk: ChosenPath = {
+  const chosen: ChosenPath = {
     model,
     ...(variant === null ? {} : { variant }),
     parameters: result.parameters,
     initial: 0,
     steps: shown.path.steps.map(({ action, parameters: given }) => showCall(action, given)),
   };
-  const [isOpen, setOpen] = useState(walk.steps.length <= shortPathMax);
+  const [isOpen, setOpen] = useState(chosen.steps.length <= shortPathMax);
   const choices = (step: number): ComponentChild => (
     <details class="next" open={isOpen} onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
       <summary>
         What can happen next <span class="note">choose a step to continue by hand</span>
       </summary>
-      <div class="choices">{isOpen ? <Instead walk={walk} at={step} /> : null}</div>
+      <div class="choices">{isOpen ? <Instead chosen={chosen} at={step} /> : null}</div>
     </details>
   );
   return (
@@ -49,11 +49,11 @@ export function Found({
 }
 
 /** The other steps that are possible in a state. Each links to the same path in the manual explorer. */
-function Instead({ walk, at }: { readonly walk: ChosenPath; readonly at: number }): ComponentChild {
-  const walked = useLoaded(() => askModel("walk", walk, at), [JSON.stringify(walk), at]);
+function Instead({ chosen, at }: { readonly chosen: ChosenPath; readonly at: number }): ComponentChild {
+  const followed = useLoaded(() => askModel("follow", chosen, at), [JSON.stringify(chosen), at]);
   return (
-    <Show loaded={walked} what="the choices">
-      {({ next }) => <NextSteps chosen={walk} at={at} next={next} />}
+    <Show loaded={followed} what="the choices">
+      {({ next }) => <NextSteps chosen={chosen} at={at} next={next} />}
     </Show>
   );
 }

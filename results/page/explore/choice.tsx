@@ -1,8 +1,8 @@
 import type { ComponentChild } from "preact";
 import { Head } from "../common/entry.tsx";
 import { setParameters } from "../common/route.ts";
-import { hrefOfWalk } from "../walk/address.ts";
-import type { ModelOption, ChosenPath } from "../walk/walk.ts";
+import { hrefOfPath } from "../stepping/address.ts";
+import type { ModelOption, ChosenPath } from "../stepping/chosen-path.ts";
 
 /** The models that can be explored by hand. */
 export function ModelList({ offered }: { readonly offered: readonly ModelOption[] }): ComponentChild {
@@ -14,7 +14,7 @@ export function ModelList({ offered }: { readonly offered: readonly ModelOption[
       <ul class="entries">
         {offered.map(({ name, summary }) => (
           <li key={name}>
-            <a href={hrefOfWalk({ model: name, parameters: {}, initial: 0, steps: [] })}>{name}</a>
+            <a href={hrefOfPath({ model: name, parameters: {}, initial: 0, steps: [] })}>{name}</a>
             <p>{summary}</p>
           </li>
         ))}
@@ -26,13 +26,13 @@ export function ModelList({ offered }: { readonly offered: readonly ModelOption[
 /** The model with its parameters and its seeded defect. Another choice begins a new path. */
 export function Choice({
   offered,
-  walk,
+  chosen,
 }: {
   readonly offered: ModelOption;
-  readonly walk: ChosenPath;
+  readonly chosen: ChosenPath;
 }): ComponentChild {
   const { source, variants, parameters } = offered;
-  const variant = variants.find((each) => each.name === walk.variant);
+  const variant = variants.find((each) => each.name === chosen.variant);
   const restart = (change: { readonly [name: string]: string | undefined }): void =>
     setParameters({ ...change, steps: undefined, step: undefined, initial: undefined }, { asNewPage: true });
   const defaults = Object.fromEntries(Object.keys(parameters).map((each) => [`p.${each}`, undefined]));
@@ -43,7 +43,7 @@ export function Choice({
         <label>
           seeded defect{" "}
           <select
-            value={walk.variant ?? ""}
+            value={chosen.variant ?? ""}
             onChange={({ currentTarget: { value } }) =>
               restart({ ...defaults, variant: value === "" ? undefined : value })
             }
@@ -59,7 +59,7 @@ export function Choice({
       )}
       {Object.entries(parameters).map(([parameter, declared]) => {
         const value = String(
-          walk.parameters[parameter] ?? variant?.parameters[parameter] ?? declared.default,
+          chosen.parameters[parameter] ?? variant?.parameters[parameter] ?? declared.default,
         );
         const change = (changed: string): void => restart({ [`p.${parameter}`]: changed });
         return (

@@ -11,14 +11,14 @@ import { Data } from "../common/text.tsx";
 import type { ViewProps } from "../common/view.ts";
 import { Save } from "../workspace/save.tsx";
 import { Workspace } from "../workspace/workspace.tsx";
-import { commandOf, hrefOfWalk, walkOf } from "../walk/address.ts";
-import { askModel } from "../walk/ask-model.ts";
+import { commandOf, hrefOfPath, chosenPathIn } from "../stepping/address.ts";
+import { askModel } from "../stepping/ask-model.ts";
 import { Choice, ModelList } from "./choice.tsx";
-import { NextSteps } from "../walk/next.tsx";
-import type { ModelOption, ChosenPath, WalkResult } from "../walk/walk.ts";
+import { NextSteps } from "../stepping/next.tsx";
+import type { ModelOption, ChosenPath, FollowedPath } from "../stepping/chosen-path.ts";
 import "./explore.css";
 
-/** Walks through a model by hand. The address is the path: the model's name, its parameters and the steps. */
+/** Steps through a model by hand. The address is the path: the model's name, its parameters and the steps. */
 export function Explore({ path, parameters }: ViewProps): ComponentChild {
   const models = useLoaded(() => askModel("offered"), []);
   return (
@@ -32,7 +32,9 @@ export function Explore({ path, parameters }: ViewProps): ComponentChild {
               <a href="#/explore">Choose another model.</a>
             </Problem>
           );
-        return <ByHand offered={chosenOption} walk={walkOf(path, parameters)} parameters={parameters} />;
+        return (
+          <ByHand offered={chosenOption} chosen={chosenPathIn(path, parameters)} parameters={parameters} />
+        );
       }}
     </Show>
   );
@@ -40,27 +42,27 @@ export function Explore({ path, parameters }: ViewProps): ComponentChild {
 
 interface ByHandProps {
   readonly offered: ModelOption;
-  readonly walk: ChosenPath;
+  readonly chosen: ChosenPath;
   readonly parameters: URLSearchParams;
 }
 
-/** `walk` is the path that the address asks for. `result` is what the model has computed for it. */
-function ByHand({ offered, walk, parameters }: ByHandProps): ComponentChild {
+/** `chosen` is the path that the address asks for. `result` is what the model has computed for it. */
+function ByHand({ offered, chosen, parameters }: ByHandProps): ComponentChild {
   const requestedStep = parameters.get("step");
-  const at = requestedStep === null ? walk.steps.length : Number(requestedStep);
-  // Each render parses a new `walk` object from the address, so only its JSON shows whether it has changed.
-  const loading = useLoaded(() => askModel("walk", walk, at), [JSON.stringify(walk), at]);
+  const at = requestedStep === null ? chosen.steps.length : Number(requestedStep);
+  // Each render parses a new `chosen` object from the address, so only its JSON shows whether it has changed.
+  const loading = useLoaded(() => askModel("follow", chosen, at), [JSON.stringify(chosen), at]);
   // The reader's display settings persist when the path changes.
   const settings = Object.fromEntries(
     ["hide", "watch", "pane"].map((name) => [name, parameters.get(name) ?? undefined]),
   );
-  const abandonedPaths = useAbandonedPaths(walk);
+  const abandonedPaths = useAbandonedPaths(chosen);
   const result = loading.state === "loaded" ? loading.value : undefined;
   const finding = result?.described.details.finding;
-  const variant = offered.variants.find(({ name }) => name === walk.variant);
+  const variant = offered.variants.find(({ name }) => name === chosen.variant);
   const pathTab = (): ComponentChild => (
     <Show loaded={loading} what="the path">
-      {(loaded) => <WalkedPath walk={walk} result={loaded} settings={settings} parameters={parameters} />}
+      {(loaded) => <PathView chosen={chosen} result={loaded} settings={settings} parameters={parameters} />}
     </Show>
   );
   return (
@@ -86,7 +88,7 @@ function ByHand({ offered, walk, parameters }: ByHandProps): ComponentChild {
           offered.variants.length + Object.keys(offered.parameters).length > 0 && {
             name: "model",
             title: "Parameters and seeded defects",
-            content: () => <Choice offered={offered} walk={walk} />,
+            content: () => <Choice offered={offered} chosen={chosen} />,
           },
           abandonedPaths.length > 0 && {
             name: "left",
@@ -96,7 +98,7 @@ function ByHand({ offered, walk, parameters }: ByHandProps): ComponentChild {
           {
             name: "save",
             title: "Save",
-            content: () => <SaveTab walk={walk} offered={offered} result={result} />,
+            content: () => <SaveTab chosen={chosen} offered={offered} result={result} />,
           },
         ]}
       />
@@ -107,13 +109,13 @@ function ByHand({ offered, walk, parameters }: ByHandProps): ComponentChild {
 type DisplaySettings = { readonly [name: string]: string | undefined };
 
 interface PathProps {
-  readonly walk: ChosenPath;
-  readonly result: WalkResult;
+  readonly chosen: ChosenPath;
+  readonly result: FollowedPath;
   readonly settings: DisplaySettings;
 }
 
-function WalkedPath({
-  walk,
+function PathView({
+  chosen,
   result,
   settings,
   parameters,
@@ -132,9 +134,9 @@ function WalkedPath({
         parameters={parameters}
         choices={(step) => (
           <div class="next by-hand">
-            <PathTools walk={walk} result={result} settings={settings} />
+            <PathTools chosen={chosen} result={result} settings={settings} />
             <div class="choices">
-              <NextSteps chosen={walk} at={step} next={result.next} settings={settings} />
+              <NextSteps chosen={chosen} at={step} next={result.next} settings={settings} />
             </div>
           </div>
         )}
@@ -144,20 +146,22 @@ function WalkedPath({
 }
 
 function SaveTab({
-  walk,
+  chosen,
   offered,
   result,
 }: {
-  readonly walk: ChosenPath;
+  readonly chosen: ChosenPath;
   readonly offered: ModelOption;
-  readonly result: WalkResult | undefined;
+  readonly result: FollowedPath | undefined;
 }): ComponentChild {
   return (
     <section>
       <h2>Explore every state</h2>
-      <CommandLine command={commandOf(walk, offered)} />
+      <CommandLine command={commandOf(chosen, offered)} />
       <h3>Save this path</h3>
-      {result === undefined ? null : <Save shown={result.described} name={walk.model} trace={result.trace} />}
+      {result === undefined ? null : (
+        <Save shown={result.described} name={chosen.model} trace={result.trace} />
+      )}
     </section>
   );
 }
@@ -169,11 +173,11 @@ function randomSeed(): number {
 }
 
 /** Undoes steps, continues at random, and searches for a witness or a violation. */
-function PathTools({ walk, result: { described, initials }, settings }: PathProps): ComponentChild {
+function PathTools({ chosen, result: { described, initials }, settings }: PathProps): ComponentChild {
   const [status, setStatus] = useState("");
   const showPath = (steps: readonly string[]): void => {
     setStatus("");
-    location.hash = hrefOfWalk({ ...walk, steps }, settings);
+    location.hash = hrefOfPath({ ...chosen, steps }, settings);
   };
   // `extended` gives all steps of the longer path, or undefined if a search has found nothing.
   const extendPath = async (
@@ -185,7 +189,7 @@ function PathTools({ walk, result: { described, initials }, settings }: PathProp
       const steps = await extended;
       if (steps === undefined)
         setStatus("Not found in the nearby states. zabcheck explore searches all states.");
-      else if (steps.length === walk.steps.length) setStatus("No action is enabled here.");
+      else if (steps.length === chosen.steps.length) setStatus("No action is enabled here.");
       else showPath(steps);
     } catch (error) {
       setStatus(messageOf(error));
@@ -196,25 +200,25 @@ function PathTools({ walk, result: { described, initials }, settings }: PathProp
       <h2>What can happen next</h2>
       <button
         type="button"
-        disabled={walk.steps.length === 0}
-        onClick={() => showPath(walk.steps.slice(0, -1))}
+        disabled={chosen.steps.length === 0}
+        onClick={() => showPath(chosen.steps.slice(0, -1))}
       >
         Undo
       </button>
-      <button type="button" disabled={walk.steps.length === 0} onClick={() => showPath([])}>
+      <button type="button" disabled={chosen.steps.length === 0} onClick={() => showPath([])}>
         Start again
       </button>
       <button
         type="button"
-        onClick={() => void extendPath("Walking", askModel("wander", walk, randomSeed(), randomSteps))}
+        onClick={() => void extendPath("Walking", askModel("wander", chosen, randomSeed(), randomSteps))}
       >
         {randomSteps} random steps
       </button>
       <PropertySearch
         properties={described.details.properties}
-        search={(name) => void extendPath("Searching", askModel("seek", walk, name))}
+        search={(name) => void extendPath("Searching", askModel("seek", chosen, name))}
       />
-      {initials < 2 ? null : <InitialStateChoice walk={walk} initials={initials} />}
+      {initials < 2 ? null : <InitialStateChoice chosen={chosen} initials={initials} />}
       <span role="status" class="note">
         {status}
       </span>
@@ -226,7 +230,7 @@ function PropertySearch({
   properties,
   search,
 }: {
-  readonly properties: WalkResult["described"]["details"]["properties"];
+  readonly properties: FollowedPath["described"]["details"]["properties"];
   readonly search: (property: string) => void;
 }): ComponentChild {
   const [sought, setSought] = useState("");
@@ -253,10 +257,10 @@ function PropertySearch({
 }
 
 function InitialStateChoice({
-  walk,
+  chosen,
   initials,
 }: {
-  readonly walk: ChosenPath;
+  readonly chosen: ChosenPath;
   readonly initials: number;
 }): ComponentChild {
   return (
@@ -266,7 +270,7 @@ function InitialStateChoice({
         type="number"
         min="1"
         max={initials}
-        value={walk.initial + 1}
+        value={chosen.initial + 1}
         // The reader counts initial states from 1, and the address from 0. The old steps need not be possible
         // from another initial state, so they are dropped.
         onChange={(event) => {
@@ -286,15 +290,15 @@ function InitialStateChoice({
 const abandonedPathsMax = 9;
 
 /** Remembers the paths that the reader has left, so that nothing that was found gets lost. */
-function useAbandonedPaths(walk: ChosenPath): readonly ChosenPath[] {
-  const last = useRef(walk);
+function useAbandonedPaths(chosen: ChosenPath): readonly ChosenPath[] {
+  const last = useRef(chosen);
   const [abandonedPaths, setAbandonedPaths] = useState<readonly ChosenPath[]>([]);
-  const key = JSON.stringify(walk);
+  const key = JSON.stringify(chosen);
   useEffect(() => {
     const before = last.current;
-    last.current = walk;
+    last.current = chosen;
     // A path that was only extended is not lost.
-    const isPrefix = before.steps.every((step, index) => step === walk.steps[index]);
+    const isPrefix = before.steps.every((step, index) => step === chosen.steps[index]);
     if (isPrefix) return;
     setAbandonedPaths((abandoned) => {
       const otherPaths = abandoned.filter((path) => JSON.stringify(path) !== JSON.stringify(before));
@@ -316,7 +320,7 @@ function AbandonedPaths({
       <ul class="branches">
         {paths.map((path) => (
           <li key={JSON.stringify(path)}>
-            <a href={hrefOfWalk(path, settings)}>
+            <a href={hrefOfPath(path, settings)}>
               {path.steps.length} steps, the last one <Data text={path.steps.at(-1) ?? ""} max={80} />
             </a>
           </li>

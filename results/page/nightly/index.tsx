@@ -2,7 +2,7 @@ import type { ComponentChild } from "preact";
 import { plural } from "../../../model/plural.ts";
 import {
   countsOf,
-  describeRepairs,
+  describePatches,
   notCovered,
   recoveryTable,
   remarksOn,
@@ -104,7 +104,7 @@ function Overview({ listing, parameters, nightlyRun }: TabProps): ComponentChild
   const { jobs, summary } = nightlyRun;
   const running = jobs.filter(({ state }) => state === "running");
   const ended = summary ?? { jobs: jobs.flatMap(({ result }) => result ?? []) };
-  const repairs = describeRepairs(ended);
+  const patches = describePatches(ended);
 
   return (
     <div class="nightly-overview">
@@ -129,11 +129,11 @@ function Overview({ listing, parameters, nightlyRun }: TabProps): ComponentChild
             <Data text={sentence} max={600} isSentence />
           </p>
         ))}
-        {repairs === undefined ? null : (
-          <section id="repairs">
+        {patches === undefined ? null : (
+          <section id="patches">
             <details>
-              <summary>{repairs.sentence}</summary>
-              <Data text={repairs.names} max={2000} />
+              <summary>{patches.sentence}</summary>
+              <Data text={patches.names} max={2000} />
             </details>
           </section>
         )}

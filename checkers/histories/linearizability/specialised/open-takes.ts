@@ -149,7 +149,7 @@ function decideWithOpenTakes(
   const decide = (values: readonly ValueLifetime[]): SpecialisedDecision | undefined =>
     toDecision(kind.arrange(values, container.empties, operations));
 
-  // Open takes cannot repair a contradiction among the values that answered takes returned.
+  // Open takes cannot resolve a contradiction among the values that answered takes returned.
   const amongTakenValues = decide(container.values.filter(({ take }) => take !== undefined));
   if (amongTakenValues?.verdict === "violated") return amongTakenValues;
 

@@ -7,7 +7,7 @@ import { EventReference } from "../../../verdicts/recorded-events.ts";
 import { type WriteLoss, describeLosses, describeWrite } from "../../../verdicts/sentences/index.ts";
 import type { Verdict } from "../../../verdicts/verdict.ts";
 import { referToWrite } from "../history/describe.ts";
-import { type Step, unknownServer } from "../history/steps.ts";
+import { type ZnodeCall, unknownServer } from "../history/calls.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import type { LostWrite } from "./lost-writes.ts";
 
@@ -50,7 +50,7 @@ export function checkAcknowledgedWrites(
   const evidence: Json = lostWrites.slice(0, evidenceMax).map((loss) => ({
     write: describeWrite(loss.write),
     zxid: hexZxid(loss.write.zxid),
-    events: [loss.write.step.invokedAt, loss.write.knownAt],
+    events: [loss.write.call.invokedAt, loss.write.knownAt],
     missingFrom: loss.firstMiss.completedAt,
     missingOn: [...loss.stillMissingOn.keys()],
     shownBy: loss.visibleOn,
@@ -71,9 +71,9 @@ function lossDetails(lostWrite: LostWrite, history: ZookeeperHistory): WriteLoss
   const servers = stillMissingOn.size === 0 ? [firstMiss.server] : [...stillMissingOn.keys()];
   return {
     write: { kind: write.kind, path: write.path, data: write.data },
-    server: write.step.server,
-    isAcknowledged: write.step.isAnswered,
-    sentNs: history.events.timeAt(write.step.invokedAt),
+    server: write.call.server,
+    isAcknowledged: write.call.isAnswered,
+    sentNs: history.events.timeAt(write.call.invokedAt),
     knownNs: history.events.timeAt(write.knownAt),
     missingNs: history.events.timeAt(missingSince(lostWrite).completedAt),
     missingOn: isLostEverywhere(lostWrite, history)
@@ -96,11 +96,11 @@ function isLostEverywhere(
   if (visibleOn.length > 0 || stillMissingOn.size === 0) return false;
   if (stillMissingOn.size > 1) return true;
   // One server says nothing about the others, so it is enough only if the history knows no other.
-  return history.steps.every(({ server }) => server === unknownServer || stillMissingOn.has(server));
+  return history.calls.every(({ server }) => server === unknownServer || stillMissingOn.has(server));
 }
 
 /** The earliest response after which a server never showed the write again, or else the first without it. */
-function missingSince({ firstMiss, stillMissingOn }: LostWrite): Step {
+function missingSince({ firstMiss, stillMissingOn }: LostWrite): ZnodeCall {
   const [since] = [...stillMissingOn.values()].toSorted((a, b) => a.completedAt - b.completedAt);
   return since ?? firstMiss;
 }
@@ -109,15 +109,15 @@ function reportLoss(lostWrite: LostWrite, history: ZookeeperHistory): BrokenGuar
   const { write, firstMiss, stillMissingOn, everMissingOn } = lostWrite;
   const isGone = isLostEverywhere(lostWrite, history);
   const known = new EventReference(history.events, write.knownAt);
-  const responses = [firstMiss, ...stillMissingOn.values()].flatMap((step) => [step.invocation, step.reply]);
+  const responses = [firstMiss, ...stillMissingOn.values()].flatMap((call) => [call.invocation, call.reply]);
   const common = {
     details: lossDetails(lostWrite, history),
     at: firstMiss.reply,
-    with: [write.step.invocation, write.step.completion, known, ...responses],
+    with: [write.call.invocation, write.call.completion, known, ...responses],
     path: write.path,
     zxid: write.zxid,
   };
-  if (!write.step.isAnswered) {
+  if (!write.call.isAnswered) {
     // Nobody acknowledged this write, so the server that showed it may be as wrong as those that lack it.
     const blame = blameOneOf([firstMiss.server, ...everMissingOn, known.read().server]);
     return { ...common, kind: "lost-observed-write", blame };

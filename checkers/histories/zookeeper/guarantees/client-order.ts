@@ -3,9 +3,9 @@ import type { Zxid } from "../../../../model/zxid.ts";
 import { blameAll } from "../../../verdicts/blame.ts";
 import { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
 import type { Verdict } from "../../../verdicts/verdict.ts";
-import type { Step } from "../history/steps.ts";
+import type { ZnodeCall } from "../history/calls.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
-import type { Walk } from "../walk/walk.ts";
+import type { ZxidScan } from "../scan/zxid-scan.ts";
 import { referTo, referToWrite } from "../history/describe.ts";
 
 /**
@@ -15,7 +15,7 @@ import { referTo, referToWrite } from "../history/describe.ts";
  */
 export function checkClientOrder(
   history: ZookeeperHistory,
-  { timeline, options }: Walk,
+  { timeline, options }: ZxidScan,
   hasOneClock: boolean,
 ): Verdict {
   const guarantee = new GuaranteeCheck(
@@ -23,42 +23,42 @@ export function checkClientOrder(
     "The writes of one client take effect in the order in which it sent them.",
   );
   // By session: of its writes so far, the one that it sent last.
-  const newest = new Map<string, Step>();
+  const newest = new Map<string, ZnodeCall>();
   const ended = new Set<string>();
-  const forgiven = new Set<Step>();
+  const forgiven = new Set<ZnodeCall>();
   const nameless = timeline.placed
     .filter(({ paths }) => paths === undefined)
     .map((write) => ({ ...write, logged: undefined }));
-  for (const { step, zxid, logged } of [...timeline.commits, ...nameless].sort((a, b) => a.zxid - b.zxid)) {
+  for (const { call, zxid, logged } of [...timeline.commits, ...nameless].sort((a, b) => a.zxid - b.zxid)) {
     if (logged?.body.type === "closeSession") ended.add(logged.header.session);
-    if (step === undefined) continue;
-    const { session } = step;
-    const after = forgiven.has(step) ? step : newest.get(session);
-    const isInOrder = after === undefined || after.invokedAt < step.invokedAt;
-    const isHarmless = step.op === "closeSession" || (logged && refusalIn(logged.body));
+    if (call === undefined) continue;
+    const { session } = call;
+    const after = forgiven.has(call) ? call : newest.get(session);
+    const isInOrder = after === undefined || after.invokedAt < call.invokedAt;
+    const isHarmless = call.op === "closeSession" || (logged && refusalIn(logged.body));
     // A server upgrades and expires sessions under the xid 0, which a client may use too.
     const mayBeOfServer = logged?.header.cxid === 0;
-    if (step.zxid !== zxid && isHarmless && (step !== after || mayBeOfServer)) {
-      if (!mayBeOfServer) forgiven.add(step);
+    if (call.zxid !== zxid && isHarmless && (call !== after || mayBeOfServer)) {
+      if (!mayBeOfServer) forgiven.add(call);
       if (!isInOrder) guarantee.tolerate("late closes and refusals");
       continue;
     }
-    if (step.outcome === "rejected" && !step.hasOwnZxid) continue;
-    const hasTwoClocks = !hasOneClock && after !== undefined && after.server !== step.server;
+    if (call.outcome === "rejected" && !call.hasOwnZxid) continue;
+    const hasTwoClocks = !hasOneClock && after !== undefined && after.server !== call.server;
     if (hasTwoClocks) guarantee.count("without a common clock");
     else if (after !== undefined) guarantee.checked();
     if (isInOrder || hasTwoClocks) {
-      newest.set(session, step);
+      newest.set(session, call);
       continue;
     }
     const passesForLocal = options.servers.settings?.localSessions === true && ended.has(session);
     guarantee.broken({
-      kind: step === after ? "repeated-write" : kindOfLateWrite(step, zxid, passesForLocal, history),
-      details: { write: referToWrite(step), zxid, after: referTo(after) },
+      kind: call === after ? "repeated-write" : kindOfLateWrite(call, zxid, passesForLocal, history),
+      details: { write: referToWrite(call), zxid, after: referTo(after) },
       at: after.completion,
-      with: [step.invocation, step.completion, after.invocation],
-      blame: blameAll([step.server]),
-      path: step.path,
+      with: [call.invocation, call.completion, after.invocation],
+      blame: blameAll([call.server]),
+      path: call.path,
       zxid,
     });
   }
@@ -71,11 +71,11 @@ export function checkClientOrder(
  * - after its end, the leader no longer knows the session, and takes it for a local one;
  * - after its return, the session belongs to the old server again.
  */
-function kindOfLateWrite(write: Step, zxid: Zxid, passesForLocal: boolean, history: ZookeeperHistory) {
+function kindOfLateWrite(write: ZnodeCall, zxid: Zxid, passesForLocal: boolean, history: ZookeeperHistory) {
   if (write.isAnswered) return "reordered-writes";
   if (passesForLocal) return "late-write-after-end";
   const { session, server, completedAt } = write;
-  const seenAt = history.answered.find((step) => step.session === session && step.zxid >= zxid)?.completedAt;
+  const seenAt = history.answered.find((call) => call.session === session && call.zxid >= zxid)?.completedAt;
   const hasReturned = [...history.sessions, ...history.attempts].some(({ index, event }) => {
     const isConnect = event.f === "connect" || event.f === "connect-failed";
     const isInTime = completedAt < index && index < (seenAt ?? Infinity);

@@ -3,7 +3,7 @@ import { blameFor } from "../../../verdicts/blame.ts";
 import { getOrCreate, maxBy, sumBy } from "../../../support/collections.ts";
 import type { Divergence } from "../../../verdicts/sentences/index.ts";
 import type { Verdict } from "../../../verdicts/verdict.ts";
-import { type Step, unknownServer } from "../history/steps.ts";
+import { type ZnodeCall, unknownServer } from "../history/calls.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { referTo } from "../history/describe.ts";
 import { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
@@ -17,12 +17,12 @@ export function checkFinalReads(history: ZookeeperHistory): Verdict {
     "final-agreement",
     "After all faults and writes have ended, all servers return the same data.",
   );
-  const groups = [...groupFinalReads(history.steps)];
+  const groups = [...groupFinalReads(history.calls)];
   for (const readByServer of groups) {
     // Equality is transitive, so it is enough to compare each server with the first.
-    const [first, ...otherSteps] = readByServer.values();
+    const [first, ...otherCalls] = readByServer.values();
     if (first === undefined) continue;
-    for (const other of otherSteps) {
+    for (const other of otherCalls) {
       guarantee.checked();
       const difference = compareReads(first, other);
       if (difference === undefined) {
@@ -41,7 +41,7 @@ export function checkFinalReads(history: ZookeeperHistory): Verdict {
     }
   }
   const asked = new Set(
-    history.steps
+    history.calls
       .filter(({ isFinal, isWrite }) => isFinal && !isWrite)
       .map(({ op, path, server }) => `${op} ${path} ${server}`),
   );
@@ -57,18 +57,18 @@ export function checkFinalReads(history: ZookeeperHistory): Verdict {
  * left out, because they may differ legally. Closing a session does not count as such a write. Nor does one
  * that begins after the last response to a final read, like those of a run's lone client.
  */
-function groupFinalReads(steps: readonly Step[]): Iterable<ReadonlyMap<string, Step>> {
-  const byRequest = new Map<string, Map<string, Step>>();
-  const answeredReads = steps.filter(({ isFinal, isAnswered }) => isFinal && isAnswered);
+function groupFinalReads(calls: readonly ZnodeCall[]): Iterable<ReadonlyMap<string, ZnodeCall>> {
+  const byRequest = new Map<string, Map<string, ZnodeCall>>();
+  const answeredReads = calls.filter(({ isFinal, isAnswered }) => isFinal && isAnswered);
   const readUntil = maxBy(answeredReads, ({ completedAt }) => completedAt)?.completedAt ?? 0;
-  const lastWrite = steps.findLastIndex(
+  const lastWrite = calls.findLastIndex(
     ({ isWrite, op, invokedAt }) => isWrite && op !== "closeSession" && invokedAt < readUntil,
   );
-  const stepsAfterWrites = steps.slice(Math.max(0, lastWrite));
-  for (const step of stepsAfterWrites.filter(({ isFinal }) => isFinal)) {
-    if (!step.isAnswered || step.server === unknownServer) continue;
-    const readByServer = getOrCreate(byRequest, `${step.op} ${step.path}`, () => new Map());
-    readByServer.set(step.server, step);
+  const callsAfterWrites = calls.slice(Math.max(0, lastWrite));
+  for (const call of callsAfterWrites.filter(({ isFinal }) => isFinal)) {
+    if (!call.isAnswered || call.server === unknownServer) continue;
+    const readByServer = getOrCreate(byRequest, `${call.op} ${call.path}`, () => new Map());
+    readByServer.set(call.server, call);
   }
   return byRequest.values();
 }
@@ -87,10 +87,10 @@ const ownFields = [
 const childFields = ["cversion", "numChildren", "pzxid"] as const;
 
 /** How the second response differs from the first; undefined if they agree. */
-function compareReads(first: Step, other: Step): Divergence | undefined {
+function compareReads(first: ZnodeCall, other: ZnodeCall): Divergence | undefined {
   if (first.error !== other.error) return { errors: [first.error ?? null, other.error ?? null] };
 
-  // Both steps are the same request. If that returns no children or no data, both get the same default.
+  // Both calls are the same request. If that returns no children or no data, both get the same default.
   const children = listDifference(first.children ?? [], other.children ?? []);
   if (children !== undefined) return children;
 

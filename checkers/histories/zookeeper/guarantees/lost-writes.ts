@@ -4,20 +4,20 @@ import type { Zxid } from "../../../../model/zxid.ts";
 import { appendTo, getOrCreate } from "../../../support/collections.ts";
 import { hasZxid } from "../../../support/zxids.ts";
 import { forEachStat } from "../history/for-each-stat.ts";
-import type { Step } from "../history/steps.ts";
+import type { ZnodeCall } from "../history/calls.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
-import { countCauses } from "../walk/gaps.ts";
-import { type Commit, effectsOf } from "../walk/timeline.ts";
-import type { Walk } from "../walk/walk.ts";
+import { countCauses } from "../scan/gaps.ts";
+import { type Commit, effectsOf } from "../scan/timeline.ts";
+import type { ZxidScan } from "../scan/zxid-scan.ts";
 import type { RefusedWrites } from "./refused-writes.ts";
 import { firstThat } from "../../../support/ascending.ts";
 
 /** An acknowledged write that is missing from answers that should show it. */
 export interface LostWrite {
   readonly write: KnownWrite;
-  readonly firstMiss: Step;
+  readonly firstMiss: ZnodeCall;
   /** The servers that lack the write in the end, each with the response since which it has lacked it. */
-  readonly stillMissingOn: ReadonlyMap<string, Step>;
+  readonly stillMissingOn: ReadonlyMap<string, ZnodeCall>;
   /** The servers that have ever answered a read without the write, even if they showed it again later. */
   readonly everMissingOn: ReadonlySet<string>;
   /** The servers whose last response shows the write. Only responses after `firstMiss` count. */
@@ -25,14 +25,14 @@ export interface LostWrite {
   /** True if a later write made the same version. Then the leader itself had lost this one. */
   readonly isReplaced: boolean;
   /** A refused write that explains all these responses if it took effect. No response proves that it did. */
-  readonly refusal: Step | undefined;
+  readonly refusal: ZnodeCall | undefined;
 }
 
 /** Bounds the work on lists of children. After looking for this many names, the search ignores such lists. */
 const lookupsMax = 50_000_000;
 
 /**
- * The lost writes, by zxid. The search starts from the walk's contradictions. A response at a
+ * The lost writes, by zxid. The search starts from the scan's contradictions. A response at a
  * zxid has to show every write up to that zxid. A write is missing from it if
  * - the node's mzxid, or its czxid after a deletion, is older than the write;
  * - a later write of the same node made the same version, or an older one;
@@ -44,10 +44,10 @@ const lookupsMax = 50_000_000;
  */
 export function findLostWrites(
   history: ZookeeperHistory,
-  walk: Walk,
+  scan: ZxidScan,
   refused: RefusedWrites,
 ): readonly LostWrite[] {
-  return walk.contradictions.length === 0 ? [] : new LostWritesSearch(history, walk, refused).run();
+  return scan.contradictions.length === 0 ? [] : new LostWritesSearch(history, scan, refused).run();
 }
 
 /**
@@ -85,15 +85,15 @@ function isReplacedIn({ czxid, mzxid, version }: Stat, write: KnownWrite): boole
 
 /** A `LostWrite` while the search still adds to it. */
 interface LossEvidence {
-  readonly firstMiss: Step;
-  readonly stillMissingOn: Map<string, Step>;
+  readonly firstMiss: ZnodeCall;
+  readonly stillMissingOn: Map<string, ZnodeCall>;
   readonly everMissingOn: Set<string>;
   readonly visibleOn: Set<string>;
   /** The servers that have lacked its whole znode. */
   readonly absentOn: Set<string>;
   isReplaced: boolean;
-  refusal: Step | undefined;
-  lastMiss: Step;
+  refusal: ZnodeCall | undefined;
+  lastMiss: ZnodeCall;
 }
 
 /**
@@ -108,7 +108,7 @@ interface LossEvidence {
  */
 class LostWritesSearch {
   readonly #history: ZookeeperHistory;
-  readonly #walk: Walk;
+  readonly #scan: ZxidScan;
   readonly #writes: KnownWrites;
   readonly #refused: RefusedWrites;
   /** By operation and path: the zxids at which the log has it. */
@@ -120,19 +120,19 @@ class LostWritesSearch {
   readonly #seriesStartsByPath = new Map<string, readonly number[]>();
   #lookups = 0;
 
-  constructor(history: ZookeeperHistory, walk: Walk, refused: RefusedWrites) {
-    const { commits } = walk.timeline;
+  constructor(history: ZookeeperHistory, scan: ZxidScan, refused: RefusedWrites) {
+    const { commits } = scan.timeline;
     const writes = new KnownWrites(commits);
     this.#history = history;
-    this.#walk = walk;
+    this.#scan = scan;
     this.#writes = writes;
     this.#refused = refused;
     for (const commit of commits.filter(({ logged }) => logged !== undefined))
       for (const { op, path } of effectsOf(commit)) appendTo(this.#logged, `${op} ${path}`, commit.zxid);
-    for (const { step, path } of walk.contradictions) {
+    for (const { call, path } of scan.contradictions) {
       this.#suspectPaths.add(path);
       // The contradiction is about one child in a list. Its siblings may be lost as well.
-      if (path !== step.path && step.op === "getChildren") this.#suspectParents.add(step.path);
+      if (path !== call.path && call.op === "getChildren") this.#suspectParents.add(call.path);
     }
     for (const parent of this.#suspectParents) {
       for (const name of writes.namesBelow(parent)) this.#suspectPaths.add(childPath(parent, name));
@@ -140,7 +140,7 @@ class LostWritesSearch {
   }
 
   run(): readonly LostWrite[] {
-    this.#history.answered.forEach((step) => this.#visitStep(step));
+    this.#history.answered.forEach((call) => this.#visitCall(call));
 
     const lostWrites = [...this.#evidenceByWrite].map(([write, evidence]) => ({
       write,
@@ -152,58 +152,58 @@ class LostWritesSearch {
     return lostWrites.sort((a, b) => a.write.zxid - b.write.zxid);
   }
 
-  #visitStep(step: Step): void {
-    if (!hasZxid(step)) return;
-    forEachStat(step, this.#visitStat);
+  #visitCall(call: ZnodeCall): void {
+    if (!hasZxid(call)) return;
+    forEachStat(call, this.#visitStat);
     // A refusal that took effect is wrong, so its error says nothing about earlier writes.
-    const isWrongError = this.#refused.shownWith(step, step.path)?.write === step;
-    if (this.#suspectPaths.has(step.path) && !isWrongError) this.#visitError(step);
-    if (this.#suspectParents.has(step.path)) this.#visitChildren(step);
+    const isWrongError = this.#refused.shownWith(call, call.path)?.write === call;
+    if (this.#suspectPaths.has(call.path) && !isWrongError) this.#visitError(call);
+    if (this.#suspectParents.has(call.path)) this.#visitChildren(call);
   }
 
-  #visitError(step: Step): void {
-    const { op, path, error } = step;
+  #visitError(call: ZnodeCall): void {
+    const { op, path, error } = call;
     // The NoNode of a create is about the parent, and that of a multi about one of its parts.
     const isAboutPath = op !== "create" && op !== "multi";
-    if (error === "NoNode" && isAboutPath) this.#visitAbsent(path, step);
-    if (error === "NodeExists" && !step.createsSequential) this.#visitPresent(path, step);
+    if (error === "NoNode" && isAboutPath) this.#visitAbsent(path, call);
+    if (error === "NodeExists" && !call.createsSequential) this.#visitPresent(path, call);
   }
 
-  #visitChildren(step: Step): void {
-    const { path, children } = step;
+  #visitChildren(call: ZnodeCall): void {
+    const { path, children } = call;
     if (children === undefined || this.#lookups > lookupsMax) return;
     const listed = new Set(children);
     const names = this.#writes.namesBelow(path);
     this.#lookups += names.length;
     for (const name of names) {
-      if (listed.has(name)) this.#visitPresent(childPath(path, name), step);
-      else this.#visitAbsent(childPath(path, name), step);
+      if (listed.has(name)) this.#visitPresent(childPath(path, name), call);
+      else this.#visitAbsent(childPath(path, name), call);
     }
   }
 
-  readonly #visitStat = (path: string, stat: Stat, step: Step): void => {
+  readonly #visitStat = (path: string, stat: Stat, call: ZnodeCall): void => {
     if (!this.#suspectPaths.has(path)) return;
     const { czxid, mzxid } = stat;
     // A Stat also proves that the path was free just before its czxid. If an older znode should still have
     // been there, the writes of that one are lost. But a multi can replace a znode at once.
     const first = this.#writes.forPath(path)[this.#writes.countUpTo(path, czxid - 1)];
     const isOverwritten = this.#refused.hasApplied("create", path, czxid - 1, czxid);
-    if (czxid <= step.zxid && (first?.zxid !== czxid || first.kind === "create") && !isOverwritten)
-      this.#visitAbsent(path, step, czxid - 1);
+    if (czxid <= call.zxid && (first?.zxid !== czxid || first.kind === "create") && !isOverwritten)
+      this.#visitAbsent(path, call, czxid - 1);
 
-    // Walk back from the response's zxid to the creation of this znode.
+    // Go back from the response's zxid to the creation of this znode.
     const writes = this.#writes.forPath(path);
     // A write is not missing from its own response, even if the Stat is wrong or from the middle of a multi.
-    let position = this.#writes.countUpTo(path, step.isWrite ? step.zxid - 1 : step.zxid) - 1;
+    let position = this.#writes.countUpTo(path, call.isWrite ? call.zxid - 1 : call.zxid) - 1;
     while (position >= 0) {
       const write = writes[position]!;
       const isOfOlderZnode = write.zxid < czxid && write.zxid < mzxid;
       if (isOfOlderZnode) break;
       const effect = effectIn(stat, write);
-      if (effect === "visible") this.#markVisible(write, step);
-      if (effect === "missing") this.#markMissing(write, step);
+      if (effect === "visible") this.#markVisible(write, call);
+      if (effect === "missing") this.#markMissing(write, call);
       if (effect === "replaced" && this.#refused.appliedAt(path, mzxid) === undefined)
-        this.#markMissing(write, step).isReplaced = true;
+        this.#markMissing(write, call).isReplaced = true;
 
       // If the Stat's version is above that of this write, it is also above the lower ones before it. So
       // their whole series is skipped, which keeps the search fast.
@@ -229,48 +229,48 @@ class LostWritesSearch {
   }
 
   /** The node exists. If its last known write is a deletion, that is missing, unless a create can follow. */
-  #visitPresent(path: string, step: Step): void {
-    const last = this.#writes.lastUpTo(path, step.zxid);
+  #visitPresent(path: string, call: ZnodeCall): void {
+    const last = this.#writes.lastUpTo(path, call.zxid);
     if (last === undefined) return;
-    if (last.kind !== "delete") this.#markVisible(last, step);
-    else if (!this.#mayHaveUnseenWrite("create", path, step, last.zxid))
-      this.#markMissing(last, step, { op: "create", after: last, upTo: step.zxid });
+    if (last.kind !== "delete") this.#markVisible(last, call);
+    else if (!this.#mayHaveUnseenWrite("create", path, call, last.zxid))
+      this.#markMissing(last, call, { op: "create", after: last, upTo: call.zxid });
   }
 
   /**
    * The node does not exist at `upTo`. Unless something can have deleted it, all writes since its creation
    * are missing.
    */
-  #visitAbsent(path: string, step: Step, upTo: Zxid = step.zxid): void {
+  #visitAbsent(path: string, call: ZnodeCall, upTo: Zxid = call.zxid): void {
     const writes = this.#writes.forPath(path);
     const count = this.#writes.countUpTo(path, upTo);
     const lastWrite = writes[count - 1];
     if (lastWrite === undefined) return;
-    if (lastWrite.kind === "delete") return this.#markVisible(lastWrite, step);
+    if (lastWrite.kind === "delete") return this.#markVisible(lastWrite, call);
 
     // A node whose creation is not in the history may be ephemeral, and so may disappear by itself.
     const creationIndex = writes.findLastIndex(({ kind }, index) => index < count && kind === "create");
     const creation = writes[creationIndex];
     if (creation === undefined || creation.canExpire) return;
-    if (this.#mayHaveUnseenWrite("delete", path, step, creation.zxid)) return;
+    if (this.#mayHaveUnseenWrite("delete", path, call, creation.zxid)) return;
 
     // Earlier responses of this server may have lacked most of them already.
     const lastMarked = writes.findLastIndex((write, index) => {
       const evidence = index < count ? this.#evidenceByWrite.get(write) : undefined;
       return (
         index < creationIndex ||
-        (evidence?.absentOn.has(step.server) === true && evidence.stillMissingOn.has(step.server))
+        (evidence?.absentOn.has(call.server) === true && evidence.stillMissingOn.has(call.server))
       );
     });
     for (const write of writes.slice(lastMarked + 1, count)) {
-      const { absentOn } = this.#markMissing(write, step, { op: "delete", after: lastWrite, upTo });
-      if (!step.isWrite) absentOn.add(step.server);
+      const { absentOn } = this.#markMissing(write, call, { op: "delete", after: lastWrite, upTo });
+      if (!call.isWrite) absentOn.add(call.server);
     }
   }
 
   /** True if a write that nobody acknowledged may have made this kind of change since a zxid. */
-  #mayHaveUnseenWrite(kind: "create" | "delete", path: string, { zxid }: Step, after: Zxid): boolean {
-    const { gaps } = this.#walk.timeline;
+  #mayHaveUnseenWrite(kind: "create" | "delete", path: string, { zxid }: ZnodeCall, after: Zxid): boolean {
+    const { gaps } = this.#scan.timeline;
     if (countCauses(gaps.causes(kind, path, gaps.eraAt(after), gaps.eraAt(zxid))) > 0) return true;
     if (this.#refused.hasApplied(kind, path, after, zxid)) return true;
     return this.#logged.get(`${kind} ${path}`)?.some((logged) => after < logged && logged <= zxid) === true;
@@ -279,39 +279,39 @@ class LostWritesSearch {
   /** `otherwise` is the change that would also explain the response, if there is one. */
   #markMissing(
     write: KnownWrite,
-    step: Step,
+    call: ZnodeCall,
     otherwise?: { readonly op: "create" | "delete"; readonly after: KnownWrite; readonly upTo: Zxid },
   ): LossEvidence {
     const evidence = getOrCreate(this.#evidenceByWrite, write, () => ({
-      firstMiss: step,
+      firstMiss: call,
       stillMissingOn: new Map(),
       everMissingOn: new Set<string>(),
       visibleOn: new Set<string>(),
       absentOn: new Set<string>(),
       isReplaced: false,
       refusal: otherwise && this.#refused.firstAfter(otherwise.op, write.path, otherwise.after),
-      lastMiss: step,
+      lastMiss: call,
     }));
     const { refusal } = evidence;
     const isInTime =
-      refusal && otherwise && refusal.zxid <= otherwise.upTo && refusal.invokedAt < step.completedAt;
+      refusal && otherwise && refusal.zxid <= otherwise.upTo && refusal.invokedAt < call.completedAt;
     if (!isInTime) evidence.refusal = undefined;
-    evidence.lastMiss = step;
-    if (!evidence.stillMissingOn.has(step.server)) evidence.stillMissingOn.set(step.server, step);
+    evidence.lastMiss = call;
+    if (!evidence.stillMissingOn.has(call.server)) evidence.stillMissingOn.set(call.server, call);
     // The leader decides the result of a write, so only a read shows what the answering server has.
-    if (!step.isWrite) evidence.everMissingOn.add(step.server);
-    evidence.visibleOn.delete(step.server);
+    if (!call.isWrite) evidence.everMissingOn.add(call.server);
+    evidence.visibleOn.delete(call.server);
     return evidence;
   }
 
-  #markVisible(write: KnownWrite, step: Step): void {
+  #markVisible(write: KnownWrite, call: ZnodeCall): void {
     const evidence = this.#evidenceByWrite.get(write);
     // Only writes that some response has already lacked are tracked.
     if (evidence === undefined) return;
     // A znode that is there again was not deleted.
     if (write.kind !== "delete") evidence.refusal = undefined;
-    evidence.stillMissingOn.delete(step.server);
-    evidence.visibleOn.add(step.server);
+    evidence.stillMissingOn.delete(call.server);
+    evidence.visibleOn.add(call.server);
   }
 }
 
@@ -319,7 +319,7 @@ class LostWritesSearch {
 interface KnownWrite {
   readonly kind: "create" | "setData" | "delete";
   readonly path: string;
-  readonly step: Step;
+  readonly call: ZnodeCall;
   readonly zxid: Zxid;
   /** The data that was written; null for a deletion. */
   readonly data: string | null;
@@ -343,21 +343,21 @@ class KnownWrites {
 
   constructor(commits: readonly Commit[]) {
     for (const commit of commits) {
-      const { step, zxid, shownAt } = commit;
-      if (step === undefined || (step.zxid !== zxid && shownAt === undefined)) continue;
+      const { call, zxid, shownAt } = commit;
+      if (call === undefined || (call.zxid !== zxid && shownAt === undefined)) continue;
       effectsOf(commit).forEach(({ op, path }, at) => {
-        const part = step.parts[at];
+        const part = call.parts[at];
         if (part?.op !== op || op === "check" || op === "setACL") return;
         if (!this.#byPath.has(path)) appendTo(this.#children, parentPath(path), nodeName(path));
         appendTo(this.#byPath, path, {
           kind: op,
           path,
-          step,
+          call,
           zxid,
           data: "data" in part ? part.data : null,
-          version: op === "create" ? 0 : step.statAt(at)?.version,
-          czxid: op === "create" ? zxid : step.statAt(at)?.czxid,
-          knownAt: shownAt ?? step.completedAt,
+          version: op === "create" ? 0 : call.statAt(at)?.version,
+          czxid: op === "create" ? zxid : call.statAt(at)?.czxid,
+          knownAt: shownAt ?? call.completedAt,
           canExpire:
             part.op === "create" && part.mode !== "persistent" && part.mode !== "persistent-sequential",
         });

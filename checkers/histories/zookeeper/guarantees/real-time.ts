@@ -1,12 +1,12 @@
 import { unknownBlame } from "../../../verdicts/blame.ts";
 import { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
-import type { StepVisitor } from "../history/step-lists.ts";
+import type { CallVisitor } from "../history/call-lists.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import type { WritesByZxid } from "../history/writes-by-zxid.ts";
 import { referTo, referToWrite } from "../history/describe.ts";
 import type { Verdict } from "../../../verdicts/verdict.ts";
 import { type StatVisitor, forEachStat } from "../history/for-each-stat.ts";
-import type { Step } from "../history/steps.ts";
+import type { ZnodeCall } from "../history/calls.ts";
 
 /**
  * Writes take effect in real-time order: a write that began after another was acknowledged has a greater
@@ -17,27 +17,27 @@ export function writeOrderVisitor(
   { newestReplies }: Pick<ZookeeperHistory, "newestReplies">,
   acknowledgedZxid: WritesByZxid,
   guarantee: GuaranteeCheck,
-): StepVisitor {
+): CallVisitor {
   const newestBefore = newestReplies.writes.cursor();
-  return (step) => {
-    const before = newestBefore(step.invokedAt);
-    if (before !== undefined && before.zxid >= step.zxid) {
+  return (call) => {
+    const before = newestBefore(call.invokedAt);
+    if (before !== undefined && before.zxid >= call.zxid) {
       guarantee.broken({
         kind: "write-against-real-time",
-        details: { write: referToWrite(step), earlier: referToWrite(before) },
-        at: step.reply,
-        with: [before.invocation, before.completion, step.invocation],
+        details: { write: referToWrite(call), earlier: referToWrite(before) },
+        at: call.reply,
+        with: [before.invocation, before.completion, call.invocation],
         blame: unknownBlame,
       });
     }
-    const other = acknowledgedZxid.at(step.zxid);
-    if (other !== undefined && other !== step) {
+    const other = acknowledgedZxid.at(call.zxid);
+    if (other !== undefined && other !== call) {
       // Of two writes at one zxid, `acknowledgedZxid` has the one that was answered later.
       guarantee.broken({
         kind: "repeated-zxid",
-        details: { write: referToWrite(step), other: referToWrite(other) },
+        details: { write: referToWrite(call), other: referToWrite(other) },
         at: other.reply,
-        with: [step.invocation, other.invocation, step.reply],
+        with: [call.invocation, other.invocation, call.reply],
         blame: unknownBlame,
       });
     }
@@ -53,19 +53,19 @@ export class FutureCheck {
     "never-from-the-future",
     "No response shows a write that had not happened yet.",
   );
-  readonly #newestReadBefore: (index: number) => Step | undefined;
+  readonly #newestReadBefore: (index: number) => ZnodeCall | undefined;
 
   constructor({ newestReplies }: Pick<ZookeeperHistory, "newestReplies">) {
     this.#newestReadBefore = newestReplies.reads.cursor();
   }
 
-  readonly visit: StepVisitor = (step) => {
-    if (!step.isAnswered || step.zxid <= 0) return;
-    if (step.hasOwnZxid) this.#checkWrite(step);
-    forEachStat(step, this.#checkStat);
+  readonly visit: CallVisitor = (call) => {
+    if (!call.isAnswered || call.zxid <= 0) return;
+    if (call.hasOwnZxid) this.#checkWrite(call);
+    forEachStat(call, this.#checkStat);
   };
 
-  #checkWrite(write: Step): void {
+  #checkWrite(write: ZnodeCall): void {
     const read = this.#newestReadBefore(write.invokedAt);
     this.#guarantee.checked();
     if (read === undefined || read.zxid < write.zxid) return;
@@ -78,14 +78,14 @@ export class FutureCheck {
     });
   }
 
-  readonly #checkStat: StatVisitor = (path, { czxid, mzxid, pzxid }, step) => {
+  readonly #checkStat: StatVisitor = (path, { czxid, mzxid, pzxid }, call) => {
     this.#guarantee.checked();
-    if (mzxid <= step.zxid && pzxid <= step.zxid && czxid <= step.zxid) return;
+    if (mzxid <= call.zxid && pzxid <= call.zxid && czxid <= call.zxid) return;
     this.#guarantee.broken({
       kind: "stat-from-the-future",
-      details: { operation: referTo(step), path, shown: Math.max(czxid, mzxid, pzxid) },
-      at: step.reply,
-      with: [step.invocation],
+      details: { operation: referTo(call), path, shown: Math.max(czxid, mzxid, pzxid) },
+      at: call.reply,
+      with: [call.invocation],
       path,
     });
   };

@@ -4,22 +4,22 @@ import type { Zxid } from "../../../../model/zxid.ts";
 import { appendTo, getOrCreate } from "../../../support/collections.ts";
 import { hasZxid } from "../../../support/zxids.ts";
 import { forEachStat } from "../history/for-each-stat.ts";
-import type { Step, WritePart } from "../history/steps.ts";
+import type { ZnodeCall, WritePart } from "../history/calls.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 
 /** A refused write whose effect a response shows. */
 export interface AppliedRefusal {
-  readonly write: Step;
+  readonly write: ZnodeCall;
   readonly part: WritePart;
   /** The first such response, and the zxid that it gives the change. */
-  readonly shownBy: Step;
+  readonly shownBy: ZnodeCall;
   readonly zxid: Zxid;
 }
 
 type Refusal = Pick<AppliedRefusal, "write" | "part">;
 
 /**
- * The writes that a server has refused. The walk believes each refusal. If one took effect all the same, the
+ * The writes that a server has refused. The scan believes each refusal. If one took effect all the same, the
  * responses after it look as if an earlier write were lost. This changes no verdict on those responses, only
  * their explanation. O(n).
  */
@@ -30,16 +30,16 @@ export class RefusedWrites {
   /** The others, by path and data. Left out if a write that may have succeeded has sent the same. */
   readonly #byData = new Map<string, Refusal>();
   readonly #successes: ReadonlySet<Zxid>;
-  readonly #applied = new Map<string, Map<Step, AppliedRefusal>>();
+  readonly #applied = new Map<string, Map<ZnodeCall, AppliedRefusal>>();
   readonly #byChange = new Map<Zxid, AppliedRefusal[]>();
   /** By a refused write, and by each response that shows its effect. */
-  readonly #byStep = new Map<Step, AppliedRefusal[]>();
+  readonly #byCall = new Map<ZnodeCall, AppliedRefusal[]>();
 
-  constructor({ steps, answered, writesWithZxid }: ZookeeperHistory) {
+  constructor({ calls, answered, writesWithZxid }: ZookeeperHistory) {
     this.#successes = new Set(
       writesWithZxid.filter(({ outcome }) => outcome === "ok").map(({ zxid }) => zxid),
     );
-    for (const write of steps.filter(({ outcome }) => outcome === "rejected")) {
+    for (const write of calls.filter(({ outcome }) => outcome === "rejected")) {
       const hasOwnZxid = write.hasOwnZxid && !this.#successes.has(write.zxid);
       for (const part of write.parts) {
         appendTo(this.#byPath, part.path, { write, part });
@@ -47,14 +47,14 @@ export class RefusedWrites {
         else if ("data" in part) this.#byData.set(keyOf(part.path, part.data), { write, part });
       }
     }
-    for (const { parts } of steps.filter(({ outcome }) => outcome === "ok" || outcome === "unknown"))
+    for (const { parts } of calls.filter(({ outcome }) => outcome === "ok" || outcome === "unknown"))
       for (const part of parts) if ("data" in part) this.#byData.delete(keyOf(part.path, part.data));
-    for (const step of answered) forEachStat(step, this.#visitStat);
+    for (const call of answered) forEachStat(call, this.#visitStat);
   }
 
-  /** The applied refusal that this step is or shows, if it changed this znode or one of its children. */
-  shownWith(step: Step, path: string): AppliedRefusal | undefined {
-    return this.#byStep.get(step)?.find((refusal) => changes(refusal, path));
+  /** The applied refusal that this call is or shows, if it changed this znode or one of its children. */
+  shownWith(call: ZnodeCall, path: string): AppliedRefusal | undefined {
+    return this.#byCall.get(call)?.find((refusal) => changes(refusal, path));
   }
 
   /** The applied refusal that has changed this znode or one of its children at that zxid. */
@@ -72,18 +72,18 @@ export class RefusedWrites {
   firstAfter(
     op: WritePart["op"],
     path: string,
-    known: { readonly step: Step; readonly zxid: Zxid },
-  ): Step | undefined {
-    const follows = (write: Step): boolean =>
-      hasZxid(write) ? write.zxid >= known.zxid : write.completedAt > known.step.invokedAt;
+    known: { readonly call: ZnodeCall; readonly zxid: Zxid },
+  ): ZnodeCall | undefined {
+    const follows = (write: ZnodeCall): boolean =>
+      hasZxid(write) ? write.zxid >= known.zxid : write.completedAt > known.call.invokedAt;
     return this.#byPath.get(path)?.find(({ write, part }) => part.op === op && follows(write))?.write;
   }
 
-  readonly #visitStat = (path: string, stat: Stat, step: Step, data?: string | null): void => {
+  readonly #visitStat = (path: string, stat: Stat, call: ZnodeCall, data?: string | null): void => {
     const { czxid, mzxid, pzxid } = stat;
     const note = (zxid: Zxid, fits: (part: WritePart) => boolean): void => {
       const refusal = this.#byZxid.get(zxid)?.find(({ part }) => fits(part));
-      if (refusal !== undefined) this.#note({ ...refusal, shownBy: step, zxid });
+      if (refusal !== undefined) this.#note({ ...refusal, shownBy: call, zxid });
     };
     const hasData = (part: WritePart): boolean =>
       "data" in part && (data === undefined || (data ?? "") === (part.data ?? ""));
@@ -93,18 +93,18 @@ export class RefusedWrites {
 
     const sender = data === undefined ? undefined : this.#byData.get(keyOf(path, data));
     if (sender === undefined || this.#successes.has(mzxid)) return;
-    if (sender.write.zxid < mzxid && sender.write.invokedAt < step.completedAt)
-      this.#note({ ...sender, shownBy: step, zxid: mzxid });
+    if (sender.write.zxid < mzxid && sender.write.invokedAt < call.completedAt)
+      this.#note({ ...sender, shownBy: call, zxid: mzxid });
   };
 
   #note(shown: AppliedRefusal): void {
-    const ofPath = getOrCreate(this.#applied, shown.part.path, () => new Map<Step, AppliedRefusal>());
+    const ofPath = getOrCreate(this.#applied, shown.part.path, () => new Map<ZnodeCall, AppliedRefusal>());
     if (!ofPath.has(shown.write)) {
       ofPath.set(shown.write, shown);
       appendTo(this.#byChange, shown.zxid, shown);
-      appendTo(this.#byStep, shown.write, shown);
+      appendTo(this.#byCall, shown.write, shown);
     }
-    appendTo(this.#byStep, shown.shownBy, shown);
+    appendTo(this.#byCall, shown.shownBy, shown);
   }
 }
 

@@ -12,13 +12,13 @@ import { appendTo, getOrCreate } from "../../../support/collections.ts";
 import { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
 import type { Verdict } from "../../../verdicts/verdict.ts";
 import { hasZxid } from "../../../support/zxids.ts";
-import type { Step } from "../history/steps.ts";
+import type { ZnodeCall } from "../history/calls.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { writesOf } from "../history/written.ts";
 import { referTo } from "../history/describe.ts";
 
 interface NumberedZnode {
-  readonly step: Step;
+  readonly call: ZnodeCall;
   readonly path: string;
   readonly number: number;
 }
@@ -35,15 +35,15 @@ export function checkSequentialNodes(history: ZookeeperHistory): Verdict {
   );
   const byParent = new Map<string, NumberedZnode[]>();
   let lives: ZnodeLives | undefined;
-  for (const { step, requested, path } of sequentialCreates(history.steps)) {
+  for (const { call, requested, path } of sequentialCreates(history.calls)) {
     guarantee.checked();
     const number = sequenceNumber(path, requested);
     if (number === undefined) {
       guarantee.broken({
         kind: "missing-sequence-number",
-        details: { create: referTo(step), path },
-        at: step.reply,
-        with: [step.invocation],
+        details: { create: referTo(call), path },
+        at: call.reply,
+        with: [call.invocation],
         blame: unknownBlame,
         path,
       });
@@ -52,10 +52,10 @@ export function checkSequentialNodes(history: ZookeeperHistory): Verdict {
     // A parent that is created again counts from 0.
     const parent = parentPath(path);
     const life = history.deletablePaths.has(parent)
-      ? (lives ??= new ZnodeLives(history.steps)).during(step, parent)
+      ? (lives ??= new ZnodeLives(history.calls)).during(call, parent)
       : 0;
     if (life === undefined) guarantee.count("in part");
-    else appendTo(byParent, `${life} ${parent}`, { step, path, number });
+    else appendTo(byParent, `${life} ${parent}`, { call, path, number });
   }
 
   for (const siblings of byParent.values()) {
@@ -68,24 +68,24 @@ export function checkSequentialNodes(history: ZookeeperHistory): Verdict {
 
 /** Tells apart the znodes that have had one path, without zxids. */
 class ZnodeLives {
-  readonly #creates = new Map<string, Step[]>();
+  readonly #creates = new Map<string, ZnodeCall[]>();
   /** By path: the indexes at which its creates began and ended, both ascending. */
   readonly #bounds = new Map<string, { readonly begins: number[]; readonly ends: number[] }>();
 
-  constructor(steps: readonly Step[]) {
-    for (const step of steps.filter(({ outcome }) => outcome === "ok" || outcome === "unknown"))
-      for (const { op, path } of writesOf(step)) if (op === "create") appendTo(this.#creates, path, step);
+  constructor(calls: readonly ZnodeCall[]) {
+    for (const call of calls.filter(({ outcome }) => outcome === "ok" || outcome === "unknown"))
+      for (const { op, path } of writesOf(call)) if (op === "create") appendTo(this.#creates, path, call);
   }
 
-  /** How often the path was created before the step; undefined if a create overlaps the step. */
-  during({ invokedAt, completedAt }: Step, path: string): number | undefined {
+  /** How often the path was created before the call; undefined if a create overlaps the call. */
+  during({ invokedAt, completedAt }: ZnodeCall, path: string): number | undefined {
     const { begins, ends } = getOrCreate(this.#bounds, path, () => {
       const creates = [path, ...requestedNames(path)].flatMap((name) => this.#creates.get(name) ?? []);
       return {
-        begins: creates.map((step) => step.invokedAt).sort((a, b) => a - b),
+        begins: creates.map((call) => call.invokedAt).sort((a, b) => a - b),
         ends: creates
-          .filter((step) => step.isAnswered)
-          .map((step) => step.completedAt)
+          .filter((call) => call.isAnswered)
+          .map((call) => call.completedAt)
           .sort((a, b) => a - b),
       };
     });
@@ -96,39 +96,39 @@ class ZnodeLives {
 
 /** A successful create of /q/n- has `requested` that path, and has got a `path` such as /q/n-0000000007. */
 interface SequentialCreate {
-  readonly step: Step;
+  readonly call: ZnodeCall;
   readonly requested: string;
   readonly path: string;
 }
 
 /** The successful sequential creates, including those within multis, in the order of their invocations. */
-function sequentialCreates(steps: readonly Step[]): SequentialCreate[] {
+function sequentialCreates(calls: readonly ZnodeCall[]): SequentialCreate[] {
   const creates: SequentialCreate[] = [];
-  for (const step of steps) {
-    if (step.outcome !== "ok") continue;
-    if (step.createsSequential) creates.push({ step, requested: step.path, path: step.createdPath });
-    step.results?.forEach((result, i) => {
-      const request = step.operations[i];
+  for (const call of calls) {
+    if (call.outcome !== "ok") continue;
+    if (call.createsSequential) creates.push({ call, requested: call.path, path: call.createdPath });
+    call.results?.forEach((result, i) => {
+      const request = call.operations[i];
       if (result.op === "create" && request?.op === "create" && isSequential(request.mode))
-        creates.push({ step, requested: request.path, path: result.path });
+        creates.push({ call, requested: request.path, path: result.path });
     });
   }
   return creates;
 }
 
 function checkUnique(siblings: readonly NumberedZnode[], guarantee: GuaranteeCheck): void {
-  const first = new Map<number, Step>();
-  for (const { step, path, number } of siblings) {
+  const first = new Map<number, ZnodeCall>();
+  for (const { call, path, number } of siblings) {
     const other = first.get(number);
     if (other === undefined) {
-      first.set(number, step);
+      first.set(number, call);
       continue;
     }
     guarantee.broken({
       kind: "repeated-sequence-number",
-      details: { first: referTo(other), second: referTo(step), number, isAtLimit: number === countMax },
-      at: step.reply,
-      with: [other.invocation, other.completion, step.invocation],
+      details: { first: referTo(other), second: referTo(call), number, isAtLimit: number === countMax },
+      at: call.reply,
+      with: [other.invocation, other.completion, call.invocation],
       blame: unknownBlame,
       path,
     });
@@ -142,16 +142,16 @@ function isLess(number: number, other: number): boolean {
 
 /** The numbers grow in the order of the zxids. The creates of one multi are not compared. */
 function checkGrowingByZxid(siblings: readonly NumberedZnode[], guarantee: GuaranteeCheck): void {
-  const byZxid = siblings.filter(({ step }) => hasZxid(step)).sort((a, b) => a.step.zxid - b.step.zxid);
-  byZxid.forEach(({ step, path, number }, i) => {
+  const byZxid = siblings.filter(({ call }) => hasZxid(call)).sort((a, b) => a.call.zxid - b.call.zxid);
+  byZxid.forEach(({ call, path, number }, i) => {
     const before = byZxid[i - 1];
     // Equal numbers pass here, because `checkUnique` reports them.
-    if (before === undefined || before.step.zxid === step.zxid || !isLess(number, before.number)) return;
+    if (before === undefined || before.call.zxid === call.zxid || !isLess(number, before.number)) return;
     guarantee.broken({
       kind: "falling-sequence-number",
-      details: { first: referTo(before.step), second: referTo(step), numbers: [before.number, number] },
-      at: step.reply,
-      with: [before.step.invocation, before.step.completion, step.invocation],
+      details: { first: referTo(before.call), second: referTo(call), numbers: [before.number, number] },
+      at: call.reply,
+      with: [before.call.invocation, before.call.completion, call.invocation],
       blame: unknownBlame,
       path,
     });
@@ -163,28 +163,28 @@ function checkGrowingByZxid(siblings: readonly NumberedZnode[], guarantee: Guara
  * the order of their invocations, so one pass over the completions keeps `greatest` up to date.
  */
 function checkGrowingInTime(siblings: readonly NumberedZnode[], guarantee: GuaranteeCheck): void {
-  const byCompletion = [...siblings].sort((a, b) => a.step.completedAt - b.step.completedAt);
+  const byCompletion = [...siblings].sort((a, b) => a.call.completedAt - b.call.completedAt);
   let greatest: NumberedZnode | undefined;
   let next = 0;
-  for (const { step, path, number } of siblings) {
+  for (const { call, path, number } of siblings) {
     for (; next < byCompletion.length; next++) {
       const other = byCompletion[next] as NumberedZnode;
-      if (other.step.completedAt > step.invokedAt) break;
+      if (other.call.completedAt > call.invokedAt) break;
       if (greatest === undefined || countFrom(greatest.number, other.number) > 0) greatest = other;
     }
     if (greatest === undefined || !isLess(number, greatest.number)) continue;
     // `checkGrowingByZxid` reports the pairs whose zxids show the same order.
-    if (hasZxid(greatest.step) && greatest.step.zxid < step.zxid) continue;
+    if (hasZxid(greatest.call) && greatest.call.zxid < call.zxid) continue;
     guarantee.broken({
       kind: "falling-sequence-number",
       details: {
         case: "number-against-real-time",
-        first: referTo(greatest.step),
-        second: referTo(step),
+        first: referTo(greatest.call),
+        second: referTo(call),
         numbers: [greatest.number, number],
       },
-      at: step.reply,
-      with: [greatest.step.invocation, greatest.step.completion, step.invocation],
+      at: call.reply,
+      with: [greatest.call.invocation, greatest.call.completion, call.invocation],
       blame: unknownBlame,
       path,
     });

@@ -2,10 +2,10 @@ import { blameFor, unknownBlame } from "../../../verdicts/blame.ts";
 import { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
 import type { Doubt } from "../../../verdicts/sentences/index.ts";
 import type { Verdict } from "../../../verdicts/verdict.ts";
-import type { StepVisitor } from "../history/step-lists.ts";
+import type { CallVisitor } from "../history/call-lists.ts";
 import { isRefusalOfSession } from "../lease/early-ends.ts";
 import { epochOf } from "../../../../model/zxid.ts";
-import { type Step, isUnknownSession } from "../history/steps.ts";
+import { type ZnodeCall, isUnknownSession } from "../history/calls.ts";
 import { EventReference, type RecordedEvents } from "../../../verdicts/recorded-events.ts";
 import { referTo } from "../history/describe.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
@@ -13,7 +13,7 @@ import { placeOfEvent } from "../../../verdicts/event-names.ts";
 
 /**
  * No operation succeeds after its session was closed or reported as expired. `checkLeases` judges when a
- * session ends. Call `visit` with every step, and then `verdict` once.
+ * session ends. Call `visit` with every call, and then `verdict` once.
  */
 export class SessionEndCheck {
   readonly guarantee: GuaranteeCheck = new GuaranteeCheck(
@@ -27,7 +27,7 @@ export class SessionEndCheck {
   /**
    * By session: the first request that failed with SessionExpired. Not every client reports that as an end.
    */
-  readonly #refusals = new Map<string, Step>();
+  readonly #refusals = new Map<string, ZnodeCall>();
   /** By session: the index of its first attempt to resume. Undefined if the history may lack some. */
   readonly #resumedAt: Map<string, number> | undefined;
   readonly #events: RecordedEvents;
@@ -46,28 +46,28 @@ export class SessionEndCheck {
         this.#endedAt.set(session, Math.min(this.#endedAt.get(session) ?? Infinity, completedAt));
   }
 
-  readonly visit: StepVisitor = (step) => {
-    if (step.error === "SessionMoved") this.#checkMove(step);
-    if (isRefusalOfSession(step) && !this.#refusals.has(step.session)) this.#refusals.set(step.session, step);
+  readonly visit: CallVisitor = (call) => {
+    if (call.error === "SessionMoved") this.#checkMove(call);
+    if (isRefusalOfSession(call) && !this.#refusals.has(call.session)) this.#refusals.set(call.session, call);
     // PrepRequestProcessor does not check the session of a closeSession, so a late one can succeed.
-    if (step.outcome !== "ok" || step.kind.op === "closeSession") return;
-    const end = this.#endedAt.get(step.session);
+    if (call.outcome !== "ok" || call.kind.op === "closeSession") return;
+    const end = this.#endedAt.get(call.session);
     // An operation that began before the end was reported may have taken effect while the session lived.
-    if (end !== undefined && step.invokedAt >= end) return this.#reportSuccess(step, end);
+    if (end !== undefined && call.invokedAt >= end) return this.#reportSuccess(call, end);
     // The refusal can precede the transaction that ends the session. Until then its server still answers
     // reads, and a new leader revives it.
-    const refusal = step.hasOwnZxid ? this.#refusals.get(step.session) : undefined;
-    if (refusal && refusal.completedAt < step.invokedAt && epochOf(refusal.zxid) === epochOf(step.zxid))
-      this.#reportSuccess(step, refusal.completedAt, "local-session");
+    const refusal = call.hasOwnZxid ? this.#refusals.get(call.session) : undefined;
+    if (refusal && refusal.completedAt < call.invokedAt && epochOf(refusal.zxid) === epochOf(call.zxid))
+      this.#reportSuccess(call, refusal.completedAt, "local-session");
   };
 
-  #reportSuccess(step: Step, end: number, doubt?: Doubt): void {
+  #reportSuccess(call: ZnodeCall, end: number, doubt?: Doubt): void {
     this.guarantee.broken({
       kind: "success-after-session-end",
-      details: { session: step.session, end: placeOfEvent(this.#events.at(end)), operation: referTo(step) },
-      at: step.reply,
-      with: [new EventReference(this.#events, end), step.invocation],
-      blame: blameFor(step),
+      details: { session: call.session, end: placeOfEvent(this.#events.at(end)), operation: referTo(call) },
+      at: call.reply,
+      with: [new EventReference(this.#events, end), call.invocation],
+      blame: blameFor(call),
       doubt,
     });
   }
@@ -91,15 +91,15 @@ export class SessionEndCheck {
     }
   }
 
-  #checkMove(step: Step): void {
-    const { session, completedAt } = step;
+  #checkMove(call: ZnodeCall): void {
+    const { session, completedAt } = call;
     if (this.#resumedAt === undefined || !this.#opened.has(session)) return;
     if ((this.#resumedAt.get(session) ?? Infinity) < completedAt) return;
     this.guarantee.broken({
       kind: "unmoved-session",
-      details: { session, operation: referTo(step) },
-      at: step.reply,
-      with: [step.invocation],
+      details: { session, operation: referTo(call) },
+      at: call.reply,
+      with: [call.invocation],
       blame: unknownBlame,
       doubt: "unseen-move",
     });

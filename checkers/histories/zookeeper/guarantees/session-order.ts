@@ -2,8 +2,8 @@ import { countFrom } from "../../../../model/sequential/znodes/index.ts";
 import { blameFor } from "../../../verdicts/blame.ts";
 import { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
 import type { Verdict } from "../../../verdicts/verdict.ts";
-import type { StepVisitor } from "../history/step-lists.ts";
-import { isUnknownSession, type Step, unknownServer } from "../history/steps.ts";
+import type { CallVisitor } from "../history/call-lists.ts";
+import { isUnknownSession, type ZnodeCall, unknownServer } from "../history/calls.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { referTo } from "../history/describe.ts";
 
@@ -22,45 +22,45 @@ export class SessionOrderCheck {
     "A session never sees older data than before, even after it moves to another server.",
   );
   /** By session: the reply with the highest zxid so far. */
-  readonly #newest = new Map<string, Step>();
+  readonly #newest = new Map<string, ZnodeCall>();
 
-  readonly visit: StepVisitor = (step) => {
+  readonly visit: CallVisitor = (call) => {
     // A server answers addAuth outside the order of the other requests.
-    if (!step.isAnswered || step.op === "addAuth") return;
+    if (!call.isAnswered || call.op === "addAuth") return;
     // Recordings erase this zxid if the session may be local.
-    if (step.op === "closeSession" && step.zxid === 0) return;
-    if (step.zxid <= 0 || isUnknownSession(step.session)) {
+    if (call.op === "closeSession" && call.zxid === 0) return;
+    if (call.zxid <= 0 || isUnknownSession(call.session)) {
       this.sameServer.notChecked("the history does not record their sessions and zxids");
       return;
     }
     // A write that never became a transaction has no place in the order of the zxids.
-    if (step.isWrite && !step.hasOwnZxid) return;
+    if (call.isWrite && !call.hasOwnZxid) return;
 
-    const newestStep = this.#newest.get(step.session);
-    if (newestStep !== undefined) this.#checkPair(newestStep, step);
+    const newestCall = this.#newest.get(call.session);
+    if (newestCall !== undefined) this.#checkPair(newestCall, call);
     // A stale reply does not lower the bar for the next one.
-    if (newestStep === undefined || !goesBack(newestStep, step)) this.#newest.set(step.session, step);
+    if (newestCall === undefined || !goesBack(newestCall, call)) this.#newest.set(call.session, call);
   };
 
-  #checkPair(earlierStep: Step, laterStep: Step): void {
-    const areServersKnown = earlierStep.server !== unknownServer && laterStep.server !== unknownServer;
-    const hasMoved = areServersKnown && earlierStep.server !== laterStep.server;
+  #checkPair(earlierCall: ZnodeCall, laterCall: ZnodeCall): void {
+    const areServersKnown = earlierCall.server !== unknownServer && laterCall.server !== unknownServer;
+    const hasMoved = areServersKnown && earlierCall.server !== laterCall.server;
     const guarantee = hasMoved ? this.acrossServers : this.sameServer;
     guarantee.checked();
-    if (!goesBack(earlierStep, laterStep)) return;
+    if (!goesBack(earlierCall, laterCall)) return;
     guarantee.broken({
       kind: hasMoved ? "stale-after-move" : "session-goes-back",
-      details: { session: laterStep.session, earlier: referTo(earlierStep), later: referTo(laterStep) },
-      at: laterStep.reply,
-      with: [earlierStep.invocation, earlierStep.completion, laterStep.invocation],
-      blame: blameFor(laterStep),
+      details: { session: laterCall.session, earlier: referTo(earlierCall), later: referTo(laterCall) },
+      at: laterCall.reply,
+      with: [earlierCall.invocation, earlierCall.completion, laterCall.invocation],
+      blame: blameFor(laterCall),
     });
   }
 }
 
 /** A read may repeat the last zxid. A write is a new transaction, so it needs a higher one. */
-function goesBack(earlierStep: Step, laterStep: Step): boolean {
-  return laterStep.hasOwnZxid ? laterStep.zxid <= earlierStep.zxid : laterStep.zxid < earlierStep.zxid;
+function goesBack(earlierCall: ZnodeCall, laterCall: ZnodeCall): boolean {
+  return laterCall.hasOwnZxid ? laterCall.zxid <= earlierCall.zxid : laterCall.zxid < earlierCall.zxid;
 }
 
 /**
@@ -74,15 +74,15 @@ export class VersionOrderCheck {
   );
   readonly #deletablePaths: ReadonlySet<string>;
   /** By session and path. */
-  readonly #newest = new Map<string, Map<string, Step>>();
+  readonly #newest = new Map<string, Map<string, ZnodeCall>>();
 
   constructor({ deletablePaths }: Pick<ZookeeperHistory, "deletablePaths">) {
     this.#deletablePaths = deletablePaths;
   }
 
-  readonly visit: StepVisitor = (step) => {
-    const { stat, session, path } = step;
-    if (stat === undefined || isUnknownSession(session) || step.op === "create") return;
+  readonly visit: CallVisitor = (call) => {
+    const { stat, session, path } = call;
+    if (stat === undefined || isUnknownSession(session) || call.op === "create") return;
 
     let seen = this.#newest.get(session);
     if (seen === undefined) this.#newest.set(session, (seen = new Map()));
@@ -99,19 +99,19 @@ export class VersionOrderCheck {
           details: {
             session,
             earlier: referTo(last),
-            later: referTo(step),
+            later: referTo(call),
             versions: [version, stat.version],
           },
-          at: step.reply,
-          with: [last.invocation, last.completion, step.invocation],
-          blame: blameFor(step, last),
+          at: call.reply,
+          with: [last.invocation, last.completion, call.invocation],
+          blame: blameFor(call, last),
           path,
         });
         // The higher version stays in `seen`, so that the next response is compared with it, too.
         return;
       }
     }
-    seen.set(path, step);
+    seen.set(path, call);
   };
 
   verdict(): Verdict {

@@ -3,7 +3,7 @@ import { firstThat } from "../../../support/ascending.ts";
 import { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
 import type { Doubt } from "../../../verdicts/sentences/index.ts";
 import { type Verdict, withDetail } from "../../../verdicts/verdict.ts";
-import type { StepVisitor } from "../history/step-lists.ts";
+import type { CallVisitor } from "../history/call-lists.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { nsPerMs } from "../../../support/time-units.ts";
 import { referTo, referToWrite } from "../history/describe.ts";
@@ -37,13 +37,13 @@ export class StalenessCheck {
     this.#bounds = bounds;
   }
 
-  readonly visit: StepVisitor = (step) => {
-    if (!step.readsTree || step.outcome !== "ok" || step.zxid <= 0) return;
+  readonly visit: CallVisitor = (call) => {
+    if (!call.readsTree || call.outcome !== "ok" || call.zxid <= 0) return;
     const { newestReplies, events, faults } = this.#history;
-    const missed = newestReplies.writes.firstAbove(step.zxid);
-    const isStale = missed !== undefined && missed.completedAt < step.invokedAt;
-    const ageMs = isStale ? (events.timeAt(step.invokedAt) - events.timeAt(missed.completedAt)) / nsPerMs : 0;
-    const isPlain = step.syncedSince === undefined;
+    const missed = newestReplies.writes.firstAbove(call.zxid);
+    const isStale = missed !== undefined && missed.completedAt < call.invokedAt;
+    const ageMs = isStale ? (events.timeAt(call.invokedAt) - events.timeAt(missed.completedAt)) / nsPerMs : 0;
+    const isPlain = call.syncedSince === undefined;
     if (isPlain) {
       this.#agesMs.push(ageMs);
       this.#guarantee.checked();
@@ -52,7 +52,7 @@ export class StalenessCheck {
 
     const { staleMsMax, timelinessMs = Math.max(usualTimelinessMs, staleMsMax ?? 0) } = this.#bounds;
     const isTooStale = isPlain && ageMs > (staleMsMax ?? Infinity);
-    const sentNs = events.timeAt(step.invokedAt);
+    const sentNs = events.timeAt(call.invokedAt);
     const isUntimely =
       ageMs > timelinessMs &&
       sentNs > faults.after(events.timeAt(missed.completedAt), timelinessMs * nsPerMs);
@@ -60,13 +60,13 @@ export class StalenessCheck {
       this.#guarantee.broken({
         kind: "stale-read",
         details: {
-          read: referTo(step),
+          read: referTo(call),
           missed: referToWrite(missed),
           ageMs,
           boundMs: isTooStale ? staleMsMax! : timelinessMs,
         },
-        at: step.reply,
-        with: [missed.reply, step.invocation],
+        at: call.reply,
+        with: [missed.reply, call.invocation],
         doubt: isTooStale ? undefined : this.#doubtAbout(sentNs),
       });
     else if (isPlain && ageMs > 0) this.#guarantee.tolerate("stale reads");

@@ -7,7 +7,7 @@ import { GuaranteeCheck, toFinding } from "../../../verdicts/guarantee-check.ts"
 import type { Verdict } from "../../../verdicts/verdict.ts";
 import { hasZxid } from "../../../support/zxids.ts";
 import type { EnsembleFacts } from "../history/ensemble-facts.ts";
-import { type Step, unknownServer } from "../history/steps.ts";
+import { type ZnodeCall, unknownServer } from "../history/calls.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { outlastsFailover } from "../partial/epochs.ts";
 import { referTo, referToWrite } from "../history/describe.ts";
@@ -30,28 +30,28 @@ export function checkSyncedReads({ syncedReads: reads, newestReplies, facts }: Z
     "synced-reads",
     "A read after a sync shows all that was written before, unless its leader was deposed.",
   );
-  const checkedSteps = reads.filter(
-    (step) => step.isAnswered && !step.isWrite && hasZxid(step) && step.op !== "sync",
+  const checkedCalls = reads.filter(
+    (call) => call.isAnswered && !call.isWrite && hasZxid(call) && call.op !== "sync",
   );
-  const stale = checkedSteps.flatMap((step): StaleRead[] => {
-    const missed = newestReplies.writes.before(step.syncedSince!);
-    return missed !== undefined && missed.zxid > step.zxid ? [{ step, missed }] : [];
+  const stale = checkedCalls.flatMap((call): StaleRead[] => {
+    const missed = newestReplies.writes.before(call.syncedSince!);
+    return missed !== undefined && missed.zxid > call.zxid ? [{ call, missed }] : [];
   });
 
   // A read that misses a later epoch may also miss a write of its own.
   const inEpoch = stale
     .map((read) =>
-      missesLaterEpoch(read) ? { ...read, missed: newestReplies.writes.firstAbove(read.step.zxid)! } : read,
+      missesLaterEpoch(read) ? { ...read, missed: newestReplies.writes.firstAbove(read.call.zxid)! } : read,
     )
     .filter((read) => !missesLaterEpoch(read));
   const mayBeOfLeader = inEpoch.filter((read) => !reportFollower(read, facts, guarantee));
   // A read whose server is unknown cannot help to show that two different servers were stale.
   const groups = groupBy(
     mayBeOfLeader,
-    ({ step }) => `${epochOf(step.zxid)} ${step.server === unknownServer}`,
+    ({ call }) => `${epochOf(call.zxid)} ${call.server === unknownServer}`,
   );
   const unjudged = sumBy(groups.values(), (staleReads) => checkEpoch(staleReads, facts, guarantee));
-  guarantee.checked(checkedSteps.length - unjudged);
+  guarantee.checked(checkedCalls.length - unjudged);
   guarantee.notChecked("they are stale, and the history does not say whether their server led", unjudged);
   guarantee.tolerate("stale syncs of deposed leaders", stale.length - inEpoch.length);
 
@@ -62,44 +62,44 @@ export function checkSyncedReads({ syncedReads: reads, newestReplies, facts }: Z
     ...verdict,
     detail:
       verdict.verdict === "holds" && unjudged === 0
-        ? describeLegal(checkedSteps.length, stale)
+        ? describeLegal(checkedCalls.length, stale)
         : verdict.detail,
     findings: [...violations, ...warnings],
-    counts: { synced: checkedSteps.length, "stale-sync": stale.length },
+    counts: { synced: checkedCalls.length, "stale-sync": stale.length },
   };
 }
 
 /** A read, and a write that it misses, although that was acknowledged before its sync began. */
 interface StaleRead {
-  readonly step: Step;
-  readonly missed: Step;
+  readonly call: ZnodeCall;
+  readonly missed: ZnodeCall;
 }
 
-function missesLaterEpoch({ step, missed }: StaleRead): boolean {
-  return epochOf(missed.zxid) > epochOf(step.zxid);
+function missesLaterEpoch({ call, missed }: StaleRead): boolean {
+  return epochOf(missed.zxid) > epochOf(call.zxid);
 }
 
 /** Reports a stale read if its server is known not to lead. Returns whether it did. */
 function reportFollower(
-  { step, missed }: StaleRead,
+  { call, missed }: StaleRead,
   facts: EnsembleFacts,
   guarantee: GuaranteeCheck,
 ): boolean {
-  const role = facts.roleOf(step.server, epochOf(step.zxid));
+  const role = facts.roleOf(call.server, epochOf(call.zxid));
   if (role === undefined || role === "leader") return false;
   guarantee.broken({
     kind: "stale-sync-in-epoch",
-    details: { read: referTo(step), missed: referTo(missed), role },
-    at: step.reply,
-    with: [missed.reply, step.invocation],
-    blame: blameFor(step),
+    details: { read: referTo(call), missed: referTo(missed), role },
+    at: call.reply,
+    with: [missed.reply, call.invocation],
+    blame: blameFor(call),
   });
   return true;
 }
 
 /** Reports one epoch's stale reads if two servers gave them. Returns how many it could not judge. */
 function checkEpoch(stale: readonly StaleRead[], facts: EnsembleFacts, guarantee: GuaranteeCheck): number {
-  const onePerServer = [...new Map(stale.map(({ step }) => [step.server, step])).values()];
+  const onePerServer = [...new Map(stale.map(({ call }) => [call.server, call])).values()];
   if (onePerServer.length === 1) {
     const { server, zxid } = onePerServer[0]!;
     const brief = reportLongLags(stale, guarantee);
@@ -107,14 +107,14 @@ function checkEpoch(stale: readonly StaleRead[], facts: EnsembleFacts, guarantee
     guarantee.tolerate("stale syncs of leaders", brief);
     return 0;
   }
-  for (const { step, missed } of stale) {
-    const other = onePerServer.find(({ server }) => server !== step.server)!;
+  for (const { call, missed } of stale) {
+    const other = onePerServer.find(({ server }) => server !== call.server)!;
     guarantee.broken({
       kind: "stale-sync-in-epoch",
-      details: { read: referTo(step), missed: referTo(missed), otherServer: other.server },
-      at: step.reply,
-      with: [missed.reply, step.invocation, other.reply],
-      blame: blameFor(step, other),
+      details: { read: referTo(call), missed: referTo(missed), otherServer: other.server },
+      at: call.reply,
+      with: [missed.reply, call.invocation, other.reply],
+      blame: blameFor(call, other),
     });
   }
   return 0;
@@ -127,31 +127,31 @@ function checkEpoch(stale: readonly StaleRead[], facts: EnsembleFacts, guarantee
 function reportLongLags(stale: readonly StaleRead[], guarantee: GuaranteeCheck): number {
   let { missed } = stale[0]!;
   let brief = 0;
-  const series = groupBy(stale, (read) => (missed = read.step.zxid < missed.zxid ? missed : read.missed));
+  const series = groupBy(stale, (read) => (missed = read.call.zxid < missed.zxid ? missed : read.missed));
   for (const [write, reads] of series) {
-    const times = reads.map(({ step }) => step.invocation.read().time).sort((a, b) => a - b);
+    const times = reads.map(({ call }) => call.invocation.read().time).sort((a, b) => a - b);
     if (!outlastsFailover(times, write.reply.read().time)) {
       brief += reads.length;
       continue;
     }
-    const { step } = reads.at(-1)!;
+    const { call } = reads.at(-1)!;
     guarantee.broken({
       kind: "stale-sync-in-epoch",
-      details: { read: referTo(step), missed: referToWrite(write) },
-      at: step.reply,
-      with: [write.reply, step.invocation],
-      blame: blameFor(step),
+      details: { read: referTo(call), missed: referToWrite(write) },
+      at: call.reply,
+      with: [write.reply, call.invocation],
+      blame: blameFor(call),
     });
   }
   return brief;
 }
 
-function warningAbout({ step, missed }: StaleRead): Finding {
+function warningAbout({ call, missed }: StaleRead): Finding {
   const finding = toFinding({
     kind: "stale-sync",
-    details: { read: referTo(step), missed: referToWrite(missed) },
-    at: step.reply,
-    with: [missed.reply, step.invocation],
+    details: { read: referTo(call), missed: referToWrite(missed) },
+    at: call.reply,
+    with: [missed.reply, call.invocation],
   });
   return { ...finding, severity: "warning" };
 }
@@ -163,6 +163,6 @@ function describeLegal(synced: number, stale: readonly StaleRead[]): string {
     return `each of ${formatCount(synced)} reads after a sync shows every write acknowledged before the sync began`;
   return (
     `${stale.length} of ${formatCount(synced)} reads after a sync are stale (class stale-sync, which ZooKeeper does not rule out); ` +
-    `the first is ${first.step.invocation.name}, which misses the write of ${first.missed.invocation.name}`
+    `the first is ${first.call.invocation.name}, which misses the write of ${first.missed.invocation.name}`
   );
 }

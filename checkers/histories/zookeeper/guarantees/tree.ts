@@ -8,10 +8,10 @@ import { type StatMisfit, asKind, withRemarks } from "../../../verdicts/sentence
 import type { Verdict } from "../../../verdicts/verdict.ts";
 import { hasZxid } from "../../../support/zxids.ts";
 import { forEachStat, lengthOf } from "../history/for-each-stat.ts";
-import { type Step, type WritePart, anyVersion } from "../history/steps.ts";
+import { type ZnodeCall, type WritePart, anyVersion } from "../history/calls.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
-import { type Contradiction, reportContradiction } from "../walk/contradictions.ts";
-import type { ResponseCounts, Walk } from "../walk/walk.ts";
+import { type Contradiction, reportContradiction } from "../scan/contradictions.ts";
+import type { ResponseCounts, ZxidScan } from "../scan/zxid-scan.ts";
 import type { AppliedRefusal, RefusedWrites } from "./refused-writes.ts";
 import { referTo, referToWrite } from "../history/describe.ts";
 import type { Stat } from "../../../../model/history/index.ts";
@@ -22,7 +22,7 @@ import {
   requestedNames,
 } from "../../../../model/sequential/znodes/index.ts";
 
-/** The guarantees about the contents of responses. It sorts the walk's findings into them. */
+/** The guarantees about the contents of responses. It sorts the scan's findings into them. */
 export class TreeGuarantees {
   readonly writes: GuaranteeCheck = new GuaranteeCheck(
     "writes-linearizable",
@@ -40,33 +40,33 @@ export class TreeGuarantees {
   /** The sessions that have expired at an unknown zxid. Their znodes may have outlived them. */
   readonly #undatedEnds = new Set<string>();
 
-  /** `refused` is undefined if the walk has found nothing wrong. */
+  /** `refused` is undefined if the scan has found nothing wrong. */
   verdicts(
     history: ZookeeperHistory,
-    walk: Walk,
+    scan: ZxidScan,
     refused: RefusedWrites | undefined,
   ): Record<"writes" | "reads" | "multi" | "ephemerals", Verdict> {
     for (const { event } of history.sessions)
-      if (event.f === "session-expired" && !walk.tree.endedSessions.has(event.session))
+      if (event.f === "session-expired" && !scan.tree.endedSessions.has(event.session))
         this.#undatedEnds.add(event.session);
-    history.answered.forEach((step) => this.#visit(step, history));
-    for (const step of walk.timeline.uncommitted) {
-      const details = { answered: referTo(step) };
-      this.#of(step).broken({
+    history.answered.forEach((call) => this.#visit(call, history));
+    for (const call of scan.timeline.uncommitted) {
+      const details = { answered: referTo(call) };
+      this.#of(call).broken({
         kind: "uncommitted-zxid",
         details,
-        at: step.reply,
-        with: [step.invocation],
-        path: step.path,
+        at: call.reply,
+        with: [call.invocation],
+        path: call.path,
       });
     }
-    if (refused !== undefined) this.#report(history, walk, refused);
-    const { placed } = walk.timeline;
+    if (refused !== undefined) this.#report(history, scan, refused);
+    const { placed } = scan.timeline;
     if (placed.length > 0) this.writes.count("unanswered writes found to have happened", placed.length);
     const order = "acknowledged writes have one order that fits real time and explains every response";
     return {
-      writes: countedVerdict(this.writes, walk.writeCounts, order, "writes"),
-      reads: countedVerdict(this.reads, walk.readCounts, "reads show the tree at their zxid", "reads"),
+      writes: countedVerdict(this.writes, scan.writeCounts, order, "writes"),
+      reads: countedVerdict(this.reads, scan.readCounts, "reads show the tree at their zxid", "reads"),
       multi: this.#multi.verdict("a multi takes effect as a whole", "multis"),
       ephemerals: this.#ephemerals.verdict(
         "ephemeral nodes live as long as their session, and disappear in one step",
@@ -75,57 +75,57 @@ export class TreeGuarantees {
     };
   }
 
-  #of({ isWrite }: Step): GuaranteeCheck {
+  #of({ isWrite }: ZnodeCall): GuaranteeCheck {
     return isWrite ? this.writes : this.reads;
   }
 
-  #visit(step: Step, { newestReplies }: ZookeeperHistory): void {
-    checkStatFields(step, this.#of(step));
-    checkNewVersions(step, this.writes);
+  #visit(call: ZnodeCall, { newestReplies }: ZookeeperHistory): void {
+    checkStatFields(call, this.#of(call));
+    checkNewVersions(call, this.writes);
     // A new ensemble answers with the zxid 0.
     const lacksZxid =
-      step.zxid < 0 ||
-      (step.zxid === 0 && step.readsTree && newestReplies.writes.before(step.invokedAt) !== undefined);
-    if (lacksZxid && (step.readsTree || step.isWrite))
-      this.#of(step).notChecked("their replies have no zxid");
-    if (!hasZxid(step)) return;
-    if (step.op === "multi" && step.hasOwnZxid) this.#multi.checked();
-    if (step.outcome !== "ok" || (step.op !== "multi" && !step.createsEphemeral)) return;
-    const created = step.parts.filter((part) => part.op === "create" && part.mode.startsWith("ephemeral"));
+      call.zxid < 0 ||
+      (call.zxid === 0 && call.readsTree && newestReplies.writes.before(call.invokedAt) !== undefined);
+    if (lacksZxid && (call.readsTree || call.isWrite))
+      this.#of(call).notChecked("their replies have no zxid");
+    if (!hasZxid(call)) return;
+    if (call.op === "multi" && call.hasOwnZxid) this.#multi.checked();
+    if (call.outcome !== "ok" || (call.op !== "multi" && !call.createsEphemeral)) return;
+    const created = call.parts.filter((part) => part.op === "create" && part.mode.startsWith("ephemeral"));
     this.#ephemerals.checked(created.length);
-    if (this.#undatedEnds.has(step.session)) this.#ephemerals.count("in part", created.length);
+    if (this.#undatedEnds.has(call.session)) this.#ephemerals.count("in part", created.length);
   }
 
   #report(
     history: ZookeeperHistory,
-    { contradictions, timeline, options }: Walk,
+    { contradictions, timeline, options }: ZxidScan,
     refused: RefusedWrites,
   ): void {
     const { events } = history;
     const unwritten = new Map(
-      (options.isWhole ? findUnwrittenData(history) : []).map((read) => [read.step, read]),
+      (options.isWhole ? findUnwrittenData(history) : []).map((read) => [read.call, read]),
     );
     const shownPaths = shownPathsByZxid(history);
     const reported = new Set([...unwritten.keys()].map(({ completedAt }) => completedAt));
-    const wrongWrites = new Set<Step | undefined>(
-      contradictions.filter(({ step, isLogged }) => step.isWrite && !isLogged).map(({ step }) => step),
+    const wrongWrites = new Set<ZnodeCall | undefined>(
+      contradictions.filter(({ call, isLogged }) => call.isWrite && !isLogged).map(({ call }) => call),
     );
     for (const contradiction of withoutRepeats(contradictions)) {
-      const { step, path, kind, source: { write } = {} } = contradiction;
-      const report = withRefusal(reportContradiction(contradiction, events), refused.shownWith(step, path));
+      const { call, path, kind, source: { write } = {} } = contradiction;
+      const report = withRefusal(reportContradiction(contradiction, events), refused.shownWith(call, path));
       // The tree follows a write even if its result is wrong, and a correct server does not.
-      const blame = wrongWrites.has(write?.step) ? unknownBlame : report.blame;
-      const isUnwritten = unwritten.get(step)?.path === path && unwritten.delete(step);
+      const blame = wrongWrites.has(write?.call) ? unknownBlame : report.blame;
+      const isUnwritten = unwritten.get(call)?.path === path && unwritten.delete(call);
       const finding: BrokenGuarantee = isUnwritten
         ? asKind("unwritten-data", { ...report, blame: undefined })
         : { ...report, blame };
-      this.#of(step).broken(finding);
+      this.#of(call).broken(finding);
       // A multi is not atomic if this part of it is missing, and a read has shown another part.
-      const shownParts = write?.step?.op === "multi" ? [...(shownPaths.get(write.zxid) ?? [])] : [];
+      const shownParts = write?.call?.op === "multi" ? [...(shownPaths.get(write.zxid) ?? [])] : [];
       const isTorn = contradiction.tornMulti !== undefined || shownParts.some((other) => other !== path);
-      if (isTorn || (step.op === "multi" && kind !== "multi-without-stat")) this.#multi.broken(finding);
+      if (isTorn || (call.op === "multi" && kind !== "multi-without-stat")) this.#multi.broken(finding);
       if (kind === "surviving-ephemeral" || kind === "missing-ephemeral") this.#ephemerals.broken(finding);
-      reported.add(step.completedAt);
+      reported.add(call.completedAt);
     }
     for (const read of unwritten.values()) this.reads.broken(describeUnwritten(read));
     for (const { path, zxid, type, shownAt } of timeline.unrequested) {
@@ -177,8 +177,8 @@ function countedVerdict(
 /** A server with wrong data gives the same wrong response again and again. */
 function withoutRepeats(contradictions: readonly Contradiction[]): readonly Contradiction[] {
   const seen = new Set<string>();
-  return contradictions.filter(({ step, path, expected, found, source }) => {
-    const key = JSON.stringify([step.server, step.op, path, expected, found, source?.write?.zxid]);
+  return contradictions.filter(({ call, path, expected, found, source }) => {
+    const key = JSON.stringify([call.server, call.op, path, expected, found, source?.write?.zxid]);
     return !seen.has(key) && seen.add(key);
   });
 }
@@ -186,33 +186,33 @@ function withoutRepeats(contradictions: readonly Contradiction[]): readonly Cont
 /** By zxid: the paths that reads have shown as that transaction left them. */
 function shownPathsByZxid({ answered }: ZookeeperHistory): ReadonlyMap<Zxid, ReadonlySet<string>> {
   const paths = new Map<Zxid, Set<string>>();
-  for (const step of answered.filter(({ isWrite }) => !isWrite))
-    forEachStat(step, (path, { mzxid }) => getOrCreate(paths, mzxid, () => new Set()).add(path));
+  for (const call of answered.filter(({ isWrite }) => !isWrite))
+    forEachStat(call, (path, { mzxid }) => getOrCreate(paths, mzxid, () => new Set()).add(path));
   return paths;
 }
 
 /** Each Stat of a response must fit itself, and the data and children that come with it. */
-function checkStatFields(step: Step, guarantee: GuaranteeCheck): void {
-  forEachStat(step, (path, stat, { children }, data) => {
+function checkStatFields(call: ZnodeCall, guarantee: GuaranteeCheck): void {
+  forEachStat(call, (path, stat, { children }, data) => {
     const wrong = findMisfit(stat, data, children);
     if (wrong === undefined) return;
-    const details = { operation: referTo(step), path, wrong };
-    guarantee.broken({ kind: "inconsistent-stat", details, at: step.reply, with: [step.invocation], path });
+    const details = { operation: referTo(call), path, wrong };
+    guarantee.broken({ kind: "inconsistent-stat", details, at: call.reply, with: [call.invocation], path });
   });
 }
 
 /** A write that names the version -1 matches every version. So no znode may get that one. */
-function checkNewVersions(step: Step, guarantee: GuaranteeCheck): void {
-  if (step.outcome !== "ok") return;
-  step.parts.forEach(({ op, path }, at) => {
+function checkNewVersions(call: ZnodeCall, guarantee: GuaranteeCheck): void {
+  if (call.outcome !== "ok") return;
+  call.parts.forEach(({ op, path }, at) => {
     if (op !== "setData" && op !== "setACL") return;
     const field = op === "setACL" ? "aversion" : "version";
-    if (step.statAt(at)?.[field] !== anyVersion) return;
+    if (call.statAt(at)?.[field] !== anyVersion) return;
     guarantee.broken({
       kind: "version-minus-one",
-      details: { write: referTo(step), path, field },
-      at: step.reply,
-      with: [step.invocation],
+      details: { write: referTo(call), path, field },
+      at: call.reply,
+      with: [call.invocation],
       blame: unknownBlame,
       path,
     });
@@ -235,7 +235,7 @@ function findMisfit(
 
 /** A read that shows what no client tried to write. */
 export interface UnwrittenData {
-  readonly step: Step;
+  readonly call: ZnodeCall;
   /** The znode with the wrong data, or the child that nobody tried to create. */
   readonly path: string;
 }
@@ -246,12 +246,12 @@ export interface UnwrittenData {
  * explain such a read. The history must have all writes since its first one. O(n).
  */
 function findUnwrittenData({
-  steps,
+  calls,
   creates,
   writesWithZxid,
   floor,
 }: ZookeeperHistory): readonly UnwrittenData[] {
-  const written = new WrittenData(steps.flatMap(({ parts }) => parts));
+  const written = new WrittenData(calls.flatMap(({ parts }) => parts));
   const createdAt = new Map(creates.map(({ createdPath, zxid }) => [createdPath, zxid]));
   const acknowledged = groupBy(
     writesWithZxid.filter(({ outcome }) => outcome === "ok"),
@@ -259,7 +259,7 @@ function findUnwrittenData({
   );
 
   /** False if the read may show a write from before the history, whose zxids begin at `floor`. */
-  const isWithinHistory = ({ path, stat, dataRead, zxid }: Step): boolean => {
+  const isWithinHistory = ({ path, stat, dataRead, zxid }: ZnodeCall): boolean => {
     // Data are as old as their last change. A child may be as old as its parent.
     const oldestShown = dataRead === undefined ? stat?.czxid : stat?.mzxid;
     if (oldestShown !== undefined) return oldestShown >= floor;
@@ -268,7 +268,7 @@ function findUnwrittenData({
   };
 
   /** A server sets data and mzxid together. So if the write with that zxid is known, only its data count. */
-  const hasWrittenData = ({ path, stat, dataRead }: Step): boolean => {
+  const hasWrittenData = ({ path, stat, dataRead }: ZnodeCall): boolean => {
     const writesAtMzxid = (stat && acknowledged.get(stat.mzxid)) ?? [];
     const dataAtMzxid = new WrittenData(writesAtMzxid.flatMap(({ parts }) => parts)).forPath(path);
     // Otherwise the data of any request for this path will do, even those of a refused or unanswered one.
@@ -276,23 +276,23 @@ function findUnwrittenData({
     return candidates.some((data) => data.has(dataRead ?? ""));
   };
 
-  return steps.flatMap((step) => {
-    const { path, dataRead, children = [] } = step;
+  return calls.flatMap((call) => {
+    const { path, dataRead, children = [] } = call;
     // Servers write below /zookeeper themselves.
-    if (!isWithinHistory(step) || path.startsWith("/zookeeper/")) return [];
-    if (dataRead !== undefined) return hasWrittenData(step) ? [] : [{ step, path }];
+    if (!isWithinHistory(call) || path.startsWith("/zookeeper/")) return [];
+    if (dataRead !== undefined) return hasWrittenData(call) ? [] : [{ call, path }];
     return children
-      .map((name) => ({ step, path: childPath(path, name) }))
+      .map((name) => ({ call, path: childPath(path, name) }))
       .filter((child) => written.forPath(child.path).length === 0);
   });
 }
 
-function describeUnwritten({ step, path }: UnwrittenData): BrokenGuarantee {
+function describeUnwritten({ call, path }: UnwrittenData): BrokenGuarantee {
   return {
     kind: "unwritten-data",
-    details: { read: referTo(step), path, data: step.dataRead },
-    at: step.reply,
-    with: [step.invocation],
+    details: { read: referTo(call), path, data: call.dataRead },
+    at: call.reply,
+    with: [call.invocation],
     path,
   };
 }

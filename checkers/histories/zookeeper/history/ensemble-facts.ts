@@ -8,7 +8,7 @@ import type {
 import { type Zxid, epochOf } from "../../../../model/zxid.ts";
 import { getOrCreate, groupBy } from "../../../support/collections.ts";
 import type { Verdict } from "../../../verdicts/verdict.ts";
-import { isSessionId, noIdentities, type Step } from "./steps.ts";
+import { isSessionId, noIdentities, type ZnodeCall } from "./calls.ts";
 
 type RoleFact = Extract<ServerFact, { f: "role" }>;
 type Flag = Exclude<keyof ServerSettings, "digestUser" | "identities">;
@@ -25,7 +25,7 @@ export class EnsembleFacts {
   constructor(
     facts: readonly ServerFact[],
     sessions: readonly { readonly event: SessionEvent }[],
-    writes: readonly Step[],
+    writes: readonly ZnodeCall[],
   ) {
     const roles = facts.filter((fact) => fact.f === "role");
     this.#roles = groupBy(roles, ({ server }) => server);

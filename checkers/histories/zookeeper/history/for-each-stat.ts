@@ -1,22 +1,22 @@
 import type { Stat } from "../../../../model/history/index.ts";
 import { byteLength } from "../../../../model/sequential/znodes/index.ts";
-import type { Step } from "./steps.ts";
+import type { ZnodeCall } from "./calls.ts";
 
-/** Receives a Stat, its path, the step whose response contains it, and the data that were read with it. */
-export type StatVisitor = (path: string, stat: Stat, step: Step, data?: string | null) => void;
+/** Receives a Stat, its path, the call whose response contains it, and the data that were read with it. */
+export type StatVisitor = (path: string, stat: Stat, call: ZnodeCall, data?: string | null) => void;
 
-export function forEachStat(step: Step, visit: StatVisitor): void {
-  const { op, stat } = step;
-  if (op === "multi" || op === "multiRead") forEachStatInParts(step, visit);
-  else if (stat !== undefined) visit(step.resultPath, stat, step, step.dataRead);
+export function forEachStat(call: ZnodeCall, visit: StatVisitor): void {
+  const { op, stat } = call;
+  if (op === "multi" || op === "multiRead") forEachStatInParts(call, visit);
+  else if (stat !== undefined) visit(call.resultPath, stat, call, call.dataRead);
 }
 
 /** A separate function, because a function that contains a closure allocates its context on every call. */
-function forEachStatInParts(step: Step, visit: StatVisitor): void {
-  (step.results ?? step.result.reads)?.forEach((result, at) => {
+function forEachStatInParts(call: ZnodeCall, visit: StatVisitor): void {
+  (call.results ?? call.result.reads)?.forEach((result, at) => {
     if (!("stat" in result) || result.stat === undefined) return;
-    const path = result.op === "create" ? result.path : (step.operations[at]?.path ?? "");
-    visit(path, result.stat, step, result.op === "getData" ? result.data : undefined);
+    const path = result.op === "create" ? result.path : (call.operations[at]?.path ?? "");
+    visit(path, result.stat, call, result.op === "getData" ? result.data : undefined);
   });
 }
 

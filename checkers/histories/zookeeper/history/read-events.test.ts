@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { type Event, HistoryBuilder, type Json, sessionsProcess } from "../../../../model/index.ts";
 import { readEvents } from "./read-events.ts";
-import type { Step } from "./steps.ts";
+import type { ZnodeCall } from "./calls.ts";
 
 const [first, second] = ["0x1", "0x2"];
 
@@ -16,8 +16,8 @@ function ask(
   builder.ok(process, { path: "/a" }, { ...connection, zxid: 1 });
 }
 
-function lastOf(builder: HistoryBuilder): Step {
-  return readEvents(builder.events).steps.at(-1) as Step;
+function lastOf(builder: HistoryBuilder): ZnodeCall {
+  return readEvents(builder.events).calls.at(-1) as ZnodeCall;
 }
 
 describe("a read", () => {
@@ -52,7 +52,7 @@ describe("a read", () => {
   });
 });
 
-describe("a step", () => {
+describe("a call", () => {
   const request = { path: "/a", data: "1", version: -1 };
 
   test("counts as rejected only with a zxid or with an error that only the leader returns", () => {
@@ -82,7 +82,7 @@ describe("a step", () => {
   test("contains the whole request", () => {
     const acl = [{ permissions: 1, scheme: "world", id: "anyone" }];
     const created = { path: "/a", data: null, mode: "persistent-ttl" };
-    const build = (f: string, value: Json): Step => lastOf(new HistoryBuilder().invoke(0, f, value));
+    const build = (f: string, value: Json): ZnodeCall => lastOf(new HistoryBuilder().invoke(0, f, value));
     expect(build("create", { ...created, acl }).writeRequest).toMatchObject({
       op: "create",
       ...created,

@@ -26,9 +26,9 @@ import { isUncheckedRead, findOperationKind, type OperationKind } from "./operat
 import { ListedEvents, type RecordedEvents } from "../../../verdicts/recorded-events.ts";
 import { EnsembleFacts } from "./ensemble-facts.ts";
 import { FaultPeriods } from "./fault-periods.ts";
-import { SeenPaths, Step, isUnknownSession, unknownServer } from "./steps.ts";
-import { CompletionListsBuilder, listByInvocation } from "./step-lists.ts";
-import type { OtherResponse, SessionStep, WatchStep, ZookeeperHistory } from "./zookeeper-history.ts";
+import { SeenZnodePaths, ZnodeCall, isUnknownSession, unknownServer } from "./calls.ts";
+import { CompletionListsBuilder, listByInvocation } from "./call-lists.ts";
+import type { OtherResponse, SessionCall, WatchCall, ZookeeperHistory } from "./zookeeper-history.ts";
 import { SortedCursor } from "../../../support/collections.ts";
 
 /**
@@ -36,22 +36,22 @@ import { SortedCursor } from "../../../support/collections.ts";
  * Throws InputError if the history or a value does not have that form.
  */
 export function readEvents(events: readonly Event[]): ZookeeperHistory {
-  const reader = new StepReader(new ListedEvents(events));
+  const reader = new CallReader(new ListedEvents(events));
   // forEach is faster here: V8 does not optimise a loop that runs only once, and would create an object for
   // each element.
   events.forEach((event) => reader.addEvent(event));
   return reader.end();
 }
 
-export class StepReader {
+export class CallReader {
   readonly #events: RecordedEvents;
-  readonly #rules: HistoryRules<Step | undefined>;
-  readonly #paths = new SeenPaths();
+  readonly #rules: HistoryRules<ZnodeCall | undefined>;
+  readonly #paths = new SeenZnodePaths();
   readonly #completions = new CompletionListsBuilder();
-  readonly #steps: Step[] = [];
-  readonly #watches: WatchStep[] = [];
-  readonly #sessions: SessionStep[] = [];
-  readonly #attempts: SessionStep[] = [];
+  readonly #calls: ZnodeCall[] = [];
+  readonly #watches: WatchCall[] = [];
+  readonly #sessions: SessionCall[] = [];
+  readonly #attempts: SessionCall[] = [];
   readonly #faultEvents: Event[] = [];
   readonly #facts: ServerFact[] = [];
   readonly #initialZnodes: InitialZnode[] = [];
@@ -72,30 +72,30 @@ export class StepReader {
   constructor(events: RecordedEvents, locate: (event: EventHead) => string = byIndex) {
     this.#events = events;
     this.#locate = locate;
-    this.#rules = new HistoryRules(locate, (event: Event) => this.#createStep(event));
+    this.#rules = new HistoryRules(locate, (event: Event) => this.#createCall(event));
   }
 
   addEvent(event: Event): void {
     this.#firstIndex ??= event.index;
-    // For an invocation, `accept` calls `#createStep` and keeps the result. It returns that step only when it
+    // For an invocation, `accept` calls `#createCall` and keeps the result. It returns that call only when it
     // gets the matching completion.
-    const step = this.#rules.accept(event);
-    if (step === undefined) return this.#takeOtherEvent(event);
-    step.complete(event, this.#paths, this.#globalSessions);
-    this.#noteGlobalSession(step);
-    this.#completions.add(step);
+    const call = this.#rules.accept(event);
+    if (call === undefined) return this.#takeOtherEvent(event);
+    call.complete(event, this.#paths, this.#globalSessions);
+    this.#noteGlobalSession(call);
+    this.#completions.add(call);
   }
 
   /** Only a global session can own a znode. */
-  #noteGlobalSession(step: Step): void {
-    if (step.outcome !== "ok") return;
-    if (step.createsEphemeral || (step.op === "multi" && createsEphemeral(step.writeRequest)))
-      this.#globalSessions.add(step.session);
-    else if (step.stat !== undefined && step.stat.ephemeralOwner !== noOwner)
-      this.#globalSessions.add(step.stat.ephemeralOwner);
+  #noteGlobalSession(call: ZnodeCall): void {
+    if (call.outcome !== "ok") return;
+    if (call.createsEphemeral || (call.op === "multi" && createsEphemeral(call.writeRequest)))
+      this.#globalSessions.add(call.session);
+    else if (call.stat !== undefined && call.stat.ephemeralOwner !== noOwner)
+      this.#globalSessions.add(call.stat.ephemeralOwner);
   }
 
-  /** Keeps faults, facts, watch events, changes of connections, and the zxids of reads that are no steps. */
+  /** Keeps faults, facts, watch events, changes of connections, and the zxids of reads that are no calls. */
   #takeOtherEvent(event: Event): void {
     const { index, f, session = "", server = unknownServer, zxid = initialZxid } = event;
     if (event.process === faultsProcess) this.#faultEvents.push(event);
@@ -122,23 +122,23 @@ export class StepReader {
   }
 
   end(): ZookeeperHistory {
-    const steps = this.#steps;
+    const calls = this.#calls;
     const sessions = this.#sessions;
     // `listByInvocation` reads `syncedSince`, so the reads must be marked first.
-    if (this.#ops.has("sync")) markSyncedReads(steps);
+    if (this.#ops.has("sync")) markSyncedReads(calls);
     const completions = this.#completions.build();
-    const invocations = listByInvocation(steps);
+    const invocations = listByInvocation(calls);
     const facts = new EnsembleFacts(this.#facts, sessions, invocations.writesWithZxid);
-    assignIdentities(steps, sessions, facts.identities);
+    assignIdentities(calls, sessions, facts.identities);
     return {
       ...completions,
       // Without any write, all that the reads show is older than the history.
-      floor: steps.some(({ isWrite }) => isWrite) ? completions.floor : Infinity,
+      floor: calls.some(({ isWrite }) => isWrite) ? completions.floor : Infinity,
       ...invocations,
       // Some recorders count from 1.
       lacksBeginning: (this.#firstIndex ?? 0) > 1,
       events: this.#events,
-      steps,
+      calls,
       watches: this.#watches,
       sessions,
       faults: new FaultPeriods(this.#faultEvents),
@@ -153,16 +153,16 @@ export class StepReader {
     };
   }
 
-  #createStep(event: Event): Step | undefined {
+  #createCall(event: Event): ZnodeCall | undefined {
     this.operations++;
     if (checkedOperation(event) === undefined) {
       this.#noteOther(event);
       return undefined;
     }
-    const step = new Step(event, findOperationKind(event.f) as OperationKind, this.#paths, this.#events);
-    this.#ops.add(step.op);
-    this.#steps.push(step);
-    return step;
+    const call = new ZnodeCall(event, findOperationKind(event.f) as OperationKind, this.#paths, this.#events);
+    this.#ops.add(call.op);
+    this.#calls.push(call);
+    return call;
   }
 
   #noteOther(event: Event): void {
@@ -176,26 +176,26 @@ export class StepReader {
 
 /*
  * What a request may do or see depends on earlier requests of its connection: addAuth and sync. These
- * functions note that in the steps, which must be in the order of their invocations.
+ * functions note that in the calls, which must be in the order of their invocations.
  */
 
-/** Gives each step the identities that its connection had from its handshake, or had added with addAuth. */
+/** Gives each call the identities that its connection had from its handshake, or had added with addAuth. */
 function assignIdentities(
-  steps: readonly Step[],
-  sessions: readonly SessionStep[],
+  calls: readonly ZnodeCall[],
+  sessions: readonly SessionCall[],
   ofHandshake: readonly AuthId[],
 ): void {
   // An addAuth without a session may have been that of any.
   const unnamedAt =
-    steps.find(({ op, session }) => op === "addAuth" && isUnknownSession(session))?.invokedAt ?? Infinity;
+    calls.find(({ op, session }) => op === "addAuth" && isUnknownSession(session))?.invokedAt ?? Infinity;
   const logins = new Map<string, Login>();
   const sessionEvents = new SortedCursor(sessions, ({ index }) => index);
-  for (const step of steps) {
-    if (isUnknownSession(step.session)) {
-      step.mayHaveMoreIdentities = true;
+  for (const call of calls) {
+    if (isUnknownSession(call.session)) {
+      call.mayHaveMoreIdentities = true;
       continue;
     }
-    while (sessionEvents.nextKey <= step.invokedAt) {
+    while (sessionEvents.nextKey <= call.invokedAt) {
       const { event, index } = sessionEvents.take();
       const before = logins.get(event.session);
       // A client may send its addAuth before the handshake is answered.
@@ -203,16 +203,16 @@ function assignIdentities(
       if (event.f === "connect") logins.set(event.session, newLogin(event.server, isOpen, ofHandshake));
       else if (event.f === "disconnect" && event.server === before?.server) logins.delete(event.session);
     }
-    let login = logins.get(step.session);
+    let login = logins.get(call.session);
     // Without its handshake, a connection may have any logins.
-    if (login === undefined || (step.server !== login.server && step.server !== unknownServer)) {
-      login = newLogin(step.server, true, ofHandshake);
-      logins.set(step.session, login);
+    if (login === undefined || (call.server !== login.server && call.server !== unknownServer)) {
+      login = newLogin(call.server, true, ofHandshake);
+      logins.set(call.session, login);
     }
-    step.identities = login.identities;
-    step.mayHaveMoreIdentities = login.isOpen || step.completedAt > unnamedAt;
-    login.sent.push(step);
-    if (step.op === "addAuth") addAuth(login, step);
+    call.identities = login.identities;
+    call.mayHaveMoreIdentities = login.isOpen || call.completedAt > unnamedAt;
+    login.sent.push(call);
+    if (call.op === "addAuth") addAuth(login, call);
   }
 }
 
@@ -222,46 +222,46 @@ interface Login {
   /** True if it may have more identities. */
   isOpen: boolean;
   readonly server: string;
-  lastAddAuth?: Step;
+  lastAddAuth?: ZnodeCall;
   /** The requests since then. */
-  readonly sent: Step[];
+  readonly sent: ZnodeCall[];
 }
 
 function newLogin(server: string, isOpen: boolean, identities: readonly AuthId[]): Login {
   return { identities, isOpen, server, sent: [] };
 }
 
-function addAuth(login: Login, step: Step): void {
-  login.lastAddAuth = step;
+function addAuth(login: Login, call: ZnodeCall): void {
+  login.lastAddAuth = call;
   // An addAuth overtakes the requests that still wait in the server.
   for (const earlier of login.sent.splice(0))
-    if (earlier.completedAt > step.invokedAt) earlier.mayHaveMoreIdentities = true;
-  const identity = identityAddedBy(step);
+    if (earlier.completedAt > call.invokedAt) earlier.mayHaveMoreIdentities = true;
+  const identity = identityAddedBy(call);
   if (identity !== undefined) login.identities = [...login.identities, identity];
-  else if (step.outcome === "unknown" || step.outcome === "ok") login.isOpen = true;
+  else if (call.outcome === "unknown" || call.outcome === "ok") login.isOpen = true;
 }
 
-function identityAddedBy(step: Step): AuthId | undefined {
-  if (step.op !== "addAuth" || step.outcome !== "ok") return undefined;
-  const { scheme, auth, id } = step.request;
+function identityAddedBy(call: ZnodeCall): AuthId | undefined {
+  if (call.op !== "addAuth" || call.outcome !== "ok") return undefined;
+  const { scheme, auth, id } = call.request;
   const identity = authenticate(String(scheme), String(auth));
   return identity && { ...identity, id: String(id ?? identity.id) };
 }
 
 /** Marks reads that directly follow a sync on the same connection. */
-function markSyncedReads(steps: readonly Step[]): void {
-  const lastSync = new Map<string, Step>();
-  for (const step of steps) {
-    const sync = lastSync.get(step.session);
-    if (sync !== undefined && isOnSameConnection(sync, step)) step.syncedSince ??= sync.invokedAt;
+function markSyncedReads(calls: readonly ZnodeCall[]): void {
+  const lastSync = new Map<string, ZnodeCall>();
+  for (const call of calls) {
+    const sync = lastSync.get(call.session);
+    if (sync !== undefined && isOnSameConnection(sync, call)) call.syncedSince ??= sync.invokedAt;
 
-    // A sync counts only for the very next step of its session.
-    lastSync.delete(step.session);
-    if (step.op === "sync" && step.outcome === "ok") lastSync.set(step.session, step);
+    // A sync counts only for the very next call of its session.
+    lastSync.delete(call.session);
+    if (call.op === "sync" && call.outcome === "ok") lastSync.set(call.session, call);
   }
 }
 
-function isOnSameConnection(sync: Step, read: Step): boolean {
+function isOnSameConnection(sync: ZnodeCall, read: ZnodeCall): boolean {
   const areServersKnown = sync.server !== unknownServer && read.server !== unknownServer;
   if (areServersKnown && sync.server !== read.server) return false;
 

@@ -17,7 +17,7 @@ import { checkZookeeper, analyzeZookeeper } from "../check.ts";
 import { type SimulatedDefect, simulatedHistory, stepChoices } from "../testing/simulated-history.ts";
 import { readEvents } from "./read-events.ts";
 import { readZookeeperFile } from "./read-file.ts";
-import type { Step } from "./steps.ts";
+import type { ZnodeCall } from "./calls.ts";
 import type { ZookeeperHistory } from "./zookeeper-history.ts";
 import fc from "fast-check";
 
@@ -29,12 +29,12 @@ function textOf(events: readonly Event[]): string {
   return encodeHeader() + events.map(encodeEvent).join("");
 }
 
-function told(step: Step): unknown {
-  const { kind, process, path, data, version, mode, syncedSince, identities, invokedAt, completedAt } = step;
-  const { outcome, zxid, session, server, error, createdPath, stat, children, results } = step;
-  const { setsWatches, isFinal, hasOwnZxid, isAnswered } = step;
-  const [invocation, completion] = [step.invocation.read(), step.completion?.read()];
-  const request = kind.isPlain && !step.isWrite ? undefined : step.writeRequest;
+function told(call: ZnodeCall): unknown {
+  const { kind, process, path, data, version, mode, syncedSince, identities, invokedAt, completedAt } = call;
+  const { outcome, zxid, session, server, error, createdPath, stat, children, results } = call;
+  const { setsWatches, isFinal, hasOwnZxid, isAnswered } = call;
+  const [invocation, completion] = [call.invocation.read(), call.completion?.read()];
+  const request = kind.isPlain && !call.isWrite ? undefined : call.writeRequest;
   return [
     [kind, process, path, data, version, mode, syncedSince, identities, invokedAt, completedAt],
     [outcome, zxid, session, server, error, createdPath, stat, children, results],
@@ -44,7 +44,7 @@ function told(step: Step): unknown {
 
 /** Everything that checks use. */
 function whole(history: ZookeeperHistory): unknown {
-  const { steps, watches, sessions, floor, lastAlive, deletablePaths } = history;
+  const { calls, watches, sessions, floor, lastAlive, deletablePaths } = history;
   const { completed, answered, writesWithZxid, open, creates, closings, watching, syncedReads } = history;
   const lists = [
     completed,
@@ -57,7 +57,7 @@ function whole(history: ZookeeperHistory): unknown {
     watching,
     syncedReads,
   ];
-  const places = lists.map((list) => list.map((step) => step.invokedAt));
+  const places = lists.map((list) => list.map((call) => call.invokedAt));
   return [steps.map(told), watches, sessions, floor, lastAlive, deletablePaths, places];
 }
 

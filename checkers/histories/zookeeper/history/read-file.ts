@@ -9,7 +9,7 @@ import {
 import { normalizeEvent } from "../../../../model/sequential/znodes/index.ts";
 import { tornWarnings } from "../../readers/history-reader.ts";
 import { chunksOf } from "../../readers/file-chunks.ts";
-import { StepReader } from "./read-events.ts";
+import { CallReader } from "./read-events.ts";
 import type { ZookeeperHistory } from "./zookeeper-history.ts";
 import { closeSync, openSync, readSync } from "node:fs";
 import { firstThat } from "../../../support/ascending.ts";
@@ -31,7 +31,7 @@ export interface FiledHistory {
  */
 export function readZookeeperFile(file: string): FiledHistory {
   const events = new FiledEvents(file);
-  const reader = new StepReader(events, () => lines.location);
+  const reader = new CallReader(events, () => lines.location);
   const lines = new HistoryLines(
     { file, normalize: normalizeEvent },
     {

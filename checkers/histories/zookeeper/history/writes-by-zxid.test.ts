@@ -3,17 +3,22 @@ import { describe, expect, test } from "vitest";
 import { findOperationKind } from "../history/operation-kinds.ts";
 import { WritesByZxid } from "./writes-by-zxid.ts";
 import { ListedEvents } from "../../../verdicts/recorded-events.ts";
-import { SeenPaths } from "./steps.ts";
-import { Step } from "../history/steps.ts";
+import { SeenZnodePaths } from "./calls.ts";
+import { ZnodeCall } from "./calls.ts";
 
 const epochs = 2 ** 32;
 const zxid = fc
   .tuple(fc.integer({ min: 0, max: 2 }), fc.oneof(fc.integer({ min: 1, max: 5 }), fc.nat(epochs - 1)))
   .map(([epoch, counter]) => epoch * epochs + counter);
 
-function write(at: number, completedAt: number): Step {
+function write(at: number, completedAt: number): ZnodeCall {
   const invocation = { index: 0, time: 0, process: 0, type: "invoke", f: "closeSession", value: {} } as const;
-  const made = new Step(invocation, findOperationKind(invocation.f)!, new SeenPaths(), new ListedEvents([]));
+  const made = new ZnodeCall(
+    invocation,
+    findOperationKind(invocation.f)!,
+    new SeenZnodePaths(),
+    new ListedEvents([]),
+  );
   made.zxid = at;
   made.completedAt = completedAt;
   return made;
@@ -28,9 +33,9 @@ describe("acknowledged writes", () => {
     fc.assert(
       fc.property(writes, asked, (all, others) => {
         const inOrder = all.toSorted((a, b) => a.completedAt - b.completedAt);
-        const twin = new Map(inOrder.map((step) => [step.zxid, step]));
+        const twin = new Map(inOrder.map((call) => [call.zxid, call]));
         const acknowledged = new WritesByZxid(all);
-        for (const at of [...all.map((step) => step.zxid), ...others]) {
+        for (const at of [...all.map((call) => call.zxid), ...others]) {
           expect(acknowledged.at(at)).toBe(twin.get(at));
         }
       }),

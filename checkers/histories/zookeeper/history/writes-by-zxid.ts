@@ -1,11 +1,11 @@
 import { type Zxid, epochOf } from "../../../../model/zxid.ts";
-import type { Step } from "./steps.ts";
+import type { ZnodeCall } from "./calls.ts";
 
 /** The writes of one epoch. The write with the zxid `z` is at the index `z - firstZxid`. */
 interface EpochWrites {
   readonly epoch: number;
   firstZxid: Zxid;
-  readonly writes: Step[];
+  readonly writes: ZnodeCall[];
 }
 
 /**
@@ -17,13 +17,13 @@ export class WritesByZxid {
   readonly #epochs = new Map<number, EpochWrites>();
   #last: EpochWrites | undefined;
 
-  constructor(writes: readonly Step[]) {
+  constructor(writes: readonly ZnodeCall[]) {
     // The index of a write depends on the least zxid of its epoch, so a first pass finds those zxids.
     writes.forEach(({ zxid }) => this.#extendEpochTo(zxid));
-    writes.forEach((step) => this.#store(step));
+    writes.forEach((call) => this.#store(call));
   }
 
-  at(zxid: Zxid): Step | undefined {
+  at(zxid: Zxid): ZnodeCall | undefined {
     const ofEpoch = this.#writesOfEpoch(epochOf(zxid));
     return ofEpoch?.writes[zxid - ofEpoch.firstZxid];
   }
@@ -35,11 +35,11 @@ export class WritesByZxid {
     else if (zxid < ofEpoch.firstZxid) ofEpoch.firstZxid = zxid;
   }
 
-  #store(step: Step): void {
-    const { writes, firstZxid } = this.#writesOfEpoch(epochOf(step.zxid))!;
-    const index = step.zxid - firstZxid;
+  #store(call: ZnodeCall): void {
+    const { writes, firstZxid } = this.#writesOfEpoch(epochOf(call.zxid))!;
+    const index = call.zxid - firstZxid;
     const other = writes[index];
-    if (other === undefined || other.completedAt < step.completedAt) writes[index] = step;
+    if (other === undefined || other.completedAt < call.completedAt) writes[index] = call;
   }
 
   /** Consecutive calls usually ask for the same epoch. */

@@ -1,4 +1,4 @@
-import type { Step } from "./steps.ts";
+import type { ZnodeCall } from "./calls.ts";
 
 /** What a request does to one znode. */
 export interface ZnodeWrite {
@@ -10,14 +10,14 @@ export interface ZnodeWrite {
 }
 
 /** The writes that a request or the parts of a multi ask for, whatever the outcome. */
-export function writesOf(step: Step): readonly ZnodeWrite[] {
-  if (!step.isWrite) return [];
-  return (step.op === "multi" ? step.operations : [step.writeRequest]).flatMap(
+export function writesOf(call: ZnodeCall): readonly ZnodeWrite[] {
+  if (!call.isWrite) return [];
+  return (call.op === "multi" ? call.operations : [call.writeRequest]).flatMap(
     (part, index): ZnodeWrite[] => {
       if (part.op === "delete" || part.op === "setData") return [{ op: part.op, path: part.path, mode: "" }];
       if (part.op !== "create") return [];
-      const result = step.results?.[index];
-      const path = result?.op === "create" ? result.path : step.createdPath || part.path;
+      const result = call.results?.[index];
+      const path = result?.op === "create" ? result.path : call.createdPath || part.path;
       return [{ op: "create", path, mode: part.mode }];
     },
   );

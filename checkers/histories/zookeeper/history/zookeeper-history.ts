@@ -4,10 +4,10 @@ import type { KindOfChange } from "../../../verdicts/sentences/index.ts";
 import type { EnsembleFacts } from "./ensemble-facts.ts";
 import type { FaultPeriods } from "./fault-periods.ts";
 import type { UnknownRequest } from "./operation-kinds.ts";
-import type { StepLists } from "./step-lists.ts";
-import type { Step } from "./steps.ts";
+import type { CallLists } from "./call-lists.ts";
+import type { ZnodeCall } from "./calls.ts";
 
-export interface WatchStep {
+export interface WatchCall {
   readonly index: number;
   readonly type: WatchEventType;
   readonly path: string;
@@ -33,12 +33,12 @@ export const eventByChange: { readonly [type in KindOfChange]: WatchEventType } 
   children: "NodeChildrenChanged",
 };
 
-export interface SessionStep {
+export interface SessionCall {
   readonly index: number;
   readonly event: SessionEvent;
 }
 
-/** The response to a read that is not a step, or to a ping. Its zxid shows how far its server was. */
+/** The response to a read that is not a call, or to a ping. Its zxid shows how far its server was. */
 export interface OtherResponse {
   readonly index: number;
   /** The index of its request. */
@@ -51,14 +51,14 @@ export interface OtherResponse {
 }
 
 /** A history in the form that the checks of ZooKeeper's guarantees use. */
-export interface ZookeeperHistory extends StepLists {
+export interface ZookeeperHistory extends CallLists {
   readonly events: RecordedEvents;
   /** True if the indexes show that the first events were cut off. */
   readonly lacksBeginning: boolean;
   /** In the order of their invocations. */
-  readonly steps: readonly Step[];
-  readonly watches: readonly WatchStep[];
-  readonly sessions: readonly SessionStep[];
+  readonly calls: readonly ZnodeCall[];
+  readonly watches: readonly WatchCall[];
+  readonly sessions: readonly SessionCall[];
   readonly faults: FaultPeriods;
   readonly facts: EnsembleFacts;
   /** What the servers had before their first transaction, if the history states it. */
@@ -68,9 +68,9 @@ export interface ZookeeperHistory extends StepLists {
   /** By session: the index of the event at which a fault has closed it. */
   readonly endedByFault: ReadonlyMap<string, number>;
   /** The handshakes that did not lead to a connection. */
-  readonly attempts: readonly SessionStep[];
+  readonly attempts: readonly SessionCall[];
   /**
-   * The number of invocations that are not steps, by name: clients' operations above znodes, and reads that
+   * The number of invocations that are not calls, by name: clients' operations above znodes, and reads that
    * no check uses.
    */
   readonly otherOperationCounts: ReadonlyMap<string, number>;

@@ -1,5 +1,5 @@
 import { nsPerMs } from "../../../support/time-units.ts";
-import { isUnknownSession } from "../history/steps.ts";
+import { isUnknownSession } from "../history/calls.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 
 /** A client may note the opening or the close of its session this much later than its server does. */

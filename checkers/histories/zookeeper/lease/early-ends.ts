@@ -8,8 +8,8 @@ import type { BrokenGuarantee, GuaranteeCheck } from "../../../verdicts/guarante
 import { EventReference } from "../../../verdicts/recorded-events.ts";
 import type { Tolerance } from "../../../verdicts/tolerances.ts";
 import { responseOf } from "../history/moments.ts";
-import { isUnknownSession, type Step, unknownServer } from "../history/steps.ts";
-import type { OtherResponse, SessionStep, ZookeeperHistory } from "../history/zookeeper-history.ts";
+import { isUnknownSession, type ZnodeCall, unknownServer } from "../history/calls.ts";
+import type { OtherResponse, SessionCall, ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { Closes, expirySlackMsDefault } from "./closes.ts";
 
 /*
@@ -49,7 +49,7 @@ export interface EarlyEndOptions {
 /** Two ticks of zoo_sample.cfg. It is assumed if the history lacks the handshake. */
 const shortestTimeoutMs = 4000;
 
-type Handshake = SessionStep & { readonly event: { readonly f: "connect" } };
+type Handshake = SessionCall & { readonly event: { readonly f: "connect" } };
 
 /** An expiry, with what led up to it. */
 interface SessionEnd extends Expiry {
@@ -66,7 +66,7 @@ export class EarlyEnds {
   readonly #options: EarlyEndOptions;
   readonly #guarantee: GuaranteeCheck;
   readonly #closes: Closes;
-  readonly #sessionEvents: ReadonlyMap<string, readonly SessionStep[]>;
+  readonly #sessionEvents: ReadonlyMap<string, readonly SessionCall[]>;
   #globalServers: ReadonlySet<string> | undefined;
 
   constructor(history: ZookeeperHistory, options: EarlyEndOptions, guarantee: GuaranteeCheck) {
@@ -109,9 +109,9 @@ export class EarlyEnds {
     if (firstSigns.size === 0) return [];
 
     const served = new Map<string, OtherResponse[]>();
-    for (const step of answered)
-      if (firstSigns.has(step.session) && !step.error?.startsWith("Session"))
-        appendTo(served, step.session, responseOf(step));
+    for (const call of answered)
+      if (firstSigns.has(call.session) && !call.error?.startsWith("Session"))
+        appendTo(served, call.session, responseOf(call));
     for (const other of otherResponses)
       if (firstSigns.has(other.session)) appendTo(served, other.session, other);
 
@@ -193,10 +193,10 @@ export class EarlyEnds {
    * If faults may be missing from the history, the leader or the link may have stood still until that write.
    * Then it must come half a timeout later, and the server must have applied transactions all that time.
    */
-  #findContact({ session, recent, timeoutMs }: SessionEnd): Step | undefined {
+  #findContact({ session, recent, timeoutMs }: SessionEnd): ZnodeCall | undefined {
     const { isWhole, hasAllFaults = false } = this.#options;
     const [first, last] = [recent[0]!, recent.at(-1)!];
-    const isThere = ({ server, zxid }: Step | OtherResponse): boolean =>
+    const isThere = ({ server, zxid }: ZnodeCall | OtherResponse): boolean =>
       server === first.server && epochOf(zxid) === epochOf(first.zxid);
     if (!isWhole || this.#handshakesOf(session).length === 0) return undefined;
     if (first.server === unknownServer || first.zxid <= 0 || !recent.every(isThere)) return undefined;
@@ -205,11 +205,11 @@ export class EarlyEnds {
     const after = (index: number): number => searchIndex(answered, ({ completedAt }) => completedAt > index);
     const pingMs = timeoutMs / 4;
     let newest = first;
-    for (const step of answered.slice(after(first.index), after(last.invokedAt)).filter(isThere)) {
-      if (!hasAllFaults && this.#msBetween(newest.index, step.completedAt) > pingMs) return undefined;
-      if (step.zxid > newest.zxid) newest = responseOf(step);
-      const isLateEnough = this.#msBetween(first.index, step.invokedAt) >= (hasAllFaults ? 1 : 2) * pingMs;
-      if (isLateEnough && step.hasOwnZxid && step.outcome === "ok" && step.op !== "closeSession") return step;
+    for (const call of answered.slice(after(first.index), after(last.invokedAt)).filter(isThere)) {
+      if (!hasAllFaults && this.#msBetween(newest.index, call.completedAt) > pingMs) return undefined;
+      if (call.zxid > newest.zxid) newest = responseOf(call);
+      const isLateEnough = this.#msBetween(first.index, call.invokedAt) >= (hasAllFaults ? 1 : 2) * pingMs;
+      if (isLateEnough && call.hasOwnZxid && call.outcome === "ok" && call.op !== "closeSession") return call;
     }
     return undefined;
   }
@@ -232,7 +232,7 @@ export class EarlyEnds {
   /** True if a session of this server has moved, although it never asked for an ephemeral znode. */
   #opensGlobalSessions(server: string): boolean {
     if (this.#globalServers === undefined) {
-      const upgrades = this.#history.steps.filter((step) => step.parts.some(createsEphemeral));
+      const upgrades = this.#history.calls.filter((call) => call.parts.some(createsEphemeral));
       const upgraded = new Set(upgrades.map(({ session }) => session));
       const moved = [...this.#sessionEvents.keys()].filter(
         (each) => !upgraded.has(each) && this.#hasMoved(each),
@@ -273,10 +273,10 @@ export class EarlyEnds {
 }
 
 /**
- * True if a server has said that the step's session has expired. Not every client reports that as an end. A
+ * True if a server has said that the call's session has expired. Not every client reports that as an end. A
  * live local session gets the same error if it fails to become global; `transactions` reports that.
  */
-export function isRefusalOfSession(step: Step): boolean {
-  if (step.error !== "SessionExpired" || isUnknownSession(step.session)) return false;
-  return !step.parts.some(createsEphemeral);
+export function isRefusalOfSession(call: ZnodeCall): boolean {
+  if (call.error !== "SessionExpired" || isUnknownSession(call.session)) return false;
+  return !call.parts.some(createsEphemeral);
 }

@@ -10,7 +10,7 @@ import { nsPerMs } from "../../../support/time-units.ts";
 import { unknownBlame } from "../../../verdicts/blame.ts";
 import type { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
 import { EventReference } from "../../../verdicts/recorded-events.ts";
-import type { Step } from "../history/steps.ts";
+import type { ZnodeCall } from "../history/calls.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { failoverMs } from "../partial/epochs.ts";
 
@@ -39,7 +39,7 @@ interface SilentSession {
 
 /** A response that shows an ephemeral znode. */
 interface Sighting {
-  readonly step: Step;
+  readonly call: ZnodeCall;
   readonly path: string;
 }
 
@@ -74,21 +74,21 @@ export class LateEnds {
     const { events, faults } = this.#history;
     const { session, timeoutMs, heardAt } = owner;
     const overdueNs = faults.after(events.timeAt(Math.max(heardAt, epochStart)), 2 * timeoutMs * nsPerMs);
-    const late = sightings.filter(({ step }) => events.timeAt(step.invokedAt) > overdueNs);
+    const late = sightings.filter(({ call }) => events.timeAt(call.invokedAt) > overdueNs);
     if (late.length === 0) return;
 
     const breaches = late.flatMap((sighting) => {
-      const proof = this.#findProof(sighting.step, overdueNs);
+      const proof = this.#findProof(sighting.call, overdueNs);
       return proof === undefined ? [] : [{ ...sighting, ...proof }];
     });
     const breach = breaches.find(({ isCertain }) => isCertain) ?? breaches[0];
     if (breach === undefined) return this.#guarantee.tolerate("slightly late expiries");
-    const { step, path, request, isCertain } = breach;
+    const { call, path, request, isCertain } = breach;
     const afterMs = (events.timeAt(request) - events.timeAt(heardAt)) / nsPerMs;
     this.#guarantee.broken({
       kind: "late-expiry",
       details: { session, timeoutMs, afterMs, path },
-      at: step.reply,
+      at: call.reply,
       with: [new EventReference(events, heardAt), new EventReference(events, request)],
       blame: unknownBlame,
       path,
@@ -99,12 +99,12 @@ export class LateEnds {
 
   /** A late request after which the leader still had the znode; undefined if the sighting may be stale. */
   #findProof(
-    sighting: Step,
+    sighting: ZnodeCall,
     overdueNs: number,
   ): { readonly request: number; readonly isCertain: boolean } | undefined {
-    const { events, faults, steps, answered } = this.#history;
+    const { events, faults, calls, answered } = this.#history;
     const epoch = epochOf(sighting.zxid);
-    const answers = steps.filter((step) => reachesLeader(step) && epochOf(step.zxid) === epoch);
+    const answers = calls.filter((call) => reachesLeader(call) && epochOf(call.zxid) === epoch);
     const sentNs = (index: number | undefined): number => (index === undefined ? -1 : events.timeAt(index));
     const atWork = answers.find(({ invokedAt }) => sentNs(invokedAt) > overdueNs);
     if (atWork === undefined) return undefined;
@@ -126,7 +126,7 @@ export class LateEnds {
   }
 }
 
-function reachesLeader({ hasOwnZxid, syncedSince, op, outcome }: Step): boolean {
+function reachesLeader({ hasOwnZxid, syncedSince, op, outcome }: ZnodeCall): boolean {
   return hasOwnZxid || (outcome === "ok" && (op === "sync" || syncedSince !== undefined));
 }
 
@@ -149,11 +149,11 @@ function findSilentOwners(history: ZookeeperHistory): ReadonlyMap<string, Silent
       silent.set(session, { session, timeoutMs, heardAt: index });
   }
 
-  // The walk checks the znodes of a closed session.
+  // The scan checks the znodes of a closed session.
   for (const { session, outcome } of history.closings) if (outcome === "ok") silent.delete(session);
   if (silent.size === 0) return silent;
   // A later request shows a connection that the history lacks.
-  for (const { session, invokedAt, outcome } of history.steps)
+  for (const { session, invokedAt, outcome } of history.calls)
     if (outcome !== "unsent" && invokedAt > (silent.get(session)?.heardAt ?? Infinity))
       silent.delete(session);
   for (const { index, event } of history.attempts) {
@@ -173,22 +173,22 @@ function lastSightings(
 ): ReadonlyMap<string, ReadonlyMap<number, readonly Sighting[]>> {
   const creates = soleCreates(history, silent);
   const bySession = new Map<string, Map<number, LastSightings>>();
-  const note = (session: string | undefined, step: Step, path: string): void => {
+  const note = (session: string | undefined, call: ZnodeCall, path: string): void => {
     if (session === undefined || !silent.has(session)) return;
-    const sighting = { step, path };
+    const sighting = { call, path };
     const byEpoch = getOrCreate(bySession, session, () => new Map());
-    const last = getOrCreate(byEpoch, epochOf(step.zxid), (): LastSightings => [sighting, sighting]);
-    if (step.zxid >= last[0].step.zxid) last[0] = sighting;
-    if (step.syncedSince !== undefined) last[1] = sighting;
+    const last = getOrCreate(byEpoch, epochOf(call.zxid), (): LastSightings => [sighting, sighting]);
+    if (call.zxid >= last[0].call.zxid) last[0] = sighting;
+    if (call.syncedSince !== undefined) last[1] = sighting;
   };
 
-  for (const step of history.answered) {
-    if (step.outcome !== "ok" || step.zxid <= 0) continue;
-    note(step.stat?.ephemeralOwner, step, step.resultPath);
-    for (const name of step.children ?? []) {
-      const path = childPath(step.path, name);
+  for (const call of history.answered) {
+    if (call.outcome !== "ok" || call.zxid <= 0) continue;
+    note(call.stat?.ephemeralOwner, call, call.resultPath);
+    for (const name of call.children ?? []) {
+      const path = childPath(call.path, name);
       const create = creates.get(path);
-      if (create !== undefined && create.zxid <= step.zxid) note(create.session, step, path);
+      if (create !== undefined && create.zxid <= call.zxid) note(create.session, call, path);
     }
   }
   return bySession;
@@ -196,19 +196,19 @@ function lastSightings(
 
 /** A list names no owners. By path: the create of a silent session, if no other request can have made it. */
 function soleCreates(
-  { steps }: ZookeeperHistory,
+  { calls }: ZookeeperHistory,
   silent: ReadonlyMap<string, SilentSession>,
-): ReadonlyMap<string, Step> {
-  const creates = new Map<string, Step>();
+): ReadonlyMap<string, ZnodeCall> {
+  const creates = new Map<string, ZnodeCall>();
   const counts = new Map<string, number>();
-  for (const step of steps) {
-    if ((step.op !== "create" && step.op !== "multi") || !["ok", "unknown"].includes(step.outcome)) continue;
-    for (const [at, part] of step.parts.entries()) {
+  for (const call of calls) {
+    if ((call.op !== "create" && call.op !== "multi") || !["ok", "unknown"].includes(call.outcome)) continue;
+    for (const [at, part] of call.parts.entries()) {
       if (part.op !== "create") continue;
-      const path = step.createdPathAt(at) ?? part.path;
+      const path = call.createdPathAt(at) ?? part.path;
       counts.set(path, (counts.get(path) ?? 0) + 1);
-      if (step.hasOwnZxid && part.mode.startsWith("ephemeral") && silent.has(step.session))
-        creates.set(path, step);
+      if (call.hasOwnZxid && part.mode.startsWith("ephemeral") && silent.has(call.session))
+        creates.set(path, call);
     }
   }
   // An unanswered sequential create counts under the prefix that it has asked for. It can repeat a name only

@@ -5,20 +5,20 @@ import { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
 import { EventReference } from "../../../verdicts/recorded-events.ts";
 import { type Verdict, combinedFindings, worst } from "../../../verdicts/verdict.ts";
 import { hasZxid } from "../../../support/zxids.ts";
-import type { Step } from "../history/steps.ts";
+import type { ZnodeCall } from "../history/calls.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { referTo } from "../history/describe.ts";
 import { nsPerMs } from "../../../support/time-units.ts";
-import { CompletionListsBuilder, listByInvocation } from "../history/step-lists.ts";
+import { CompletionListsBuilder, listByInvocation } from "../history/call-lists.ts";
 
 /** What each server saw. Without a common clock, the order of two events is known only within one server. */
 export function splitByServer(history: ZookeeperHistory): readonly ZookeeperHistory[] {
   const completed = groupBy(history.completed, ({ server }) => server);
-  return [...groupBy(history.steps, ({ server }) => server)].map(([server, steps]) => {
+  return [...groupBy(history.calls, ({ server }) => server)].map(([server, calls]) => {
     const completions = new CompletionListsBuilder();
-    for (const step of completed.get(server) ?? []) completions.add(step);
+    for (const call of completed.get(server) ?? []) completions.add(call);
     const sessions = history.sessions.filter(({ event }) => "server" in event && event.server === server);
-    return { ...history, ...completions.build(), ...listByInvocation(steps), steps, sessions };
+    return { ...history, ...completions.build(), ...listByInvocation(calls), calls, sessions };
   });
 }
 
@@ -53,7 +53,7 @@ function totalCounts(verdicts: readonly Verdict[]): { [name: string]: number } {
  * A handshake names the newest zxid that its client has seen, on whichever server. No response after it may
  * be older. O(n).
  */
-export function checkResumedSessions({ steps, sessions, events }: ZookeeperHistory): GuaranteeCheck {
+export function checkResumedSessions({ calls, sessions, events }: ZookeeperHistory): GuaranteeCheck {
   const guarantee = new GuaranteeCheck(
     "resumed-sessions",
     "A server accepts a client only if it has all that the client has seen.",
@@ -61,23 +61,23 @@ export function checkResumedSessions({ steps, sessions, events }: ZookeeperHisto
   // By connection: its handshake, until the first response with a zxid is compared with it.
   const uncheckedHandshakes = new Map<string, { readonly zxid: Zxid; readonly index: number }>();
   const sessionEvents = new SortedCursor(sessions, ({ index }) => index);
-  for (const step of steps) {
-    while (sessionEvents.nextKey < step.invokedAt) {
+  for (const call of calls) {
+    while (sessionEvents.nextKey < call.invokedAt) {
       const { event, index } = sessionEvents.take();
       if (event.f === "connect" && event.lastZxidSeen > 0)
         uncheckedHandshakes.set(connectionKey(event), { zxid: event.lastZxidSeen, index });
     }
-    if (!hasZxid(step)) continue;
-    const handshake = uncheckedHandshakes.get(connectionKey(step));
+    if (!hasZxid(call)) continue;
+    const handshake = uncheckedHandshakes.get(connectionKey(call));
     if (handshake === undefined) continue;
 
-    uncheckedHandshakes.delete(connectionKey(step));
+    uncheckedHandshakes.delete(connectionKey(call));
     guarantee.checked();
-    if (step.zxid < handshake.zxid)
+    if (call.zxid < handshake.zxid)
       guarantee.broken({
         kind: "stale-after-move",
-        details: { case: "behind-handshake", operation: referTo(step), seen: handshake.zxid },
-        at: step.reply,
+        details: { case: "behind-handshake", operation: referTo(call), seen: handshake.zxid },
+        at: call.reply,
         with: [new EventReference(events, handshake.index)],
       });
   }
@@ -100,27 +100,27 @@ export function checkWritesAcrossClocks(
     "A write follows everything that any server had answered before it began.",
   );
   // Of the responses that surely came before the current write: the one with the greatest zxid.
-  let newestStep: Step | undefined;
+  let newestCall: ZnodeCall | undefined;
   const responses = new SortedCursor(answered, ({ completedAt }) => events.timeAt(completedAt));
-  for (const step of writesWithZxid) {
-    const surelyBefore = events.timeAt(step.invokedAt) - nsPerMs * errorMs;
+  for (const call of writesWithZxid) {
+    const surelyBefore = events.timeAt(call.invokedAt) - nsPerMs * errorMs;
     while (responses.nextKey < surelyBefore) {
-      const earlierStep = responses.take();
-      if (earlierStep.zxid > (newestStep?.zxid ?? 0)) newestStep = earlierStep;
+      const earlierCall = responses.take();
+      if (earlierCall.zxid > (newestCall?.zxid ?? 0)) newestCall = earlierCall;
     }
     const seemsLate = [reads, writes].some(
-      (replies) => step.zxid <= (replies.before(step.invokedAt)?.zxid ?? 0),
+      (replies) => call.zxid <= (replies.before(call.invokedAt)?.zxid ?? 0),
     );
-    if (seemsLate && step.zxid > (newestStep?.zxid ?? 0))
+    if (seemsLate && call.zxid > (newestCall?.zxid ?? 0))
       guarantee.tolerate("writes within the clocks' error");
-    if (newestStep === undefined) continue;
+    if (newestCall === undefined) continue;
     guarantee.checked();
-    if (step.zxid <= newestStep.zxid)
+    if (call.zxid <= newestCall.zxid)
       guarantee.broken({
-        kind: newestStep.isWrite ? "write-against-real-time" : "write-behind-read",
-        details: { case: "write-across-clocks", write: referTo(step), earlier: referTo(newestStep) },
-        at: step.reply,
-        with: [newestStep.reply, step.invocation],
+        kind: newestCall.isWrite ? "write-against-real-time" : "write-behind-read",
+        details: { case: "write-across-clocks", write: referTo(call), earlier: referTo(newestCall) },
+        at: call.reply,
+        with: [newestCall.reply, call.invocation],
         blame: unknownBlame,
       });
   }

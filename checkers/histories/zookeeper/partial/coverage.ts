@@ -17,16 +17,16 @@ interface CoverageContext {
 
 /** Says how much of an ensemble's activity a partial history shows. It is unknown without any response. */
 export function coverageVerdict(
-  { steps, answered, sessions, otherOperationCounts }: ZookeeperHistory,
+  { calls, answered, sessions, otherOperationCounts }: ZookeeperHistory,
   { knownTransactions, loggedTransactions, canCompareClocks }: CoverageContext,
 ): Verdict {
   // A zxid with the counter 0 marks the start of an epoch, and is no transaction.
-  const inTransactions = answered.filter((step) => hasZxid(step) && counterOf(step.zxid) > 0);
+  const inTransactions = answered.filter((call) => hasZxid(call) && counterOf(call.zxid) > 0);
   const writes = inTransactions.filter(({ hasOwnZxid }) => hasOwnZxid);
   const counts = {
-    servers: new Set(steps.map(({ server }) => server)).size,
+    servers: new Set(calls.map(({ server }) => server)).size,
     answered: answered.length,
-    unanswered: steps.length - answered.length,
+    unanswered: calls.length - answered.length,
     "not checked": sumBy(otherOperationCounts.values(), (count) => count),
     gaps: sessions.filter(({ event }) => event.f === "disconnect" && event.reason === missingPackets).length,
     transactions: countSpanned(inTransactions),

@@ -4,7 +4,7 @@ import { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
 import { EventReference } from "../../../verdicts/recorded-events.ts";
 import type { Verdict } from "../../../verdicts/verdict.ts";
 import { responseOf } from "../history/moments.ts";
-import type { Step } from "../history/steps.ts";
+import type { ZnodeCall } from "../history/calls.ts";
 import type { OtherResponse, ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { nsPerMs } from "../../../support/time-units.ts";
 
@@ -76,7 +76,7 @@ function findEndsOfEpochs({ answered, otherResponses }: ZookeeperHistory): Reado
   const starts: OtherResponse[] = [];
   const late: OtherResponse[] = [];
   let newest = -1;
-  const see = (response: Step | OtherResponse): void => {
+  const see = (response: ZnodeCall | OtherResponse): void => {
     const { zxid } = response;
     const epoch = epochOf(zxid);
     if (zxid <= 0 || epoch === newest) return;
@@ -89,9 +89,9 @@ function findEndsOfEpochs({ answered, otherResponses }: ZookeeperHistory): Reado
     }
   };
   const others = new SortedCursor(otherResponses, ({ index }) => index);
-  answered.forEach((step) => {
-    while (others.nextKey < step.completedAt) see(others.take());
-    see(step);
+  answered.forEach((call) => {
+    while (others.nextKey < call.completedAt) see(others.take());
+    see(call);
   });
   while (!others.isDone) see(others.take());
 

@@ -4,11 +4,11 @@ import { unknownBlame } from "../../../verdicts/blame.ts";
 import { appendTo } from "../../../support/collections.ts";
 import { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
 import type { Verdict } from "../../../verdicts/verdict.ts";
-import type { Step } from "../history/steps.ts";
+import type { ZnodeCall } from "../history/calls.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { referTo } from "../history/describe.ts";
-import { effectsOf, type Timeline } from "../walk/timeline.ts";
-import type { Walk } from "../walk/walk.ts";
+import { effectsOf, type Timeline } from "../scan/timeline.ts";
+import type { ZxidScan } from "../scan/zxid-scan.ts";
 
 /**
  * Looks for signs that an ensemble was restored from an old backup, and so began an epoch in an earlier
@@ -20,30 +20,30 @@ import type { Walk } from "../walk/walk.ts";
  */
 export function checkRollback(
   { creates }: ZookeeperHistory,
-  { timeline, tree: { vanished } }: Walk,
+  { timeline, tree: { vanished } }: ZxidScan,
 ): Verdict {
   const guarantee = new GuaranteeCheck("no-rollback", "A new epoch continues where the one before it ended.");
   let lifeChanges: ReadonlyMap<string, readonly Zxid[]> | undefined;
-  const createsByPath = new Map<string, Step>();
-  for (const step of creates.filter(({ outcome }) => outcome === "ok")) {
-    const path = step.createdPath;
-    const earlierStep = createsByPath.get(path);
-    createsByPath.set(path, step);
+  const createsByPath = new Map<string, ZnodeCall>();
+  for (const call of creates.filter(({ outcome }) => outcome === "ok")) {
+    const path = call.createdPath;
+    const earlierCall = createsByPath.get(path);
+    createsByPath.set(path, call);
 
-    if (!step.createsSequential) continue;
+    if (!call.createsSequential) continue;
     guarantee.checked();
-    if (earlierStep === undefined) continue;
+    if (earlierCall === undefined) continue;
     lifeChanges ??= lifeChangesIn(timeline);
     const changes = [path, parentPath(path)].flatMap((each) => lifeChanges!.get(each) ?? []);
-    if (changes.some((zxid) => earlierStep.zxid < zxid && zxid < step.zxid)) continue;
+    if (changes.some((zxid) => earlierCall.zxid < zxid && zxid < call.zxid)) continue;
     // A restore shows as a new epoch, so only a name that a later epoch repeats is a sign of one.
-    if (epochOf(earlierStep.zxid) >= epochOf(step.zxid)) guarantee.tolerate("names repeated within an epoch");
+    if (epochOf(earlierCall.zxid) >= epochOf(call.zxid)) guarantee.tolerate("names repeated within an epoch");
     else
       guarantee.broken({
         kind: "wrong-write-result",
-        details: { case: "name-given-again", path, earlier: referTo(earlierStep), later: referTo(step) },
-        at: step.reply,
-        with: [earlierStep.reply],
+        details: { case: "name-given-again", path, earlier: referTo(earlierCall), later: referTo(call) },
+        at: call.reply,
+        with: [earlierCall.reply],
         blame: unknownBlame,
         path,
         doubt: "unseen-deletions",

@@ -163,7 +163,7 @@ function* operationsNewestFirst(
   // keeps the last entry of a key, so the list is reversed.
   const later = new Map(newestEvents.toReversed().map((event) => [event.process, event]));
   const waitingEvents = waitingWatches(old);
-  // The walk goes backwards, so it meets each completion before its invocation.
+  // The loop goes backwards, so it meets each completion before its invocation.
   const completions = new Map<Event["process"], Event>();
   for (const event of old.toReversed()) {
     if (event.type !== "invoke") {

@@ -8,7 +8,7 @@ import {
   type Zxid,
 } from "../../../../model/index.ts";
 import { readEvents } from "../history/read-events.ts";
-import type { Step } from "../history/steps.ts";
+import type { ZnodeCall } from "../history/calls.ts";
 
 /*
  * The slow twin of checkWatches. It follows each session's connections and tries every way in which the
@@ -48,7 +48,7 @@ interface Connection {
 }
 
 type Item =
-  | { readonly what: "call" | "note" | "loss"; readonly step: Step }
+  | { readonly what: "call" | "note" | "loss"; readonly call: ZnodeCall }
   | { readonly what: "event"; readonly told: WatchReport; readonly index: number }
   | { readonly what: "cut" };
 
@@ -56,7 +56,7 @@ type Item =
  * A request without a reply. A setWatches that the server has executed still has to report missed changes.
  */
 interface Open {
-  readonly step: Step;
+  readonly call: ZnodeCall;
   readonly isTakenUp: boolean;
 }
 
@@ -70,30 +70,30 @@ interface Change {
   readonly zxid: Zxid;
 }
 
-function changesOf(steps: readonly Step[]): Change[] {
-  const writes = steps.filter(({ isWrite, outcome }) => isWrite && outcome === "ok");
+function changesOf(calls: readonly ZnodeCall[]): Change[] {
+  const writes = calls.filter(({ isWrite, outcome }) => isWrite && outcome === "ok");
   writes.sort((a, b) => a.zxid - b.zxid);
   const changes: Change[] = [];
   const owners = new Map<string, string>();
-  const make = (op: string, path: string, mode: unknown, { zxid, session }: Step): void => {
+  const make = (op: string, path: string, mode: unknown, { zxid, session }: ZnodeCall): void => {
     if (op === "setData") changes.push({ type: "NodeDataChanged", path, zxid });
     if (op === "create") changes.push({ type: "NodeCreated", path, zxid });
     if (op === "delete") changes.push({ type: "NodeDeleted", path, zxid });
     if (op === "delete") owners.delete(path);
     if (op === "create" && String(mode).startsWith("ephemeral")) owners.set(path, session);
   };
-  for (const step of writes) {
-    const { op, path, createdPath, session, mode } = step;
+  for (const call of writes) {
+    const { op, path, createdPath, session, mode } = call;
     if (op === "closeSession") {
-      for (const [each, owner] of owners) if (owner === session) make("delete", each, undefined, step);
+      for (const [each, owner] of owners) if (owner === session) make("delete", each, undefined, call);
     } else if (op === "multi") {
-      const results = step.results ?? [];
-      step.operations.forEach((part, i) => {
+      const results = call.results ?? [];
+      call.operations.forEach((part, i) => {
         const result = results[i];
         const at = result?.op === "create" ? result.path : part.path;
-        make(part.op, at, "mode" in part ? part.mode : undefined, step);
+        make(part.op, at, "mode" in part ? part.mode : undefined, call);
       });
-    } else make(op, op === "create" ? createdPath : path, mode, step);
+    } else make(op, op === "create" ? createdPath : path, mode, call);
   }
   return changes;
 }
@@ -147,10 +147,10 @@ function addLasting(watches: readonly Watch[], isOld: boolean, mode: string, pat
   return isOld ? add(data, isOld, { manager: "child", mode: "recursive", path }) : data;
 }
 
-function withoutRemoved(watches: readonly Watch[], isOld: boolean, step: Step): readonly Watch[] {
-  const kind = step.request["kind"] as WatcherKind;
+function withoutRemoved(watches: readonly Watch[], isOld: boolean, call: ZnodeCall): readonly Watch[] {
+  const kind = call.request["kind"] as WatcherKind;
   const isRemoved = ({ manager, mode, path }: Watch): boolean => {
-    if (path !== step.path) return false;
+    if (path !== call.path) return false;
     if (kind === "any") return true;
     return manager === (kind === "data" ? "data" : "child") && (isOld || mode === "standard");
   };
@@ -160,7 +160,7 @@ function withoutRemoved(watches: readonly Watch[], isOld: boolean, step: Step): 
 /** The connection after the server has answered at `zxid`. `found` is true if the request found its node. */
 function answeredAt(
   from: Connection,
-  step: Step,
+  call: ZnodeCall,
   zxid: Zxid,
   found: boolean,
   changes: readonly Change[],
@@ -168,11 +168,11 @@ function answeredAt(
   const now = advance(from, zxid, changes);
   if (now === undefined || now.pending.length > 0) return undefined;
   const { watches, isOld } = now;
-  const { op, path } = step;
-  if (op === "removeWatches") return found ? { ...now, watches: withoutRemoved(watches, isOld, step) } : now;
-  if (!step.setsWatches || !(found || op === "exists")) return now;
+  const { op, path } = call;
+  if (op === "removeWatches") return found ? { ...now, watches: withoutRemoved(watches, isOld, call) } : now;
+  if (!call.setsWatches || !(found || op === "exists")) return now;
   if (op === "addWatch")
-    return { ...now, watches: addLasting(watches, isOld, step.request["mode"] as string, path) };
+    return { ...now, watches: addLasting(watches, isOld, call.request["mode"] as string, path) };
   const manager = op === "getChildren" ? "child" : "data";
   return { ...now, watches: add(watches, isOld, { manager, mode: "standard", path }) };
 }
@@ -199,13 +199,13 @@ function nodesAt(zxid: Zxid, changes: readonly Change[]): ReadonlyMap<string, No
 }
 
 /** The connection after the server has executed a setWatches, which has to report missed changes. */
-function takenUp(from: Connection, step: Step, changes: readonly Change[]): Connection | undefined {
-  const now = advance(from, step.zxid, changes);
+function takenUp(from: Connection, call: ZnodeCall, changes: readonly Change[]): Connection | undefined {
+  const now = advance(from, call.zxid, changes);
   if (now === undefined || now.pending.length > 0) return undefined;
   const { isOld } = now;
-  const nodes = nodesAt(step.zxid, changes);
-  const relative = step.request["relativeZxid"] as number;
-  const paths = (name: string): readonly string[] => step.request[name] as readonly string[];
+  const nodes = nodesAt(call.zxid, changes);
+  const relative = call.request["relativeZxid"] as number;
+  const paths = (name: string): readonly string[] => call.request[name] as readonly string[];
   const pending: WatchReport[] = [];
   let watches = now.watches;
   const notify = (type: WatchEventType, path: string): unknown =>
@@ -252,41 +252,41 @@ function told(from: Connection, event: WatchReport, changes: readonly Change[]):
 }
 
 /** True if a server that keeps the guarantees of watches can have caused what the session saw. */
-function isLegalFor(session: string, events: readonly Event[], steps: readonly Step[]): boolean {
-  const changes = changesOf(steps);
-  const own = new Map<number, Step>();
-  for (const step of steps)
-    if (step.session === session) own.set(step.invokedAt, step).set(step.completedAt, step);
+function isLegalFor(session: string, events: readonly Event[], calls: readonly ZnodeCall[]): boolean {
+  const changes = changesOf(calls);
+  const own = new Map<number, ZnodeCall>();
+  for (const call of calls)
+    if (call.session === session) own.set(call.invokedAt, call).set(call.completedAt, call);
   const items = events.flatMap((event): Item[] => {
     const watch = parseWatchEvent(event);
     if (watch !== undefined)
       return watch.session === session ? [{ what: "event", told: watch, index: event.index }] : [];
     if (event.f === "disconnect")
       return parseSessionEvent(event)?.session === session ? [{ what: "cut" }] : [];
-    const step = own.get(event.index);
-    if (step === undefined) return [];
-    if (event.index === step.invokedAt) return [{ what: "call", step }];
-    return [{ what: step.isAnswered ? "note" : "loss", step }];
+    const call = own.get(event.index);
+    if (call === undefined) return [];
+    if (event.index === call.invokedAt) return [{ what: "call", call }];
+    return [{ what: call.isAnswered ? "note" : "loss", call }];
   });
   /** A server cannot report a write that nobody has sent yet. */
   const isSentAfter = (zxid: Zxid, index: number): boolean =>
-    steps.some(
-      (step) => step.isWrite && step.outcome === "ok" && step.zxid === zxid && step.invokedAt > index,
+    calls.some(
+      (call) => call.isWrite && call.outcome === "ok" && call.zxid === zxid && call.invokedAt > index,
     );
   const fail = new Set<string>();
   /** What may have happened in the meantime to the first of the open requests. */
   const silently = (at: number, now: Connection, [first, ...others]: readonly Open[]): boolean => {
     if (first === undefined) return false;
-    const { step, isTakenUp } = first;
-    if (!step.isAnswered) return lossesAt(now, step, changes).some((next) => goesOn(at, next, others));
-    if (step.op !== "setWatches")
-      return goesOn(at, answeredAt(now, step, step.zxid, step.outcome === "ok", changes), others);
+    const { call, isTakenUp } = first;
+    if (!call.isAnswered) return lossesAt(now, call, changes).some((next) => goesOn(at, next, others));
+    if (call.op !== "setWatches")
+      return goesOn(at, answeredAt(now, call, call.zxid, call.outcome === "ok", changes), others);
     if (isTakenUp) return now.pending.length === 0 && goesOn(at, now, others);
-    return goesOn(at, takenUp(now, step, changes), [{ step, isTakenUp: true }, ...others]);
+    return goesOn(at, takenUp(now, call, changes), [{ call, isTakenUp: true }, ...others]);
   };
   const goesOn = (at: number, now: Connection | undefined, open: readonly Open[]): boolean => {
     if (now === undefined) return false;
-    const key = JSON.stringify([at, now, open.map(({ step, isTakenUp }) => [step.invokedAt, isTakenUp])]);
+    const key = JSON.stringify([at, now, open.map(({ call, isTakenUp }) => [call.invokedAt, isTakenUp])]);
     if (fail.has(key)) return false;
     const legal = tries(at, now, open);
     if (!legal) fail.add(key);
@@ -297,13 +297,13 @@ function isLegalFor(session: string, events: readonly Event[], steps: readonly S
     if (item === undefined) return true;
     if (silently(at, now, open)) return true;
     if (item.what === "cut") return begin(at + 1);
-    if (item.what === "call") return goesOn(at + 1, now, [...open, { step: item.step, isTakenUp: false }]);
+    if (item.what === "call") return goesOn(at + 1, now, [...open, { call: item.call, isTakenUp: false }]);
     if (item.what === "event")
       return told(now, item.told, changes).some(
         (next) => !isSentAfter(next.zxid, item.index) && goesOn(at + 1, next, open),
       );
     if (item.what === "loss") return goesOn(at + 1, now, open);
-    return open.every(({ step }) => step !== item.step) && goesOn(at + 1, now, open);
+    return open.every(({ call }) => call !== item.call) && goesOn(at + 1, now, open);
   };
   const begin = (at: number): boolean =>
     [false, true].some((isOld) => goesOn(at, { isOld, zxid: 0, watches: [], pending: [] }, []));
@@ -311,18 +311,18 @@ function isLegalFor(session: string, events: readonly Event[], steps: readonly S
 }
 
 /** Every way in which an unanswered request may have been executed. */
-function lossesAt(now: Connection, step: Step, changes: readonly Change[]): readonly Connection[] {
+function lossesAt(now: Connection, call: ZnodeCall, changes: readonly Change[]): readonly Connection[] {
   const zxids = new Set([now.zxid, ...changes.map(({ zxid }) => zxid)]);
   return [...zxids].flatMap((zxid) => {
-    const found = step.op === "addWatch" || nodesAt(zxid, changes).has(step.path);
-    return answeredAt(now, step, zxid, found, changes) ?? [];
+    const found = call.op === "addWatch" || nodesAt(zxid, changes).has(call.path);
+    return answeredAt(now, call, zxid, found, changes) ?? [];
   });
 }
 
 /** True if servers that keep the guarantees of watches can have caused what all sessions saw. */
 export function isLegal(events: readonly Event[]): boolean {
-  const { steps } = readEvents(events);
+  const { calls } = readEvents(events);
   const sessions = new Set(events.flatMap((event) => parseWatchEvent(event)?.session ?? []));
-  for (const { setsWatches, session } of steps) if (setsWatches) sessions.add(session);
-  return [...sessions].every((session) => isLegalFor(session, events, steps));
+  for (const { setsWatches, session } of calls) if (setsWatches) sessions.add(session);
+  return [...sessions].every((session) => isLegalFor(session, events, calls));
 }

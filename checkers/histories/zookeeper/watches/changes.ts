@@ -4,14 +4,14 @@ import { searchIndex } from "../../../support/ascending.ts";
 import { getOrCreate } from "../../../support/collections.ts";
 import type { KindOfChange } from "../../../verdicts/sentences/index.ts";
 import { configPath } from "../history/server-managed.ts";
-import type { Step } from "../history/steps.ts";
-import type { WatchStep, ZookeeperHistory } from "../history/zookeeper-history.ts";
-import type { DatedChange } from "../walk/dated-changes.ts";
-import type { Gaps } from "../walk/gaps.ts";
-import type { KnownTree } from "../walk/known-tree.ts";
-import type { Known } from "../walk/servers.ts";
-import type { Timeline } from "../walk/timeline.ts";
-import type { ZnodeChange, KnownAcl } from "../walk/znode.ts";
+import type { ZnodeCall } from "../history/calls.ts";
+import type { WatchCall, ZookeeperHistory } from "../history/zookeeper-history.ts";
+import type { DatedChange } from "../scan/dated-changes.ts";
+import type { Gaps } from "../scan/gaps.ts";
+import type { KnownTree } from "../scan/known-tree.ts";
+import type { Known } from "../scan/servers.ts";
+import type { Timeline } from "../scan/timeline.ts";
+import type { ZnodeChange, KnownAcl } from "../scan/znode.ts";
 
 /** A server has one WatchManager for data, and one for children. */
 export type Manager = "data" | "children";
@@ -38,14 +38,14 @@ export function typesReportedBy({ manager, mode }: Omit<RequestedWatch, "path">)
 }
 
 /** The watches that a request asks for, in the order in which a server sets them. */
-export function watchesOf(step: Step): readonly RequestedWatch[] {
-  const { op, path } = step;
-  if (!step.setsWatches) return [];
+export function watchesOf(call: ZnodeCall): readonly RequestedWatch[] {
+  const { op, path } = call;
+  if (!call.setsWatches) return [];
   if (op === "addWatch")
-    return lasting(step.request["mode"] === "persistent" ? "persistent" : "recursive", path);
+    return lasting(call.request["mode"] === "persistent" ? "persistent" : "recursive", path);
   if (op !== "setWatches")
     return [oneShot(op === "getChildren" ? "children" : "data", path, op === "exists")];
-  const list = (name: string): readonly string[] => step.request[name] as readonly string[];
+  const list = (name: string): readonly string[] => call.request[name] as readonly string[];
   return [
     ...list("data").map((each) => oneShot("data", each, false)),
     ...list("exists").map((each) => oneShot("data", each, true)),
@@ -84,7 +84,7 @@ export interface CatchUp {
 /** See `DataTree.setWatches`. Without a tree, every outcome is possible. */
 export function catchUp(
   { manager, path, awaitsCreation }: RequestedWatch,
-  step: Step,
+  call: ZnodeCall,
   tree?: KnownTree,
 ): CatchUp {
   const node = path === configPath ? undefined : tree?.find(path);
@@ -93,7 +93,7 @@ export function catchUp(
   if (exists === false) return { reports: true, types: ["deleted"], acl };
   const changedAt = manager === "data" ? node?.mzxid : node?.pzxid;
   const earliest = changedAt ?? (manager === "data" ? node?.mzxidMin : node?.pzxidMin) ?? -Infinity;
-  const isNewer = earliest > (step.request["relativeZxid"] as Zxid);
+  const isNewer = earliest > (call.request["relativeZxid"] as Zxid);
   const hasChanged = isNewer || changedAt !== undefined ? isNewer : undefined;
   if (exists === true) return { reports: hasChanged, types: [manager], acl };
   return {
@@ -104,7 +104,7 @@ export function catchUp(
 }
 
 /** A closeSession does not say which znodes it has deleted, but the events with its zxid do. */
-function deletionsByCloses(events: readonly WatchStep[], gaps: Gaps): Iterable<DatedChange> {
+function deletionsByCloses(events: readonly WatchCall[], gaps: Gaps): Iterable<DatedChange> {
   const deletions = new Map<string, DatedChange>();
   for (const { type, path, zxid, index } of events)
     if (type === "NodeDeleted" && gaps.around(zxid)?.session !== undefined)
@@ -112,10 +112,10 @@ function deletionsByCloses(events: readonly WatchStep[], gaps: Gaps): Iterable<D
   return deletions.values();
 }
 
-/** What the walk has found out about the znodes that watches cover. */
+/** What the scan has found out about the znodes that watches cover. */
 export class WatchedChanges {
-  /** For each one-shot watch of each setWatches that the walk has met. */
-  readonly catchUps: Map<Step, readonly CatchUp[]> = new Map();
+  /** For each one-shot watch of each setWatches that the scan has met. */
+  readonly catchUps: Map<ZnodeCall, readonly CatchUp[]> = new Map();
   readonly #paths = new Set<string>();
   /** By the path of a recursive watch: the paths at and below it. */
   readonly #subtrees = new Map<string, string[]>();
@@ -136,16 +136,16 @@ export class WatchedChanges {
     this.#paths.has(path) ||
     (this.#subtrees.size > 0 && pathsUpwards(path).some((each) => this.#subtrees.has(each)));
 
-  readonly onSetWatches = (step: Step, tree: KnownTree): void => {
-    const oneShots = watchesOf(step).filter(({ mode }) => mode === "one-shot");
+  readonly onSetWatches = (call: ZnodeCall, tree: KnownTree): void => {
+    const oneShots = watchesOf(call).filter(({ mode }) => mode === "one-shot");
     this.catchUps.set(
-      step,
-      oneShots.map((watch) => catchUp(watch, step, tree)),
+      call,
+      oneShots.map((watch) => catchUp(watch, call, tree)),
     );
   };
 
-  /** Call it once, after the walk. */
-  collect(tree: KnownTree, { datedChanges, gaps }: Timeline, events: readonly WatchStep[]): void {
+  /** Call it once, after the scan. */
+  collect(tree: KnownTree, { datedChanges, gaps }: Timeline, events: readonly WatchCall[]): void {
     for (const path of this.#paths) tree.find(path);
     for (const { path, changes } of tree.watched()) {
       this.#byPath.set(path, changes!);

@@ -3,15 +3,15 @@ import { searchFirst, searchIndex } from "../../../support/ascending.ts";
 import { getOrCreate, minBy } from "../../../support/collections.ts";
 import { hasZxid } from "../../../support/zxids.ts";
 import { responseOf } from "../history/moments.ts";
-import { type Step, unknownServer } from "../history/steps.ts";
+import { type ZnodeCall, unknownServer } from "../history/calls.ts";
 import {
   changeByEvent,
   type OtherResponse,
-  type SessionStep,
-  type WatchStep,
+  type SessionCall,
+  type WatchCall,
   type ZookeeperHistory,
 } from "../history/zookeeper-history.ts";
-import { sessionErrors } from "../walk/servers.ts";
+import { sessionErrors } from "../scan/servers.ts";
 
 /** What one session has sent to one server and got from it, while it cannot have reconnected. */
 export interface Connection {
@@ -24,14 +24,14 @@ export interface Connection {
   /** The index of the event from which on it may be closed. */
   endsAt: number;
   /** In the order in which they were sent. */
-  steps: Step[];
-  /** The steps that were in flight when a connection began, and so may have used either. */
-  readonly carried: Set<Step>;
+  calls: ZnodeCall[];
+  /** The calls that were in flight when a connection began, and so may have used either. */
+  readonly carried: Set<ZnodeCall>;
   readonly pings: OtherResponse[];
-  readonly events: WatchStep[];
+  readonly events: WatchCall[];
 }
 
-type Message = Step | OtherResponse | WatchStep | SessionStep;
+type Message = ZnodeCall | OtherResponse | WatchCall | SessionCall;
 
 /** For each session that has to do with watches: its connections, in order. */
 export function connectionsOf(history: ZookeeperHistory, isWhole: boolean): Connection[][] {
@@ -44,10 +44,10 @@ export function connectionsOf(history: ZookeeperHistory, isWhole: boolean): Conn
     const byServer = getOrCreate(byClient, session, () => new Map<string, Message[]>());
     getOrCreate(byServer, isWhole ? "" : server, () => []).push(message);
   };
-  for (const step of history.steps) if (step.outcome !== "unsent") add(step, step);
+  for (const call of history.calls) if (call.outcome !== "unsent") add(call, call);
   for (const ping of history.otherResponses) add(ping, ping);
   for (const event of history.watches) if (changeByEvent[event.type] !== undefined) add(event, event);
-  for (const step of history.sessions) if ("server" in step.event) add(step, step.event);
+  for (const call of history.sessions) if ("server" in call.event) add(call, call.event);
   const indexOf = (message: Message): number => ("invokedAt" in message ? message.invokedAt : message.index);
   return [...byClient.values()]
     .flatMap((byServer) =>
@@ -66,11 +66,11 @@ function split(messages: readonly Message[]): Connection[] {
     previous.endsAt = index;
     const next = newConnection(start);
     if (start !== "unseen")
-      next.steps = previous.steps.filter((step) => step.completion && step.completedAt > index);
+      next.calls = previous.calls.filter((call) => call.completion && call.completedAt > index);
     // A client may send requests before its handshake is answered.
-    if (start === "handshake" && previous.start === "unseen" && previous.steps.length === next.steps.length)
-      previous.steps = [];
-    else for (const step of next.steps) for (const { carried } of [previous, next]) carried.add(step);
+    if (start === "handshake" && previous.start === "unseen" && previous.calls.length === next.calls.length)
+      previous.calls = [];
+    else for (const call of next.calls) for (const { carried } of [previous, next]) carried.add(call);
     connections.push(next);
     lostAt = Infinity;
   };
@@ -78,10 +78,10 @@ function split(messages: readonly Message[]): Connection[] {
     if ("event" in message) begin(message.event.f === "connect" ? "handshake" : "unseen", message.index);
     else if ("type" in message) connections.at(-1)!.events.push(message);
     else {
-      const last = connections.at(-1)!.steps.at(-1);
+      const last = connections.at(-1)!.calls.at(-1);
       if (message.invokedAt > lostAt || showsReconnect(last, message)) begin("continued", message.invokedAt);
       if (!("is" in message)) connections.at(-1)!.pings.push(message);
-      else connections.at(-1)!.steps.push(message);
+      else connections.at(-1)!.calls.push(message);
       if ("is" in message && !message.isAnswered) lostAt = Math.min(lostAt, message.completedAt);
     }
   }
@@ -89,11 +89,11 @@ function split(messages: readonly Message[]): Connection[] {
 }
 
 function newConnection(start: Connection["start"]): Connection {
-  return { start, endsAt: Infinity, steps: [], carried: new Set(), pings: [], events: [] };
+  return { start, endsAt: Infinity, calls: [], carried: new Set(), pings: [], events: [] };
 }
 
 /** A history need not record connections. A client sets its watches again only at the beginning of one. */
-function showsReconnect(last: Step | undefined, next: Step | OtherResponse): boolean {
+function showsReconnect(last: ZnodeCall | undefined, next: ZnodeCall | OtherResponse): boolean {
   if (last === undefined || !("is" in next)) return false;
   if (last.server !== next.server && last.server !== unknownServer && next.server !== unknownServer)
     return true;
@@ -104,10 +104,10 @@ function showsReconnect(last: Step | undefined, next: Step | OtherResponse): boo
 }
 
 /** True if the server has executed the request on this connection, in order, at the zxid of its response. */
-export function isPlaced(step: Step, { carried }: Connection): boolean {
-  if (!step.isAnswered || !hasZxid(step) || carried.has(step)) return false;
+export function isPlaced(call: ZnodeCall, { carried }: Connection): boolean {
+  if (!call.isAnswered || !hasZxid(call) || carried.has(call)) return false;
   // A server answers addAuth out of turn, and removes a session's watches before it ends the session.
-  return step.op !== "addAuth" && step.op !== "closeSession" && !sessionErrors.has(step.error ?? "");
+  return call.op !== "addAuth" && call.op !== "closeSession" && !sessionErrors.has(call.error ?? "");
 }
 
 /**
@@ -119,17 +119,17 @@ export class ServerProgress {
   readonly #responses: readonly OtherResponse[];
   /** The responses, and the events, that had a higher zxid than all that were recorded before them. */
   readonly #newestResponses: readonly OtherResponse[];
-  readonly #newestEvents: WatchStep[];
+  readonly #newestEvents: WatchCall[];
   readonly #isInWireOrder: boolean;
-  readonly #close: Step | undefined;
+  readonly #close: ZnodeCall | undefined;
 
   constructor(connection: Connection, isInWireOrder: boolean) {
     this.#isInWireOrder = isInWireOrder;
-    this.#close = connection.steps.find(
-      (step) =>
-        step.op === "closeSession" && step.outcome === "ok" && step.zxid > 0 && !connection.carried.has(step),
+    this.#close = connection.calls.find(
+      (call) =>
+        call.op === "closeSession" && call.outcome === "ok" && call.zxid > 0 && !connection.carried.has(call),
     );
-    const placed = connection.steps.filter((step) => isPlaced(step, connection));
+    const placed = connection.calls.filter((call) => isPlaced(call, connection));
     this.#responses = [...placed.map(responseOf), ...connection.pings].sort(
       (a, b) => a.invokedAt - b.invokedAt,
     );
@@ -138,7 +138,7 @@ export class ServerProgress {
   }
 
   /** Notes that an event without a zxid has reported this transaction or a later one. Call it in order. */
-  date(event: WatchStep, zxid: Zxid): void {
+  date(event: WatchCall, zxid: Zxid): void {
     if (zxid > (this.#newestEvents.at(-1)?.zxid ?? 0)) this.#newestEvents.push({ ...event, zxid });
   }
 
@@ -146,7 +146,7 @@ export class ServerProgress {
     return this.#newestResponses[searchIndex(this.#newestResponses, (each) => each.index > index) - 1];
   }
 
-  eventBefore(index: number): WatchStep | undefined {
+  eventBefore(index: number): WatchCall | undefined {
     return this.#newestEvents[searchIndex(this.#newestEvents, (each) => each.index >= index) - 1];
   }
 

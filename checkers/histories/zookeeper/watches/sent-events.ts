@@ -6,14 +6,14 @@ import { placeOfEvent } from "../../../verdicts/event-names.ts";
 import { noticeOf } from "../../../verdicts/sentences/index.ts";
 import { hasZxid } from "../../../support/zxids.ts";
 import { configPath } from "../history/server-managed.ts";
-import { type OtherResponse, type WatchStep, changeByEvent } from "../history/zookeeper-history.ts";
-import type { ZxidSpan } from "../walk/gaps.ts";
-import type { ZnodeChange, KnownAcl } from "../walk/znode.ts";
+import { type OtherResponse, type WatchCall, changeByEvent } from "../history/zookeeper-history.ts";
+import type { ZxidSpan } from "../scan/gaps.ts";
+import type { ZnodeChange, KnownAcl } from "../scan/znode.ts";
 import { type WatchedChanges, pathsUpwards, typesReportedBy } from "./changes.ts";
 import type { HeldWatch, WatchTable } from "./watch-table.ts";
 import type { BrokenGuarantee, GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
 import type { RecordedEvents } from "../../../verdicts/recorded-events.ts";
-import type { KnownServers } from "../walk/servers.ts";
+import type { KnownServers } from "../scan/servers.ts";
 import type { Connection, ServerProgress } from "./connections.ts";
 
 /** What the two checks of a connection share. */
@@ -31,7 +31,7 @@ export interface WatchContext {
   /** `evidence` has indexes of events. The first is the one that cannot be explained. */
   readonly report: (
     finding: BrokenGuarantee,
-    event: Pick<WatchStep, "type" | "path" | "zxid">,
+    event: Pick<WatchCall, "type" | "path" | "zxid">,
     evidence: readonly number[],
   ) => void;
 }
@@ -61,7 +61,7 @@ export class SentEvents {
     this.#context = context;
   }
 
-  check(event: WatchStep): void {
+  check(event: WatchCall): void {
     const { progress, sendsZxids, guarantee } = this.#context;
     const { index, zxid, session } = event;
     guarantee.checked();
@@ -91,7 +91,7 @@ export class SentEvents {
   }
 
   /** Returns false if the event has come too late. */
-  #checkOrder(event: WatchStep): boolean {
+  #checkOrder(event: WatchCall): boolean {
     const { progress, report, events } = this.#context;
     const { index, zxid, session } = event;
     const placeAt = (at: number) => placeOfEvent(events.at(at));
@@ -128,11 +128,11 @@ export class SentEvents {
   }
 
   /** A setWatches reports missed changes without a zxid, just before its response. */
-  #isMissedChange(event: WatchStep, after: Zxid): boolean {
+  #isMissedChange(event: WatchCall, after: Zxid): boolean {
     const { table, guarantee, servers } = this.#context;
     const { index, path } = event;
     const fitting = (table.catchingUp.get(path) ?? []).filter((watch) => {
-      const isInTime = index < watch.step.completedAt && after <= watch.after;
+      const isInTime = index < watch.call.completedAt && after <= watch.after;
       const isGuarded = event.type !== "NodeDeleted" && servers.have("missedEventsNeedRead") === true;
       if (!isInTime || watch.event !== undefined || !catchesUp(watch, event)) return false;
       return !(isGuarded && this.#isHidden(watch.catchUp!.acl, event));
@@ -154,7 +154,7 @@ export class SentEvents {
   }
 
   /** Uses up the first change and the watches that explain the event, or says what is missing. */
-  #explain(event: WatchStep, range: ZxidSpan): WrongEvent | undefined {
+  #explain(event: WatchCall, range: ZxidSpan): WrongEvent | undefined {
     const { changes, hasOneClock } = this.#context;
     let lack: WrongEvent = hasZxid(event) ? "watch-event-without-change" : "unexpected-watch-event";
     for (const change of changes.within(changeByEvent[event.type]!, event.path, range)) {
@@ -181,7 +181,7 @@ export class SentEvents {
   }
 
   /** Returns the earliest zxid in the range after which a watch can have sent the event. */
-  #fire(event: WatchStep, change: ZnodeChange, range: ZxidSpan): Zxid | undefined {
+  #fire(event: WatchCall, change: ZnodeChange, range: ZxidSpan): Zxid | undefined {
     const { table } = this.#context;
     const isNext = (watch: HeldWatch): boolean => this.#isNextFor(watch, change);
     const watches = this.#watchesFor(event, range).filter(isNext);
@@ -209,12 +209,12 @@ export class SentEvents {
     return (
       this.#uses.has(earlier) ||
       this.#unsettled.get(earlier.path)?.has(earlier.type) === true ||
-      this.#context.servers.permit(earlier.acl?.options, permission.read, watch.step) !== true
+      this.#context.servers.permit(earlier.acl?.options, permission.read, watch.call) !== true
     );
   }
 
   /** The first watch of each kind that can have sent the event, except the unplaced one-shot watches. */
-  #watchesFor(event: WatchStep, { after, upTo }: ZxidSpan): HeldWatch[] {
+  #watchesFor(event: WatchCall, { after, upTo }: ZxidSpan): HeldWatch[] {
     const { placed, unplaced, hasRecursive } = this.#context.table;
     const watches: HeldWatch[] = [];
     const fits = (watch: HeldWatch): boolean =>
@@ -233,14 +233,14 @@ export class SentEvents {
     return watches;
   }
 
-  #useUnplaced(event: WatchStep): boolean {
+  #useUnplaced(event: WatchCall): boolean {
     const isAssigned = this.#assignUnplaced(event, new Set());
     if (isAssigned) this.#context.guarantee.tolerate("events of unanswered requests");
     return isAssigned;
   }
 
   /** Gives the event an unplaced one-shot watch of its own. This is Kuhn's search for an augmenting path. */
-  #assignUnplaced(event: WatchStep, tried: Set<HeldWatch>): boolean {
+  #assignUnplaced(event: WatchCall, tried: Set<HeldWatch>): boolean {
     const watches = this.#context.table.unplaced
       .get(event.path)!
       .filter((watch) => watch.mode === "one-shot" && canSend(watch, event));
@@ -256,24 +256,24 @@ export class SentEvents {
   }
 
   /** A connection only gains identities, so its next request has all that it had at the event. */
-  #isHidden(acl: KnownAcl | undefined, { index }: WatchStep): boolean {
+  #isHidden(acl: KnownAcl | undefined, { index }: WatchCall): boolean {
     const { connection, servers } = this.#context;
-    const next = searchFirst(connection.steps, ({ invokedAt }) => invokedAt > index);
+    const next = searchFirst(connection.calls, ({ invokedAt }) => invokedAt > index);
     return next !== undefined && servers.permit(acl?.options, permission.read, next) === false;
   }
 }
 
-function canSend(watch: HeldWatch, { type, path, index }: WatchStep): boolean {
-  if (index < watch.step.invokedAt || (path !== watch.path && watch.mode !== "recursive")) return false;
-  if (type === "NodeCreated" && watch.mode === "one-shot" && watch.step.op === "getData") return false;
+function canSend(watch: HeldWatch, { type, path, index }: WatchCall): boolean {
+  if (index < watch.call.invokedAt || (path !== watch.path && watch.mode !== "recursive")) return false;
+  if (type === "NodeCreated" && watch.mode === "one-shot" && watch.call.op === "getData") return false;
   return typesReportedBy(watch).includes(changeByEvent[type]!);
 }
 
 /** True if the watch's setWatches can have reported this event as a missed change. */
-export function catchesUp({ step, catchUp }: HeldWatch, event: WatchStep): boolean {
+export function catchesUp({ call, catchUp }: HeldWatch, event: WatchCall): boolean {
   return (
     !hasZxid(event) &&
-    step.invokedAt < event.index &&
+    call.invokedAt < event.index &&
     catchUp?.types.includes(changeByEvent[event.type]!) === true
   );
 }

@@ -1,9 +1,9 @@
 import type { Zxid } from "../../../../model/zxid.ts";
 import { appendTo, getOrCreate } from "../../../support/collections.ts";
-import type { Step } from "../history/steps.ts";
-import type { WatchStep } from "../history/zookeeper-history.ts";
-import type { Contradiction } from "../walk/contradictions.ts";
-import type { Known } from "../walk/servers.ts";
+import type { ZnodeCall } from "../history/calls.ts";
+import type { WatchCall } from "../history/zookeeper-history.ts";
+import type { Contradiction } from "../scan/contradictions.ts";
+import type { Known } from "../scan/servers.ts";
 import {
   type CatchUp,
   catchUp,
@@ -18,7 +18,7 @@ import { type Connection, isPlaced } from "./connections.ts";
 
 /** A watch, with the transactions that it must report, and those that it may. */
 export interface HeldWatch extends RequestedWatch {
-  readonly step: Step;
+  readonly call: ZnodeCall;
   /** It was set at this zxid. An unplaced watch was set at any time from then on, or never. */
   readonly after: Zxid;
   certainUpTo: Zxid;
@@ -26,7 +26,7 @@ export interface HeldWatch extends RequestedWatch {
   /** Set if its setWatches may have reported a missed change instead of setting it. */
   readonly catchUp: CatchUp | undefined;
   /** The one event that a one-shot watch has sent. */
-  event: WatchStep | undefined;
+  event: WatchCall | undefined;
 }
 
 const managers: readonly Manager[] = ["data", "children"];
@@ -63,36 +63,36 @@ export class WatchTable {
     this.current = [];
     this.#modesCoexist = modesCoexist;
     const contradictions: Contradiction[] = [];
-    for (const step of connection.steps) {
-      const { op, error } = step;
-      const isCertain = isPlaced(step, connection);
-      if (isCertain) this.#zxid = Math.max(this.#zxid, step.zxid);
+    for (const call of connection.calls) {
+      const { op, error } = call;
+      const isCertain = isPlaced(call, connection);
+      if (isCertain) this.#zxid = Math.max(this.#zxid, call.zxid);
       if (isCertain && (op === "checkWatches" || op === "removeWatches"))
-        contradictions.push(...this.#checkResult(step));
+        contradictions.push(...this.#checkResult(call));
       // An exists sets its watch even with NoNode.
       if (error !== undefined && !(op === "exists" && error === "NoNode")) continue;
       if (op === "removeWatches")
-        for (const [watch, isMeant] of this.#selectedBy(step)) this.#end(watch, isCertain && isMeant);
-      if (step.setsWatches) watchesOf(step).forEach((watch, at) => this.#add(watch, step, isCertain, at));
+        for (const [watch, isMeant] of this.#selectedBy(call)) this.#end(watch, isCertain && isMeant);
+      if (call.setsWatches) watchesOf(call).forEach((watch, at) => this.#add(watch, call, isCertain, at));
     }
     return contradictions;
   }
 
-  #add(requested: RequestedWatch, step: Step, isCertain: boolean, at: number): void {
+  #add(requested: RequestedWatch, call: ZnodeCall, isCertain: boolean, at: number): void {
     const { manager, mode, path, awaitsCreation = false } = requested;
     const isOldHalf = manager === "children" && mode === "recursive";
     if (isOldHalf && this.#modesCoexist === true) return;
     this.hasRecursive ||= mode === "recursive";
-    const isSetAgain = step.op === "setWatches" && mode === "one-shot";
-    const known = isCertain ? this.#changes.catchUps.get(step)?.[at] : undefined;
-    const outcome = isSetAgain ? (known ?? catchUp(requested, step)) : undefined;
+    const isSetAgain = call.op === "setWatches" && mode === "one-shot";
+    const known = isCertain ? this.#changes.catchUps.get(call)?.[at] : undefined;
+    const outcome = isSetAgain ? (known ?? catchUp(requested, call)) : undefined;
     const after = this.#zxid;
     const watch: HeldWatch = {
       manager,
       mode,
       path,
       awaitsCreation,
-      step,
+      call,
       after,
       certainUpTo: isOldHalf && this.#modesCoexist === undefined ? after : Infinity,
       possibleUpTo: Infinity,
@@ -124,7 +124,7 @@ export class WatchTable {
   }
 
   /** The watches that a checkWatches or removeWatches may mean, and whether it surely does. */
-  *#selectedBy({ path, request: { kind } }: Step): Generator<readonly [HeldWatch, boolean]> {
+  *#selectedBy({ path, request: { kind } }: ZnodeCall): Generator<readonly [HeldWatch, boolean]> {
     for (const manager of managers.filter((each) => kind === each || !managers.includes(kind as Manager))) {
       for (const mode of modes) {
         const watch = this.placed.get(path)?.[manager][mode].at(-1);
@@ -137,18 +137,18 @@ export class WatchTable {
     }
   }
 
-  #checkResult(step: Step): Contradiction[] {
-    const { op, path, error } = step;
-    const selected = [...this.#selectedBy(step)];
+  #checkResult(call: ZnodeCall): Contradiction[] {
+    const { op, path, error } = call;
+    const selected = [...this.#selectedBy(call)];
     const [held] = selected.find(([watch, isMeant]) => isMeant && this.#isHeld(watch)) ?? [];
     const wrong = (right: string, kind?: Contradiction["kind"]): Contradiction[] => [
       {
-        step,
+        call,
         path,
         kind,
         expected: { outcome: right },
         found: { outcome: error ?? "ok" },
-        source: { witness: held?.step },
+        source: { witness: held?.call },
       },
     ];
     if (error !== undefined) return error === "NoWatcher" && held !== undefined ? wrong("ok") : [];
@@ -159,7 +159,7 @@ export class WatchTable {
       );
     const halves = managers.map((manager) => this.placed.get(path)?.[manager].persistent.at(-1));
     const removesHalf =
-      op === "removeWatches" && step.request["kind"] !== "any" && held?.mode === "persistent";
+      op === "removeWatches" && call.request["kind"] !== "any" && held?.mode === "persistent";
     return removesHalf && halves.every((half) => half && this.#isHeld(half))
       ? wrong("NoWatcher", "half-removed-watch")
       : [];

@@ -4,15 +4,15 @@ import { EventReference } from "../../../verdicts/recorded-events.ts";
 import { asKind, type Doubt } from "../../../verdicts/sentences/index.ts";
 import { hasZxid } from "../../../support/zxids.ts";
 import { referTo } from "../history/describe.ts";
-import { type Step, isUnknownSession } from "../history/steps.ts";
+import { type ZnodeCall, isUnknownSession } from "../history/calls.ts";
 import {
-  type WatchStep,
+  type WatchCall,
   type ZookeeperHistory,
   changeByEvent,
   eventByChange,
 } from "../history/zookeeper-history.ts";
-import { reportContradiction } from "../walk/contradictions.ts";
-import type { Walk } from "../walk/walk.ts";
+import { reportContradiction } from "../scan/contradictions.ts";
+import type { ZxidScan } from "../scan/zxid-scan.ts";
 import { type WatchedChanges, typesReportedBy } from "./changes.ts";
 import { connectionsOf, ServerProgress } from "./connections.ts";
 import { SentEvents, type WatchContext, catchesUp } from "./sent-events.ts";
@@ -21,27 +21,27 @@ import { permission } from "../../../../model/sequential/znodes/index.ts";
 import { searchFirst, searchIndex } from "../../../support/ascending.ts";
 import { appendTo } from "../../../support/collections.ts";
 import { placeOfEvent } from "../../../verdicts/event-names.ts";
-import type { ZnodeChange, KnownAcl } from "../walk/znode.ts";
+import type { ZnodeChange, KnownAcl } from "../scan/znode.ts";
 
-/** Checks the watch events of each connection by the changes that the walk has found (README.md). */
+/** Checks the watch events of each connection by the changes that the scan has found (README.md). */
 export function checkWatches(
   history: ZookeeperHistory,
-  walk: Walk,
+  scan: ZxidScan,
   changes: WatchedChanges,
   { hasOneClock, isInWireOrder }: { readonly hasOneClock: boolean; readonly isInWireOrder: boolean },
 ): GuaranteeCheck {
-  const { servers, isWhole } = walk.options;
+  const { servers, isWhole } = scan.options;
   const { events, floor } = history;
   const guarantee = new GuaranteeCheck(
     "watches",
     "A watch reports every change once, in order, and before its client can read the change.",
   );
-  changes.collect(walk.tree, walk.timeline, history.watches);
+  changes.collect(scan.tree, scan.timeline, history.watches);
   const shared = { changes, servers, events, guarantee, hasOneClock };
   const sessionDoubt = findDoubt(history);
   // Only the first transaction of an ensemble rules out older watches. An older znode makes them likely.
   const hasPast = counterOf(floor) > 1 || epochOf(floor) > 1;
-  const isExcerpt = !isWhole || [...walk.timeline.datedChanges.keys()].some((zxid) => zxid < floor);
+  const isExcerpt = !isWhole || [...scan.timeline.datedChanges.keys()].some((zxid) => zxid < floor);
 
   for (const connections of connectionsOf(history, isWhole)) {
     let table!: WatchTable;
@@ -68,7 +68,7 @@ export function checkWatches(
       };
       const sendsZxids = connection.events.some(hasZxid) || servers.have("eventZxids");
       for (const wrong of table.execute(connection, sendsZxids)) {
-        const doubt = sessionDoubt ?? (wrong.step.outcome === "ok" ? startDoubt : undefined);
+        const doubt = sessionDoubt ?? (wrong.call.outcome === "ok" ? startDoubt : undefined);
         guarantee.broken({ ...reportContradiction(wrong, events), doubt });
       }
       if (connection.events.length + table.current.length === 0) continue;
@@ -94,7 +94,7 @@ function findDoubt({ watching, open }: ZookeeperHistory): Doubt | undefined {
 
 /** An event, and the newest transaction that it can have reported. */
 interface Arrival {
-  readonly event: WatchStep;
+  readonly event: WatchCall;
   readonly upTo: Zxid;
 }
 
@@ -117,14 +117,14 @@ class OwedEvents {
   readonly #arrivals = new Map<string, Arrival[]>();
   /** By `queueOf`: how many of the path's events the changes of that queue have passed. */
   readonly #passed = new Map<string, number>();
-  readonly #logins: readonly Step[];
-  readonly #caughtUp = new Set<WatchStep>();
+  readonly #logins: readonly ZnodeCall[];
+  readonly #caughtUp = new Set<WatchCall>();
   /** Several watches share one event, so they also share a finding. */
   readonly #missed = new Set<string>();
 
   constructor(context: WatchContext) {
     this.#context = context;
-    this.#logins = context.connection.steps.filter(({ op }) => op === "addAuth");
+    this.#logins = context.connection.calls.filter(({ op }) => op === "addAuth");
     let upTo = Infinity;
     for (const event of context.connection.events.toReversed()) {
       upTo = hasZxid(event)
@@ -158,11 +158,11 @@ class OwedEvents {
   /** Returns true if the setWatches has reported no missed change, and so must have set the watch. */
   #checkCatchUp(watch: HeldWatch): boolean {
     const { servers, guarantee, report } = this.#context;
-    const { step, path, manager } = watch;
+    const { call, path, manager } = watch;
     const { reports, types, acl } = watch.catchUp!;
     const candidates = (this.#arrivals.get(path) ?? [])
       .map(({ event }) => event)
-      .filter((event) => event.index < step.completedAt && catchesUp(watch, event));
+      .filter((event) => event.index < call.completedAt && catchesUp(watch, event));
     const isVisible =
       types[0] === "deleted" || servers.have("missedEventsNeedRead") === false || this.#mayRead(acl, watch);
     if (reports !== true) return isVisible && candidates.length === 0;
@@ -172,13 +172,13 @@ class OwedEvents {
     else if (!isVisible) guarantee.notChecked(hiddenByAcl);
     else {
       const details = {
-        setBy: referTo(step),
+        setBy: referTo(call),
         list: manager,
         path,
-        since: step.request["relativeZxid"] as Zxid,
+        since: call.request["relativeZxid"] as Zxid,
       };
-      const missing = { type: eventByChange[types[0]!], path, zxid: step.zxid };
-      report({ kind: "missed-change-on-reconnect", details }, missing, [step.completedAt, step.invokedAt]);
+      const missing = { type: eventByChange[types[0]!], path, zxid: call.zxid };
+      report({ kind: "missed-change-on-reconnect", details }, missing, [call.completedAt, call.invokedAt]);
     }
     return false;
   }
@@ -201,7 +201,7 @@ class OwedEvents {
     this.#missed.add(key);
     if (doubtful.every(({ acl }) => this.#presumablyReads(acl, watch)))
       this.#report(watch, change, dueAt, doubtful.length > 0);
-    else if (doubtful.some(({ acl }) => servers.permit(acl?.options, permission.read, watch.step) !== false))
+    else if (doubtful.some(({ acl }) => servers.permit(acl?.options, permission.read, watch.call) !== false))
       guarantee.notChecked(hiddenByAcl);
   }
 
@@ -232,7 +232,7 @@ class OwedEvents {
     const after = triggers.reduce((least, trigger) => Math.min(least, trigger.after), Infinity);
     const first = searchIndex(
       arrivals,
-      ({ upTo, event }) => upTo > after && event.index > watch.step.invokedAt,
+      ({ upTo, event }) => upTo > after && event.index > watch.call.invokedAt,
     );
     const passed = queue === undefined ? 0 : (this.#passed.get(queue) ?? 0);
     for (let at = Math.max(first, passed); at < arrivals.length; at++) {
@@ -257,19 +257,19 @@ class OwedEvents {
   }
 
   /** True if the ACL, or a read of this connection that it has permitted, shows that the client may read. */
-  #mayRead(acl: KnownAcl | undefined, { step }: HeldWatch): boolean {
+  #mayRead(acl: KnownAcl | undefined, { call }: HeldWatch): boolean {
     const { servers, connection } = this.#context;
-    if (servers.permit(acl?.options, permission.read, step) === true) return true;
+    if (servers.permit(acl?.options, permission.read, call) === true) return true;
     const read = searchFirst(
-      acl?.readers?.get(step.session) ?? [],
-      ({ invokedAt }) => invokedAt >= step.invokedAt,
+      acl?.readers?.get(call.session) ?? [],
+      ({ invokedAt }) => invokedAt >= call.invokedAt,
     );
-    if (read === undefined || read === step) return read === step;
+    if (read === undefined || read === call) return read === call;
     const isOnConnection =
-      read.server === step.server && read.invokedAt <= connection.steps.at(-1)!.invokedAt;
+      read.server === call.server && read.invokedAt <= connection.calls.at(-1)!.invokedAt;
     // The read may owe its permission to a later login.
     const hasNewLogin = this.#logins.some(
-      ({ invokedAt, completedAt }) => completedAt > step.invokedAt && invokedAt < read.completedAt,
+      ({ invokedAt, completedAt }) => completedAt > call.invokedAt && invokedAt < read.completedAt,
     );
     return isOnConnection && !hasNewLogin;
   }
@@ -280,16 +280,16 @@ class OwedEvents {
     dueAt: number,
     isPresumed: boolean,
   ): void {
-    const { step, manager, mode } = watch;
+    const { call, manager, mode } = watch;
     const event = { type: eventByChange[type], path, zxid: upTo };
     const details = {
-      watch: { kind: mode === "one-shot" ? manager : mode, path: watch.path, zxid: step.zxid },
-      setBy: referTo(step),
+      watch: { kind: mode === "one-shot" ? manager : mode, path: watch.path, zxid: call.zxid },
+      setBy: referTo(call),
       event,
       after: after === upTo - 1 ? undefined : after,
       shownBy: placeOfEvent(this.#context.events.at(dueAt)),
     };
-    const evidence = [dueAt, step.invokedAt, step.completedAt, ...(shownAt === undefined ? [] : [shownAt])];
+    const evidence = [dueAt, call.invokedAt, call.completedAt, ...(shownAt === undefined ? [] : [shownAt])];
     const doubt = isPresumed ? "unseen-acl" : undefined;
     this.#context.report({ kind: "missed-watch-event", details, doubt }, event, evidence);
   }

@@ -1,6 +1,6 @@
 import type { TemporalOutcome } from "../graph/temporal-properties.ts";
 import type { Recovery } from "../graph/recoverability.ts";
-import type { Path } from "../search/paths.ts";
+import type { StatePath } from "../search/paths.ts";
 import type { Program } from "../search/program.ts";
 import type { SharedMemory } from "../storage/shared-memory.ts";
 import type { Counterexample } from "./counterexample.ts";
@@ -27,7 +27,7 @@ export interface EndedExploration extends GraphResults {
 export interface ViolatingPath {
   readonly kind: Counterexample["kind"];
   readonly property: string;
-  readonly path: Path;
+  readonly path: StatePath;
 }
 
 /** One result for each `recoverable` and each temporal property, in the order of the model. */
@@ -42,7 +42,7 @@ export interface TemporalResult extends TemporalOutcome {
    * The number of states on which it was checked, if they were explored once more, without symmetry or a
    * view.
    */
-  readonly statesUnmerged: number | undefined;
+  readonly statesUnreduced: number | undefined;
 }
 
 /** Why a property of the whole graph was not checked. */

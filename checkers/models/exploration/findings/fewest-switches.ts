@@ -1,6 +1,6 @@
 import type { Model } from "../../../../model/index.ts";
 import { actorOf } from "./counterexample.ts";
-import type { Path } from "../search/paths.ts";
+import type { StatePath } from "../search/paths.ts";
 import type { Instance } from "../steps/transitions.ts";
 import { Stepper, type ViolatedProperty } from "./stepper.ts";
 import type { Row } from "../states/layout.ts";
@@ -41,7 +41,7 @@ export function fewestSwitches(
   model: Model<unknown>,
   violated: ViolatedProperty,
   length: number,
-): Path | undefined {
+): StatePath | undefined {
   const search = new Levels(new Stepper(model), violated);
   // The initial states are level 1. Each round takes one step from `level` to the next level.
   for (let level = 1; level < length && search.size <= statesMax; level++) {
@@ -84,7 +84,7 @@ class Levels {
     return this.#seenKeys.size;
   }
 
-  best(): Path | undefined {
+  best(): StatePath | undefined {
     const candidates = this.#violated.kind === "deadlock" ? this.#deadlockedPaths() : this.#violatingPaths;
     const [best] = candidates.toSorted((a, b) => a.switches - b.switches);
     if (best === undefined) return undefined;

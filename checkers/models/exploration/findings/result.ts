@@ -88,14 +88,13 @@ export interface SearchSummary extends Pick<ExplorationResult, "parameters" | "e
   readonly histories?: number;
 }
 
-/** "all 20 states with single steps, failures 1": it names only the bounds that differ from `main`. */
+/** "all 20 states (unreduced), failures 1": it names only the bounds that differ from `main`. */
 export function describeSearch(search: SearchSummary, main: Parameters): string {
-  const { parameters, ending, distinct, reduction, histories } = search;
+  const { parameters, ending, distinct, reduction = "unreduced", histories } = search;
   const all = ending === "complete" ? "all" : "only";
   const checked = histories === undefined ? "" : ` and ${all} ${formatCount(histories)} histories`;
-  const steps = reduction ?? "single steps";
   const bounds = Object.entries(parameters)
     .filter(([name, value]) => value !== main[name] && name !== "unreduced")
     .map(([name, value]) => `, ${name} ${String(value)}`);
-  return `${all} ${plural(distinct, "state")}${checked} with ${steps}${bounds.join("")}`;
+  return `${all} ${plural(distinct, "state")}${checked} (${reduction})${bounds.join("")}`;
 }

@@ -1,7 +1,7 @@
 import { ModelError, Random, type Model } from "../../../../model/index.ts";
 import { deadlockName } from "../input/check-model.ts";
 import { makeYielder } from "../search/yielding.ts";
-import type { Path } from "../search/paths.ts";
+import type { StatePath } from "../search/paths.ts";
 import { drawWeights } from "../search/swarm.ts";
 import type { Row } from "../states/layout.ts";
 import { Stepper, type ViolatedProperty } from "./stepper.ts";
@@ -52,9 +52,9 @@ const deadlock: ViolatedProperty = { kind: "deadlock", property: deadlockName };
  */
 export async function shortenPath(
   model: Model<unknown>,
-  violation: ViolatedProperty & { readonly path: Path },
+  violation: ViolatedProperty & { readonly path: StatePath },
   signal?: AbortSignal,
-): Promise<ViolatedProperty & { readonly path: Path }> {
+): Promise<ViolatedProperty & { readonly path: StatePath }> {
   const stepper = new Stepper(model);
   const { transitions } = stepper.program;
   const { kind, property, path } = violation;

@@ -10,7 +10,7 @@ import { omitUndefined } from "../../../support/collections.ts";
 import { witnessFlag } from "../properties/property-flags.ts";
 import { comparesByIdentity } from "../search/auditor.ts";
 import type { ViolatingStep } from "../search/expansion.ts";
-import { pathTo, type Path } from "../search/paths.ts";
+import { pathTo, type StatePath } from "../search/paths.ts";
 import type { Program } from "../search/program.ts";
 import { attempt } from "../steps/attempt.ts";
 import { Coverage } from "../storage/coverage.ts";
@@ -31,8 +31,8 @@ import type { ActionCoverage, Ending, ExplorationResult, WitnessCoverage } from 
 import { verdictsOf } from "./verdicts.ts";
 
 /*
- * The last stage of an exploration. The workers leave counters in shared memory, and a link from each state
- * to its parent. These links give a `Path`: an initial state and a list of instances. A path has no other
+ * The last phase of an exploration. The workers leave counters in shared memory, and a link from each state
+ * to its parent. These links give a `StatePath`: an initial state and a list of instances. A path has no other
  * states, so the counterexample is made by replaying it with the model's own functions.
  */
 
@@ -145,7 +145,7 @@ function firstToReport(
   return findings[0];
 }
 
-function pathToViolation(program: Program, parents: ParentLinks, { pathEnd }: ViolatingStep): Path {
+function pathToViolation(program: Program, parents: ParentLinks, { pathEnd }: ViolatingStep): StatePath {
   switch (pathEnd.kind) {
     case "initial state":
       return { initial: pathEnd.index, instances: [] };
@@ -218,7 +218,7 @@ function loopCounterexample({
   return null;
 }
 
-function replayPath(model: Model<unknown>, path: Path): { initial: unknown; steps: PathStep[] } {
+function replayPath(model: Model<unknown>, path: StatePath): { initial: unknown; steps: PathStep[] } {
   const initial = model.initial[path.initial];
   return { initial, steps: replayInstances(initial, path.instances) };
 }

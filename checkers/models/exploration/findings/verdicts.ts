@@ -44,7 +44,7 @@ export function verdictsOf(
   const states = `${formatCount(distinct)} states`;
   const deep = `up to ${plural(Math.max(0, depth - 1), "step")} deep`;
   const { reduction } = endedExploration.program.model;
-  const shortBounds = reduction === undefined ? states : `${states} with ${reduction}`;
+  const shortBounds = reduction === undefined ? states : `${states} (${reduction})`;
   const longBounds = `${shortBounds}, ${deep}; ${describeBounds(counts)}; audited ${formatCount(audited)} of ${states}`;
 
   // The bounds change only the wording, so both calls give the same properties in the same order.
@@ -207,10 +207,10 @@ class VerdictRules {
     leaving,
     cutOff,
     counterexample: broken,
-    statesUnmerged,
+    statesUnreduced,
   }: TemporalResult): Outcome {
     const { counterexample } = this.#counts;
-    const where = this.#temporalBounds(statesUnmerged);
+    const where = this.#temporalBounds(statesUnreduced);
     if (broken !== undefined) {
       // Several properties can be broken, but only the one counterexample that is shown has a described loop.
       const loop = counterexample?.property === name ? counterexample.loop : undefined;
@@ -232,13 +232,13 @@ class VerdictRules {
     );
   }
 
-  /** If the search has merged states, temporal properties were checked in a second one, which has not. */
-  #temporalBounds(statesUnmerged: number | undefined): string {
-    if (statesUnmerged === undefined) return this.#bounds;
+  /** If the search was reduced, temporal properties were checked in a second one, which was not. */
+  #temporalBounds(statesUnreduced: number | undefined): string {
+    if (statesUnreduced === undefined) return this.#bounds;
     const reductions: string[] = [];
     if (this.#counts.symmetry) reductions.push("symmetry");
     if (this.#counts.view.length > 0) reductions.push("a view");
-    return `${this.#bounds}; checked without ${reductions.join(" and ")}, on ${formatCount(statesUnmerged)} states`;
+    return `${this.#bounds}; checked without ${reductions.join(" and ")}, on ${formatCount(statesUnreduced)} states`;
   }
 
   /** Turns `holds` into `unknown` if there was nothing to explore. */

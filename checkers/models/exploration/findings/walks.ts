@@ -17,7 +17,7 @@ const drawnEach = 20;
 const noAction = "";
 
 /**
- * Different random walks through a model, as a starting point for tests of an implementation. It draws many,
+ * Different random walks through a model. It draws many,
  * and greedily keeps those that cover the most new pairs of consecutive actions.
  */
 export function walksOf(

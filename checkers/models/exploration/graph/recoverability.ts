@@ -1,5 +1,5 @@
 import type { Recoverable } from "../../../../model/index.ts";
-import type { Path } from "../search/paths.ts";
+import type { StatePath } from "../search/paths.ts";
 import { conditionOn, type GraphCondition } from "./graph-condition.ts";
 import type { StateGraph } from "./state-graph.ts";
 
@@ -16,7 +16,7 @@ export interface Recovery {
    * The first of these states, breadth-first, from which the goal is not reachable, and the number of states
    * that are reachable from there.
    */
-  readonly trap: { readonly path: Path; readonly states: number } | undefined;
+  readonly trap: { readonly path: StatePath; readonly states: number } | undefined;
 }
 
 const everywhere: GraphCondition = { holdsIn: () => true, reads: new Set() };

@@ -1,9 +1,9 @@
-import { pathTo, type Path } from "../search/paths.ts";
+import { pathTo, type StatePath } from "../search/paths.ts";
 import type { Program } from "../search/program.ts";
 import { leastFingerprint } from "../states/fingerprints.ts";
 import { BitSet } from "../states/bit-set.ts";
 import { PackingOutgrown, type Ids, type Packing, type Row } from "../states/layout.ts";
-import { oneRow, StepFinder, type Steps } from "../steps/step-finder.ts";
+import { oneRow, StepFinder, type EnabledSteps } from "../steps/step-finder.ts";
 import { linkInts, ParentLinks } from "../storage/parent-links.ts";
 import type { VisitedSet } from "../storage/visited.ts";
 import { outside, StepGraph } from "./step-graph.ts";
@@ -77,7 +77,7 @@ export class StateGraph {
   }
 
   /** The path on which the state was found: a shortest one. */
-  pathTo(state: number): Path {
+  pathTo(state: number): StatePath {
     return pathTo(this.program, this.parents, state);
   }
 
@@ -126,7 +126,7 @@ export class StateGraph {
   }
 
   /** Loads a state into `#currentRow`, and finds its steps. */
-  #findSteps(state: number): Steps {
+  #findSteps(state: number): EnabledSteps {
     const { wordCount } = this.#packing;
     const row = this.#currentRow;
     row.set(this.#rows.subarray(state * wordCount, (state + 1) * wordCount));

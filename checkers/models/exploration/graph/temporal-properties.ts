@@ -1,5 +1,5 @@
 import type { TemporalProperty, Value } from "../../../../model/specification/index.ts";
-import type { Path } from "../search/paths.ts";
+import type { StatePath } from "../search/paths.ts";
 import { BitSet } from "../states/bit-set.ts";
 import { fairComponents } from "./fair-components.ts";
 import { shortestFairLoop, type GraphLoop } from "./fair-loop.ts";
@@ -41,7 +41,7 @@ export interface TemporalOutcome {
  * repeat forever.
  */
 export interface Lasso {
-  readonly path: Path;
+  readonly path: StatePath;
   readonly loopAt: number;
   readonly parameters: readonly Value[];
 }

@@ -25,7 +25,7 @@ import { type Ids, type Layout, type Packing, tableDepthsOf } from "../states/la
 import { changesInPlace, dependsOnMore, failureOf } from "../steps/attempt.ts";
 import type { Urgency } from "../steps/firsts.ts";
 import { placeOfError, placeOfFunction } from "../steps/source-place.ts";
-import type { Rows, Steps } from "../steps/step-finder.ts";
+import type { Rows, EnabledSteps } from "../steps/step-finder.ts";
 import type { Instance, Transitions } from "../steps/transitions.ts";
 import { FieldOrderCheck } from "./field-order-check.ts";
 import { Revisits } from "./revisits.ts";
@@ -114,7 +114,7 @@ export class Auditor {
    * Audits rows that the search has expanded, and returns how many it has audited as a whole. `steps` must
    * find all their steps. Only states that are expanded for the first time are audited as a whole.
    */
-  auditExpanded(rows: Rows, steps: () => Steps, { areNew }: { areNew: boolean }): number {
+  auditExpanded(rows: Rows, steps: () => EnabledSteps, { areNew }: { areNew: boolean }): number {
     const count = areNew ? this.#auditWholeStates(rows, steps) : 0;
     this.revisit(rows, steps);
     // The other audits may run functions for the first time, so the suspects come last.
@@ -122,7 +122,7 @@ export class Auditor {
     return count;
   }
 
-  #auditSuspects(rows: Rows, steps: () => Steps): void {
+  #auditSuspects(rows: Rows, steps: () => EnabledSteps): void {
     const { model, transitions } = this.#program;
     const auditedPairs = new Set<number>();
     for (const { row, action: index, urgency, reads } of transitions.suspects.drain()) {
@@ -137,7 +137,7 @@ export class Auditor {
   }
 
   /** Audits consecutive rows, from a random one on, until the budget is used up. Returns their number. */
-  #auditWholeStates(rows: Rows, steps: () => Steps): number {
+  #auditWholeStates(rows: Rows, steps: () => EnabledSteps): number {
     const firstRow = this.#random.below(Math.max(1, rows.count));
     const workBefore = this.#audit.work;
 
@@ -171,7 +171,7 @@ export class Auditor {
    * Looks through the rows for states in which `Revisits` wants an earlier call audited again, and audits the
    * call there. An action can be audited only with its steps, so without `steps` only conditions are.
    */
-  revisit(rows: Rows, steps?: () => Steps): void {
+  revisit(rows: Rows, steps?: () => EnabledSteps): void {
     const visit = (target: Action<unknown> | Condition, row: number): void => {
       this.row = row;
       const isCondition = "test" in target;
@@ -235,7 +235,7 @@ export class Auditor {
   #auditRow(
     { rows, firstOffset, stride }: Rows,
     row: number,
-    findSteps: () => Steps,
+    findSteps: () => EnabledSteps,
     target: Action<unknown> | "whole state",
   ): void {
     const { model, predicates } = this.#program;

@@ -1,7 +1,7 @@
 import { deadlockName } from "../input/check-model.ts";
 import { leastFingerprint } from "../states/fingerprints.ts";
 import { PackingOutgrown, type Ids, type Row } from "../states/layout.ts";
-import { type Rows, StepFinder, type Steps } from "../steps/step-finder.ts";
+import { type Rows, StepFinder, type EnabledSteps } from "../steps/step-finder.ts";
 import { SuccessorBatch, type NewStates } from "../steps/step-loops.ts";
 import type { ControlBlock } from "../storage/control.ts";
 import type { Frontier } from "../storage/frontier.ts";
@@ -12,7 +12,7 @@ import { GrowingInts } from "../storage/shared-memory.ts";
 
 /*
  * The inner loop of the breadth-first search, which computes the successors of a chunk of rows. Here a step
- * is an index into `Steps`, which has the offset of its row and the record of its effect.
+ * is an index into `EnabledSteps`, which has the offset of its row and the record of its effect.
  */
 
 /** The number of successors that are looked up together, so that their cache misses overlap. */
@@ -45,7 +45,7 @@ interface SearchContext {
 /** The states of a chunk, and all steps from them. */
 interface ChunkSteps {
   readonly source: NumberedRows;
-  readonly steps: Steps;
+  readonly steps: EnabledSteps;
 }
 
 /**
@@ -172,7 +172,7 @@ export class Expansion {
     return { rows: this.#convertedRows, firstOffset: 0, stride, count, firstNumber };
   }
 
-  #countSteps(steps: Steps): void {
+  #countSteps(steps: EnabledSteps): void {
     const { effects, instances } = this.#program.transitions;
     this.counts.reserve(instances.length);
     for (let step = 0; step < steps.count; step++) {

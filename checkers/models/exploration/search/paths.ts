@@ -7,13 +7,13 @@ import type { Instance } from "../steps/transitions.ts";
 import type { ParentLinks } from "../storage/parent-links.ts";
 
 /** A path: the number of its initial state, and its steps, each an action with its parameters. */
-export interface Path {
+export interface StatePath {
   readonly initial: number;
   readonly instances: readonly Instance[];
 }
 
 /** The path on which a state was found. */
-export function pathTo(program: Program, parents: ParentLinks, lastState: number): Path {
+export function pathTo(program: Program, parents: ParentLinks, lastState: number): StatePath {
   const instances: Instance[] = [];
   let state = lastState;
   while (!parents.isInitial(state)) {
@@ -30,7 +30,7 @@ const namedStepsMax = 3;
  * Adds to a model's error the state in which it occurred, and the last steps of the path to it. Any other
  * error is returned as it is, and `findPath` is not called.
  */
-export function locateError(error: unknown, program: Program, findPath: () => Path): unknown {
+export function locateError(error: unknown, program: Program, findPath: () => StatePath): unknown {
   if (!(error instanceof ModelError)) return error;
   const { initial, instances } = findPath();
   const where = describeEnd(instances);

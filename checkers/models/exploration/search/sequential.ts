@@ -4,13 +4,13 @@ import { makeYielder } from "./yielding.ts";
 import type { ViolatingStep } from "./expansion.ts";
 import { leastFingerprint } from "../states/fingerprints.ts";
 import { Heaps } from "../storage/heap-limit.ts";
-import { locateError, type Path } from "./paths.ts";
+import { locateError, type StatePath } from "./paths.ts";
 import type { Program } from "./program.ts";
 import { ControlBlock, type SearchStopReason } from "../storage/control.ts";
 import type { SharedMemory } from "../storage/shared-memory.ts";
 import type { Instance } from "../steps/transitions.ts";
 import { VisitedSet } from "../storage/visited.ts";
-import { oneRow, StepFinder, type Steps } from "../steps/step-finder.ts";
+import { oneRow, StepFinder, type EnabledSteps } from "../steps/step-finder.ts";
 import type { Row } from "../states/layout.ts";
 
 export interface SequentialOptions {
@@ -22,7 +22,7 @@ export interface SequentialOptions {
 
 /** A violation with a path to it. The path is not always a shortest one. */
 export interface PathFinding extends Pick<ViolatingStep, "kind" | "property"> {
-  readonly path: Path;
+  readonly path: StatePath;
 }
 
 /** A state on a path. */
@@ -106,8 +106,8 @@ export abstract class Sequential {
   protected audit(node: PathNode, isNew: boolean): void {
     const rows = oneRow(node.row);
     // A walk has tried only some steps. All of them are found only if the auditor asks for them.
-    let steps: Steps | undefined;
-    const findSteps = (): Steps => (steps ??= this.#finder.find(rows));
+    let steps: EnabledSteps | undefined;
+    const findSteps = (): EnabledSteps => (steps ??= this.#finder.find(rows));
 
     const { auditor } = this.program;
     const auditedStates = this.locateError(node, () =>
@@ -184,7 +184,7 @@ export abstract class Sequential {
     this.stop("violation");
   }
 
-  #pathTo(node: PathNode): Path {
+  #pathTo(node: PathNode): StatePath {
     const instances: Instance[] = [];
     for (let step = node.lastStep; step !== undefined; step = step.from.lastStep) {
       instances.push(this.program.transitions.instances[step.instance]!);

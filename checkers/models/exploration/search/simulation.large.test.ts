@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import type { Parameters } from "../../../../model/index.ts";
-import { repairs, zookeeperModel } from "../../../../model/zookeeper/index.ts";
+import { patches, zookeeperModel } from "../../../../model/zookeeper/index.ts";
 import { defectRows } from "../../../../model/zookeeper/testing/index.ts";
 import { explore } from "../explore.ts";
 import { allFaults } from "../testing/all-faults.ts";
@@ -16,7 +16,7 @@ it.each<[string, Parameters]>([
   ["torn-record", {}],
   ["truncation", {}],
 ])("walks with all faults find %s in four of five seeds, and shorten it", async (id, bounds) => {
-  const parameters = { ...allFaults, ...bounds, with: repairs("3.9.5", [id]) };
+  const parameters = { ...allFaults, ...bounds, with: patches("3.9.5", [id]) };
   const lengths: number[] = [];
   for (const seed of [1, 2, 3, 4, 5]) {
     const { counterexample } = await explore(zookeeperModel, {

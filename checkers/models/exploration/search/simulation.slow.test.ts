@@ -1,7 +1,7 @@
 import { expect, it, vi } from "vitest";
 import { largeTest } from "../../../../model/testing/index.ts";
 import { disabled, opaque, Random, vocabulary, type Model } from "../../../../model/index.ts";
-import { repairs, zookeeperModel } from "../../../../model/zookeeper/index.ts";
+import { patches, zookeeperModel } from "../../../../model/zookeeper/index.ts";
 import { AuditBudget } from "../audit/budget.ts";
 import { buildModel, explore } from "../explore.ts";
 import { shortenPath } from "../findings/shorten.ts";
@@ -110,7 +110,7 @@ it("repeats its walks for a seed, whatever the audit has time for", async () => 
       mode: "simulation",
       walksMax: 20,
       seed,
-      parameters: { ...allFaults, with: repairs("3.9.5", []) },
+      parameters: { ...allFaults, with: patches("3.9.5", []) },
     });
     return { actions, distinct };
   };
@@ -121,7 +121,7 @@ it("repeats its walks for a seed, whatever the audit has time for", async () => 
 });
 
 largeTest("finds a deep defect of ZooKeeper with all faults on, and the result replays", async () => {
-  const parameters = { ...allFaults, with: repairs("3.9.5", ["truncation"]) };
+  const parameters = { ...allFaults, with: patches("3.9.5", ["truncation"]) };
   const { counterexample } = await explore(zookeeperModel, {
     mode: "simulation",
     walksMax: 20_000,

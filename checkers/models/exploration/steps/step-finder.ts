@@ -12,7 +12,7 @@ export interface Rows {
 }
 
 /** The steps from some rows: for each the record of its effect, and where its row begins. */
-export interface Steps {
+export interface EnabledSteps {
   readonly effects: Int32Array;
   readonly offsets: Int32Array;
   readonly count: number;
@@ -24,7 +24,7 @@ export function oneRow(row: Row): Rows {
 }
 
 /** Finds the enabled steps of rows. */
-export class StepFinder implements Steps {
+export class StepFinder implements EnabledSteps {
   effects: Int32Array = new Int32Array(1 << 12);
   offsets: Int32Array = new Int32Array(1 << 12);
   count = 0;
@@ -37,7 +37,7 @@ export class StepFinder implements Steps {
   }
 
   /** The result is valid until the model's actions run again. Throws ModelError and PackingOutgrown. */
-  find(rows: Rows): Steps {
+  find(rows: Rows): EnabledSteps {
     const transitions = this.#transitions;
     this.count = 0;
     transitions.effects.dropTemporary();

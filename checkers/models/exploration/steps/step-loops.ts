@@ -2,13 +2,13 @@ import type { Fingerprints } from "../states/fingerprints.ts";
 import type { Packing, Row } from "../states/layout.ts";
 import type { EffectRecords } from "./effect-record.ts";
 import type { Effects } from "./effects.ts";
-import type { Rows, Steps } from "./step-finder.ts";
+import type { Rows, EnabledSteps } from "./step-finder.ts";
 
 /** Successors that have proved new. */
 export interface NewStates {
   /** Where their rows are stored. */
   readonly target: Rows;
-  readonly steps: Steps;
+  readonly steps: EnabledSteps;
   /** For each row of `target`: the index of the step that leads to it. */
   readonly stepOfRow: Int32Array;
 }
@@ -38,7 +38,7 @@ export class SuccessorBatch {
     this.#fingerprints = fingerprints;
   }
 
-  computeFingerprints(rows: Row, steps: Steps, packing: Packing): void {
+  computeFingerprints(rows: Row, steps: EnabledSteps, packing: Packing): void {
     this.#reserve(steps.count);
     this.#applyEffects(rows, steps, packing);
     this.#selectSmallest(steps.count);
@@ -52,7 +52,7 @@ export class SuccessorBatch {
     this.#prints = new Int32Array(capacity * this.#fingerprints.width);
   }
 
-  #applyEffects(rows: Row, { effects, offsets, count }: Steps, packing: Packing): void {
+  #applyEffects(rows: Row, { effects, offsets, count }: EnabledSteps, packing: Packing): void {
     const records = this.#records;
     const fingerprints = this.#fingerprints;
     const prints = this.#prints;

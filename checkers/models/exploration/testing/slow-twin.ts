@@ -52,9 +52,9 @@ export function exploreNaively(model: Model<unknown>, options: NaiveOptions = {}
   return new Naive(model, options).run();
 }
 
-interface Path {
+interface StatePath {
   readonly step: Successor<unknown>;
-  readonly before: Path | undefined;
+  readonly before: StatePath | undefined;
 }
 
 class Naive {
@@ -65,7 +65,7 @@ class Naive {
   readonly #perAction = new Map<string, number>();
   readonly #exercised = new Set<string>();
   readonly #broken = new Set<string>();
-  #first: { readonly property: string; readonly path: Path } | undefined;
+  #first: { readonly property: string; readonly path: StatePath } | undefined;
   #generated = 0;
   #depth = 0;
 
@@ -76,7 +76,7 @@ class Naive {
   }
 
   run(): NaiveResult {
-    let next: Path[] = [];
+    let next: StatePath[] = [];
     for (const state of this.#model.initial) {
       this.#visit({ step: { action: "Init", parameters: [], state }, before: undefined }, next);
     }
@@ -101,7 +101,7 @@ class Naive {
     };
   }
 
-  #expand(path: Path, next: Path[]): void {
+  #expand(path: StatePath, next: StatePath[]): void {
     const steps = successors(this.#model, path.step.state);
     if (steps.length === 0 && this.#options.deadlock === true) this.#break("Deadlock", path);
     for (const step of steps) {
@@ -121,7 +121,7 @@ class Naive {
     }
   }
 
-  #visit(path: Path, into: Path[]): void {
+  #visit(path: StatePath, into: StatePath[]): void {
     this.#generated++;
     const state = path.step.state as Now<unknown>;
     const isKept = this.#model.constraint === undefined || this.#model.constraint(state);
@@ -133,7 +133,7 @@ class Naive {
     into.push(path);
   }
 
-  #check(path: Path): void {
+  #check(path: StatePath): void {
     const state = path.step.state as Now<unknown>;
     for (const { name, seen } of this.#model.witnesses ?? []) if (seen(state)) this.#exercised.add(name);
     for (const invariant of this.#model.invariants ?? []) {
@@ -146,7 +146,7 @@ class Naive {
     }
   }
 
-  #break(property: string, path: Path): void {
+  #break(property: string, path: StatePath): void {
     this.#broken.add(property);
     // Deadlocks are found after steps from the same level, but their paths are one step shorter.
     const first = this.#first;
@@ -165,9 +165,9 @@ class Naive {
   }
 }
 
-function unroll(last: Path): Successor<unknown>[] {
+function unroll(last: StatePath): Successor<unknown>[] {
   const steps: Successor<unknown>[] = [];
-  for (let path: Path | undefined = last; path !== undefined; path = path.before) steps.push(path.step);
+  for (let path: StatePath | undefined = last; path !== undefined; path = path.before) steps.push(path.step);
   return steps.reverse();
 }
 

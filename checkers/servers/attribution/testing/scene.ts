@@ -2,7 +2,7 @@ import {
   type Event,
   type Finding,
   type FindingKind,
-  type Repair,
+  type AutomaticRepair,
   type ServerDisk,
   faultEventDraft,
   parseZxid,
@@ -25,7 +25,7 @@ export interface Scene {
   readonly history?: Timeline<Omit<Event, "index" | "time">>;
   readonly fixed?: readonly string[];
   readonly disks?: readonly ServerDisk[];
-  readonly repairs?: readonly Repair[];
+  readonly repairs?: readonly AutomaticRepair[];
 }
 
 const hex = (zxid: string): string => `0x${parseZxid(zxid).toString(16)}`;
@@ -66,8 +66,11 @@ export const logs: { readonly [name in Line]: string } & {
   snap: (zxid) => `Getting a snapshot from leader ${hex(zxid)}`,
 };
 
-export function repaired(server: string, fields: Partial<Repair> = {}): Omit<Event, "index" | "time"> {
-  const repair: Repair = { server, kind: "refusal", isEmptied: true, summary: "", ...fields };
+export function repaired(
+  server: string,
+  fields: Partial<AutomaticRepair> = {},
+): Omit<Event, "index" | "time"> {
+  const repair: AutomaticRepair = { server, kind: "refusal", isEmptied: true, summary: "", ...fields };
   return faultEventDraft({ family: "disk-full", id: 0, action: "finding", repair });
 }
 

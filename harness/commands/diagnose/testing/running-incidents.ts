@@ -8,7 +8,7 @@ import type { OperatedServers } from "./operated-servers.ts";
 
 export interface RunningIncident {
   readonly accident: "none" | "wipe" | "restore";
-  /** The ids of the servers that it strikes. They start first. */
+  /** The ids of the servers that it affects. They start first. */
   readonly victims: readonly number[];
   /**
    * What happens before somebody collects the files. Ids are the order of a rolling restart; a number counts

@@ -93,7 +93,7 @@ export const checkList: Record<string, readonly Row[]> = {
     ["disks acknowledged-on-disk failed-writes unanswered-writes", "zab", "data directories, and a history"],
     ["nothing-forgotten", "zab", "server logs, and the last zxid of every voter"],
     ["restores", "servers", "snapshots, transaction logs, and Docker"],
-    ["crash-states", "servers", "a run with failpoints and repairs"],
+    ["crash-states", "servers", "a run with failpoints and patches"],
     ["checked-to-end", "servers", "a run that has met a harmful known defect"],
     ["repairs", "servers", "a run with disk faults"],
     ["server-logs", "servers", "server logs"],

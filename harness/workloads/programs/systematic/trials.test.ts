@@ -76,7 +76,7 @@ test("two copies get no scenario with a third", () => {
   expect(scenariosFor(election, 2).map(textOf).join()).not.toContain("c2");
 });
 
-test("by default, a second fault strikes only the same copy in its recovery", () => {
+test("by default, a second fault affects only the same copy in its recovery", () => {
   const inRecovery = { ...packets[0]!, at: 2 };
   const elsewhere = [
     { ...inRecovery, at: 3 },

@@ -10,7 +10,7 @@ import type { Turns } from "../task.ts";
 /*
  * Which faults to try where. As in CHESS (Musuvathi and Qadeer, PLDI 2007), all executions with fewer
  * disturbances come first. As in LDFI (Alvaro et al., SIGMOD 2015), the places for one more fault come from
- * an execution that succeeded, so a second fault can strike the recovery from the first. Differs: there is no
+ * an execution that succeeded, so a second fault can disturb the recovery from the first. Differs: there is no
  * lineage, so every packet is a place.
  *
  * A *scenario* is a list of steps for copies of a program. A *trial* adds faults to it, as further steps:
@@ -30,7 +30,7 @@ export interface FaultTrial {
   readonly steps: readonly ProgramStep[];
   /** The steps that were added to the scenario as faults. */
   readonly faults: readonly (ProgramStep & CopyFault)[];
-  /** The index of the first step during which another fault may strike, or `noMoreFaults`. */
+  /** The index of the first step during which another fault may be injected, or `noMoreFaults`. */
   readonly firstFaultStep: number;
   /** The index of the last step in which a copy recovers from the last fault. */
   readonly recoveryStep?: number;
@@ -53,7 +53,7 @@ export function isSlow({ steps }: FaultTrial): boolean {
 /** A packet during the step `at`, or without one, the moment before that step. */
 export interface FaultPlace extends Pick<CopyFault, "client" | "packet" | "nth"> {
   readonly at: number;
-  /** `Stage.situationOf` the copy before that step. */
+  /** `Director.situationOf` the copy before that step. */
   readonly situation: string;
 }
 
@@ -170,10 +170,10 @@ function insertFault(trial: FaultTrial, place: FaultPlace, form: FaultForm): Fau
   const fault = { do: "program", ...what, ...target } as const;
   const steps = trial.steps.toSpliced(at, 0, fault);
   // The next fault may only come after this one, so that no pair is tried in both orders. A fault at a packet
-  // is only armed by its step and strikes in the next one. Any other fault causes packets in its own step.
-  const strikeStep = place.packet === undefined ? at : at + 1;
+  // is only armed by its step and injected in the next one. Any other fault causes packets in its own step.
+  const injectionStep = place.packet === undefined ? at : at + 1;
   // The last step needs all copies, so the fault ends before it at the latest.
-  const recoveryStep = span === undefined ? strikeStep : Math.min(at + 1 + span, steps.length - 1);
+  const recoveryStep = span === undefined ? injectionStep : Math.min(at + 1 + span, steps.length - 1);
   if (span !== undefined)
     steps.splice(recoveryStep, 0, { do: "program", act: "resume", client: place.client });
 
@@ -182,7 +182,7 @@ function insertFault(trial: FaultTrial, place: FaultPlace, form: FaultForm): Fau
     ...trial,
     steps,
     faults: [...trial.faults, fault],
-    firstFaultStep: isFinal ? noMoreFaults : strikeStep,
+    firstFaultStep: isFinal ? noMoreFaults : injectionStep,
     recoveryStep,
     kind: kindOf(trial, place, form),
   };

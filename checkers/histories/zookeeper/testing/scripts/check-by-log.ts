@@ -9,7 +9,7 @@ import {
 import { committedLog } from "../../../../servers/transaction-logs/index.ts";
 import { disk, snapshot } from "../../../../servers/transaction-logs/testing/server-disks.ts";
 import { checkZookeeper } from "../../check.ts";
-import type { TransactionLog } from "../../walk/timeline.ts";
+import type { TransactionLog } from "../../scan/timeline.ts";
 import type { RuleChecker } from "./rule-tables.ts";
 
 const foreignClients: Readonly<Record<string, Partial<TransactionLog>>> = {

@@ -1,0 +1,259 @@
+import {
+  buildModel,
+  describePath,
+  encodeValue,
+  pathOf,
+  showCall,
+  traceOf,
+  walksOf,
+  type DescribedPath,
+  type PathStep,
+  type Trace,
+} from "../../../checkers/models/exploration/index.ts";
+import {
+  InputError,
+  evaluateInvariant,
+  evaluateStepProperty,
+  stateKey,
+  successors,
+  withProperties,
+  type Model,
+  type ModelDefinition,
+  type Now,
+  type Parameters,
+} from "../../../model/index.ts";
+import { models } from "../../../model/registry.ts";
+
+/*
+ * Lets the user of a page step through a model. `follow` describes a path and the steps that can follow,
+ * `wander` extends it at random, and `seek` extends it to a wanted state. None keeps any state: each builds
+ * the model, and follows the path from its beginning.
+ */
+
+/** A model as the command line names it. */
+export interface ChosenModel {
+  readonly model: string;
+  readonly variant?: string | undefined;
+  readonly parameters: Parameters;
+}
+
+/** A path through a model. A step is known by its name and parameters: "CountEpoch(s1, s2)". */
+export interface ChosenPath extends ChosenModel {
+  /** The number of the initial state, from 0. */
+  readonly initial: number;
+  readonly steps: readonly string[];
+}
+
+/** A step that is possible in a state. */
+export interface NextStep {
+  readonly call: string;
+  /** In the words of the model's users, if it has any. */
+  readonly words: string | null;
+  readonly fault: boolean;
+  /** The properties that this step breaks. */
+  readonly breaks: readonly string[];
+}
+
+export interface FollowedPath {
+  readonly described: DescribedPath;
+  /** What is possible after the first `at` steps. */
+  readonly next: readonly NextStep[];
+  /** The number of initial states. */
+  readonly initials: number;
+  /** The first step that is not possible and those after it. */
+  readonly impossible: readonly string[];
+  readonly trace: Trace;
+}
+
+/** How many states to search for the one that the user wants to see. */
+const soughtStatesMax = 150_000;
+
+/** Follows a path. Throws InputError if there is no such model. */
+export function follow(chosenPath: ChosenPath, at: number): FollowedPath {
+  const model = modelOf(chosenPath);
+  const { initial, steps } = takeSteps(model, chosenPath);
+  const path = pathOf(model, initial, steps);
+  // The state after `at` steps, or after the last possible one. Index -1 gives the initial state.
+  const here = steps[Math.min(at, steps.length) - 1]?.state ?? initial;
+  return {
+    described: describePath(model, path),
+    next: nextSteps(model, here).map((step) => describeNext(model, here, step)),
+    initials: model.initial.length,
+    impossible: chosenPath.steps.slice(steps.length),
+    // A signature depends on the source text of the model's functions, which differs in the page's bundle.
+    trace: { ...traceOf(model, null, path), signature: "" },
+  };
+}
+
+/** A path, extended by a random walk. */
+export function wander(chosenPath: ChosenPath, seed: number, length: number): readonly string[] {
+  const model = modelOf(chosenPath);
+  const { initial, steps } = takeSteps(model, chosenPath);
+  const start = { ...model, initial: [steps.at(-1)?.state ?? initial] };
+  const [path] = walksOf(start, { count: 1, seed, depthMax: length });
+  const more = path?.steps.map(({ action, parameters }) => showCall(action, parameters)) ?? [];
+  return [...chosenPath.steps.slice(0, steps.length), ...more];
+}
+
+/**
+ * A path, extended by the shortest way to a state that matches a witness, reaches a goal or breaks a
+ * property. Undefined if none of the states searched does.
+ */
+export function seek(chosenPath: ChosenPath, property: string): readonly string[] | undefined {
+  const model = modelOf(chosenPath);
+  const { initial, steps } = takeSteps(model, chosenPath);
+  const isFound = targetPredicate(model, property);
+  const start = steps.at(-1)?.state ?? initial;
+  const seen = new Set([stateKey(start)]);
+  // A breadth-first search. The loop also visits what it appends to the queue.
+  const queue: ReachedState[] = [{ state: start }];
+  for (const reachedState of queue) {
+    for (const step of nextSteps(model, reachedState.state)) {
+      // This comes before the test for known states, because a step into one can still break a step property.
+      if (isFound(reachedState.state, step)) return [...steps, ...stepsTo(reachedState), step].map(callOf);
+      const key = stateKey(step.state);
+      if (seen.has(key) || model.constraint?.(step.state as Now<unknown>) === false) continue;
+      if (seen.size >= soughtStatesMax) return undefined;
+      seen.add(key);
+      queue.push({ state: step.state, via: { step, from: reachedState } });
+    }
+  }
+  return undefined;
+}
+
+interface ReachedState {
+  readonly state: unknown;
+  /** Absent at the start of the search. */
+  readonly via?: { readonly step: PathStep; readonly from: ReachedState };
+}
+
+function stepsTo(reachedState: ReachedState): readonly PathStep[] {
+  const steps: PathStep[] = [];
+  for (let { via } = reachedState; via !== undefined; via = via.from.via) steps.push(via.step);
+  return steps.reverse();
+}
+
+function modelOf({ model: name, variant, parameters }: ChosenModel): Model<unknown> {
+  const definition = models.find((definition) => definition.name === name);
+  if (definition === undefined)
+    throw new InputError(
+      `The model ${name} is not part of zabcheck, so this page cannot run it.`,
+      "Use zabcheck explore and its option --trace.",
+    );
+  const typed = typedParameters(definition, parameters);
+  return buildModel(definition, { parameters: typed, ...(variant === undefined ? {} : { variant }) });
+}
+
+/** Parameters come from the page's URL as strings. This gives them the types that the model declares. */
+function typedParameters({ parameters: declared }: ModelDefinition, givenParameters: Parameters): Parameters {
+  const typed = (name: string, value: Parameters[string]): Parameters[string] => {
+    const kind = declared[name]?.kind;
+    if (kind === "integer") return Number(value);
+    return kind === "flag" ? String(value) === "true" : String(value);
+  };
+  return Object.fromEntries(
+    Object.entries(givenParameters).map(([name, value]) => [name, typed(name, value)]),
+  );
+}
+
+/** The choices: the models with their parameters and seeded defects. */
+export interface ModelOption {
+  readonly name: string;
+  readonly summary: string;
+  readonly source: string | undefined;
+  readonly parameters: ModelDefinition["parameters"];
+  readonly variants: readonly {
+    readonly name: string;
+    readonly summary: string;
+    readonly parameters: Parameters;
+  }[];
+}
+
+export function offered(): readonly ModelOption[] {
+  return models.map(({ name, summary, source, parameters, variants = {} }) => ({
+    name,
+    summary,
+    source,
+    parameters,
+    variants: Object.entries(variants).map(([variant, declared]) => ({
+      name: variant,
+      summary: declared.summary,
+      parameters: declared.parameters ?? {},
+    })),
+  }));
+}
+
+/** The states along the path, as far as its steps are possible. */
+function takeSteps(
+  model: Model<unknown>,
+  { initial: number, steps: calls }: ChosenPath,
+): { readonly initial: unknown; readonly steps: readonly PathStep[] } {
+  const initial = model.initial[number] ?? model.initial[0];
+  const steps: PathStep[] = [];
+  for (const call of calls) {
+    const step = nextSteps(model, steps.at(-1)?.state ?? initial).find((step) => callOf(step) === call);
+    if (step === undefined) break;
+    steps.push(step);
+  }
+  return { initial, steps };
+}
+
+/**
+ * Each step that is possible in a state. An action may offer the same parameters twice. Both lead to the same
+ * state, so only one is kept.
+ */
+function nextSteps(model: Model<unknown>, state: unknown): readonly PathStep[] {
+  const actions = new Map(model.actions.map((action) => [action.name, action]));
+  const steps = successors(model, state).map(({ action, parameters, state }) => ({
+    action: actions.get(action)!,
+    parameters,
+    state,
+  }));
+  return [...new Map(steps.map((step) => [callOf(step), step])).values()];
+}
+
+function callOf({ action, parameters }: PathStep): string {
+  return showCall(action.name, parameters.map(encodeValue));
+}
+
+function describeNext(model: Model<unknown>, before: unknown, step: PathStep): NextStep {
+  const { explanation, step: words } = model.presentation ?? {};
+  const old = before as Now<unknown>;
+  const now = step.state as Now<unknown>;
+  const taken = { action: step.action.name, parameters: step.parameters };
+  return {
+    call: callOf(step),
+    words: explanation?.(old, now, taken) ?? words?.(old, now, taken) ?? null,
+    fault: step.action.fault === true,
+    breaks: violatedBy(model, before, step),
+  };
+}
+
+/** The properties that hold before a step and are false after it, or that the step itself breaks. */
+function violatedBy(
+  model: Model<unknown>,
+  before: unknown,
+  { action, parameters, state }: PathStep,
+): readonly string[] {
+  const old = before as Now<unknown>;
+  const now = state as Now<unknown>;
+  const states = (model.invariants ?? []).filter(
+    (invariant) => evaluateInvariant(invariant, now) === false && evaluateInvariant(invariant, old) !== false,
+  );
+  const steps = (model.stepProperties ?? []).filter(
+    (property) => evaluateStepProperty(property, old, now, { action: action.name, parameters }) === false,
+  );
+  return [...states, ...steps].map(({ name }) => name);
+}
+
+function targetPredicate(
+  model: Model<unknown>,
+  property: string,
+): (before: unknown, step: PathStep) => boolean {
+  const witness = model.witnesses?.find(({ name }) => name === property);
+  if (witness !== undefined) return (_, { state }) => witness.seen(state as Now<unknown>);
+  const goal = model.recoverable?.find(({ name }) => name === property);
+  if (goal !== undefined) return (_, { state }) => goal.to(state as Now<unknown>);
+  const restricted = withProperties(model, (name) => name === property);
+  return (before, step) => violatedBy(restricted, before, step).length > 0;
+}

@@ -1,0 +1,41 @@
+import type { ComponentChild } from "preact";
+import { Data } from "../common/text.tsx";
+import { hrefOfPath, type PathSettings } from "./address.ts";
+import type { NextStep, ChosenPath } from "./chosen-path.ts";
+import "./next.css";
+
+/** What is possible after the first `at` steps of a path. Each is a link to the path that takes it. */
+export function NextSteps({
+  chosen,
+  at,
+  next,
+  settings = {},
+}: {
+  readonly chosen: ChosenPath;
+  readonly at: number;
+  readonly next: readonly NextStep[];
+  /** Parameters of the address that stay. */
+  readonly settings?: PathSettings;
+}): ComponentChild {
+  const before = chosen.steps.slice(0, at);
+  const taken = chosen.steps[at];
+  if (next.length === 0) return <p>No action is enabled in this state.</p>;
+  return (
+    <ol>
+      {next.map(({ call, words, fault, breaks }) => (
+        <li key={call}>
+          <a
+            href={hrefOfPath({ ...chosen, steps: [...before, call] }, settings)}
+            class={fault ? "fault" : ""}
+            title={call}
+            aria-current={call === taken ? "step" : undefined}
+          >
+            <Data text={(words ?? call).slice(0, 300)} />
+            {call === taken ? <span class="note"> this path takes it</span> : null}
+            {breaks.length === 0 ? null : <strong class="breaks"> violates {breaks.join(", ")}</strong>}
+          </a>
+        </li>
+      ))}
+    </ol>
+  );
+}
