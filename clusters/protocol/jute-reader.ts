@@ -119,7 +119,7 @@ export class JuteReader {
   string(field: string): string {
     const at = this.offset;
     const text = this.text(field);
-    if (text === null) throw this.#error(field, "a text", "null", at);
+    if (text === null) throw this.#error(field, "a string", "null", at);
     return text;
   }
 

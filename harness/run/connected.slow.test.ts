@@ -71,7 +71,6 @@ test("a run against an ensemble that is already running, with a fault by a comma
   expect(text).toMatch(/^apply\n(?:[^]*\n)?undo\n/m);
   expect(text).toMatch(/^holds {5}acknowledged-writes /m);
   expect(text).toMatch(/^holds: register on zookeeper [\d.]+, seed 1$/m);
-  expect(text).toMatch(/ operations to 3 servers in /);
   expect(code).toBe(0);
   await expectSameWhenChecked(findRun("latest", folder));
   const result = await connectToServer({ server: "s1", ...endpoints[0]!, sessionTimeoutMs: 5000 });

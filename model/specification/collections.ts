@@ -22,7 +22,7 @@ export function contentsOf<T>(collection: Collection<T>): readonly T[] {
   const keys = [...collection.keys()];
   if (keys.some((key) => typeof key === "object" && key !== null))
     throw new ModelError(
-      "a Set or a Map finds lists and records by ===, which a state cannot keep: use setOf(a, b) from zabcheck/model, or texts as keys",
+      "a Set or a Map finds lists and records by ===, which a state cannot keep: use setOf(a, b) from zabcheck/model, or strings as keys",
     );
   const [property] = Object.keys(collection);
   if (property !== undefined)

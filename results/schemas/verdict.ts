@@ -48,7 +48,7 @@ const findingFields = {
   details: z
     .record(z.string(), z.json())
     .exactOptional()
-    .describe("the values that the rule has compared, by kind; long lists and texts are cut"),
+    .describe("the values that the rule has compared, by kind; long lists and strings are cut"),
   summary: z.string().describe("for people; its wording may change"),
 };
 

@@ -64,7 +64,7 @@ export class TopForms {
   get unfinishedForm(): { readonly what: string; readonly line: number } | undefined {
     const form = this.#form;
     if (form !== undefined && extentOf(form.text) !== "nothing") {
-      return { what: form.isInString ? "a text" : "a map", line: form.line };
+      return { what: form.isInString ? "a string" : "a map", line: form.line };
     }
     return this.#arrangement.kind === "open list" ? { what: "the list of all events", line: 1 } : undefined;
   }

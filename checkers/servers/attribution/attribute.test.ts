@@ -66,6 +66,10 @@ test("a symptom that many defects share resembles none of them", async () => {
   expect(await checked(verdictOn(known("violation")))).not.toHaveProperty("resembles");
 });
 
+test("a wrong read alone resembles no defect", async () => {
+  expect(await checked(verdictOn(found("wrong-read", "s1")))).not.toHaveProperty("resembles");
+});
+
 test("a fixed defect with its trigger is resembled, and one that came later is not", async () => {
   const verdict = verdictOn(found("multi-without-stat", "s1"));
   expect((await checked(verdict)).resembles).toMatchObject([{ issue: "ZOOKEEPER-4026" }]);

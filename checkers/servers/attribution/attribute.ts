@@ -92,9 +92,11 @@ class Causes {
     const releases = this.#facts.releases(blamedServers(finding.blame));
     const triggered = findTriggered(finding, this.#triggers, this.#facts);
     const suspects = findSuspects(finding);
-    // An outage has countless causes besides our records.
+    // An outage or a wrong read has countless causes besides our records.
     const isCommon =
-      finding.kind === "not-serving" || new Set(suspects.map(({ defect }) => defect)).size > suspectsMax;
+      finding.kind === "not-serving" ||
+      finding.kind === "wrong-read" ||
+      new Set(suspects.map(({ defect }) => defect)).size > suspectsMax;
     return suspects.flatMap((suspect) => {
       const { defect } = suspect;
       const isTriggered = triggered.some((sighting) => sighting.defect === defect);

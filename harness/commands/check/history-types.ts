@@ -41,7 +41,7 @@ export const historyTypes: readonly HistoryType[] = [
   },
   {
     name: "kv",
-    operations: "put and append {key, value}; get {key} -> {key, value}; values are texts",
+    operations: "put and append {key, value}; get {key} -> {key, value}; values are strings",
     example: events("get", '{:key "a"}', '{:key "a" :value ""}'),
   },
   {

@@ -98,7 +98,7 @@ function parseSteps(body: string): readonly string[] {
   }
   if (Array.isArray(steps) && steps.every((step) => typeof step === "string")) return steps;
   throw new InputError(
-    "the body is not a list of texts",
+    "the body is not a list of strings",
     'send steps such as ["kill leader", "wait 2s", "heal"]',
   );
 }

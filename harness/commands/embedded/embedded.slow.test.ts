@@ -64,7 +64,7 @@ test("takes faults over HTTP, serves four-letter words, and ends cleanly with Ct
     400,
     expect.stringMatching(/^'kill everybody' is not a step \(/),
   ]);
-  expect(await ask("POST", '["kill", 1]')).toEqual([400, expect.stringContaining("not a list of texts")]);
+  expect(await ask("POST", '["kill", 1]')).toEqual([400, expect.stringContaining("not a list of strings")]);
   expect(await ask("POST", "kill s9")).toEqual([409, expect.stringContaining("there is no server s9")]);
   expect(await ask("POST", "kill leader", { origin: "http://example.org" })).toEqual([
     403,

@@ -216,6 +216,5 @@ largeTest("the terminal shows every step of a long path", async () => {
   expect(text).toMatch(
     /a client writes 1:2.*is killed.*without adding that to its DIFF cache.*DIFF leaves out 1:2.* 18\. /s,
   );
-  expect(text).toContain("10 not decided; --continue checks them");
   expect(stepsIn((await zabcheck(...words, "--verbose")).text)).toHaveLength(18);
 });

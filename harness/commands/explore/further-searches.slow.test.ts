@@ -41,7 +41,7 @@ test("a violation that the reduction hides is reported with the parameters that 
 test("a pass names both searches, and has the coverage of both", async () => {
   const { result } = await exploreCounter(9);
   expect(result.searches).toMatchObject([{ distinct: 3, reduction: "double steps" }, { distinct: 5 }]);
-  expect(result.verdicts[0]!.detail).toMatch(/all 3 states with double steps.*all 5 states.*unreduced true/);
+  expect(result.verdicts[0]!.detail).toMatch(/all 3 states \(double steps\).*all 5 states.*unreduced true/);
   expect(result.witnesses).toMatchObject([{ seen: true }]);
 });
 

@@ -1,5 +1,5 @@
-import { existsSync, readdirSync, readFileSync } from "node:fs";
-import { dirname, join, relative } from "node:path";
+import { readFileSync } from "node:fs";
+import { join, resolve } from "node:path";
 import { expect, test } from "vitest";
 import { linearizable } from "../../../checkers/index.ts";
 import { HistoryDecoder, register } from "../../../model/index.ts";
@@ -7,47 +7,25 @@ import { models } from "../../../model/registry.ts";
 import { commandFor } from "../../commands/explore/flags.ts";
 import { reproductions } from "../../defects/reproductions.ts";
 import { makeProgram } from "../../main.ts";
+import { deadLinksOf, documentsIn, linksOf } from "./links.ts";
 import { repository } from "./sessions.ts";
 
-const pages = readdirSync(join(repository, "docs"), { recursive: true, encoding: "utf8" })
-  .filter((name) => name.endsWith(".md"))
-  .map((name) => `docs/${name}`);
-const documents = ["README.md", "examples/README.md", ...pages];
-const read = (document: string): string => readFileSync(join(repository, document), "utf8");
-const prose = (document: string): string => read(document).replaceAll(/^```[^]*?^```/gm, "");
-
-/** The links of a document to files of the repository: their paths, and their anchors. */
-function linksOf(document: string): readonly (readonly [string, string | undefined])[] {
-  return [...prose(document).matchAll(/\]\((?!\w+:)([^)#]*)(?:#([^)]*))?\)/g)].map(([, path, anchor]) => [
-    path === "" ? document : relative(repository, join(repository, dirname(document), path!)),
-    anchor,
-  ]);
-}
-
-function anchorsOf(document: string): readonly string[] {
-  return [...prose(document).matchAll(/^#+ (.*)/gm)].map(([, heading]) =>
-    heading!
-      .toLowerCase()
-      .replaceAll(/[^\w -]/g, "")
-      .replaceAll(" ", "-"),
-  );
-}
+const inRepository = (path: string): string => join(repository, path);
+const pages = documentsIn(inRepository("docs"));
+const documents = [...["README.md", "examples/README.md"].map(inRepository), ...pages];
+const read = (document: string): string => readFileSync(resolve(repository, document), "utf8");
 
 test("every link leads to a file, and to a heading in it", () => {
-  const broken = documents.flatMap((document) =>
-    linksOf(document)
-      .filter(
-        ([path, anchor]) =>
-          !existsSync(join(repository, path)) || (anchor !== undefined && !anchorsOf(path).includes(anchor)),
-      )
-      .map((link) => `${document}: ${link.join("#")}`),
-  );
-  expect(broken).toEqual([]);
+  const ofFolders = ["model", "checkers", "clusters", "results", "harness"]
+    .map(inRepository)
+    .flatMap(documentsIn);
+  expect([...documents, ...ofFolders].flatMap(deadLinksOf)).toEqual([]);
 });
 
 test("the index leads to every page", () => {
-  const listed = ["docs/README.md", ...linksOf("docs/README.md").map(([path]) => path)];
-  expect(pages.filter((page) => !listed.includes(page) && !page.startsWith("docs/findings/"))).toEqual([]);
+  const index = inRepository("docs/README.md");
+  const listed = [index, ...linksOf(index).map(([path]) => path)];
+  expect(pages.filter((page) => !listed.includes(page) && !page.includes("docs/findings/"))).toEqual([]);
 });
 
 /** The arguments of the commands that stand on lines of their own, or in cells of a table. */
@@ -81,9 +59,7 @@ async function parse([name = "", ...rest]: readonly string[]): Promise<void> {
 
 // Many of them need Docker, hours or the reader's own files. guides.slow.test.ts executes the others.
 test("zabcheck accepts every command in the documents", async () => {
-  const commands = documents
-    .filter((document) => !document.startsWith("docs/reference/"))
-    .flatMap(commandsIn);
+  const commands = documents.filter((document) => !document.includes("docs/reference/")).flatMap(commandsIn);
   expect(commands.length).toBeGreaterThan(50);
   for (const words of commands) await expect.soft(parse(words), words.join(" ")).resolves.toBeUndefined();
   await expect(parse(["run", "register", "--falts", "kill"])).rejects.toThrow("unknown option");

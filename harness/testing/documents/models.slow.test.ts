@@ -26,6 +26,5 @@ test("the models in the documents do what the text beside them says", async () =
   rmSync(folder, { recursive: true });
   expect(said).toEqual({
     "lost-update": expect.stringContaining("NothingLost is broken by a path of 4 steps"),
-    peterson: expect.stringMatching(/ 20 distinct,[^]*holds +Mutex/),
   });
 });

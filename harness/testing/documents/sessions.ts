@@ -26,7 +26,6 @@ export const repository: string = resolve(import.meta.dirname, "../../..");
 
 /** The documents that have sessions. */
 export const guides: readonly string[] = [
-  "README.md",
   "docs/reports.md",
   ...["nightly", "ensemble", "election", "lock", "zab"].map((name) => `docs/guides/${name}.md`),
 ];
@@ -94,8 +93,7 @@ class Shell {
 
   /** Resolves to the standard output. */
   async run(command: string): Promise<string> {
-    // `npm start` builds first, which the installation has done.
-    const line = command.replace(/^npm start$/, "zabcheck demo").replace(/^(.*) &$/, "exec $1");
+    const line = command.replace(/^(.*) &$/, "exec $1");
     const child = startProcess("sh", ["-c", `PATH="$PWD/node_modules:$PATH"; ${line}`], this.#folder);
     if (command.endsWith("&")) {
       this.#background.push(child);

@@ -1,6 +1,6 @@
 /*
  * `npm run test:mutation`: how many small changes of the checkers do their tests notice? With `--models`: how
- * many changes of the models does an exploration notice? See CONTRIBUTING.md.
+ * many changes of the models does an exploration notice? See ../README.md.
  *
  * The mutants are those of StrykerJS. Its runner is not used: it cannot draw a sample, and it starts a run of
  * vitest for each mutant, which takes seconds, while most of our tests take a millisecond.

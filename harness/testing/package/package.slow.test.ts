@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { largeTest } from "../../../model/testing/index.ts";
+import { deadLinksOf, documentsIn } from "../documents/links.ts";
 import { installed } from "../index.ts";
 
 const execute = promisify(execFile);
@@ -38,6 +39,12 @@ test("the installed command runs", async () => {
   const zabcheck = join(folder, "node_modules", ".bin", "zabcheck");
   expect(await run(zabcheck, ["--version"], folder)).toMatch(/^\d+\.\d+\.\d+\n$/);
   expect(await run(zabcheck, ["run", "--help"], folder)).toContain("--faults");
+});
+
+test("every link of the documents works in the package", () => {
+  const documents = documentsIn(join(folder, "node_modules", "zabcheck"));
+  expect(documents.length).toBeGreaterThan(50);
+  expect(documents.flatMap(deadLinksOf)).toEqual([]);
 });
 
 /** The modules that a command loads, from V8's coverage: "zabcheck/dist/harness/cli.js". */

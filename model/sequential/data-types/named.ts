@@ -52,7 +52,7 @@ export const namedSpecifications: readonly NamedSpecification[] = [
   },
   {
     name: "kv",
-    initial: { assumed: {}, form: 'texts by key, such as {"a":"1"}' },
+    initial: { assumed: {}, form: 'strings by key, such as {"a":"1"}' },
     make: (initial = {}) => eraseStateType(keyValue(textsByKey(initial))),
   },
   {
@@ -178,7 +178,7 @@ function textsByKey(initial: Json): { readonly [key: string]: string } {
   const fields = fieldsOf(initial);
   if (fields !== undefined && Object.values(fields).every((text) => typeof text === "string"))
     return fields as { readonly [key: string]: string };
-  throw wrongInitial("key-value store", initial, 'texts by key, such as {"a":"1"}');
+  throw wrongInitial("key-value store", initial, 'strings by key, such as {"a":"1"}');
 }
 
 function lockState(initial: Json): Parameters<typeof readWriteLock>[0] {

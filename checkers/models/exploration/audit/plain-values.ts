@@ -87,7 +87,7 @@ function rejectUnstorableKeys(value: object): void {
       `makes a list with the property '${extra}', which a state cannot keep: use a record`,
     );
   if (Object.getOwnPropertySymbols(value).length > 0)
-    throw new ModelError("uses a symbol as a key, which a state cannot keep: use a text");
+    throw new ModelError("uses a symbol as a key, which a state cannot keep: use a string");
 }
 
 /** The keys of a state that hold tables, as a tree: each maps to the keys of its nested tables. */

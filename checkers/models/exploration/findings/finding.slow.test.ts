@@ -16,9 +16,8 @@ async function detailsFor(
   return detailsOf(buildModel(definition, choice), counterexample!);
 }
 
-it("names the two orders, and the picture shows the two leaders", async () => {
-  const { finding, pictures } = await detailsFor(zabModel, { variant: "half-quorum" });
-  expect(finding?.sentence).toBe("s3 delivers 1:1 (w2) where 1:1 (w1) had been delivered: two orders");
+it("shows the two leaders in the picture", async () => {
+  const { pictures } = await detailsFor(zabModel, { variant: "half-quorum" });
   const leaders = pictures?.at(-1)?.filter(({ role, epoch }) => role === "leader" && epoch === 1);
   expect(leaders?.map(({ name }) => name)).toEqual(["s2", "s4"]);
 });

@@ -54,7 +54,7 @@ interface KindTest {
 const kinds: { readonly [K in Kind]: KindTest } = {
   list: { description: "a list", test: Array.isArray },
   function: { description: "a function", test: (value) => typeof value === "function" },
-  text: { description: "a text", test: (value) => typeof value === "string" },
+  text: { description: "a string", test: (value) => typeof value === "string" },
   flag: { description: "true or false", test: (value) => typeof value === "boolean" },
   record: { description: "a record", test: isRecord },
   integer: { description: "a whole number", test: Number.isInteger },

@@ -276,7 +276,7 @@ export const soundTypes: readonly SoundType[] = [
   { what: "a register with compare-and-set", as: ["cas-register"], make: casRegister },
   { what: "registers by key", as: ["register", "cas-register"], make: registersByKey },
   { what: "a znode with versions", as: ["versioned-register"], make: versionedRegister },
-  { what: "texts by key", as: ["kv"], make: keyValue },
+  { what: "strings by key", as: ["kv"], make: keyValue },
   { what: "a set", as: ["set"], make: set },
   { what: "a queue", as: ["queue", "recipe-queue"], make: () => container("enqueue", "dequeue", () => 0) },
   {

@@ -14,10 +14,10 @@ const declarations = [
 ];
 
 /**
- * The file and the meaning of each check that the product declares. If several files declare one name, the
+ * The meaning of each check that the product declares. If several files declare one name, the
  * shortest path counts.
  */
-export function declaredChecks(): ReadonlyMap<string, { readonly file: string; readonly meaning: string }> {
+export function declaredChecks(): ReadonlyMap<string, string> {
   const files = ["checkers", "harness"]
     .flatMap((folder) =>
       readdirSync(join(repository, folder), { recursive: true, encoding: "utf8" }).map((name) =>
@@ -26,11 +26,11 @@ export function declaredChecks(): ReadonlyMap<string, { readonly file: string; r
     )
     .filter((file) => file.endsWith(".ts") && !/\.(?:test|bench)\.|\/(?:testing|exploration)\//.test(file))
     .toSorted((a, b) => b.length - a.length || a.localeCompare(b));
-  const checks = new Map<string, { file: string; meaning: string }>();
+  const checks = new Map<string, string>();
   for (const file of [...files, "model/recipes/guarantees.ts"]) {
     const code = readFileSync(join(repository, file), "utf8");
     for (const pattern of declarations)
-      for (const [, name, meaning] of code.matchAll(pattern)) checks.set(name!, { file, meaning: meaning! });
+      for (const [, name, meaning] of code.matchAll(pattern)) checks.set(name!, meaning!);
   }
   return checks;
 }
@@ -56,8 +56,8 @@ export function checksPage(): string {
     );
     for (const [names, source, evidence] of rows) {
       for (const name of names.split(" ")) {
-        const { file, meaning } = checks.get(name)!;
-        lines.push(`| [\`${name}\`](../../${file}) | ${meaning} | ${sources[source]} | ${evidence} |`);
+        const meaning = checks.get(name)!;
+        lines.push(`| \`${name}\` | ${meaning} | ${sources[source]} | ${evidence} |`);
       }
     }
   }
@@ -70,15 +70,13 @@ function toleranceLines(): readonly string[] {
     "## Tolerances",
     "",
     "A correct system can look suspicious, so the checks forgive the following. A real fault within one of these bounds can pass.",
-    "A verdict counts each use under `tolerated`, which `--verbose`, `--json` and the page show. Each name links to the tests of its bound.",
+    "A verdict counts each use under `tolerated`, which `--verbose`, `--json` and the page show.",
     "A verdict also counts the cases that it has skipped, or checked only in part, because evidence is missing.",
   ];
   for (const [heading, rows] of Object.entries(toleranceList)) {
     lines.push("", `### ${heading}`, "", "| tolerated | by | reason | bound |", "| --- | --- | --- | --- |");
-    for (const [name, { checks, reason, bound, tests }] of Object.entries(rows))
-      lines.push(
-        `| [${name}](../../${tests[0]}) | \`${checks.replaceAll(" ", "`, `")}\` | ${reason} | ${bound} |`,
-      );
+    for (const [name, { checks, reason, bound }] of Object.entries(rows))
+      lines.push(`| ${name} | \`${checks.replaceAll(" ", "`, `")}\` | ${reason} | ${bound} |`);
   }
   return lines;
 }

@@ -16,14 +16,14 @@ export function dimensionsPage(): string {
   );
   return `# Dimensions
 
-A dimension is one way in which a run on real servers differs from the plain one. With \`--vary\`, the seed draws the faults, the workload and
-the dimensions. \`--dimensions\` names them instead. See [what a seed draws](../builds.md#what-a-seed-draws).
+A dimension is one way in which a run on real servers differs from the plain one. With \`--vary\`, the seed chooses the faults, the workload and
+the dimensions. \`--dimensions\` names them instead. See [random settings](../builds.md#random-settings).
 
 | faults | share of runs | time | |
 |---|---|---|---|
 ${styles.join("\n")}
 
-The share of a dimension counts only the runs that it fits. A seed draws at most two heavy ones, and one beside failpoints or a given upgrade.
+The share of a dimension counts only the runs that it fits. A seed chooses at most two heavy ones, and one beside failpoints or a given upgrade.
 
 | dimension | share | | fits |
 |---|---|---|---|
