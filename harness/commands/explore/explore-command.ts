@@ -9,7 +9,7 @@ import { omitUndefined } from "../../../checkers/support/collections.ts";
 import { worst } from "../../../checkers/verdicts/verdict.ts";
 import { InputError, type Model, type Parameters } from "../../../model/index.ts";
 import type { ExplorationLog } from "../../../results/index.ts";
-import { exitWith, print } from "../../io/terminal/command-line.ts";
+import { exitWith } from "../../io/terminal/command-line.ts";
 import { withInterruption } from "../../io/terminal/interruption.ts";
 import { hintOfNames } from "../../io/terminal/names.ts";
 import { makeProgress } from "../../io/terminal/progress.ts";

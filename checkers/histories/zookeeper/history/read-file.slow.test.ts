@@ -58,7 +58,7 @@ function whole(history: ZookeeperHistory): unknown {
     syncedReads,
   ];
   const places = lists.map((list) => list.map((call) => call.invokedAt));
-  return [steps.map(told), watches, sessions, floor, lastAlive, deletablePaths, places];
+  return [calls.map(told), watches, sessions, floor, lastAlive, deletablePaths, places];
 }
 
 /** The slow twin. It decodes every line. */
