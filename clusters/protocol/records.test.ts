@@ -120,10 +120,10 @@ describe("jute records", () => {
       /path: expected UTF-8 text at byte 4, found bytes c328/,
     ],
     [
-      "null where a text must be",
+      "null where a string must be",
       (w) => w.i32(-1),
       (r) => r.string("path"),
-      /path: expected a text at byte 0, found null/,
+      /path: expected a string at byte 0, found null/,
     ],
     [
       "a boolean of 2",

@@ -14,6 +14,7 @@ const drafts: Record<string, Omit<Event, "index" | "time">> = {
   readOnly: { ...write, type: "fail", error: "NotReadOnly", zxid: 1 },
   lost: sessionEventDraft({ ...client, f: "disconnect", reason: "reset" }),
   leaves: sessionEventDraft({ ...client, f: "disconnect", reason: departures.crash }),
+  closed: { process: 0, type: "ok", f: "closeSession", value: {}, session: client.session },
   connects: sessionEventDraft({ ...client, f: "connect", resumed: true, timeoutMs: 1, lastZxidSeen: 0 }),
   idle: idleDraft(true),
   active: idleDraft(false),
@@ -74,4 +75,9 @@ test.each([
 test("an outage that single writes cut into pieces is summed, and short waits are not", () => {
   const pieces = "write 0, ok 6000, write 6000, ok 12000, write 12000, ok 12900, write 13000";
   expect(totalOutageMs(history(pieces), 20e9)).toBe(19_000);
+});
+
+test("a client that has closed its session does not wait for a connection", () => {
+  expect(longestOutage(history("write 1, ok 2, closed 3, lost 4"), stoppedNs)).toMatchObject({ ms: 1 });
+  expect(longestOutage(history("write 1, ok 2, lost 4"), stoppedNs)).toMatchObject({ ms: 96 });
 });

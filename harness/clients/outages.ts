@@ -71,6 +71,8 @@ export class OutageMeter {
   #idleNs = 0;
   /** True if a client has lost its connection, and none has connected since. */
   #isCutOff = false;
+  /** The sessions that their clients have closed, until their connections end. */
+  readonly #closedSessions = new Set<string | undefined>();
   #stoppedNs = Infinity;
   #state: OutageState = { kind: "none" };
   #longest: Period = { fromNs: 0, untilNs: 0 };
@@ -95,6 +97,7 @@ export class OutageMeter {
     if (event.time > this.#stoppedNs) return;
 
     const { process, type, time } = event;
+    if (event.f === "closeSession" && type === "ok") this.#closedSessions.add(event.session);
     if (!isWrite(event)) this.#addSessionEvent(event);
     else if (type === "invoke") this.#beginWrite(process, time);
     else this.#endWrite(process, event);
@@ -187,7 +190,10 @@ export class OutageMeter {
   #addSessionEvent(event: Event): void {
     const session = parseSessionEvent(event);
     if (session?.f === "connect") this.#connect(event.time);
-    if (session?.f === "disconnect" && !isOwnDeparture(session.reason)) this.#loseConnection(event.time);
+    if (session?.f !== "disconnect") return;
+    // A relay does not know why an application's connection has ended.
+    const wasClosed = this.#closedSessions.delete(session.session);
+    if (!wasClosed && !isOwnDeparture(session.reason)) this.#loseConnection(event.time);
   }
 
   #connect(timeNs: number): void {

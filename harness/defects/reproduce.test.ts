@@ -90,7 +90,7 @@ test("every check and every count that a symptom names exists", () => {
     .flatMap(({ reproduction }) => reproduction.shows)
     .flatMap((sign) => {
       if ("counts" in sign) return sign.counts.filter((name) => !sources.includes(`"${name}"`));
-      return "violates" in sign && !checks.includes(`[\`${sign.violates}\`]`) ? [sign.violates] : [];
+      return "violates" in sign && !checks.includes(`| \`${sign.violates}\` |`) ? [sign.violates] : [];
     });
   expect(missing).toEqual([]);
 });

@@ -246,7 +246,7 @@ async function recordHistory(
     const worked = await runWorkload(request, context, { directory, progress, seenMessages });
     const { faults, settles } = worked;
     injectionCounts = worked.injectionCounts;
-    progress.phase("healing, and reading from every server");
+    progress.phase("undoing any faults, and reading from every server");
     const recovery = storedVerdict(await recover(request, context, faults, settles));
     if (cluster.kind === "docker" && recovery.verdict === "holds")
       await saveWatchLists(context, directory.file("servers"));

@@ -90,7 +90,8 @@ function build(parameters: Parameters, variant: ZabVariant): Model<unknown> {
       invariant(
         { name: "StableLeader", meaning: "Without a failure, no second epoch begins." },
         each(servers),
-        (zab, server) => zab.failures > 0 || zab.acceptedEpoch[server] <= 1,
+        (zab, server) =>
+          zab.failures > 0 || zab.acceptedEpoch[server] <= Math.max(1, setting.rules.newEpoch(0, 0)),
       ),
     ],
     witnesses: witnesses(setting.rules),

@@ -186,7 +186,7 @@ function describeChanges(comparison: BuildComparison & { kind: "compared" }): re
       names: bypassed,
     },
     ran > 0 && {
-      sentence: `Faults at failpoints interrupted ${interrupted.length} of the ${ran} that ran`,
+      sentence: `Faults at failpoints interrupted ${interrupted.length} of the ${plural(ran, "method")} that ran`,
       names: interrupted,
     },
     { sentence: `The build was compared with ${comparison.with}${removal}`, names: [] },

@@ -84,7 +84,7 @@ export function describePatches({
   const loaded = new Set(jobs.flatMap(({ patches }) => patches?.loaded ?? []));
   if (loaded.size === 0) return undefined;
   return {
-    sentence: `The servers had ${plural(loaded.size, "patch")} of known defects (--no-patches turns them off)`,
+    sentence: `The servers had ${plural(loaded.size, "patch", "patches")} of known defects (--no-patches turns them off)`,
     names: [...loaded].join(", "),
   };
 }

@@ -63,7 +63,7 @@ describe("symmetry", () => {
     async ({ definition, variant }) => {
       const bounds = { clients: 3, "sessions-expire": 1, "connection-losses": 1 };
       const once = Object.keys(definition.parameters).filter((name) =>
-        ["candidacies", "joins", "ids"].includes(name),
+        ["candidacies", "joins", "ids", "puts"].includes(name),
       );
       const parameters = { ...bounds, ...Object.fromEntries(once.map((name) => [name, 1])) };
       const said = await sayings(definition, variant, parameters, true);

@@ -143,6 +143,9 @@ function describeContradiction(details: ContradictionDetails): string {
   if (logged !== undefined) reasons.unshift(`the log at ${formatZxid(logged)}`);
   if (shownBy !== undefined) reasons.push(eventName(shownBy));
   const why = reasons.length === 0 ? "" : `, given ${reasons.join(" and ")}`;
+  // A closeSession has no result. Its transaction names the znodes that it deletes.
+  if (operation.f === "closeSession" && "field" in expected && expected.field === "ephemeralOwner")
+    return `${nameOf(operation)} deleted ${path}, which has ${showPart(expected)}${why}`;
   const subject = `${nameOf(operation)} ${operation.zxid > 0 ? `at zxid ${formatZxid(operation.zxid)} answered` : "got no response, but implies"}`;
   if ("hasTransaction" in expected) return `${subject} ${showPart(found)}, but it has no such transaction`;
   // The path of a wrong outcome is that of its cause, such as the parent.

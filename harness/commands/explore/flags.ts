@@ -238,7 +238,9 @@ function appendNames(text: string, before: readonly string[] = []): readonly str
 function variantParser(variants: readonly string[]): (text: string) => string {
   return (text) => {
     if (!variants.includes(text) && !isModule(text))
-      throw new InvalidArgumentError(`unknown variant '${text}'; ${hintOfNames(text, variants)}`);
+      throw new InvalidArgumentError(
+        `unknown variant '${text}'; ${hintOfNames(text, variants)}; or a file: ./my-variant.ts`,
+      );
     return text;
   };
 }

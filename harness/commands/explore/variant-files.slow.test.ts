@@ -141,6 +141,12 @@ describe("a variant that holds", () => {
     },
   );
 
+  test("may give its first epoch another number than 1", async () => {
+    write("even.js", "export default { rules: { newEpoch: (highest) => highest + 2 } };");
+    const words = "zab --variant ./even.js --servers 2 --transactions 0 --failures 1 --property StableLeader";
+    expect(await explore(words)).toMatchObject({ verdict: "holds" });
+  });
+
   test("has a shortest departure, which needs bounds that reach it", async () => {
     write(
       "skips.js",

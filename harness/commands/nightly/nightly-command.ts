@@ -85,6 +85,9 @@ export async function nightlyCommand(
 
   // They are read now, because the checkout may change during the night.
   const sources = flags.sources === undefined ? undefined : readSources(flags.sources);
+  // Otherwise each job would fail by itself. With a queue, only the workers need the build.
+  if (build.distribution !== undefined && flags.queue === undefined && !existsSync(build.distribution))
+    throw new InputError(`--distribution: ${build.distribution} does not exist`, "check the path");
   await requireEnvironment(parsed, flags);
   const { results, seed, fresh } = flags;
   // `state` exists if an unfinished nightly run of this plan is resumed.

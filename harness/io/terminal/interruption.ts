@@ -40,7 +40,7 @@ export function endWithWaitingParent(): void {
 export async function withInterruption<T>(
   operation: (interruption: AbortSignal) => Promise<T>,
   log: (line: string) => void,
-  last = "healing, collecting and checking the results so far",
+  last = "undoing any faults, collecting and checking the results so far",
 ): Promise<T> {
   const controller = new AbortController();
   const end = (): void => {

@@ -63,7 +63,7 @@ describe("the summary", () => {
     expect(compared(reportOf(20, 30, 31, 40, 41), ["Log.commit:5", "Tree.c:30"])).toEqual([
       "1 of 4 changed methods never ran: Tree.a:11.",
       "In 1 of the 3 that ran, no changed line ran: Tree.b:21.",
-      "Faults at failpoints interrupted 1 of the 3 that ran: Tree.c:31.",
+      "Faults at failpoints interrupted 1 of the 3 methods that ran: Tree.c:31.",
       "The build was compared with X.",
     ]);
   });

@@ -59,7 +59,9 @@ function faultsOf(list: string): readonly string[] {
 function neverVaried(seen: readonly RecordedCoverage[]): readonly string[] {
   const covered = new Set(seen.flatMap(({ restartedWith = [] }) => restartedWith.flat()));
   const uncovered = dimensions.filter(({ name, isQuiet }) => isQuiet !== true && !covered.has(name));
-  return uncovered.length === 0 ? [] : [`a restart with ${uncovered.map(({ name }) => name).join(", ")}`];
+  return uncovered.length === 0
+    ? []
+    : [`restarts under the dimensions ${uncovered.map(({ name }) => name).join(", ")}`];
 }
 
 /** The faults that have had no effect on a workload yet: "kill with an effect: in register, lock". */

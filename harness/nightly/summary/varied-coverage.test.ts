@@ -32,6 +32,6 @@ test("counts a run's dimensions only if a server has restarted", () => {
     watchesPending: 0,
     effects: { restarts: 1 },
   } as const;
-  expect(neverWith(nothing).join()).toMatch(/a restart with .*netty/);
+  expect(neverWith(nothing).join()).toMatch(/\bnetty\b/);
   expect(neverWith({ ...nothing, faults: [kill] }).join()).not.toContain("netty");
 });

@@ -86,7 +86,7 @@ export async function analyzeRun(directory: string, options: CheckingOptions = {
   const workload = lookup.kind === "found" ? lookup.workload : undefined;
   const operations = countOperations(events);
 
-  progress.phase("comparing the servers' disks");
+  progress.phase("reading the evidence");
   // Other systems than ZooKeeper have no logs that we can read. Then `logs` is undefined.
   const logs = await readLogsOfRun(run);
   const election = electionOf(run, options);

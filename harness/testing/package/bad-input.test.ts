@@ -105,3 +105,7 @@ test("a results folder that cannot be written", () => {
   const parent = process.getuid?.() === 0 ? "/sys" : folder;
   return refuses(70, /cannot be written/, ...run, "--results", join(parent, "runs"));
 });
+
+test("a nightly run does not begin with a build that does not exist", async () => {
+  await refuses(64, /no-such-build/, "nightly", "docker", "--time", "3m", "--distribution", "no-such-build");
+});
