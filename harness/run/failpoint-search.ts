@@ -12,8 +12,8 @@ import { type TimedFault, type WrittenSchedule, faultsMax, formatSchedule } from
 import type { PreparedRun } from "./prepare.ts";
 
 /**
- * Injects faults at failpoints (see `failpoints.ts`) until the run ends. The run's manifest gets the injections at the end
- * of its schedule, and how many points they have covered.
+ * Injects faults at failpoints (see `failpoints.ts`) until the run ends. The run's manifest gets the
+ * injections at the end of its schedule, and how many points they have covered.
  */
 export async function searchFailpoints(
   { searchActions: actions, schedule }: Pick<PreparedRun, "searchActions" | "schedule">,
@@ -21,8 +21,8 @@ export async function searchFailpoints(
   failpointInjector: FailpointInjector,
   directory: RunDirectory,
 ): Promise<InjectionCounts> {
-  // The counts of earlier injections are stored by the hash of the sites, not by the image. A nightly build has
-  // a new image each day, but mostly the same sites.
+  // The counts of earlier injections are stored by the hash of the sites, not by the image. A nightly build
+  // has a new image each day, but mostly the same sites.
   const build = createHash("sha256").update(JSON.stringify(context.cluster.failpoints?.sites)).digest("hex");
   const counts = new InjectionCounts(join(cacheDirectory(), "failpoints", `${build.slice(0, 16)}.json`));
   const injected = [...schedule.faults];

@@ -7,9 +7,9 @@ import type { Schedule } from "../schedules/schedule.ts";
 import { type RunSpec, hasFailpoints } from "./spec.ts";
 
 /*
- * A *failpoint* is a place (*site*) in the servers' code at which we can stop a thread. An *injection* is what we
- * then do, such as a delay or a kill. A *search* (`--faults failpoints`) chooses its injections while it runs,
- * and a schedule repeats them.
+ * A *failpoint* is a place (*site*) in the servers' code at which we can stop a thread. An *injection* is
+ * what we then do, such as a delay or a kill. A *search* (`--faults failpoints`) chooses its injections while
+ * it runs, and a schedule repeats them.
  *
  * An *input/output site* is a call whose effect other servers, or a later process, can see. The remaining
  * ones are *thread sites*: locks, replies, and hand-overs of work between threads.

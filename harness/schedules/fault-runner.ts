@@ -41,8 +41,8 @@ interface FaultClients extends StepClients {
 
 /**
  * Performs a schedule. Its timed faults run concurrently, each at its own time, and may overlap. A timed
- * fault is a plain fault of the cluster, a fault of clients, an injection at a failpoint, or a targeted fault,
- * which is a short script. Beside them, `StepRunner` takes the schedule's own steps.
+ * fault is a plain fault of the cluster, a fault of clients, an injection at a failpoint, or a targeted
+ * fault, which is a short script. Beside them, `StepRunner` takes the schedule's own steps.
  */
 export class FaultRunner {
   /** Exists if the servers have failpoints. */

@@ -36,8 +36,8 @@ export const faultLengths: Readonly<
 };
 
 /**
- * Takes a step. If it is a fault, `injected` is called if and when it takes effect, which may be during a later
- * step.
+ * Takes a step. If it is a fault, `injected` is called if and when it takes effect, which may be during a
+ * later step.
  */
 export type TakeProgramStep = (step: ProgramStep, injected: () => void) => Promise<void>;
 

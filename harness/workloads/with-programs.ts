@@ -21,8 +21,8 @@ import { root, type Settle, type Workload } from "./workload.ts";
  * the user's, or our built-in client of a *system* other than ZooKeeper. There are two modes:
  *
  * - Normally, each copy repeats the workload's *task*, such as to acquire a lock and release it.
- * - *Directed* copies do only what the steps of the schedule say, and a `Director` takes those steps. That needs
- *   a task with `turns`, which are the operations that take and give up a lock or the leadership.
+ * - *Directed* copies do only what the steps of the schedule say, and a `Director` takes those steps. That
+ *   needs a task with `turns`, which are the operations that take and give up a lock or the leadership.
  */
 
 interface ProgramOptions {

@@ -103,7 +103,9 @@ function trafficOf(setting: Setting, start: Zab, taken: Taken): readonly Traffic
   return traffic;
 }
 
-/** The traffic of one step of the protocol, found by comparing the lengths of each queue before and after it. */
+/**
+ * The traffic of one step of the protocol, found by comparing the lengths of each queue before and after it.
+ */
 function trafficBetween(before: Zab, after: Zab, step: StepName): readonly Traffic[] {
   const traffic: Traffic[] = [];
   const removal = closingSteps.includes(step) ? "lose" : "receive";

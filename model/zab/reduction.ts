@@ -1,7 +1,8 @@
 /*
  * Most states of ZAB differ only in which messages are still under way. So a search interleaves only the
  * steps in which a server connects, proposes, fails, steps down, or writes to its disk as a follower. The
- * other steps follow at once. Each step of the reduced search is a sequence of real steps, so every counterexample is real.
+ * other steps follow at once. Each step of the reduced search is a sequence of real steps, so every
+ * counterexample is real.
  *
  * The converse is false, because these steps do not commute with failures: no ACK is ever late, and no
  * connection is half open. That can hide a mistake, so zab.ts asks for further searches with single steps.

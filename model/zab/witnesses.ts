@@ -1,8 +1,8 @@
 /*
  * One witness for each decision of the protocol. Bounds that never reach it say "not exercised".
  *
- * In a reduced search, a leader handles a reply at once. So most witnesses describe the follower that is about
- * to send it.
+ * In a reduced search, a leader handles a reply at once. So most witnesses describe the follower that is
+ * about to send it.
  */
 import { vocabulary, type Server, type Witness } from "../specification/index.ts";
 import { afterFork, contains } from "./properties.ts";

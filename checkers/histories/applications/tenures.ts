@@ -20,7 +20,7 @@ import { outlastsFailover } from "../zookeeper/partial/epochs.ts";
  *
  *     getChildren: its znode is first     a grant: the tenure begins
  *     setData: ok                         served while it surely believes that it is the owner
- *     notification about the election     it may call down now, and the traffic would not show that
+ *     notification about the election     it may step down now, and the traffic would not show that
  *     setData: ok                         so this only raises `doubtfulZxid`
  *     getChildren: its znode is first     another grant: its belief is sure again
  *     delete of its znode                 the release: the tenure ends
@@ -142,7 +142,7 @@ function isSureAt(
   return hasAllRequests || belief.server === connectionOf(moment).server;
 }
 
-/** True if the application may call down after this moment, and the traffic would not show that. */
+/** True if the application may step down after this moment, and the traffic would not show that. */
 function raisesDoubt(
   moment: HistoryMoment,
   { znode }: SeenCandidacy,

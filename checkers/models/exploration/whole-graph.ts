@@ -47,8 +47,8 @@ const statesMax = 1_000_000;
 const temporalBytesPerState = 64;
 
 /**
- * An *orbit* is the states that symmetry merges into one. The estimate of the unreduced states assumes at most
- * this many in each orbit, as with three servers.
+ * An *orbit* is the states that symmetry merges into one. The estimate of the unreduced states assumes at
+ * most this many in each orbit, as with three servers.
  */
 const assumedOrbitMax = 6;
 /** By default, the search of the unreduced states is not even tried if their estimate is above this. */

@@ -10,8 +10,9 @@ import { DeviationError } from "./deviation.ts";
 /*
  * The part of the validation for ZAB's discovery: FOLLOWERINFO, LEADERINFO and ACKEPOCH.
  *
- * The whole record is read before the validation. So `link.epoch`, `link.end` and `recordedTerm` include what lies
- * ahead of `validation.position`. `link.seen` and `link.requiredZxid` show only what the validation has passed.
+ * The whole record is read before the validation. So `link.epoch`, `link.end` and `recordedTerm` include what
+ * lies ahead of `validation.position`. `link.seen` and `link.requiredZxid` show only what the validation has
+ * passed.
  */
 
 /** The epoch in the ACKEPOCH of a follower that had already accepted the leader's epoch. */

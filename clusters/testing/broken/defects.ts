@@ -90,7 +90,9 @@ export class Defect {
     return this.isAwake && kinds.some((kind) => kind === this.#kind);
   }
 
-  /** Like `is`, but it counts an injection, and stops after this many. Test all other conditions first. */
+  /**
+   * Like `is`, but it counts that it has acted, and stops after this many. Test all other conditions first.
+   */
   actsAs(kind: BrokenKind, timesMax: number = Infinity): boolean {
     return this.is(kind) && this.timesActed < timesMax && ++this.timesActed > 0;
   }

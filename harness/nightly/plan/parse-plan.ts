@@ -8,7 +8,9 @@ import { parseMatrix } from "./run-matrix.ts";
 /** For errors in a plan's file. */
 export const planHint = "expected a plan; for an example, see: zabcheck nightly embedded --print";
 
-/** Checks a plan, except for its explorations. Throws InputError if it is not valid. `where` names its file. */
+/**
+ * Checks a plan, except for its explorations. Throws InputError if it is not valid. `where` names its file.
+ */
 export async function parsePlan(written: unknown, where: string): Promise<NightlyPlan> {
   const parsed = planSchema.safeParse(written);
   if (!parsed.success) throw new InputError(`${where}: ${firstIssue(parsed.error)}`, planHint);

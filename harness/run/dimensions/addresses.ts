@@ -18,7 +18,8 @@ export const addressDimensions: readonly Dimension[] = [
     share: 0.2,
     isHeavy: true,
     since: "3.5.7",
-    // A search restarts servers itself, and injects faults only into a healthy ensemble. Moves would leave it no time.
+    // A search restarts servers itself, and injects faults only into a healthy ensemble. Moves would leave it
+    // no time.
     excludes: ["standalone", "failpoints", ...scripted],
     draw: () => ({ faults: ["move"], deployment: { hasHostNames: true } }),
   },

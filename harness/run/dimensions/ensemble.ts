@@ -26,7 +26,8 @@ export const ensembleDimensions: readonly Dimension[] = [
     summary: "five voters instead of three",
     share: 0.15,
     isHeavy: true,
-    // A search would need more injections to take a quorum away, and each server with failpoints starts slowly.
+    // A search would need more injections to take a quorum away, and each server with failpoints starts
+    // slowly.
     excludes: ["standalone", "failpoints"],
     draw: () => ({ options: { servers: 5 } }),
   },

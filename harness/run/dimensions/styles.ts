@@ -177,9 +177,9 @@ const actionShares: { readonly [action in InjectionAction]: number } = {
 };
 
 /**
- * The actions with which a search for failpoints may inject faults. Each takes time from the others, so a run has
- * only some. With fewer than three servers, they spare the disks, because no quorum would have the data that
- * one disk loses.
+ * The actions with which a search for failpoints may inject faults. Each takes time from the others, so a run
+ * has only some. With fewer than three servers, they spare the disks, because no quorum would have the data
+ * that one disk loses.
  */
 export function drawActions(seed: number, servers: number = 3): readonly InjectionAction[] {
   if (servers < 3) return ["delay", "kill"];

@@ -7,7 +7,8 @@ import { parseRunSpec } from "../parse-spec.ts";
 import { builtInTrace, compareServers, scheduleOfTrace } from "./server-path.ts";
 
 /**
- * Histories of `run register --cluster docker --schedule model:truncation` on 3.10.0, the second with `--mutant m18`.
+ * Histories of `run register --cluster docker --schedule model:truncation` on 3.10.0, the second with
+ * `--mutant m18`.
  */
 async function recorded(name: "stock" | "m18"): Promise<readonly Event[]> {
   return (await readHistory(`${import.meta.dirname}/testing/truncation-${name}.jsonl.gz`)).events;

@@ -100,8 +100,8 @@ export class FailpointInjector {
   }
 
   /**
-   * The next thread that is wanted, and for which this action is possible; undefined if `isOver` becomes true or
-   * the run ends first. The caller must pass the result to `inject`, or else the thread is never released.
+   * The next thread that is wanted, and for which this action is possible; undefined if `isOver` becomes true
+   * or the run ends first. The caller must pass the result to `inject`, or else the thread is never released.
    */
   async next(
     action: InjectionAction,

@@ -7,8 +7,8 @@ import type { FaultPlan } from "../faults/fault-family.ts";
 
 /*
  * A failpoint is a place in the server's code at which Byteman stops a thread and asks us what to do. A point
- * is a failpoint with a call stack and a server role. An injection injects one fault while a thread waits at a
- * point.
+ * is a failpoint with a call stack and a server role. An injection is one fault, applied while a thread waits
+ * at a point.
  */
 
 export const actions = ["delay", "reset", "kill", "power-cut", "io-error", "short-write"] as const;

@@ -2,7 +2,8 @@ import type { FailpointKind, FailpointSite, ServerRole } from "../../../clusters
 import type { InjectionAction } from "./injection.ts";
 
 /*
- * Weights for the random choice of *injections*. 1 is the normal weight, and a higher one is chosen more often.
+ * Weights for the random choice of *injections*. 1 is the normal weight, and a higher one is chosen more
+ * often.
  */
 
 /**
@@ -31,8 +32,8 @@ const leaderInterest = 3;
 const contestedInterest = 20;
 
 /**
- * How much an injection is worth, apart from its rarity. `isContested`: a background thread takes locks in the
- * site's class.
+ * How much an injection is worth, apart from its rarity. `isContested`: a background thread takes locks in
+ * the site's class.
  */
 export function interestOf(
   action: InjectionAction,

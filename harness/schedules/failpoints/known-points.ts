@@ -9,8 +9,8 @@ import type { Arrival } from "./failpoint-injector.ts";
  * Chooses the stopped thread at which the next fault is applied.
  *
  * A *site* is a call in the server's code at which threads can be stopped. A *point* is a site together with
- * a call stack and the server's role. An *arrival* is a thread that waits at a point. An *injection* applies an
- * action, such as a kill, while the thread waits.
+ * a call stack and the server's role. An *arrival* is a thread that waits at a point. An *injection* applies
+ * an action, such as a kill, while the thread waits.
  *
  * If we took the first arrival, we would nearly always hit the busiest code. So a run remembers the points
  * that it has seen, and gives each a *weight*, which is high if the point is promising and was seldom tested.

@@ -10,8 +10,8 @@ import type { Arrival, FailpointInjector } from "./failpoint-injector.ts";
 
 /*
  * A site is a place in the server's code where a thread can be stopped. A point is a site with a call stack
- * and the server's role. An arrival is a thread that waits at a point, and an injection applies an action, such
- * as a kill, while it waits.
+ * and the server's role. An arrival is a thread that waits at a point, and an injection applies an action,
+ * such as a kill, while it waits.
  *
  * Three kinds of loop compete for the arrivals. One delays foreground threads, one for each server delays its
  * background threads, and one runs episodes:
@@ -78,10 +78,10 @@ export interface SearchInput {
 }
 
 /**
- * Chooses injections while the servers run. An episode injects a fault into a healthy ensemble, and more while it
- * recovers. Beside that, threads are delayed all the time. Points that were seldom tested are preferred, as
- * in CrashFuzz (Gao et al., ICSE 2023) and Legolas (Wu et al., NSDI 2024). Differs: the call stack and the
- * role stand for the server's state.
+ * Chooses injections while the servers run. An episode injects a fault into a healthy ensemble, and more
+ * while it recovers. Beside that, threads are delayed all the time. Points that were seldom tested are
+ * preferred, as in CrashFuzz (Gao et al., ICSE 2023) and Legolas (Wu et al., NSDI 2024). Differs: the call
+ * stack and the role stand for the server's state.
  */
 export class FailpointSearch {
   readonly #input: SearchInput;
@@ -191,15 +191,15 @@ export class FailpointSearch {
   }
 
   /**
-   * Injects again, at most `injectionsLeft` times, until the ensemble has recovered. `lastInjection` resolves when
-   * the previous injection is undone. The wait for the next thread begins at once, so injections can overlap. The
-   * method calls itself for each new injection, and resolves when all of them are undone.
+   * Injects again, at most `injectionsLeft` times, until the ensemble has recovered. `lastInjection` resolves
+   * when the previous injection is undone. The wait for the next thread begins at once, so injections can
+   * overlap. The method calls itself for each new injection, and resolves when all of them are undone.
    */
   async #followUp(lastInjection: Promise<void>, injectionsLeft: number): Promise<void> {
     const { failpointInjector } = this.#input;
     if (injectionsLeft === 0) return lastInjection;
-    // A replay's recovery will not take the same time. So the schedule has the next injection wait from now on,
-    // and not from the moment at which its thread came.
+    // A replay's recovery will not take the same time. So the schedule has the next injection wait from now
+    // on, and not from the moment at which its thread came.
     const startMs = this.#nowMs();
     let undoneMs: number | undefined;
     const undone = lastInjection.finally(() => (undoneMs = this.#nowMs()));
@@ -229,8 +229,8 @@ export class FailpointSearch {
   }
 
   /**
-   * Counts an injection, adds it to the run's schedule, and applies it. A replay begins to wait for its thread at
-   * `startMs`. Resolves when the injection is undone.
+   * Counts an injection, adds it to the run's schedule, and applies it. A replay begins to wait for its
+   * thread at `startMs`. Resolves when the injection is undone.
    */
   #inject(
     action: InjectionAction,

@@ -24,7 +24,10 @@ export type ConnectionRecorder = Pick<ConnectionDecoder, "fromClient" | "fromSer
 export interface NetworkOptions {
   /** Where to listen, for each server in turn. By default, on free ports of the loopback. */
   readonly listen?: readonly Endpoint[] | undefined;
-  /** True if no fault will be injected. Bytes then pass as they come, and so does the end of a client's stream. */
+  /**
+   * True if no fault will be injected. Bytes then pass as they come, and so does the end of a client's
+   * stream.
+   */
   readonly isTransparent?: boolean;
 }
 

@@ -52,27 +52,26 @@ interface PlainState extends ServiceState<Opaque> {
  * twin has many more states.
  */
 export const plainService: ServiceKind = {
-  initial: (tree, participants) => {
+  initial: (tree, clients) => {
     // A zxid of 0 instead of null turns czxids on, even if the recipe asks for the reduction without them.
     const numbered: Tree = { ...tree, zxid: 0 };
-    const state = { ...initialService(numbered, participants), number: table(participants.all, () => 1) };
+    const state = { ...initialService(numbered, clients), number: table(clients.all, () => 1) };
     return state;
   },
-  actions: (participants, bounds) =>
-    actions(participants as unknown as Participants<Opaque>, bounds) as never,
+  actions: (clients, bounds) => actions(clients as unknown as Participants<Opaque>, bounds) as never,
 };
 
 const { action } = vocabulary<PlainState>();
 
-function actions(participants: Participants<Opaque>, bounds: ServiceBounds): Action<PlainState>[] {
-  return [...normalActions(participants, bounds), ...faultsAndRecoveries(participants, bounds)];
+function actions(clients: Participants<Opaque>, bounds: ServiceBounds): Action<PlainState>[] {
+  return [...normalActions(clients, bounds), ...faultsAndRecoveries(clients, bounds)];
 }
 
-function normalActions(participants: Participants<Opaque>, bounds: ServiceBounds): Action<PlainState>[] {
-  const { all, begins } = participants;
+function normalActions(clients: Participants<Opaque>, bounds: ServiceBounds): Action<PlainState>[] {
+  const { all, begins } = clients;
   const allowedCommands = (now: Now<PlainState>, client: Client): [Client, string][] => {
     if (now.request[client] !== null) return [];
-    return participants
+    return clients
       .decisions(client)
       .commands(now.client[client])
       .filter((command) => !begins.commands.includes(command) || now.begun[client] < begins.times)
@@ -85,7 +84,7 @@ function normalActions(participants: Participants<Opaque>, bounds: ServiceBounds
       (now) => all.members.flatMap((client) => allowedCommands(now, client)),
       (_, next, client: Client, command: string) => {
         if (begins.commands.includes(command)) next.begun[client]++;
-        deliver(participants, next, client, {
+        deliver(clients, next, client, {
           type: "command",
           command,
           tag: tagOf(client, next.begun[client]),
@@ -95,10 +94,10 @@ function normalActions(participants: Participants<Opaque>, bounds: ServiceBounds
     action("Answer", each(all), (now, next, client) => {
       const request = requestOf(now, client);
       if (request === undefined) return disabled;
-      deliver(participants, next, client, {
+      deliver(clients, next, client, {
         type: "response",
         request,
-        response: perform(participants, bounds, next, client, request),
+        response: perform(clients, bounds, next, client, request),
       });
     }),
     action("Notify", each(all), (now, next, client) => {
@@ -106,7 +105,7 @@ function normalActions(participants: Participants<Opaque>, bounds: ServiceBounds
       // A client handles an event only between its requests. Until then, the event waits in `events`.
       if (event === undefined || now.request[client] !== null || now.link[client] === "lost") return disabled;
       next.events[client] = later;
-      deliver(participants, next, client, { type: "event", event });
+      deliver(clients, next, client, { type: "event", event });
     }),
     action("Apply", each(all), (now, next, client) => {
       if (now.backlog[client].length === 0) return disabled;
@@ -115,18 +114,15 @@ function normalActions(participants: Participants<Opaque>, bounds: ServiceBounds
   ];
 }
 
-function faultsAndRecoveries(
-  participants: Participants<Opaque>,
-  bounds: ServiceBounds,
-): Action<PlainState>[] {
-  const { all } = participants;
+function faultsAndRecoveries(clients: Participants<Opaque>, bounds: ServiceBounds): Action<PlainState>[] {
+  const { all } = clients;
   return [
     action(
       "LoseRequest",
       each(all),
       (now, next, client) => {
         if (now.losses >= bounds.losses || now.link[client] === "lost") return disabled;
-        disconnect(participants, next, client);
+        disconnect(clients, next, client);
       },
       { fault: true },
     ),
@@ -137,13 +133,8 @@ function faultsAndRecoveries(
       (now, next, client) => {
         const request = requestOf(now, client);
         if (now.losses >= bounds.losses || request === undefined || isRead(request)) return disabled;
-        commit(
-          participants,
-          bounds,
-          next,
-          prepareWrite(next.tree, request, sessionOf(now, client)).transaction,
-        );
-        disconnect(participants, next, client);
+        commit(clients, bounds, next, prepareWrite(next.tree, request, sessionOf(now, client)).transaction);
+        disconnect(clients, next, client);
       },
       { fault: true },
     ),
@@ -164,7 +155,7 @@ function faultsAndRecoveries(
         next.expiries++;
         next.session[client] = "expired";
         next.watches[client] = new FiniteSet<Watch>();
-        commit(participants, bounds, next, endOfSession(now.tree as Tree, sessionOf(now, client)));
+        commit(clients, bounds, next, endOfSession(now.tree as Tree, sessionOf(now, client)));
       },
       { fault: true },
     ),
@@ -175,19 +166,14 @@ function faultsAndRecoveries(
       next.watches[client] = new FiniteSet<Watch>();
       next.events[client] = [];
       next.link[client] = "connected";
-      deliver(participants, next, client, { type: "expired" });
+      deliver(clients, next, client, { type: "expired" });
     }),
   ];
 }
 
 /** The client learns of an event, and decides on its next state and request. */
-function deliver(
-  participants: Participants<Opaque>,
-  next: PlainState,
-  client: Client,
-  event: RecipeEvent,
-): void {
-  const { state, request } = participants.decisions(client).decide(next.client[client], event);
+function deliver(clients: Participants<Opaque>, next: PlainState, client: Client, event: RecipeEvent): void {
+  const { state, request } = clients.decisions(client).decide(next.client[client], event);
   next.client[client] = state;
   next.request[client] = request;
 }
@@ -210,14 +196,14 @@ function catchUp(next: PlainState, client: Client, lagMax: number): void {
 
 /** Changes the tree, and queues the transaction at the server of each connected client. */
 function commit(
-  participants: Participants<Opaque>,
+  clients: Participants<Opaque>,
   bounds: ServiceBounds,
   next: PlainState,
   transaction: TreeChanges,
 ): void {
   if (transaction.length === 0) return;
   next.tree = apply(next.tree, transaction);
-  for (const client of participants.all.members) {
+  for (const client of clients.all.members) {
     if (missesEvents(next, client)) {
       // This client will find an up-to-date server, so it needs no backlog.
       next.replica[client] = next.tree;
@@ -235,7 +221,7 @@ function sessionOf(now: Now<PlainState>, client: Client): string {
 
 /** Answers a read from the client's replica. A write is committed, and that replica then catches up. */
 function perform(
-  participants: Participants<Opaque>,
+  clients: Participants<Opaque>,
   bounds: ServiceBounds,
   next: PlainState,
   client: Client,
@@ -249,14 +235,14 @@ function perform(
   }
   const session = sessionOf(next as Now<PlainState>, client);
   const { transaction, response } = prepareWrite(next.tree, request, session);
-  commit(participants, bounds, next, transaction);
+  commit(clients, bounds, next, transaction);
   catchUp(next, client, 0);
   return response;
 }
 
-function disconnect(participants: Participants<Opaque>, next: PlainState, client: Client): void {
+function disconnect(clients: Participants<Opaque>, next: PlainState, client: Client): void {
   loseConnection(next, client);
-  deliver(participants, next, client, { type: "disconnected" });
+  deliver(clients, next, client, { type: "disconnected" });
 }
 
 /** The client's request in flight, if a server can answer it now. */

@@ -56,8 +56,8 @@ import { markMissed, setWatches, trigger, restoreUndelivered, watchOf, type Watc
  * 2. A session is just the client's name. Its znodes end with it, so the next session can reuse the name.
  * 3. A client learns of its session's expiry in the same step. Others cannot notice a delay, because its
  *    requests would be refused and its watches are gone. The exception is a *zombie*: a client that acts
- *    without asking the service, such as the holder of a lock (`Participants.believes`). A zombie learns of the
- *    expiry in a later step, LearnExpiry.
+ *    without asking the service, such as the holder of a lock (`Participants.believes`). A zombie learns of
+ *    the expiry in a later step, LearnExpiry.
  * 4. A client without a watch or a claim reconnects in the step in which it is disconnected. It has no event
  *    to miss, so a long disconnection would be the same as a stall.
  * 5. If nothing reads czxids, none are kept (`unnumberedTreeOf`).

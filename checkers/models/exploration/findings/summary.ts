@@ -32,8 +32,8 @@ import { verdictsOf } from "./verdicts.ts";
 
 /*
  * The last phase of an exploration. The workers leave counters in shared memory, and a link from each state
- * to its parent. These links give a `StatePath`: an initial state and a list of instances. A path has no other
- * states, so the counterexample is made by replaying it with the model's own functions.
+ * to its parent. These links give a `StatePath`: an initial state and a list of instances. A path has no
+ * other states, so the counterexample is made by replaying it with the model's own functions.
  */
 
 /** Builds the result of an exploration from what it left in memory. */

@@ -14,7 +14,8 @@ import { DirectedCopy } from "./directed-copy.ts";
 import { expireSession, keepSession } from "./sessions.ts";
 
 /**
- * The director looks often at first. Many directors that wait for seconds would otherwise keep a processor busy.
+ * The director looks often at first. Many directors that wait for seconds would otherwise keep a processor
+ * busy.
  */
 const pollMs = { min: 5, max: 40, shareOfWait: 0.1 };
 /** How long a copy may take to start again. */

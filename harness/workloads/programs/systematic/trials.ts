@@ -10,8 +10,8 @@ import type { Turns } from "../task.ts";
 /*
  * Which faults to try where. As in CHESS (Musuvathi and Qadeer, PLDI 2007), all executions with fewer
  * disturbances come first. As in LDFI (Alvaro et al., SIGMOD 2015), the places for one more fault come from
- * an execution that succeeded, so a second fault can disturb the recovery from the first. Differs: there is no
- * lineage, so every packet is a place.
+ * an execution that succeeded, so a second fault can disturb the recovery from the first. Differs: there is
+ * no lineage, so every packet is a place.
  *
  * A *scenario* is a list of steps for copies of a program. A *trial* adds faults to it, as further steps:
  *
