@@ -39,3 +39,11 @@ test("the manifest and the command that repeats a run both mean that run", () =>
     }),
   );
 });
+
+test("an option without a flag reaches the command of a plan's job in another way", () => {
+  const words = (options: object): string =>
+    wordsOfRun(parseRunSpec("register", { cluster: "docker", seed: 1, ...options })).join(" ");
+  expect(words({ path: "truncation" })).toContain("--schedule model:truncation");
+  expect(words({ dimensions: "high-ids" })).toContain("--dimensions high-ids");
+  expect(words({ dimensions: "high-ids" })).not.toContain("--first-id");
+});

@@ -109,3 +109,16 @@ test("a results folder that cannot be written", () => {
 test("a nightly run does not begin with a build that does not exist", async () => {
   await refuses(64, /no-such-build/, "nightly", "docker", "--time", "3m", "--distribution", "no-such-build");
 });
+
+test("a built-in path of the model is refused for another workload than register", async () => {
+  await refuses(
+    64,
+    /needs the workload register/,
+    "run",
+    "lock",
+    "--cluster",
+    "docker",
+    "--schedule",
+    "model:truncation",
+  );
+});
