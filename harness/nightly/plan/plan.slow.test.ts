@@ -355,6 +355,16 @@ test.each([1, 2, 3])("nightly run %i of 10 minutes leaves little to chance", asy
   expect(drawActions(search.seed)).toEqual(expect.arrayContaining(["delay", "reset"]));
 });
 
+// This nightly run missed a server without back-pressure: one flood met throttling, and the other a rollover.
+test("a nightly run of 10 minutes has floods that nothing masks", async () => {
+  const plan = await parsePlan(await shippedPlans["docker"]!(600_000, 1), "shipped");
+  const floods = jobsOf(plan, 1_279_502_091)
+    .filter(({ topic }) => topic.faults === "none")
+    .map(dimensionsOfJob)
+    .filter((names) => names.includes("floods"));
+  expect(floods.some((names) => !names.includes("throttling") && !names.includes("rollover"))).toBe(true);
+});
+
 test("upgrades start on the baseline, and other runs do not name it", async () => {
   const { written } = await choosePlan("docker", { time: 3_600_000, processors: 2, baseline: "3.8.7" }, {});
   for (const job of jobsOf(await parsePlan(written, "shipped"), 1))

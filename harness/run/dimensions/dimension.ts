@@ -26,6 +26,8 @@ export interface Dimension {
   readonly needs?: readonly string[];
   /** The dimensions and faults that it does not fit, as `--dimensions` and `--faults` name them. */
   readonly excludes?: readonly string[];
+  /** Dimensions that can hide a bug which it would show. It may meet them, but not in its first run. */
+  readonly maskedBy?: readonly string[];
   /** True if it takes much processor time, or makes a run much longer. A seed draws only a few of these. */
   readonly isHeavy?: true;
   /** True if it fits only runs without faults. */

@@ -91,6 +91,8 @@ export const loadDimensions: readonly Dimension[] = [
     isHeavy: true,
     // That sets the same limit.
     excludes: ["few-outstanding"],
+    // The throttler stops the requests before the processors fill up. An election cuts a flood short.
+    maskedBy: ["throttling", "rollover"],
     draw: (random) => ({
       // With the default of 1,000, other clients could wait behind a flood for longer than their timeout.
       settings: { globalOutstandingLimit: random.pick([50, 100]) },

@@ -106,7 +106,7 @@ export function styleOf(faults: string): FaultStyle {
 export interface Turn {
   readonly style: FaultStyle;
   readonly isApi: boolean;
-  /** Dimensions or actions, in a run that is not small. The user's own options may still rule them out. */
+  /** Dimensions or actions, in a run that is not small and masks none. The user's options may rule them out. */
   readonly needs: readonly string[];
 }
 
@@ -144,7 +144,12 @@ export function fitsTurn(seed: number, { style, isApi, needs }: Turn): boolean {
   const situation = { workload: drawWorkload(seed, style), faults: drawFaults(seed), hasSchedule: false };
   const chosen = drawDimensions(seed, situation, () => true);
   const names = [...chosen.map(({ name }) => name), ...drawActions(seed)];
-  return needs.every((name) => names.includes(name)) && !isSmall(effectOf(chosen, seed).options);
+  const masks = chosen.flatMap(({ name, maskedBy = [] }) => (needs.includes(name) ? maskedBy : []));
+  return (
+    needs.every((name) => names.includes(name)) &&
+    !masks.some((name) => names.includes(name)) &&
+    !isSmall(effectOf(chosen, seed).options)
+  );
 }
 
 /** True if a run has too few servers or clients for most races. */
