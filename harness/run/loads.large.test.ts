@@ -28,7 +28,7 @@ ENDRULE
 `;
 
 describe.skipIf(docker.reason !== undefined)(docker.title("a flood"), () => {
-  test.for(["floods", "netty,floods"])(
+  test.for(["floods", "netty,floods", "client-tls,floods"])(
     "%s finds only the server that reads on",
     { timeout: 600_000 },
     async (dimensions) => {
@@ -36,7 +36,8 @@ describe.skipIf(docker.reason !== undefined)(docker.title("a flood"), () => {
       writeFileSync(mutant, neverThrottles);
       const verdictWith = async (seeded: object): Promise<unknown> => {
         const options = { cluster: "docker", dimensions, faults: "none", time: "8s", rate: 200 } as const;
-        const { manifest } = await performIn(results, "register", { ...options, ...seeded });
+        // With this seed, TLS has a port of its own.
+        const { manifest } = await performIn(results, "register", { ...options, seed: 7, ...seeded });
         return manifest.verdicts.find(({ name }) => name === "back-pressure");
       };
       expect(await verdictWith({})).toMatchObject({

@@ -362,7 +362,8 @@ test("a nightly run of 10 minutes has floods that nothing masks", async () => {
     .filter(({ topic }) => topic.faults === "none")
     .map(dimensionsOfJob)
     .filter((names) => names.includes("floods"));
-  expect(floods.some((names) => !names.includes("throttling") && !names.includes("rollover"))).toBe(true);
+  const masks = new Set(["throttling", "disk-events", "rollover"]);
+  expect(floods.some((names) => !names.some((name) => masks.has(name)))).toBe(true);
 });
 
 test("upgrades start on the baseline, and other runs do not name it", async () => {

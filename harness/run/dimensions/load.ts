@@ -91,8 +91,8 @@ export const loadDimensions: readonly Dimension[] = [
     isHeavy: true,
     // That sets the same limit.
     excludes: ["few-outstanding"],
-    // The throttler stops the requests before the processors fill up. An election cuts a flood short.
-    maskedBy: ["throttling", "rollover"],
+    // With the first two, requests come in too slowly to fill the processors. An election cuts a flood short.
+    maskedBy: ["throttling", "disk-events", "rollover"],
     draw: (random) => ({
       // With the default of 1,000, other clients could wait behind a flood for longer than their timeout.
       settings: { globalOutstandingLimit: random.pick([50, 100]) },

@@ -88,7 +88,8 @@ async function queuedOn(
   session: string,
 ): Promise<number | undefined> {
   const endpoint = cluster.endpoints?.().get(server);
-  const reply = endpoint && (await askServer("cons", endpoint));
+  // `cons` lists only the connections of its own port, and our clients prefer the secure one.
+  const reply = endpoint && (await askServer("cons", endpoint.secure ?? endpoint));
   if (reply?.answered !== true) return undefined;
   const queued = new RegExp(`\\(queued=(\\d+),.*,sid=${session},`).exec(reply.text)?.[1];
   return queued === undefined ? undefined : Number(queued);
