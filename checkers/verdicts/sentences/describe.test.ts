@@ -52,3 +52,12 @@ test.each([
   const details = { process: "client-1", f: "lead", waitedNs: 1e9, znodes };
   expect(describeFinding({ kind: "no-progress", details })).toMatch(end);
 });
+
+test("a closeSession that deletes the znode of another session is not said to answer", () => {
+  const operation = { index: 9, f: "closeSession", path: "", server: "s1", zxid: 7 };
+  const expected = { field: "ephemeralOwner", value: "0x2" };
+  const details = { operation, path: "/a", expected, found: { ...expected, value: "0x1" }, given: [] };
+  expect(describeFinding(toFinding({ kind: "contradiction", details }))).toBe(
+    "closeSession (event 9) deleted /a, which has ephemeralOwner 0x2",
+  );
+});
