@@ -22,7 +22,6 @@ const outcomeByCode: Readonly<Record<number, Outcome>> = { 0: "holds", 1: "viola
 /** Clients meet these less often, so their runs are longer. */
 const rareKinds: readonly BrokenKind[] = [
   "never-expires",
-  "early-expiry",
   "no-event-on-expiry",
   "acl-reads-on-one",
   "setwatches-no-replay",

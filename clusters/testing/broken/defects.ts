@@ -68,7 +68,7 @@ export const brokenKinds: Readonly<Record<BrokenKind, readonly [workload: string
 
   // Sessions.
   "never-expires": ["sessions", "a silent session never expires"],
-  "early-expiry": ["sessions", "the leader does not hear of requests on s2"],
+  "early-expiry": ["register", "the leader does not hear of requests on s2"],
   "ephemeral-after-close": ["sessions", "closeSession leaves the session's znodes"],
   "ephemeral-on-disconnect": ["sessions", "ephemeral znodes go with their connection"],
   "zombie-worker": ["sessions", "a session loses its znodes, and keeps working"],
