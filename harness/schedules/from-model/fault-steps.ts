@@ -52,10 +52,7 @@ export const faultActions: ActionTranslations = {
   CrashInDiscovery: killElected,
   DiskError: failLog,
   DiskErrorInGetEpochToPropose: failEpoch,
-  DiskErrorInNewLeader(context, transition) {
-    stopInNewLeader(context, transition);
-    removeServer(context, transition, "disconnect");
-  },
+  DiskErrorInNewLeader: failInNewLeader,
 };
 
 /**
@@ -125,6 +122,17 @@ function failLog(context: TranslationContext, transition: LocatedTransition): vo
   const failure = leftOnDisk === "nothing" ? breakpointOf("DiskError") : tornWrite;
   out.emit(step.breakAt(failure, name), step.continueOn(name), step.awaitBreak(name));
   removeServer(context, transition, "disconnect");
+}
+
+/** A follower fails to write what it has synchronized. */
+function failInNewLeader(context: TranslationContext, transition: LocatedTransition): void {
+  const { out } = context;
+  const from = out.name(transition.actor);
+  // It finds its leader again within 10 ms, so it might join before it is cut off.
+  const joining = { types: ["FOLLOWERINFO"], from, to: out.name(transition.partner) } as const;
+  stopInNewLeader(context, transition, { do: "hold", ...joining });
+  removeServer(context, transition, "disconnect");
+  out.emit({ do: "release", ...joining });
 }
 
 /**

@@ -134,13 +134,15 @@ function passAck(context: TranslationContext, transition: LocatedTransition): vo
   if (after.read.length > before.read.length) emitRead(context, after, leader);
 }
 
-/** A follower gets NEWLEADER, and comes as far as the action's breakpoint. */
+/** After the `preparations`, a follower gets NEWLEADER, and comes as far as the action's breakpoint. */
 export function stopInNewLeader(
   { out }: TranslationContext,
   { action, actor: follower, partner: leader }: LocatedTransition,
+  ...preparations: readonly ScheduleStep[]
 ): void {
   const from = out.name(leader);
   const to = out.name(follower);
   out.dropPasses(leader, follower);
+  out.emit(...preparations);
   out.emit(step.breakAt(breakpointOf(action), to), step.pass("NEWLEADER", from, to), step.awaitBreak(to));
 }
