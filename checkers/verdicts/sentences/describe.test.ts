@@ -57,7 +57,7 @@ test("a closeSession that deletes the znode of another session is not said to an
   const operation = { index: 9, f: "closeSession", path: "", server: "s1", zxid: 7 };
   const expected = { field: "ephemeralOwner", value: "0x2" };
   const details = { operation, path: "/a", expected, found: { ...expected, value: "0x1" }, given: [] };
-  expect(describeFinding(toFinding({ kind: "contradiction", details }))).toBe(
+  expect(describeFinding(toFinding({ kind: "wrong-write-result", details }))).toBe(
     "closeSession (event 9) deleted /a, which has ephemeralOwner 0x2",
   );
 });
