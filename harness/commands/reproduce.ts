@@ -48,7 +48,7 @@ export function defineReproduce(command: Command): void {
       "after",
       `
 The exit code is 0 if at least 9 of 10 runs on an affected release show the defect's own symptom,
-and no other run shows anything. Otherwise it is 1.
+and no other run shows anything but another known, mild defect. Otherwise it is 1.
 
 With --distribution or --image, it is 0 if the defect is absent, 1 if it is present or anything
 else is violated, and 2 if that is undecided. With --bisect, it is 0 before the change, 1 after

@@ -8,7 +8,7 @@ import { type RunEnvironment, type RunResult, performRun } from "../run/run.ts";
 import { excerptOf } from "./excerpt.ts";
 import { type ReproductionSteps, specOfReproduction, variantOf } from "./reproduction-runs.ts";
 import type { NamedReproduction } from "./reproductions.ts";
-import { symptomIn } from "./symptom.ts";
+import { hasSuspectViolation, symptomIn } from "./symptom.ts";
 import { type Series, type TrackRecorder, recipeOf, patchHashOf } from "./track-record.ts";
 
 /**
@@ -30,8 +30,8 @@ export interface ReproductionSide {
 export interface ReproductionResult extends ReproductionSide {
   readonly runs: number;
   /**
-   * Runs with the defect's own symptom. Where the defect should be absent, also those that broke any
-   * guarantee.
+   * Runs with the defect's own symptom. Where the defect should be absent, also those with a suspect
+   * violation.
    */
   readonly shown: number;
   /** Why steps were not taken, for each run in which that happened. Such a run proves nothing. */
@@ -56,7 +56,7 @@ const attemptsMax = 3;
  * How one run has ended. The first case that fits decides:
  *
  *     "symptom"           it has the defect's own symptom
- *     "other violation"   it should be free of the defect, but has broken a guarantee in another way
+ *     "other violation"   it should be free of the defect, but has a violation that may come from it
  *     "unfinished"        it has not taken all its steps, and so proves nothing
  *     "no symptom"        any other run
  */
@@ -117,7 +117,7 @@ function endingOf(
   const { verdicts, stoppedAt } = run.manifest;
   const symptom = symptomIn({ directory: run.directory, verdicts }, defect.id, reproduction);
   if (symptom !== undefined) return { kind: "symptom", symptom };
-  if (!isAffected && violatedChecks(run).length > 0) return { kind: "other violation" };
+  if (!isAffected && hasSuspectViolation(verdicts, defect.id)) return { kind: "other violation" };
 
   // A fix can make a step impossible. A run that stops at that step has gone as far as it can.
   const hasFix = !isAffected && !isControl;

@@ -56,9 +56,12 @@ export function describeResult(
   const expected = isControl ? `without ${describeDecisive(reproduction)}` : presence;
   const missed =
     unfinished.length === 0 ? "." : `; ${unfinished.length} did not finish the schedule: ${unfinished[0]}`;
-  const others =
-    otherViolations.length === 0 ? "" : ` Runs without its symptom violated ${inWords(otherViolations)}.`;
-  return `${on}, ${expected}: ${shown} of ${runs} runs showed ${isAffected ? defect.id : "a defect"}${missed}${others}`;
+  // These violations did not count as shown, so they have known causes.
+  const hasMetAnother = !isAffected && shown === 0 && otherViolations.length > 0;
+  const culprit = hasMetAnother ? "Another known defect" : "Runs without its symptom";
+  const others = otherViolations.length === 0 ? "" : ` ${culprit} violated ${inWords(otherViolations)}.`;
+  const what = isAffected || hasMetAnother ? defect.id : "a defect";
+  return `${on}, ${expected}: ${shown} of ${runs} runs showed ${what}${missed}${others}`;
 }
 
 /** "Reproduced on 3.9.3, not on 3.9.4." */
@@ -73,7 +76,7 @@ export function headlineOfResults(
 function concludeResult(result: ReproductionResult): SideConclusion {
   const { isAffected, isControl, runs, shown, unfinished, otherViolations = [] } = result;
   const on = result.isPatched === true ? `${result.on} with the patches` : result.on;
-  // On a side that should be free of the defect, `shown` counts the runs that broke any guarantee.
+  // On a side that should be free of the defect, `shown` counts the runs with any suspect violation.
   const isUnexpectedlyBroken = isAffected ? shown === 0 && otherViolations.length > 0 : shown > 0;
   if (isUnexpectedlyBroken) return { on, isControl, conclusion: "undecided" };
   return concludeSide({ on, isControl, runs, shown, unfinished: unfinished.length });

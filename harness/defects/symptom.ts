@@ -2,6 +2,7 @@ import { existsSync, readFileSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { sumBy } from "../../checkers/support/collections.ts";
 import type { Verdict } from "../../checkers/index.ts";
+import { checkedToEnd } from "../../checkers/verdicts/verdict.ts";
 import { describeFinding } from "../../checkers/verdicts/sentences/index.ts";
 import {
   type Finding,
@@ -36,6 +37,17 @@ export function symptomIn(
   const quote = quotes && signIn(run, id, { logs: quotes });
   if (quote !== undefined) sentences.push(quote);
   return [...new Set(sentences)];
+}
+
+/**
+ * True if a run has a violation that may come from the defect with this id, or may hide it. An old release
+ * has other known defects. One of them does neither, unless it has ended the check.
+ */
+export function hasSuspectViolation(verdicts: readonly Verdict[], id: string): boolean {
+  const isWhole = !verdicts.some(({ name }) => name === checkedToEnd);
+  const isOfAnother = ({ causedBy, findings = [] }: Verdict): boolean =>
+    isWhole && causedBy !== undefined && !findings.some(({ causes }) => causes?.includes(id));
+  return verdicts.some((each) => each.verdict === "violated" && !isOfAnother(each));
 }
 
 /**
