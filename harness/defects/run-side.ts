@@ -8,7 +8,7 @@ import { type RunEnvironment, type RunResult, performRun } from "../run/run.ts";
 import { excerptOf } from "./excerpt.ts";
 import { type ReproductionSteps, specOfReproduction, variantOf } from "./reproduction-runs.ts";
 import type { NamedReproduction } from "./reproductions.ts";
-import { hasSuspectViolation, symptomIn } from "./symptom.ts";
+import { mayShowOrHide, symptomIn } from "./symptom.ts";
 import { type Series, type TrackRecorder, recipeOf, patchHashOf } from "./track-record.ts";
 
 /**
@@ -30,8 +30,8 @@ export interface ReproductionSide {
 export interface ReproductionResult extends ReproductionSide {
   readonly runs: number;
   /**
-   * Runs with the defect's own symptom. Where the defect should be absent, also those with a suspect
-   * violation.
+   * Runs with the defect's own symptom. Where the defect should be absent, also those with a violation
+   * that may come from it or hide it.
    */
   readonly shown: number;
   /** Why steps were not taken, for each run in which that happened. Such a run proves nothing. */
@@ -56,7 +56,7 @@ const attemptsMax = 3;
  * How one run has ended. The first case that fits decides:
  *
  *     "symptom"           it has the defect's own symptom
- *     "other violation"   it should be free of the defect, but has a violation that may come from it
+ *     "other violation"   it should be free of the defect, but has a violation that may come from it or hide it
  *     "unfinished"        it has not taken all its steps, and so proves nothing
  *     "no symptom"        any other run
  */
@@ -109,7 +109,8 @@ export async function runSide(
   return result;
 }
 
-function endingOf(
+/** How this run has ended, for this side of the comparison. */
+export function endingOf(
   run: RunResult,
   { defect, reproduction }: NamedReproduction,
   { isAffected, isControl }: ReproductionSide,
@@ -117,7 +118,7 @@ function endingOf(
   const { verdicts, stoppedAt } = run.manifest;
   const symptom = symptomIn({ directory: run.directory, verdicts }, defect.id, reproduction);
   if (symptom !== undefined) return { kind: "symptom", symptom };
-  if (!isAffected && hasSuspectViolation(verdicts, defect.id)) return { kind: "other violation" };
+  if (!isAffected && mayShowOrHide(verdicts, defect.id)) return { kind: "other violation" };
 
   // A fix can make a step impossible. A run that stops at that step has gone as far as it can.
   const hasFix = !isAffected && !isControl;

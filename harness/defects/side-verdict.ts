@@ -43,7 +43,7 @@ function describeExpectation(
       name: `control-on-${on}`,
       meaning: `The runs show nothing without ${describeDecisive(reproduction)}.`,
     };
-  return { name: `absent-on-${on}`, meaning: `The runs show nothing on ${on}, which does not have ${id}.` };
+  return { name: `absent-on-${on}`, meaning: `The runs do not show ${id} on ${on}, which lacks it.` };
 }
 
 /** "3.9.3, which has the defect: 1 of 1 runs showed ZOOKEEPER-4712." */
@@ -76,7 +76,7 @@ export function headlineOfResults(
 function concludeResult(result: ReproductionResult): SideConclusion {
   const { isAffected, isControl, runs, shown, unfinished, otherViolations = [] } = result;
   const on = result.isPatched === true ? `${result.on} with the patches` : result.on;
-  // On a side that should be free of the defect, `shown` counts the runs with any suspect violation.
+  // On a side that should be free of the defect, `shown` also counts runs that broke in another way.
   const isUnexpectedlyBroken = isAffected ? shown === 0 && otherViolations.length > 0 : shown > 0;
   if (isUnexpectedlyBroken) return { on, isControl, conclusion: "undecided" };
   return concludeSide({ on, isControl, runs, shown, unfinished: unfinished.length });

@@ -40,10 +40,10 @@ export function symptomIn(
 }
 
 /**
- * True if a run has a violation that may come from the defect with this id, or may hide it. An old release
- * has other known defects. One of them does neither, unless it has ended the check.
+ * True if a run has a violation that may come from the defect with this id, or may hide it. A violation
+ * by another known defect does neither, unless that defect has ended the check.
  */
-export function hasSuspectViolation(verdicts: readonly Verdict[], id: string): boolean {
+export function mayShowOrHide(verdicts: readonly Verdict[], id: string): boolean {
   const isWhole = !verdicts.some(({ name }) => name === checkedToEnd);
   const isOfAnother = ({ causedBy, findings = [] }: Verdict): boolean =>
     isWhole && causedBy !== undefined && !findings.some(({ causes }) => causes?.includes(id));
