@@ -28,15 +28,16 @@ async function pass(workload: string, options: readonly string[]): Promise<strin
   return verdicts.find(({ name }) => name === "server-facts")?.detail;
 }
 
-/** The known defects that a run blames, with undefined for each checked finding without one. */
+/** The known defects that a run blames, with undefined for each finding without one. */
 async function causesFound(workload: string, options: readonly string[]): Promise<readonly unknown[]> {
   const { zabcheck } = await installed();
   const words = ["run", workload, ...options, "--seed", "1", "--results", resultsFolder(), "--json"];
   const { stdout } = await startProcess(zabcheck, words).ended;
   const { verdicts } = readManifest((JSON.parse(stdout) as { directory: string }).directory);
-  // The first sighting ends the check, so a second one has no cause.
-  const checked = verdicts.flatMap(({ findings = [] }) => findings).filter(({ isUnchecked }) => !isUnchecked);
-  return checked.map(({ causes }) => causes?.join());
+  const all = verdicts.flatMap(({ findings = [] }) => findings);
+  // The first sighting ends the check, so a later finding of the same kind has no cause of its own.
+  const firstLike = (kind: string) => all.find((each) => each.kind === kind && each.causes !== undefined);
+  return all.map((each) => (each.isUnchecked === true ? firstLike(each.kind) : each)?.causes?.join());
 }
 
 /** Between them, they have every dimension that is a setting. */
