@@ -26,7 +26,7 @@ export interface Dimension {
   readonly needs?: readonly string[];
   /** The dimensions and faults that it does not fit, as `--dimensions` and `--faults` name them. */
   readonly excludes?: readonly string[];
-  /** Dimensions that can hide a bug which it would show. It may meet them, but not in its first run. */
+  /** Dimensions that can hide the bugs that it finds. The run that a series reserves for it has none of them. */
   readonly maskedBy?: readonly string[];
   /** True if it takes much processor time, or makes a run much longer. A seed draws only a few of these. */
   readonly isHeavy?: true;

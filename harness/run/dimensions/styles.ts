@@ -106,7 +106,10 @@ export function styleOf(faults: string): FaultStyle {
 export interface Turn {
   readonly style: FaultStyle;
   readonly isApi: boolean;
-  /** Dimensions or actions, in a run that is not small and masks none. The user's options may rule them out. */
+  /**
+   * The dimensions or actions that the run must have. It is then not small, and has nothing that masks them.
+   * The user's own options may still rule them out.
+   */
   readonly needs: readonly string[];
 }
 
