@@ -239,7 +239,8 @@ test("the timeline moves by hand, by keyboard and by its buttons, also on a smal
     await text("1.00 s to 2.00 s");
     const rows = page.locator("#timeline .rows");
     await rows.focus();
-    await page.keyboard.press("ArrowRight");
+    // Each key comes while the last one's movement is still under way.
+    for (const key of ["ArrowRight", "ArrowRight", "ArrowLeft"]) await page.keyboard.press(key);
     await text("1.25 s to 2.25 s");
     await page.keyboard.press("Enter");
     await text(/"data": "value 125"/);

@@ -29,6 +29,8 @@ export class TimeWindow {
   readonly #followers = new Set<() => void>();
   /** The pending animation frame of `glideTo`. */
   #glide = 0;
+  /** Where that animation will end. */
+  #goal: Period | undefined;
 
   constructor(spanNs: number) {
     this.#spanNs = Math.max(spanMinNs, spanNs);
@@ -69,6 +71,7 @@ export class TimeWindow {
 
   show(from: number, to: number): void {
     cancelAnimationFrame(this.#glide);
+    this.#goal = undefined;
     this.#set(from, to);
   }
 
@@ -76,9 +79,10 @@ export class TimeWindow {
   glideTo(from: number, to: number): void {
     cancelAnimationFrame(this.#glide);
     if (matchMedia("(prefers-reduced-motion: reduce)").matches) {
-      this.#set(from, to);
+      this.show(from, to);
       return;
     }
+    this.#goal = { from, to };
     const begun = performance.now();
     const oldFrom = this.#from;
     const oldTo = this.#to;
@@ -87,8 +91,16 @@ export class TimeWindow {
       const eased = part * (2 - part);
       this.#set(oldFrom + (from - oldFrom) * eased, oldTo + (to - oldTo) * eased);
       if (part < 1) this.#glide = requestAnimationFrame(step);
+      else this.#goal = undefined;
     };
     this.#glide = requestAnimationFrame(step);
+  }
+
+  /** Moves by this share of its width. A movement that is still under way counts as done. */
+  glideBy(share: number): void {
+    const { from, to } = this.#goal ?? this;
+    const stepNs = Math.max(-from, Math.min(this.#spanNs - to, share * (to - from)));
+    this.glideTo(from + stepNs, to + stepNs);
   }
 
   /** Shows `factor` times as much, and keeps one moment where it is. */

@@ -233,10 +233,9 @@ function useLaneScroller(view: TimelineView, laneHeight: number): RefObject<HTML
 
 function handleKey(event: KeyboardEvent, view: TimelineView): void {
   const { window } = view;
-  const stepNs = (window.to - window.from) / 4;
   const actions: { readonly [key: string]: () => void } = {
-    ArrowLeft: () => window.glideTo(window.from - stepNs, window.to - stepNs),
-    ArrowRight: () => window.glideTo(window.from + stepNs, window.to + stepNs),
+    ArrowLeft: () => window.glideBy(-1 / 4),
+    ArrowRight: () => window.glideBy(1 / 4),
     "+": () => window.zoomSmoothly(0.5),
     "-": () => window.zoomSmoothly(2),
     Home: () => window.glideTo(0, window.spanNs),
