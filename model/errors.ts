@@ -24,6 +24,7 @@ export type OperationErrorCode =
   | "docker"
   | "download"
   | "failpoints"
+  | "fault-command"
   | "ignored-configuration"
   | "image"
   | "installation"

@@ -140,6 +140,11 @@ export interface FaultTraits {
   readonly setsWallClock?: true;
   /** Only the embedded ensemble can inject it. */
   readonly isSimulated?: true;
+  /**
+   * It must not overlap itself. Other kinds may, because a cluster derives its state from all faults in
+   * force.
+   */
+  readonly isExclusive?: true;
 }
 
 /**
@@ -297,7 +302,14 @@ const traits: { readonly [K in FaultKind]: TraitsOf<K> } = {
   },
   upgrade: { hits: "servers", process: "restarted", disk: "intact", needs: "releases", step: "plain" },
   reconfig: { hits: "members", process: "restarted", disk: "intact", needs: "reconfig", step: "plain" },
-  command: { hits: "nothing", process: "runs", disk: "intact", needs: "command", step: "plain" },
+  command: {
+    hits: "nothing",
+    process: "runs",
+    disk: "intact",
+    needs: "command",
+    step: "plain",
+    isExclusive: true,
+  },
 };
 
 export const faultKinds: readonly FaultKind[] = Object.keys(traits) as FaultKind[];

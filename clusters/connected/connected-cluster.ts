@@ -27,7 +27,7 @@ import type {
 } from "../cluster.ts";
 import { askServer, connectToServer, parseServerStatus, type Dialect, dialectOf } from "../protocol/index.ts";
 import { realClock } from "../real-clock.ts";
-import { FaultCommand } from "./fault-command.ts";
+import { FaultCommand, inShell } from "./fault-command.ts";
 import { toClientEvent, inFolder } from "./folder.ts";
 import { type Dial, Keeper } from "./keeper.ts";
 import { measureSettings } from "./measure.ts";
@@ -93,7 +93,8 @@ export class ConnectedCluster implements Cluster {
 
   constructor(options: ConnectedOptions) {
     this.#options = options;
-    this.#faults = options.faultCommand === undefined ? undefined : new FaultCommand(options.faultCommand);
+    this.#faults =
+      options.faultCommand === undefined ? undefined : new FaultCommand(inShell(options.faultCommand));
     this.servers = options.endpoints.map((_, i) => serverName(i + 1));
     this.voters = this.servers;
   }
@@ -227,7 +228,7 @@ export class ConnectedCluster implements Cluster {
     const keeper = this.#keeper;
     this.#keeper = undefined;
     const problems: string[] = [];
-    await this.heal().catch((error) => problems.push(messageOf(error)));
+    await this.#faults?.stop().catch((error) => problems.push(messageOf(error)));
     if (keeper !== undefined) {
       await this.#removeFolder(keeper).catch((error) =>
         problems.push(`${this.folder} is left in the ensemble: ${messageOf(error)}`),

@@ -1,5 +1,5 @@
 import type { Cluster, Support } from "../../clusters/cluster.ts";
-import { InputError, mayLoseRecords } from "../../model/index.ts";
+import { InputError, mayLoseRecords, traitsOf } from "../../model/index.ts";
 import { lookUpByName } from "../io/terminal/named.ts";
 import { type ClientFault, clientFaults } from "./client-faults.ts";
 import { targetedFamilies } from "./faults/targeted.ts";
@@ -104,7 +104,7 @@ export interface ScheduleBounds {
   readonly holdMs: readonly [min: number, max: number];
   /**
    * The time between the end of a fault and the start of the next, in which the ensemble can recover. One
-   * fault in six overlaps with the next instead.
+   * fault in six overlaps with the next instead, unless both are of a kind that is exclusive.
    */
   readonly gapMs: readonly [min: number, max: number];
   /** Give every family a turn. If time is short, the faults and gaps of the first round are shortened. */
@@ -126,6 +126,9 @@ export function schedules(
   });
   if (plans.length === 0) return fc.constant([]);
   const onceOnly = new Set(chosenFamilies.filter(({ once }) => once === true).map(({ name }) => name));
+  const exclusive = new Set(
+    chosenFamilies.filter(({ needs }) => traitsOf(needs).isExclusive).map(({ name }) => name),
+  );
 
   const faultCount = countFaultsToDraw(bounds, plans.length);
   const timings = exactly(faultCount, arbitraryTiming(bounds));
@@ -137,7 +140,7 @@ export function schedules(
       (a, b) => Number(onceOnly.has(b.family)) - Number(onceOnly.has(a.family)),
     );
     const fittedTiming = bounds.wholeRound === true ? fitFirstRound(timing, plans.length, bounds) : timing;
-    return placeInTime([...opening, ...laterFaults], fittedTiming, bounds.durationMs);
+    return placeInTime([...opening, ...laterFaults], fittedTiming, bounds, exclusive);
   });
 }
 
@@ -176,14 +179,20 @@ function arbitraryRound(plans: readonly Arbitrary<UntimedFault>[]): Arbitrary<re
 function placeInTime(
   faults: readonly UntimedFault[],
   timing: readonly Timing[],
-  durationMs: number,
+  { durationMs, gapMs: [gapMin] }: ScheduleBounds,
+  exclusiveFamilies: ReadonlySet<string>,
 ): readonly TimedFault[] {
   const schedule: TimedFault[] = [];
   let endMs = 0;
   for (const [i, { gapMs, holdMs: drawnMs }] of timing.entries()) {
-    const startMs = startAfter(endMs, gapMs, i);
     const fault = faults[i];
-    if (fault === undefined || startMs + drawnMs > durationMs) break;
+    if (fault === undefined) break;
+    const rival = exclusiveFamilies.has(fault.family)
+      ? schedule.findLast(({ family }) => family === fault.family)
+      : undefined;
+    const earliestMs = rival === undefined ? 0 : rival.startMs + rival.holdMs + gapMin;
+    const startMs = Math.max(earliestMs, startAfter(endMs, gapMs, i));
+    if (startMs + drawnMs > durationMs) break;
 
     // A targeted fault also needs the time that its steps take.
     const holdMs = drawnMs + (targetedFamily(fault.family)?.lastsMs ?? 0);

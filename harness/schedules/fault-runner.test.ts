@@ -3,9 +3,10 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { type Fault, type FaultEvent, OperationError, serversOf } from "../../model/index.ts";
+import { type Fault, type FaultEvent, OperationError, traitsOf } from "../../model/index.ts";
 import { performIn } from "../testing/trial.ts";
 import { FaultRunner } from "./fault-runner.ts";
+import { plainFamilies } from "./faults/index.ts";
 
 const slow = { family: "slow-disk", plan: { target: "one", first: 1, delayMs: 50 } };
 const damage = { family: "corrupt-log", plan: { target: "minority", first: 0, damage: "torn" } };
@@ -49,58 +50,77 @@ test("a drawn fault of a dead server's disk does not count", async () => {
   expect(manifest.evidence?.faults.map(({ outcome }) => outcome)).toEqual(["applied", "unfired"]);
 });
 
-test("in whichever order the cluster answers, a fault is recorded before it is applied, and is undone once", async () => {
-  const fates = fc.array(fc.constantFrom("works", "cannot be applied", "cannot be undone"), {
-    minLength: 1,
-    maxLength: 3,
-  });
-  await fc.assert(
-    fc.asyncProperty(fc.scheduler(), fates, fc.nat(20), async (order, fate, stopsAfter) => {
-      const servers = fate.map((_, id) => `s${id + 1}`);
-      const told = fate.map((): string[] => []);
-      let turns = 0;
-      const turn = async (fails = false): Promise<void> => {
-        await order.schedule(Promise.resolve());
-        turns++;
-        if (fails) throw new OperationError("docker", "it failed", "");
-      };
-      const cluster = {
-        servers,
-        voters: servers,
-        spares: [],
-        repairs: [],
-        clock: { now: () => turns * 1e9 },
-        roles: () => turn().then(() => new Map()),
-        async apply(fault: Fault) {
-          const id = servers.indexOf(serversOf(fault)[0]!);
-          told[id]!.push("(applying)");
-          await turn(fate[id] === "cannot be applied");
-          return { undo: () => (told[id]!.push("(undoing)"), turn(fate[id] === "cannot be undone")) };
-        },
-      };
-      const context = {
-        cluster,
-        get stopping() {
-          return turns > stopsAfter;
-        },
-        sleep: () => turn(),
-        record: ({ value: { id, action } }: { value: FaultEvent }) => told[id]!.push(action),
-      };
-      const faults = fate.map((_, first) => ({
-        startMs: 1000 * first,
-        holdMs: 2000,
-        family: "kill",
-        plan: { target: "one", first },
-      }));
-      await order.waitFor(new FaultRunner(context as never, { faults, steps: [] }).run());
-      const expected = {
-        works: "apply (applying) applied undo (undoing) undone",
-        "cannot be applied": "apply (applying) failed",
-        "cannot be undone": "apply (applying) applied undo (undoing) failed",
-      };
-      // The run may end before a fault begins.
-      for (const [id, actions] of told.entries())
-        expect(["", expected[fate[id]!]]).toContain(actions.join(" "));
-    }),
-  );
-});
+/** After `cannot be applied`, the cluster itself cleans up. */
+const fates = ["works", "cannot be applied", "cannot be undone"] as const;
+
+test.each(plainFamilies.map((family) => [family.name, family] as const))(
+  "%s is recorded before it is applied, and is undone once, whatever fails and whenever the run stops",
+  async (name, family) => {
+    const fault = fc.record({
+      startMs: fc.nat(3000),
+      holdMs: fc.nat(30_000),
+      family: fc.constant(name),
+      plan: family.plans(5, 0)!,
+      fate: fc.constantFrom(...fates),
+    });
+    const schedule = fc.array(fault, { minLength: 1, maxLength: 3 });
+    const property = fc.asyncProperty(
+      fc.scheduler(),
+      schedule,
+      fc.nat(60),
+      async (order, faults, stopsAfter) => {
+        const servers = ["s1", "s2", "s3", "s4", "s5"];
+        const actions = faults.map((): string[] => []);
+        const ids = new Map<Fault | undefined, number>();
+        let turns = 0;
+        let inForce = 0;
+        const turn = async (fails = false): Promise<void> => {
+          await order.schedule(Promise.resolve());
+          turns++;
+          if (fails) throw new OperationError("docker", "it failed", "");
+        };
+        const cluster = {
+          servers,
+          voters: servers,
+          spares: ["s6"],
+          repairs: [],
+          clock: { now: () => turns * 1e9 },
+          roles: () => turn().then(() => new Map([["s1", "leader"]])),
+          diskFaultHits: () => Promise.resolve(turns++),
+          async apply(applied: Fault) {
+            const id = ids.get(applied)!;
+            if (traitsOf(applied.kind).isExclusive) expect(inForce).toBe(0);
+            inForce++;
+            actions[id]!.push("(applying)");
+            const end = (fails: boolean): Promise<void> => turn(fails).finally(() => inForce--);
+            await (faults[id]!.fate === "cannot be applied" ? end(true) : turn());
+            return {
+              undo: () => (actions[id]!.push("(undoing)"), end(faults[id]!.fate === "cannot be undone")),
+            };
+          },
+        };
+        const context = {
+          cluster,
+          get stopping() {
+            return turns > stopsAfter;
+          },
+          sleep: () => turn(),
+          record({ value }: { value: FaultEvent }) {
+            ids.set(value.fault, value.id);
+            actions[value.id]!.push(value.action);
+          },
+        };
+        await order.waitFor(new FaultRunner(context as never, { faults, steps: [] }).run());
+        const expected = {
+          works: "apply (applying) applied undo (undoing) undone",
+          "cannot be applied": "apply (applying) failed",
+          "cannot be undone": "apply (applying) applied undo (undoing) failed",
+        };
+        // The run may end before a fault begins.
+        for (const [id, { fate }] of faults.entries())
+          expect(["", "skipped", expected[fate]]).toContain(actions[id]!.join(" "));
+      },
+    );
+    await fc.assert(property, { seed: 1, numRuns: 30 });
+  },
+);

@@ -4,7 +4,7 @@ import { type ClientFault, type InjectIntoClients, isClientFault } from "./clien
 import { isAwaited, parseInjection } from "./failpoints/injection.ts";
 import { failpointFamily } from "./faults/failpoints.ts";
 import { type Arrival, type InjectionRecorder, FailpointInjector } from "./failpoints/failpoint-injector.ts";
-import type { TargetedFamily } from "./faults/fault-family.ts";
+import type { FaultFamily, TargetedFamily } from "./faults/fault-family.ts";
 import { plainFamilies } from "./faults/index.ts";
 import {
   FaultInjector,
@@ -19,7 +19,7 @@ import { type StepClients, StepRunner } from "./step-runner.ts";
 import { type ScheduleStep, isFaultStep } from "./step.ts";
 import { type Trigger, watchTrigger } from "./triggers.ts";
 import type { AppliedFault } from "../../clusters/index.ts";
-import type { Fault } from "../../model/index.ts";
+import { type Fault, type FaultKind, traitsOf } from "../../model/index.ts";
 import { withServerNames } from "../../results/index.ts";
 import { Script, type ScriptStop } from "./script.ts";
 import { formatStep } from "./step-text.ts";
@@ -55,6 +55,8 @@ export class FaultRunner {
   readonly #clients: FaultClients;
   /** Resolves when the last of the queued targeted faults has ended. */
   #targetedQueue: Promise<void> = Promise.resolve();
+  /** For each exclusive kind: resolves when the last of its queued faults has ended. */
+  readonly #exclusiveQueues = new Map<FaultKind, Promise<void>>();
   /** The parts of targeted faults have ids above those of any schedule. */
   #nextPartId = faultsMax;
 
@@ -116,11 +118,26 @@ export class FaultRunner {
     const targeted = targetedFamily(entry.family);
     if (targeted !== undefined) return this.#queueTargetedFault(targeted, entry);
 
-    return this.#runPlainFault(entry);
+    const family = plainFamilies.find(({ name }) => name === entry.family);
+    if (family === undefined) return this.#injector.recordSkipped(entry, "no target");
+    if (traitsOf(family.needs).isExclusive) return this.#queueExclusiveFault(family, entry);
+    return this.#runPlainFault(family, entry);
   }
 
-  async #runPlainFault(entry: TimedEntry): Promise<void> {
-    const resolved = await this.#resolve(entry);
+  /** It begins when the previous fault of its kind is undone, however long that takes. */
+  #queueExclusiveFault(family: FaultFamily, entry: TimedEntry): Promise<void> {
+    const previous = this.#exclusiveQueues.get(family.needs) ?? Promise.resolve();
+    const ended = previous.then(() =>
+      this.#context.stopping
+        ? this.#injector.recordSkipped(entry, "an earlier fault of its kind lasted until the run ended")
+        : this.#runPlainFault(family, entry),
+    );
+    this.#exclusiveQueues.set(family.needs, ended);
+    return ended;
+  }
+
+  async #runPlainFault(family: FaultFamily, entry: TimedEntry): Promise<void> {
+    const resolved = await this.#resolve(family, entry);
     if (resolved === undefined) return this.#injector.recordSkipped(entry, "no target");
 
     // Some faults act only when something happens, such as a certain message. We watch for that from before
@@ -137,10 +154,7 @@ export class FaultRunner {
   }
 
   /** If a plan needs a leader, it waits a little for one, because faults often cause elections. */
-  async #resolve(entry: TimedFault): Promise<ResolvedFault | undefined> {
-    const family = plainFamilies.find(({ name }) => name === entry.family);
-    if (family === undefined) return undefined;
-
+  async #resolve(family: FaultFamily, entry: TimedFault): Promise<ResolvedFault | undefined> {
     for (let attempt = 0; attempt < leaderAttempts; attempt++) {
       const { cluster } = this.#context;
       const roles = await cluster.roles();

@@ -2,6 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { InputError, serversOf } from "../../model/index.ts";
 import { drawSchedule, schedules } from "./choose-faults.ts";
+import { command } from "./faults/command.ts";
 import { majorityOf, type EnsembleView, type FaultFamily, type FaultPlan } from "./faults/fault-family.ts";
 import { families } from "./faults/index.ts";
 import { kill } from "./faults/kill.ts";
@@ -30,6 +31,18 @@ test("is plain JSON within its bounds, in order of time", () => {
         if (i > 0) expect(startMs).toBeGreaterThanOrEqual(schedule[i - 1]!.startMs);
       }
     }),
+  );
+});
+
+test("never lets an exclusive kind overlap itself", () => {
+  const any = fc.oneof(schedules([command], bounds(3)), schedules([command, kill], bounds(3)));
+  fc.assert(
+    fc.property(any, (schedule) => {
+      const commands = schedule.filter(({ family }) => family === "command");
+      for (const [i, { startMs }] of commands.slice(1).entries())
+        expect(startMs).toBeGreaterThanOrEqual(endOf(commands[i]!));
+    }),
+    { seed: 1 },
   );
 });
 
