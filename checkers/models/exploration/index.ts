@@ -39,3 +39,4 @@ export { whyFalse } from "./conditions/why-false.ts";
 export { decodePath, departureOf, type Departure } from "./findings/departures.ts";
 export { seekDeparture } from "./seek-departure.ts";
 export { itfOf } from "./findings/itf.ts";
+export { OutdatedCheckpoint } from "./storage/exploration-identity.ts";

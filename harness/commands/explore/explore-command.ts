@@ -2,6 +2,7 @@ import { Command } from "commander";
 import {
   blameModel,
   buildModel,
+  OutdatedCheckpoint,
   type Counterexample,
   type ExplorationOptions,
 } from "../../../checkers/models/exploration/index.ts";
@@ -140,7 +141,7 @@ async function exploreWithProgress(
   request: ExplorationRequest,
   log: ExplorationLog | undefined,
 ): Promise<ShownExploration> {
-  const { foundModel, model, flags } = request;
+  const { foundModel, flags } = request;
   const { definition } = foundModel;
   const progress = await makeProgress(flags);
   progress.phase(`exploring ${definition.name}`);
@@ -156,7 +157,7 @@ async function exploreWithProgress(
 
   try {
     return await withInterruption(
-      (signal) => exploreSelected(definition, model, flags, { ...options, signal }),
+      (signal) => resumeOrStartOver(request, { ...options, signal }, progress.note),
       progress.note,
       "showing what was found so far",
     );
@@ -165,6 +166,25 @@ async function exploreWithProgress(
     throw error;
   } finally {
     progress.done();
+  }
+}
+
+/**
+ * A built-in model may have changed since its checkpoint. The states in there were then not checked for
+ * today's properties, so only a new search is sound.
+ */
+async function resumeOrStartOver(
+  { foundModel: { definition, module }, model, flags }: ExplorationRequest,
+  options: ExplorationOptions,
+  note: (text: string) => void,
+): Promise<ShownExploration> {
+  try {
+    return await exploreSelected(definition, model, flags, options);
+  } catch (error) {
+    if (!(error instanceof OutdatedCheckpoint) || module !== null) throw error;
+    const { resume, ...fresh } = options;
+    note(`${resume}: the model has changed since this checkpoint, so the search starts over`);
+    return exploreSelected(definition, model, flags, fresh);
   }
 }
 

@@ -100,6 +100,12 @@ const internalFields: { readonly [field: string]: string } = {
   sourceHash: "the text of the model's files",
 };
 
+/** The fields that a new release of zabcheck can change, although the user has changed nothing. */
+const releaseFields: readonly string[] = ["engine", "signature", "structure"];
+
+/** The checkpoint is of the same command and files, but of other code. */
+export class OutdatedCheckpoint extends InputError {}
+
 /**
  * Throws InputError if the checkpoint in a directory, whose identity is `storedIdentity`, belongs to another
  * exploration.
@@ -110,18 +116,20 @@ export function checkIdentity(
   identity: ExplorationIdentity,
 ): void {
   const before = storedIdentity as unknown as Record<string, unknown>;
-  for (const [field, value] of Object.entries(identity)) {
-    if (isDeepStrictEqual(before[field], value)) continue;
-    const what = internalFields[field] ?? field;
-    const hint =
-      field in internalFields
-        ? "start over without --resume"
-        : `there it is ${show(before[field])}, here ${show(value)}`;
-    throw new InputError(
-      `${directory}: the checkpoint belongs to another exploration: ${what} differs`,
-      hint,
-    );
-  }
+  const differing = Object.entries(identity).filter(
+    ([field, value]) => !isDeepStrictEqual(before[field], value),
+  );
+  if (differing.length === 0) return;
+  const [field, value] = differing[0]!;
+  const hint =
+    field in internalFields
+      ? "start over without --resume"
+      : `there it is ${show(before[field])}, here ${show(value)}`;
+  const Refusal = differing.every(([name]) => releaseFields.includes(name)) ? OutdatedCheckpoint : InputError;
+  throw new Refusal(
+    `${directory}: the checkpoint belongs to another exploration: ${internalFields[field] ?? field} differs`,
+    hint,
+  );
 }
 
 function show(value: unknown): string {
