@@ -1,6 +1,8 @@
 /** A class or an interface. Names are as in class files: "org/apache/zookeeper/server/DataTree". */
 export interface JavaClass {
   readonly name: string;
+  /** The class that it extends. */
+  readonly parent: string;
   /** "DataTree.java"; "" if the compiler has left it out. */
   readonly sourceFile: string;
   readonly flags: readonly string[];
@@ -59,6 +61,7 @@ function parseClass(name: string, text: string): JavaClass {
   const bootstrapMethods = /^BootstrapMethods:\n((?: .*\n)*)/m.exec(tail)?.[1] ?? "";
   return {
     name,
+    parent: /^ {2}super_class: .*\/\/ (.*)$/m.exec(head)?.[1] ?? "",
     sourceFile: /^SourceFile: "(.*)"/m.exec(tail)?.[1] ?? "",
     flags: flagsIn(head),
     fields: members.filter((member) => !isMethod(member)).map((member) => parseMember(member, name)),

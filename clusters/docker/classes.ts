@@ -25,6 +25,28 @@ export async function jarsOfImage(engine: Engine, image: string): Promise<string
   return join(await cachedFolder(`jars-${Id.slice(-16)}`, () => {}, fill), "jars");
 }
 
+/** Prints "PLACE:CLASS" for a class in a jar, whose directory is not compressed, and "PLACE/CLASS" in a folder. */
+const listClasses = String.raw`mkdir /out; {
+  find / -xdev -name '*.jar' -not -path '*/jvm/*' -exec grep -aoH 'org/apache/zookeeper/[A-Za-z0-9_/$]*\.class' {} +
+  find / -xdev -path '*/org/apache/zookeeper/*.class'
+} | sort -u >/out/classes.txt`;
+
+/** The jars and folders in which an image has each class of ZooKeeper. Throws OperationError "classes". */
+export async function placesOfClasses(
+  engine: Engine,
+  image: string,
+): Promise<ReadonlyMap<string, readonly string[]>> {
+  const { Id } = await engine.getImage(image).inspect();
+  const fill = (into: string): Promise<void> =>
+    readClasses(engine, { image, script: listClasses, copy: { from: "/out", into } });
+  const folder = await cachedFolder(`places-${Id.slice(-16)}`, () => {}, fill);
+  const lines = readFileSync(join(folder, "out", "classes.txt"), "utf8");
+  const places = new Map<string, readonly string[]>();
+  for (const [, place, name] of lines.matchAll(/^(.*)[:/](org\/apache\/zookeeper\/.*)\.class$/gm))
+    places.set(name!, [...(places.get(name!) ?? []), place!]);
+  return places;
+}
+
 /** The jars in a folder, as the files of a container's /jars. */
 export function jarFiles(folder: string): Record<string, Buffer> {
   const names = readdirSync(folder).toSorted();

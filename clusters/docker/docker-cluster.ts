@@ -159,7 +159,7 @@ export class DockerCluster implements Cluster {
     await sweep(engine);
     const images = await imagesOf(engine, options, progress);
     const { patches = [] } = options;
-    const fitted = patches.length === 0 ? undefined : await fitPatches(engine, images, patches);
+    const fitted = patches.length === 0 ? undefined : await fitPatches(engine, images, patches, progress);
     for (const { name, reason } of fitted?.unfit ?? [])
       progress(`the patch of ${name} does not fit: ${reason}`);
     const bytemanRules = [fitted?.rules, options.bytemanRules].filter(Boolean).join("\n");

@@ -10,6 +10,7 @@ import {
   serverDefects,
 } from "../../model/index.ts";
 import { cachedFolder } from "../host-tools/cache.ts";
+import type { ProgressListener } from "../host-tools/tool.ts";
 import { type Engine, connectEngine } from "./engine.ts";
 import { oneLine } from "./faults/effect.ts";
 import { releaseOfJars } from "./images/class-path.ts";
@@ -17,6 +18,7 @@ import type { Images } from "./images/of-ensemble.ts";
 import { serverTools, dockerfileStageImage } from "./images/tools-image.ts";
 import type { PatchRules } from "./options.ts";
 import { temporaryLabels } from "./owner.ts";
+import { type PatchGuard, patchGuardOf } from "./patch-guard.ts";
 import { tryOut } from "./try-out.ts";
 
 export interface FittedPatches extends LoadedPatches {
@@ -33,25 +35,35 @@ const curableRefusals = serverDefects.filter(
 );
 
 /**
- * Chooses the patches that an image needs, and whose rules fit all images. In a server, Byteman would skip a
- * rule that does not fit without a word, and apply the other half of the patch. Throws OperationError.
+ * Chooses the patches that an image needs, that can hide no change of any image, and whose rules fit all
+ * images. In a server, Byteman would skip a rule that does not fit without a word, and apply the other half
+ * of the patch. Throws OperationError.
  */
 export async function fitPatches(
   engine: Engine,
   { servers, upgrade, tools }: Images,
   patches: readonly PatchRules[],
+  progress: ProgressListener,
 ): Promise<FittedPatches> {
   const files = distinctRules(patches);
   const reports: string[] = [];
-  for (const image of new Set(servers.concat(upgrade ?? [])))
-    reports.push(await checkRules(engine, image, tools, files));
-  const releases = reports.map(
-    (report) => releaseOfJars(report.split("\n").map((line) => basename(line))) ?? defaultRelease,
-  );
+  const releases: string[] = [];
+  const guards: PatchGuard[] = [];
+  for (const image of new Set(servers.concat(upgrade ?? []))) {
+    const report = await checkRules(engine, image, tools, files);
+    const release = releaseOfJars(report.split("\n").map((line) => basename(line))) ?? defaultRelease;
+    reports.push(report);
+    releases.push(release);
+    guards.push(await patchGuardOf(engine, image, release, progress));
+  }
+  // The user's own rules are written for the user's own code.
+  const whyUnfit = ({ rules, defect }: PatchRules): string | undefined =>
+    (defect && guards.map((guard) => guard(rules)).find(Boolean)) ??
+    complaintIn(reports.join("\n"), files.indexOf(rules));
   const isInBuild = (defect: ServerDefect): boolean => releases.some((release) => hasDefect(release, defect));
   const needed = patches
     .filter(({ defect }) => defect === undefined || isInBuild(defect))
-    .map((patch) => ({ ...patch, reason: complaintIn(reports.join("\n"), files.indexOf(patch.rules)) }));
+    .map((patch) => ({ ...patch, reason: whyUnfit(patch) }));
   const fitting = needed.filter(({ reason }) => reason === undefined);
   return {
     loaded: fitting.map(({ name }) => name),

@@ -71,7 +71,7 @@ export interface DefectPatch {
 /** What became of the patches of a run. Each is named by its defect's id, or by the user's file. */
 export type LoadedPatches = {
   readonly loaded: readonly string[];
-  /** These were left out, because one of their rules does not fit the build. */
+  /** These were left out, because a rule does not fit the build, or could hide one of its changes. */
   readonly unfit: readonly { readonly name: string; readonly reason: string }[];
 };
 

@@ -1,6 +1,7 @@
 import type { LoadedPatches } from "../../model/defects/index.ts";
 import type { Outcome, Verdict, Observation } from "../../checkers/index.ts";
 import type { Json, JsonObject, AutomaticRepair } from "../../model/index.ts";
+import { plural } from "../../model/plural.ts";
 import type { DefectReport } from "../defects/report.ts";
 import type { FailpointCoverage, RunEvidence } from "../schemas/run-evidence.ts";
 import type { MachineLimit } from "../schemas/machine-limits.ts";
@@ -126,7 +127,7 @@ export interface RunManifest extends ManifestBase {
     readonly scenario: string;
     readonly faults: readonly string[];
   };
-  /** Whether the servers served again at the end. */
+  /** Whether the servers served again at the end; or `startup`, if they never served. */
   readonly recovery?: Verdict;
   /** The servers that needed a repair after a fault. */
   readonly repairs?: readonly AutomaticRepair[];
@@ -172,7 +173,9 @@ export function titleOf(manifest: Manifest): string {
       const buildName = build?.name ? ` (${build.name})` : "";
       // "rules/skip-fsync.btm" becomes "skip-fsync".
       const mutation = typeof mutant === "string" ? ` with ${mutant.replaceAll(/^.*\/|\.btm$/g, "")}` : "";
-      return `${workload} on ${cluster.version}${buildName}${mutation}`;
+      const patches = build?.patches?.loaded.length ?? 0;
+      const patched = patches === 0 ? "" : `, with ${plural(patches, "patch", "patches")}`;
+      return `${workload} on ${cluster.version}${buildName}${mutation}${patched}`;
     }
     case "exploration":
       return `the model ${manifest.model}${manifest.variant === null ? "" : `, variant ${manifest.variant}`}`;
