@@ -209,8 +209,11 @@ export interface Cluster {
    * start. Returns the function that ends this. Absent if the servers are not our processes.
    */
   watchProcesses?(report: (fact: ProcessFact) => void): () => Promise<void>;
-  /** Starts every server and waits until a quorum serves. */
-  start(): Promise<void>;
+  /**
+   * Starts every server and waits until a quorum serves. If that fails in Docker, `failureFolder` gets what
+   * `collect` would copy.
+   */
+  start(failureFolder?: string): Promise<void>;
   /** Makes one attempt to open or resume a session. A refusal or a timeout is a result, not an error. */
   connect(options: ConnectOptions): Promise<ConnectResult>;
   /** The role that each server reports; "none" if it does not answer or is electing. */

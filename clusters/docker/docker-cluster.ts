@@ -333,7 +333,7 @@ export class DockerCluster implements Cluster {
     return this.#interposer;
   }
 
-  async start(): Promise<void> {
+  async start(failureFolder?: string): Promise<void> {
     if (this.#state !== "made") throw new OperationError("state", "a cluster starts once", "make another");
     this.#state = "started";
     const from = performance.now();
@@ -355,6 +355,7 @@ export class DockerCluster implements Cluster {
         if (note !== undefined) this.#progress(note);
       }
     } catch (error) {
+      if (failureFolder !== undefined) await this.collect(failureFolder).catch(() => undefined);
       await this.stop().catch(() => undefined);
       throw error;
     }

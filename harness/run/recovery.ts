@@ -29,8 +29,12 @@ import { onlyRecords } from "./spec.ts";
 export const recoveryMs = 60_000;
 const pollMs = 250;
 
-/** The error codes of Cluster.awaitQuorum that blame the servers. All other errors say nothing about them. */
-const failuresOfServers: ReadonlySet<string> = new Set(["no-quorum", "server-died"]);
+/** True for the errors of a wait for a quorum that blame the servers. All others say nothing about them. */
+export function isFailureOfServers(error: unknown): error is OperationError & { code: ServersCode } {
+  return error instanceof OperationError && (error.code === "no-quorum" || error.code === "server-died");
+}
+
+type ServersCode = "no-quorum" | "server-died";
 
 /** How long clients may take to finish their operations after the ensemble serves again. */
 const settleMs = 30_000;
@@ -141,7 +145,7 @@ async function awaitService(cluster: Cluster, healedNs: number): Promise<Conclus
     return undefined;
   } catch (error) {
     if (!(error instanceof OperationError)) throw error;
-    if (!failuresOfServers.has(error.code))
+    if (!isFailureOfServers(error))
       return inconclusive(`The ensemble did not recover, and the servers cannot be blamed: ${error.message}`);
     const findings = await notRecovered(cluster, error, healedNs);
     const summary = describeFinding(findings[0]!);

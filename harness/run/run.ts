@@ -3,7 +3,7 @@ import { resolve } from "node:path";
 import { readHistory, storedVerdict } from "../../checkers/index.ts";
 import { checkedToEnd } from "../../checkers/verdicts/verdict.ts";
 import { filesBelow, thisOwner, type Cluster } from "../../clusters/index.ts";
-import { messageOf, redact, redactData, plural } from "../../model/index.ts";
+import { encodeHeader, messageOf, redact, redactData, plural } from "../../model/index.ts";
 import {
   HistoryRecorder,
   RunDirectory,
@@ -35,6 +35,7 @@ import { isModule } from "../io/terminal/names.ts";
 import type { Progress } from "../io/terminal/progress.ts";
 import { version } from "../io/terminal/version.ts";
 import { workloadNames } from "../workloads/index.ts";
+import { blameFailedStart } from "./failed-start.ts";
 import { formatRunSpec } from "./parse-spec.ts";
 import type { PreparedRun } from "./prepare.ts";
 import { recover, recoveryMs } from "./recovery.ts";
@@ -71,9 +72,9 @@ export interface RunEnvironment {
 }
 
 /**
- * Runs a workload against an ensemble under faults, and checks it. Throws OperationError if the cluster could
- * not start (then nothing is left behind), or if the results could not be written. The cluster is always
- * stopped. If that fails, the manifest has a warning beside the verdicts.
+ * Runs a workload against an ensemble under faults, and checks it. Throws OperationError if the results could
+ * not be written, or if the cluster could not start and the user's build is not to blame (then nothing is
+ * left behind). The cluster is always stopped. If that fails, the manifest has a warning beside the verdicts.
  */
 export async function performRun(request: PreparedRun, environment: RunEnvironment): Promise<RunResult> {
   const { progress, model, search, report = true } = environment;
@@ -113,7 +114,10 @@ async function recordRun(
     if (trace !== undefined) writeAtomically(directory.file("trace"), JSON.stringify(trace));
 
     const seenMessages = needsMessages(request.schedule) ? new SeenMessages(cluster) : undefined;
-    const context = await startCluster(request, directory, progress);
+    const context = await startCluster(request, directory, progress).catch((error: unknown) =>
+      recordFailedStart(request, directory, error, { progress, signal }),
+    );
+    if (context === undefined) return { directory, injectionCounts: undefined };
     const injectionCounts = await recordHistory(request, directory, progress, signal, context, seenMessages);
     if (!signal.aborted) await restoreCollected(cluster, directory, progress);
     await tryCleanup(() => cluster.stop(), warningsTo(directory));
@@ -169,7 +173,6 @@ function repeatingCommand(spec: RunSpec, { path, manifest: { origin } }: RunDire
   return command.length > commandCharactersMax ? replay : command;
 }
 
-/** Starts the ensemble. If that fails, nothing is left behind. */
 async function startCluster(
   request: PreparedRun,
   directory: RunDirectory,
@@ -178,46 +181,57 @@ async function startCluster(
   const { cluster, spec } = request;
   const serverCount = plural(cluster.servers.length, "server");
   progress.phase(cluster.kind === "connected" ? `connecting to ${serverCount}` : `starting ${serverCount}`);
-  try {
-    if (request.recordsMessages) cluster.recordMessages?.(directory.file("messages"));
-    if (spec.diskEvents) cluster.recordDisks?.(directory.file("disks"));
-    // The jars stay with the run, because its coverage means nothing without them, and builds are replaced.
-    if (cluster.coverage?.supported)
-      cpSync(cluster.coverage.jars, directory.file("jars"), { recursive: true });
-    await cluster.start();
-    // For a cluster with a given image, the release is only known now.
-    directory.update({ cluster: { ...directory.manifest.cluster, version: cluster.version } });
+  if (request.recordsMessages) cluster.recordMessages?.(directory.file("messages"));
+  if (spec.diskEvents) cluster.recordDisks?.(directory.file("disks"));
+  // The jars stay with the run, because its coverage means nothing without them, and builds are replaced.
+  if (cluster.coverage?.supported) cpSync(cluster.coverage.jars, directory.file("jars"), { recursive: true });
+  await cluster.start(directory.file("servers"));
+  // For a cluster with a given image, the release is only known now.
+  directory.update({ cluster: { ...directory.manifest.cluster, version: cluster.version } });
 
-    // Writing each event at once lets the history survive a kill of zabcheck. An embedded run saves that
-    // cost, unless it records an application.
-    const writesAtOnce = cluster.kind !== "embedded" || spec.app !== undefined;
-    // On the user's ensemble, the application shares its znodes with clients that nobody records.
-    const header = onlyRecords(spec) ? { partial: { hasOneClock: true } } : { type: { as: spec.workload } };
-    const recorder = new HistoryRecorder(directory.file("history"), writesAtOnce, header);
-    const scriptedClients = scriptedClientsIn(request.schedule);
-    const context = new RunContext({
-      cluster,
-      recorder,
-      seed: spec.seed,
-      workers: spec.clients,
-      rate: spec.rate,
-      sessionTimeoutMs: spec.sessionTimeout,
-      // ZooKeeper's own client gives up on a server after two thirds of its session timeout.
-      requestTimeoutMs: Math.round((spec.sessionTimeout * 2) / 3),
-      hasPrograms: request.clients.hasPrograms === true,
-      ...(scriptedClients === 0 ? {} : { scripted: new ScriptedOperations(scriptedClients) }),
-    });
-    // These place the history's time 0 on the clocks of the servers' logs and messages. They are written now,
-    // so that a killed run can also be checked.
-    directory.update({
-      logsZeroMs: cluster.kind === "embedded" ? context.startNs / 1e6 : Math.floor(context.startedAt.wallMs),
-      ...(existsSync(directory.file("messages")) ? { messagesZeroMs: context.startedAt.monotonicMs } : {}),
-    });
-    return context;
-  } catch (error) {
+  // Writing each event at once lets the history survive a kill of zabcheck. An embedded run saves that
+  // cost, unless it records an application.
+  const writesAtOnce = cluster.kind !== "embedded" || spec.app !== undefined;
+  // On the user's ensemble, the application shares its znodes with clients that nobody records.
+  const header = onlyRecords(spec) ? { partial: { hasOneClock: true } } : { type: { as: spec.workload } };
+  const recorder = new HistoryRecorder(directory.file("history"), writesAtOnce, header);
+  const scriptedClients = scriptedClientsIn(request.schedule);
+  const context = new RunContext({
+    cluster,
+    recorder,
+    seed: spec.seed,
+    workers: spec.clients,
+    rate: spec.rate,
+    sessionTimeoutMs: spec.sessionTimeout,
+    // ZooKeeper's own client gives up on a server after two thirds of its session timeout.
+    requestTimeoutMs: Math.round((spec.sessionTimeout * 2) / 3),
+    hasPrograms: request.clients.hasPrograms === true,
+    ...(scriptedClients === 0 ? {} : { scripted: new ScriptedOperations(scriptedClients) }),
+  });
+  // These place the history's time 0 on the clocks of the servers' logs and messages. They are written now,
+  // so that a killed run can also be checked.
+  directory.update({
+    logsZeroMs: cluster.kind === "embedded" ? context.startNs / 1e6 : Math.floor(context.startedAt.wallMs),
+    ...(existsSync(directory.file("messages")) ? { messagesZeroMs: context.startedAt.monotonicMs } : {}),
+  });
+  return context;
+}
+
+/** Stores a start that has failed because of the build. Otherwise it leaves nothing behind, and throws. */
+async function recordFailedStart(
+  request: PreparedRun,
+  directory: RunDirectory,
+  error: unknown,
+  { progress, signal }: Pick<RunEnvironment, "progress" | "signal">,
+): Promise<undefined> {
+  const verdict = await blameFailedStart(request, error, progress, signal);
+  if (verdict === undefined) {
     directory.discard();
     throw error;
   }
+  redactLogs(directory.file("servers"));
+  writeAtomically(directory.file("history"), encodeHeader(undefined, { as: request.spec.workload }));
+  directory.update({ recovery: verdict, stoppedNs: 0, status: "checking" });
 }
 
 /**
@@ -305,8 +319,14 @@ async function collect(cluster: Cluster, directory: RunDirectory): Promise<void>
   } catch (error) {
     writeFileSync(`${folder}-missing.txt`, `${redact(messageOf(error))}\n`);
   }
-  // Servers log their settings, which may contain secrets. Only text logs are redacted, because the checks
-  // need the disks unchanged.
+  redactLogs(folder);
+}
+
+/**
+ * Servers log their settings, which may contain secrets. Only text logs are redacted, because the checks need
+ * the disks unchanged.
+ */
+function redactLogs(folder: string): void {
   for (const path of existsSync(folder) ? filesBelow(folder) : [])
     if (textLogName.test(path)) writeAtomically(path, redact(readFileSync(path, "utf8")));
 }

@@ -40,6 +40,7 @@ export const checkList: Record<string, readonly Row[]> = {
     ["availability", "paper", "a run in Docker, with steady writes through every server"],
     ["lone-client", "paper", "such a run, if its servers have recovered"],
     ["recovery", "paper", "a run that reached its end"],
+    ["startup", "zabcheck", "a run whose `--distribution` or `--image` did not start"],
   ],
   Linearizability: [
     ["linearizable", "linearizability", "any history, and its type (`--as`)"],

@@ -1,0 +1,44 @@
+import { expect, test } from "vitest";
+import { OperationError } from "../../model/index.ts";
+import { noProgress } from "../io/terminal/progress.ts";
+import { blameFailedStart } from "./failed-start.ts";
+import { parseRunSpec } from "./parse-spec.ts";
+import type { PreparedRun } from "./prepare.ts";
+import type { RunOptions } from "./spec.ts";
+
+const noQuorum = new OperationError("no-quorum", "no server joined a quorum", "");
+
+interface Case {
+  readonly options?: RunOptions;
+  readonly failure?: Error;
+  readonly stockStarts?: boolean;
+  readonly buildStartsLater?: boolean;
+}
+
+async function verdictOf(given: Case): Promise<string | undefined> {
+  const {
+    options = { image: "mine" },
+    failure = noQuorum,
+    stockStarts = true,
+    buildStartsLater = false,
+  } = given;
+  const run = { spec: parseRunSpec("register", { cluster: "docker", ...options }) } as PreparedRun;
+  const verdict = await blameFailedStart(run, failure, noProgress, new AbortController().signal, {
+    baselineOf: async () => "3.9.5",
+    starts: async (_, { image }) => (image === undefined ? stockStarts : buildStartsLater),
+  });
+  return verdict?.verdict;
+}
+
+test("a build that fails to start twice, while its stock release starts, is violated", async () => {
+  expect(await verdictOf({})).toBe("violated");
+});
+
+test.each<[string, Case]>([
+  ["the stock release fails too", { stockStarts: false }],
+  ["it starts at the second attempt", { buildStartsLater: true }],
+  ["something else than the servers has failed", { failure: new OperationError("classes", "no answer", "") }],
+  ["the servers are a stock release", { options: {} }],
+])("the build is not blamed if %s", async (_, given) => {
+  expect(await verdictOf(given)).toBeUndefined();
+});
