@@ -186,7 +186,13 @@ export function headline(summary: NightlySummary): string {
     summary.verdict === "unknown" && summary.ending === "finished"
       ? ` A pass needs ${checkedPercentMin} % of the jobs checked to the end.`
       : "";
-  return `${countsOf(summary)}${news}.${firstIncident(failures)}${tooFew}${endingSentence(summary)}`;
+  return `${countsOf(summary)}${news}.${patchedSentence(summary)}${firstIncident(failures)}${tooFew}${endingSentence(summary)}`;
+}
+
+/** " 9 jobs had patches."; "" if none had. */
+function patchedSentence({ jobs }: NightlySummary): string {
+  const count = jobs.filter(({ patches }) => (patches?.loaded.length ?? 0) > 0).length;
+  return count === 0 ? "" : ` ${plural(count, "job")} had patches.`;
 }
 
 /** " The first of 3 incidents: wrong cversion."; "" if there is none. */

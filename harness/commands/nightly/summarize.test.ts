@@ -361,3 +361,12 @@ test("says in how many jobs a dimension has prevented a check", () => {
   ]);
   expect(markdownOf(summary)).toContain("Not checked in 2 of 3 jobs: follows-zab, because TLS hides");
 });
+
+test("the headline says how many jobs had patches", () => {
+  const patched = done({ patches: { loaded: ["kept-ack"], unfit: [] } });
+  const summary = nightlyRun([
+    [job("a"), done()],
+    [job("b"), patched],
+  ]);
+  expect(headline(summary)).toBe("2 of 2 jobs hold. 1 job had patches.");
+});

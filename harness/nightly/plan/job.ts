@@ -17,6 +17,12 @@ export interface Job extends PlannedJob {
   readonly processors: number;
   /** True if it leaves containers behind when it is killed. */
   readonly usesDocker: boolean;
+  readonly overrides?: RunOverrides;
+}
+
+/** The options in which a job's run differs from its combination in the plan. */
+export interface RunOverrides {
+  readonly patches?: "none";
 }
 
 /** The command that runs a job by itself. */

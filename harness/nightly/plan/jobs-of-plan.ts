@@ -8,7 +8,9 @@ import { type Turn, fitsTurn, isSmall, styleOf, turnOf, turnsOfRuns } from "../.
 import { parseRunSpec } from "../../run/parse-spec.ts";
 import { wordsOfRun } from "../../run/spec-flags.ts";
 import type { RunSpec } from "../../run/spec.ts";
-import type { Job } from "./job.ts";
+import { breaksDisks, chooseFaults } from "../../schedules/choose-faults.ts";
+import { plainFamilies } from "../../schedules/faults/index.ts";
+import type { Job, RunOverrides } from "./job.ts";
 import { dockerOverheadMs, explorationJob, reproductionJob, runJob } from "./make-job.ts";
 import { PairwiseSeeds, seedsThatFit } from "./pairwise.ts";
 import type { Combination, NightlyPlan, RunMatrix } from "./plan.ts";
@@ -44,7 +46,7 @@ export function jobsOf(
   return withUniqueIds([
     ...plan.explorations.map((plannedExploration) => explorationJob(plannedExploration, nightlySeed)),
     ...plan.reproductions.map((name) => reproductionJob(name, plan)),
-    ...withPairwiseSeeds(interleave(groupRuns(plan, nightlySeed, exercised))),
+    ...withUnpatchedJobs(withPairwiseSeeds(interleave(groupRuns(plan, nightlySeed, exercised)))),
   ]);
 }
 
@@ -90,13 +92,18 @@ function expandMatrix(
   });
 }
 
-function specOf({ workload, options }: Combination, seed: number | null): RunSpec {
-  return parseRunSpec(workload, { ...options, seed });
+function specOf({ workload, options }: Combination, seed: number | null, overrides?: RunOverrides): RunSpec {
+  return parseRunSpec(workload, { ...options, ...overrides, seed });
 }
 
-function jobOf(combination: Combination, seed: number, limitMs: number | undefined): Job {
-  const spec = specOf(combination, seed);
-  return runJob(combination.name ?? spec.workload, spec, limitMs);
+function jobOf(
+  combination: Combination,
+  seed: number,
+  limitMs: number | undefined,
+  overrides?: RunOverrides,
+): Job {
+  const spec = specOf(combination, seed, overrides);
+  return { ...runJob(combination.name ?? spec.workload, spec, limitMs), ...(overrides && { overrides }) };
 }
 
 /** `seed` itself, or one that it draws. The plan has counted on the length of each turn's style. */
@@ -125,10 +132,11 @@ const pairwiseRunsMax = 60;
  * Chooses seeds so that every dimension occurs, and then every two together (pairwise testing). Each style of
  * faults has its own chooser. Otherwise a pair might be covered only by a run without restarts.
  */
-function withPairwiseSeeds(runs: readonly PossibleRun[]): readonly Job[] {
+function withPairwiseSeeds(runs: readonly PossibleRun[]): readonly PossibleRun[] {
   const choosers = new Map<unknown, PairwiseSeeds>();
-  return runs.map(({ job, seed, combination, limitMs, turn }, index) => {
-    if (turn === undefined || index >= pairwiseRunsMax) return job;
+  return runs.map((run, index) => {
+    const { seed, combination, limitMs, turn } = run;
+    if (turn === undefined || index >= pairwiseRunsMax) return run;
     const spec = specOf(combination, seed);
     const chooser = getOrCreate(choosers, styleOf(spec.faults), () => new PairwiseSeeds());
     // What is rare would always win. So the choice keeps the turn and the size.
@@ -137,8 +145,35 @@ function withPairwiseSeeds(runs: readonly PossibleRun[]): readonly Job[] {
       const other = specOf(combination, each);
       return sizeOf(other) === sizeOf(spec) ? traitsOf(other) : [];
     });
-    return jobOf(combination, chosen, limitMs);
+    return { ...run, seed: chosen, job: jobOf(combination, chosen, limitMs) };
   });
+}
+
+/** After this many runs with patches, one has none. */
+const patchedRunsInRow = 4;
+
+/**
+ * A patch can also hide a change in code that it does not touch, such as a caller. So the first run has no
+ * patches, and neither have some later ones on each build.
+ */
+function withUnpatchedJobs(runs: readonly PossibleRun[]): readonly Job[] {
+  const patchedByBuild = new Map<string, number>();
+  return runs.map(({ job, seed, combination, limitMs }) => {
+    if (combination.options.patches !== "all") return job;
+    const { where, faults } = job.topic;
+    const patched = patchedByBuild.get(where) ?? patchedRunsInRow;
+    const isFirst = patchedByBuild.size === 0;
+    const isDue = isFirst || (patched >= patchedRunsInRow && !provokesKnownDefects(faults));
+    patchedByBuild.set(where, isDue ? 0 : patched + 1);
+    return isDue ? jobOf(combination, seed, limitMs, { patches: "none" }) : job;
+  });
+}
+
+/** Without patches, a run with these faults would seldom be checked to its end. */
+function provokesKnownDefects(faults: string): boolean {
+  if (faults === "schedule") return true;
+  const plain = plainFamilies.map(({ name }) => name);
+  return chooseFaults(faults).families.some((family) => breaksDisks(family) || !plain.includes(family.name));
 }
 
 /** The number of a run's heavy dimensions, each of which slows its clients down. */
@@ -152,11 +187,11 @@ function traitsOf({ workload, dimensions = "none" }: RunSpec): readonly string[]
 }
 
 /** The run of a job, with the secrets that a stored job lacks; undefined if the plan has no such run. */
-export function specOfJob({ runs }: NightlyPlan, { topic, words }: Job): RunSpec | undefined {
+export function specOfJob({ runs }: NightlyPlan, { topic, words, overrides }: Job): RunSpec | undefined {
   return runs
     .flatMap(({ combinations }) => combinations)
     .filter(({ name }) => topic.kind === "run" && (name ?? topic.name) === topic.name)
-    .map((combination) => specOf(combination, topic.seed))
+    .map((combination) => specOf(combination, topic.seed, overrides))
     .find((spec) => isDeepStrictEqual(wordsOfRun(spec).map(redact), words.map(redact)));
 }
 

@@ -333,12 +333,17 @@ test.each([1, 2])("nightly run %i of 15 minutes has the essentials, and most dim
   const planned = jobsOf(plan, seed);
   const topics = planned.map(({ topic }) => `${topic.name} ${topic.faults}`);
   expect(topics).toEqual(
-    expect.arrayContaining(["leader-election partition", "api upgrade,kill", "api none"]),
+    expect.arrayContaining([
+      "leader-election partition",
+      "api upgrade,kill",
+      "api none",
+      "register truncation",
+    ]),
   );
   const searches = topics.filter((topic) => topic.includes("failpoints"));
   expect(searches.slice(0, 3).map((topic) => topic.split(" ")[0])).toEqual(["api", "api", "api"]);
   expect(planned.filter(({ topic }) => topic.kind === "run").map(dimensionsOfJob)[0]).toEqual([]);
-  expect(new Set(planned.flatMap(dimensionsOfJob)).size).toBeGreaterThan(0.8 * dimensions.length);
+  expect(new Set(planned.flatMap(dimensionsOfJob)).size).toBeGreaterThan(0.75 * dimensions.length);
   for (const job of planned) expect(specOfJob(plan, job)?.seed).toBe(job.topic.seed);
 });
 
@@ -364,6 +369,24 @@ test("a nightly run of 10 minutes has floods that nothing masks", async () => {
     .filter((names) => names.includes("floods"));
   const masks = new Set(["throttling", "disk-events", "rollover"]);
   expect(floods.some((names) => !names.some((name) => masks.has(name)))).toBe(true);
+});
+
+test("the first job has no patches, nor have some later ones on each build", async () => {
+  const { written } = await choosePlan(
+    "docker",
+    { time: 1_800_000, processors: 2, release: "3.9.5,3.8.7" },
+    {},
+  );
+  const plan = await parsePlan(written, "shipped");
+  const planned = jobsOf(plan, 1);
+  expect(specOfJob(plan, planned[0]!)?.patches).toBe("none");
+  for (const release of ["3.9.5", "3.8.7"]) {
+    const specs = planned
+      .filter(({ topic }) => topic.where.endsWith(release))
+      .map((job) => specOfJob(plan, job)!);
+    expect(new Set(specs.slice(2).map(({ patches }) => patches))).toEqual(new Set(["all", "none"]));
+    for (const { faults, patches } of specs) if (faults.includes("failpoints")) expect(patches).toBe("all");
+  }
 });
 
 test("upgrades start on the baseline, and other runs do not name it", async () => {

@@ -79,6 +79,8 @@ const essentialRuns = [
   { workloads: ["leader-election"], faults: ["partition"] },
   { workloads: ["api"], faults: ["upgrade,kill"] },
   { workloads: ["sessions"], faults: ["lost-minority"] },
+  // Random faults lead to DIFF and SNAP, but hardly ever to TRUNC. Many dimensions would disturb these steps.
+  { workloads: ["register"], faults: ["truncation"], dimensions: "none" },
 ];
 
 /**

@@ -46,6 +46,7 @@ export const jobSchema: z.ZodType<Job> = z.object({
   processBytes: z.number(),
   processors: z.number(),
   usesDocker: z.boolean(),
+  overrides: z.object({ patches: z.literal("none").exactOptional() }).exactOptional(),
 });
 
 const nightlySchema = z.object({
