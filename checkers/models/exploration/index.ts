@@ -40,3 +40,4 @@ export { decodePath, departureOf, type Departure } from "./findings/departures.t
 export { seekDeparture } from "./seek-departure.ts";
 export { itfOf } from "./findings/itf.ts";
 export { OutdatedCheckpoint } from "./storage/exploration-identity.ts";
+export { decide, undecided } from "./findings/decide.ts";

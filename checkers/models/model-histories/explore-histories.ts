@@ -7,6 +7,7 @@ import {
   formatCount,
 } from "../../../model/index.ts";
 import {
+  decide,
   decodeValue,
   describeBounds,
   explore,
@@ -184,19 +185,19 @@ function tallyVerdict(
     return { name, verdict: "violated", detail: `broken within ${bounds}`, violation, counts };
   }
   if (explored.ending === "violation") return explored.verdicts.find((verdict) => verdict.name === name)!;
-  if (unknown > 0) {
-    const detail = `its checker could not decide ${formatCount(unknown)} of ${histories}`;
-    return { name, verdict: "unknown", detail, counts };
-  }
 
-  const withBounds = (brief: string) => ({ detail: `${brief}; ${bounds}`, brief, counts });
-  if (coverage !== "every") {
-    const brief = `not broken in ${histories}${anomalyNote}: ${describeCoverage(coverage)}`;
-    return { name, verdict: "unknown", ...withBounds(brief) };
-  }
-  if (exercised === 0)
-    return { name, verdict: "holds", vacuous: true, ...withBounds(`never exercised in ${histories}`) };
-  return { name, verdict: "holds", ...withBounds(`holds in all ${histories} that runs leave${anomalyNote}`) };
+  const { detail: brief, ...decision } = decide({
+    gaps: [
+      unknown > 0 ? `its checker could not decide ${formatCount(unknown)} of ${histories}` : undefined,
+      coverage === "every"
+        ? undefined
+        : `not broken in ${histories}${anomalyNote}: ${describeCoverage(coverage)}`,
+    ],
+    exercised,
+    ifExercised: `holds in all ${histories} that runs leave${anomalyNote}`,
+    ifNotExercised: `never exercised in ${histories}`,
+  });
+  return { name, ...decision, detail: `${brief}; ${bounds}`, brief, counts };
 }
 
 /** Describes what was checked, if that is not everything. */

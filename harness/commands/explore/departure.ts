@@ -1,11 +1,11 @@
 import {
   afterSpending,
+  decide,
   describeBounds,
   seekDeparture,
   type ExplorationOptions,
 } from "../../../checkers/models/exploration/index.ts";
 import { omitUndefined } from "../../../checkers/support/collections.ts";
-import type { Verdict } from "../../../checkers/verdicts/verdict.ts";
 import { plural, type Model } from "../../../model/index.ts";
 import type { ShownExploration } from "./histories.ts";
 
@@ -24,10 +24,26 @@ export async function withDeparture(
   options: ExplorationOptions,
 ): Promise<ShownExploration> {
   const { result } = explored;
-  const withVerdict = (outcome: Omit<Verdict, "name">): ShownExploration => ({
-    ...explored,
-    result: { ...result, verdicts: [...result.verdicts, { ...departs, ...outcome }] },
+  const { departure, ending } = await firstDeparture(models, options);
+  const brief = `departs from the original after ${plural(departure?.path.steps.length ?? 0, "step")}`;
+  const { parameters } = departure?.model ?? result;
+  const decision = decide({
+    gaps: [ending === undefined ? undefined : `the search for a departure has ended early: ${ending}`],
+    exercised: Number(departure !== undefined),
+    ifExercised: `${brief} (${describeBounds({ ...result, parameters, variant: null })})`,
+    ifNotExercised:
+      "not exercised: the variant never departs from the original; check its conditions, or raise the bounds",
+    isRequired: true,
   });
+  const verdicts = [...result.verdicts, { ...departs, ...decision, ...(departure && { brief }) }];
+  return { ...explored, result: { ...result, verdicts }, ...(departure && { departure }) };
+}
+
+/** `ending` says why a search was cut short. */
+async function firstDeparture(
+  models: readonly Model<unknown>[],
+  options: ExplorationOptions,
+): Promise<Pick<ShownExploration, "departure"> & { readonly ending?: string }> {
   const startMs = performance.now();
   for (const model of models) {
     const { symmetry, timeMs, memoryBytesMax, spill, signal, onProgress } = afterSpending(
@@ -38,24 +54,8 @@ export async function withDeparture(
       model,
       omitUndefined({ symmetry, timeMs, memoryBytesMax, spill, signal, onProgress }),
     );
-    if ("path" in search) {
-      const { path } = search;
-      const bounds = describeBounds({ ...result, parameters: model.parameters, variant: null });
-      const brief = `departs from the original after ${plural(path.steps.length, "step")}`;
-      return {
-        ...withVerdict({ verdict: "holds", detail: `${brief} (${bounds})`, brief }),
-        departure: { model, path },
-      };
-    }
-    if (search.ending !== "complete")
-      return withVerdict({
-        verdict: "unknown",
-        detail: `the search for a departure has ended early: ${search.ending}`,
-      });
+    if ("path" in search) return { departure: { model, path: search.path } };
+    if (search.ending !== "complete") return { ending: search.ending };
   }
-  return withVerdict({
-    verdict: "unknown",
-    detail:
-      "not exercised: the variant never departs from the original; check its conditions, or raise the bounds",
-  });
+  return {};
 }

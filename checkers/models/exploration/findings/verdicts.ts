@@ -7,6 +7,7 @@ import { invariantFlag, stepPropertyFlags } from "../properties/property-flags.t
 import { encodeValue } from "../states/value-codec.ts";
 import { describeLoop } from "./liveness-violation.ts";
 import { withParameters } from "./counterexample.ts";
+import { decide, undecided, type Examination } from "./decide.ts";
 import type { EndedExploration, TemporalResult, WhyUnchecked } from "./ended.ts";
 import { describeBounds, type Ending, type ExplorationResult } from "./result.ts";
 
@@ -71,7 +72,7 @@ function checkProperties(
   const verdicts: Verdict[] = [];
   const notChecked: { name: string; reason: string }[] = [];
   const add = ({ name, meaning }: Property, outcome: Outcome): void => {
-    verdicts.push({ name, ...rules.unlessEmpty(outcome), ...omitUndefined({ meaning }) });
+    verdicts.push({ name, ...outcome, ...omitUndefined({ meaning }) });
   };
   const addSafety = (property: Property, exercisedFlag: number): void => {
     const isExercised = knowledge.flag(exercisedFlag);
@@ -80,8 +81,9 @@ function checkProperties(
   const addUnchecked = (property: Property, unchecked: WhyUnchecked): void => {
     if (unchecked.why === "switched off")
       notChecked.push({ name: property.name, reason: `switched off; --${unchecked.option} checks it` });
-    else if (unchecked.why === "incomplete") add(property, rules.forIncomplete({ wasEvaluated: false }));
-    else add(property, unknown(`not checked: ${unchecked.reason}`));
+    else if (unchecked.why === "incomplete")
+      add(property, undecided(rules.whyIncomplete({ wasEvaluated: false })));
+    else add(property, undecided(`not checked: ${unchecked.reason}`));
   };
 
   for (const [index, property] of invariants.entries()) addSafety(property, invariantFlag(index));
@@ -105,7 +107,7 @@ function checkProperties(
   if (verdicts.length === 0)
     add(
       { name: noProperty },
-      unknown("nothing was checked: give the model a property, leave one switched on, or use --deadlock"),
+      undecided("nothing was checked: give the model a property, leave one switched on, or use --deadlock"),
     );
   return { verdicts, notChecked };
 }
@@ -144,34 +146,37 @@ class VerdictRules {
       const brief = `broken by a path of ${plural(steps, "step")}`;
       return violated(`broken within ${this.#bounds}`, `${name} is ${brief}`, brief);
     }
-    if (ending !== "complete") return this.forIncomplete({ wasEvaluated: true });
-    const hidden = this.#unknownIfHidden(reads);
-    if (hidden !== undefined) return hidden;
-    return isExercised ? holds(`holds in all ${this.#bounds}`) : this.#vacuous("its premise is false");
+    return this.#decide({
+      gaps: [
+        ending === "complete" ? undefined : this.whyIncomplete({ wasEvaluated: true }),
+        this.#whyHidden(reads),
+      ],
+      exercised: Number(isExercised),
+      ifExercised: `holds in all ${this.#bounds}`,
+      ifNotExercised: `not tested: its premise is false in all ${this.#bounds}`,
+    });
   }
 
   /**
    * For a search that has left states out. `wasEvaluated`: the property was checked in the states that the
    * search reached.
    */
-  forIncomplete({ wasEvaluated }: { wasEvaluated: boolean }): Outcome {
+  whyIncomplete({ wasEvaluated }: { wasEvaluated: boolean }): string {
     const { ending, walks } = this.#counts;
     // The state that broke another property may break this one, too.
-    if (ending === "violation") return unknown(`not decided in ${this.#bounds}: ${endings.violation}`);
+    if (ending === "violation") return `not decided in ${this.#bounds}: ${endings.violation}`;
 
     if (walks !== undefined) {
       if (!wasEvaluated)
-        return unknown("not checked: random walks do not show what never happens; leave out --simulate");
-      return unknown(
-        `not broken in ${formatCount(walks.count)} random walks; ${this.#bounds}; only a search without --simulate can show that it holds`,
-      );
+        return "not checked: random walks do not show what never happens; leave out --simulate";
+      return `not broken in ${formatCount(walks.count)} random walks; ${this.#bounds}; only a search without --simulate can show that it holds`;
     }
 
     // The search has left states out, so its ending is not "complete".
     const reason = endings[ending as keyof typeof endings];
     return wasEvaluated
-      ? unknown(`not broken in ${this.#bounds}, but ${reason}`)
-      : unknown(`not checked in ${this.#bounds}, because ${reason}`);
+      ? `not broken in ${this.#bounds}, but ${reason}`
+      : `not checked in ${this.#bounds}, because ${reason}`;
   }
 
   /**
@@ -179,21 +184,19 @@ class VerdictRules {
    * only be reached through states that the model's constraint excludes.
    */
   forRecoverable({ name, requiredStates, cutOff, reads, trap }: Recovery): Outcome {
-    // This comes first: under a view, even a trap may not be real if the property has read a ghost.
-    const hidden = this.#unknownIfHidden(reads);
-    if (hidden !== undefined) return hidden;
-    if (trap !== undefined) {
+    // Under a view, even a trap may not be real if the property has read a ghost.
+    const hidden = this.#whyHidden(reads);
+    if (hidden === undefined && trap !== undefined) {
       const summary = `After ${trap.path.instances.length} steps, ${name} cannot be reached any more: it is false in all ${formatCount(trap.states)} states that can follow`;
       return violated(`not always possible within ${this.#bounds}`, summary);
     }
-    if (cutOff > 0)
-      return unknown(
-        `these bounds are too small to tell: from ${formatCount(cutOff)} of the states it can be reached only outside of them, if at all; widen the model's constraint; ${this.#bounds}`,
-      );
-    if (requiredStates === 0) return this.#vacuous("never required");
-    return holds(
-      `always possible, from each of the ${formatCount(requiredStates)} states that require it; ${this.#bounds}`,
-    );
+    const tooSmall = `these bounds are too small to tell: from ${formatCount(cutOff)} of the states it can be reached only outside of them, if at all; widen the model's constraint; ${this.#bounds}`;
+    return this.#decide({
+      gaps: [hidden, cutOff > 0 ? tooSmall : undefined],
+      exercised: requiredStates,
+      ifExercised: `always possible, from each of the ${formatCount(requiredStates)} states that require it; ${this.#bounds}`,
+      ifNotExercised: `not tested: never required in all ${this.#bounds}`,
+    });
   }
 
   /**
@@ -221,15 +224,16 @@ class VerdictRules {
       return violated(`broken within ${where}`, summary, brief);
     }
 
-    if (triggeredStates === 0) return this.#vacuous("its premise is false", where);
-    if (cutOff > 0)
-      return unknown(
-        `these bounds are too small to tell: the model's state constraint cuts off all paths from ${plural(cutOff, "state")} before the property is fulfilled; widen the constraint; ${where}`,
-      );
-    if (leaving === 0) return holds(`holds in every behaviour that fairness allows; ${where}`);
-    return holds(
-      `holds within these bounds; from ${formatCount(leaving)} states a step leaves them before the property is fulfilled; ${where}`,
-    );
+    const tooSmall = `these bounds are too small to tell: the model's state constraint cuts off all paths from ${plural(cutOff, "state")} before the property is fulfilled; widen the constraint; ${where}`;
+    return this.#decide({
+      gaps: [cutOff > 0 ? tooSmall : undefined],
+      exercised: triggeredStates,
+      ifExercised:
+        leaving === 0
+          ? `holds in every behaviour that fairness allows; ${where}`
+          : `holds within these bounds; from ${formatCount(leaving)} states a step leaves them before the property is fulfilled; ${where}`,
+      ifNotExercised: `not tested: its premise is false in all ${where}`,
+    });
   }
 
   /** If the search was reduced, temporal properties were checked in a second one, which was not. */
@@ -241,26 +245,21 @@ class VerdictRules {
     return `${this.#bounds}; checked without ${reductions.join(" and ")}, on ${formatCount(statesUnreduced)} states`;
   }
 
-  /** Turns `holds` into `unknown` if there was nothing to explore. */
-  unlessEmpty(outcome: Outcome): Outcome {
-    if (outcome.verdict !== "holds") return outcome;
+  /** A model with nothing to explore leaves a gap for every property. */
+  #decide(examination: Examination): Outcome {
     const reason = whyEmpty(this.#exploration.program.model, this.#counts);
-    return reason === undefined ? outcome : unknown(`nothing was tested: ${reason}`);
-  }
-
-  #vacuous(why: string, where: string = this.#bounds): Outcome {
-    return { verdict: "holds", vacuous: true, detail: `not tested: ${why} in all ${where}` };
+    return decide({ ...examination, gaps: [...examination.gaps, reason && `nothing was tested: ${reason}`] });
   }
 
   /**
-   * `unknown` if a property has read a ghost that the view hides. Of the states that differ only in ghosts,
+   * The gap if a property has read a ghost that the view hides. Of the states that differ only in ghosts,
    * the view keeps the first, so the property was never evaluated in the others.
    */
-  #unknownIfHidden(reads: readonly number[]): Outcome | undefined {
+  #whyHidden(reads: readonly number[]): string | undefined {
     const { components } = this.#exploration.program.layout;
     const ghost = reads.map((component) => components[component]!.variable).find(({ isHidden }) => isHidden);
     if (ghost === undefined) return undefined;
-    return unknown(`not checked: it reads the ghost ${ghost.name}, which the view hides; leave out --view`);
+    return `not checked: it reads the ghost ${ghost.name}, which the view hides; leave out --view`;
   }
 }
 
@@ -274,14 +273,6 @@ function whyEmpty(
   // Steps were taken, and yet no further state was stored.
   const isCut = constraint !== undefined && generated > initial.length && distinct <= initial.length;
   return isCut ? "the model's constraint leaves no state beyond the initial ones to explore" : undefined;
-}
-
-function holds(detail: string): Outcome {
-  return { verdict: "holds", detail };
-}
-
-function unknown(detail: string): Outcome {
-  return { verdict: "unknown", detail };
 }
 
 function violated(detail: string, summary: string, brief: string = summary): Outcome {
