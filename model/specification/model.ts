@@ -113,6 +113,8 @@ export interface StepProperty<State> extends Property {
  */
 export interface Witness<State> extends Property {
   readonly seen: (now: Now<State>) => boolean;
+  /** True for a hazard, such as two leaders, which a variant may avoid. It must reach all other witnesses. */
+  readonly isOptional?: boolean;
 }
 
 /**
@@ -270,7 +272,13 @@ export type ParameterDeclaration =
       readonly minimum: number;
       readonly maximum: number;
     }
-  | { readonly kind: "flag"; readonly summary: string; readonly default: boolean }
+  | {
+      readonly kind: "flag";
+      readonly summary: string;
+      readonly default: boolean;
+      /** The properties that the model lacks if this flag is set. They count as skipped, not as `unknown`. */
+      readonly leavesOut?: readonly string[];
+    }
   | {
       /** A list has any number of the choices, separated by commas: "4712,4925". */
       readonly kind: "choice" | "list";

@@ -79,7 +79,7 @@ export interface Vocabulary<State> {
     ) => PropertyResult,
   ): StepProperty<State>;
   /** Should be true in some reachable state, which shows that the model gets that far. */
-  witness(name: Named, seen: Witness<State>["seen"]): Witness<State>;
+  witness(name: Named | Omit<Witness<State>, "seen">, seen: Witness<State>["seen"]): Witness<State>;
   /** Every behaviour reaches such a state: `<>P`. */
   eventually: TemporalOperator<State>;
   /** Every behaviour reaches such states again and again: `[]<>P`. */
@@ -178,7 +178,7 @@ function temporalOperator(
  * No compiler checks a model in JavaScript, and a surplus condition would silently go unchecked. The numbers
  * in the message include the name.
  */
-function refuseMoreThan(count: number, name: Named, given: readonly unknown[]): void {
+function refuseMoreThan(count: number, name: string | Property, given: readonly unknown[]): void {
   if (given.length > count)
     throw new ModelError(
       `${named(name).name} has ${given.length + 1} arguments, and can have at most ${count + 1}: combine its conditions in one function`,
@@ -198,6 +198,6 @@ function fairness(
   };
 }
 
-function named(name: Named): Property {
+function named(name: string | Property): Property {
   return typeof name === "string" ? { name } : name;
 }

@@ -40,19 +40,28 @@ export function witnesses({ servers }: Rules): readonly Witness<Zab>[] {
 
   return [
     witness(
-      { name: "HigherEpoch", meaning: "A server can follow one that has accepted a lower epoch." },
+      {
+        name: "HigherEpoch",
+        meaning: "A server can follow one that has accepted a lower epoch.",
+        isOptional: true,
+      },
       (zab) =>
         new Set(servers.filter((each) => zab.leader[each] === null).map((each) => zab.acceptedEpoch[each]))
           .size > 1,
     ),
     witness(
-      { name: "StaleEpoch", meaning: "A follower is offered an older epoch than it has accepted." },
+      {
+        name: "StaleEpoch",
+        meaning: "A follower is offered an older epoch than it has accepted.",
+        isOptional: true,
+      },
       facing("NEWEPOCH", ({ epoch }, _, zab, follower) => epoch < zab.acceptedEpoch[follower]),
     ),
     witness(
       {
         name: "EpochPromisedBefore",
         meaning: "A leader needs a promise for an epoch that the follower has already accepted.",
+        isOptional: true,
       },
       facing(
         "NEWEPOCH",
@@ -67,13 +76,18 @@ export function witnesses({ servers }: Rules): readonly Witness<Zab>[] {
       ),
     ),
     witness(
-      { name: "LongerHistory", meaning: "A new leader is offered a longer history of the same epoch." },
+      {
+        name: "LongerHistory",
+        meaning: "A new leader is offered a longer history of the same epoch.",
+        isOptional: true,
+      },
       comparing((offered, best) => offered.currentEpoch === best.currentEpoch && endsLater(offered, best)),
     ),
     witness(
       {
         name: "EpochBeatsZxid",
         meaning: "A new leader is offered a history with a newer epoch and a lower zxid.",
+        isOptional: true,
       },
       comparing((offered, best) => offered.currentEpoch > best.currentEpoch && endsLater(best, offered)),
     ),
@@ -82,7 +96,11 @@ export function witnesses({ servers }: Rules): readonly Witness<Zab>[] {
       facing("NEWEPOCH", (_, term) => term.awaits === "ACK" && term.open.length > 0),
     ),
     witness(
-      { name: "KeptAck", meaning: "A follower returns while its ACK of an open proposal still counts." },
+      {
+        name: "KeptAck",
+        meaning: "A follower returns while its ACK of an open proposal still counts.",
+        isOptional: true,
+      },
       facing(
         "NEWEPOCH",
         (_, term, _zab, follower) =>
@@ -99,11 +117,17 @@ export function witnesses({ servers }: Rules): readonly Witness<Zab>[] {
         ({ transaction }, term) => term.awaits === "ACK" && contains(term.committed, transaction),
       ),
     ),
-    witness({ name: "LateReply", meaning: "A reply is still under way after its sender has left." }, (zab) =>
-      servers.some(
-        (each) =>
-          zab.leader[each] === null && servers.some((leader) => zab.toLeader[leader][each].length > 0),
-      ),
+    witness(
+      {
+        name: "LateReply",
+        meaning: "A reply is still under way after its sender has left.",
+        isOptional: true,
+      },
+      (zab) =>
+        servers.some(
+          (each) =>
+            zab.leader[each] === null && servers.some((leader) => zab.toLeader[leader][each].length > 0),
+        ),
     ),
     witness(
       { name: "TwoEpochsCommit", meaning: "A server delivers transactions of two epochs." },
@@ -111,12 +135,16 @@ export function witnesses({ servers }: Rules): readonly Witness<Zab>[] {
       ({ everDelivered }) => everDelivered.at(0)?.zxid[0] !== everDelivered.at(-1)?.zxid[0],
     ),
     witness(
-      { name: "LogIsTruncated", meaning: "A server must drop a transaction that was never committed." },
+      {
+        name: "LogIsTruncated",
+        meaning: "A server must drop a transaction that was never committed.",
+        isOptional: true,
+      },
       // The server has a transaction that will be gone once it has handled the messages on their way to it.
       (zab) => servers.some((each) => afterFork(zab.log[each], offeredLog(zab, each)).length > 0),
     ),
     witness(
-      { name: "TwoLeaders", meaning: "A deposed leader still serves beside the new one." },
+      { name: "TwoLeaders", meaning: "A deposed leader still serves beside the new one.", isOptional: true },
       (zab) => servers.filter((each) => zab.leader[each] === each && zab.delivered[each] !== null).length > 1,
     ),
   ];

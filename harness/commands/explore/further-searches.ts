@@ -7,6 +7,7 @@ import {
   buildModel,
   inPhase,
   noProperty,
+  propertiesOf,
   type ExplorationOptions,
   type ExplorationResult,
   type SearchSummary,
@@ -23,12 +24,19 @@ interface Search {
   readonly isSafetyOnly?: boolean | undefined;
 }
 
-export function furtherSearchesOf(definition: ModelDefinition, main: Model<unknown>): readonly Search[] {
-  return (definition.furtherSearches?.(main.parameters) ?? []).map((search) => {
+/** The search that the user has asked for, and then the further ones. */
+export function searchesOf(definition: ModelDefinition, main: Model<unknown>): readonly Search[] {
+  const further = (definition.furtherSearches?.(main.parameters) ?? []).map((search) => {
     const parameters = { ...main.parameters, ...search.parameters };
     const model = buildModel(definition, omitUndefined({ parameters, variant: main.variant }));
     return { ...search, parameters, model };
   });
+  return [{ model: main }, ...further];
+}
+
+/** Guarantees are properties of the histories that the model's clients see, not of single states. */
+export function namesIn(model: Model<unknown>): readonly string[] {
+  return [...propertiesOf(model), ...(model.history?.guarantees ?? []).map(({ name }) => name)];
 }
 
 /**
@@ -58,7 +66,8 @@ export async function searchAll(
     const left = inPhase(phase, afterSpending(options, performance.now() - startMs));
     const explored = await run(search.model, optionsOf(search, left));
     if (explored.result.counterexample !== null) return explored;
-    results.push(explored.result);
+    // What only this search leaves out, the user has not switched off.
+    results.push(search.isSafetyOnly === true ? { ...explored.result, notChecked: [] } : explored.result);
   }
   const summaries = results.map((result, at) => summaryOf(searches[at]!.model, result));
   const seconds = (performance.now() - startMs) / 1000;
@@ -92,13 +101,14 @@ function combine(main: ExplorationResult, all: readonly ExplorationResult[]): Ex
     ...groupBy(items, ({ name }) => name).values(),
   ];
   const verdicts = byName(
-    all.flatMap((result) => result.verdicts.filter(({ name }) => result === main || name !== noProperty)),
+    all.flatMap((result) => result.verdicts.filter(({ name }) => name !== noProperty)),
   ).map(combineVerdicts);
+  const notChecked = byName(all.flatMap((result) => result.notChecked)).map(([first]) => first!);
   const witnesses = main.witnesses.map((witness) => ({
     ...witness,
     seen: all.some((result) => result.witnesses.some(({ name, seen }) => name === witness.name && seen)),
   }));
-  return { ...main, verdicts, witnesses };
+  return { ...main, verdicts: verdicts.length === 0 ? main.verdicts : verdicts, notChecked, witnesses };
 }
 
 /** The verdicts of one property, of which none is a violation. */

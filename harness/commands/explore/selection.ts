@@ -1,16 +1,14 @@
 import {
   afterSpending,
-  buildModel,
+  decide,
   inPhase,
   explore,
   exploreEach,
   exploreEachDefect,
   notSelected,
-  propertiesOf,
   type ExplorationOptions,
   type ExplorationResult,
 } from "../../../checkers/models/exploration/index.ts";
-import { type Verdict, isUntested } from "../../../checkers/verdicts/verdict.ts";
 import {
   InputError,
   type HistoryGuarantee,
@@ -21,8 +19,10 @@ import {
 import { hintOfNames } from "../../io/terminal/names.ts";
 import { withDeparture } from "./departure.ts";
 import type { Flags } from "./flags.ts";
-import { furtherSearchesOf, searchAll } from "./further-searches.ts";
+import { namesIn, searchAll, searchesOf } from "./further-searches.ts";
 import { withoutHistories, type ShownExploration } from "./histories.ts";
+import { missedWitnesses, withLostCoverage } from "./lost-coverage.ts";
+import { withAllProperties } from "./property-list.ts";
 
 /**
  * Explores a model and checks what was asked for: all properties, some of them, or one witness. Throws
@@ -42,62 +42,35 @@ export async function exploreSelected(
   }
 
   if (options.variantModule !== undefined) requireKnownProperty(definition, model);
-  const further = furtherSearchesOf(definition, model);
-  const known = [model, ...further.map((each) => each.model)].flatMap(namesIn);
-  requireKnownNames("property", property ?? [], [...new Set(known)]);
-  const isWanted = (search: { readonly model: Model<unknown> }): boolean =>
-    property === undefined || namesIn(search.model).some((name) => property.includes(name));
-  const searches = [{ model }, ...further].filter(isWanted);
+  const all = searchesOf(definition, model);
+  requireKnownNames("property", property ?? [], [...new Set(all.flatMap((each) => namesIn(each.model)))]);
+  const searches = all.filter(
+    (search) => property === undefined || namesIn(search.model).some((name) => property.includes(name)),
+  );
   const startMs = performance.now();
-  const explored = await searchAll(searches, options, (each, own) =>
+  const searched = await searchAll(searches, options, (each, own) =>
     exploreProperties(definition, each, flags, own),
   );
+  if (searched.result.counterexample !== null) return searched;
+
+  const explored = { ...searched, result: withAllProperties(definition, model, searched.result, property) };
   const hasPassed = explored.result.verdicts.every(({ verdict }) => verdict === "holds");
   if (model.variant === undefined || !hasPassed) return explored;
   const left = (phase: string): ExplorationOptions =>
     inPhase(phase, afterSpending(options, performance.now() - startMs));
   const models = searches.map((search) => search.model);
   const departed = await withDeparture(explored, models, left("seeking the variant's departure"));
-  return departed.departure === undefined
-    ? departed
-    : withLostCoverage(definition, model, departed, left("exploring without the variant"));
-}
+  if (departed.departure === undefined) return departed;
 
-/**
- * A variant can pass because it never gets to the work: an election without candidates has no two leaders. So
- * a property that only the original exercises is `unknown`.
- */
-async function withLostCoverage(
-  definition: ModelDefinition,
-  { parameters }: Model<unknown>,
-  explored: ShownExploration,
-  {
-    variant: _variant,
-    variantModule: _module,
-    checkpoint: _checkpoint,
-    resume: _resume,
-    ...options
-  }: ExplorationOptions,
-): Promise<ShownExploration> {
-  const { result } = explored;
-  const original = buildModel(definition, { parameters });
-  const known = [{ model: original }, ...furtherSearchesOf(definition, original)].flatMap(({ model }) =>
-    namesIn(model),
+  const witnesses = property === undefined ? missedWitnesses(model, departed.result) : [];
+  const result = await withLostCoverage(
+    definition,
+    departed.result,
+    { parameters: model.parameters, witnesses },
+    left("exploring without the variant"),
+    (each, names, own) => exploreProperties(definition, each, { property: names }, own),
   );
-  const property = result.verdicts
-    .filter((each) => isUntested(each) && known.includes(each.name))
-    .map(({ name }) => name);
-  if (property.length === 0) return explored;
-
-  const without = await exploreSelected(definition, original, { property }, { ...options, parameters });
-  const verdicts = result.verdicts.map((verdict): Verdict => {
-    const { name, meaning } = verdict;
-    const other = without.result.verdicts.find((each) => each.name === name);
-    if (!property.includes(name) || other === undefined || isUntested(other)) return verdict;
-    const detail = `not exercised with the variant${other.verdict === "unknown" ? "" : ", although it is without it"}`;
-    return { name, ...(meaning !== undefined && { meaning }), verdict: "unknown", detail };
-  });
-  return { ...explored, result: { ...result, verdicts } };
+  return { ...departed, result };
 }
 
 /** Throws InputError if a variant from a file expects a property to fail that no search has. */
@@ -110,11 +83,6 @@ function requireKnownProperty(definition: ModelDefinition, { variant, parameters
     namesIn(build({ ...parameters, ...search.parameters }, { ...declared, alone: false })),
   );
   requireKnownNames("property", [declared.property], [...new Set(known)]);
-}
-
-/** Guarantees are properties of the histories that the model's clients see, not of single states. */
-function namesIn(model: Model<unknown>): readonly string[] {
-  return [...propertiesOf(model), ...(model.history?.guarantees ?? []).map(({ name }) => name)];
 }
 
 async function exploreProperties(
@@ -207,15 +175,17 @@ function shownWitness(result: ExplorationResult, name: string): ExplorationResul
   const { counterexample, distinct, ending } = result;
   const seen = counterexample !== null;
   const extent = ending === "complete" ? "in all" : "in the first";
-  const detail = seen
-    ? `seen after ${counterexample.length - 1} steps`
-    : `not reached ${extent} ${formatCount(distinct)} states`;
+  const decision = decide({
+    gaps: [],
+    exercised: Number(seen),
+    ifExercised: `seen after ${(counterexample?.length ?? 1) - 1} steps`,
+    ifNotExercised: `not reached ${extent} ${formatCount(distinct)} states`,
+    isRequired: true,
+  });
   const meaning = result.verdicts.find((verdict) => verdict.name === name)?.meaning;
   return {
     ...result,
-    verdicts: [
-      { name, verdict: seen ? "holds" : "unknown", detail, ...(meaning === undefined ? {} : { meaning }) },
-    ],
+    verdicts: [{ name, ...decision, ...(meaning === undefined ? {} : { meaning }) }],
     counterexample: seen ? { ...counterexample, kind: "witness" } : null,
   };
 }

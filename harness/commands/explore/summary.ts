@@ -83,7 +83,8 @@ function describeOutcome(result: ExplorationResult, outcome: Outcome): string {
   }
 
   const isHarmless = result.variant !== null && outcome === "holds";
-  const subject = isHarmless ? `the variant ${result.variant} departs, and breaks no property` : result.model;
+  const which = result.notChecked.length === 0 ? "property" : "checked property";
+  const subject = isHarmless ? `the variant ${result.variant} departs, and breaks no ${which}` : result.model;
   const { searches } = result;
   if (searches === undefined) return `${subject} within these bounds; explored ${states}`;
   const kinds = [...new Set(searches.map(({ reduction }) => reduction ?? "unreduced"))];

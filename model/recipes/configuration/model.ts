@@ -147,8 +147,9 @@ function properties(writer: Client, readers: IdentitySet<Client>): Properties<Co
         readers.members.some((reader) => versionAt(now, reader) === 0),
       ),
       // `Infinity` keeps a reader that is not settled from counting as behind.
-      witness({ name: "AReaderIsBehind", meaning: "A reader still has an old value." }, (now) =>
-        readers.members.some((reader) => (versionAt(now, reader) ?? Infinity) < lastVersion(now)),
+      witness(
+        { name: "AReaderIsBehind", meaning: "A reader still has an old value.", isOptional: true },
+        (now) => readers.members.some((reader) => (versionAt(now, reader) ?? Infinity) < lastVersion(now)),
       ),
     ],
   };

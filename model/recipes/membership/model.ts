@@ -185,7 +185,11 @@ function properties(consumer: Client, members: IdentitySet<Client>): Properties<
         (now) => (listOf(now, consumer) ?? []).length > 0,
       ),
       witness(
-        { name: "AMemberIsGone", meaning: "The consumer's list still holds a member that has left." },
+        {
+          name: "AMemberIsGone",
+          meaning: "The consumer's list still holds a member that has left.",
+          isOptional: true,
+        },
         (now) => (listOf(now, consumer) ?? []).some((name) => !childrenOf(now.tree, path).includes(name)),
       ),
     ],

@@ -128,7 +128,7 @@ const fields = {
   invariant: { ...property, parameters: "anything", holds: "function", isLemma: "flag?" } satisfies Fields<
     Invariant<unknown>
   >,
-  witness: { ...property, seen: "function" } satisfies Fields<Witness<unknown>>,
+  witness: { ...property, seen: "function", isOptional: "flag?" } satisfies Fields<Witness<unknown>>,
   recoverable: { ...property, from: "function?", to: "function" } satisfies Fields<Recoverable<unknown>>,
   temporal: {
     ...property,
@@ -163,7 +163,7 @@ const fields = {
 
 const parameterFields: { readonly [K in ParameterDeclaration["kind"]]: Rules } = {
   integer: { ...parameter, default: "integer", minimum: "integer", maximum: "integer" },
-  flag: { ...parameter, default: "flag" },
+  flag: { ...parameter, default: "flag", leavesOut: "list?" },
   choice: { ...parameter, default: "anything", choices: "list" },
   list: { ...parameter, default: "anything", choices: "list" },
 };

@@ -1,0 +1,88 @@
+/*
+ * A model has one list of properties, whatever its parameters are. A `build` can drop one, and so can the
+ * choice of searches. So a pass is compared with the list, and accounts for each property on it.
+ */
+import {
+  buildModel,
+  noProperty,
+  notSelected,
+  undecided,
+  type ExplorationResult,
+} from "../../../checkers/models/exploration/index.ts";
+import { omitUndefined } from "../../../checkers/support/collections.ts";
+import { type Verdict, isUntested } from "../../../checkers/verdicts/verdict.ts";
+import { InputError, type Model, type ModelDefinition, type Parameters } from "../../../model/index.ts";
+import { namesIn, searchesOf } from "./further-searches.ts";
+
+/** The properties that some search has, for these parameters and without a variant. */
+function namesWith(definition: ModelDefinition, parameters: Parameters): readonly string[] {
+  return searchesOf(definition, buildModel(definition, { parameters })).flatMap(({ model }) =>
+    namesIn(model),
+  );
+}
+
+function namesByDefault(definition: ModelDefinition): readonly string[] {
+  try {
+    return namesWith(definition, {});
+  } catch (error) {
+    // A model may refuse its defaults, so that users must choose.
+    if (error instanceof InputError) return [];
+    throw error;
+  }
+}
+
+/** Why the user has left out a property that has no verdict; undefined if nobody has asked for that. */
+function whyLeftOut(definition: ModelDefinition, model: Model<unknown>, name: string): string | undefined {
+  for (const [flag, declared] of Object.entries(definition.parameters))
+    if (declared.kind === "flag" && model.parameters[flag] === true && declared.leavesOut?.includes(name))
+      return `switched off by ${flag}`;
+  const isInSearch = searchesOf(definition, model).some((search) => namesIn(search.model).includes(name));
+  const isInOriginal = model.variant !== undefined && namesWith(definition, model.parameters).includes(name);
+  return isInOriginal && !isInSearch ? "left out by the variant" : undefined;
+}
+
+/**
+ * Adds the properties that a result without a counterexample does not mention: as skipped if the user has
+ * left them out, and otherwise as `unknown`. `selected` has those of `--property`.
+ */
+export function withAllProperties(
+  definition: ModelDefinition,
+  model: Model<unknown>,
+  result: ExplorationResult,
+  selected: readonly string[] | undefined,
+): ExplorationResult {
+  const own = searchesOf(definition, model).flatMap((search) => namesIn(search.model));
+  const isDefault = Object.entries(definition.parameters).every(
+    ([name, declared]) => model.parameters[name] === declared.default,
+  );
+  const all = new Set([
+    ...own,
+    ...(isDefault && model.variant === undefined ? [] : namesByDefault(definition)),
+  ]);
+  for (const { name } of [...result.verdicts, ...result.notChecked]) all.delete(name);
+
+  const verdicts = [...result.verdicts];
+  const notChecked = [...result.notChecked];
+  for (const name of all) {
+    const reason = whyLeftOut(definition, model, name);
+    const advice = own.includes(name)
+      ? "no complete search has come to it"
+      : "the model lacks it with these parameters; change them, or choose properties with --property";
+    if (selected?.includes(name) === false) notChecked.push(notSelected(name));
+    else if (reason !== undefined) notChecked.push({ name, reason });
+    else verdicts.push({ name, ...undecided(`not checked: ${advice}`) });
+  }
+  return { ...result, verdicts: requireExercised(verdicts, selected), notChecked };
+}
+
+/** A property that the user has named cannot hold vacuously, and neither can all of them. */
+function requireExercised(verdicts: readonly Verdict[], selected: readonly string[] | undefined): Verdict[] {
+  const isRequired = selected !== undefined || verdicts.every(isUntested);
+  return verdicts
+    .filter(({ name }) => name !== noProperty || verdicts.length === 1)
+    .map((verdict) => {
+      if (!isRequired || !isUntested(verdict)) return verdict;
+      const { name, meaning, brief, counts } = verdict;
+      return { name, ...omitUndefined({ meaning, brief, counts }), ...undecided(verdict.detail) };
+    });
+}
