@@ -16,6 +16,7 @@ import { showZxid, type Transaction } from "./protocol/log.ts";
 import { deliveredBy, type ToFollower, type ToLeader, type Zab } from "./protocol/state.ts";
 import type { StepName, StepParameters } from "./protocol/steps.ts";
 import { describeHarm, describeMessage, describeStep, distinguishingValue } from "./sentences.ts";
+import { isDown } from "./stay-down.ts";
 
 /** How pages and the terminal show a path. */
 export function presentationOf(setting: Setting): Presentation<Zab> {
@@ -52,6 +53,7 @@ function serverPicture(zab: Zab, earlier: readonly Zab[], server: Server): Pictu
 const phases = { CEPOCH: "discovery", "ACK-E": "discovery", "ACK-LD": "synchronization", ACK: "broadcast" };
 
 function roleOf(zab: Zab, server: Server): Pick<PicturePart, "role" | "tone"> {
+  if (isDown(zab, server)) return { role: "down", tone: "down" };
   if (zab.leader[server] === null) return { role: "looking", tone: "looks" };
   if (zab.leader[server] !== server) return { role: "follower", tone: "follows" };
   // A leader is shown as "elected" until it is established, and awaits only the ACKs of its proposals.
@@ -86,7 +88,7 @@ function itemsOf(zab: Zab, earlier: readonly Zab[], server: Server): readonly Pi
  * So the step is taken once more, and the queues are compared after each part.
  */
 function trafficOf(setting: Setting, start: Zab, taken: Taken): readonly Traffic[] {
-  // A client's read is not a step of the protocol, and sends nothing between servers.
+  // A client's read and StayDown are not steps of the protocol, and send nothing between servers.
   if (!(taken.action in setting.steps)) return [];
   const traffic: Traffic[] = [];
   if (taken.action === "DropFollower") {

@@ -64,6 +64,8 @@ function describeActor(before: Zab, after: Zab, { action, parameters }: Taken): 
       return diskClause === "" ? `${name} crashes and restarts` : `${name} crashes, and ${diskClause}`;
     case "CrashInSync":
       return `${name} ${diskClause || "writes nothing"}, and crashes before it has finished its synchronization`;
+    case "StayDown":
+      return `${name} goes down, and never returns`;
     case "DropFollower":
       return `${name} gives up on ${nameOf(other)} after a timeout`;
     case "LoseFollower":

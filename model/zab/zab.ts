@@ -25,6 +25,7 @@ import { liveness } from "./liveness.ts";
 import { presentationOf } from "./presentation.ts";
 import { durability, guarantees, isDurable } from "./properties.ts";
 import { initialState, type Zab } from "./protocol/state.ts";
+import { withAllUp, withStayDown } from "./stay-down.ts";
 import { protocolOf, variantShape, type ZabVariant } from "./variant.ts";
 import { variants } from "./variants.ts";
 import { witnesses } from "./witnesses.ts";
@@ -58,6 +59,7 @@ export const zabModel: ModelDefinition = {
       maximum: 10,
     },
     unreduced,
+    "stay-down": { kind: "flag", summary: "a minority of the servers may stay down forever", default: false },
   },
   exploration: { symmetry: true },
   furtherSearches,
@@ -73,7 +75,9 @@ function build(parameters: Parameters, variant: ZabVariant): Model<unknown> {
     failuresMax: Number(parameters["failures"]),
     isReduced: parameters["unreduced"] !== true,
   };
-  const actions = actionsOf(setting);
+  const mayStayDown = parameters["stay-down"] === true;
+  const actions = mayStayDown ? withStayDown(actionsOf(setting), servers.members) : actionsOf(setting);
+  const initial = mayStayDown ? withAllUp(initialState(servers), servers) : initialState(servers);
   const common = {
     name: "zab",
     parameters,
@@ -101,16 +105,15 @@ function build(parameters: Parameters, variant: ZabVariant): Model<unknown> {
     return opaque<Zab>({
       ...common,
       ...liveness(setting.rules, actions),
-      initial: [initialState(servers)],
+      initial: [initial],
       actions,
       pathHistory: { as: workload, of: observedHistory },
     });
   }
-  // The client changes nothing for the servers, so their liveness needs no second check among its many
-  // histories.
+  // The client changes nothing for the servers, so a further search without it checks their liveness.
   return opaque<WithClient>({
     ...common,
-    initial: [withIdleClient(initialState(servers))],
+    initial: [withIdleClient(initial)],
     actions: withClient(actions, setting, reads, variant.read ?? localRead),
     ghosts: ["history"],
     history: { variable: "history", guarantees: [...clientGuarantees, ...(variant.expects ?? [])] },
@@ -118,27 +121,52 @@ function build(parameters: Parameters, variant: ZabVariant): Model<unknown> {
   });
 }
 
-/** The searches that add what these parameters leave out: single steps, a larger quorum, and histories. */
+/**
+ * The searches that add what these parameters leave out: liveness, single steps, a larger quorum, servers
+ * that stay down, and histories.
+ */
 function furtherSearches(parameters: Parameters): readonly FurtherSearch[] {
-  const isReduced = parameters["unreduced"] !== true;
   const hasHistories = parameters["reads"] !== 0;
-  const small = atMost(parameters, { servers: 3, transactions: 2, failures: 1 });
-  const single = { ...small, reads: 0, unreduced: true };
-  const singleWithClient = { parameters: { ...single, servers: 2, reads: 1 } };
-  if (!isReduced) return hasHistories ? [] : [singleWithClient];
+  const isReduced = parameters["unreduced"] !== true;
+  const withoutClient = { ...parameters, reads: 0 };
+  const small = atMost(
+    { ...withoutClient, "stay-down": false },
+    { servers: 3, transactions: 2, failures: 1 },
+  );
+  const single = { ...small, unreduced: true };
+  const singleWithClient = { ...single, servers: 2, reads: 1 };
+  const forLiveness = [
+    ...(hasHistories ? [{ parameters: withoutClient }] : []),
+    ...withServersDown(parameters),
+  ];
+  if (!isReduced) return hasHistories ? forLiveness : [...forLiveness, { parameters: singleWithClient }];
 
-  const safety = { parameters: single, isSafetyOnly: true };
-  if (hasHistories) return [safety, singleWithClient];
   // Among three servers, the first reply completes a quorum, so a leader never has to remember one.
   const fourServers = { parameters: { ...atMost(small, { transactions: 1 }), servers: 4 } };
   // Only with five does it compare a reply with an earlier one that was better than its own history.
   const fiveServers = { parameters: { ...fourServers.parameters, servers: 5 }, isSafetyOnly: true };
+  const histories = hasHistories
+    ? [singleWithClient]
+    : [
+        { ...small, reads: 1 },
+        { ...singleWithClient, failures: 0 },
+      ];
   return [
-    ...(Number(small["transactions"]) > 1 ? [safety] : []),
+    ...forLiveness,
+    ...(Number(small["transactions"]) > 1 ? [{ parameters: single, isSafetyOnly: true }] : []),
     // Liveness needs all states without symmetry, so its bounds are smaller still.
     { parameters: atMost(single, { transactions: 1 }) },
     ...(parameters["servers"] === 3 ? [fourServers, fiveServers] : []),
-    { parameters: { ...small, reads: 1 } },
-    { parameters: { ...singleWithClient.parameters, failures: 0 } },
+    ...histories.map((each) => ({ parameters: each })),
   ];
+}
+
+/** One of three servers stays down; and, only while a first leader is established, two of five. */
+function withServersDown(parameters: Parameters): readonly FurtherSearch[] {
+  const servers = Number(parameters["servers"]);
+  if (parameters["stay-down"] === true || servers < 3) return [];
+  const down = { ...parameters, reads: 0, "stay-down": true };
+  const three = atMost(down, { servers: 3, transactions: 1, failures: 1 });
+  const five = { ...down, servers: 5, transactions: 0, failures: 0, unreduced: false };
+  return [{ parameters: three }, { parameters: five }];
 }

@@ -115,7 +115,9 @@ export function checkIdentity(
   storedIdentity: ExplorationIdentity,
   identity: ExplorationIdentity,
 ): void {
-  const before = storedIdentity as unknown as Record<string, unknown>;
+  // A flag that was added to the model since then was off.
+  const parameters = withFlagsOff(storedIdentity.parameters, identity.parameters);
+  const before: Record<string, unknown> = { ...storedIdentity, parameters };
   const differing = Object.entries(identity).filter(
     ([field, value]) => !isDeepStrictEqual(before[field], value),
   );
@@ -130,6 +132,14 @@ export function checkIdentity(
     `${directory}: the checkpoint belongs to another exploration: ${internalFields[field] ?? field} differs`,
     hint,
   );
+}
+
+/** Both arguments are parameters as JSON. Returns `current` if it only has more flags that are off. */
+function withFlagsOff(stored: string, current: string): string {
+  const kept = Object.entries(JSON.parse(current) as object).filter(
+    ([name, value]) => value !== false || stored.includes(`${JSON.stringify(name)}:`),
+  );
+  return JSON.stringify(Object.fromEntries(kept)) === stored ? current : stored;
 }
 
 function show(value: unknown): string {
