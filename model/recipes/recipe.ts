@@ -120,6 +120,7 @@ export const allowHerd: { readonly [name: string]: ParameterDeclaration } = {
     kind: "flag",
     summary: "a departure may wake any number of clients: they are counted, and NoHerd is not checked",
     default: false,
+    leavesOut: ["NoHerd"],
   },
 };
 
@@ -202,16 +203,16 @@ function firesWatch(now: Now<ServiceState>, client: Client, transaction: TreeCha
 }
 
 /**
- * The step property `nobodyGivesUp`. `wants` says who takes part, and `ending` is the command that ends that.
+ * The step property `nobodyGivesUp`. `wants` says who takes part, and `endings` are the commands that end that.
  */
 export function keepsItsPart<State extends Now<ServiceState>>(
   wants: (now: State, client: Client) => boolean,
-  ending: string,
+  endings: readonly string[],
 ): (before: State, after: State, taken: Taken) => PropertyResult {
   return (before, after, { action, parameters }) => {
-    const [client, command] = parameters as readonly [Client, unknown];
+    const [client, command] = parameters as readonly [Client, string];
     if (action === "Expire" || isUnaware(before, client)) return vacuous;
-    if (action === "Command") return wants(after, client) === (command !== ending);
+    if (action === "Command") return wants(after, client) === !endings.includes(command);
     return wants(after, client) === wants(before, client);
   };
 }
@@ -221,23 +222,46 @@ export function unorderedPairs(all: IdentitySet<Client>): readonly (readonly [Cl
   return all.members.flatMap((a, i) => all.members.slice(i + 1).map((b) => [a, b] as const));
 }
 
+/** How many clients the deletion of a znode would wake. */
+export type HerdSize<State> = (now: State, path: string) => number;
+
+/**
+ * A variant with its own `commands` can let a waiter give up. Its watch then stays until it fires, which is
+ * no herd. So only clients that wait for the first time count there.
+ */
+export function herdSize<State extends Now<ServiceState>>(
+  wants: (now: State, client: Client) => boolean,
+  variant: { readonly commands?: unknown },
+): HerdSize<State> {
+  if (variant.commands === undefined) return (now, path) => wokenBy(now, path).length;
+  return (now, path) =>
+    wokenBy(now, path).filter((client) => wants(now, client) && now.begun[client] === 1).length;
+}
+
 /** Whether each znode that the step deletes wakes at most one client. `isChecked` selects the znodes. */
-export function wakesOne(
-  before: Now<ServiceState>,
-  after: Now<ServiceState>,
+export function wakesOne<State extends Now<ServiceState>>(
+  before: State,
+  after: State,
+  size: HerdSize<State>,
   isChecked: (path: string) => boolean = () => true,
 ): PropertyResult {
   const gone = deletedPaths(before, after).filter(isChecked);
   if (gone.length === 0) return vacuous;
-  return forAll(gone, (path) => wokenBy(before, path).length <= 1);
+  return forAll(gone, (path) => size(before, path) <= 1);
 }
 
 /** Measures the most clients that the deletion of one znode would wake. `isChecked` selects the znodes. */
-export function herd(all: IdentitySet<Client>, isChecked: (path: string) => boolean): Measure<ServiceState> {
+export function herd<State extends ServiceState>(
+  all: IdentitySet<Client>,
+  size: HerdSize<Now<State>>,
+  isChecked: (path: string) => boolean,
+): Measure<State> {
   return {
     name: "clients woken by one departure",
     most: all.members.length,
-    of: (now) =>
-      Math.max(0, ...now.tree.nodes.map(({ path }) => (isChecked(path) ? wokenBy(now, path).length : 0))),
+    of(now) {
+      const { nodes } = (now as Now<ServiceState>).tree;
+      return Math.max(0, ...nodes.map(({ path }) => (isChecked(path) ? size(now, path) : 0)));
+    },
   };
 }

@@ -11,6 +11,7 @@ import { getOrCreate } from "../../support/collections.ts";
 import { blameOneOf } from "../../verdicts/blame.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import { GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
+import { withoutAbandonedWatches } from "./abandoned-watches.ts";
 
 /**
  * No herd effect: deleting a znode wakes at most one client, by a watch on it or on its parent. `isRelevant`
@@ -21,7 +22,7 @@ export function checkHerd(events: readonly Event[], isRelevant: (path: string) =
   const deletedPaths = deletedPathsByZxid(events);
   // By the key of a deletion: the first watch event that it caused, and the session that got the event.
   const woken = new Map<string, { readonly first: Event; readonly session: string }>();
-  for (const event of events) {
+  for (const event of withoutAbandonedWatches(events)) {
     const watch = parseWatchEvent(event);
     if (watch?.type !== "NodeDeleted" && watch?.type !== "NodeChildrenChanged") continue;
 

@@ -47,6 +47,27 @@ test.each<[string, WatchEventType, number[], string]>([
 });
 
 test.each([
+  ["has left the queue", ["exists", "delete"], "holds"],
+  ["has returned to it", ["exists", "delete", "exists"], "violated"],
+  ["still waits", ["exists"], "violated"],
+])("two sessions are woken by one departure, and one %s", (_, requests, verdict) => {
+  const path = "/l/a-0000000001";
+  const events = history(
+    ...requests.map((f): EventDraft => {
+      const value = { path: f === "delete" ? "/l/b-0000000002" : path };
+      return { process: 0, type: "ok", f, value, session: "0x0" };
+    }),
+    ...[0, 1].map((process) =>
+      watchEventDraft(
+        { type: "NodeDeleted", path, zxid: 7 },
+        { session: `0x${process}`, server: "s1", process },
+      ),
+    ),
+  );
+  expect(checkHerd(events, () => true).verdict).toBe(verdict);
+});
+
+test.each([
   [["fail", "fail"], "holds"],
   [["fail", "info", "fail"], "violated"],
   [["fail", "fail", "fail", "ok"], "holds"],

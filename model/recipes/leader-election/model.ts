@@ -19,6 +19,7 @@ import {
   type Breach,
   type BreachDescription,
   type IdentitySet,
+  type Witness,
 } from "../../specification/index.ts";
 import { childPath } from "../../sequential/index.ts";
 import {
@@ -41,6 +42,7 @@ import {
   furtherSearches,
   withSideEffects,
   herd,
+  herdSize,
   integer,
   areFaultsExhausted,
   isUnaware,
@@ -232,7 +234,7 @@ function build(parameters: Parameters, variant: ElectionVariant): Model<unknown>
     ],
     actions: steps,
     fairness: fairness(steps, ["resign"]),
-    ...properties(all, bounds),
+    ...properties(all, bounds, variant),
     presentation: {
       ...recipePresentation("Leader Election", "sc_leaderElection"),
       step: describeStep,
@@ -242,9 +244,30 @@ function build(parameters: Parameters, variant: ElectionVariant): Model<unknown>
   return opaque(selectProperties(model));
 }
 
-function properties(all: IdentitySet<Client>, bounds: ServiceBounds): Properties<Election> {
+function witnesses(all: IdentitySet<Client>): readonly Witness<Election>[] {
+  return [
+    witness({ name: "SomebodyLeads", meaning: "A client leads." }, (now) =>
+      all.members.some((client) => leads(now, client)),
+    ),
+    witness(
+      {
+        name: "AZombieIsSucceeded",
+        meaning: "A client still believes that it leads after its successor has written.",
+        isOptional: true,
+      },
+      (now) => all.members.some((client) => isZombie(now, client) && tokenOf(now, client) < now.resource),
+    ),
+  ];
+}
+
+function properties(
+  all: IdentitySet<Client>,
+  bounds: ServiceBounds,
+  variant: ElectionVariant,
+): Properties<Election> {
   const isCandidate = (path: string): boolean => path.startsWith(`${electionPath}/`);
-  const woken = herd(all, isCandidate);
+  const size = herdSize(wantsToLead, variant);
+  const woken = herd<Election>(all, size, isCandidate);
   return {
     invariants: [
       invariant(oneLeader, unorderedPairs(all), (now, a, b) => {
@@ -254,7 +277,7 @@ function properties(all: IdentitySet<Client>, bounds: ServiceBounds): Properties
       }),
     ],
     stepProperties: [
-      stepProperty(noHerd, (before, after) => wakesOne(before, after)),
+      stepProperty(noHerd, (before, after) => wakesOne(before, after, size)),
       stepProperty(fencing, (before, after, { action }) => {
         // The token falls if the resource accepts a former leader's write after its successor's.
         if (after.resource < before.resource) return false;
@@ -262,21 +285,9 @@ function properties(all: IdentitySet<Client>, bounds: ServiceBounds): Properties
         // Only a late write puts fencing to the test, so no other step counts as exercising it.
         return action === "GuardedWrite" ? true : vacuous;
       }),
-      stepProperty(nobodyGivesUp, keepsItsPart(wantsToLead, "resign")),
+      stepProperty(nobodyGivesUp, keepsItsPart(wantsToLead, ["resign"])),
     ],
-    witnesses: [
-      witness({ name: "SomebodyLeads", meaning: "A client leads." }, (now) =>
-        all.members.some((client) => leads(now, client)),
-      ),
-      witness(
-        {
-          name: "AZombieIsSucceeded",
-          meaning: "A client still believes that it leads after its successor has written.",
-        },
-        (now) => all.members.some((client) => isZombie(now, client) && tokenOf(now, client) < now.resource),
-      ),
-      ...measuring(woken),
-    ],
+    witnesses: [...witnesses(all), ...measuring(woken)],
     recoverable: [
       {
         ...electionTurns.somebody,

@@ -18,6 +18,7 @@ import {
   exploration,
   furtherSearches,
   herd,
+  herdSize,
   integer,
   areFaultsExhausted,
   isUnaware,
@@ -128,17 +129,23 @@ function build(name: LockKind, parameters: Parameters, variant: LockVariant): Mo
     initial: [initial(treeOf(queuePath), participants)],
     actions: steps,
     fairness: fairness(steps, ["release"]),
-    ...properties(all, bounds, isShared),
+    ...properties(all, bounds, isShared, variant),
     presentation: recipePresentation("Locks", "sc_recipes_Locks"),
   };
   return opaque(selectProperties(model));
 }
 
-function properties(all: IdentitySet<Client>, bounds: ServiceBounds, isShared: boolean): Properties<Locks> {
+function properties(
+  all: IdentitySet<Client>,
+  bounds: ServiceBounds,
+  isShared: boolean,
+  variant: LockVariant,
+): Properties<Locks> {
   // A writer's departure rightly wakes all readers behind it. So in a read-write lock, the rule against herds
   // applies only to the znodes of readers.
   const mustWakeOne = (path: string): boolean => path !== queuePath && (!isShared || modeOf(path) === "read");
-  const woken = herd(all, mustWakeOne);
+  const size = herdSize(wantsLock, variant);
+  const woken = herd<Locks>(all, size, mustWakeOne);
   // The modes need no test: by the invariant below, two holders that are not zombies are both readers.
   const twoReaders = witness(
     { name: "TwoReadersHold", meaning: "Two readers hold the lock at the same time." },
@@ -157,8 +164,8 @@ function properties(all: IdentitySet<Client>, bounds: ServiceBounds, isShared: b
       }),
     ],
     stepProperties: [
-      stepProperty(noHerd, (before, after) => wakesOne(before, after, mustWakeOne)),
-      stepProperty(nobodyGivesUp, keepsItsPart(wantsLock, "release")),
+      stepProperty(noHerd, (before, after) => wakesOne(before, after, size, mustWakeOne)),
+      stepProperty(nobodyGivesUp, keepsItsPart(wantsLock, ["release", "give-up"])),
     ],
     witnesses: [
       witness({ name: "SomebodyHolds", meaning: "A client holds the lock." }, (now) =>

@@ -43,7 +43,7 @@ export interface QueueVariant
   extends Variant, ClientChanges<ConsumerState, ConsumerCommand, ConsumerDecisions> {
   /** "at-most-once" by default. */
   readonly delivery?: Delivery;
-  /** What the model checks. By default, what the delivery guarantees. */
+  /** What the model checks. By default, what the delivery guarantees. Named here, NothingLost allows no loss. */
   readonly guarantees?: readonly QueueGuarantee[];
 }
 

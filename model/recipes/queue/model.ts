@@ -43,6 +43,7 @@ import {
 import { changed, clientShape } from "../variant.ts";
 import {
   consumerDecisions,
+  elementOf,
   type QueueGuarantee,
   type QueueVariant,
   type ConsumerState,
@@ -55,7 +56,7 @@ import { variants } from "./variants.ts";
  * elements. Deleting an element and processing it are two steps, and a client can fail between them. So the
  * *delivery*, which is their order, decides what the queue can guarantee:
  *
- *     at-most-once    delete, then process                       an element may be lost
+ *     at-most-once    delete, then process                       each fault may lose an element
  *     at-least-once   process, then delete                       an element may be processed twice
  *     multi           move it to /done in a single transaction   neither
  */
@@ -69,7 +70,7 @@ const { invariant, stepProperty, witness } = vocabulary<Queue>();
 const paths = { queue: "/queue", done: "/done" } as const;
 
 const guaranteesOf: { readonly [delivery in Delivery]: readonly QueueGuarantee[] } = {
-  "at-most-once": ["NothingTwice", "FirstInFirstOut"],
+  "at-most-once": ["NothingTwice", "NothingLost", "FirstInFirstOut"],
   "at-least-once": ["NothingLost"],
   multi: ["NothingTwice", "NothingLost"],
 };
@@ -94,14 +95,18 @@ function finding(
 ): BreachDescription | undefined {
   if (property === "NothingTwice") {
     const elements = processed(now, all, delivery);
-    const repeated = elements.find((element, index) => elements.indexOf(element) < index);
+    const repeated = elements.find(
+      (element, index) => elements.map(elementOf).indexOf(elementOf(element)) < index,
+    );
     return describeElement(repeated, "is processed twice");
   }
   if (property === "ElementsOutliveSessions")
     return describeElement(deletedPaths(before, now)[0], "ends with the session of its producer");
   if (property === "NothingLost") {
     // The last step has either deleted the element, or made its consumer drop it.
-    const lost = deletedPaths(before, now)[0] ?? droppedElement(before, now, all);
+    const kept = all.members.flatMap((client) => elementAt(now, client) ?? []);
+    const deleted = deletedPaths(before, now).find((path) => !kept.includes(nodeName(path)));
+    const lost = deleted ?? droppedElement(before, now, all);
     return describeElement(lost, "has left the queue, and nobody will process it");
   }
   // FirstInFirstOut is broken by the element that the last step has processed.
@@ -109,14 +114,17 @@ function finding(
   return describeElement(late, "is processed after an element that was added later");
 }
 
-/** The element that a client was processing before a step, and no longer is. */
+/** The element that a client is deleting or processing. */
+function elementAt(now: Now<Queue>, client: Client): string | undefined {
+  const consumer = now.client[client];
+  return consumer.phase === "processing" || consumer.phase === "deleting" ? consumer.element : undefined;
+}
+
+/** The element that a client had before a step, and no longer has. */
 function droppedElement(before: Now<Queue>, after: Now<Queue>, all: IdentitySet<Client>): string | undefined {
-  for (const client of all.members) {
-    const consumer = before.client[client];
-    if (consumer.phase === "processing" && after.client[client].phase !== "processing")
-      return consumer.element;
-  }
-  return undefined;
+  return all.members
+    .filter((client) => elementAt(before, client) !== elementAt(after, client))
+    .map((client) => elementAt(before, client))[0];
 }
 
 /** The element that a step has added to a client's `processed`. */
@@ -140,15 +148,20 @@ function describeElement(element: string | undefined, problem: string): BreachDe
 function guarantees(
   all: IdentitySet<Client>,
   delivery: Delivery,
-  checked: readonly string[] = guaranteesOf[delivery],
+  claimed: readonly QueueGuarantee[] | undefined,
 ): Invariant<Queue>[] {
+  const checked: readonly string[] = claimed ?? guaranteesOf[delivery];
+  // A variant that claims NothingLost by name claims it for every fault, too.
+  const mayLose = delivery === "at-most-once" && claimed === undefined;
+  const exception = mayLose ? ", except one for each expiry or lost connection" : "";
   return [
     invariant({ name: "NothingTwice", meaning: "No element is processed twice." }, (now) => {
-      const elements = processed(now, all, delivery);
+      // A put that is repeated after a lost reply makes a second znode for the same element.
+      const elements = processed(now, all, delivery).map(elementOf);
       return elements.length === 0 ? vacuous : new Set(elements).size === elements.length;
     }),
     invariant(
-      { name: "NothingLost", meaning: "Every element is in the queue, in work or processed." },
+      { name: "NothingLost", meaning: `Every element is in the queue, in work or processed${exception}.` },
       (now) => {
         const queue = childrenOf(now.tree, paths.queue);
         // The parent counts all children that it ever had. Their names are unique, so none is lost if as many
@@ -157,10 +170,13 @@ function guarantees(
         // An element that a client is about to process is not lost.
         const held = all.members.flatMap((client) => {
           const consumer = now.client[client];
-          return consumer.phase === "processing" ? [consumer.element] : [];
+          const isAwaited = mayLose && consumer.phase === "deleting";
+          return consumer.phase === "processing" || isAwaited ? [consumer.element] : [];
         });
         const known = new Set([...queue, ...held, ...processed(now, all, delivery)]);
-        return created === 0 ? vacuous : known.size === created;
+        const lost = created - known.size;
+        const lostMax = mayLose ? now.expiries + now.losses : 0;
+        return created === 0 ? vacuous : lost >= 0 && lost <= lostMax;
       },
     ),
     invariant(
