@@ -1,3 +1,4 @@
+import { randomBytes } from "node:crypto";
 import {
   existsSync,
   mkdirSync,
@@ -23,7 +24,8 @@ import {
   summaryOf,
   until,
 } from "../../nightly/testing/queue.ts";
-import { ArchiveTooLarge, sendFolder, takeArchive } from "../../nightly/queue/archive.ts";
+import { unpackInto } from "../../nightly/queue/archive.ts";
+import { answerOffer, offerFolder, requestPieces } from "../../nightly/queue/transfer.ts";
 
 test("refuses invalid addresses, and shows an address without its password", () => {
   for (const url of ["localhost:6379", "http://a", "redis://", "redis:///0", "redis://a/x", "redis://a?b=c"])
@@ -76,7 +78,7 @@ describe.skipIf(redisHere.reason !== undefined)(redisHere.title("with a Redis"),
     expect(readdirSync(join(setting.nightlyRun, "incoming"))).toEqual([]);
     expect(readdirSync(join(setting.nightlyRun, "logs"))).toHaveLength(6);
     // Nothing remains in Redis or on the workers that still run.
-    expect(await setting.client.keys("zabcheck:*")).toEqual([]);
+    await until(async () => (await setting.client.keys("zabcheck:*")).length === 0, "the offers have ended");
     expect(await setting.client.keys("bull:zabcheck:small*")).toEqual([]);
     for (const { child } of others) child.kill("SIGINT");
     expect(await Promise.all(others.map(async ({ ended }) => (await ended).code))).toEqual([0, 0]);
@@ -102,27 +104,63 @@ describe.skipIf(redisHere.reason !== undefined)(redisHere.title("with a Redis"),
     expect(await two.ended).toMatchObject({ code: 0 });
   });
 
-  test("a folder arrives unchanged through Redis, with large and empty files; an incomplete one is refused", async () => {
-    const { client, folder } = setting;
-    const [from, to] = [join(folder, "from"), join(folder, "to")];
-    const run = join("runs", "job", "register", "1");
-    mkdirSync(join(from, run, "servers"), { recursive: true });
-    const large = Buffer.from(Array.from({ length: 3_000_000 }, (_, i) => (i * i * 31 + (i >> 8)) & 255));
-    writeFileSync(join(from, run, "history.jsonl"), large);
-    writeFileSync(join(from, run, "servers", "empty.log"), "");
-    const archive = await sendFolder(client, "zabcheck:archive:a/b", from);
-    expect(archive.chunks).toBeGreaterThan(1);
-    expect(await client.ttl(archive.key)).toBeGreaterThan(0);
-    // A run that arrived before, which was not recorded.
-    mkdirSync(join(to, run), { recursive: true });
-    writeFileSync(join(to, run, "manifest.json"), "torn");
-    expect(await takeArchive(client, archive, to)).toBe(true);
-    expect(readFileSync(join(to, run, "history.jsonl")).equals(large)).toBe(true);
-    expect(readFileSync(join(to, run, "servers", "empty.log"), "utf8")).toBe("");
-    expect(existsSync(join(to, run, "manifest.json"))).toBe(false);
-    await client.lpop(archive.key);
-    expect(await takeArchive(client, archive, to)).toBe(false);
-    await expect(sendFolder(client, "zabcheck:archive:a/c", from, 1000)).rejects.toThrow(ArchiveTooLarge);
-    expect(await client.exists("zabcheck:archive:a/c")).toBe(0);
+  const key = "zabcheck:files:a/b";
+  const run = join("runs", "job", "register", "1");
+
+  test.each(["noeviction", "allkeys-lru"])(
+    "a folder that is larger than a Redis with %s arrives unchanged, and evicts nothing",
+    async (policy) => {
+      const { client, folder } = setting;
+      const [from, to] = [join(folder, "from"), join(folder, "to")];
+      mkdirSync(join(from, run, "servers"), { recursive: true });
+      const large = randomBytes(8_000_000);
+      writeFileSync(join(from, run, "history.jsonl"), large);
+      writeFileSync(join(from, run, "servers", "empty.log"), "");
+      // A run that arrived before, which was not recorded.
+      mkdirSync(join(to, run), { recursive: true });
+      writeFileSync(join(to, run, "manifest.json"), "torn");
+      await client.set("a job", "1");
+      await client.config("SET", "maxmemory", "5mb", "maxmemory-policy", policy);
+      try {
+        const offer = offerFolder(client, key, from, new AbortController().signal);
+        // A plan that is killed after two pieces.
+        const killed = requestPieces(client, key);
+        for (const _ of [0, 1]) await killed.next();
+        await unpackInto(to, "job", requestPieces(client, key));
+        await answerOffer(client, key, "received");
+        expect(await offer).toBe(true);
+      } finally {
+        await client.config("SET", "maxmemory", "0", "maxmemory-policy", "noeviction");
+      }
+      expect(readFileSync(join(to, run, "history.jsonl")).equals(large)).toBe(true);
+      expect(readFileSync(join(to, run, "servers", "empty.log"), "utf8")).toBe("");
+      expect(existsSync(join(to, run, "manifest.json"))).toBe(false);
+      expect(await client.keys("[az]*")).toEqual(["a job"]);
+    },
+  );
+
+  test("the plan gives up on a silent worker", async () => {
+    const pieces = requestPieces(setting.client, key, 50);
+    await expect(unpackInto(setting.folder, "job", pieces)).rejects.toThrow("the worker is silent");
+  });
+
+  test("a violation counts although its files cannot be stored, and the worker keeps them", async () => {
+    const nightly = setting.nightly({ explorations: [{ model: "die-hard" }] });
+    await until(async () => (await setting.queue.getWaitingCount()) === 1, "its job waits");
+    writeFileSync(join(setting.nightlyRun, "incoming"), "not a folder");
+    const worker = setting.worker("a");
+    const { verdict, jobs } = await summaryOf(nightly);
+    await until(() => worker.said().includes("has not taken the files"), "the offer has ended");
+    const kept = join(setting.folder, "a", readdirSync(join(setting.folder, "a"))[0]!);
+    expect([verdict, jobs[0]!.directory]).toEqual(["violated", null]);
+    expect(jobs[0]!.detail).toContain(kept);
+    expect(readdirSync(kept)).toContain("runs");
+  });
+
+  largeTest("a job that Redis loses again and again ends without a verdict", async () => {
+    const nightly = setting.nightly({ explorations: [{ model: "die-hard" }] });
+    const evicting = setInterval(() => void setting.client.flushall(), 100);
+    const { verdict, jobs } = await summaryOf(nightly).finally(() => clearInterval(evicting));
+    expect([verdict, jobs[0]!.detail]).toEqual(["unknown", expect.stringContaining("Redis has lost it")]);
   });
 });

@@ -2,21 +2,20 @@ import { availableParallelism } from "node:os";
 import { machineMemory } from "../../../checkers/support/machine-memory.ts";
 import { WaitingError, Worker, type Job as Entry } from "bullmq";
 import type { Redis } from "ioredis";
-import { OperationError } from "../../../model/index.ts";
+import { OperationError, messageOf } from "../../../model/index.ts";
 import { printNote } from "../../io/terminal/command-line.ts";
 import { withInterruption } from "../../io/terminal/interruption.ts";
 import { ownCommand } from "../../io/terminal/own-command.ts";
 import { version } from "../../io/terminal/version.ts";
 import { connectRedis, type QueueAddress } from "../../nightly/queue/address.ts";
-import { ArchiveTooLarge, sendFolder } from "../../nightly/queue/archive.ts";
 import {
-  keepForGood,
+  keepJobFolder,
   makeJobFolder,
   removeJobFolder,
   sweepJobFolders,
 } from "../../nightly/queue/job-folders.ts";
 import {
-  archiveKey,
+  filesKey,
   queueName,
   readOrder,
   stopKey,
@@ -24,8 +23,8 @@ import {
   type JobDelivery,
   type Order,
 } from "../../nightly/queue/orders.ts";
+import { offerFolder } from "../../nightly/queue/transfer.ts";
 import { doJob } from "../../nightly/scheduler/do-job.ts";
-import type { JobOutcome } from "../../nightly/scheduler/job-result.ts";
 import { nextJob, type Capacity, memoryShare } from "../../nightly/scheduler/next-job.ts";
 import { lineOf } from "./display.ts";
 
@@ -85,6 +84,9 @@ class Host {
   #refusal: OperationError | undefined;
   /** Makes `serve` close the worker. */
   #shutDown: () => void = () => undefined;
+  /** The transfers of files to plans. They go on after their jobs have left the queue. */
+  readonly #offers = new Set<Promise<void>>();
+  readonly #closed = new AbortController();
   #isInterrupted = false;
   #deliveredJobs = 0;
 
@@ -133,6 +135,8 @@ class Host {
     try {
       await shutdown;
       await this.#worker.close();
+      this.#closed.abort();
+      await Promise.all(this.#offers);
     } finally {
       clearInterval(timer);
       interruption.removeEventListener("abort", end);
@@ -184,46 +188,39 @@ class Host {
     try {
       const outcome = await doJob(job, { directory, command: ownCommand() }, stop.signal);
       const { result } = outcome;
-      // We no longer hold the lock, so the queue ignores whatever we return or throw.
-      if (active.state === "lock lost") throw new Error(`${job.id} is another worker's`);
+      if (active.state === "lock lost") {
+        // The other worker's run need not find the violation again.
+        if (result.verdict === "violated")
+          this.#log(`${lineOf(job, result)}; its files stay in ${keepJobFolder(directory, job.id)}`);
+        // We no longer hold the lock, so the queue ignores whatever we return or throw.
+        throw new Error(`${job.id} is another worker's`);
+      }
       // A violation is a result even if the job was cut short, so it is always delivered.
       const isUnfinished = result.status === "ended early" && result.verdict !== "violated";
       if (isUnfinished && active.state === "ours") {
         this.#log(`${job.id} goes back to the queue`);
         return await requeue(entry, token);
       }
-      const delivery = await this.#deliver(order, outcome, directory, token);
       this.#deliveredJobs++;
-      this.#log(lineOf(job, delivery.outcome.result));
-      return delivery;
+      this.#log(lineOf(job, result));
+      // With the token in the key, two workers that ran the same job cannot mix their files.
+      const key = filesKey(entry.id!, token.replaceAll(/[^\w-]/g, ""));
+      const folder = keepJobFolder(directory, job.id);
+      const offer = this.#offer(job.id, key, folder).finally(() => this.#offers.delete(offer));
+      this.#offers.add(offer);
+      return { outcome, host: thisHost(), folder, key };
     } finally {
       removeJobFolder(directory);
     }
   }
 
-  /** Sends the job's files through Redis. If they are too large, the result says where they are kept. */
-  async #deliver(
-    { nightlyRun, job }: Order,
-    outcome: JobOutcome,
-    directory: string,
-    token: string,
-  ): Promise<JobDelivery> {
-    const host = thisHost();
+  /** Deletes a job's files once its plan has them, and otherwise says where they stay. */
+  async #offer(job: string, key: string, folder: string): Promise<void> {
     try {
-      // With the token in the key, two workers that ran the same job cannot mix their archives.
-      const key = archiveKey(`${nightlyRun}.${job.id}`, token.replaceAll(/[^\w-]/g, ""));
-      return { outcome, host, archive: await sendFolder(this.#redis, key, directory) };
+      if (await offerFolder(this.#redis, key, folder, this.#closed.signal)) removeJobFolder(folder);
+      else this.#log(`the plan has not taken the files of ${job}; they stay in ${folder}`);
     } catch (error) {
-      if (!(error instanceof ArchiveTooLarge)) throw error;
-      const kept = keepForGood(directory, job.id);
-      const detail = `its files are too large to send, and are kept on ${host} in ${kept}`;
-      const { result } = outcome;
-      const withoutFiles = {
-        ...result,
-        directory: null,
-        detail: [result.detail, detail].filter(Boolean).join("; "),
-      };
-      return { outcome: { ...outcome, result: withoutFiles }, host, archive: null };
+      this.#log(`the files of ${job} stay in ${folder}: ${messageOf(error)}`);
     }
   }
 

@@ -3,67 +3,30 @@ import { dirname, join, relative } from "node:path";
 import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { createGunzip, createGzip } from "node:zlib";
-import type { Redis } from "ioredis";
 import { pack, type Pack } from "tar-stream";
 import { extractFiles } from "../../../clusters/index.ts";
 import { nightlyFiles } from "../../../results/nightly/index.ts";
-import { keptSeconds, type Archive } from "./orders.ts";
 
-const chunkBytes = 2 ** 20;
-/** The maximum compressed size. Redis keeps the files in memory until the plan takes them. */
-const archiveBytesMax: number = 2 ** 29;
+const pieceBytes = 2 ** 18;
 
-/** Thrown if files are too large to send. */
-export class ArchiveTooLarge extends Error {}
-
-/** Puts the files in a folder into Redis, as a compressed archive in pieces. Leaves out links. */
-export async function sendFolder(
-  redis: Redis,
-  key: string,
-  folder: string,
-  bytesMax: number = archiveBytesMax,
-): Promise<Archive> {
+/** The files in a folder as a compressed archive, in pieces of about 256 KiB. Leaves out links. */
+export async function* packFolder(folder: string): AsyncGenerator<Buffer, undefined> {
   const archive = pack();
-  let chunks = 0;
-  let bytes = 0;
-  let isTooLarge = false;
-  const push = async (piece: Buffer): Promise<void> => {
-    bytes += piece.length;
-    isTooLarge = bytes > bytesMax;
-    if (isTooLarge) throw new ArchiveTooLarge();
-    await redis.rpush(key, piece);
-    // Repeated with every piece, so that the data of a killed sender expires.
-    await redis.expire(key, keptSeconds);
-    chunks++;
-  };
-  // The archive is filled while the pipeline drains it. A read error destroys it, which fails the pipeline.
-  const filled = fill(archive, folder).catch((error: unknown) => archive.destroy(error as Error));
-  try {
-    await pipeline(archive, createGzip({ level: 3 }), async (source: AsyncIterable<Buffer>) => {
-      for await (const chunk of inChunks(source)) await push(chunk);
-    });
-    await filled;
-    return { key, chunks };
-  } catch (error) {
-    await redis.del(key);
-    // The two streams end each other, and either can report its error first.
-    throw isTooLarge ? new ArchiveTooLarge() : error;
-  }
-}
-
-/** Joins small pieces to chunks of at least `chunkBytes`. The last one may be smaller. */
-async function* inChunks(source: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
-  let pieces: Buffer[] = [];
+  const compressed = createGzip({ level: 3 });
+  // The archive is filled while it is read. An error destroys both streams, and so reaches the loop below.
+  fill(archive, folder).catch((error: unknown) => archive.destroy(error as Error));
+  pipeline(archive, compressed).catch(() => undefined);
+  let parts: Buffer[] = [];
   let length = 0;
-  for await (const piece of source) {
-    pieces.push(piece);
-    length += piece.length;
-    if (length < chunkBytes) continue;
-    yield Buffer.concat(pieces);
-    pieces = [];
+  for await (const part of compressed as AsyncIterable<Buffer>) {
+    parts.push(part);
+    length += part.length;
+    if (length < pieceBytes) continue;
+    yield Buffer.concat(parts);
+    parts = [];
     length = 0;
   }
-  if (length > 0) yield Buffer.concat(pieces);
+  if (length > 0) yield Buffer.concat(parts);
 }
 
 async function fill(archive: Pack, folder: string): Promise<void> {
@@ -89,37 +52,27 @@ function filesBelow(folder: string): readonly string[] {
 /**
  * Moves the files of an archive into a nightly run. They are unpacked elsewhere first, and each run is then
  * moved as a whole, so that a run in the nightly run is always complete. A run with the same name is the same
- * run: it arrived before, but that was not recorded. Returns false if the archive does not exist any more.
+ * run: it arrived before, but that was not recorded. Throws if the archive is incomplete.
  */
-export async function takeArchive(
-  redis: Redis,
-  { key, chunks }: Archive,
+export async function unpackInto(
   nightlyRun: string,
-): Promise<boolean> {
-  if ((await redis.llen(key)) !== chunks) return false;
-  const staging = join(nightlyRun, "incoming", key.replaceAll(/[^\w.+-]+/g, "-"));
+  job: string,
+  pieces: AsyncIterable<Buffer>,
+): Promise<void> {
+  const staging = join(nightlyRun, "incoming", job);
   rmSync(staging, { recursive: true, force: true });
   mkdirSync(staging, { recursive: true });
   try {
     const archive = createGunzip();
-    const inflated = pipeline(Readable.from(readChunks(redis, key, chunks)), archive);
+    const inflated = pipeline(Readable.from(pieces), archive);
     await Promise.all([inflated, extractFiles(archive, staging)]);
     for (const log of listEntries(join(staging, nightlyFiles.logs))) move(staging, nightlyRun, log);
     // A run lies at runs/JOB/SCENARIO/RUN.
     for (const job of listEntries(join(staging, nightlyFiles.runs)))
       for (const scenario of listEntries(job))
         for (const run of listEntries(scenario)) move(staging, nightlyRun, run);
-    return true;
   } finally {
     rmSync(staging, { recursive: true, force: true });
-  }
-}
-
-async function* readChunks(redis: Redis, key: string, chunks: number): AsyncGenerator<Buffer> {
-  for (let i = 0; i < chunks; i++) {
-    const piece = await redis.lindexBuffer(key, i);
-    if (piece === null) throw new Error(`${key} is incomplete`);
-    yield piece;
   }
 }
 

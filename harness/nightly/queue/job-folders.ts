@@ -14,7 +14,7 @@ import { z } from "zod";
 import { livenessOf, ownerSchema, thisOwner } from "../../../clusters/index.ts";
 import { unwritable } from "../../../results/index.ts";
 
-/** The folders in which a worker runs its jobs. Each is deleted after its files were sent. */
+/** The folders in which a worker runs its jobs. Each is deleted once the plan has its files. */
 
 const prefix = "job-";
 const ownerFile = "owner.json";
@@ -37,11 +37,9 @@ export function removeJobFolder(directory: string): void {
   rmSync(directory, { recursive: true, force: true });
 }
 
-/** Moves the folder to where it will not be deleted. Returns its new path. */
-export function keepForGood(directory: string, job: string): string {
-  const folder = join(directory, "..", "kept");
-  mkdirSync(folder, { recursive: true });
-  const path = mkdtempSync(join(folder, `${job}-`));
+/** Renames the folder of a job that has ended, so that no sweep deletes it. Returns its new path. */
+export function keepJobFolder(directory: string, job: string): string {
+  const path = mkdtempSync(join(directory, "..", `kept-${job}-`));
   renameSync(directory, path);
   return path;
 }

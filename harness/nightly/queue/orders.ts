@@ -22,18 +22,13 @@ export interface Order {
   readonly job: Job;
 }
 
-/** Describes the files of a job that are in Redis. */
-export interface Archive {
-  readonly key: string;
-  readonly chunks: number;
-}
-
 /** The outcome of a job, as a worker delivers it. */
 export interface JobDelivery {
   readonly outcome: JobOutcome;
   readonly host: string;
-  /** Null if the files are too large to send. Then the result says where they are. */
-  readonly archive: Archive | null;
+  /** Where the worker has the job's files, and the key under which it offers them (transfer.ts). */
+  readonly folder: string;
+  readonly key: string;
 }
 
 const orderSchema = z.object({
@@ -45,9 +40,8 @@ const orderSchema = z.object({
 const deliverySchema: z.ZodType<JobDelivery> = z.object({
   outcome: z.object({ kind: z.enum(["ended", "could not start"]), result: jobResultSchema }),
   host: z.string(),
-  archive: z
-    .object({ key: z.string().regex(/^zabcheck:archive:[\w.+~/-]+$/), chunks: z.int().nonnegative() })
-    .nullable(),
+  folder: z.string(),
+  key: z.string().regex(/^zabcheck:files:[\w.+~/-]+$/),
 });
 
 /** Throws InputError for data that is not a valid order. */
@@ -81,8 +75,8 @@ export function stopKey(nightlyRun: string): string {
 }
 
 /** Two workers with the same job use different keys, so that nothing is accepted from an abandoned worker. */
-export function archiveKey(entry: string, unique: string): string {
-  return `zabcheck:archive:${entry}/${unique}`;
+export function filesKey(entry: string, unique: string): string {
+  return `zabcheck:files:${entry}/${unique}`;
 }
 
 /** This host's name, for messages. */

@@ -1,13 +1,14 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { Queue, QueueEvents, type Job as Entry } from "bullmq";
 import type { Redis } from "ioredis";
+import { messageOf } from "../../../model/index.ts";
 import { version } from "../../io/terminal/version.ts";
 import type { Job } from "../plan/job.ts";
 import type { JobEvents, JobExecutor } from "../scheduler/job-executor.ts";
 import { notRun, type JobOutcome } from "../scheduler/job-result.ts";
 import type { NightlyRun } from "../scheduler/nightly.ts";
 import { connectRedis, type QueueAddress } from "./address.ts";
-import { takeArchive } from "./archive.ts";
+import { unpackInto } from "./archive.ts";
 import {
   entryId,
   keptSeconds,
@@ -18,6 +19,7 @@ import {
   type JobDelivery,
   type Order,
 } from "./orders.ts";
+import { answerOffer, requestPieces } from "./transfer.ts";
 
 /**
  * The interval between checks of the queue. Events trigger a check at once, but they can be lost with a
@@ -31,6 +33,9 @@ const commandTimeoutMs = 10_000;
 /** A warning is shown if there is no worker for this long. */
 const noWorkerWarningMs = 10_000;
 
+/** If Redis loses a job more often than this, it is evicting keys, and would never let the job end. */
+const lossesMax = 3;
+
 /** A job in the queue, with the promise of its outcome. */
 interface Waiting {
   readonly job: Job;
@@ -39,6 +44,10 @@ interface Waiting {
   readonly reject: (error: unknown) => void;
   /** An event and the timer can poll at the same time. Only one of them may unpack the job's files. */
   isPolling: boolean;
+  /** How often its entry has vanished. */
+  losses: number;
+  /** Set as soon as its verdict has arrived. */
+  delivery?: JobDelivery;
 }
 
 /** A time in which no worker is connected. The user is warned once about each. */
@@ -60,6 +69,8 @@ class QueueExecutor implements JobExecutor {
   readonly #events: QueueEvents;
   /** The jobs whose outcome is awaited, by the id of their entry in the queue. */
   readonly #waiting = new Map<string, Waiting>();
+  /** By the same id: the workers' offers of files that are still to be answered. */
+  readonly #offers = new Map<string, { readonly key: string; isReceived: boolean }>();
   readonly #log: (line: string) => void;
   readonly #timer: NodeJS.Timeout;
   #workerAbsence: WorkerAbsence | undefined;
@@ -107,7 +118,7 @@ class QueueExecutor implements JobExecutor {
   async perform(job: Job, stop: AbortSignal, events: JobEvents): Promise<JobOutcome | undefined> {
     const entry = entryId(this.#id, job);
     const done = new Promise<JobOutcome | undefined>((resolve, reject) => {
-      this.#waiting.set(entry, { job, events, resolve, reject, isPolling: false });
+      this.#waiting.set(entry, { job, events, resolve, reject, isPolling: false, losses: 0 });
     });
     const onStop = (): void => void this.#stop(entry);
     stop.addEventListener("abort", onStop, { once: true });
@@ -146,7 +157,8 @@ class QueueExecutor implements JobExecutor {
 
   async #pollAll(): Promise<void> {
     if (this.#redis.status !== "ready" || this.#waiting.size === 0) return;
-    for (const entry of this.#waiting.keys()) await this.#pollJob(entry);
+    // The files of one job must not hold up the verdicts of the others.
+    for (const entry of this.#waiting.keys()) void this.#pollJob(entry);
     await this.#warnIfNoWorker().catch(() => undefined);
   }
 
@@ -172,8 +184,15 @@ class QueueExecutor implements JobExecutor {
     try {
       const entry = (await this.#queue.getJob(id)) as Entry | undefined;
       // An entry is missing if Redis was restarted and has lost its data, so the job is added again.
-      if (entry === undefined) await this.#enqueue(waiting.job);
-      else if (entry.finishedOn !== undefined) waiting.resolve(await this.#outcomeOfJob(waiting.job, entry));
+      if (entry === undefined && ++waiting.losses <= lossesMax) await this.#enqueue(waiting.job);
+      else if (entry === undefined)
+        waiting.resolve(
+          crashed(
+            waiting.job,
+            `Redis has lost it ${waiting.losses} times; set its maxmemory-policy to noeviction`,
+          ),
+        );
+      else if (entry.finishedOn !== undefined) waiting.resolve(await this.#outcomeOfJob(waiting, entry));
     } catch (error) {
       waiting.reject(error);
     } finally {
@@ -181,31 +200,34 @@ class QueueExecutor implements JobExecutor {
     }
   }
 
-  async #outcomeOfJob(job: Job, entry: Entry): Promise<JobOutcome> {
-    const crashed = (detail: string): JobOutcome => ({
-      kind: "ended",
-      result: { ...notRun(job, detail), status: "crashed" },
-    });
+  async #outcomeOfJob(waiting: Waiting, entry: Entry): Promise<JobOutcome> {
+    const { job } = waiting;
     if (entry.failedReason) {
       // BullMQ gives this reason when a job has stalled too often.
       const isLost = entry.failedReason.includes("stalled more than");
       return crashed(
+        job,
         isLost ? `${entry.stalledCounter} workers were lost while they ran it` : entry.failedReason,
       );
     }
     const delivery = readDelivery(entry.returnvalue);
-    if (delivery === undefined) return crashed("its worker sent an invalid result");
+    if (delivery === undefined) return crashed(job, "its worker sent an invalid result");
+    waiting.delivery = delivery;
     return this.#receiveFiles(job, delivery);
   }
 
-  async #receiveFiles(job: Job, { outcome, archive, host }: JobDelivery): Promise<JobOutcome> {
-    if (archive === null) return outcome;
-    if (await takeArchive(this.#redis, archive, this.#nightlyRun.directory)) return outcome;
-    const detail = `its files on ${host} did not arrive`;
-    return {
-      kind: "could not start",
-      result: { ...notRun(job, detail), status: "could not start" },
-    };
+  async #receiveFiles(job: Job, delivery: JobDelivery): Promise<JobOutcome> {
+    const offer = { key: delivery.key, isReceived: false };
+    this.#offers.set(entryId(this.#id, job), offer);
+    try {
+      await unpackInto(this.#nightlyRun.directory, job.id, requestPieces(this.#redis, offer.key));
+      offer.isReceived = true;
+      return delivery.outcome;
+    } catch (error) {
+      const outcome = withoutFiles(delivery, messageOf(error));
+      this.#log(`${job.id}: ${outcome.result.detail}`);
+      return outcome;
+    }
   }
 
   /** Removes a waiting job. A running one is asked to end and gets some time for that. */
@@ -220,8 +242,8 @@ class QueueExecutor implements JobExecutor {
       if (isWithdrawn === undefined || isWithdrawn) break;
       await sleep(pollMs, undefined, { ref: false });
     }
-    // If the worker has delivered in the meantime, the promise is already resolved, and this does nothing.
-    waiting.resolve(undefined);
+    // If the worker has delivered everything in the meantime, the promise is already resolved.
+    waiting.resolve(waiting.delivery && withoutFiles(waiting.delivery, "the plan was ended"));
   }
 
   /** Returns false if a live worker has the job, or if it has ended. */
@@ -239,12 +261,26 @@ class QueueExecutor implements JobExecutor {
   }
 
   async #forget(id: string): Promise<void> {
+    const offer = this.#offers.get(id);
+    this.#offers.delete(id);
     const entry = (await this.#queue.getJob(id)) as Entry | undefined;
-    const key = readDelivery(entry?.returnvalue)?.archive?.key;
-    if (key !== undefined) await this.#redis.del(key);
     // If a worker still has the job, it is deleted a week after its end.
     await entry?.remove().catch(() => undefined);
+    if (offer !== undefined)
+      await answerOffer(this.#redis, offer.key, offer.isReceived ? "received" : "declined");
   }
+}
+
+function crashed(job: Job, detail: string): JobOutcome {
+  return { kind: "ended", result: { ...notRun(job, detail), status: "crashed" } };
+}
+
+/** The verdict counts, whatever has become of the files. */
+function withoutFiles({ outcome, host, folder }: JobDelivery, reason: string): JobOutcome {
+  const { result } = outcome;
+  const place = `its files did not arrive (${reason}), and stay on ${host} in ${folder}`;
+  const detail = [result.detail, place].filter(Boolean).join("; ");
+  return { ...outcome, result: { ...result, directory: null, detail } };
 }
 
 /** Throws OperationError if no Redis server answers. */
