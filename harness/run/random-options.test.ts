@@ -43,10 +43,9 @@ test("the table names only what exists", () => {
   const names = dimensions.map(({ name }) => name);
   expect(new Set(names).size).toBe(names.length);
   for (const [position, dimension] of dimensions.entries()) {
-    const { name, needs = [], excludes = [], maskedBy = [], workloads = [] } = dimension;
+    const { name, needs = [], excludes = [], workloads = [] } = dimension;
     expect(names.slice(0, position)).toEqual(expect.arrayContaining([...needs]));
     expect([...names, ...faults, "targeted", "none"]).toEqual(expect.arrayContaining([...excludes]));
-    expect(names).toEqual(expect.arrayContaining([...maskedBy]));
     expect(workloadNames).toEqual(expect.arrayContaining([...workloads]));
     // `shrink` relies on this when it removes the faults of a dimension.
     expect(effectOf([dimension], 1).faults).toEqual(faults.includes(name) ? [name] : []);

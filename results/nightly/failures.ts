@@ -1,5 +1,5 @@
 import { groupBy, omitUndefined } from "../../checkers/support/collections.ts";
-import { describeStatus, isChecked } from "./summary-words.ts";
+import { describeStatus, isBrokenOff, isChecked } from "./summary-words.ts";
 import type { PlannedJob } from "./journal.ts";
 import type {
   FailureGroup,
@@ -136,7 +136,5 @@ export function goneSince(
  * nightly run has not looked for most failures, so it does not show which are gone.
  */
 export function nightlyRunBefore(earlierSummaries: readonly NightlySummary[]): NightlySummary | undefined {
-  const isBrokenOff = ({ ending }: NightlySummary): boolean =>
-    ending === "ended early" || ending === "the disk is full";
-  return earlierSummaries.findLast((summary) => !isBrokenOff(summary)) ?? earlierSummaries.at(-1);
+  return earlierSummaries.findLast(({ ending }) => !isBrokenOff(ending)) ?? earlierSummaries.at(-1);
 }

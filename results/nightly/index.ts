@@ -8,6 +8,7 @@ export {
   describeFailure,
   describeStatus,
   describePatches,
+  failsNightlyRun,
   notCovered,
   headline,
   headlineSoFar,

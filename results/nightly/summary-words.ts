@@ -2,7 +2,7 @@ import { describeGuess } from "../../checkers/verdicts/incidents/index.ts";
 import { describeRecoveries } from "../../checkers/verdicts/recoveries.ts";
 import { seconds } from "../../checkers/verdicts/sentences/index.ts";
 import type { Outcome } from "../../checkers/verdicts/verdict.ts";
-import { formatCount, plural } from "../../model/plural.ts";
+import { formatCount, inWords, plural } from "../../model/plural.ts";
 import { describeSubstitution } from "../../model/releases.ts";
 import { describeMachineLimits } from "../text/machine-limits.ts";
 import type { NightlyState } from "./journal.ts";
@@ -13,6 +13,7 @@ import type {
   JobStatus,
   JobSummary,
   NightlyCoverage,
+  NightlyEnding,
   NightlySummary,
 } from "./summary.ts";
 
@@ -58,22 +59,27 @@ export function isChecked({
   return status === "done" && [{ verdict }, ...failed].every((each) => each.verdict !== "unknown");
 }
 
-const checkedPercentMin = 80;
-
-/** True if too few jobs were checked for a pass. */
-export function isInconclusive({ jobs, ending }: Pick<NightlySummary, "jobs" | "ending">): boolean {
-  return ending === "ended early" || 100 * jobs.filter(isChecked).length < checkedPercentMin * jobs.length;
+/** True if a nightly run has not decided all that it planned. */
+export function isInconclusive(
+  summary: Pick<NightlySummary, "jobs" | "ending" | "undecided"> & { readonly verdict?: Outcome },
+): boolean {
+  const { jobs, ending, undecided = [], verdict } = summary;
+  return verdict === "unknown" || ending === "ended early" || undecided.length > 0 || !jobs.some(isChecked);
 }
 
-/** False for an outcome that leaves the exit code at 0. */
-function failsNightlyRun(outcome: Outcome, summary: NightlySummary): boolean {
-  if (outcome === "unknown") return isInconclusive(summary);
-  return outcome === "known-defect" ? summary.knownDefects !== "report" : outcome === "violated";
+/** True for a job or a failure that by itself changes the exit code. Others can stand in for an undecided one. */
+export function failsNightlyRun(
+  { verdict, isExpected }: Pick<JobSummary, "verdict" | "isExpected">,
+  { knownDefects }: Pick<NightlySummary, "knownDefects">,
+): boolean {
+  return verdict === "known-defect"
+    ? knownDefects !== "report" && isExpected !== true
+    : verdict === "violated";
 }
 
 /** True if a nightly run has passed. */
 export function isGreen(summary: NightlySummary): boolean {
-  const hasFailed = summary.jobs.some(({ verdict }) => failsNightlyRun(verdict, summary));
+  const hasFailed = summary.jobs.some((job) => failsNightlyRun(job, summary));
   return !hasFailed && !isInconclusive(summary) && summary.ending !== "the disk is full";
 }
 
@@ -104,8 +110,13 @@ export function remarksOn({
   jobs,
   triage,
   codeError,
-}: Pick<NightlySummary, "jobs" | "triage" | "codeError">): readonly string[] {
+  undecided = [],
+}: Pick<NightlySummary, "jobs" | "triage" | "codeError" | "undecided">): readonly string[] {
   const remarks = [
+    // The headline has room for only a few.
+    ...(undecided.length > undecidedShownMax
+      ? [`Undecided: ${undecided.map(({ name }) => name).join("; ")}.`]
+      : []),
     ...(codeError === undefined ? [] : [`The code coverage cannot be reported: ${codeError}`]),
     ...jobs.flatMap(({ patches, topic }) =>
       (patches?.unfit ?? []).map(
@@ -176,17 +187,32 @@ export function triageAdvice(
  */
 export function headline(summary: NightlySummary): string {
   const { failures, comparedWith, gone } = summary;
-  // A known defect that is only reported does not count as a new failure.
-  const fresh = failures.filter(({ isNew, verdict }) => isNew && failsNightlyRun(verdict, summary)).length;
+  // A failure that leaves the exit code at 0 does not count as a new one.
+  const counts = (failure: FailureGroup): boolean =>
+    failure.verdict === "unknown"
+      ? isInconclusive(summary)
+      : failsNightlyRun(failure, summary) && !isGreen(summary);
+  const fresh = failures.filter((failure) => failure.isNew && counts(failure)).length;
   const news =
     comparedWith === null || fresh + gone.length === 0
       ? ""
       : `; ${fresh} ${fresh === 1 ? "failure is" : "failures are"} new, ${gone.length} gone since the previous nightly run`;
-  const tooFew =
-    summary.verdict === "unknown" && summary.ending === "finished"
-      ? ` A pass needs ${checkedPercentMin} % of the jobs checked to the end.`
-      : "";
-  return `${countsOf(summary)}${news}.${patchedSentence(summary)}${firstIncident(failures)}${tooFew}${endingSentence(summary)}`;
+  return `${countsOf(summary)}${news}.${patchedSentence(summary)}${firstIncident(failures)}${undecidedSentence(summary)}${endingSentence(summary)}`;
+}
+
+/** True if a nightly run can be resumed. It has not looked for most failures. */
+export function isBrokenOff(ending: NightlyEnding): boolean {
+  return ending === "ended early" || ending === "the disk is full";
+}
+
+const undecidedShownMax = 3;
+
+/** " No job decided the fault kill on embedded."; "" unless that is why the nightly run is `unknown`. */
+function undecidedSentence({ verdict, ending, undecided = [] }: NightlySummary): string {
+  if (verdict !== "unknown" || isBrokenOff(ending) || undecided.length === 0) return "";
+  const names = undecided.slice(0, undecidedShownMax).map(({ name }) => name);
+  const more = undecided.length - names.length;
+  return ` No job decided ${inWords(more === 0 ? names : [...names, `${more} more`])}.`;
 }
 
 /** " 9 jobs had patches."; "" if none had. */

@@ -29,6 +29,8 @@ export interface NightlySummary {
   readonly verdict: Outcome;
   /** "report" if known defects of servers do not count as failures for the exit code and for CI systems. */
   readonly knownDefects?: "fail" | "report";
+  /** What was planned, and no job has decided. Any entry keeps the nightly run from passing. */
+  readonly undecided?: readonly Undecided[];
   /** The worst first. */
   readonly failures: readonly FailureGroup[];
   /** Failures of the previous nightly run that this nightly run looked for and did not find. */
@@ -56,6 +58,14 @@ export interface NightlySummary {
   readonly command: string;
 }
 
+/** A workload, a kind of fault or a dimension whose jobs have all ended undecided. */
+export interface Undecided {
+  /** "the fault partition on zookeeper 3.9.5". */
+  readonly name: string;
+  /** The ids of those jobs. */
+  readonly jobs: readonly string[];
+}
+
 /** The recoveries in all jobs of the nightly run that began then. */
 export interface NightlyRecoveries extends RecoveryTimes {
   readonly startedAt: string;
@@ -69,6 +79,8 @@ export interface AcceptedFailure {
   readonly on?: string;
   /** The workload, the model or the reproduction. By default, any. */
   readonly in?: string;
+  /** As `JobFailure.faults` names them. By default, any. */
+  readonly faults?: string;
   readonly issue: string;
   /** The last day on which it counts, in UTC. */
   readonly until: string;
@@ -77,7 +89,7 @@ export interface AcceptedFailure {
 /** How the triage file fits a nightly run. */
 export interface TriageReport {
   readonly file: string;
-  /** One entry for each remaining incident and its servers. */
+  /** One entry for each remaining incident, its servers and its faults. */
   readonly suggested: readonly AcceptedFailure[];
   readonly expired: readonly AcceptedFailure[];
   readonly unmatched: readonly AcceptedFailure[];
@@ -130,6 +142,10 @@ export interface JobSummary {
   /** As the servers have named it. */
   readonly release?: string;
   readonly patches?: LoadedPatches;
+  /** Those that its run has had. */
+  readonly dimensions?: readonly string[];
+  /** True if it has met known defects only because the nightly run left out their patches. That is no failure. */
+  readonly isExpected?: true;
   readonly operations: number;
   readonly seconds: number;
   readonly starts: number;
@@ -164,6 +180,8 @@ export interface JobFailure {
   readonly meaning?: string;
   /** The checks that an incident violates. */
   readonly checks?: readonly string[];
+  /** For an incident of a run: the faults that may have brought it about, as "partition,power-cut" or "none". */
+  readonly faults?: string;
   /** A guess: the title of an earlier incident that can cause this one. */
   readonly mayFollow?: string;
   /** For an issue in the triage file: the title of the incident that it accepts. */
@@ -270,6 +288,7 @@ const failureFields = {
   seen: z.string().exactOptional().describe("when and where an incident began"),
   meaning: z.string().exactOptional().describe("what the check of its deepest evidence guarantees"),
   checks: z.array(z.string()).exactOptional().describe("the checks that an incident violates"),
+  faults: z.string().exactOptional().describe("the faults that may have brought an incident about"),
   mayFollow: z.string().exactOptional().describe("a guess: the title of an incident that can cause it"),
   accepts: z.string().exactOptional().describe("for an issue in the triage file: the incident's title"),
 };
@@ -299,11 +318,21 @@ const outcomeFields = {
     .describe("checks that a dimension or a setting has prevented"),
   release: z.string().exactOptional(),
   patches: loadedPatchesSchema.exactOptional(),
+  dimensions: z.array(z.string()).exactOptional(),
   operations: count,
   seconds: z.number().nonnegative(),
 };
 
-const jobSchema = z.object({ id: z.string(), topic: topicSchema, ...outcomeFields, starts: count });
+const jobSchema = z.object({
+  id: z.string(),
+  topic: topicSchema,
+  ...outcomeFields,
+  starts: count,
+  isExpected: z
+    .literal(true)
+    .exactOptional()
+    .describe("its known defects showed only because it ran without their patches"),
+});
 
 export const jobResultSchema: z.ZodType<JobResult> = z.object({
   ...outcomeFields,
@@ -315,6 +344,7 @@ const entriesSchema = z.array(
     incident: z.string(),
     on: z.string().exactOptional(),
     in: z.string().exactOptional(),
+    faults: z.string().exactOptional(),
     issue: z.string(),
     until: z.iso.date(),
   }),
@@ -334,6 +364,10 @@ export const nightlySummarySchema: z.ZodType<NightlySummary> = z.object({
     .enum(["fail", "report"])
     .exactOptional()
     .describe("whether known defects count as failures"),
+  undecided: z
+    .array(z.object({ name: z.string(), jobs: z.array(z.string()) }))
+    .exactOptional()
+    .describe("what was planned, and no job has decided"),
   failures: z.array(
     z.object({
       key: z.string().describe("the same in every nightly run"),

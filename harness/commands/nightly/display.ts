@@ -32,7 +32,7 @@ function plainDisplay(total: number, endedEarlier: number, write: (line: string)
   return {
     started: () => {},
     postponed: (job, reason) => write(`${job.id} could not start and will be tried again: ${reason}`),
-    ended: (job, result) => write(`[${++ended}/${total}] ${lineOf(job, result)}`),
+    ended: (job, result) => write(`[${++ended}/${Math.max(total, ended)}] ${lineOf(job, result)}`),
     note: write,
     done: () => {},
   };
@@ -98,9 +98,10 @@ async function barDisplay(total: number, endedEarlier: number, stream: NodeJS.Wr
       const share = Math.min(shownShareMax, (now - since) / job.expectedMs);
       bar.update(Math.round(jobBarSteps * share), { text: `${job.id}  ${duration(now - since)}` });
     }
-    totalBar.update(ended, {
-      text: describeProgress(counts, { total, endedEarlier, ended }, now - startMs),
-    });
+    // Retries add to the planned jobs.
+    totalBar.setTotal(Math.max(total, ended + running.size));
+    const jobs = { total: totalBar.getTotal(), endedEarlier, ended };
+    totalBar.update(ended, { text: describeProgress(counts, jobs, now - startMs) });
   };
   const timer = setInterval(draw, frameMs);
   timer.unref();
@@ -136,8 +137,7 @@ async function barDisplay(total: number, endedEarlier: number, stream: NodeJS.Wr
 
   function removeBar(job: Job): void {
     const entry = running.get(job.id);
-    if (entry === undefined) return;
+    if (entry !== undefined) bars.remove(entry.bar);
     running.delete(job.id);
-    bars.remove(entry.bar);
   }
 }

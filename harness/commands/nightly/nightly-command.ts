@@ -23,7 +23,7 @@ import { localExecutor, type JobExecutor } from "../../nightly/scheduler/job-exe
 import { runJobs } from "../../nightly/scheduler/job-scheduler.ts";
 import type { OwnedNightlyState } from "../../nightly/scheduler/journal.ts";
 import { type Capacity, memoryShare } from "../../nightly/scheduler/next-job.ts";
-import { openNightlyRun, type NightlyRun } from "../../nightly/scheduler/nightly.ts";
+import { addRetries, openNightlyRun, type NightlyRun } from "../../nightly/scheduler/nightly.ts";
 import { retain, retainCoverage } from "../../nightly/scheduler/retention.ts";
 import { earlierNightlyRuns } from "../../nightly/summary/earlier-runs.ts";
 import { nightlyTerminalSummary } from "../../nightly/summary/text.ts";
@@ -53,7 +53,7 @@ export interface NightlyFlags extends PlanFlags, Verbosity {
 
 /**
  * Runs `zabcheck nightly PLAN`. The exit code is 1 after a violation that is not accepted, 3 after a known
- * defect with `--known-defects fail`, 2 if too few jobs were checked, 64 for an invalid plan, and 70 if
+ * defect with `--known-defects fail`, 2 if something that it planned is undecided, 64 for an invalid plan, and 70 if
  * nothing could start or the disk is full.
  */
 export async function nightlyCommand(
@@ -222,22 +222,27 @@ async function executePlan(
     // Without a time limit, no time counts as left over, so the follow-up below shrinks nothing.
     const deadlineMs = performance.now() + (budgetMs ?? 0);
     const setup = { nightlyRun, state, makeRoom, executor, capacity, budgetMs, observer: display };
-    const jobs = withInterruption((interruption) => runJobs({ ...setup, interruption }), note);
+    const jobs = withInterruption(
+      (interruption) =>
+        runJobs({ ...setup, interruption, addRetries: (ended) => addRetries(nightlyRun, ended) }),
+      note,
+    );
     // The queue's connection must not stay open while the follow-up checks runs.
     await Promise.allSettled([jobs]);
     await tryCleanup(close, note);
     const outcome = await jobs;
+    const withRetries = { ...nightlyRun, jobs: outcome.jobs };
     const earlierSummaries = earlier.map(({ summary }) => summary);
     let summary = summarize(nightlyRun, outcome, earlierSummaries, command, flags.knownDefects, triage);
     // The summary is written before the follow-up too, because that takes long and may be killed.
     writeSummary(directory, summary);
 
     if (outcome.ending === "finished" || outcome.ending === "out of time") {
-      summary = await withCodeCoverage(nightlyRun, summary, { baseline, sources, earlier, note });
+      summary = await withCodeCoverage(withRetries, summary, { baseline, sources, earlier, note });
       if (summary.code !== undefined) writeSummary(directory, summary);
       const options = { baseline, leftMs: deadlineMs - performance.now(), note };
       const failures = await withInterruption(
-        (stop) => followUp(nightlyRun, summary.failures, { ...options, stop }),
+        (stop) => followUp(withRetries, summary.failures, { ...options, stop }),
         note,
       );
       summary = { ...summary, failures };

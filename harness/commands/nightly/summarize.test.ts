@@ -11,6 +11,7 @@ import { job as jobNamed } from "../../nightly/testing/jobs.ts";
 import type { Job } from "../../nightly/plan/job.ts";
 import { notRun } from "../../nightly/scheduler/job-result.ts";
 import type { NightlyRun } from "../../nightly/scheduler/nightly.ts";
+import { junitOf } from "../../nightly/summary/junit.ts";
 import { markdownOf } from "../../nightly/summary/markdown.ts";
 import { nightlyTerminalSummary } from "../../nightly/summary/text.ts";
 import { decidingOutcome, summarize } from "./summarize.ts";
@@ -60,6 +61,7 @@ function nightlyRun(
   };
   const outcome = {
     ending,
+    jobs: of.jobs,
     results: new Map(results.flatMap(([each, result]) => (result === undefined ? [] : [[each.id, result]]))),
     starts: new Map(results.map(([each]) => [each.id, 1])),
   };
@@ -132,7 +134,7 @@ test("the headline shows the unknown check of a job that has also hit a known de
   );
   expect(summary.verdict).toBe("unknown");
   expect(headline(summary)).toBe(
-    "0 of 1 job holds, 1 hit a known defect (1 of them not checked to the end). A pass needs 80 % of the jobs checked to the end.",
+    "0 of 1 job holds, 1 hit a known defect (1 of them not checked to the end). No job decided the workload register on embedded and the fault kill on embedded.",
   );
 });
 
@@ -179,7 +181,7 @@ test("an interrupted nightly run counts its unfinished jobs neither as new failu
 test("a nightly run that only reports known defects is unknown if that is what fails it", () => {
   const defect = { title: "ZOOKEEPER-4882", verdict: "known-defect", summary: "s2: a hole" } as const;
   const known = [job("d"), done({ verdict: "known-defect", failed: [defect] })] as const;
-  const open = [job("u"), done({ verdict: "unknown" })] as const;
+  const open = [job("u", "lock"), done({ verdict: "unknown" })] as const;
   expect(nightlyRun([known], [], "finished", "report").verdict).toBe("known-defect");
   expect(nightlyRun([known, open], [], "finished", "report").verdict).toBe("unknown");
 });
@@ -279,12 +281,75 @@ test("a failure that comes back is not new", () => {
   expect(failures).toMatchObject([{ isNew: false, since: first.startedAt }]);
 });
 
-test.each([
-  [4, "holds"],
-  [3, "unknown"],
-])("one undecided job beside %i that hold: %s", (count, verdict) => {
-  const holding = Array.from({ length: count }, (_, i) => [job(`h${i}`), done()] as const);
-  expect(nightlyRun([...holding, [job("u"), done({ verdict: "unknown" })]]).verdict).toBe(verdict);
+const undecided = done({ verdict: "unknown" });
+const withWords = (of: Job, words: string): Job => ({ ...of, words: words.split(" ") });
+const flooding = withWords(job("u"), "--dimensions floods");
+const quiet = (id: string): Job => job(id, "register", "embedded", "none");
+
+test.each<[string, Job, JobResult]>([
+  ["the fault pause on embedded", job("u", "register", "embedded", "kill,pause"), undecided],
+  ["the workload lock on embedded", job("u", "lock"), undecided],
+  ["the workload register on zookeeper 3.9.5", job("u", "register", "zookeeper 3.9.5", "none"), undecided],
+  [
+    "the dimension client-tls on embedded",
+    withWords(job("u"), "--dimensions client-tls"),
+    { ...undecided, status: "could not start" },
+  ],
+  [
+    "the dimension floods on embedded (its check is back-pressure)",
+    flooding,
+    done({ vacuous: ["back-pressure"] }),
+  ],
+  ["the schedule of u", withWords(job("u", "register", "embedded", "schedule"), "--schedule [1]"), undecided],
+  [
+    "embedded without patches",
+    { ...job("u"), overrides: { patches: "none" } },
+    { ...undecided, status: "hung" },
+  ],
+  ["the job u", { ...job("u"), topic: { ...job("u").topic, kind: "exploration" } }, undecided],
+])("nine jobs that hold do not make up for %s", (name, of, result) => {
+  const holding = Array.from({ length: 9 }, (_, i) => [job(`h${i}`), done()] as const);
+  const summary = nightlyRun([...holding, [of, result]]);
+  expect(summary).toMatchObject({ verdict: "unknown", undecided: [{ name, jobs: ["u"] }] });
+  expect(headline(summary)).toContain(`No job decided ${name}.`);
+  expect(junitOf(summary)).toContain('failures="0" errors="1" skipped="0"');
+});
+
+test.each<[string, Job, JobResult]>([
+  ["has the same fault and workload", job("h"), done()],
+  ["has applied that fault among all", job("h", "register", "embedded", "all"), done()],
+])("a job that %s stands in for three undecided ones", (_, of, result) => {
+  const open = ["a", "b", "c"].map((id) => [job(id), undecided] as const);
+  expect(nightlyRun([...open, [of, result]]).verdict).toBe("holds");
+});
+
+test.each<[string, Partial<JobResult>]>([
+  ["a job has exercised its check", { held: ["back-pressure"] }],
+  ["the build cannot have it", { dimensions: [] }],
+  ["the machine prevents its check", { machineLimits: [{ name: "back-pressure", reason: "" }] }],
+])("a dimension is not owed if %s", (_, change) => {
+  expect(nightlyRun([[flooding, done(change)]]).verdict).toBe("holds");
+});
+
+test("a prevented check is owed until a retry shows that no other dimension prevents it", () => {
+  const prevented = done({ notChecked: [{ name: "back-pressure", reason: "" }] });
+  expect(nightlyRun([[flooding, prevented]]).verdict).toBe("unknown");
+  expect(nightlyRun([[{ ...flooding, retryOf: "a" }, prevented]]).verdict).toBe("holds");
+});
+
+test("a nightly run without a result does not hold", () => {
+  expect(nightlyRun([[job("a"), undefined]]).verdict).toBe("unknown");
+});
+
+test("a known defect is no failure if the nightly run has left out its patch", () => {
+  const verdictOf = (of: Job, title: string): string => {
+    const failed = [{ title, verdict: "known-defect", summary: "" }] as const;
+    return nightlyRun([[of, done({ verdict: "known-defect", failed })]]).verdict;
+  };
+  const unpatched: Job = { ...quiet("a"), overrides: { patches: "none" } };
+  expect(verdictOf(unpatched, "ZOOKEEPER-4882")).toBe("holds");
+  expect(verdictOf(unpatched, "ZOOKEEPER-4925")).toBe("known-defect");
+  expect(verdictOf(quiet("a"), "ZOOKEEPER-4882")).toBe("known-defect");
 });
 
 test("a job that a known defect has harmed counts as no coverage", () => {
@@ -303,6 +368,22 @@ test("the suggested entry accepts its failure, and nothing else", () => {
   expect(outcome(job("a"), incidents("lost write", "wrong mtime"))).toBe("violated");
   expect(outcome(job("a", "lock"), incidents("lost write"))).toBe("holds");
   expect(outcome(job("a", "register", "zookeeper 3.9.5"), incidents("lost write"))).toBe("violated");
+});
+
+test("an entry with faults accepts only an incident with the same, and one without accepts any", () => {
+  const lostBy = (faults: string): JobResult =>
+    done({
+      verdict: "violated",
+      failed: [{ title: "lost write", verdict: "violated", summary: "", faults }],
+    });
+  const entriesFor = (faults: string): readonly AcceptedFailure[] =>
+    nightlyRun([[job("a"), lostBy(faults)]]).triage!.suggested;
+  const verdictOf = (faults: string, entries: readonly AcceptedFailure[]): string =>
+    nightlyRun([[job("a"), lostBy(faults)]], [], "finished", "report", entries).verdict;
+  expect(verdictOf("partition", entriesFor("partition"))).toBe("known-defect");
+  expect(verdictOf("power-cut", entriesFor("partition"))).toBe("violated");
+  expect(entriesFor("none")[0]).not.toHaveProperty("faults");
+  expect(verdictOf("power-cut", entriesFor("none"))).toBe("known-defect");
 });
 
 test("each incident of a job gets an entry of its own, which leaves the other one violated", () => {

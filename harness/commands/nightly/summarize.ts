@@ -1,6 +1,8 @@
 import { type Outcome, worst } from "../../../checkers/index.ts";
 import { summarizeRecoveries } from "../../../checkers/verdicts/recoveries.ts";
+import { serverDefect } from "../../../model/index.ts";
 import {
+  failsNightlyRun,
   failuresOf,
   goneSince,
   isInconclusive,
@@ -9,7 +11,7 @@ import {
   type JobSummary,
   type NightlySummary,
 } from "../../../results/nightly/index.ts";
-import { decidingOutcomes, type KnownDefects } from "../../io/terminal/known-defects.ts";
+import type { KnownDefects } from "../../io/terminal/known-defects.ts";
 import { version } from "../../io/terminal/version.ts";
 import type { Job } from "../../nightly/plan/job.ts";
 import { noTimeLeft, notRun } from "../../nightly/scheduler/job-result.ts";
@@ -17,6 +19,7 @@ import type { NightlyRunOutcome } from "../../nightly/scheduler/job-scheduler.ts
 import type { NightlyRun } from "../../nightly/scheduler/nightly.ts";
 import { coverageOf } from "../../nightly/summary/coverage.ts";
 import { Triage, type TriageFile, noTriage } from "../../nightly/summary/triage.ts";
+import { asUndecided, openGoals } from "../../nightly/summary/undecided.ts";
 
 /** Summarises a nightly run and compares it with earlier ones. `command` repeats it. */
 export function summarize(
@@ -27,8 +30,8 @@ export function summarize(
   knownDefects: KnownDefects = "fail",
   triageFile: TriageFile = noTriage,
 ): NightlySummary {
-  const { jobs, startedAt, name, seed } = nightlyRun;
-  const { starts, ending } = outcome;
+  const { startedAt, name, seed } = nightlyRun;
+  const { jobs, starts, ending } = outcome;
   const triage = new Triage(triageFile, startedAt);
   const results = new Map<string, JobResult>();
   for (const { id, topic } of jobs) {
@@ -45,7 +48,8 @@ export function summarize(
     if (result === undefined) dropped.push(summarizeJob(job, notRun(job, noTimeLeft), startCount));
     else summaries.push(summarizeJob(job, result, startCount));
   }
-  const deciding = decidingOutcome({ jobs: summaries, ending, knownDefects });
+  const undecided = openGoals(jobs, results).map(asUndecided);
+  const deciding = decidingOutcome({ jobs: summaries, ending, undecided, knownDefects });
   return {
     format: "zabcheck-nightly-summary",
     formatVersion: 3,
@@ -56,8 +60,9 @@ export function summarize(
     endedAt: new Date().toISOString(),
     ending,
     // A known defect that is only reported must not hide the outcome that fails the nightly run.
-    verdict: deciding === "holds" ? decidingOutcome({ jobs: summaries, ending }) : deciding,
+    verdict: deciding === "holds" ? decidingOutcome({ jobs: summaries, ending, undecided }) : deciding,
     knownDefects,
+    undecided,
     failures,
     gone: goneSince(before, failures, jobs, results),
     comparedWith: before?.startedAt ?? null,
@@ -86,17 +91,28 @@ function recoveriesOf(
   return { recoveries: [{ startedAt, ...times }, ...earlier.slice(0, earlierRecoveriesMax)] };
 }
 
-function summarizeJob({ id, topic }: Job, result: JobResult, starts: number): JobSummary {
+function summarizeJob(job: Job, result: JobResult, starts: number): JobSummary {
   // The evidence goes into the coverage instead.
   const { evidence: _, ...rest } = result;
-  return { id, topic, ...rest, starts };
+  return {
+    id: job.id,
+    topic: job.topic,
+    ...rest,
+    starts,
+    ...(lacksOnlyPatches(job, result) && { isExpected: true }),
+  };
+}
+
+/** True if a job has met only known defects whose patches the nightly run has kept from it. */
+function lacksOnlyPatches({ overrides }: Job, { verdict, failed }: JobResult): boolean {
+  if (overrides?.patches !== "none" || verdict !== "known-defect") return false;
+  return failed.every((each) => each.verdict === "unknown" || serverDefect(each.title)?.patch !== undefined);
 }
 
 /** The outcome that decides a nightly run's exit code. */
-export function decidingOutcome(summary: Pick<NightlySummary, "jobs" | "ending" | "knownDefects">): Outcome {
-  const decided = summary.jobs.map(({ verdict }) => verdict).filter((verdict) => verdict !== "unknown");
-  return worst([
-    ...decidingOutcomes(decided, summary.knownDefects),
-    isInconclusive(summary) ? "unknown" : "holds",
-  ]);
+export function decidingOutcome(
+  summary: Pick<NightlySummary, "jobs" | "ending" | "undecided" | "knownDefects">,
+): Outcome {
+  const failing = summary.jobs.filter((job) => failsNightlyRun(job, summary)).map(({ verdict }) => verdict);
+  return worst([...failing, isInconclusive(summary) ? "unknown" : "holds"]);
 }

@@ -32,7 +32,12 @@ function night(day: number, verdict: Outcome, version = "3.9.5"): string {
   const only = job("only", []);
   const result = { ...notRun(only, ""), status: "done", verdict } as const;
   const nightlyRun = { name: "test", seed: 1, startedAt, jobs: [only] } as unknown as NightlyRun;
-  const outcome = { ending: "finished", results: new Map([[only.id, result]]), starts: new Map() } as const;
+  const outcome = {
+    ending: "finished",
+    jobs: nightlyRun.jobs,
+    results: new Map([[only.id, result]]),
+    starts: new Map(),
+  } as const;
   const comparison = { kind: "failed", reason: "" } as const;
   const folder = "coverage/build";
   const code: CodeCoverage = {

@@ -18,11 +18,16 @@ export interface Job extends PlannedJob {
   /** True if it leaves containers behind when it is killed. */
   readonly usesDocker: boolean;
   readonly overrides?: RunOverrides;
+  /** The id of the job that has left undecided what this one tries again. */
+  readonly retryOf?: string;
 }
 
 /** The options in which a job's run differs from its combination in the plan. */
 export interface RunOverrides {
   readonly patches?: "none";
+  readonly workload?: string;
+  readonly faults?: string;
+  readonly dimensions?: string;
 }
 
 /** The command that runs a job by itself. */
@@ -30,8 +35,13 @@ export function commandOfJob({ words }: Job): string {
   return ["zabcheck", ...words.map(redact)].map(shellQuote).join(" ");
 }
 
+/** The value of a flag in a job's command. */
+export function optionOfJob({ words }: Job, flag: string): string | undefined {
+  return words.find((_, at) => words[at - 1] === flag);
+}
+
 /** The names of the dimensions that a job's run has. */
-export function dimensionsOfJob({ words }: Job): readonly string[] {
-  const list = words.find((_, at) => words[at - 1] === "--dimensions") ?? "none";
+export function dimensionsOfJob(job: Job): readonly string[] {
+  const list = optionOfJob(job, "--dimensions") ?? "none";
   return list === "none" ? [] : list.split(",");
 }

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { getOrCreate } from "../../../checkers/support/collections.ts";
+import { InputError } from "../../../model/errors.ts";
 import { Random } from "../../../model/random.ts";
 import { redact } from "../../../model/secrets.ts";
 import type { JobTopic } from "../../../results/nightly/index.ts";
@@ -92,8 +93,9 @@ function expandMatrix(
   });
 }
 
-function specOf({ workload, options }: Combination, seed: number | null, overrides?: RunOverrides): RunSpec {
-  return parseRunSpec(workload, { ...options, ...overrides, seed });
+function specOf(combination: Combination, seed: number | null, overrides: RunOverrides = {}): RunSpec {
+  const { workload = combination.workload, ...options } = overrides;
+  return parseRunSpec(workload, { ...combination.options, ...options, seed });
 }
 
 function jobOf(
@@ -187,12 +189,47 @@ function traitsOf({ workload, dimensions = "none" }: RunSpec): readonly string[]
 }
 
 /** The run of a job, with the secrets that a stored job lacks; undefined if the plan has no such run. */
-export function specOfJob({ runs }: NightlyPlan, { topic, words, overrides }: Job): RunSpec | undefined {
+export function specOfJob(plan: NightlyPlan, job: Job): RunSpec | undefined {
+  const origin = originOf(plan, job);
+  return origin && specOf(origin.combination, job.topic.seed, job.overrides);
+}
+
+/**
+ * The same run with other overrides, and with another seed unless the plan names it. Undefined if the plan has
+ * no such run, or if its options do not fit the overrides.
+ */
+export function redrawJob(plan: NightlyPlan, job: Job, overrides: RunOverrides): Job | undefined {
+  const origin = originOf(plan, job);
+  if (origin === undefined) return undefined;
+  const { matrix, combination } = origin;
+  const own = job.topic.seed!;
+  // The seed of a varied run has also drawn its dimensions.
+  const isSeedFree =
+    typeof matrix.seeds === "number" && (!combination.options.vary || "dimensions" in overrides);
+  const seed = isSeedFree ? new Random(own).fork("retry").below(2 ** 31) : own;
+  return unlessRefused(() => jobOf(combination, seed, matrix.limit, overrides));
+}
+
+function originOf(
+  { runs }: NightlyPlan,
+  { topic, words, overrides }: Job,
+): { readonly matrix: RunMatrix; readonly combination: Combination } | undefined {
   return runs
-    .flatMap(({ combinations }) => combinations)
-    .filter(({ name }) => topic.kind === "run" && (name ?? topic.name) === topic.name)
-    .map((combination) => specOf(combination, topic.seed, overrides))
-    .find((spec) => isDeepStrictEqual(wordsOfRun(spec).map(redact), words.map(redact)));
+    .flatMap((matrix) => matrix.combinations.map((combination) => ({ matrix, combination })))
+    .filter(({ combination: { name } }) => topic.kind === "run" && (name ?? topic.name) === topic.name)
+    .find(({ combination }) => {
+      const spec = unlessRefused(() => specOf(combination, topic.seed, overrides));
+      return spec !== undefined && isDeepStrictEqual(wordsOfRun(spec).map(redact), words.map(redact));
+    });
+}
+
+function unlessRefused<Value>(parse: () => Value): Value | undefined {
+  try {
+    return parse();
+  } catch (error) {
+    if (error instanceof InputError) return undefined;
+    throw error;
+  }
 }
 
 /** A short run without faults finds a broken build soonest. */

@@ -360,17 +360,6 @@ test.each([1, 2, 3])("nightly run %i of 10 minutes leaves little to chance", asy
   expect(drawActions(search.seed)).toEqual(expect.arrayContaining(["delay", "reset"]));
 });
 
-// This nightly run missed a server without back-pressure: one flood met throttling, and the other a rollover.
-test("a nightly run of 10 minutes has floods that nothing masks", async () => {
-  const plan = await parsePlan(await shippedPlans["docker"]!(600_000, 1), "shipped");
-  const floods = jobsOf(plan, 1_279_502_091)
-    .filter(({ topic }) => topic.faults === "none")
-    .map(dimensionsOfJob)
-    .filter((names) => names.includes("floods"));
-  const masks = new Set(["throttling", "disk-events", "rollover"]);
-  expect(floods.some((names) => !names.some((name) => masks.has(name)))).toBe(true);
-});
-
 test("the first job has no patches, nor have some later ones on each build", async () => {
   const { written } = await choosePlan(
     "docker",

@@ -24,10 +24,11 @@ export async function analyzePartialRun(
   // The plan has named the workload, so `check` may execute it.
   const workload = job.words[0] === "run" ? ["--workload", job.words[1]!] : [];
   await runTool(command, ["check", run.directory, "--save", ...workload]);
-  const { outcome, verdicts, operations } = readRunManifest(run.directory);
+  const manifest = readRunManifest(run.directory);
+  const { outcome, verdicts, operations } = manifest;
   if (outcome === null) return { ...result, detail: `${result.detail}; its history could not be checked` };
   const collapsed = collapseKnownDefects(verdicts).filter(({ verdict }) => verdict !== "unknown");
-  const failed = failuresIn(verdicts, collapsed);
+  const failed = failuresIn({ ...run, manifest }, collapsed);
   const isViolated = failed.some(({ verdict }) => verdict === "violated");
   const found = `its partial history has ${isViolated ? "a" : "no"} violation`;
   return {

@@ -12,8 +12,10 @@ import type { JobFailure, JobResult } from "../../../results/nightly/index.ts";
 import { exitCodeOf, exitCodes } from "../../io/terminal/exit-codes.ts";
 import { collapseKnownDefects, exitOutcome } from "../../io/terminal/known-defects.ts";
 import { duration } from "../../io/terminal/progress.ts";
+import { scheduleOfRun } from "../../schedules/schedule.ts";
 import { commandOfJob, type Job } from "../plan/job.ts";
 import type { ChildEnd } from "./child.ts";
+import { faultsOfIncident } from "./incident-faults.ts";
 import { type KeptRun, hasBegun, lastLine, logOf, newestRun, replayCommand } from "./job-files.ts";
 
 /*
@@ -114,12 +116,13 @@ function buildResult(
   { status, detail, ms }: JobEnding & { readonly ms: number },
 ): JobResult {
   const manifest = run?.manifest.kind === "run" ? run.manifest : undefined;
-  const stored = run?.manifest.verdicts ?? [];
-  const verdicts = interpretVerdicts(job, status, stored);
+  const dimensions = manifest?.spec["dimensions"];
+  const verdicts = interpretVerdicts(job, status, run?.manifest.verdicts ?? []);
   const holding = verdicts.filter(({ verdict }) => verdict === "holds");
+  const held = holding.filter(({ vacuous }) => vacuous !== true).map(({ name }) => name);
   const outcomes: Outcome[] = verdicts.map(({ verdict }) => verdict);
-  // An unfinished job cannot hold. The extra `unknown` ensures that, and leaves a violation as it is.
-  if (status !== "done" || verdicts.length === 0) outcomes.push("unknown");
+  // Only a job that is done, and has exercised a check, can hold. The extra `unknown` leaves a violation as it is.
+  if (status !== "done" || held.length === 0 || manifest?.outcome === "unknown") outcomes.push("unknown");
 
   return omitUndefined({
     status,
@@ -127,13 +130,15 @@ function buildResult(
     detail,
     directory: run === undefined ? null : relative(nightlyRun, run.directory),
     command: commandToRepeat(job, nightlyRun, run),
-    failed: failuresIn(stored, verdicts),
-    held: holding.filter(({ vacuous }) => vacuous !== true).map(({ name }) => name),
+    failed: run === undefined ? [] : failuresIn(run, verdicts),
+    held,
     vacuous: holding.filter(({ vacuous }) => vacuous === true).map(({ name }) => name),
     machineLimits: manifest?.machineLimits,
     notChecked: manifest?.notChecked,
     release: /^zookeeper (\d[\d.]+)/.exec(manifest?.cluster.version ?? "")?.[1],
     patches: manifest?.build?.patches,
+    dimensions:
+      typeof dimensions === "string" ? dimensions.split(",").filter((name) => name !== "none") : undefined,
     operations: manifest?.operations ?? 0,
     seconds: Math.max(0, ms / 1000),
     evidence: manifest?.evidence ?? null,
@@ -141,12 +146,9 @@ function buildResult(
 }
 
 /** The new incidents in their order, and then the known defects and the undecided properties. */
-export function failuresIn(
-  stored: readonly Verdict[],
-  interpreted: readonly Verdict[],
-): readonly JobFailure[] {
+export function failuresIn(run: KeptRun, interpreted: readonly Verdict[]): readonly JobFailure[] {
   const violated = interpreted.filter(({ verdict }) => verdict === "violated").map(({ name }) => name);
-  const incidents = incidentsOf(stored);
+  const incidents = incidentsOf(run.manifest.verdicts);
   const unexplained = incidents.filter(
     ({ verdict, checks }) => verdict === "violated" && checks.some((check) => violated.includes(check)),
   );
@@ -155,10 +157,10 @@ export function failuresIn(
     const checks = incidents.find(({ title }) => title === name && verdict === "known-defect")?.checks;
     return [omitUndefined({ title: name, verdict, summary: shortened(detail), checks })];
   });
-  return [...unexplained.map(asFailure), ...others];
+  return [...unexplained.map((incident) => asFailure(incident, run)), ...others];
 }
 
-function asFailure(incident: Incident): JobFailure {
+function asFailure(incident: Incident, { manifest, directory }: KeptRun): JobFailure {
   const { title, summary, meaning, checks, mayFollow } = incident;
   const seen = isBareVerdict(incident) ? undefined : describeSighting(incident);
   return omitUndefined({
@@ -168,6 +170,10 @@ function asFailure(incident: Incident): JobFailure {
     meaning,
     seen,
     checks,
+    faults:
+      manifest.kind === "run" && manifest.evidence !== undefined
+        ? faultsOfIncident(incident, manifest.evidence.faults, scheduleOfRun(manifest, directory))
+        : undefined,
     mayFollow,
   });
 }
@@ -205,7 +211,7 @@ function withPassedWalks(
   verdicts: readonly Verdict[],
 ): readonly Verdict[] {
   if (!words.includes("--simulate") || status !== "done") return verdicts;
-  if (verdicts.some(({ verdict }) => verdict === "violated")) return verdicts;
+  if (verdicts.length === 0 || verdicts.some(({ verdict }) => verdict === "violated")) return verdicts;
   return [{ name: "random-walks", verdict: "holds", detail: "no walk broke a property" }];
 }
 

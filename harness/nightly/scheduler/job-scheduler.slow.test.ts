@@ -57,6 +57,7 @@ function nightlyRun(
     interruption: new AbortController().signal,
     observer: { started() {}, postponed() {}, ended() {}, note() {} },
     makeRoom() {},
+    addRetries: () => [],
     backoffMs: 10,
     ...more,
   });
@@ -321,4 +322,18 @@ test("in whichever order jobs end, each runs once, and they fit the machine", as
     }),
     { numRuns: 30 },
   );
+});
+
+test("retries come last, and may run over the time of a plan that fills it", async () => {
+  const retry = job("a~retry", ["holds"], { retryOf: "a", expectedMs: 10 * startMsMax });
+  const { jobs, results, ending } = await nightlyRun([], {
+    nightlyRun: { ...nightlyRunOf([job("a", ["unknown"])]), plan: { ...plan, fillsTime: true } },
+    budgetMs: startMsMax,
+    addRetries: (ended) => (ended.has("a") ? [retry] : []),
+  });
+  expect([ending, ...jobs.map(({ id }) => results.get(id)?.verdict)]).toEqual([
+    "finished",
+    "unknown",
+    "holds",
+  ]);
 });

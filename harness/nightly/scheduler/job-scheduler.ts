@@ -41,6 +41,8 @@ export interface JobSchedulerOptions {
   readonly observer: JobListener;
   /** Deletes runs. Called when disk space runs out. */
   readonly makeRoom: () => void;
+  /** Called once, when no other job is left to start. Returns the jobs that it has added. */
+  readonly addRetries: (results: ReadonlyMap<string, JobResult>) => readonly Job[];
   /** For tests: returns the free space. */
   readonly free?: (folder: string) => number;
   readonly freeBytesMin?: number;
@@ -49,6 +51,8 @@ export interface JobSchedulerOptions {
 
 export interface NightlyRunOutcome {
   readonly ending: NightlyEnding;
+  /** Those of the plan, and then the retries. */
+  readonly jobs: readonly Job[];
   /** The result of every job, except those that a plan with `fillsTime` has dropped. */
   readonly results: ReadonlyMap<string, JobResult>;
   readonly starts: ReadonlyMap<string, number>;
@@ -91,6 +95,8 @@ class JobScheduler {
   readonly #failedStartCounts: Map<string, number>;
   readonly #running = new Map<Job, Promise<void>>();
   readonly #stop = new AbortController();
+  /** Undefined until this session has asked for them. */
+  #retries: readonly Job[] | undefined;
   #waiting: { readonly job: Job; readonly notBeforeMs: number; readonly failedStart?: JobResult }[] = [];
   /** Why the run ends before all jobs are done. No job starts after this is set. */
   #ending: NightlyEnding | undefined;
@@ -175,13 +181,19 @@ class JobScheduler {
 
   /** Starts as many jobs as fit now. Ends the nightly run if time or disk space allows no further job. */
   #startJobs(deadlineMs: number): void {
-    while (this.#ending === undefined && this.#waiting.length > 0) {
+    while (this.#ending === undefined) {
       const nowMs = performance.now();
       const slowness = this.#slowness();
       // A job that would not end in time is not started.
-      const inTime = this.#waiting.filter(({ job }) => nowMs + slowness * job.expectedMs <= deadlineMs);
+      const inTime = this.#waiting.filter(
+        ({ job }) => nowMs + slowness * job.expectedMs <= deadlineMs || this.#mayRunOver(job),
+      );
       // Ending the nightly run would stop the running jobs, so we wait until they are done.
-      if (inTime.length === 0 && this.#running.size === 0) return this.#end("out of time");
+      if (inTime.length === 0 && this.#running.size === 0) {
+        if (this.#queueRetries()) continue;
+        if (this.#waiting.length > 0) this.#end("out of time");
+        return;
+      }
 
       const ready = inTime.filter(({ notBeforeMs }) => notBeforeMs <= nowMs).map(({ job }) => job);
       const job = nextJob(ready, [...this.#running.keys()], this.#options.capacity);
@@ -190,6 +202,22 @@ class JobScheduler {
       this.#waiting = this.#waiting.filter((each) => each.job !== job);
       this.#running.set(job, this.#runJob(job));
     }
+  }
+
+  /** A plan that fills its time leaves none for retries. */
+  #mayRunOver({ retryOf }: Job): boolean {
+    return retryOf !== undefined && this.#options.nightlyRun.plan.fillsTime === true;
+  }
+
+  /** False if there are none, or if they have been queued before. */
+  #queueRetries(): boolean {
+    if (this.#retries !== undefined) return false;
+    this.#retries = this.#options.addRetries(this.#results);
+    for (const job of this.#retries) {
+      this.#options.observer.note(`${job.retryOf!} has left something undecided, and is tried once more`);
+      this.#waiting.push({ job, notBeforeMs: 0 });
+    }
+    return this.#retries.length > 0;
   }
 
   /** How many times longer than expected the jobs so far have taken; at least 1. */
@@ -302,19 +330,20 @@ class JobScheduler {
       this.#writeJournal({ event: "finished", at: now() });
     }
     const results = new Map(this.#results);
+    const outcome = { jobs: [...nightlyRun.jobs, ...(this.#retries ?? [])], results, starts: this.#starts };
 
-    // A nightly run that has dropped most of its plan must not look like a pass. Jobs count by their expected
-    // time, because a few long ones can be most of the plan.
+    // A nightly run cannot drop most of its plan: it still owes what those jobs would have decided. Jobs count
+    // by their expected time, because a few long ones can be most of the plan.
     const doneMs = sumBy(nightlyRun.jobs, ({ id, expectedMs }) => (results.has(id) ? expectedMs : 0));
     const plannedMs = sumBy(nightlyRun.jobs, ({ expectedMs }) => expectedMs);
     const mayDropRest = nightlyRun.plan.fillsTime === true && doneMs >= plannedMs / 2;
-    if (ending === "out of time" && mayDropRest) return { ending: "finished", results, starts: this.#starts };
+    if (ending === "out of time" && mayDropRest) return { ...outcome, ending: "finished" };
 
     const reason = ending === "out of time" ? noTimeLeft : ending;
-    for (const job of nightlyRun.jobs) {
+    for (const job of outcome.jobs) {
       if (!results.has(job.id)) results.set(job.id, notRun(job, reason));
     }
-    return { ending, results, starts: this.#starts };
+    return { ...outcome, ending };
   }
 }
 

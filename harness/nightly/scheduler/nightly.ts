@@ -7,6 +7,7 @@ import { livenessOf } from "../../../clusters/index.ts";
 import { OperationError, redactData, redactionMark } from "../../../model/index.ts";
 import { writeAtomically } from "../../../results/index.ts";
 import {
+  type JobResult,
   makeNightlyDirectory,
   nightlyFiles,
   nightlyRunVersion,
@@ -22,6 +23,7 @@ import type { NightlyPlan, WrittenPlan } from "../plan/plan.ts";
 import { exercisedIn } from "../summary/coverage-gaps.ts";
 import { earlierNightlyRuns } from "../summary/earlier-runs.ts";
 import { readJournal, type OwnedNightlyState } from "./journal.ts";
+import { retriesOf } from "./retries.ts";
 
 /** A nightly run on disk: one execution of a plan. */
 export interface NightlyRun {
@@ -46,7 +48,15 @@ export const jobSchema: z.ZodType<Job> = z.object({
   processBytes: z.number(),
   processors: z.number(),
   usesDocker: z.boolean(),
-  overrides: z.object({ patches: z.literal("none").exactOptional() }).exactOptional(),
+  overrides: z
+    .object({
+      patches: z.literal("none").exactOptional(),
+      workload: z.string().exactOptional(),
+      faults: z.string().exactOptional(),
+      dimensions: z.string().exactOptional(),
+    })
+    .exactOptional(),
+  retryOf: z.string().exactOptional(),
 });
 
 const nightlySchema = z.object({
@@ -122,6 +132,13 @@ function makeNightlyRun(
   const nightlyRun = { directory, name, written, plan, seed, startedAt, jobs, zabcheck: version() };
   writeNightlyRun(nightlyRun);
   return nightlyRun;
+}
+
+/** Stores the retries that these results call for as further jobs, and returns them. Throws OperationError. */
+export function addRetries(nightlyRun: NightlyRun, results: ReadonlyMap<string, JobResult>): readonly Job[] {
+  const retries = retriesOf(nightlyRun.plan, nightlyRun.jobs, results);
+  if (retries.length > 0) writeNightlyRun({ ...nightlyRun, jobs: [...nightlyRun.jobs, ...retries] });
+  return retries;
 }
 
 /** Throws OperationError. */

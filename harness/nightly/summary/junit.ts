@@ -3,11 +3,11 @@ import {
   describeFailure,
   describePatches,
   describeStatus,
+  failsNightlyRun,
   type JobFailure,
   headline,
   remarksOn,
   isChecked,
-  isInconclusive,
   type JobSummary,
   type NightlySummary,
 } from "../../../results/nightly/index.ts";
@@ -18,14 +18,11 @@ const xml = markup;
 /**
  * A nightly run as JUnit XML for CI systems, with a test case for each job. A violation is a failure, and so
  * is a known defect unless known defects are only reported. An undecided job is skipped, or is an error if
- * there are too many. (The escapes of `markup` are also valid in XML.)
+ * no other job has stood in for it. (The escapes of `markup` are also valid in XML.)
  */
 export function junitOf(summary: NightlySummary): string {
   const { plan, startedAt, dropped = [] } = summary;
-  const jobs = [...summary.jobs, ...dropped].map((job): Case => ({
-    job,
-    result: resultOf(job, summary),
-  }));
+  const jobs = [...summary.jobs, ...dropped].map((job) => caseOf(job, summary));
   const suites = new Map<string, Case[]>();
   for (const each of jobs) {
     const suite = `${each.job.topic.name} on ${each.job.topic.where}`;
@@ -47,12 +44,19 @@ interface Case {
   readonly result: Result;
 }
 
-function resultOf(job: JobSummary, summary: NightlySummary): Result {
-  const { status, verdict } = job;
-  if (verdict === "violated" || (verdict === "known-defect" && summary.knownDefects !== "report"))
-    return "failure";
-  if (isChecked(job)) return "passed";
-  return status !== "not run" && isInconclusive(summary) ? "error" : "skipped";
+function caseOf(job: JobSummary, summary: NightlySummary): Case {
+  if (failsNightlyRun(job, summary)) return { job, result: "failure" };
+  const open = summary.undecided?.find(({ jobs }) => jobs.includes(job.id));
+  // An interrupted nightly run will resume the jobs that it has not run.
+  if (summary.ending === "ended early" && !isChecked(job))
+    return { job, result: job.status === "not run" ? "skipped" : "error" };
+  if (open === undefined) return { job, result: isChecked(job) ? "passed" : "skipped" };
+  const failure = {
+    title: "undecided",
+    verdict: "unknown",
+    summary: `No job decided ${open.name}.`,
+  } as const;
+  return { job: job.status === "done" ? { ...job, failed: [...job.failed, failure] } : job, result: "error" };
 }
 
 function countAttributes(cases: readonly Case[]): Html {

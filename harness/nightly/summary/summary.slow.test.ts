@@ -97,6 +97,7 @@ const summary: NightlySummary = {
   ],
   gone: [{ key: "multi", title: "multi", where: "register on embedded", since: "2026-01-01T22:00:00.000Z" }],
   comparedWith: "2026-01-01T22:00:00.000Z",
+  undecided: [{ name: "the fault pause on embedded", jobs: ["undecided", "hanging"] }],
   jobs: [
     job("good"),
     job("bad", {

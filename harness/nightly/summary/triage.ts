@@ -22,6 +22,7 @@ const acceptedSchema = fields({
   incident: z.string("expected the title of an incident, as the summary prints it").min(1),
   on: text.exactOptional(),
   in: text.exactOptional(),
+  faults: text.exactOptional(),
   issue: text,
   until: z.iso.date("expected its last day, such as 2027-01-31"),
 });
@@ -62,7 +63,7 @@ export class Triage {
   readonly #startedAt: string;
   readonly #current: readonly AcceptedFailure[];
   readonly #matched = new Set<AcceptedFailure>();
-  readonly #unaccepted: { readonly topic: JobTopic; readonly title: string }[] = [];
+  readonly #unaccepted: { readonly topic: JobTopic; readonly failure: JobFailure }[] = [];
 
   constructor(file: TriageFile, startedAt: string) {
     this.#file = file;
@@ -74,20 +75,22 @@ export class Triage {
   apply(topic: JobTopic, result: JobResult): JobResult {
     if (!result.failed.some(({ verdict }) => verdict === "violated")) return result;
     const failed = result.failed.map((failure) => this.#applyTo(topic, failure));
-    return { ...result, failed, verdict: worst(failed.map(({ verdict }) => verdict)) };
+    // No failure is better than a known defect, so the job can never come to hold.
+    return { ...result, failed, verdict: worst(["known-defect", ...failed.map(({ verdict }) => verdict)]) };
   }
 
   #applyTo(topic: JobTopic, failure: JobFailure): JobFailure {
-    const { title, verdict, summary, checks = [] } = failure;
+    const { title, verdict, summary, faults, checks = [] } = failure;
     if (verdict !== "violated") return failure;
     const entry = this.#current.find(
       (each) =>
         each.incident === title &&
         (each.on ?? topic.where) === topic.where &&
-        (each.in ?? topic.name) === topic.name,
+        (each.in ?? topic.name) === topic.name &&
+        (each.faults ?? faults) === faults,
     );
     if (entry === undefined) {
-      this.#unaccepted.push({ topic, title });
+      this.#unaccepted.push({ topic, failure });
       return failure;
     }
     this.#matched.add(entry);
@@ -104,11 +107,18 @@ export class Triage {
   /** Call it after the last job. */
   report(): TriageReport {
     const { file, accepted } = this.#file;
-    const entries = this.#unaccepted.map(({ topic, title }) => ({
+    // A bug that shows without faults would show beside any, so no list of them could name it.
+    const withoutFaults = new Set(
+      this.#unaccepted
+        .filter(({ failure }) => failure.faults === "none")
+        .map(({ topic, failure }) => `${failure.title} ${topic.where}`),
+    );
+    const entries = this.#unaccepted.map(({ topic, failure: { title, faults } }) => ({
       incident: title,
       on: topic.where,
       // A bug of the servers has one title in all workloads.
       ...(topic.kind !== "run" && { in: topic.name }),
+      ...(faults !== undefined && !withoutFaults.has(`${title} ${topic.where}`) && { faults }),
       issue: "YOUR-ISSUE",
       until: dayOf(Date.parse(this.#startedAt) + suggestedMs),
     }));

@@ -26,8 +26,8 @@ export interface Dimension {
   readonly needs?: readonly string[];
   /** The dimensions and faults that it does not fit, as `--dimensions` and `--faults` name them. */
   readonly excludes?: readonly string[];
-  /** Dimensions that can hide the bugs that it finds. The run that a series reserves for it has none of them. */
-  readonly maskedBy?: readonly string[];
+  /** The check for which it exists. A nightly run has not decided the dimension until a job has exercised that. */
+  readonly check?: string;
   /** True if it takes much processor time, or makes a run much longer. A seed draws only a few of these. */
   readonly isHeavy?: true;
   /** True if it fits only runs without faults. */

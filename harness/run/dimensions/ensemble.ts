@@ -83,6 +83,7 @@ export const ensembleDimensions: readonly Dimension[] = [
     share: 0.3,
     isHeavy: true,
     isQuiet: true,
+    check: "synced-acks",
     draw: () => ({ options: { diskEvents: true } }),
   },
 ];

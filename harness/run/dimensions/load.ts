@@ -91,8 +91,7 @@ export const loadDimensions: readonly Dimension[] = [
     isHeavy: true,
     // That sets the same limit.
     excludes: ["few-outstanding"],
-    // With the first two, requests come in too slowly to fill the processors. A rollover cuts a flood short.
-    maskedBy: ["throttling", "disk-events", "rollover"],
+    check: "back-pressure",
     draw: (random) => ({
       // With the default of 1,000, other clients could wait behind a flood for longer than their timeout.
       settings: { globalOutstandingLimit: random.pick([50, 100]) },

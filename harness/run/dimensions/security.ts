@@ -86,6 +86,7 @@ export const securityDimensions: readonly Dimension[] = [
     isHeavy: true,
     since: "3.5.5",
     libraries: ["jetty-server", "jackson-databind"],
+    check: "admin-server",
     draw: () => ({
       settings: {
         "admin.enableServer": true,

@@ -107,8 +107,8 @@ export interface Turn {
   readonly style: FaultStyle;
   readonly isApi: boolean;
   /**
-   * The dimensions or actions that the run must have. It is then not small, and has nothing that masks them.
-   * The user's own options may still rule them out.
+   * The dimensions or actions that the run must have. It is then not small. The user's own options may still
+   * rule them out.
    */
   readonly needs: readonly string[];
 }
@@ -147,12 +147,7 @@ export function fitsTurn(seed: number, { style, isApi, needs }: Turn): boolean {
   const situation = { workload: drawWorkload(seed, style), faults: drawFaults(seed), hasSchedule: false };
   const chosen = drawDimensions(seed, situation, () => true);
   const names = [...chosen.map(({ name }) => name), ...drawActions(seed)];
-  const masks = chosen.flatMap(({ name, maskedBy = [] }) => (needs.includes(name) ? maskedBy : []));
-  return (
-    needs.every((name) => names.includes(name)) &&
-    !masks.some((name) => names.includes(name)) &&
-    !isSmall(effectOf(chosen, seed).options)
-  );
+  return needs.every((name) => names.includes(name)) && !isSmall(effectOf(chosen, seed).options);
 }
 
 /** True if a run has too few servers or clients for most races. */

@@ -39,6 +39,7 @@ function conditionsOf({
   excludes = [],
   isQuiet,
   isHeavy,
+  check,
 }: Dimension): string {
   const others = excludes.filter((name) => name !== "none");
   const conditions = [
@@ -50,6 +51,7 @@ function conditionsOf({
     isQuiet === true && "without faults",
     excludes.includes("none") && "with faults",
     others.length > 0 && `not with ${others.join(", ")}`,
+    check !== undefined && `decided by the check ${check}`,
   ];
   return conditions.filter((condition) => condition !== false).join("; ");
 }

@@ -1,0 +1,56 @@
+import { expect, test } from "vitest";
+import type { JobResult } from "../../../results/nightly/index.ts";
+import { type Job, dimensionsOfJob, optionOfJob } from "../plan/job.ts";
+import { jobsOf, specOfJob } from "../plan/jobs-of-plan.ts";
+import { parsePlan } from "../plan/parse-plan.ts";
+import { notRun } from "./job-result.ts";
+import { retriesOf } from "./retries.ts";
+
+const holds = { status: "done", verdict: "holds" } as const;
+const unknown = { status: "done", verdict: "unknown" } as const;
+
+/** The jobs of these runs end in this way, each in its turn. */
+async function after(runs: readonly object[], ...endings: readonly Partial<JobResult>[]) {
+  const plan = await parsePlan({ runs }, "plan.json");
+  const jobs = jobsOf(plan, 1);
+  const results = new Map(jobs.map((job, at) => [job.id, { ...notRun(job, ""), ...endings[at] }]));
+  return { plan, jobs, results, retries: retriesOf(plan, jobs, results) };
+}
+
+const kills = { workloads: ["register"], faults: ["kill"], seeds: [1, 2] };
+
+test("of the jobs that have left a fault undecided, one is retried, and only once", async () => {
+  const { plan, jobs, results, retries } = await after([kills], unknown, unknown);
+  expect(retries).toMatchObject([{ retryOf: jobs[0]!.id, words: jobs[0]!.words }]);
+  results.set(retries[0]!.id, results.get(jobs[0]!.id)!);
+  expect(retriesOf(plan, [...jobs, ...retries], results)).toEqual([]);
+});
+
+test.each<[string, Partial<JobResult>[]]>([
+  ["another job has decided its fault", [unknown, holds]],
+  ["it has found a violation", [{ status: "hung", verdict: "violated" }]],
+  ["it has had its attempts to start", [{ status: "could not start" }]],
+])("a job is not retried if %s", async (_, endings) => {
+  expect((await after([kills], ...endings)).retries).toEqual([]);
+});
+
+const varied = { workloads: ["api"], cluster: "docker", vary: true, patches: "all" };
+
+test("a flood that has not exercised its check is retried alone, with another seed and with patches", async () => {
+  const run = { ...varied, faults: ["partition"], dimensions: "throttling,floods" };
+  const { plan, jobs, retries } = await after([run], holds);
+  expect(retries.map((job) => specOfJob(plan, job))).toMatchObject([
+    { workload: "api", faults: "none", dimensions: "floods", patches: "all" },
+  ]);
+  expect(retries[0]!.topic.seed).not.toBe(jobs[0]!.topic.seed);
+});
+
+test("a retry keeps what an undecided dimension needs, and has no patches if that is undecided", async () => {
+  const run = { ...varied, faults: ["kill"], dimensions: "netty,flow-control" };
+  const decided = { ...varied, faults: ["kill"], dimensions: "netty" };
+  const [retry] = (await after([run, decided], { status: "hung" }, holds)).retries as [Job];
+  expect([dimensionsOfJob(retry), optionOfJob(retry, "--patches")]).toEqual([
+    ["netty", "flow-control"],
+    "none",
+  ]);
+});

@@ -1,0 +1,113 @@
+import { getOrCreate } from "../../../checkers/support/collections.ts";
+import { type JobResult, type Undecided, isChecked } from "../../../results/nightly/index.ts";
+import { dimensions } from "../../run/dimensions/index.ts";
+import { pathPrefix } from "../../run/spec-flags.ts";
+import { type Job, dimensionsOfJob, optionOfJob } from "../plan/job.ts";
+
+/*
+ * A nightly run passes only if it has decided all that it planned. Each job has some *goals*: its workload,
+ * its faults and its dimensions, on its servers. A goal is decided if one job has been checked to its end
+ * with it. So a job may stay undecided if others stand in for it.
+ */
+
+export interface Goal {
+  readonly kind: "workload" | "fault" | "dimension" | "schedule" | "no patches" | "job";
+  readonly name: string;
+  /** The servers. What holds on one build says nothing about another. */
+  readonly where: string;
+}
+
+/** A goal that none of its jobs has decided. */
+export interface OpenGoal extends Goal {
+  readonly jobs: readonly Job[];
+}
+
+/** The goals that no job has decided, in the order of the jobs. A job without a result has no goals. */
+export function openGoals(
+  jobs: readonly Job[],
+  results: ReadonlyMap<string, JobResult>,
+): readonly OpenGoal[] {
+  const goals = new Map<string, Goal & { readonly jobs: Job[] }>();
+  const decided = new Set<string>();
+  const keyOf = ({ kind, name, where }: Goal): string => `${kind} ${name} ${where}`;
+  for (const job of jobs) {
+    const result = results.get(job.id);
+    if (result === undefined) continue;
+    const planned = goalsOf(job, result);
+    for (const goal of planned) getOrCreate(goals, keyOf(goal), () => ({ ...goal, jobs: [] })).jobs.push(job);
+    for (const goal of [...planned, ...appliedFaults(job, result)])
+      if (decides(job, result, goal)) decided.add(keyOf(goal));
+  }
+  return [...goals.values()].filter((goal) => !decided.has(keyOf(goal)));
+}
+
+function goalsOf(job: Job, result: JobResult): readonly Goal[] {
+  const { id, topic, overrides, retryOf } = job;
+  const named = (kind: Goal["kind"], ...names: readonly string[]): readonly Goal[] =>
+    names.map((name) => ({ kind, name, where: topic.where }));
+  if (topic.kind !== "run") return named("job", retryOf ?? id);
+  const schedule = optionOfJob(job, "--schedule");
+  const faults = topic.faults.split(",").filter((name) => name !== "none");
+  return [
+    ...named("workload", topic.name),
+    // The paths of the model are samples of one kind, as the seeds of a fault are.
+    ...(schedule === undefined
+      ? named("fault", ...faults)
+      : named("schedule", schedule.startsWith(pathPrefix) ? pathPrefix : schedule)),
+    // A run leaves out the dimensions that its build cannot have, and says so.
+    ...named("dimension", ...(result.dimensions ?? dimensionsOfJob(job))),
+    ...(overrides?.patches === "none" ? named("no patches", "") : []),
+  ];
+}
+
+/** A job with `--faults all` can stand in for one with `--faults kill`. */
+function appliedFaults({ topic: { where } }: Job, { evidence }: JobResult): readonly Goal[] {
+  const applied = (evidence?.faults ?? []).filter(({ outcome }) => outcome === "applied");
+  return applied.map(({ family }) => ({ kind: "fault", name: family, where }));
+}
+
+function decides(job: Job, result: JobResult, goal: Goal): boolean {
+  // Known defects may harm such a job. It still shows that the build works without our patches.
+  if (goal.kind === "no patches") return result.status === "done" && result.verdict !== "unknown";
+  const check = ownCheckOf(goal);
+  return (
+    isChecked(result) &&
+    (check === undefined || hasExercised(result, check) || isImpossible(job, result, check))
+  );
+}
+
+function ownCheckOf({ kind, name }: Goal): string | undefined {
+  return kind === "dimension" ? dimensions.find((each) => each.name === name)?.check : undefined;
+}
+
+function hasExercised({ held, failed }: JobResult, check: string): boolean {
+  return held.includes(check) || failed.some(({ checks = [] }) => checks.includes(check));
+}
+
+/**
+ * True if the machine or the user's settings prevent a check, which the summary says. Another dimension can
+ * prevent it too, but a retry has none that it does not need.
+ */
+function isImpossible(
+  { retryOf }: Job,
+  { machineLimits = [], notChecked = [] }: JobResult,
+  check: string,
+): boolean {
+  return [...machineLimits, ...(retryOf === undefined ? [] : notChecked)].some(({ name }) => name === check);
+}
+
+const words: { readonly [kind in Goal["kind"]]: (goal: OpenGoal) => string } = {
+  workload: ({ name, where }) => `the workload ${name} on ${where}`,
+  fault: ({ name, where }) => `the fault ${name} on ${where}`,
+  dimension: ({ name, where }) => `the dimension ${name} on ${where}`,
+  schedule: ({ jobs }) => `the schedule of ${jobs[0]!.id}`,
+  "no patches": ({ where }) => `${where} without patches`,
+  job: ({ name }) => `the job ${name}`,
+};
+
+/** An open goal as the summary has it. */
+export function asUndecided(goal: OpenGoal): Undecided {
+  const check = ownCheckOf(goal);
+  const name = words[goal.kind](goal) + (check === undefined ? "" : ` (its check is ${check})`);
+  return { name, jobs: goal.jobs.map(({ id }) => id) };
+}
