@@ -52,6 +52,19 @@ test("the table names only what exists", () => {
   }
 });
 
+test("no seed draws too few clients for the checks of its workload", () => {
+  for (const { clients } of drawn({ faults: "none" })) expect(clients).toBeGreaterThan(1);
+  for (let seed = 0; seed < 200; seed++)
+    for (const [workload, clientsMin] of [
+      ["lock", 2],
+      ["double-barrier", 4],
+    ] as const)
+      expect(parseRunSpec(workload, { cluster: "docker", vary: true, seed }).clients).toBeGreaterThanOrEqual(
+        clientsMin,
+      );
+  expect(parseRunSpec("register", { cluster: "docker", dimensions: "one-client" }).clients).toBe(1);
+});
+
 test("the user's options come first", () => {
   const options = { faults: "kill", servers: 3, clients: 7, time: "9s", set: { snapCount: 5 } };
   for (const spec of drawn(options)) {

@@ -40,7 +40,9 @@ export function drawDimensions(
   const random = new Random(seed);
   const isDrawn = ({ name, share, comesWith = [] }: Dimension): boolean =>
     comesWith.some((family) => faults.includes(family)) || random.fork(`has ${name}`).chance(share);
-  const drawn = dimensions.filter((each) => isDrawn(each) && isOpen(each));
+  const isOfUse = ({ notDrawnWith = [] }: Dimension): boolean =>
+    !notDrawnWith.some((name) => name === situation.workload || faults.includes(name));
+  const drawn = dimensions.filter((each) => isDrawn(each) && isOfUse(each) && isOpen(each));
   // The table's order must not decide which heavy ones stay.
   const rank = ({ name }: Dimension): number => random.fork(`rank of ${name}`).fraction();
   const heavy = drawn.filter(({ isHeavy }) => isHeavy).toSorted((a, b) => rank(a) - rank(b));

@@ -26,6 +26,8 @@ export interface Dimension {
   readonly needs?: readonly string[];
   /** The dimensions and faults that it does not fit, as `--dimensions` and `--faults` name them. */
   readonly excludes?: readonly string[];
+  /** The workloads and faults with which it could leave a run's own checks unexercised. A user may still name it. */
+  readonly notDrawnWith?: readonly string[];
   /** The check for which it exists. A nightly run has not decided the dimension until a job has exercised that. */
   readonly check?: string;
   /** True if it takes much processor time, or makes a run much longer. A seed draws only a few of these. */

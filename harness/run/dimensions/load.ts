@@ -61,6 +61,8 @@ export const loadDimensions: readonly Dimension[] = [
     summary: "a single client",
     share: 0.08,
     workloads: soloWorkloads,
+    // Only a second client or a fault can disturb a client.
+    notDrawnWith: ["none"],
     draw: () => ({ options: { clients: 1 } }),
   },
   {
@@ -68,6 +70,8 @@ export const loadDimensions: readonly Dimension[] = [
     summary: "2 or 3 clients",
     share: 0.1,
     excludes: ["one-client"],
+    // Its clients form two groups, and a barrier needs two members.
+    notDrawnWith: ["double-barrier"],
     draw: (random) => ({ options: { clients: random.between(2, 3) } }),
   },
   {

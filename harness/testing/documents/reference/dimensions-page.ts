@@ -40,6 +40,7 @@ function conditionsOf({
   isQuiet,
   isHeavy,
   check,
+  notDrawnWith,
 }: Dimension): string {
   const others = excludes.filter((name) => name !== "none");
   const conditions = [
@@ -51,6 +52,8 @@ function conditionsOf({
     isQuiet === true && "without faults",
     excludes.includes("none") && "with faults",
     others.length > 0 && `not with ${others.join(", ")}`,
+    notDrawnWith !== undefined &&
+      `not drawn with ${notDrawnWith.map((name) => (name === "none" ? "`--faults none`" : name)).join(", ")}`,
     check !== undefined && `decided by the check ${check}`,
   ];
   return conditions.filter((condition) => condition !== false).join("; ");
