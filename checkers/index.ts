@@ -4,6 +4,9 @@ export * from "./verdicts/verdict.ts";
 export * from "./verdicts/incidents/index.ts";
 export * from "./verdicts/tolerances.ts";
 export * from "./verdicts/guarantee-check.ts";
+export * from "./verdicts/conclude.ts";
+export * from "./evidence/index.ts";
+export * from "./verdicts/checks/index.ts";
 export * from "./histories/linearizability/index.ts";
 export * from "./histories/readers/index.ts";
 export * from "./histories/zookeeper/index.ts";
@@ -13,16 +16,7 @@ export * from "./servers/transaction-logs/index.ts";
 export * from "./servers/restores/index.ts";
 export * from "./histories/recipes/index.ts";
 
-export { checkLeases } from "./histories/zookeeper/lease/lease.ts";
-
-export { checkBackPressure } from "./histories/zookeeper/back-pressure.ts";
-export { checkWatchLeaks, leakedSessions } from "./histories/zookeeper/watch-leaks.ts";
-export {
-  checkReadOnlyMode,
-  checkSessionPasswords,
-  checkWireProtocol,
-} from "./histories/zookeeper/connection-checks.ts";
-export { checkAdminCommands } from "./servers/admin-commands.ts";
+export { leakedSessions } from "./histories/zookeeper/watch-leaks.ts";
 
 export { FaultPeriods } from "./histories/zookeeper/history/fault-periods.ts";
 export * from "./histories/zookeeper/availability/index.ts";

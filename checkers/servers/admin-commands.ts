@@ -1,13 +1,15 @@
-import { type Event, failsDisk, faultEvents, parseServerFact, serversOf } from "../../model/index.ts";
-import { GuaranteeCheck } from "../verdicts/guarantee-check.ts";
 import type { Verdict } from "../verdicts/verdict.ts";
+import { beginCheck } from "../verdicts/checks/index.ts";
+import { type Event, faultEvents } from "../../model/history/index.ts";
+import { failsDisk, serversOf } from "../../model/fault.ts";
+import { parseServerFact } from "../../model/sequential/znodes/index.ts";
 
 /**
  * Finds commands of the admin server that have failed. The client records a failure only if it has happened
  * twice, the second time while the server served. There is a verdict only if a client has called one.
  */
 export function checkAdminCommands(events: readonly Event[]): readonly Verdict[] {
-  const guarantee = new GuaranteeCheck("admin-server", "A server that serves answers its admin commands.");
+  const guarantee = beginCheck("admin-server");
   const calls = events.flatMap((event) => {
     const fact = parseServerFact(event);
     return fact?.f === "admin-command" ? [{ ...fact, event }] : [];

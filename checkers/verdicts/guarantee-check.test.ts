@@ -1,4 +1,4 @@
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import type { Event } from "../../model/index.ts";
 import { GuaranteeCheck } from "./guarantee-check.ts";
 import { EventReference, ListedEvents } from "./recorded-events.ts";
@@ -39,9 +39,54 @@ test.each([
     meaning: "meaning",
     detail: expect.any(String),
     findings: [],
+    covered: examined,
     coverage: { examined, skipped },
     ...expected,
   });
+});
+
+test("cases that do not meet the cover condition exercise nothing", () => {
+  const covering = (times: number) =>
+    verdictAfter((guarantee) => {
+      guarantee.checked(5);
+      guarantee.covered(times);
+    });
+  expect(covering(0)).toMatchObject({ vacuous: true, covered: 0, coverage: { examined: 5 } });
+  expect(covering(1)).not.toHaveProperty("vacuous");
+});
+
+describe.each([
+  ["skipped", (guarantee: GuaranteeCheck, times: number) => guarantee.notChecked("why", times, "s3")],
+  [
+    "forgiven",
+    (guarantee: GuaranteeCheck, times: number) => {
+      guarantee.checked(times, "s3");
+      guarantee.tolerate("stale syncs of leaders", times, "s3");
+    },
+  ],
+])("beside healthy servers, a server whose cases are %s", (_, leave) => {
+  test.each([
+    [10, 0, "holds"],
+    [11, 0, "unknown"],
+    [11, 10, "unknown"],
+    [11, 11, "holds"],
+  ])("%i times, and judged %i times: %s", (unjudged, judged, expected) => {
+    const { verdict, findings } = verdictAfter((guarantee) => {
+      guarantee.checked(1000, "s1");
+      guarantee.checked(judged, "s3");
+      leave(guarantee, unjudged);
+    });
+    expect(verdict).toBe(expected);
+    expect(findings).toMatchObject(expected === "holds" ? [] : [{ blame: { all: ["s3"] } }]);
+  });
+});
+
+test("what the guarantee itself allows may happen in every case", () => {
+  const verdict = verdictAfter((guarantee) => {
+    guarantee.checked(100, "s1");
+    guarantee.tolerate("stale reads", 100, "s1");
+  });
+  expect([verdict.verdict, verdict.vacuous]).toEqual(["holds", undefined]);
 });
 
 test("the unexplained event gives a finding its server, time, zxid and session", () => {

@@ -3,10 +3,12 @@ import { formatCount } from "../../model/plural.ts";
 import { blameAll } from "./blame.ts";
 import { omitUndefined, sumBy } from "../support/collections.ts";
 import { type Doubt, describeDoubt, describeBriefly, type RuleReport } from "./sentences/index.ts";
-import { type Tolerance, ToleranceTally } from "./tolerances.ts";
+import { type Tolerance, ToleranceTally, excuses } from "./tolerances.ts";
 import type { Verdict, Violation } from "./verdict.ts";
 import { EventReference } from "./recorded-events.ts";
 import { initialZxid } from "../support/zxids.ts";
+import { CaseTally } from "./case-tally.ts";
+import { type Failure, conclude } from "./conclude.ts";
 
 /** An event, or a reference to it. */
 export type EventOrReference = Event | EventReference;
@@ -30,44 +32,67 @@ export type BrokenGuarantee = RuleReport & {
 };
 
 /**
- * Collects the observations that break one guarantee, and makes the verdict. The first case that fits
- * decides:
+ * Collects the cases of one guarantee and the observations that break it, and concludes the verdict. The
+ * first case that fits decides:
  *
- *     an observation without a doubt   violated
- *     an observation with a doubt      unknown
- *     a case was checked               holds
- *     a case could not be checked      unknown
- *     there was no case                holds, but is vacuous
+ *     an observation without a doubt                         violated
+ *     an observation with a doubt                            unknown
+ *     most cases of some server were skipped or forgiven     unknown
+ *     the cover condition was never met                      not exercised
+ *     otherwise                                              holds
  */
 export class GuaranteeCheck {
   readonly name: string;
   /** What the guarantee says, in one sentence. */
   readonly meaning: string;
+  readonly #cover: string | undefined;
   #checkedCount = 0;
+  #coveredCount: number | undefined;
   readonly #observations: BrokenGuarantee[] = [];
   readonly #counts: { [name: string]: number } = {};
   /** By reason. */
   readonly #notChecked = new Map<string, number>();
   readonly #tolerated = new ToleranceTally();
+  readonly #cases = new CaseTally();
 
-  constructor(name: string, meaning: string) {
+  /** `cover` names the situation in which the guarantee could break, such as "a second client". */
+  constructor(name: string, meaning: string, cover?: string) {
     this.meaning = meaning;
     this.name = name;
+    this.#cover = cover;
   }
 
-  /** Counts cases that exercised the guarantee. */
-  checked(times = 1): void {
+  /** Counts cases that were checked, and the server that has answered them. */
+  checked(times = 1, server?: string): void {
     this.#checkedCount += times;
+    this.#cases.add(times, server);
+  }
+
+  /** States how often the cover condition was met. Without this call, every checked case meets it. */
+  covered(times: number): void {
+    this.#coveredCount = times;
   }
 
   /** Notes a case that could not be checked because the history lacks information. */
-  notChecked(why: string, times = 1): void {
-    if (times > 0) this.#notChecked.set(why, (this.#notChecked.get(why) ?? 0) + times);
+  notChecked(why: string, times = 1, server?: string): void {
+    if (times === 0) return;
+    this.#notChecked.set(why, (this.#notChecked.get(why) ?? 0) + times);
+    this.#cases.add(times, server);
+    this.#cases.mark("skipped", why, times, server);
   }
 
-  /** Notes something suspicious that is forgiven. This counts no case. */
-  tolerate(tolerance: Tolerance, times = 1): void {
+  /** Notes something suspicious that is forgiven. This counts no case, so call `checked` as well. */
+  tolerate(tolerance: Tolerance, times = 1, server?: string): void {
     this.#tolerated.add(tolerance, times);
+    if (excuses.has(tolerance))
+      this.#cases.mark("forgiven", `they were forgiven as ${tolerance}`, times, server);
+  }
+
+  /** Notes a case that is forgiven in place of being checked. */
+  excuse(tolerance: Tolerance, server: string, why: string): void {
+    this.#tolerated.add(tolerance);
+    this.#cases.add(1, server);
+    this.#cases.mark("forgiven", why, 1, server);
   }
 
   /** Adds to a statistic in the verdict's `counts`. */
@@ -98,32 +123,22 @@ export class GuaranteeCheck {
     if (doubtfulObservations.length > 0) counts["undecided"] = doubtfulObservations.length;
     if (skipped > 0) counts["not checked"] = skipped;
 
-    const conclusion =
-      conclusionFrom(violations) ??
-      conclusionFrom(doubtfulObservations) ??
-      this.#withoutFindings(what, unit, extent, skipped);
-    const verdict = {
+    const seen = `${what}: ${formatCount(this.#checkedCount)} ${unit}${extent}`;
+    const leftOut = `${formatCount(skipped)} ${unit} could not be checked: ${[...this.#notChecked.keys()].join("; or ")}`;
+    return conclude({
       name: this.name,
       meaning: this.meaning,
-      ...conclusion,
+      cover: this.#cover ?? `an operation that exercises "${what}"`,
+      failure: failureFrom(violations) ?? failureFrom(doubtfulObservations),
+      detail: skipped > 0 ? `${seen}; ${leftOut}` : seen,
+      covered: Math.min(this.#coveredCount ?? Infinity, this.#checkedCount),
+      shares: this.#cases.shares(unit),
       findings: observations.map(toFinding),
       coverage: { examined: this.#checkedCount, skipped },
       ...this.#tolerated.field,
       counts,
-    };
-    return evidence === undefined ? verdict : { ...verdict, evidence };
-  }
-
-  #withoutFindings(what: string, unit: string, extent: string, skipped: number): Conclusion {
-    const leftOut = `${formatCount(skipped)} ${unit} could not be checked: ${[...this.#notChecked.keys()].join("; or ")}`;
-    if (this.#checkedCount > 0) {
-      const detail = `${what}: ${formatCount(this.#checkedCount)} ${unit}${extent}`;
-      return { verdict: "holds", detail: skipped > 0 ? `${detail}; ${leftOut}` : detail };
-    }
-    if (skipped > 0) return { verdict: "unknown", detail: leftOut };
-
-    const detail = `the history has no operation that exercises "${what}"`;
-    return { verdict: "holds", vacuous: true, detail };
+      ...(evidence !== undefined && { evidence }),
+    });
   }
 }
 
@@ -132,10 +147,8 @@ function positionOf({ at }: BrokenGuarantee): number {
   return at?.index ?? Number.MAX_SAFE_INTEGER;
 }
 
-type Conclusion = Pick<Verdict, "verdict" | "detail" | "vacuous" | "violation">;
-
 /** What the first of some observations means for the guarantee; undefined if there are none. */
-function conclusionFrom([first, ...otherObservations]: readonly BrokenGuarantee[]): Conclusion | undefined {
+export function failureFrom([first, ...otherObservations]: readonly BrokenGuarantee[]): Failure | undefined {
   if (first === undefined) return undefined;
   const summary = describeBriefly(first);
   const detail =

@@ -16,6 +16,8 @@ const testedElsewhere = [
   "version-minus-one",
   "two-epochs",
   "unguarded-write",
+  // applications/lost-updates.test.ts
+  "lost-update",
   // servers/admin-commands.test.ts
   "admin-command-fails",
 ];

@@ -1,6 +1,6 @@
 import { hasDefect, serverDefect, type KnownIssue } from "../../model/defects/index.ts";
 
-/** "ZOOKEEPER-4925 (fixed in 3.9.4): A server that ... But nothing shows its trigger: crashes.". */
+/** "ZOOKEEPER-4925 (fixed in 3.9.4): A server that ... But the release is unknown.". */
 export function describeIssue(knownIssue: KnownIssue): string {
   const { issue, summary, because } = knownIssue;
   const reason = because === undefined ? "" : ` But ${because}.`;

@@ -8,6 +8,8 @@ export interface RecordedEvents {
   at(index: number): Event;
   /** The time of an event, in ns. */
   timeAt(index: number): number;
+  /** All of them, in memory. */
+  all(): readonly Event[];
 }
 
 /** A reference to an event of a history. The event is read when it is shown. */
@@ -52,5 +54,9 @@ export class ListedEvents implements RecordedEvents {
 
   timeAt(index: number): number {
     return this.at(index).time;
+  }
+
+  all(): readonly Event[] {
+    return this.#events;
   }
 }

@@ -25,6 +25,7 @@ export type HistoryTolerance =
   | "stale syncs of deposed leaders"
   | "final counts of children"
   | "errors of sessions and settings"
+  | "refusals during faults"
   | "writes of ended sessions"
   | "changes by other clients"
   | "deletions of unused containers"
@@ -89,6 +90,20 @@ export type RunTolerance =
   | "outages of more than half the run"
   | "faults without effect"
   | "trials that missed their packet";
+
+/**
+ * These leave a case unjudged. The others accept what the guarantee itself allows, such as a stale read. A
+ * check in which most cases of a server need one of these is `unknown`.
+ */
+export const excuses: ReadonlySet<Tolerance> = new Set<Tolerance>([
+  "errors of sessions and settings",
+  "stale syncs of leaders",
+  "stale syncs of deposed leaders",
+  "slightly early expiries",
+  "expiries after half a timeout",
+  "outages on a busy machine",
+  "slow responses on a busy machine",
+]);
 
 /** How often each tolerance was used. One that was not used is absent. */
 export type Tolerated = { readonly [tolerance in Tolerance]?: number };

@@ -1,6 +1,6 @@
 import { type Severity, diskKinds } from "../../model/findings/index.ts";
 import type { Event, Finding, Json, KnownIssue } from "../../model/index.ts";
-import { groupBy, omitUndefined } from "../support/collections.ts";
+import { groupBy, omitUndefined, sumBy } from "../support/collections.ts";
 import { storedFinding } from "./sentences/index.ts";
 import { type Tolerated, sumTolerated } from "./tolerances.ts";
 
@@ -28,8 +28,10 @@ export interface Verdict {
    * 20 states".
    */
   readonly brief?: string;
-  /** True when nothing in the input exercised the property: it holds vacuously. */
+  /** True when nothing in the input exercised the property: it is *not exercised*. */
   readonly vacuous?: boolean;
+  /** How often its cover condition was met: the situation in which it could have failed. */
+  readonly covered?: number;
   /**
    * Everything that the check has found. A stored verdict keeps a few of each kind and cause
    * (`storedVerdict`).
@@ -47,7 +49,8 @@ export interface Verdict {
   /** The known defects that explain at least one of its findings. */
   readonly issues?: readonly KnownIssue[];
   /**
-   * Known defects with the symptom of an unexplained finding. They are hints for people, and decide nothing.
+   * Known defects whose trigger and symptom were seen, in a build that may have their fix. They are hints for
+   * people, and decide nothing.
    */
   readonly resembles?: readonly KnownIssue[];
   /** Figures: operations checked, keys, states, anomalies by class. */
@@ -94,10 +97,15 @@ export const checkedToEnd = "checked-to-end";
 /** From the worst to the best. */
 export const byWeight: readonly Outcome[] = ["violated", "known-defect", "unknown", "holds"];
 
-/** The worst of several outcomes; "holds" if there are none. */
+/** The worst of several outcomes; "unknown" if there are none, because nothing has passed. */
 export function worst(outcomes: Iterable<Outcome>): Outcome {
   const present = new Set(outcomes);
-  return byWeight.find((outcome) => present.has(outcome)) ?? "holds";
+  return byWeight.find((outcome) => present.has(outcome)) ?? "unknown";
+}
+
+/** The worst outcome of the checks that were exercised. */
+export function outcomeOf(verdicts: readonly Verdict[]): Outcome {
+  return worst(verdicts.filter((verdict) => !isUntested(verdict)).map(({ verdict }) => verdict));
 }
 
 /** The outcome of a finding that no known defect explains. */
@@ -114,7 +122,7 @@ export function isNewViolation({ severity, causes, isUnchecked }: Finding): bool
 }
 
 /** The fields of a violated verdict that one sentence explains, without events. */
-export function violatedWith(summary: string): Pick<Verdict, "verdict" | "detail" | "violation"> {
+export function violatedWith(summary: string): { verdict: "violated"; detail: string; violation: Violation } {
   return { verdict: "violated", detail: summary, violation: { summary, isInDetail: true, events: [] } };
 }
 
@@ -170,6 +178,7 @@ export function plainVerdict(verdict: Verdict): Verdict {
     meaning: verdict.meaning,
     detail: verdict.detail,
     vacuous: verdict.vacuous,
+    covered: verdict.covered,
     findings: verdict.findings,
     coverage: verdict.coverage,
     tolerated: verdict.tolerated,
@@ -220,11 +229,12 @@ export function fromTheWorst(verdicts: readonly Verdict[]): readonly Verdict[] {
 /** The findings and the coverage of a property that was checked in parts, such as key by key. */
 export function combinedFindings(
   parts: readonly Verdict[],
-): Pick<Verdict, "findings" | "coverage" | "tolerated"> {
+): Pick<Verdict, "findings" | "covered" | "coverage" | "tolerated"> {
   const sum = (field: "examined" | "skipped"): number =>
     parts.reduce((before, { coverage }) => before + (coverage?.[field] ?? 0), 0);
   return {
     findings: parts.flatMap(({ findings = [] }) => findings),
+    covered: sumBy(parts, ({ covered = 0 }) => covered),
     coverage: { examined: sum("examined"), skipped: sum("skipped") },
     ...sumTolerated(parts),
   };

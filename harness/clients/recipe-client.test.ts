@@ -48,6 +48,7 @@ function scriptedWorker(...outcomes: readonly Script[]): {
   const context = { stopping: false, cluster: { clock }, sleep: () => Promise.resolve() };
   const worker = {
     context,
+    changes: {},
     session(options: Partial<SessionOptions>) {
       hooks = options;
       return session;

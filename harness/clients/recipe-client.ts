@@ -1,9 +1,11 @@
+import { isDeepStrictEqual } from "node:util";
 import { omitUndefined } from "../../checkers/support/collections.ts";
 import { OperationError, type Value, type WatchEvent } from "../../model/index.ts";
 import {
   type Claim,
   claimDraft,
   clientSessionDraft,
+  type Decision,
   type Decisions,
   type RecipeEvent,
   type RecipeRequest,
@@ -74,6 +76,8 @@ export class RecipeClient<State extends Value, Command extends string> {
     this.#worker = worker;
     this.#options = options;
     this.#state = options.decisions.start;
+    const hasVariant = Object.keys(worker.changes).length > 0 && options.decisions.original !== undefined;
+    if (hasVariant) worker.context.hasDeparted ??= false;
     this.session = worker.session({
       pausesAtExpiry: true,
       ...omitUndefined({ process: options.process }),
@@ -220,11 +224,28 @@ export class RecipeClient<State extends Value, Command extends string> {
   #decide(event: RecipeEvent<Command>): void {
     const before = this.#state;
     const { state, request } = this.#options.decisions.decide(before, event);
+    if (this.#worker.context.hasDeparted === false) this.#compareWithOriginal(event, { state, request });
     this.#state = state;
     this.#request = request;
     this.#recordClaim();
     this.#options.onDecision?.(state, before, event);
     this.#wake();
+  }
+
+  /** Up to the first departure, the correct client would be in the same state. */
+  #compareWithOriginal(event: RecipeEvent<Command>, decision: Decision<State>): void {
+    const { decisions } = this.#options;
+    const { original } = decisions;
+    if (original === undefined) return;
+    const isExtraCommand =
+      event.type === "command" && !original.commands(this.#state).includes(event.command);
+    const lacksCommand = (): boolean =>
+      decision.request === null &&
+      original
+        .commands(decision.state)
+        .some((command) => !decisions.commands(decision.state).includes(command));
+    if (isExtraCommand || !isDeepStrictEqual(decision, original.decide(this.#state, event)) || lacksCommand())
+      this.#worker.context.hasDeparted = true;
   }
 
   /**

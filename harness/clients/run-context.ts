@@ -64,6 +64,8 @@ export class RunContext {
   readonly startNs: number;
   /** The same moment on the clocks that the servers' logs and messages use. */
   readonly startedAt: ClockReading;
+  /** Whether a recipe's variant has made a client act differently. Undefined if no client can tell. */
+  hasDeparted: boolean | undefined;
   #phase: Phase = { kind: "working" };
   /** Independent of the phase: the final reads are still recorded after the clients have stopped. */
   #isHistoryClosed = false;

@@ -10,21 +10,22 @@ import {
   readHistory,
   storedVerdict,
   worst,
+  checkEvidence,
+  present,
 } from "../../checkers/index.ts";
 import { type Event, type Finding, type JsonObject, fieldsOf, shortId } from "../../model/index.ts";
 import { readRunManifest, runFiles } from "../../results/index.ts";
 import { findReproduction } from "../defects/reproductions.ts";
 import { symptomIn } from "../defects/symptom.ts";
 import { scheduleOfRun } from "../schedules/schedule.ts";
-import { checksFor } from "../run/analysis/check-table.ts";
 import { causeEvidenceIn, evidenceInRun, readLogsOfRun } from "../run/analysis/evidence.ts";
 import { analyzeRun } from "../run/analysis/analyze-run.ts";
-import { present } from "../run/analysis/missing.ts";
 import { main } from "../main.ts";
 import { catchPrinted, stdout } from "../testing/printed.ts";
 import { collapseKnownDefects, exitOutcome } from "../io/terminal/known-defects.ts";
 import { loadWorkload } from "../workloads/index.ts";
 import fc from "fast-check";
+import { runOwnChecks } from "../workloads/checks.ts";
 
 /*
  * Runs that `zabcheck reproduce` has recorded on stock servers, with the defect that they have met.
@@ -94,8 +95,9 @@ async function decisions(name: string, directory: string, change: typeof without
     stoppedNs: manifest.stoppedNs!,
   };
   const logs = (await readLogsOfRun(run))!.map((log) => ({ ...log, complaints: change(log.complaints) }));
-  const evidence = evidenceInRun(run, await loadWorkload(manifest.spec.workload), logs);
-  const found = await Promise.all(checksFor(evidence).map(async (check) => check.run(events)));
+  const workload = await loadWorkload(manifest.spec.workload);
+  const evidence = evidenceInRun(run, workload, logs);
+  const { own } = await runOwnChecks(workload, evidence.history);
   const causes = {
     ...causeEvidenceIn(manifest),
     isRun: true,
@@ -103,7 +105,7 @@ async function decisions(name: string, directory: string, change: typeof without
     logs,
     disks: present(evidence.disks)?.disks,
   };
-  const checked = found.flat();
+  const checked = (await checkEvidence({ ...evidence, own })).verdicts;
   // The verdict on the recovery comes from the manifest.
   const fresh = checked.filter((verdict) => verdict.name !== "recovery");
   expect(fresh.flatMap(({ findings = [] }) => findings).filter((each) => "summary" in each)).toEqual([]);

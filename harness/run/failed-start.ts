@@ -7,6 +7,7 @@ import { type Progress, noProgress } from "../io/terminal/progress.ts";
 import { type PreparedRun, prepareRun } from "./prepare.ts";
 import { isFailureOfServers } from "./recovery.ts";
 import type { RunSpec } from "./spec.ts";
+import { declared } from "../../checkers/verdicts/checks/index.ts";
 
 /** What `blameFailedStart` does in Docker. */
 export interface StartTrials {
@@ -40,7 +41,7 @@ export async function blameFailedStart(
     if (signal.aborted || (await starts(run, spec))) return undefined;
     return {
       name: "startup",
-      meaning: "A build starts and forms a quorum wherever its stock release does.",
+      meaning: declared("startup").meaning,
       ...violatedWith(`The build failed to start twice, while ${release} started: ${failure.message}`),
     };
   } catch (error) {

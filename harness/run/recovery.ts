@@ -1,4 +1,4 @@
-import type { Verdict } from "../../checkers/index.ts";
+import { type Verdict, declared, conclude, undecided, type CheckReport } from "../../checkers/index.ts";
 import { describeFinding, type RuleReport } from "../../checkers/verdicts/sentences/index.ts";
 import { nsPerMs } from "../../checkers/support/time-units.ts";
 import type { Cluster } from "../../clusters/index.ts";
@@ -59,32 +59,30 @@ export async function recover(
   settles: readonly (Settle | void)[],
 ): Promise<Verdict> {
   await faults.concludeSteps();
-  const conclusion = await healAndRead(request, context, settles);
+  const recovery = await healAndRead(request, context, settles);
   const { applied, failed } = faults;
   // A search for failpoints chooses its faults while it runs, so its prepared schedule does not have them.
   const planned = request.searchActions.length > 0 ? applied + failed : faultsIn(request.schedule).length;
-  const verdict = {
-    name: "recovery",
-    meaning: "Every server serves again once all faults are undone.",
+  return conclude({
+    ...declared("recovery"),
+    ...recovery,
+    covered: applied,
     coverage: { examined: request.cluster.servers.length, skipped: 0 },
     counts: { planned, applied, failed },
-    ...conclusion,
-  };
-  // Without a fault, there was nothing to recover from.
-  return verdict.verdict === "holds" && applied === 0 ? { ...verdict, vacuous: true } : verdict;
+  });
 }
 
-type Conclusion = Pick<Verdict, "verdict" | "detail" | "findings" | "violation">;
+type Recovery = Pick<CheckReport, "failure" | "detail" | "findings">;
 
-function inconclusive(detail: string): Conclusion {
-  return { verdict: "unknown", detail };
+function inconclusive(detail: string): Recovery {
+  return { failure: undecided(detail), detail };
 }
 
 async function healAndRead(
   request: PreparedRun,
   context: RunContext,
   settles: readonly (Settle | void)[],
-): Promise<Conclusion> {
+): Promise<Recovery> {
   const { cluster, clients: workload, spec } = request;
   const problem = await undoAll(cluster);
   if (problem !== undefined)
@@ -110,13 +108,13 @@ async function healAndRead(
 
   // Faults also delay the packets of a user's program, so its waits say nothing about the servers.
   const outage = spec.program === undefined ? describeOutage(context) : "";
-  return { verdict: "holds", detail: `Every server served at the end of the run.${outage}` };
+  return { detail: `Every server served at the end of the run.${outage}` };
 }
 
 /** Like `awaitService`. Its writes let `availability` see how long the run's last outage takes. */
-async function awaitServiceWriting(context: RunContext): Promise<Conclusion | undefined> {
+async function awaitServiceWriting(context: RunContext): Promise<Recovery | undefined> {
   let untilNs = Infinity;
-  const wait = async (): Promise<Conclusion | undefined> => {
+  const wait = async (): Promise<Recovery | undefined> => {
     let graceMs = 0;
     try {
       const failure = await awaitService(context.cluster, context.now());
@@ -139,7 +137,7 @@ function describeOutage({ tally, stoppedNs }: RunContext): string {
 }
 
 /** Waits until every server serves. Returns the verdict if they do not; undefined if they do. */
-async function awaitService(cluster: Cluster, healedNs: number): Promise<Conclusion | undefined> {
+async function awaitService(cluster: Cluster, healedNs: number): Promise<Recovery | undefined> {
   try {
     await cluster.awaitQuorum(recoveryMs);
     return undefined;
@@ -150,7 +148,7 @@ async function awaitService(cluster: Cluster, healedNs: number): Promise<Conclus
     const findings = await notRecovered(cluster, error, healedNs);
     const summary = describeFinding(findings[0]!);
     const violation = { summary, isInDetail: true, events: [], time: healedNs };
-    return { verdict: "violated", detail: summary, findings, violation };
+    return { failure: { verdict: "violated", detail: summary, violation }, detail: summary, findings };
   }
 }
 

@@ -273,6 +273,7 @@ async function recordHistory(
       recovery,
       stoppedNs: context.stoppedNs,
       repairs: repairsOf(context),
+      ...(context.hasDeparted !== undefined && { hasDeparted: context.hasDeparted }),
       ...(stoppedAt === undefined ? {} : { stoppedAt: formatStep(stoppedAt) }),
     });
   } catch (error) {

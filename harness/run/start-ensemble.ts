@@ -1,10 +1,10 @@
-import { attribute, checkZookeeper, worst } from "../../checkers/index.ts";
+import { checkEvidence, historyInMemory } from "../../checkers/index.ts";
 import { ServedCluster, serverVariants } from "../../clusters/index.ts";
-import { InputError, isResponse, type Event } from "../../model/index.ts";
+import { InputError, type Event } from "../../model/index.ts";
 import { RequestedFaults, type ServedState } from "../schedules/requested-faults.ts";
 import { SeenMessages } from "../schedules/seen-messages.ts";
 import { hintOfNames } from "../io/terminal/names.ts";
-import { runCheck } from "../workloads/checks.ts";
+import { runOwnChecks } from "../workloads/checks.ts";
 import type { Check } from "../workloads/workload.ts";
 import { isServerVariant } from "./clusters.ts";
 import type { RunReport } from "./library.ts";
@@ -38,7 +38,7 @@ export interface TestEnsemble extends AsyncDisposable {
   state(): Promise<ServedState>;
   /**
    * Checks the history so far by ZooKeeper's guarantees, and by these checks. The verdict is `unknown` if
-   * nothing was answered.
+   * nothing was answered, or if one of these checks was not exercised.
    */
   check(...checks: readonly Check[]): Promise<Pick<RunReport, "verdict" | "checks">>;
   /** Closes every port. `await using` calls it. Idempotent. */
@@ -88,12 +88,13 @@ export async function startEnsemble(options: EnsembleOptions = {}): Promise<Test
     heal: () => faults.heal(),
     state: () => faults.state(),
     async check(...ownChecks) {
-      const events = [...history];
-      const ofOwn = await Promise.all(ownChecks.map((check) => runCheck(check, events)));
-      const checks = [...attribute([...checkZookeeper(events), ...ofOwn.flat()], { events })];
-      if (!events.some(isResponse))
-        checks.push({ name: "run-coverage", verdict: "unknown", detail: "No operation was answered." });
-      return { verdict: worst(checks.map(({ verdict }) => verdict)), checks };
+      const source = historyInMemory([...history]);
+      const { outcome, verdicts } = await checkEvidence({
+        history: source,
+        requests: {},
+        ...(await runOwnChecks({ checks: ownChecks, testsResponses: true }, source)),
+      });
+      return { verdict: outcome, checks: verdicts };
     },
     stop,
     [Symbol.asyncDispose]: stop,

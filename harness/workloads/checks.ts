@@ -6,6 +6,11 @@ import {
   checkTurns,
   checkWritesBySearch,
   plainVerdict,
+  type Evidence,
+  type HistorySource,
+  type OwnVerdicts,
+  type Purpose,
+  zookeeperPurpose,
 } from "../../checkers/index.ts";
 import { storedFinding } from "../../checkers/verdicts/sentences/index.ts";
 import { violatedWith } from "../../checkers/verdicts/verdict.ts";
@@ -46,7 +51,7 @@ export interface Checkers {
 
 /** The own checks of a workload. They depend on its clients: ours, or copies of a program. */
 export function findCheckers(
-  { functions = [], checks = [], programs }: Workload,
+  { functions = [], checks = [], programs }: Pick<Workload, "functions" | "checks" | "programs">,
   history: readonly Event[],
 ): Checkers {
   if (programs !== undefined && programOf(history) !== undefined)
@@ -55,6 +60,45 @@ export function findCheckers(
       checks: [programs.check, programs.progress ?? progress, exits].map(validated),
     };
   return { functions, checks: checks.map(validated) };
+}
+
+/** What a history's clients and its workload say about the rest of it. */
+export function evidenceOfClients(history: HistorySource, workload: Workload | undefined): Evidence {
+  if (programOf(history.reports) !== undefined) return { history, programs: true };
+  if (workload?.isForeign !== true) return { history, requests: {} };
+  // An application that learns the servers' own addresses can bypass the recording.
+  return { history, requests: { partial: { hasOneClock: true } }, application: true };
+}
+
+interface OwnCheckOptions {
+  /** Gives the verdict of a check that throws. By default, the error passes. */
+  readonly onError?: (name: string, error: unknown) => Verdict;
+  readonly select?: (check: Check) => boolean;
+}
+
+/** Runs a workload's own checks. They are what its run was made for. */
+export async function runOwnChecks(
+  workload: Pick<Workload, "checks" | "programs" | "testsResponses" | "isForeign" | "isScripted">,
+  history: HistorySource,
+  { onError, select = () => true }: OwnCheckOptions = {},
+): Promise<Required<Pick<Evidence, "own" | "purposes">>> {
+  const own: OwnVerdicts[] = [];
+  const purposes: Purpose[] = (workload.testsResponses ?? workload.isForeign) ? [zookeeperPurpose()] : [];
+  for (const check of findCheckers(workload, history.reports).checks.filter(select)) {
+    let verdicts: readonly Verdict[];
+    try {
+      verdicts = [await check.run(history.events)].flat();
+    } catch (error) {
+      if (onError === undefined) throw error;
+      verdicts = [onError(check.name, error)];
+    }
+    // A script cannot be told to do more than it does. It is made for its first check.
+    const isRequired = workload.isScripted !== true || own.length === 0;
+    own.push({ verdicts, isCrossCheck: check.isCrossCheck });
+    for (const { name } of verdicts)
+      if (isRequired && check.optional?.includes(name) !== true) purposes.push({ checks: [name] });
+  }
+  return { own, purposes };
 }
 
 /** A workload may be a user's module, so its verdicts are validated like any other input. */

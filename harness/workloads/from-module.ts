@@ -26,7 +26,9 @@ const workloadSchema = fields({
   work: method,
   read: method.optional(),
   functions: z.array(z.string()).optional(),
-  checks: z.array(z.object({ name: z.string(), run: method })).optional(),
+  checks: z
+    .array(z.object({ name: z.string(), optional: z.array(z.string()).optional(), run: method }))
+    .optional(),
   programs: z.unknown().optional(),
   hasManyKeys: z.literal(true).optional(),
 });

@@ -57,7 +57,12 @@ const leadership: Check = {
   run: (history) => checkLeadership(history),
 };
 
-const wakesOne: Check = { name: noHerd.name, run: (history) => checkHerd(history, () => true) };
+// A departure wakes nobody unless a client happens to wait behind it.
+const wakesOne: Check = {
+  name: noHerd.name,
+  optional: [noHerd.name],
+  run: (history) => checkHerd(history, () => true),
+};
 
 /**
  * The leader election recipe, in which each candidate watches the one before it. Clients join, lead, resign
@@ -105,6 +110,8 @@ export const leaderElection: Workload<LeaderElectionOptions> = {
     progress: turns(electionTurns),
     check: {
       name: oneLeader.name,
+      // A program need not show tokens.
+      optional: ["fencing-tokens"],
       run: (history) => [checkHolders(history, oneLeader), checkClaimedTokens(history)],
     },
   },
@@ -212,6 +219,7 @@ class Candidate {
 
   async #write({ data, version }: GuardedWrite): Promise<boolean> {
     // In a variant whose resource does not guard itself, the write is unconditional.
+    if (this.#guard !== "resource") this.#worker.context.hasDeparted = true;
     const expected = this.#guard === "resource" ? version : anyVersion;
     const { type } = await this.#client.session.perform({
       op: "setData",

@@ -58,7 +58,7 @@ function isGuardOfLock(path: string): boolean {
 }
 
 export interface LockOptions {
-  /** The number of locks. Each client uses one of them. */
+  /** The number of locks. Each client uses one of them, and each lock that is used gets two or more. */
   readonly keys: number;
   /** The longest time that a client holds a lock, and the longest pause before it asks again, in ms. */
   readonly holdMs: number;
@@ -88,7 +88,12 @@ const guardReaders: Check = {
   run: (history) => checkGuardReaders(history, guardOfLock),
 };
 
-const wakesOne: Check = { name: noHerd.name, run: (history) => checkHerd(history, mustWakeOnlyOne) };
+// A departure wakes nobody unless a client happens to wait behind it.
+const wakesOne: Check = {
+  name: noHerd.name,
+  optional: [noHerd.name],
+  run: (history) => checkHerd(history, mustWakeOnlyOne),
+};
 
 /** A client that leaves wakes only one other, except that several readers may wait behind one writer. */
 function mustWakeOnlyOne(path: string): boolean {
@@ -112,6 +117,8 @@ export const lock: Workload<LockOptions> = {
     progress: turns(lockTurns),
     check: {
       name: exclusion.name,
+      // A program need not show tokens.
+      optional: ["fencing-tokens"],
       run: (history) => [checkHolders(history, exclusion), checkClaimedTokens(history)],
     },
   },
@@ -144,7 +151,9 @@ function workOf(
     },
 
     async work(worker, options) {
-      const name = `${kind}-${worker.number % options.keys}`;
+      // A lock with one client tests nothing.
+      const locks = Math.max(1, Math.min(options.keys, Math.floor(worker.context.options.workers / 2)));
+      const name = `${kind}-${worker.number % locks}`;
       const locker = new Locker(worker, options, name, lockClient(kind, lockPath(name), worker.changes));
       while (await worker.pace()) await locker.holdOnce();
       return () => locker.settle();

@@ -144,7 +144,10 @@ class QueueClient {
     this.#operations = new ClientOperations(worker);
     const changes: QueueVariant = worker.changes;
     this.#client = new RecipeClient(worker, {
-      decisions: changed(consumerDecisions(queuePaths, changes.delivery ?? delivery), changes),
+      decisions: {
+        ...changed(consumerDecisions(queuePaths, changes.delivery ?? delivery), changes),
+        original: consumerDecisions(queuePaths, delivery),
+      },
       onDecision: (state, before, event) => {
         this.#observeLength(before, event);
         this.#recordTransition(state, before, event);

@@ -43,7 +43,8 @@ const uniqueIds: Check = {
     const source = new Map<number | string, Json>();
     const ownEvents = history.filter(({ f }) => f === "generate");
     for (const { process, type, value } of ownEvents) if (type === "invoke") source.set(process, value);
-    return ["names", "versions"].flatMap((name) =>
+    const used = ["names", "versions"].filter((name) => [...source.values()].includes(name));
+    return (used.length === 0 ? ["names"] : used).flatMap((name) =>
       checkUniqueIds(
         ownEvents.filter(({ process }) => source.get(process) === name),
         { increasing: true, wraps: true },
@@ -75,6 +76,8 @@ export const sequentialIdsWorkload: Workload<SequentialIdsOptions> = {
     const source = sourceOf(worker, options);
     const changes: UniqueIdsVariant = worker.changes;
     const recipe = source === "names" ? sequentialIds(idsParent) : versionIds(idsCounter);
+    // A variant may do nothing but choose the other recipe.
+    if (changes.idsFrom === "versions" && changes.decide === undefined) worker.context.hasDeparted = true;
     const operations = new ClientOperations(worker);
     const client = new RecipeClient(worker, {
       decisions: changed(recipe, changes),

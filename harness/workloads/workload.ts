@@ -17,6 +17,8 @@ export interface Check {
   readonly name: string;
   /** True if it confirms ZooKeeper's guarantees by another method. Its verdicts then come after theirs. */
   readonly isCrossCheck?: true;
+  /** The names of those of its verdicts that a run need not exercise. It must exercise all others. */
+  readonly optional?: readonly string[];
   /** Returns one verdict for each property. */
   run(history: readonly Event[]): Verdicts | Promise<Verdicts>;
 }

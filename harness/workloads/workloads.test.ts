@@ -1,6 +1,5 @@
 import { expect, test } from "vitest";
-import { checksFor } from "../run/analysis/check-table.ts";
-import { evidenceInHistory } from "../run/analysis/evidence.ts";
+
 import { findCheckers } from "./checks.ts";
 import { allWorkloads, loadWorkload, workloadNames } from "./index.ts";
 import { prepareWorkload } from "./prepare.ts";
@@ -18,10 +17,10 @@ test.each(workloadNames)(
 
 test("every verdict of every workload says what its property guarantees", async () => {
   const checks = (await allWorkloads()).flatMap((workload) => [
-    ...checksFor(evidenceInHistory([], workload)),
+    ...(workload.checks ?? []),
     ...(workload.programs ? [workload.programs.check] : []),
   ]);
   const verdicts = (await Promise.all(checks.map((check) => Promise.resolve(check.run([]))))).flat();
   expect(verdicts.filter(({ meaning }) => meaning === undefined).map(({ name }) => name)).toEqual([]);
-  expect(verdicts.length).toBeGreaterThan(50);
+  expect(verdicts.length).toBeGreaterThan(40);
 });

@@ -103,7 +103,7 @@ export type TriggerKind = (typeof triggerKinds)[number] | FindingKind;
 
 /** One way in which a defect shows. It explains a symptom only after the trigger, on the same server. */
 export interface DefectMechanism {
-  /** Absent if nothing looks for it, because the defect has a patch. A symptom then only resembles it. */
+  /** Absent if nothing looks for it, because the defect has a patch. */
   readonly trigger?: TriggerKind;
   readonly symptoms: readonly FindingKind[];
   /** The first release of each line that no longer shows the defect in this way, although it still has it. */

@@ -78,6 +78,8 @@ export const guaranteeKinds = {
   "two-epochs": "conduct",
   /** A session wrote a guarded znode while it did not own the application's election or lock. */
   "unguarded-write": "data",
+  /** A session overwrote a guarded znode that another one had written since it read it. */
+  "lost-update": "data",
   /** A session sees a lower version of a znode than before. */
   "version-goes-back": "data",
   /** An operation succeeded although its session had ended. */
@@ -88,7 +90,7 @@ export const guaranteeKinds = {
   "repeated-session-id": "conduct",
   /** A server answered with SessionMoved, although the session has had only one connection. */
   "unmoved-session": "conduct",
-  /** Most reads or most writes failed with errors of sessions and settings. */
+  /** A check had to skip or forgive most cases, in all or of one server. */
   "mostly-refused": "conduct",
   /** A session expired although the leader must have heard of it in time. */
   "live-session-expired": "data",

@@ -75,6 +75,12 @@ export const bystanders: ReadonlySet<number | string> = new Set([
   "run",
 ]);
 
+/** The process of the events about an application and its relay. */
+export const applicationProcess = "application";
+
+/** Its events for traffic that the history lacks: that of one connection, or all from some moment on. */
+export type RecordingGap = "undecoded" | "unrecorded";
+
 /**
  * One line of a history. Faults are events of the process "faults", watch events of the process "watches".
  */

@@ -38,6 +38,8 @@ export interface Decisions<State extends Value, Command extends string = string>
   commands(state: State): readonly Command[];
   /** Must be pure. It sends nothing itself: the caller stores the new state, and sends the request. */
   decide(state: State, event: RecipeEvent<Command>): Decision<State>;
+  /** The correct client, if a variant may have changed this one. A run compares their decisions. */
+  readonly original?: Decisions<State, Command>;
 }
 
 /** A decision that sends no request. */

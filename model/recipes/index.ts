@@ -3,7 +3,7 @@ export * from "./barrier/index.ts";
 export * from "./client-operations.ts";
 export * from "./configuration/index.ts";
 export * from "./decisions.ts";
-export * from "./guarantees.ts";
+export * from "../recipe-guarantees.ts";
 export * from "./leader-election/index.ts";
 export * from "./lock/index.ts";
 export * from "./membership/index.ts";

@@ -63,6 +63,7 @@ export function changed<
 ): Decisions<State, Command> {
   return {
     start: recipe.start,
+    original: recipe,
     commands(state) {
       const commands = changes.commands?.(state, recipe);
       if (commands === undefined) return recipe.commands(state);

@@ -94,6 +94,7 @@ export const verdictSchema: z.ZodType<Verdict> = z.object({
   detail: z.string(),
   brief: z.string().exactOptional().describe("for an exploration: the verdict without its bounds"),
   vacuous: z.boolean().exactOptional().describe("true if nothing in the input tested the property"),
+  covered: z.number().exactOptional().describe("how often the check's cover condition was met"),
   findings: z
     .array(findingSchema)
     .readonly()
@@ -142,6 +143,10 @@ export const verdictSchema: z.ZodType<Verdict> = z.object({
     .describe("what servers sent each other around the event that was found"),
   evidence: z.json().exactOptional(),
 });
+
+export const withoutEvidenceSchema: z.ZodType<readonly string[]> = z
+  .array(z.string())
+  .describe("the checks that were not checked, because this input lacks their evidence");
 
 export const observationsSchema: z.ZodType<readonly Observation[]> = z
   .array(

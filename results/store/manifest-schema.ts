@@ -2,7 +2,12 @@ import { z } from "zod";
 import { repairKinds } from "../../model/history/index.ts";
 import { defectReportSchema } from "../defects/report.ts";
 import { failpointCoverageSchema, runEvidenceSchema } from "../schemas/run-evidence.ts";
-import { outcomeSchema, verdictSchema, observationsSchema } from "../schemas/verdict.ts";
+import {
+  outcomeSchema,
+  verdictSchema,
+  observationsSchema,
+  withoutEvidenceSchema,
+} from "../schemas/verdict.ts";
 import { type Manifest, manifestVersion } from "./manifest.ts";
 import { loadedPatchesSchema } from "../schemas/loaded-patches.ts";
 import { machineLimitsSchema } from "../schemas/machine-limits.ts";
@@ -103,6 +108,7 @@ export const manifestSchema: z.ZodType<Manifest> = z.discriminatedUnion("kind", 
       .exactOptional(),
     stoppedAt: z.string().exactOptional(),
     recovery: verdictSchema.exactOptional(),
+    hasDeparted: z.boolean().exactOptional(),
     repairs: z
       .array(
         z.object({
@@ -117,6 +123,7 @@ export const manifestSchema: z.ZodType<Manifest> = z.discriminatedUnion("kind", 
       )
       .exactOptional(),
     evidence: runEvidenceSchema.exactOptional(),
+    withoutEvidence: withoutEvidenceSchema.exactOptional(),
     observations: observationsSchema.exactOptional(),
   }),
   z.object({

@@ -129,11 +129,15 @@ export interface RunManifest extends ManifestBase {
   };
   /** Whether the servers served again at the end; or `startup`, if they never served. */
   readonly recovery?: Verdict;
+  /** With a variant of a recipe: whether it has made a client act differently from the original. */
+  readonly hasDeparted?: boolean;
   /** The servers that needed a repair after a fault. */
   readonly repairs?: readonly AutomaticRepair[];
 
   /** What the run has exercised; absent before it is checked. */
   readonly evidence?: RunEvidence;
+  /** The checks that did not run, because such a run lacks their evidence. */
+  readonly withoutEvidence?: readonly string[];
   /** What the application of `--app` did. */
   readonly observations?: readonly Observation[];
 }

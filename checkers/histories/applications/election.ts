@@ -1,8 +1,7 @@
-import { type Guarantee, oneLeader } from "../../../model/recipes/index.ts";
 import { formatZxid } from "../../../model/zxid.ts";
 import { omitUndefined, withPrevious } from "../../support/collections.ts";
 import { type Overlap, checkOverlaps } from "../recipes/holders.ts";
-import { type BrokenGuarantee, GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
+import type { BrokenGuarantee } from "../../verdicts/guarantee-check.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import type { ZookeeperHistory } from "../zookeeper/history/zookeeper-history.ts";
 import {
@@ -23,6 +22,9 @@ import type { ZnodeCall } from "../zookeeper/history/calls.ts";
 import { writesOf } from "../zookeeper/history/written.ts";
 import { buildTimeline } from "../zookeeper/scan/timeline.ts";
 import { referTo } from "../zookeeper/history/describe.ts";
+import { beginCheck, declared } from "../../verdicts/checks/index.ts";
+import { conclude, undecided } from "../../verdicts/conclude.ts";
+import { findLostUpdates } from "./lost-updates.ts";
 
 /** Checks an application's election or lock by its traffic, which may be partial (docs/captures.md). */
 export function checkElection(history: ZookeeperHistory, options: ElectionOptions): readonly Verdict[] {
@@ -30,7 +32,7 @@ export function checkElection(history: ZookeeperHistory, options: ElectionOption
   const ownership = traceOwnership(history, options);
   if (ownership.candidacies.length === 0) {
     const detail = `the traffic shows no ephemeral znode ${election}, and no sequential child of it; does the path lack a chroot?`;
-    return [unknown(oneLeader, detail)];
+    return [unknownLeader(detail)];
   }
 
   const tenures = impliedTenures(history, ownership.candidacies, options);
@@ -39,14 +41,22 @@ export function checkElection(history: ZookeeperHistory, options: ElectionOption
   const evidence = omitUndefined({ election, hasAllRequests, clockErrorMs });
   const owners = { ...checkOwners(history, tenures, ownership, options), evidence };
   if (guards.length > 0) return [owners, checkGuardedWrites(history, ownership, options)];
-  if (owners.verdict !== "holds") return [owners];
+  if (owners.verdict !== "holds" || owners.vacuous === true) return [owners];
 
   const detail = `${owners.detail}; without --guards, it is not checked who acts as the leader`;
   return [{ ...owners, detail }];
 }
 
-function unknown({ name, meaning }: Guarantee, detail: string): Verdict {
-  return { name, meaning, verdict: "unknown", detail, findings: [], coverage: { examined: 0, skipped: 0 } };
+function unknownLeader(detail: string): Verdict {
+  const coverage = { examined: 0, skipped: 0 };
+  return conclude({
+    ...declared("OneLeader"),
+    failure: undecided(detail),
+    detail,
+    covered: 0,
+    findings: [],
+    coverage,
+  });
 }
 
 /**
@@ -60,8 +70,8 @@ function checkOwners(
   options: ElectionOptions,
 ): Verdict {
   if (tenures.length === 0)
-    return unknown(oneLeader, `the traffic shows no session becoming the owner of ${options.election}`);
-  const guarantee = new GuaranteeCheck(oneLeader.name, oneLeader.meaning);
+    return unknownLeader(`the traffic shows no session becoming the owner of ${options.election}`);
+  const guarantee = beginCheck("OneLeader");
   // If the election is a single znode, every candidacy was the owner. Without a grant it has no tenure, so
   // the loop below would miss it. In a queue, a candidacy without a grant may only have waited.
   const withoutGrant = candidacies.filter(
@@ -84,6 +94,17 @@ function checkOwners(
   }
   // The last tenure has no successor that it could overlap.
   guarantee.checked();
+
+  // A session that is refused the single znode of an election is a candidate too.
+  const refused = history.answered.filter(({ op, path }) => op === "create" && path === options.election);
+  const sessions = new Set([
+    ...candidacies.flatMap((candidacy) => [...candidacy.sessions]),
+    ...refused.map(({ session }) => session),
+  ]);
+  // The traffic need not show the session of a candidate.
+  const hasRival =
+    sessions.size > 1 || (candidacies.length > 1 && candidacies.some((each) => each.sessions.size === 0));
+  if (!hasRival) guarantee.covered(0);
 
   const verdict = checkOverlaps(guarantee, overlaps, []);
   const eviction = findUncheckedEviction(evictionsIn(deletions, history, options), tenures);
@@ -148,10 +169,7 @@ function checkGuardedWrites(
   options: ElectionOptions,
 ): Verdict {
   const { election, guards = [] } = options;
-  const guarantee = new GuaranteeCheck(
-    "guarded-writes",
-    "Only the owner of an election or a lock writes what it guards.",
-  );
+  const guarantee = beginCheck("guarded-writes");
   const standingAt = standingTest(history, candidacies, options);
   const written = new Set<string>();
   for (const write of writes) {
@@ -171,6 +189,7 @@ function checkGuardedWrites(
       guarantee.broken({ ...reportWrite(write, election), doubt });
     }
   }
+  for (const update of findLostUpdates(history, writes, options)) guarantee.broken(update);
   const unanswered = history.open
     .flatMap(guardableWritesOf)
     .filter(({ path }) => !isWithin(path, election) && guards.some((root) => isWithin(path, root)));

@@ -1,13 +1,15 @@
 import type { Event, Json, SequentialSpecification, Finding } from "../../../model/index.ts";
 import { plural } from "../../../model/plural.ts";
 import { blameOneOf } from "../../verdicts/blame.ts";
-import { omitUndefined } from "../../support/collections.ts";
+import { omitUndefined, sumBy } from "../../support/collections.ts";
 import { toFinding } from "../../verdicts/guarantee-check.ts";
 import { describeFinding } from "../../verdicts/sentences/index.ts";
-import { worst, type Outcome, type Verdict, type Violation } from "../../verdicts/verdict.ts";
+import type { Outcome, Verdict, Violation } from "../../verdicts/verdict.ts";
 import { explain, explanationTime, type Explanation, type ExplanationTime } from "./explanation.ts";
 import type { ObjectCheck, ObjectFinding } from "./object-check.ts";
 import { isAnswered, type TimedOperation } from "./operations.ts";
+import { type CheckReport, conclude, undecided } from "../../verdicts/conclude.ts";
+import { linearizabilityChecks } from "../../verdicts/checks/linearizability.ts";
 
 /*
  * A history is checked in parts. Each *object*, such as one register among many, has a *key* and is checked
@@ -68,33 +70,35 @@ export function buildVerdict<State>(
 ): LinearizabilityVerdict {
   const time = explanationTime(startMs, deadline, objects.length);
   const verdicts = objects.map((object, index) => objectVerdict(object, findings[index], time));
-  const outcome = worst(verdicts.map(({ verdict }) => verdict));
-
+  const detail = describeObjects(specification.name, verdicts, operations);
+  const failed = (["violated", "unknown"] as const).find((outcome) =>
+    verdicts.some(({ verdict }) => verdict === outcome),
+  );
   // An operation with an `effect`, such as a plain write, is possible in every state.
-  const canBeWrong = (operation: TimedOperation): boolean =>
-    isAnswered(operation) && specification.effect?.(operation) === undefined;
-  const isUntested = outcome === "holds" && !objects.some(({ check }) => check.operations.some(canBeWrong));
+  const canBeWrong = (operation: TimedOperation): number =>
+    Number(isAnswered(operation) && specification.effect?.(operation) === undefined);
+  const covered = sumBy(objects, ({ check }) => sumBy(check.operations, canBeWrong));
 
-  const conclusion: Conclusion = isUntested
-    ? untestedConclusion(objects.flatMap(({ check }) => check.operations))
-    : { verdict: outcome, detail: describeObjects(specification.name, verdicts, operations) };
+  const conclusion: Conclusion =
+    failed === undefined && covered === 0
+      ? untestedConclusion(objects.flatMap(({ check }) => check.operations))
+      : { failure: failed && { verdict: failed, detail }, detail, covered };
   return combineVerdicts(conclusion, verdicts, operations);
 }
 
-type Conclusion = Pick<Verdict, "verdict" | "detail" | "vacuous">;
+type Conclusion = Pick<CheckReport, "failure" | "detail" | "covered">;
 
 /** For a linearizable history in which no response could have been wrong. */
 function untestedConclusion(operations: readonly TimedOperation[]): Conclusion {
-  if (operations.length === 0)
-    return { verdict: "holds", detail: "the history has no operations", vacuous: true };
+  if (operations.length === 0) return { detail: "the history has no operations", covered: 0 };
 
-  const answeredOperations = operations.filter(isAnswered);
-  if (answeredOperations.length === 0)
-    return { verdict: "unknown", detail: "no operation was answered, so nothing was tested" };
-
-  const functions = [...new Set(answeredOperations.map(({ f }) => f))].join(" and ");
+  const functions = [...new Set(operations.filter(isAnswered).map(({ f }) => f))].join(" and ");
+  if (functions === "") {
+    const detail = "no operation was answered, so nothing was tested";
+    return { failure: undecided(detail), detail, covered: 0 };
+  }
   const detail = `only ${functions} was answered, which is possible at any time, so nothing was tested`;
-  return { verdict: "holds", detail, vacuous: true };
+  return { detail, covered: 0 };
 }
 
 function objectVerdict<State>(
@@ -193,12 +197,10 @@ function combineVerdicts(
 ): LinearizabilityVerdict {
   const violatedVerdicts = objects.filter(isViolated);
   const undecidedVerdicts = objects.filter((object) => object.verdict === "unknown");
-  const verdict: LinearizabilityVerdict = {
+  const concluded = conclude({
     name: "linearizable",
-    meaning:
-      "The history is linearizable: some order of the operations explains all responses, and respects real time.",
+    meaning: linearizabilityChecks.linearizable.meaning,
     ...conclusion,
-    findings: [],
     coverage: {
       examined: operationsIn(objects) - operationsIn(undecidedVerdicts),
       skipped: operationsIn(undecidedVerdicts),
@@ -209,8 +211,8 @@ function combineVerdicts(
       undecided: undecidedVerdicts.length,
       violated: violatedVerdicts.length,
     },
-    objects,
-  };
+  });
+  const verdict: LinearizabilityVerdict = { ...concluded, findings: [], objects };
   defineLazy(verdict, "evidence", () => ({ objects: objects.map(toEvidence) }));
 
   const [firstViolated] = violatedVerdicts;

@@ -1,4 +1,10 @@
 export { formats, type Format, type ParsedHistory } from "./history-reader.ts";
-export { isWholeHistory, readEdnValue, readHistory, textBytesOf, type FileHistory } from "./read-file.ts";
+export {
+  headerOfWholeHistory,
+  readEdnValue,
+  readHistory,
+  textBytesOf,
+  type FileHistory,
+} from "./read-file.ts";
 export { chunksOf, isCaptureFile, unpackedChunksOf } from "./file-chunks.ts";
 export { endPipes, isPipe } from "./pipes.ts";

@@ -7,6 +7,7 @@ import type { Format, ParsedHistory, HistoryReader } from "./history-reader.ts";
 import { unpackedChunksOf } from "./file-chunks.ts";
 import { bytesAt, unreadable } from "./open-file.ts";
 import { unpackedBytesOf } from "./unpack.ts";
+import { HistoryLines } from "../../../model/history/index.ts";
 
 // The readers and parsers are imported dynamically. A command then loads only those that its input needs,
 // which keeps its start fast.
@@ -54,13 +55,21 @@ export async function readEdnValue(text: string): Promise<Json> {
 const wholeBeginning = /^\uFEFF?\{\s*"format"[^\n]*\n\{\s*"index"\s*:\s*0\b/;
 
 /**
- * Whether this is a file of this project's own JSON lines that begins with the first event: such a history
- * can be checked while its events stay in the file. Compressed files and excerpts have to be read whole.
+ * What the header says, if this is a file of this project's own JSON lines that begins with the first event.
+ * Such a history can be checked while its events stay in the file. Undefined for compressed files and
+ * excerpts, which have to be read whole.
  */
-export function isWholeHistory(path: string, format: Format | "auto"): boolean {
-  if (format !== "auto" && format !== "zabcheck") return false;
-  if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true) return false;
-  return wholeBeginning.test(bytesAt(path, 0, detectionBytes).toString());
+export function headerOfWholeHistory(
+  path: string,
+  format: Format | "auto",
+): Pick<FileHistory, "declared"> | undefined {
+  if (format !== "auto" && format !== "zabcheck") return undefined;
+  if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true) return undefined;
+  const beginning = bytesAt(path, 0, detectionBytes);
+  if (!wholeBeginning.test(beginning.toString())) return undefined;
+  const lines = new HistoryLines({ file: path }, { take: () => {} });
+  lines.write(beginning.subarray(0, beginning.indexOf("\n") + 1));
+  return lines.declared === undefined ? {} : { declared: lines.declared };
 }
 
 /** The size in bytes of the text that `readHistory` would read; 0 if it can't be read. */

@@ -2,7 +2,8 @@ import { type Event, isFinalRead, fieldsOf, type Operation, pairOperations } fro
 import { getOrCreate } from "../../support/collections.ts";
 import { unknownBlame } from "../../verdicts/blame.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
-import { GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
+import type { GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
+import { beginCheck } from "../../verdicts/checks/index.ts";
 
 export interface AccountOptions {
   /** The prefix of the accounts' paths. */
@@ -18,11 +19,8 @@ export interface AccountOptions {
  * - the final reads, which must match the acknowledged transfers, give or take the unanswered ones.
  */
 export function checkAccounts(events: readonly Event[], { prefix, initial }: AccountOptions): Verdict[] {
-  const audits = new GuaranteeCheck(
-    "audits",
-    "Transfers between accounts never change the sum of all balances.",
-  );
-  const failedMultis = new GuaranteeCheck("failed-multis", "A multi whose check fails changes nothing.");
+  const audits = beginCheck("audits");
+  const failedMultis = beginCheck("failed-multis");
   const operations = pairOperations(events);
   const bounds = new Map<string, Bounds>();
   const boundsFor = (path: string): Bounds => {
@@ -38,6 +36,11 @@ export function checkAccounts(events: readonly Event[], { prefix, initial }: Acc
     if (f === "transfer" && completion?.type !== "fail") applyTransfer(operation, boundsFor);
   }
 
+  const firstTransferAt = operations.find(({ f }) => f === "transfer")?.invocation.index ?? Infinity;
+  const laterAudits = operations.filter(
+    ({ f, completion }) => f === "audit" && completion?.type === "ok" && completion.index > firstTransferAt,
+  );
+  audits.covered(laterAudits.length);
   return [
     audits.verdict("balances that are read at one time have the correct sum", "audits"),
     failedMultis.verdict("a multi whose check fails is refused", "multis"),
@@ -50,10 +53,7 @@ function checkFinalBalances(
   { prefix, initial }: AccountOptions,
   bounds: ReadonlyMap<string, Bounds>,
 ): Verdict {
-  const final = new GuaranteeCheck(
-    "final-balances",
-    "Every acknowledged transfer is in the final balances once.",
-  );
+  const final = beginCheck("final-balances");
   const balancesByState = new Map<string, Map<string, number>>();
   for (const { f, invocation, completion } of operations) {
     const path = String(fieldsOf(invocation.value)["path"]);
@@ -80,6 +80,7 @@ function checkFinalBalances(
       path,
     });
   }
+  if (bounds.size === 0) final.covered(0);
   return final.verdict("every acknowledged transfer is in the final balances once", "final balances");
 }
 

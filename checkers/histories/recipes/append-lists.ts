@@ -8,8 +8,9 @@ import {
 } from "../../../model/index.ts";
 import { blameOneOf, unknownBlame } from "../../verdicts/blame.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
-import { GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
+import type { GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
 import { groupBy } from "../../support/collections.ts";
+import { beginCheck } from "../../verdicts/checks/index.ts";
 
 interface ListRead {
   readonly list: string;
@@ -27,11 +28,8 @@ interface ListRead {
  * from an append that was not refused, and the final reads contain every acknowledged element. O(n log n).
  */
 export function checkAppendLists(events: readonly Event[]): Verdict[] {
-  const order = new GuaranteeCheck("list-order", "All clients see the appends to a list in the same order.");
-  const keptCheck = new GuaranteeCheck(
-    "list-nothing-lost",
-    "Every element whose append was acknowledged stays in its list.",
-  );
+  const order = beginCheck("list-order");
+  const keptCheck = beginCheck("list-nothing-lost");
 
   const operations = pairOperations(events);
   const appends = new Map<string, Operation>();
@@ -58,6 +56,8 @@ export function checkAppendLists(events: readonly Event[]): Verdict[] {
     if (longest !== undefined) checkRealTime(list, longest, appends, order);
   }
 
+  order.covered(reads.filter(({ elements }) => elements.length > 1).length);
+  keptCheck.covered(reads.filter(({ isFinal, list }) => isFinal && acknowledged.has(list)).length);
   return [
     order.verdict("every read shows a prefix of one order, which respects real time", "reads"),
     keptCheck.verdict("the final reads have every acknowledged element", "final reads"),

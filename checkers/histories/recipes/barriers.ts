@@ -3,10 +3,11 @@ import { unknownBlame } from "../../verdicts/blame.ts";
 import { MinHeap } from "../../support/min-heap.ts";
 import type { Doubt } from "../../verdicts/sentences/index.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
-import { type BrokenGuarantee, GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
+import type { BrokenGuarantee, GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
 import { groupBy } from "../../support/collections.ts";
 import { SessionEnds, lossAfter, lossesOf, signsOfLife } from "./session-ends.ts";
 import { placeOfEvent } from "../../verdicts/event-names.ts";
+import { beginCheck } from "../../verdicts/checks/index.ts";
 
 const lateShown = 20;
 
@@ -28,10 +29,7 @@ const lateShown = 20;
  * `leave` has ended without a further sign of life: a client cannot know at once that it has lost its place.
  */
 export function checkBarriers(events: readonly Event[]): Verdict[] {
-  const guarantee = new GuaranteeCheck(
-    "double-barrier",
-    "Nobody enters or leaves a barrier before all others are there.",
-  );
+  const guarantee = beginCheck("double-barrier");
   const operations = barrierOperations(events);
 
   const allDropouts = findDropouts(events, operations);
@@ -114,7 +112,8 @@ interface Phase extends BarrierSize {
 function checkRounds(phase: Phase, guarantee: GuaranteeCheck): void {
   const passes = phase.operations.filter(({ completion }) => completion?.type === "ok");
   if (passes.length === 0) return;
-  guarantee.checked();
+  // Nobody can pass a barrier for one too early.
+  if (phase.size > 1) guarantee.checked();
 
   const arrivals = new Arrivals(phase.operations);
   /** Operations that the others did not wait for. They do not form a round of their own. */

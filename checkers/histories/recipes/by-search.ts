@@ -1,6 +1,7 @@
 import {
   casRegister,
   nodeName,
+  pairOperations,
   parentPath,
   setOfValues,
   isFinalRead,
@@ -14,6 +15,10 @@ import {
 import { unknownBlame } from "../../verdicts/blame.ts";
 import { linearizable, type LinearizabilityVerdict } from "../linearizability/index.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
+import { declared } from "../../verdicts/checks/index.ts";
+import { concludeAs } from "../../verdicts/conclude.ts";
+import { countRepeated } from "./contention.ts";
+import { isErrorOfTree } from "../zookeeper/history/calls.ts";
 
 /*
  * Checks that treat the ensemble as a black box. They ignore zxids and search for an order of the operations
@@ -42,16 +47,21 @@ export function checkWritesBySearch(
 ): Verdict {
   const calls = asVersionedRegisters(history, isRegister);
   const verdict = linearizable(calls, versionedRegister("absent"), searchOptions);
-  return {
-    ...withOriginals(withZnodePaths(verdict, pathIn), byIndex(history)),
-    name: "writes-by-search",
-    meaning: "Some order of the writes to each znode explains all their responses and the final reads.",
-  };
+  const restored = withOriginals(withZnodePaths(verdict, pathIn), byIndex(history));
+  return concludeAs(declared("writes-by-search"), restored, countRewrites(calls, ["setData", "delete"]));
+}
+
+/** The number of answered calls with these names that follow another one on their znode. */
+function countRewrites(calls: readonly Event[], functions: readonly string[]): number {
+  const answered = pairOperations(calls).filter(
+    ({ f, completion }) => functions.includes(f) && completion?.type === "ok",
+  );
+  return countRepeated(answered.map(({ invocation }) => pathIn(invocation.value)));
 }
 
 /**
  * The writes to some znodes as calls of versioned registers. A definite error becomes a response (`ok` with
- * `{error}`), because BadVersion says something about the znode. Requests that were never sent are left out.
+ * `{error}`), because BadVersion says something about the znode. Refused and unsent requests are left out.
  */
 function asVersionedRegisters(
   history: readonly Event[],
@@ -65,8 +75,9 @@ function asVersionedRegisters(
   return selectOperations(history, isRelevant).map((event): Event => {
     const f = event.f === "sync+getData" ? "getData" : event.f;
     // Only a failure with a zxid is the response of a server.
-    if (event.type !== "fail" || event.zxid === undefined) return { ...event, f };
-    return { ...event, f, type: "ok", value: { error: event.error ?? "unknown" } };
+    const { type, zxid, error = "" } = event;
+    if (type !== "fail" || zxid === undefined || !isErrorOfTree(error)) return { ...event, f };
+    return { ...event, f, type: "ok", value: { error } };
   });
 }
 
@@ -138,12 +149,10 @@ export function withOriginals(verdict: Verdict, origins: readonly Event[]): Verd
 
 /** Checks compare-and-set operations, `cas {path, old, new}`, together with the final reads. */
 export function checkCasBySearch(history: readonly Event[], initial: string): Verdict {
-  const verdict = linearizable(asCasRegisters(history), partitionByPath(casRegister(initial)), searchOptions);
-  return {
-    ...withOriginals(withZnodePaths(verdict, pathIn), byIndex(history)),
-    name: "cas-by-search",
-    meaning: "Some order of the compare-and-sets explains all their responses and the final reads.",
-  };
+  const calls = asCasRegisters(history);
+  const verdict = linearizable(calls, partitionByPath(casRegister(initial)), searchOptions);
+  const restored = withOriginals(withZnodePaths(verdict, pathIn), byIndex(history));
+  return concludeAs(declared("cas-by-search"), restored, countRewrites(calls, ["cas"]));
 }
 
 /** A cas that fails has found another value, so it becomes `ok` with false. A final read becomes `read`. */
@@ -187,11 +196,9 @@ export function checkSetBySearch(history: readonly Event[], parent: string): Ver
   const origins = derivedCalls.map(({ origin }) => origin);
   const verdict = linearizable(events, setOfValues(), searchOptions);
   const pathOfElement = (name: Json): string => childPath(parent, String(name));
-  return {
-    ...withOriginals(withZnodePaths(verdict, pathOfElement), origins),
-    name: "set-by-search",
-    meaning: "Some order of the additions and removals explains all their responses and the final reads.",
-  };
+  const restored = withOriginals(withZnodePaths(verdict, pathOfElement), origins);
+  const changes = events.filter(({ type, f }) => type === "ok" && f !== "contains").length;
+  return concludeAs(declared("set-by-search"), restored, Math.max(0, changes - 1));
 }
 
 const setCalls: { readonly [f: string]: string } = { create: "add", delete: "remove" };

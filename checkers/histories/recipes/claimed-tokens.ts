@@ -1,8 +1,9 @@
 import type { Event } from "../../../model/index.ts";
 import { claimOf, clientOfProgram } from "../../../model/recipes/index.ts";
 import { unknownBlame } from "../../verdicts/blame.ts";
-import { GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
+import { beginCheck } from "../../verdicts/checks/index.ts";
+import { countContended } from "./contention.ts";
 
 /**
  * Checks the fencing tokens that programs show in their claims (the events `believes`). O(n).
@@ -13,10 +14,7 @@ import type { Verdict } from "../../verdicts/verdict.ts";
  * showing it. So the claims 7 and then 5 are right, if the second client had asked before the claim of 7.
  */
 export function checkClaimedTokens(events: readonly Event[]): Verdict {
-  const guarantee = new GuaranteeCheck(
-    "fencing-tokens",
-    "A client that asks later for leadership or for the lock gets a greater fencing token.",
-  );
+  const guarantee = beginCheck("fencing-tokens");
   const lastClaimByToken = new Map<number, Event>();
   let greatestToken = -Infinity;
   // A client's *floor* is the greatest token that had been claimed when the client last asked for its turn.
@@ -54,5 +52,7 @@ export function checkClaimedTokens(events: readonly Event[]): Verdict {
     lastClaimByToken.set(token, event);
     greatestToken = Math.max(greatestToken, token);
   }
+  const claims = [...lastClaimByToken.values()];
+  guarantee.covered(countContended(claims.map(({ process }) => ({ key: undefined, client: process }))));
   return guarantee.verdict("later holders have greater fencing tokens", "tokens");
 }

@@ -1,7 +1,7 @@
 import { type Event, type Json, pairOperations } from "../../../model/index.ts";
 import { blameOneOf } from "../../verdicts/blame.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
-import { GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
+import { beginCheck } from "../../verdicts/checks/index.ts";
 
 interface ConfigurationRead {
   /** The version of the znode; -1 if there was none. */
@@ -37,10 +37,7 @@ export function checkConfiguration(events: readonly Event[]): Verdict[] {
 
 /** `written` has the invocation of each write, by its number. */
 function checkOrder(reads: readonly ConfigurationRead[], written: ReadonlyMap<number, Event>): Verdict {
-  const order = new GuaranteeCheck(
-    "configuration-order",
-    "Nobody reads an older configuration after a newer one.",
-  );
+  const order = beginCheck("configuration-order");
   for (const { number, version, event } of reads) {
     order.checked();
     const source = written.get(number);
@@ -72,6 +69,7 @@ function checkOrder(reads: readonly ConfigurationRead[], written: ReadonlyMap<nu
       blame: blameOneOf([read.event.server, next.event.server]),
     });
   }
+  order.covered(Math.max(0, new Set(reads.map(({ version }) => version)).size - 1));
   return order.verdict("every value was written, and later versions are later writes", "reads");
 }
 
@@ -79,10 +77,7 @@ function checkCaughtUp(
   caughtUp: readonly ConfigurationRead[],
   acknowledgedEvents: readonly Event[],
 ): Verdict {
-  const last = new GuaranteeCheck(
-    "configuration-last",
-    "Every client eventually has the latest configuration.",
-  );
+  const last = beginCheck("configuration-last");
   for (const { number, event } of caughtUp) {
     last.checked();
     // A catch-up begins after all writes, so any write that was acknowledged before its response must show.
@@ -97,6 +92,7 @@ function checkCaughtUp(
         with: [missedEvent],
       });
   }
+  if (acknowledgedEvents.length === 0) last.covered(0);
   return last.verdict("every reader that has caught up has the last acknowledged version", "readers");
 }
 

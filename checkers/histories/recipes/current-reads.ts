@@ -2,8 +2,8 @@ import { shortSeconds } from "../../verdicts/sentences/index.ts";
 import { completionOf } from "./member.ts";
 import { type Event, type Json, type Operation, pairOperations } from "../../../model/index.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
-import { GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
 import { nsPerMs } from "../../support/time-units.ts";
+import { beginCheck } from "../../verdicts/checks/index.ts";
 
 /**
  * A register: `write v` and `cas [old, v]`, each value once, and `read` -> v. A read is stale if another
@@ -11,13 +11,12 @@ import { nsPerMs } from "../../support/time-units.ts";
  * responses are. O(n log n).
  */
 export function checkCurrentReads(events: readonly Event[]): Verdict {
-  const guarantee = new GuaranteeCheck(
-    "current-reads",
-    "A read shows every write that ended before the read began.",
-  );
+  const guarantee = beginCheck("current-reads");
   const operations = pairOperations(events).filter(({ completion }) => completion?.type === "ok");
   const reads = operations.filter(({ f }) => f === "read");
   const replaced = replacements(operations, reads);
+  const firstWriteAt = operations.find(({ f }) => f !== "read")?.completion?.index ?? Infinity;
+  guarantee.covered(reads.filter(({ invocation }) => invocation.index > firstWriteAt).length);
   let longestNs = 0;
   for (const read of reads) {
     guarantee.checked();
@@ -40,7 +39,7 @@ export function checkCurrentReads(events: readonly Event[]): Verdict {
 
 /** Adds the worst answer's staleness to a violation. */
 function withOldestResponse(verdict: Verdict, staleNs: number): Verdict {
-  if (verdict.verdict === "holds") return verdict;
+  if (verdict.verdict !== "violated") return verdict;
   return {
     ...verdict,
     detail: `${verdict.detail}; the oldest response was ${shortSeconds(staleNs)} out of date`,
@@ -96,10 +95,7 @@ function valueOf({ f, invocation, completion }: Operation): string {
  * before it ended. O(n m) for m members at a time.
  */
 export function checkCurrentMembers(events: readonly Event[], leaseMs: number): Verdict {
-  const guarantee = new GuaranteeCheck(
-    "current-members",
-    "A list shows every member that joined before it, and whose lease cannot have expired.",
-  );
+  const guarantee = beginCheck("current-members");
   let oldestNs = 0;
   for (const { list, member, join } of requiredMembers(events, leaseMs)) {
     guarantee.checked();

@@ -93,8 +93,6 @@ test.for<readonly [object, ...RecipeScript[]]>([
 });
 
 test.each([
-  ["zookeeper", "getData", "watches"],
-  ["election", "getData", "OneLeader"],
   ["lock", "acquire release", "mutual-exclusion"],
   ["recipe-queue", "enqueue dequeue drain", "queue-order"],
   ["barrier", "enter leave", "double-barrier"],
@@ -118,9 +116,10 @@ test("a key without operations to check does not make the others vacuous", () =>
       call("generate", ["a", null]),
       call("generate", ["b", null], ["b", 1]),
       call("generate", ["c", null], ["c", 1]),
+      call("generate", ["c", null], ["c", 2]),
     ]),
   );
-  expect([verdict?.verdict, verdict?.vacuous, verdict?.coverage?.examined]).toEqual(["holds", undefined, 2]);
+  expect([verdict?.verdict, verdict?.vacuous, verdict?.coverage?.examined]).toEqual(["holds", undefined, 3]);
 });
 
 test.each([

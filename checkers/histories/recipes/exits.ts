@@ -1,14 +1,11 @@
 import { type Event, fieldsOf } from "../../../model/index.ts";
 import { unknownBlame } from "../../verdicts/blame.ts";
-import { GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
+import { beginCheck } from "../../verdicts/checks/index.ts";
 
 /** Checks that a program exits only after it has lost contact with the servers (docs/programs.md). O(n). */
 export function checkExits(events: readonly Event[]): Verdict {
-  const guarantee = new GuaranteeCheck(
-    "exits",
-    "A program exits only after it has lost contact with the servers.",
-  );
+  const guarantee = beginCheck("exits");
   for (const event of events) {
     if (event.f === "program") guarantee.checked();
     if (event.f !== "exited") continue;

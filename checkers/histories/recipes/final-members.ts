@@ -2,7 +2,7 @@ import { type Event, type Json, pairOperations } from "../../../model/index.ts";
 import { hindranceOf, isSettling } from "../../../model/recipes/index.ts";
 import { doubtFromHindrance } from "../../verdicts/sentences/index.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
-import { GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
+import { beginCheck } from "../../verdicts/checks/index.ts";
 
 /** What is known about a member at one time: since which event it has been in the group, or out of it. */
 interface MemberState {
@@ -18,10 +18,7 @@ interface MemberState {
  * hindered the servers may have delayed the expiry. O(n).
  */
 export function checkFinalMembers(events: readonly Event[]): Verdict {
-  const guarantee = new GuaranteeCheck(
-    "final-members",
-    "The final member lists contain exactly the live members.",
-  );
+  const guarantee = beginCheck("final-members");
   const settling = events.find((event) => isSettling(event, "settling"));
   const doubt = doubtFromHindrance(hindranceOf(events));
   const { catchUps, invocations, completions } = classifyEvents(events);

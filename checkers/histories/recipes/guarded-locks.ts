@@ -2,12 +2,13 @@ import type { Event } from "../../../model/index.ts";
 import { unknownBlame } from "../../verdicts/blame.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import { groupBy } from "../../support/collections.ts";
-import { GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
 import { referTo } from "../zookeeper/history/describe.ts";
 import { readEvents } from "../zookeeper/history/read-events.ts";
 import type { ZnodeCall } from "../zookeeper/history/calls.ts";
 import { certainPart, collectHolds, lockOperations } from "./locks.ts";
 import { SessionEnds, signsOfLife } from "./session-ends.ts";
+import { beginCheck } from "../../verdicts/checks/index.ts";
+import { type Use, countContended } from "./contention.ts";
 
 /*
  * Checks locks by what they guard. Each lock has a znode that readers read and that writers write while they
@@ -23,13 +24,11 @@ import { SessionEnds, signsOfLife } from "./session-ends.ts";
  * znodes. O(n log n).
  */
 export function checkGuardWriters(events: readonly Event[], isGuard: (path: string) => boolean): Verdict {
-  const guarantee = new GuaranteeCheck(
-    "guard-writers",
-    "Only one holder of a lock at a time writes to what the lock guards.",
-  );
+  const guarantee = beginCheck("guard-writers");
   const writes = readEvents(events).calls.filter(
     (call) => call.op === "setData" && call.outcome === "ok" && isGuard(call.path),
   );
+  guarantee.covered(countContended(writes.map(useOf)));
   // By path: the write with the greatest token so far. A violation does not replace it, so each further write
   // of the outdated holder is reported, too.
   const greatestByPath = new Map<string, { readonly token: number; readonly call: ZnodeCall }>();
@@ -61,16 +60,15 @@ export function checkGuardReaders(
   events: readonly Event[],
   guardOf: (lock: string) => string | undefined,
 ): Verdict {
-  const guarantee = new GuaranteeCheck(
-    "guard-readers",
-    "Nobody writes to what a lock guards while others hold the lock for reading.",
-  );
+  const guarantee = beginCheck("guard-readers");
+  const { answered } = readEvents(events);
   const reads = groupBy(
-    readEvents(events).answered.filter(({ op, stat }) => op === "getData" && stat !== undefined),
+    answered.filter(({ op, stat }) => op === "getData" && stat !== undefined),
     ({ session, path }) => `${session} ${path}`,
   );
   const holds = collectHolds(lockOperations(events).operations, events).map(certainPart);
   const lastSigns = signsOfLife(events);
+  const firstReads: ZnodeCall[] = [];
   let ends: SessionEnds | undefined;
   for (const { lock, shared, from, endIndex } of holds) {
     if (!shared) continue;
@@ -84,6 +82,7 @@ export function checkGuardReaders(
     // It takes two reads to notice a write between them.
     if (first?.stat === undefined || within.length < 2) continue;
     guarantee.checked();
+    firstReads.push(first);
     const { version } = first.stat;
     const other = within.find(({ stat }) => stat?.version !== version);
     if (other?.completion === undefined) continue;
@@ -103,5 +102,11 @@ export function checkGuardReaders(
       doubt: isAlive ? undefined : "unseen-expiry",
     });
   }
+  const writes = answered.filter(({ op, outcome }) => op === "setData" && outcome === "ok");
+  guarantee.covered(countContended(firstReads.map(useOf), writes.map(useOf)));
   return guarantee.verdict("nobody writes while others read", "holds for reading");
+}
+
+function useOf({ path, session }: ZnodeCall): Use {
+  return { key: path, client: session };
 }

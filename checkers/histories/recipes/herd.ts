@@ -6,19 +6,18 @@ import {
   parseWatchEvent,
   sequenceNumber,
 } from "../../../model/index.ts";
-import { noHerd } from "../../../model/recipes/index.ts";
 import { getOrCreate } from "../../support/collections.ts";
 import { blameOneOf } from "../../verdicts/blame.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
-import { GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
 import { withoutAbandonedWatches } from "./abandoned-watches.ts";
+import { beginCheck } from "../../verdicts/checks/index.ts";
 
 /**
  * No herd effect: deleting a znode wakes at most one client, by a watch on it or on its parent. `isRelevant`
  * selects those znodes. O(n).
  */
 export function checkHerd(events: readonly Event[], isRelevant: (path: string) => boolean): Verdict {
-  const guarantee = new GuaranteeCheck(noHerd.name, noHerd.meaning);
+  const guarantee = beginCheck("NoHerd");
   const deletedPaths = deletedPathsByZxid(events);
   // By the key of a deletion: the first watch event that it caused, and the session that got the event.
   const woken = new Map<string, { readonly first: Event; readonly session: string }>();

@@ -2,11 +2,13 @@ import { type Event, parentPath, sessionsProcess } from "../../../model/index.ts
 import {
   type Guarantee,
   type Tenure,
+  clientOfProgram,
+  isWaiting,
   oneLeader,
   programOf,
   tenuresIn,
 } from "../../../model/recipes/index.ts";
-import { type BrokenGuarantee, GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
+import type { BrokenGuarantee, GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
 import { nsPerMs } from "../../support/time-units.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import { unknownBlame } from "../../verdicts/blame.ts";
@@ -14,6 +16,8 @@ import type { NamedOverlap, RuleReport } from "../../verdicts/sentences/index.ts
 import { minBy } from "../../support/collections.ts";
 import { ProgramTimeline } from "./program-timeline.ts";
 import { SessionEnds } from "./session-ends.ts";
+import { beginCheck, type CheckName } from "../../verdicts/checks/index.ts";
+import { type Use, countContended } from "./contention.ts";
 
 /**
  * Checks that one client at a time leads, or holds a lock: in a model, a run or a program
@@ -24,10 +28,20 @@ import { SessionEnds } from "./session-ends.ts";
  * token prevents harm in that time. A system without sessions shows nothing of the kind, so durations decide
  * there. O(n log n) if few tenures overlap.
  */
-export function checkHolders(events: readonly Event[], { name, meaning }: Guarantee): Verdict {
-  const guarantee = new GuaranteeCheck(name, meaning);
+export function checkHolders(events: readonly Event[], { name }: Guarantee): Verdict {
+  const guarantee = beginCheck(name as CheckName);
   const tenures = tenuresIn(events);
   guarantee.checked(tenures.length);
+  const claims = tenures.map(({ key, process }): Use => ({
+    key,
+    client: clientOfProgram(process) ?? process,
+  }));
+  // A client that waits in vain is a contender too. Claims without a key are all about one role.
+  const hasKeys = tenures.some(({ key }) => key !== undefined);
+  const requests = events
+    .filter(({ type, f }) => type === "invoke" && isWaiting(f))
+    .map(({ value, process }): Use => ({ key: hasKeys ? value : undefined, client: process }));
+  guarantee.covered(countContended(claims, [...claims, ...requests]));
   return checkOverlaps(guarantee, findOverlaps(tenures), events);
 }
 

@@ -6,10 +6,9 @@ import {
   parentPath,
   sequenceNumber,
 } from "../../../model/index.ts";
-import { candidatesPath, fencing, guardPath, oneLeader, parseTokens } from "../../../model/recipes/index.ts";
+import { candidatesPath, guardPath, oneLeader, parseTokens } from "../../../model/recipes/index.ts";
 import { firstAtLeast } from "../../support/ascending.ts";
 import { blameFor, unknownBlame } from "../../verdicts/blame.ts";
-import { GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import { readEvents } from "../zookeeper/history/read-events.ts";
 import type { ZnodeCall } from "../zookeeper/history/calls.ts";
@@ -19,6 +18,8 @@ import { checkHolders } from "./holders.ts";
 import { groupBy } from "../../support/collections.ts";
 import { countCauses } from "../zookeeper/scan/gaps.ts";
 import { buildTimeline, effectsOf } from "../zookeeper/scan/timeline.ts";
+import { beginCheck } from "../../verdicts/checks/index.ts";
+import { countContended } from "./contention.ts";
 
 export interface LeadershipOptions {
   /** The parent of the candidates; by default that of the workload leader-election. */
@@ -42,11 +43,9 @@ export function checkLeadership(events: readonly Event[], options: LeadershipOpt
 /** One candidate is the lowest, as long as each new one gets a greater number than all before it. */
 function checkLowestCandidate(events: readonly Event[], history: ZookeeperHistory, parent: string): Verdict {
   const { candidacies, parentCreatedAt } = candidaciesBelow(parent, history);
-  const lowest = new GuaranteeCheck(
-    "one-lowest-candidate",
-    "At any time one candidate has the lowest number.",
-  );
+  const lowest = beginCheck("one-lowest-candidate");
   lowest.checked(candidacies.length);
+  lowest.covered(Math.max(0, candidacies.length - 1));
   const decreases = findDecreasingNumbers(candidacies, parentCreatedAt);
 
   // A create may have no response, so a finding points to the first event that has reached its zxid.
@@ -90,9 +89,11 @@ function eventsWithNewZxid(events: readonly Event[]): Event[] {
  * - the last token never falls from one list to the next: [5, 9] and then [5, 7] breaks that.
  */
 function checkTokens(history: ZookeeperHistory, guard: string): Verdict {
-  const guarantee = new GuaranteeCheck(fencing.name, fencing.meaning);
+  const guarantee = beginCheck("Fencing");
   const calls = history.calls.filter((call) => call.path === guard && call.outcome === "ok" && call.zxid > 0);
   calls.sort((a, b) => a.zxid - b.zxid);
+  const writes = calls.filter(({ op }) => op === "setData");
+  guarantee.covered(countContended(writes.map(({ session }) => ({ key: guard, client: session }))));
 
   let newest: { readonly token: Zxid; readonly call: ZnodeCall } | undefined;
   for (const call of calls) {

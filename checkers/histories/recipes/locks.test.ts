@@ -44,7 +44,7 @@ describe("mutual exclusion", () => {
 
   test("a release by somebody else frees nothing", () => {
     expect(exclusion([0, "acquire", null], [1, "release", null], [1, "acquire", null])).toBe("violated");
-    expect(exclusion([0, "acquire", null], [1, "release", null, false])).toBe("holds");
+    expect(exclusion([0, "acquire", null], [1, "release", null, false])).toBe("vacuous");
   });
 
   test("a release that failed frees nothing", () => {
@@ -60,9 +60,9 @@ describe("mutual exclusion", () => {
     expect(exclusion([0, "acquire", "node-1"], [1, "acquire", "node-2"])).toBe("violated");
     expect(
       exclusion([0, "acquire", "a"], [1, "acquire", "b"], [0, "release", "a"], [0, "acquire", "c"]),
-    ).toBe("holds");
-    expect(exclusion([0, "acquire", { lock: "a" }], [1, "acquire", { lock: "b" }])).toBe("holds");
-    expect(exclusion([0, "acquire", "/locks/a"], [1, "acquire", "/locks/b"])).toBe("holds");
+    ).toBe("vacuous");
+    expect(exclusion([0, "acquire", { lock: "a" }], [1, "acquire", { lock: "b" }])).toBe("vacuous");
+    expect(exclusion([0, "acquire", "/locks/a"], [1, "acquire", "/locks/b"])).toBe("vacuous");
   });
 
   test("fencing tokens rise from owner to owner", () => {
@@ -87,7 +87,7 @@ describe("what people write", () => {
 
   test.each(["lock", "name", "resource", "lock-name", "lockId", "path"])("%s names a lock", (field) => {
     const named = (name: string): Json => ({ [field]: name });
-    expect(bothOf([0, "acquire", named("a")], [1, "acquire", named("b")])).toEqual(["holds", "holds"]);
+    expect(bothOf([0, "acquire", named("a")], [1, "acquire", named("b")])).toEqual(["vacuous", "holds"]);
     expect(bothOf([0, "acquire", named("a")], [1, "acquire", named("a")])).toEqual(["violated", "violated"]);
   });
 

@@ -13,11 +13,12 @@ import {
 import { unknownBlame } from "../../verdicts/blame.ts";
 import type { Doubt } from "../../verdicts/sentences/index.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
-import { GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
 import { groupBy } from "../../support/collections.ts";
 import { greatestBefore } from "./greatest-before.ts";
 import { type Losses, SessionEnds, lossAfter, lossesOf, signsOfLife } from "./session-ends.ts";
 import { placeOfEvent } from "../../verdicts/event-names.ts";
+import { beginCheck } from "../../verdicts/checks/index.ts";
+import { type Use, countContended } from "./contention.ts";
 
 export interface LockCheckOptions {
   /** Whether the history begins in the middle, so that few of its values are seen. */
@@ -43,12 +44,11 @@ export function checkLocks(
   { isExcerpt = false }: LockCheckOptions = {},
 ): Verdict[] {
   const { operations, valuesName, calls } = lockOperations(events);
-  const guarantee = new GuaranteeCheck(
-    "mutual-exclusion",
-    "No two clients hold conflicting locks at the same time.",
-  );
+  const guarantee = beginCheck("mutual-exclusion");
   const holds = collectHolds(operations, events);
   guarantee.checked(holds.length);
+  const requests = operations.filter(({ action }) => action === "acquire");
+  guarantee.covered(countContended(holds.map(useOf), requests.map(useOf)));
 
   // If values that were taken for owners name locks after all, two holders need not conflict.
   const isUnclear = valuesName !== "lock" && mayNameLocks(calls, isExcerpt);
@@ -140,10 +140,8 @@ function checkFences(operations: readonly LockOperation[]): readonly Verdict[] {
   const granted = operations.filter((operation) => isGrant(operation) && operation.fence !== undefined);
   if (granted.length === 0) return [];
 
-  const guarantee = new GuaranteeCheck(
-    "fencing-tokens",
-    "A client that asks later for leadership or for the lock gets a greater fencing token.",
-  );
+  const guarantee = beginCheck("fencing-tokens");
+  guarantee.covered(countContended(granted.map(useOf)));
   for (const grants of groupBy(granted, ({ lock }) => lock).values()) {
     // For each grant: the greatest token among those that had completed before it was requested. Overlapping
     // requests may get their tokens in either order.
@@ -174,6 +172,10 @@ function checkFences(operations: readonly LockOperation[]): readonly Verdict[] {
     }
   }
   return [guarantee.verdict("a client that gets a lock later gets a greater token", "tokens")];
+}
+
+function useOf({ lock, owner }: Pick<Hold, "lock" | "owner">): Use {
+  return { key: lock, client: owner };
 }
 
 function isGrant({ action, isRefused, completion }: LockOperation): boolean {

@@ -1,12 +1,13 @@
 import { type Event, EventError, type Json, type Operation, pairOperations } from "../../../model/index.ts";
 import type { RuleReport } from "../../verdicts/sentences/index.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
-import { GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
+import type { GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
 import { groupBy } from "../../support/collections.ts";
 import { Member, completionOf } from "./member.ts";
 import { SessionEnds } from "./session-ends.ts";
 import { placeOfEvent } from "../../verdicts/event-names.ts";
 import { firstAtLeast } from "../../support/ascending.ts";
+import { beginCheck } from "../../verdicts/checks/index.ts";
 
 /**
  * Group membership: `join m`, `leave m`, `members` -> list. Lists may be stale, and a member may disappear
@@ -94,10 +95,7 @@ class Session {
 }
 
 class MembershipCheck {
-  readonly #guarantee = new GuaranteeCheck(
-    "membership",
-    "A list of members shows one state of the group, which may be stale.",
-  );
+  readonly #guarantee = beginCheck("membership");
   readonly #operations: readonly Operation[];
   readonly #members: ReadonlyMap<string, Member>;
   readonly #missingMembers: MissingMembers;

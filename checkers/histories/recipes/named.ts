@@ -1,10 +1,8 @@
 import { type Event, EventError, bystanders, lockFunction, lockFunctions } from "../../../model/index.ts";
 import { type Verdict, byWeight, combinedFindings, withDetail } from "../../verdicts/verdict.ts";
-import { checkZookeeper, checksRequest } from "../zookeeper/index.ts";
 import { checkBarriers } from "./barriers.ts";
 import { checkQueue } from "./queue.ts";
 import { checkUniqueIds } from "./unique-ids.ts";
-import { checkLeadership } from "./leadership.ts";
 import { checkLocks, type LockCheckOptions } from "./locks.ts";
 import { checkMembership } from "./membership.ts";
 import { groupBy } from "../../support/collections.ts";
@@ -23,12 +21,6 @@ export interface NamedCheck {
 
 /** The specifications of `namedSpecifications` are checked by linearizability instead. */
 export const namedChecks: readonly NamedCheck[] = [
-  { name: "zookeeper", covers: checksRequest, check: (events) => checkZookeeper(events) },
-  {
-    name: "election",
-    covers: checksRequest,
-    check: (events) => [...checkLeadership(events), ...checkZookeeper(events)],
-  },
   recipe("lock", lockFunctions, checkLocks, (f) => lockFunction(f) !== undefined),
   recipe("recipe-queue", ["enqueue", "dequeue", "drain"], checkQueue),
   recipe("barrier", ["enter", "leave"], checkBarriers),
@@ -56,12 +48,7 @@ function recipe(
       refuseUnknownCalls(otherCalls, name, functions);
 
       const verdicts = checkByKey(events, (keyEvents) => check(keyEvents, options));
-      const isAsked = calls.some(({ f }) => covers(f));
-      const isAnswered = events.some(({ type, f }) => type === "ok" && covers(f));
-      return verdicts.map((verdict) => {
-        const isUntested = verdict.verdict === "holds" && isAsked && !isAnswered;
-        return isUntested ? asUntested(verdict) : withUncheckedCalls(verdict, otherCalls.length);
-      });
+      return verdicts.map((verdict) => withUncheckedCalls(verdict, otherCalls.length));
     },
   };
 }
@@ -75,11 +62,6 @@ function refuseUnknownCalls(otherCalls: readonly Event[], name: string, function
     `${name} knows no operation ${JSON.stringify(unknownCall.f)}, only ${functions.join(", ")}`,
     "choose what the history is about with --as",
   );
-}
-
-function asUntested(verdict: Verdict): Verdict {
-  const detail = "no operation was answered, so nothing was tested";
-  return { name: verdict.name, verdict: "unknown", detail, ...combinedFindings([verdict]) };
 }
 
 function withUncheckedCalls(verdict: Verdict, count: number): Verdict {

@@ -1,7 +1,8 @@
 import { type Event, fieldsOf, isFinalRead, pairOperations } from "../../../model/index.ts";
 import { groupBy } from "../../support/collections.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
-import { type BrokenGuarantee, GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
+import type { BrokenGuarantee, GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
+import { beginCheck } from "../../verdicts/checks/index.ts";
 
 /**
  * Checks ephemeral znodes as their clients see them, without zxids. A session finds its own ephemeral znode
@@ -9,14 +10,8 @@ import { type BrokenGuarantee, GuaranteeCheck } from "../../verdicts/guarantee-c
  * znode of a session that was closed before. `checkLeases` judges the sessions that must expire. O(n).
  */
 export function checkOwnEphemerals(events: readonly Event[], parent: string): Verdict[] {
-  const survival = new GuaranteeCheck(
-    "own-ephemerals-stay",
-    "A session finds the ephemeral znodes that it created.",
-  );
-  const cleanup = new GuaranteeCheck(
-    "ephemerals-go",
-    "Ephemeral znodes are gone when their session was closed.",
-  );
+  const survival = beginCheck("own-ephemerals-stay");
+  const cleanup = beginCheck("ephemerals-go");
 
   const operations = pairOperations(events);
   // By path: the response to the last successful create so far.
@@ -54,6 +49,7 @@ export function checkOwnEphemerals(events: readonly Event[], parent: string): Ve
         cleanup.broken(survivor);
     }
   }
+  if (![...created.values()].some(({ session }) => closedAt.has(session))) cleanup.covered(0);
   return [
     survival.verdict("a session finds the ephemeral znodes that it made", "looks"),
     cleanup.verdict("ephemeral znodes are gone when their sessions are over", "final lists"),

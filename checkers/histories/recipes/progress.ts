@@ -19,9 +19,11 @@ import {
 } from "../../../model/recipes/index.ts";
 import { unknownBlame } from "../../verdicts/blame.ts";
 import { groupBy } from "../../support/collections.ts";
-import { GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
+import type { GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
 import { doubtFromHindrance, type OwedResponse, type OwnedZnode } from "../../verdicts/sentences/index.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
+import { beginCheck, type CheckName, declared } from "../../verdicts/checks/index.ts";
+import { type Use, countContended, hasFaults } from "./contention.ts";
 
 /**
  * Checks that nobody waits forever, as far as a run can show. O(n).
@@ -36,11 +38,7 @@ import type { Verdict } from "../../verdicts/verdict.ts";
  * for.
  */
 export function checkProgress(events: readonly Event[]): Verdict {
-  return checkWaits(
-    events,
-    { name: "progress", meaning: "Nobody waits forever once all faults are undone." },
-    nobodyWaits,
-  );
+  return checkWaits(events, declared("progress"), nobodyWaits);
 }
 
 const nobodyWaits = "once all faults are undone, nobody waits forever";
@@ -69,11 +67,11 @@ type IsBreach = (invocation: Event, settled: Event) => boolean;
 
 function checkWaits(
   events: readonly Event[],
-  { name, meaning }: Guarantee,
+  { name }: Guarantee,
   summary: string,
   isBreach: IsBreach = () => true,
 ): Verdict {
-  const guarantee = new GuaranteeCheck(name, meaning);
+  const guarantee = beginCheck(name as CheckName);
   const begin = events.find((event) => isSettling(event, "settling"));
   const end = events.findLast((event) => isSettling(event, "settled"));
   // Without both events the clients had no fault-free span in which to finish, so nothing is checked.
@@ -82,7 +80,9 @@ function checkWaits(
   const hindrance = hindranceOf(events);
   const znodes = ephemeralsAfter(events, end);
   const settlingNs = end.time - begin.time;
-  for (const { process, f, invocation, completion } of operationsOfClients(events, begin, guarantee)) {
+  const operations = operationsOfClients(events, begin, guarantee);
+  if (!hasFaults(events)) guarantee.covered(countContended(usesIn(operations)));
+  for (const { process, f, invocation, completion } of operations) {
     const endedBeforeSettling = completion !== undefined && completion.index < begin.index;
     // An operation that ended during the faults is no case, unless it gave its client the lead or the lock.
     const gotTurn = isWaiting(f) && completion?.type === "ok";
@@ -106,6 +106,16 @@ function checkWaits(
     });
   }
   return guarantee.verdict(summary, "operations");
+}
+
+/** Clients that take turns wait only for those who ask for the same lock. Any others may wait for anybody. */
+function usesIn(operations: readonly ClientOperation[]): readonly Use[] {
+  const turns = operations.filter(({ f }) => isWaiting(f));
+  if (turns.length === 0) return operations.map(({ process }) => ({ key: undefined, client: process }));
+  return turns.map(({ process, f, invocation: { value } }) => ({
+    key: f !== "lead" && typeof value === "string" ? value : undefined,
+    client: process,
+  }));
 }
 
 /**

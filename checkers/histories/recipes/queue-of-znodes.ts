@@ -8,7 +8,7 @@ import { type Verdict, plainVerdict } from "../../verdicts/verdict.ts";
 import { byIndex, withOriginals } from "./by-search.ts";
 import { checkQueue } from "./queue.ts";
 import { elementOf } from "../../../model/recipes/index.ts";
-import { GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
+import { beginCheck } from "../../verdicts/checks/index.ts";
 
 /**
  * `checkQueue` for a queue whose elements are the children of `path`. The final lists show the outcome of
@@ -186,10 +186,7 @@ function resolveOutcomes(operations: readonly Operation[], remaining: ReadonlySe
  * that ended `info` may or may not remain. O(n).
  */
 export function checkQueueRemains(events: readonly Event[], path: string): Verdict {
-  const guarantee = new GuaranteeCheck(
-    "queue-remains",
-    "Every element left in the queue was enqueued, and not dequeued.",
-  );
+  const guarantee = beginCheck("queue-remains");
   const { enqueued, acknowledged, dequeued, doubtful } = collectElements(pairOperations(events));
   for (const { invocation, completion } of finalLists(events, path)) {
     guarantee.checked();
@@ -228,6 +225,7 @@ export function checkQueueRemains(events: readonly Event[], path: string): Verdi
         });
     }
   }
+  if (enqueued.size === 0) guarantee.covered(0);
   return guarantee.verdict("the remaining elements were enqueued, and not dequeued", "final lists");
 }
 

@@ -4,8 +4,10 @@ import { sumBy } from "../../support/collections.ts";
 import { unknownBlame } from "../../verdicts/blame.ts";
 import { linearizableOperations, operationsOf, type TimedOperation } from "../linearizability/index.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
-import { GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
+import type { GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
 import { placeOfEvent } from "../../verdicts/event-names.ts";
+import { beginCheck, declared } from "../../verdicts/checks/index.ts";
+import { concludeAs } from "../../verdicts/conclude.ts";
 
 const queueFunctions: ReadonlySet<string> = new Set(["enqueue", "dequeue", "drain"]);
 
@@ -16,7 +18,7 @@ const queueFunctions: ReadonlySet<string> = new Set(["enqueue", "dequeue", "drai
  * log n) if the elements are distinct.
  */
 export function checkQueue(events: readonly Event[]): Verdict[] {
-  const guarantee = new GuaranteeCheck("queue-elements", "Each element is dequeued once, and none is lost.");
+  const guarantee = beginCheck("queue-elements");
   const queue = fifoQueue();
   const calls = operationsOf(events.filter(({ f }) => queueFunctions.has(f)));
   // This splits each drain into single dequeues.
@@ -27,11 +29,7 @@ export function checkQueue(events: readonly Event[]): Verdict[] {
   const order = linearizableOperations(operations, queue);
   return [
     guarantee.verdict("each element is dequeued once, and none is lost", "elements"),
-    {
-      ...order,
-      name: "queue-order",
-      meaning: "Elements are dequeued in FIFO order.",
-    },
+    concludeAs(declared("queue-order"), order, order.covered ?? 0),
   ];
 }
 

@@ -220,7 +220,7 @@ describe("queues, ids, barriers, membership", () => {
     expect(outcome(checkLocks(events), "mutual-exclusion")).toBe("holds");
   });
 
-  const recipes = namedChecks.filter(({ name }) => name !== "zookeeper" && name !== "election");
+  const recipes = namedChecks;
 
   test.each(recipes)("$name refuses an operation that it does not know", ({ name, check }) => {
     const { events } = new HistoryBuilder().invoke(0, "wibble", 1).ok(0);
@@ -268,7 +268,8 @@ describe("queues, ids, barriers, membership", () => {
       membership: "join",
     };
     const { events } = new HistoryBuilder().invoke(0, calls[name] ?? "generate", 1).info(0);
-    for (const { verdict } of check(events)) expect(verdict).toBe("unknown");
+    for (const { verdict, vacuous } of check(events))
+      expect(vacuous === true || verdict === "unknown").toBe(true);
   });
 
   test("a refused element is not in a queue, and null does not count as a repeated id", () => {

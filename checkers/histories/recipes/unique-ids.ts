@@ -8,8 +8,8 @@ import {
 } from "../../../model/index.ts";
 import { unknownBlame } from "../../verdicts/blame.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
-import { GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
 import { greatestBefore } from "./greatest-before.ts";
+import { beginCheck } from "../../verdicts/checks/index.ts";
 
 export interface UniqueIdsOptions {
   /** Later ids have to be greater. */
@@ -24,7 +24,7 @@ export interface UniqueIdsOptions {
  * InputError for any other id if the order is checked. O(n log n).
  */
 export function checkUniqueIds(events: readonly Event[], options: UniqueIdsOptions = {}): Verdict[] {
-  const unique = new GuaranteeCheck("unique-ids", "No id is issued twice.");
+  const unique = beginCheck("unique-ids");
   const byId = new Map<string, Operation>();
   const answeredOperations = pairOperations(events).filter(
     ({ f, completion }) => f === "generate" && completion?.type === "ok" && completion.value !== null,
@@ -47,13 +47,14 @@ export function checkUniqueIds(events: readonly Event[], options: UniqueIdsOptio
     byId.set(id, operation);
   }
 
+  unique.covered(Math.max(0, answeredOperations.length - 1));
   const verdicts = [unique.verdict("no id is issued twice", "ids")];
   if (options.increasing === true) verdicts.push(checkIncreasing(answeredOperations, options));
   return verdicts;
 }
 
 function checkIncreasing(operations: readonly Operation[], { wraps }: UniqueIdsOptions): Verdict {
-  const guarantee = new GuaranteeCheck("increasing-ids", "An id that is asked for later is greater.");
+  const guarantee = beginCheck("increasing-ids");
   // As in serial number arithmetic, a counter that wraps is greater if it is less than half the range ahead.
   const isGreater = (one: bigint, other: bigint): boolean =>
     wraps === true ? BigInt.asIntN(32, one - other) > 0n : one > other;
@@ -79,6 +80,7 @@ function checkIncreasing(operations: readonly Operation[], { wraps }: UniqueIdsO
       blame: unknownBlame,
     });
   }
+  guarantee.covered(greatest.filter((earlier) => earlier !== undefined).length);
   return guarantee.verdict("later ids are greater", "ids");
 }
 

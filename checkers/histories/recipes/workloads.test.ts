@@ -63,18 +63,20 @@ describe("what sessions prove", () => {
     const writers = (tokens: readonly number[]): Verdict[] => [
       checkGuardWriters(history(tokens, false), (path) => path === guard),
     ];
-    expect(outcome(writers([3, 3, 5]), "guard-writers")).toBe("holds");
+    // One session has written all tokens.
+    expect(outcome(writers([3, 3, 5]), "guard-writers")).toBe("vacuous");
     expect(outcome(writers([3, 5, 3]), "guard-writers")).toBe("violated");
     const readers = (writes: boolean): Verdict[] => [
       checkGuardReaders(history([], writes), (lock) => `/${lock}-guard`),
     ];
-    expect(outcome(readers(false), "guard-readers")).toBe("holds");
+    expect(outcome(readers(false), "guard-readers")).toBe("vacuous");
     expect(outcome(readers(true), "guard-readers")).toBe("violated");
   });
 
   test("a client that still waits at the end waits forever", () => {
     const settled = (ends: boolean): Verdict[] => {
       const builder = new HistoryBuilder().invoke("client-0", "acquire").add(settlingDraft("settling"));
+      builder.invoke("client-1", "acquire").info("client-1");
       if (ends) builder.info("client-0");
       return [checkProgress(builder.add(settlingDraft("settled")).events)];
     };

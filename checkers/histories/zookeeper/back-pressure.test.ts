@@ -9,7 +9,7 @@ function history(...floods: readonly Partial<Backlog>[]): readonly Event[] {
 
 test("a server may hold twice its limit, and ten requests more", () => {
   const [verdict] = checkBackPressure(history({ held: 110 }, {}));
-  expect(verdict).toMatchObject({ verdict: "holds", coverage: { examined: 1, skipped: 1 } });
+  expect(verdict).toMatchObject({ verdict: "holds", coverage: { examined: 1, skipped: 0 } });
   expect(verdict?.vacuous).toBeUndefined();
 });
 
@@ -21,11 +21,10 @@ test("a server that holds one more is blamed", () => {
 
 test.each([
   ["was not measured", {}],
+  ["never had to wait", { held: 0 }],
   ["could not exceed the bound", { held: 2500, limit: 1245 }],
-])("a flood that %s is not checked", (_, flood) => {
-  expect(checkBackPressure(history(flood))).toMatchObject([
-    { verdict: "holds", vacuous: true, detail: expect.stringMatching(/^Not checked/) },
-  ]);
+])("a flood that %s exercises nothing", (_, flood) => {
+  expect(checkBackPressure(history(flood))).toMatchObject([{ verdict: "holds", vacuous: true }]);
 });
 
 test("a run without a flood has no verdict", () => {

@@ -1,6 +1,8 @@
-import { type Event, formatCount, parseBacklog } from "../../../model/index.ts";
-import { GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
+import { beginCheck } from "../../verdicts/checks/index.ts";
+import type { Event } from "../../../model/history/index.ts";
+import { formatCount } from "../../../model/plural.ts";
+import { parseBacklog } from "../../../model/sequential/znodes/index.ts";
 
 /**
  * The most requests of one connection that a server can have read and not answered.
@@ -23,10 +25,7 @@ function heldMax(limit: number): number {
  * the end, and lets all other clients wait behind the flood. There is a verdict only if a run had a flood.
  */
 export function checkBackPressure(events: readonly Event[]): readonly Verdict[] {
-  const check = new GuaranteeCheck(
-    "back-pressure",
-    "A server stops reading requests when it has more than globalOutstandingLimit.",
-  );
+  const check = beginCheck("back-pressure");
   const floods = events.flatMap((event) => {
     const backlog = parseBacklog(event);
     return backlog === undefined ? [] : { ...backlog, event };
@@ -43,11 +42,10 @@ export function checkBackPressure(events: readonly Event[]): readonly Verdict[] 
     if (held > bound) check.broken({ kind: "no-back-pressure", details, at: event, session });
   }
 
-  const why = "got too few responses, was not listed by `cons`, or was too short for the limit";
-  const skipped = floods.length - peaks.length;
-  // Faults can cut every flood short. That does not make the rest of the run inconclusive.
-  if (peaks.length === 0) return [{ ...check.verdict("", ""), detail: `Not checked: each flood ${why}.` }];
-  check.notChecked(`such a flood ${why}`, skipped);
-  const extent = `; at most ${formatCount(Math.max(...peaks))} requests of one connection were held`;
+  // Faults can cut any flood short, so such a flood is no case that was left unjudged.
+  check.count("too short or not measured", floods.length - peaks.length);
+  // A server that answers each request before it reads the next has no reason to stop reading.
+  check.covered(peaks.filter((held) => held > 1).length);
+  const extent = `; at most ${formatCount(Math.max(0, ...peaks))} requests of one connection were held`;
   return [check.verdict("servers stop reading from a flood", "floods", undefined, extent)];
 }

@@ -1,12 +1,11 @@
-import {
-  type BrokenGuarantee,
-  GuaranteeCheck,
-  toFinding,
-  toViolation,
-} from "../../verdicts/guarantee-check.ts";
+import { type BrokenGuarantee, toFinding, failureFrom } from "../../verdicts/guarantee-check.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
-import { type Event, parseSessionEvent, plural } from "../../../model/index.ts";
 import { appendTo } from "../../support/collections.ts";
+import { beginCheck, declared } from "../../verdicts/checks/index.ts";
+import { conclude } from "../../verdicts/conclude.ts";
+import type { Event } from "../../../model/history/index.ts";
+import { parseSessionEvent } from "../../../model/sequential/znodes/index.ts";
+import { plural } from "../../../model/plural.ts";
 
 /**
  * Finds connections that our client ended because the server answered out of order, or sent what cannot be
@@ -14,10 +13,7 @@ import { appendTo } from "../../support/collections.ts";
  * For example, requests 4 and 5 are open, and the reply to 5 comes first. The server has then skipped 4.
  */
 export function checkWireProtocol(events: readonly Event[]): Verdict {
-  const guarantee = new GuaranteeCheck(
-    "wire-protocol",
-    "A server answers the requests of a connection in order, and in ZooKeeper's format.",
-  );
+  const guarantee = beginCheck("wire-protocol");
   const lostRequests = events.filter(({ type, xid }) => type === "info" && xid !== undefined);
 
   for (const event of events) {
@@ -52,10 +48,7 @@ export function checkWireProtocol(events: readonly Event[]): Verdict {
  * tried one.
  */
 export function checkSessionPasswords(events: readonly Event[]): readonly Verdict[] {
-  const guarantee = new GuaranteeCheck(
-    "session-passwords",
-    "A client can resume a session only with its password.",
-  );
+  const guarantee = beginCheck("session-passwords");
   const attempts = events.flatMap((event) => {
     const sessionEvent = parseSessionEvent(event);
     return sessionEvent?.f === "wrong-password" ? { ...sessionEvent, event } : [];
@@ -77,7 +70,7 @@ export function checkSessionPasswords(events: readonly Event[]): readonly Verdic
  * resumed the session later, which shows that it had not ended.
  *
  * A refusal leaves no trace in a history, so no case can show that the guarantee was kept. Without a
- * violation, the verdict is vacuous.
+ * violation, the check is not exercised.
  */
 export function checkReadOnlyMode(events: readonly Event[]): readonly Verdict[] {
   let acceptedCount = 0;
@@ -101,28 +94,15 @@ export function checkReadOnlyMode(events: readonly Event[]): readonly Verdict[] 
 
   observations.sort((a, b) => a.at!.index - b.at!.index);
   return [
-    {
+    conclude({
       name: "read-only-mode",
-      meaning: "A server without a leader accepts no global session.",
-      ...concludeReadOnly(observations, acceptedCount),
+      meaning: declared("read-only-mode").meaning,
+      failure: failureFrom(observations),
+      detail: `Not checked: ${plural(acceptedCount, "connection")} to a server without a leader. Such a server accepts a session that has expired.`,
+      covered: observations.length,
       findings: observations.map(toFinding),
       coverage: { examined: observations.length, skipped: acceptedCount - observations.length },
       counts: { checked: 0, violations: observations.length, "accepted without a leader": acceptedCount },
-    },
+    }),
   ];
-}
-
-function concludeReadOnly(
-  observations: readonly BrokenGuarantee[],
-  acceptedCount: number,
-): Pick<Verdict, "verdict" | "vacuous" | "detail" | "violation"> {
-  const [first, ...others] = observations;
-  if (first === undefined) {
-    const detail = `Not checked: ${plural(acceptedCount, "connection")} to a server without a leader. Such a server accepts a session that has expired.`;
-    return { verdict: "holds", vacuous: true, detail };
-  }
-
-  const violation = toViolation(first);
-  const aboutOthers = others.length === 0 ? "" : ` (and ${others.length} more like it)`;
-  return { verdict: "violated", detail: violation.summary + aboutOthers, violation };
 }

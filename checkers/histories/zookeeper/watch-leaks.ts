@@ -1,7 +1,8 @@
 import { type Event, type Finding, type ServerName, pairOperations } from "../../../model/index.ts";
 import { toFinding } from "../../verdicts/guarantee-check.ts";
-import { describeFinding } from "../../verdicts/sentences/index.ts";
-import { type Verdict, violatedWith } from "../../verdicts/verdict.ts";
+import type { Verdict } from "../../verdicts/verdict.ts";
+import { declared } from "../../verdicts/checks/index.ts";
+import { conclude } from "../../verdicts/conclude.ts";
 
 /** What a server answers to two four-letter words when no client is connecting. */
 export interface WatchLists {
@@ -70,32 +71,24 @@ function setsWatch(request: Event, { session, path }: SessionWatch): boolean {
 
 /**
  * Finds servers that keep the watches of closed connections. Such a server runs out of memory in the end.
- * `skipped` names the servers that gave no lists. The verdict is vacuous if none did.
+ * `skipped` names the servers that gave no lists.
  */
 export function checkWatchLeaks(
   lists: readonly WatchLists[],
   skipped: readonly ServerName[] = [],
   events: readonly Event[] = [],
 ): Verdict {
-  const leaks = lists.flatMap((list) => leaksOn(list, events));
-  const common = {
-    name: "watch-leaks",
-    meaning: "A server drops the watches of a connection that has ended.",
-    findings: leaks,
-    coverage: { examined: lists.length, skipped: skipped.length },
-  };
-  if (leaks.length > 0) return { ...common, ...violatedWith(leaks.map(describeFinding).join("; ")) };
-
-  const whySkipped = "A server is skipped if it does not answer, or has the optimized watch manager.";
-  if (lists.length === 0) {
-    const detail = `No server's watches were read. ${whySkipped}`;
-    return { ...common, verdict: "holds", vacuous: true, detail };
-  }
-
   const servers = lists.map(({ server }) => server).join(", ");
-  const noLeaks = `At the end, ${servers} had data watches only for open connections.`;
-  if (skipped.length === 0) return { ...common, verdict: "holds", detail: noLeaks };
-
-  const detail = `${noLeaks} Not checked: ${skipped.join(", ")}. ${whySkipped}`;
-  return { ...common, verdict: "holds", detail, counts: { "not checked": skipped.length } };
+  const rest =
+    skipped.length === 0
+      ? ""
+      : ` Not checked: ${skipped.join(", ")}. A server is skipped if it does not answer, or has the optimized watch manager.`;
+  return conclude({
+    ...declared("watch-leaks"),
+    detail: `At the end, ${servers} had data watches only for open connections.${rest}`,
+    covered: lists.length,
+    findings: lists.flatMap((list) => leaksOn(list, events)),
+    coverage: { examined: lists.length, skipped: skipped.length },
+    ...(lists.length > 0 && skipped.length > 0 && { counts: { "not checked": skipped.length } }),
+  });
 }

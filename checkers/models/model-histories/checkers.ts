@@ -1,7 +1,8 @@
 import { specificationNamed, type Event, type HistoryGuarantee } from "../../../model/index.ts";
 import { linearizable } from "../../histories/linearizability/index.ts";
-import { namedChecks, type NamedCheck } from "../../histories/recipes/index.ts";
+import { checkLeadership, namedChecks, type NamedCheck } from "../../histories/recipes/index.ts";
 import { type Verdict, worst } from "../../verdicts/verdict.ts";
+import { checkZookeeper, checksRequest } from "../../histories/zookeeper/index.ts";
 
 /** A checker's verdict on a history, for one guarantee. */
 export type Checker = (events: readonly Event[]) => Verdict;
@@ -24,9 +25,20 @@ export function checkedEvents({ as, only }: HistoryGuarantee, events: readonly E
   return checked.map((event) => ({ ...event, f: event.f.replace(/^sync\+/, "") }));
 }
 
+const zookeeper: NamedCheck = {
+  name: "zookeeper",
+  covers: checksRequest,
+  check: (events) => checkZookeeper(events),
+};
+const election: NamedCheck = {
+  ...zookeeper,
+  name: "election",
+  check: (events) => [...checkLeadership(events), ...checkZookeeper(events)],
+};
+
 /** `as` names either a check with several verdicts, such as "lock", or a data type, such as "register". */
 function findNamedCheck(as: string): NamedCheck | undefined {
-  return namedChecks.find(({ name }) => name === as);
+  return [zookeeper, election, ...namedChecks].find(({ name }) => name === as);
 }
 
 function checkOf(guarantee: HistoryGuarantee): Checker {

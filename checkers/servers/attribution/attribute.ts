@@ -8,13 +8,7 @@ import { Cutoff } from "./cutoff.ts";
 import { type CauseEvidence, Facts } from "./facts.ts";
 import { type MetTrigger, findTriggers } from "./triggers.ts";
 import { restoreTriggers } from "./replays.ts";
-import {
-  type Sighting,
-  type SuspectedDefect,
-  findSightings,
-  findSuspects,
-  findTriggered,
-} from "./symptoms.ts";
+import { type Sighting, findSightings, findTriggered } from "./symptoms.ts";
 import { ListedEvents } from "../../verdicts/recorded-events.ts";
 import { describeFinding } from "../../verdicts/sentences/index.ts";
 
@@ -62,9 +56,6 @@ function withLeader(finding: Finding, facts: Facts): Finding {
   return leader === undefined ? finding : { ...finding, leader };
 }
 
-/** A symptom that more defects share points to none of them. */
-const suspectsMax = 2;
-
 class Causes {
   readonly #facts: Facts;
   readonly #triggers: readonly MetTrigger[];
@@ -85,42 +76,21 @@ class Causes {
     return causes.filter((id) => !this.#facts.fixed.includes(id) && isPossibleIn(releases, id));
   }
 
-  /** The defects with this symptom that lack their trigger, or that the release has fixed. */
+  /** The defects that have both this symptom and their trigger, and that the build may or should lack. */
   resembledBy(finding: Finding): readonly KnownIssue[] {
-    // Only a failed replay has a zxid. The other reasons not to start have nothing in common with it.
-    if (finding.kind === "cannot-start" && finding.zxid === undefined) return [];
     const releases = this.#facts.releases(blamedServers(finding.blame));
-    const triggered = findTriggered(finding, this.#triggers, this.#facts);
-    const suspects = findSuspects(finding);
-    // An outage or a wrong read has countless causes besides our records.
-    const isCommon =
-      finding.kind === "not-serving" ||
-      finding.kind === "wrong-read" ||
-      new Set(suspects.map(({ defect }) => defect)).size > suspectsMax;
-    return suspects.flatMap((suspect) => {
-      const { defect } = suspect;
-      const isTriggered = triggered.some((sighting) => sighting.defect === defect);
-      if (isCommon && !isTriggered) return [];
-      const because = this.#whyNotCause(suspect, releases, isTriggered);
+    return findTriggered(finding, this.#triggers, this.#facts).flatMap(({ defect }) => {
+      const because = this.#whyNotCause(defect, releases);
       return because === undefined ? [] : { ...asIssue(defect), because };
     });
   }
 
-  /** Why a defect with the right symptom is not the cause. Undefined if it is not worth a mention. */
-  #whyNotCause(
-    { defect, mechanism }: SuspectedDefect,
-    releases: readonly string[],
-    isTriggered: boolean,
-  ): string | undefined {
-    if (this.#facts.fixed.includes(defect.id))
-      return isTriggered ? "the servers have its fix or its patch" : undefined;
-    // If nothing names the release, a defect is possible, but the build may also have its fix. So even a
-    // defect that was triggered can fail to count as the cause.
-    if (isPossibleIn(releases, defect.id)) {
-      if (mechanism.trigger === undefined) return `zabcheck does not look for its trigger: ${defect.needs}`;
-      return isTriggered ? "the release is unknown" : `nothing shows its trigger: ${defect.needs}`;
-    }
-    if (isTriggered && releases.every((release) => isFixedIn(release, defect)))
+  /** Undefined if the defect is not worth a mention. */
+  #whyNotCause(defect: Sighting["defect"], releases: readonly string[]): string | undefined {
+    if (this.#facts.fixed.includes(defect.id)) return "the servers have its fix or its patch";
+    // If nothing names the release, the build may have the defect or its fix.
+    if (isPossibleIn(releases, defect.id)) return "the release is unknown";
+    if (releases.every((release) => isFixedIn(release, defect)))
       return `${releases.join(", ")} has its fix, so this may be a regression`;
     return undefined;
   }

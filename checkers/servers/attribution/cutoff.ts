@@ -4,6 +4,7 @@ import { endOfTime } from "../../support/time-units.ts";
 import type { Verdict, checkedToEnd } from "../../verdicts/verdict.ts";
 import type { Facts } from "./facts.ts";
 import type { Sighting } from "./symptoms.ts";
+import { declared } from "../../verdicts/checks/index.ts";
 
 /**
  * The first harmful defect of a run. From its trigger on, the servers may have wrong data, so a later finding
@@ -49,7 +50,7 @@ export class Cutoff {
     const advice = patch === undefined ? "" : " With --patches all, the servers get a patch for it.";
     return {
       name: "checked-to-end",
-      meaning: "No known defect harms the servers, so that every finding can be judged.",
+      meaning: declared("checked-to-end").meaning,
       verdict: "unknown",
       detail: `What follows ${id}${when} is not checked (${plural(count, "finding")}).${advice}`,
     };

@@ -58,7 +58,7 @@ table("crash-in-truncate", [
 
 // A leader does not log what it discards, so nothing tells this defect from a bug that skips a COMMIT.
 test.for(["commit-skips-proposal", "commit-out-of-order"] as const)(
-  "%s only resembles cleared-queue, even when the leader has just dropped that follower",
+  "%s is not blamed on cleared-queue, even when the leader has just dropped that follower",
   async (kind) => {
     const evidence = await evidenceOf({
       s1: { 3: "Closing connection to peer due to transaction timeout." },
@@ -66,7 +66,7 @@ test.for(["commit-skips-proposal", "commit-out-of-order"] as const)(
     const [verdict] = attribute([verdictOn(found(kind, "s3", { at: 3 }))], evidence);
     expect(verdict).toMatchObject({ verdict: "violated" });
     expect(verdict!.findings![0]!.causes).toBeUndefined();
-    expect(verdict!.resembles!.map(({ issue }) => issue)).toContain("cleared-queue");
+    expect(verdict!.resembles).toBeUndefined();
   },
 );
 

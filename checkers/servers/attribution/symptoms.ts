@@ -23,7 +23,7 @@ import { type MetTrigger, isWithin } from "./triggers.ts";
  */
 
 /** A defect, with one way in which it can cause a symptom. */
-export interface SuspectedDefect {
+interface SuspectedDefect {
   readonly defect: ServerDefect;
   readonly mechanism: DefectMechanism;
 }
@@ -43,7 +43,7 @@ const suspectsByKind = groupBy(
   ({ kind }) => kind,
 );
 
-export function findSuspects({ kind }: Finding): readonly SuspectedDefect[] {
+function findSuspects({ kind }: Finding): readonly SuspectedDefect[] {
   return suspectsByKind.get(kind) ?? [];
 }
 

@@ -15,10 +15,8 @@ import { type Deviation, type WrongMessage, messagesAround } from "./deviation.t
 import { validateMessages, type ValidationOptions } from "./validation.ts";
 import { parseZxid } from "./zxids.ts";
 import { type LearnerConnection, collectLinks } from "./links.ts";
-
-const name = "follows-zab";
-const meaning =
-  "The model of ZAB can send the same messages as the leaders and followers, and keeps its invariants.";
+import { declared } from "../../verdicts/checks/index.ts";
+import { conclude, undecided } from "../../verdicts/conclude.ts";
 
 /** What is known about an ensemble besides its messages. */
 export interface ConformanceOptions extends ValidationOptions {
@@ -62,27 +60,28 @@ export function checkConformance(events: readonly MessageEvent[], options: Confo
   const coverage = { examined, skipped: recorded - examined };
   const counts = countsOf(phases, coverage.skipped);
 
-  const [deviation] = deviations;
-  if (deviation !== undefined) {
-    const findings = deviations.map((deviation) => asFinding(deviation, zeroMs, options.firstCounter));
-    return {
-      name,
-      ...violatedWith(describeFinding(findings[0]!)),
-      meaning,
-      findings,
-      coverage,
-      ...tolerated,
-      counts,
-      messages: messagesAround(sorted, deviation, zeroMs),
-    };
-  }
-
   const detail =
     `${formatCount(steps)} steps of the model explain ${formatCount(byModel.checked)} messages between the servers` +
     `${describeEnd(findEnd(sorted, "undecoded") ?? end, zeroMs)}.${describeRest(byRules?.checked ?? 0, coverage.skipped)}`;
-  const verdict: Verdict = { name, verdict: "holds", meaning, detail, coverage, ...tolerated, counts };
-  if (sorted.some(({ action }) => action === "undecoded")) return { ...verdict, verdict: "unknown" };
-  return steps === 0 ? { ...verdict, vacuous: true } : verdict;
+  // The sentence says why the model has stopped, even before its first step.
+  const report = {
+    ...declared("follows-zab"),
+    cover: undefined,
+    detail,
+    covered: steps,
+    coverage,
+    ...tolerated,
+    counts,
+  };
+
+  const [deviation] = deviations;
+  if (deviation !== undefined) {
+    const findings = deviations.map((deviation) => asFinding(deviation, zeroMs, options.firstCounter));
+    const failure = violatedWith(describeFinding(findings[0]!));
+    return conclude({ ...report, failure, findings, messages: messagesAround(sorted, deviation, zeroMs) });
+  }
+  const isUndecoded = sorted.some(({ action }) => action === "undecoded");
+  return conclude({ ...report, failure: isUndecoded ? undecided(detail) : undefined });
 }
 
 interface Phases {

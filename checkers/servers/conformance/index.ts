@@ -1,3 +1,3 @@
-export { checkConformance, type RecordEnd } from "./check.ts";
-
-export { checkSyncedAcks, type RecordedDiskEvent } from "./synced-acks.ts";
+export { checkConformance } from "./check.ts";
+export { checkMessages, type RecordedMessages } from "./recorded.ts";
+export type { RecordedDiskEvent } from "./synced-acks.ts";

@@ -10,6 +10,9 @@ import { type Verdict, violatedWith } from "../../verdicts/verdict.ts";
 import { nsPerMs } from "../../support/time-units.ts";
 import { messagesAround } from "./deviation.ts";
 import { isEpochStart, parseZxid } from "./zxids.ts";
+import { declared } from "../../verdicts/checks/index.ts";
+import { conclude, type CaseShare } from "../../verdicts/conclude.ts";
+import { CaseTally } from "../../verdicts/case-tally.ts";
 
 /** Something that a server did to its disk, as `--disk-events` records it. */
 export interface RecordedDiskEvent {
@@ -42,9 +45,12 @@ export function checkSyncedAcks(
   const tolerated = new ToleranceTally();
   tolerated.add("ACKs just before their sync", acks.filter(({ timing }) => timing === "just before").length);
   const examined = acks.length - skipped;
-  const common = {
-    name: "synced-acks",
-    meaning: "A follower acknowledges only what it has synced to its disk.",
+  const why = `their write or sync was not recorded, or came less than ${toleranceMs} ms later`;
+  const rest = skipped === 0 ? "" : ` Not checked: ${formatCount(skipped)} more, because ${why}.`;
+  const report = {
+    ...declared("synced-acks"),
+    detail: `Each of ${formatCount(examined)} acknowledgements came after the sync of its transaction.${rest}`,
+    covered: examined,
     findings: earlyAcks.map(({ event }) => asFinding(event, zeroMs)),
     coverage: { examined, skipped },
     ...tolerated.field,
@@ -52,19 +58,24 @@ export function checkSyncedAcks(
   };
 
   const [first] = earlyAcks;
-  if (first !== undefined) {
-    const finding = describeFinding(asFinding(first.event, zeroMs));
-    const summary = `${finding} (${earlyAcks.length} of ${formatCount(examined)} acknowledgements)`;
-    return { ...common, ...violatedWith(summary), messages: messagesAround(sorted, first, zeroMs) };
-  }
+  if (first === undefined) return conclude({ ...report, shares: sharesOf(acks, why) });
+  const finding = describeFinding(asFinding(first.event, zeroMs));
+  const summary = `${finding} (${earlyAcks.length} of ${formatCount(examined)} acknowledgements)`;
+  return conclude({
+    ...report,
+    failure: violatedWith(summary),
+    messages: messagesAround(sorted, first, zeroMs),
+  });
+}
 
-  const rest =
-    skipped === 0
-      ? ""
-      : ` Not checked: ${formatCount(skipped)} more, whose write or sync was not recorded, or came less than ${toleranceMs} ms later.`;
-  const detail = `Each of ${formatCount(examined)} acknowledgements came after the sync of its transaction.${rest}`;
-  const verdict: Verdict = { ...common, verdict: "holds", detail };
-  return examined === 0 ? { ...verdict, vacuous: true } : verdict;
+/** A follower that always acknowledges just before its sync may not wait for it at all. */
+function sharesOf(acks: readonly TimedAck[], why: string): readonly CaseShare[] {
+  const cases = new CaseTally();
+  for (const { server, timing } of acks.filter((ack) => ack.timing !== "unknown")) {
+    cases.add(1, serverName(server));
+    if (timing === "just before") cases.mark("forgiven", why, 1, serverName(server));
+  }
+  return cases.shares("acknowledgements");
 }
 
 type AckTiming = "early" | "just before" | "after sync" | "unknown";

@@ -4,8 +4,10 @@ import { initialZxid } from "../../support/zxids.ts";
 import { type Branch, replacedBranches } from "./branches.ts";
 import { type DiskReplica, Replicas } from "./replicas.ts";
 import { describeFinding } from "../../verdicts/sentences/index.ts";
-import { type Verdict, outcomeOfSeverity, violatedWith } from "../../verdicts/verdict.ts";
+import { type Verdict, violatedWith } from "../../verdicts/verdict.ts";
 import { sumTolerated } from "../../verdicts/tolerances.ts";
+import { declared } from "../../verdicts/checks/index.ts";
+import { conclude, undecided } from "../../verdicts/conclude.ts";
 
 /*
  * Finds writes that one disk has and that other servers have lost. A server that is merely behind is normal,
@@ -215,26 +217,29 @@ export function checkOneHistory(
 ): Verdict {
   const examined = replicas.all.filter(({ branch }) => branch.tree !== undefined).length;
   const findings = divergences.map(asFinding);
-  const common = {
-    name: "one-history",
-    meaning: "All disks have one history, and every quorum has its writes.",
+  const report = {
+    ...declared("one-history"),
     findings,
     coverage: { examined, skipped: servers - examined },
   };
-
   const [first] = findings;
-  if (first?.severity === "violation") return { ...common, ...violatedWith(describeFinding(first)) };
-  if (first !== undefined)
-    return { ...common, verdict: outcomeOfSeverity[first.severity], detail: describeFinding(first) };
+  if (first !== undefined) {
+    const detail = describeFinding(first);
+    const doubt = first.severity === "undecided" ? undecided(detail) : undefined;
+    const failure = first.severity === "violation" ? violatedWith(detail) : doubt;
+    return conclude({ ...report, failure, detail, covered: examined });
+  }
+  if (examined < 2) return conclude({ ...report, detail: "", covered: 0 });
 
-  if (examined < 2)
-    return { ...common, verdict: "holds", vacuous: true, detail: "there are no two trees to compare" };
-  const detail = `the znodes of ${examined} servers fit one history${describeTails(replicas)}`;
   const ahead = replicas.all.filter(({ branch }) =>
     replicas.isQuorum(replicas.all.filter((other) => !replicas.contains(other.branch, branch))),
   );
-  const tolerated = { "disks ahead of a quorum": ahead.length };
-  return { ...common, verdict: "holds", detail, ...sumTolerated([{ tolerated }]) };
+  return conclude({
+    ...report,
+    detail: `the znodes of ${examined} servers fit one history${describeTails(replicas)}`,
+    covered: examined,
+    ...sumTolerated([{ tolerated: { "disks ahead of a quorum": ahead.length } }]),
+  });
 }
 
 /**

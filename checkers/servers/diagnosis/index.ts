@@ -29,6 +29,7 @@ import { summaryOf } from "./summary.ts";
 import { type TimelineEntry, entriesOf, timelineOf } from "./timeline.ts";
 import { type EnsembleWarning, warningsOf } from "./warnings.ts";
 import { type Tolerated, sumTolerated } from "../../verdicts/tolerances.ts";
+import { declared } from "../../verdicts/checks/index.ts";
 
 export { nextRelease } from "./server.ts";
 export type { ServerOverview } from "./overview.ts";
@@ -223,7 +224,7 @@ function tolerate(
 function unreadFiles(reasons: readonly string[]): Verdict {
   return {
     name: "files-read",
-    meaning: "Every file that could matter was read.",
+    meaning: declared("files-read").meaning,
     verdict: "unknown",
     detail: reasons.join("; "),
     coverage: { examined: 0, skipped: reasons.length },

@@ -56,7 +56,6 @@ export function checkNothingForgotten(
   };
   return verdictFromFindings({
     name: "nothing-forgotten",
-    meaning: "No leader has less than was committed before, and each epoch is established once.",
     findings: clearest === undefined ? [] : [clearest],
     coverage: { examined: claims.length, skipped: 0 },
     tolerated: clearest === undefined ? tolerated : {},

@@ -37,7 +37,6 @@ export function checkOneEnsemble(servers: readonly ExaminedServer[]): Verdict {
   const examined = servers.length > 1 ? comparedNames.size : 0;
   return verdictFromFindings({
     name: "one-ensemble",
-    meaning: "The servers have different ids, the same members, and one leader.",
     findings: problems,
     coverage: serverCoverage(examined, servers),
     tolerated: {

@@ -46,7 +46,6 @@ export function checkServes(
   const withoutLoop = servers.filter((server) => loopOf(server) === undefined);
   return verdictFromFindings({
     name: "serves",
-    meaning: "Every server serves, in the newest epoch.",
     findings:
       isOfRun || servers.length >= (voters ?? Infinity)
         ? findings

@@ -12,7 +12,6 @@ export function checkStarts(servers: readonly ExaminedServer[]): Verdict {
   const inPart = servers.filter(skipsAcls).length;
   const verdict = verdictFromFindings({
     name: "starts",
-    meaning: "Every server can start from its disk.",
     findings: problems,
     coverage: serverCoverage(starting.length + problems.length, servers),
     detailIfHolds: `${namesOf(starting)} can load the data; settings, ports and permissions were not examined`,

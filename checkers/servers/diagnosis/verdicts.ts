@@ -1,8 +1,10 @@
 import type { Finding } from "../../../model/index.ts";
 import { names } from "../names-of.ts";
-import { type RuleReport, describeFinding } from "../../verdicts/sentences/index.ts";
-import { type CheckCoverage, type Verdict, violatedWith } from "../../verdicts/verdict.ts";
+import type { RuleReport } from "../../verdicts/sentences/index.ts";
+import type { CheckCoverage, Verdict } from "../../verdicts/verdict.ts";
 import { type Tolerated, sumTolerated } from "../../verdicts/tolerances.ts";
+import { type CheckName, declared } from "../../verdicts/checks/index.ts";
+import { conclude } from "../../verdicts/conclude.ts";
 
 /** A violation for which one of these servers is to blame. */
 export function violationOn(servers: readonly { readonly name: string }[], report: RuleReport): Finding {
@@ -15,28 +17,18 @@ export function undecidedOn(servers: readonly string[], report: RuleReport): Fin
 }
 
 interface CheckResult {
-  readonly name: string;
-  readonly meaning: string;
+  readonly name: CheckName;
   readonly findings: readonly Finding[];
   readonly coverage: CheckCoverage;
   readonly tolerated?: Tolerated;
   readonly detailIfHolds: string;
 }
 
-/**
- * The verdict is unknown if all findings are undecided, and violated if there is any other. Without findings
- * it holds, vacuously if nothing could be examined.
- */
+/** The verdict of a check whose every examined case meets its cover condition. */
 export function verdictFromFindings(result: CheckResult): Verdict {
-  const { name, meaning, findings, coverage, detailIfHolds } = result;
-  const common = { name, meaning, findings, coverage, ...sumTolerated([result]) };
-  const problems = findings.filter(({ severity }) => severity !== "undecided");
-  if (problems.length > 0) return { ...common, ...violatedWith(problems.map(describeFinding).join("; ")) };
-  if (findings.length > 0)
-    return { ...common, verdict: "unknown", detail: findings.map(describeFinding).join("; ") };
-  return coverage.examined === 0
-    ? { ...common, verdict: "holds", vacuous: true, detail: "the given files do not show it" }
-    : { ...common, verdict: "holds", detail: detailIfHolds };
+  const { name, findings, coverage, detailIfHolds: detail } = result;
+  const covered = coverage.examined;
+  return conclude({ ...declared(name), detail, covered, findings, coverage, ...sumTolerated([result]) });
 }
 
 export function serverCoverage(examined: number, servers: readonly unknown[]): CheckCoverage {

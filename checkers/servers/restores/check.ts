@@ -11,6 +11,8 @@ import { lastShown } from "../transaction-logs/server-log.ts";
 import { stateDifferences } from "../transaction-logs/tree-difference.ts";
 import { type Verdict, violatedWith } from "../../verdicts/verdict.ts";
 import { planRestores } from "./plan.ts";
+import { declared } from "../../verdicts/checks/index.ts";
+import { conclude, undecided } from "../../verdicts/conclude.ts";
 
 /**
  * Compares what the servers' own classes have restored from each snapshot and its fuzzy range with what the
@@ -33,24 +35,18 @@ export function checkRestores(
   }
 
   const skipped = disks.flatMap(({ snapshots }) => snapshots).length - restored;
-  const common = {
-    name: "restores",
-    meaning:
-      "From each snapshot and its log, the server's own classes restore the right znodes, ACLs and sessions.",
+  const more = findings.length > 1 ? ` (and ${findings.length - 1} more)` : "";
+  const noResult = `The build gave no result for ${plans.length - restored} of ${plural(plans.length, "snapshot")}. A run has its output in restores/output.txt.`;
+  const doubt = restored < plans.length ? undecided(noResult) : undefined;
+  return conclude({
+    ...declared("restores"),
+    failure: findings[0] === undefined ? doubt : violatedWith(describeFinding(findings[0]) + more),
+    detail: `The build restored ${plural(restored, "snapshot")} correctly, ${fuzzy} of them fuzzy. Skipped as empty, invalid, too large, or ahead of the log: ${skipped}.`,
+    covered: restored,
     findings,
     coverage: { examined: restored, skipped },
     counts: { restored, fuzzy },
-  };
-
-  const more = findings.length > 1 ? ` (and ${findings.length - 1} more)` : "";
-  if (findings[0] !== undefined) return { ...common, ...violatedWith(describeFinding(findings[0]) + more) };
-  if (restored < plans.length) {
-    const detail = `The build gave no result for ${plans.length - restored} of ${plural(plans.length, "snapshot")}. A run has its output in restores/output.txt.`;
-    return { ...common, verdict: "unknown", detail };
-  }
-  const detail = `The build restored ${plural(restored, "snapshot")} correctly, ${fuzzy} of them fuzzy. Skipped as empty, invalid, too large, or ahead of the log: ${skipped}.`;
-  if (restored === 0) return { ...common, verdict: "holds", detail, vacuous: true };
-  return { ...common, verdict: "holds", detail };
+  });
 }
 
 function compareRestore(plan: PlannedRestore, result: RestoreResult): readonly Finding[] {

@@ -1,6 +1,8 @@
 import { type CrashState, type Finding, plural } from "../../../model/index.ts";
 import { type RuleReport, describeFinding } from "../../verdicts/sentences/index.ts";
 import { type Verdict, violatedWith } from "../../verdicts/verdict.ts";
+import { declared } from "../../verdicts/checks/index.ts";
+import { conclude, undecided } from "../../verdicts/conclude.ts";
 
 /**
  * Checks what the build has loaded from each crash state. `zeroMs` is the history's start on the servers'
@@ -14,24 +16,20 @@ export function checkCrashStates(states: readonly CrashState[], zeroMs: number):
     return [{ ...report, severity: "violation", blame: { all: [state.server] }, timeNs, events: [] }];
   });
   const skipped = states.filter(({ loaded }) => loaded === undefined).length;
-  const common = {
-    name: "crash-states",
-    meaning: "After a kill at a failpoint, a server would start with all that it has acknowledged.",
+  const all = plural(states.length, "crash state");
+  const noResult = `The build gave no result for ${skipped} of ${all}. See restores/output.txt.`;
+  const doubt = skipped > 0 ? undecided(noResult) : undefined;
+  const [first] = findings;
+  const compared = states.filter(({ acknowledged }) => acknowledged > 0).length;
+  return conclude({
+    ...declared("crash-states"),
+    failure:
+      first === undefined ? doubt : violatedWith(`${describeFinding(first)} (${findings.length} of ${all})`),
+    detail: `The build loaded ${all}. In ${compared} of them, the server had acknowledged a transaction, and kept it.`,
+    covered: states.length,
     findings,
     coverage: { examined: states.length - skipped, skipped },
-  };
-  const all = plural(states.length, "crash state");
-  if (findings[0] !== undefined)
-    return { ...common, ...violatedWith(`${describeFinding(findings[0])} (${findings.length} of ${all})`) };
-  if (skipped > 0)
-    return {
-      ...common,
-      verdict: "unknown",
-      detail: `The build gave no result for ${skipped} of ${all}. See restores/output.txt.`,
-    };
-  const compared = states.filter(({ acknowledged }) => acknowledged > 0).length;
-  const detail = `The build loaded ${all}. In ${compared} of them, the server had acknowledged a transaction, and kept it.`;
-  return { ...common, verdict: "holds", detail, ...(states.length === 0 && { vacuous: true }) };
+  });
 }
 
 /** Undefined if the state is right, or has no result. */

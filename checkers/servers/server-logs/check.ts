@@ -9,7 +9,7 @@ import {
 import { omitUndefined, sumBy } from "../../support/collections.ts";
 import { describeFinding, type DetailsOf } from "../../verdicts/sentences/index.ts";
 import { endOfTime } from "../../support/time-units.ts";
-import { type Verdict, outcomeOfSeverity } from "../../verdicts/verdict.ts";
+import type { Verdict } from "../../verdicts/verdict.ts";
 import type { Complaint } from "./complaints.ts";
 import { logClock } from "./log-clock.ts";
 import { type Cause, routineCauses } from "./ordinary.ts";
@@ -17,6 +17,8 @@ import type { ReadServerLog } from "./read-server-log.ts";
 import type { ServerEventKind } from "./server-events.ts";
 import { releaseLine } from "../../../model/releases.ts";
 import { sumTolerated } from "../../verdicts/tolerances.ts";
+import { declared } from "../../verdicts/checks/index.ts";
+import { conclude, undecided } from "../../verdicts/conclude.ts";
 
 /*
  * Turns the servers' text logs into one verdict. The reader of a log has already sorted its entries:
@@ -39,11 +41,6 @@ export interface ServerLogContext {
   readonly disks?: readonly ServerDisk[] | undefined;
 }
 
-const common = {
-  name: "server-logs",
-  meaning: "Servers log no error that a fault does not explain.",
-};
-
 const quotedMax = 3;
 
 type Symptom = Pick<Complaint, "kind" | "severity" | "quote">;
@@ -63,8 +60,9 @@ const symptomEvents: ReadonlyMap<ServerEventKind, Symptom> = new Map([
  */
 export function analyzeServerLogs(logs: readonly ReadServerLog[], context: ServerLogContext = {}): Verdict {
   const coverage = { examined: logs.length, skipped: context.unread ?? 0 };
+  const common = { ...declared("server-logs"), covered: logs.length, coverage };
   if (logs.length === 0)
-    return { ...common, verdict: "unknown", detail: "No server's log could be read.", coverage };
+    return conclude({ ...common, failure: undecided("No server's log could be read."), detail: "" });
 
   const findings = logs.flatMap((log) => findingsIn(log, context)).toSorted(bySeverityThenTime);
   const counts = countOrdinary(logs);
@@ -80,12 +78,11 @@ export function analyzeServerLogs(logs: readonly ReadServerLog[], context: Serve
   if (first === undefined) {
     const unread = coverage.skipped === 0 ? "" : `; ${plural(coverage.skipped, "log")} could not be read`;
     const detail = `${plural(logs.length, "server")} logged no error without an explanation${describeOrdinary(counts)}${unread}`;
-    return { ...common, verdict: "holds", detail, findings, coverage, ...tolerated, counts };
+    return conclude({ ...common, detail, findings, ...tolerated, counts });
   }
 
   let detail = errors.slice(0, quotedMax).map(describeFinding).join(" ");
   if (errors.length > quotedMax) detail += ` (and ${errors.length - quotedMax} more)`;
-  const verdict = outcomeOfSeverity[first.severity];
   // Without a run, a finding's time is not a time of any history.
   const time = context.zeroMs === undefined ? undefined : first.timeNs;
   const violation = omitUndefined({ summary: detail, isInDetail: true, events: [], time });
@@ -93,14 +90,12 @@ export function analyzeServerLogs(logs: readonly ReadServerLog[], context: Serve
     complaints.map(({ line, text, count }) => ({ server, line, text, count })),
   );
 
-  return omitUndefined({
+  return conclude({
     ...common,
-    verdict,
+    failure: first.severity === "undecided" ? undecided(detail) : { verdict: "violated", detail, violation },
     detail,
     findings,
-    coverage,
     ...tolerated,
-    violation: verdict === "violated" ? violation : undefined,
     counts: { ...counts, unexplained: sumBy(evidence, ({ count }) => count) },
     evidence,
   });

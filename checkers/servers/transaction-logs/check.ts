@@ -1,10 +1,10 @@
 import { type Event, type ServerDisk, type Severity, epochOf, formatCount } from "../../../model/index.ts";
 import { sumBy } from "../../support/collections.ts";
-import type { Verdict } from "../../verdicts/verdict.ts";
+import { type Verdict, isUntested } from "../../verdicts/verdict.ts";
 import { initialZxid } from "../../support/zxids.ts";
 import { checkAgreement } from "./agreement.ts";
 import { type LoggedEnsemble, indexEnsemble } from "./ensemble.ts";
-import { type DiskFinding, type LogCheck, checkOfKind, buildVerdict } from "./findings.ts";
+import { type DiskFinding, checkOfKind, buildVerdict } from "./findings.ts";
 import { analyzeHistory } from "./joined.ts";
 import { indexServerLog, type ServerLog } from "./server-log.ts";
 import {
@@ -18,6 +18,7 @@ import {
 import { checkSkimmedLogs, countOfRecords, countOfSkimmedRecords, countPurgedGaps } from "./skimmed.ts";
 import type { RebuiltTree } from "./rebuilt-tree.ts";
 import { compareTrees } from "./trees.ts";
+import type { CheckName } from "../../verdicts/checks/index.ts";
 
 export interface TransactionLogOptions {
   /** The clients' history of the same run, in znode form; adds the checks that join it with the logs. */
@@ -82,7 +83,7 @@ function checkServer(
   ];
 }
 
-function findingsOf(findings: readonly DiskFinding[], check: LogCheck, wanted: Severity): DiskFinding[] {
+function findingsOf(findings: readonly DiskFinding[], check: CheckName, wanted: Severity): DiskFinding[] {
   return findings.filter(({ kind, severity }) => checkOfKind[kind] === check && severity === wanted);
 }
 
@@ -135,13 +136,13 @@ function readabilityVerdict(
       "incomplete files": new Set(incomplete.map(({ server, file }) => `${server} ${file}`)).size,
     },
     counts: { records, files },
+    covered: records,
   });
-  if (records > 0 || readable.verdict !== "holds") return readable;
-  if (isNew === true) return { ...readable, vacuous: true };
+  if (!isUntested(readable) || isNew === true) return readable;
 
   // Without a single record, "holds" would only hide that the wrong folder may have been read.
   const detail = `no transaction was found in the logs of ${serversText}: are they elsewhere (dataLogDir)?`;
-  return { ...readable, verdict: "unknown", detail };
+  return { ...readable, verdict: "unknown", vacuous: false, detail };
 }
 
 function orderVerdicts({ servers, records, serversText, findings }: Totals): Verdict[] {
@@ -153,14 +154,14 @@ function orderVerdicts({ servers, records, serversText, findings }: Totals): Ver
       detailIfHolds: `no epoch file of ${withEpochs.length} servers contradicts the logs`,
       coverage: { examined: withEpochs.length, skipped: servers.length - withEpochs.length },
       counts: { servers: withEpochs.length },
-      isVacuous: withEpochs.length === 0 || records === 0,
+      covered: records === 0 ? 0 : withEpochs.length,
     }),
     buildVerdict("zxid-order", findings, {
       detailIfHolds: `zxids increase within every log of ${serversText}`,
       coverage: { examined: records, skipped: 0 },
       tolerated: { "repeated records": findingsOf(findings, "zxid-order", "warning").length },
       counts: { records },
-      isVacuous: records < 2,
+      covered: Math.max(0, records - 1),
     }),
   ];
 }
@@ -176,13 +177,13 @@ function agreementVerdicts(totals: Totals): Verdict[] {
       tolerated: { "replaced conflicts": findingsOf(findings, "same-transaction", "warning").length },
       coverage,
       counts: { transactions, shared: sharedCount },
-      isVacuous: hasNothingToCompare,
+      covered: hasNothingToCompare ? 0 : transactions,
     }),
     buildVerdict("prefixes-agree", findings, {
       detailIfHolds: `the logs of ${serversText} agree up to what they share`,
       coverage,
       counts: { transactions, shared: sharedCount },
-      isVacuous: hasNothingToCompare,
+      covered: hasNothingToCompare ? 0 : transactions,
     }),
   ];
 }
@@ -191,20 +192,24 @@ function nothingMissingVerdict(totals: Totals, options: TransactionLogOptions): 
   const { servers, voters, quorum, loggedZxids, transactions, withLogs, hasNothingToCompare, findings } =
     totals;
   const losses = findingsOf(findings, "nothing-missing", "violation");
+  // One log cannot show that nothing is missing. But a standalone server (epoch 0) is a whole ensemble.
+  const isInEpochZero = loggedZxids.length > 0 && epochOf(loggedZxids.at(-1)!) <= 0;
+  const isStandalone = servers.length === 1 && (options.voters?.length === 1 || isInEpochZero);
+  const canShowLoss = !hasNothingToCompare || (isStandalone && options.isNew !== true);
   const missingVerdict = buildVerdict("nothing-missing", findings, {
     detailIfHolds: `no server lacks one of ${formatCount(transactions)} transactions that a quorum (${quorum} of ${voters.size}) logged`,
     coverage: { examined: transactions, skipped: 0 },
     tolerated: { "gaps before a purge": sumBy(servers, countPurgedGaps) },
     counts: { transactions, missing: sumBy(losses, ({ count = 1 }) => count) },
+    covered: canShowLoss ? transactions : 0,
   });
-  if (!hasNothingToCompare || missingVerdict.verdict !== "holds") return missingVerdict;
-  if (options.isNew === true) return { ...missingVerdict, vacuous: true };
-
-  // One log cannot show that nothing is missing. But a standalone server (epoch 0) is a whole ensemble.
-  const isInEpochZero = loggedZxids.length > 0 && epochOf(loggedZxids.at(-1)!) <= 0;
-  const isStandalone = servers.length === 1 && (options.voters?.length === 1 || isInEpochZero);
-  if (isStandalone) return missingVerdict;
-  return { ...missingVerdict, verdict: "unknown", detail: whyUntested(servers.length, withLogs) };
+  if (canShowLoss || options.isNew === true || !isUntested(missingVerdict)) return missingVerdict;
+  return {
+    ...missingVerdict,
+    verdict: "unknown",
+    vacuous: false,
+    detail: whyUntested(servers.length, withLogs),
+  };
 }
 
 function nothingKeptVerdict({ transactions, hasNothingToCompare, findings }: Totals): Verdict {
@@ -214,7 +219,6 @@ function nothingKeptVerdict({ transactions, hasNothingToCompare, findings }: Tot
       ? { examined: 0, skipped: transactions }
       : { examined: transactions, skipped: 0 },
     counts: { transactions },
-    isVacuous: hasNothingToCompare,
   });
 }
 
@@ -233,7 +237,7 @@ function digestsVerdict({ servers, records, findings }: Totals, trees: readonly 
     },
     tolerated: { "fuzzy snapshots": sumBy(trees, (tree) => tree.fuzzySnapshots) },
     counts: { trees: rebuilt, replayed, notReplayed: digests - replayed },
-    isVacuous: !isTested,
+    covered: isTested ? Math.max(rebuilt, replayed) : 0,
   });
 }
 

@@ -16,27 +16,12 @@ import {
   describeExample,
   describeFinding,
 } from "../../verdicts/sentences/index.ts";
-import { type CheckCoverage, type Verdict, outcomeOfSeverity } from "../../verdicts/verdict.ts";
+import { type CheckCoverage, type Verdict, violatedWith } from "../../verdicts/verdict.ts";
 import { type Tolerated, sumTolerated } from "../../verdicts/tolerances.ts";
+import { type CheckName, declared } from "../../verdicts/checks/index.ts";
+import { type Failure, conclude, undecided } from "../../verdicts/conclude.ts";
 
-/** The properties in the order in which they are reported, each with its guarantee. */
-export const logChecks = {
-  "logs-readable": "Every server can read back what it wrote.",
-  epochs: "A server's epoch files are not older than its logged transactions.",
-  "zxid-order": "Every server logs transactions in the order of their zxids.",
-  "same-transaction": "Servers that logged the same zxid logged the same transaction.",
-  "prefixes-agree": "The logs of two servers are equal from their newest snapshots on, up to what both have.",
-  "nothing-missing": "No server skips a committed transaction.",
-  "nothing-kept": "No server keeps a transaction that was never committed.",
-  digests: "Servers that applied the same transactions have the same znodes.",
-  "acknowledged-on-disk": "Every acknowledged write is on a quorum of the servers.",
-  "failed-writes": "A write that a server refused has no effect.",
-  "unanswered-writes": "Each write without a response either happened or did not.",
-} as const;
-
-export type LogCheck = keyof typeof logChecks;
-
-export const checkOfKind: { readonly [kind in DiskFindingKind]: LogCheck } = {
+export const checkOfKind: { readonly [kind in DiskFindingKind]: CheckName } = {
   "unread-log": "logs-readable",
   "ignored-file": "logs-readable",
   "torn-log": "logs-readable",
@@ -121,41 +106,39 @@ export interface CheckSummary {
   readonly coverage: CheckCoverage;
   readonly counts: { readonly [name: string]: number };
   readonly tolerated?: Tolerated;
-  readonly isVacuous?: boolean;
+  /** How often the cover condition was met; by default, once for each examined case. */
+  readonly covered?: number;
 }
 
 export function buildVerdict(
-  name: LogCheck,
+  name: CheckName,
   allFindings: readonly DiskFinding[],
   compared: CheckSummary,
 ): Verdict {
-  const { detailIfHolds, coverage, counts, isVacuous = false } = compared;
+  const { detailIfHolds, coverage, counts, covered = coverage.examined } = compared;
   const findings = allFindings.filter(({ kind }) => checkOfKind[kind] === name);
   const withSeverity = (severity: Severity): readonly DiskFinding[] =>
     findings.filter((finding) => finding.severity === severity);
 
-  // `severities` begins with the gravest. Having no findings is treated like having only warnings: it holds.
-  const worst = severities.find((severity) => withSeverity(severity).length > 0) ?? "warning";
-  const outcome = outcomeOfSeverity[worst];
-
-  // The sentence describes only the findings that decide the outcome, and one warning.
+  // The sentence describes only the gravest findings, which `severities` begins with, and one warning.
+  const gravest = severities.find((severity) => severity !== "warning" && withSeverity(severity).length > 0);
   const warnings = withSeverity("warning");
-  const decisiveFindings = outcome === "holds" ? [] : withSeverity(worst);
-  const summary = outcome === "holds" ? detailIfHolds : describeFindings(decisiveFindings, shownMax);
-  const example = describeExample(decisiveFindings[0]?.details ?? {});
   const warned = warnings.length === 0 ? "" : `; warning: ${describeFindings(warnings, 1)}`;
-  return {
-    name,
-    verdict: outcome,
-    meaning: logChecks[name],
-    detail: `${summary}${example}${warned}`,
-    ...(isVacuous && outcome === "holds" ? { vacuous: true } : {}),
+  const failure = (severity: Severity): Failure => {
+    const summary = describeFindings(withSeverity(severity), shownMax);
+    const detail = `${summary}${describeExample(withSeverity(severity)[0]!.details)}${warned}`;
+    return severity === "undecided" ? undecided(detail) : { ...violatedWith(summary), detail };
+  };
+  return conclude({
+    ...declared(name),
+    failure: gravest && failure(gravest),
+    detail: `${detailIfHolds}${warned}`,
+    covered,
     findings: severities.flatMap(withSeverity).map(asFinding),
     coverage,
     ...sumTolerated([compared]),
-    ...(outcome === "violated" ? { violation: { summary, events: [], isInDetail: true } } : {}),
     counts: { ...counts, violations: withSeverity("violation").length, warnings: warnings.length },
-  };
+  });
 }
 
 function describeFindings(findings: readonly DiskFinding[], max: number): string {

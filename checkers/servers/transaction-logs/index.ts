@@ -6,3 +6,4 @@ export { runsOf, type LogRuns } from "./skimmed.ts";
 export { isWrittenByServer, treeDifferences } from "./tree-difference.ts";
 export { checkRepairs } from "./repairs.ts";
 export type { ServerCrash } from "./single-server.ts";
+export { type ComparedDisks, summarizeDisks } from "./summary.ts";

@@ -17,12 +17,14 @@ import { omitUndefined } from "../../support/collections.ts";
 import { type MissingEffect, type RuleReport, describeFinding } from "../../verdicts/sentences/index.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import type { LoggedEnsemble } from "./ensemble.ts";
-import { type CheckSummary, type LogCheck, logChecks, referToRecord } from "./findings.ts";
+import { type CheckSummary, referToRecord } from "./findings.ts";
 import { type JoinedWrite, isResponseOf, joinWrites } from "./join-writes.ts";
 import { type ServerLog, classifyAbsence, newestSnapshotZxid, reachedZxid } from "./server-log.ts";
 import type { RebuiltTree } from "./rebuilt-tree.ts";
 import { names } from "../names-of.ts";
 import { initialZxid } from "../../support/zxids.ts";
+import { type CheckName, declared } from "../../verdicts/checks/index.ts";
+import { conclude, undecided } from "../../verdicts/conclude.ts";
 
 /** What a client was told about a write contradicts the disks. */
 type WriteViolation = RuleReport & {
@@ -77,7 +79,15 @@ function checkAcknowledged(
   // A write that cannot be looked up may be lost, so it rules out "holds". A violation stands regardless.
   if (violations.length === 0 && withoutZxid > 0) {
     const detail = `${formatCount(withoutZxid)} of ${formatCount(acknowledged)} acknowledged writes have neither a zxid nor a session and xid to find them by`;
-    return { name: "acknowledged-on-disk", verdict: "unknown", detail, coverage, counts };
+    const covered = coverage.examined;
+    return conclude({
+      ...declared("acknowledged-on-disk"),
+      failure: undecided(detail),
+      detail,
+      covered,
+      coverage,
+      counts,
+    });
   }
 
   let detailIfHolds = `${formatCount(coverage.examined)} of ${formatCount(acknowledged)} acknowledged writes are on a quorum (${quorum} of ${voters.size})`;
@@ -179,32 +189,31 @@ function checkFailed(joined: readonly JoinedWrite[]): Verdict {
 }
 
 function writesVerdict(
-  name: LogCheck,
+  name: CheckName,
   violations: readonly WriteViolation[],
   { detailIfHolds, coverage, counts }: CheckSummary,
 ): Verdict {
   const [first] = violations;
-  const common = { name, meaning: logChecks[name], findings: violations.map(asFinding), coverage };
-  if (first === undefined) {
-    const verdict = { ...common, verdict: "holds", detail: detailIfHolds } as const;
-    return coverage.examined === 0 ? { ...verdict, vacuous: true, counts } : { ...verdict, counts };
-  }
+  const report = {
+    ...declared(name),
+    detail: detailIfHolds,
+    covered: coverage.examined,
+    findings: violations.map(asFinding),
+    coverage,
+  };
+  if (first === undefined) return conclude({ ...report, counts });
 
   const more = violations.length > 1 ? ` (and ${violations.length - 1} more)` : "";
   const { invocation, completion } = first.operation;
   const earliest = completion ?? invocation;
-  return {
-    ...common,
-    verdict: "violated",
-    detail: `${describeFinding(first)}${more}`,
-    violation: {
-      summary: describeFinding(first),
-      isInDetail: true,
-      events: completion === undefined ? [invocation] : [invocation, completion],
-      earliest,
-    },
+  const summary = describeFinding(first);
+  const events = completion === undefined ? [invocation] : [invocation, completion];
+  const violation = { summary, isInDetail: true, events, earliest };
+  return conclude({
+    ...report,
+    failure: { verdict: "violated", detail: `${summary}${more}`, violation },
     counts: { ...counts, violations: violations.length },
-  };
+  });
 }
 
 function asFinding({ kind, zxid, details, operation, missingOn }: WriteViolation): Finding {
@@ -250,14 +259,13 @@ function resolveUnanswered(joined: readonly JoinedWrite[], servers: readonly Ser
   const detail =
     `of ${counts.unanswered} unanswered writes ${counts.happened} happened, ${counts.refused} were refused, ` +
     `${counts.neverLogged} were never logged, ${counts.unresolved} are undetermined`;
-  return omitUndefined({
-    name: "unanswered-writes",
-    verdict: "holds",
+  return conclude({
+    ...declared("unanswered-writes"),
     detail,
-    vacuous: unansweredWrites.length === 0 ? true : undefined,
+    covered: unansweredWrites.length,
     coverage: { examined: unansweredWrites.length - counts.unresolved, skipped: counts.unresolved },
     counts,
-    evidence: resolutions.length > 0 ? { resolutions } : undefined,
+    ...(resolutions.length > 0 && { evidence: { resolutions } }),
   });
 }
 

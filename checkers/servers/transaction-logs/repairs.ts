@@ -1,6 +1,7 @@
 import type { Finding, AutomaticRepair } from "../../../model/index.ts";
 import { describeFinding, type RuleReport } from "../../verdicts/sentences/index.ts";
 import { type Verdict, violatedWith } from "../../verdicts/verdict.ts";
+import { declared } from "../../verdicts/checks/index.ts";
 
 /**
  * Reports the holes that a run found in transaction logs when it repaired a server. That disk is gone by the
@@ -20,7 +21,7 @@ export function checkRepairs(repairs: readonly AutomaticRepair[]): readonly Verd
   return [
     {
       name: "repairs",
-      meaning: "A server can continue with its own transaction log after a fault.",
+      meaning: declared("repairs").meaning,
       ...violatedWith(findings.map(describeFinding).join(" ")),
       findings,
       coverage: { examined: repairs.length, skipped: 0 },

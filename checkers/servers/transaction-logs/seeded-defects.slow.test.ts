@@ -2,10 +2,10 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { LoggedTransaction, ServerDisk } from "../../../model/index.ts";
 import { checkTransactionLogs } from "./check.ts";
-import type { LogCheck } from "./findings.ts";
 import { disk, record, snapshot, zxidOf } from "./testing/server-disks.ts";
 import { violatedChecks, three, at, Ensemble, ensembles } from "./testing/checked-disks.ts";
 import { fieldsIn, findingsOn } from "./testing/rows.ts";
+import type { CheckName } from "../../verdicts/checks/index.ts";
 
 describe("seeded defects", () => {
   const behind = (record: LoggedTransaction): ServerDisk["logs"][number]["end"] => ({
@@ -14,7 +14,7 @@ describe("seeded defects", () => {
     reason: "expected 0x42 at the end of the record, found 0x00",
     salvaged: { records: [record], isIncomplete: false },
   });
-  test.each<[string, LogCheck[], ServerDisk[], string]>([
+  test.each<[string, CheckName[], ServerDisk[], string]>([
     [
       "a record that one server lost",
       ["prefixes-agree", "nothing-missing"],

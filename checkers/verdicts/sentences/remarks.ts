@@ -28,6 +28,7 @@ type PlainDoubt =
   | "older-watch"
   | "unknown-clocks"
   | "unseen-requests"
+  | "blind-write"
   | "unclear-values"
   | "partly-released"
   | "session-unseen"
@@ -39,7 +40,6 @@ type PlainDoubt =
   | "unseen-stall"
   | "unseen-move"
   | "local-session"
-  | "mostly-refused"
   | "still-busy";
 
 /** Why a finding may have an explanation after all. A hindrance is quoted from the history. */
@@ -64,6 +64,7 @@ const doubts: { readonly [doubt in PlainDoubt]: string } = {
   "unknown-clocks": "the captures' clocks may differ; --clock-error says by how much",
   "unknown-settings":
     "the ensemble is split, unless a long syncLimit, read-only mode or wrong clocks explain it",
+  "blind-write": "that loses an update unless the new data does not depend on the old",
   "unseen-requests": "transactions that the history lacks may have made it the owner",
   "unclear-values": unclearValues,
   "partly-released": "it had released it before, though not as often as acquired",
@@ -77,7 +78,7 @@ const doubts: { readonly [doubt in PlainDoubt]: string } = {
   "unseen-stall": "that is too late, unless the leader stood still or had lost its quorum",
   "unseen-move": "that is wrong, unless the history lacks a handshake of that session",
   "local-session": "with localSessionsEnabled, the leader may have taken it for a local session",
-  "mostly-refused": "such errors say nothing about the tree, so too little was checked",
+
   "still-busy": "its client was still busy when the time was up",
 };
 

@@ -1,6 +1,7 @@
 import { type Zxid, formatZxid } from "../../../model/zxid.ts";
 import { type EventPlace, eventName } from "../event-names.ts";
 import { type Sentences, type Pair, type OperationReference, nameOf, seconds } from "./words.ts";
+import { formatCount } from "../../../model/plural.ts";
 
 /** Two responses to one session. */
 type StepBack = { session: string; earlier: OperationReference; later: OperationReference };
@@ -34,7 +35,13 @@ export interface SessionDetails {
   "late-expiry": { session: string; timeoutMs: number; afterMs: number; path: string };
   "repeated-session-id": { session: string; server: string };
   "unmoved-session": { session: string; operation: OperationReference };
-  "mostly-refused": { refused: number; responses: number };
+  "mostly-refused": {
+    unjudged: number;
+    cases: number;
+    unit: string;
+    server?: string | undefined;
+    why: string;
+  };
   unavailable: LongWait;
   "stalled-request": LongWait & { f: string };
   "leaderless-session": { server: string; session: string };
@@ -49,6 +56,13 @@ export interface SessionDetails {
     guarded: string;
     election: string;
     owner: string | undefined;
+  };
+  "lost-update": {
+    session: string;
+    guarded: string;
+    write: OperationReference;
+    read: OperationReference;
+    missed: OperationReference;
   };
   "behind-handshake": { operation: OperationReference; seen: Zxid };
 }
@@ -80,8 +94,8 @@ export const sessionSentences: Sentences<SessionDetails> = {
     `${server} opened a new session with the id ${session}, which was in use`,
   "unmoved-session": ({ session, operation }) =>
     `${nameOf(operation)} failed with SessionMoved on the first connection of session ${session}`,
-  "mostly-refused": ({ refused, responses }) =>
-    `${refused} of ${responses} responses are errors of sessions or settings, such as SessionExpired or ThrottledOp`,
+  "mostly-refused": ({ unjudged, cases, unit, server, why }) =>
+    `${formatCount(unjudged)} of ${formatCount(cases)} ${unit}${server === undefined ? "" : ` on ${server}`} could not be checked: ${why}`,
   unavailable: (wait) =>
     `${wait.server} answered no write for ${seconds(wait.waitedMs)}, although it and a quorum had no fault; ` +
     describeBound(wait),
@@ -105,6 +119,9 @@ export const sessionSentences: Sentences<SessionDetails> = {
   "unguarded-write": ({ write, session, guarded, election, owner }) =>
     `session ${session} wrote ${guarded} at ${formatZxid(write.zxid)} without owning ${election}` +
     (owner === undefined ? "" : `; the last known owner was session ${owner}`),
+  "lost-update": ({ session, guarded, write, read, missed }) =>
+    `session ${session} read ${guarded} at ${formatZxid(read.zxid)}, another session wrote it at ${formatZxid(missed.zxid)}, ` +
+    `and the first overwrote that at ${formatZxid(write.zxid)} without reading again or naming a version`,
   "behind-handshake": ({ operation, seen }) =>
     `${operation.server} answered ${nameOf(operation)} at ${formatZxid(operation.zxid)}, ` +
     `although the client had seen ${formatZxid(seen)}`,

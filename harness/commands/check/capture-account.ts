@@ -1,4 +1,4 @@
-import type { Verdict } from "../../../checkers/index.ts";
+import { type Verdict, declared, conclude, undecided } from "../../../checkers/index.ts";
 import type { TrafficAccount } from "../../../clusters/index.ts";
 import { formatZxid, formatCount } from "../../../model/index.ts";
 import { plural } from "../../../model/plural.ts";
@@ -15,17 +15,17 @@ export function checkDecoded({ total }: TrafficAccount, unfinished: readonly str
     problems.push(
       `${plural(undecodedConnections, "connection")} could not be decoded, such as ${undecodedExamples.join(", ")}`,
     );
-  return {
-    name: "decoded",
-    meaning: "Every connection to a server's port was decoded.",
-    verdict: problems.length === 0 ? "holds" : "unknown",
-    detail: [
-      ...problems,
-      `${plural(sum, "byte")} at the servers' ports: ${categories.join(", ") || "none"}`,
-    ].join("; "),
+  const detail = `${plural(sum, "byte")} at the servers' ports: ${categories.join(", ") || "none"}`;
+  return conclude({
+    ...declared("decoded"),
+    // The bytes say more than the cover condition does.
+    cover: undefined,
+    failure: problems.length === 0 ? undefined : undecided([...problems, detail].join("; ")),
+    detail,
+    covered: sum,
     findings: [],
     counts: { bytes: sum, ...Object.fromEntries(bytes), "undecoded connections": undecodedConnections },
-  };
+  });
 }
 
 /** A verdict on the handshakes without a reply, if there are any. */
@@ -37,15 +37,16 @@ export function checkHandshakes({ unansweredHandshakes, clientsAhead }: TrafficA
       ? "that is usual while a server has no leader"
       : `${first.server} refused session ${first.session}, which had seen ${formatZxid(first.lastZxidSeen)}, and reached only ` +
         `${formatZxid(first.serverZxid)}: it has lost data, unless it lags or the client comes from another ensemble`;
+  const detail = `${plural(unansweredHandshakes, "handshake")} got no reply; ${cause}`;
   return [
-    {
-      name: "handshakes",
-      meaning: "No server that serves stays behind what a client has seen.",
-      verdict: first === undefined ? "holds" : "unknown",
-      detail: `${plural(unansweredHandshakes, "handshake")} got no reply; ${cause}`,
+    conclude({
+      ...declared("handshakes"),
+      failure: first && undecided(detail),
+      detail,
+      covered: unansweredHandshakes,
       findings: [],
       counts: { unanswered: unansweredHandshakes, ahead: clientsAhead.length },
       evidence: clientsAhead.slice(0, 20).map((each) => ({ ...each })),
-    },
+    }),
   ];
 }

@@ -7,12 +7,13 @@ import { type Finding, InputError, OperationError, encodeEvent, encodeHeader } f
 import { withInterruption } from "../../io/terminal/interruption.ts";
 import { checkDecoded, checkHandshakes } from "./capture-account.ts";
 import { CaptureInput, capturesIn } from "./capture-input.ts";
-import { type FileOutcome, outcomeOf } from "./file-outcome.ts";
+import type { FileOutcome } from "./file-outcome.ts";
 import { type CheckFlags, needsAllEvents } from "./flags.ts";
 import { hashedPathsError } from "./given-logs.ts";
 import { writeHistoryPage } from "./history-page.ts";
 import { windowEvents } from "./memory.ts";
 import { WindowCheck } from "./window-check.ts";
+import { outcomeOf } from "../../../checkers/verdicts/verdict.ts";
 
 /*
  * `zabcheck check` for packet captures. `CaptureInput` decodes them into events, and `WindowCheck` checks
@@ -133,13 +134,14 @@ async function buildOutcome(
   { report }: CheckFlags,
   beganMs: number,
 ): Promise<FileOutcome> {
-  const { events, observations, windowSeconds, ...checked } = check.end(file);
+  const { events, observations, windowSeconds, withoutEvidence, ...checked } = check.end(file);
   const checks = [
     checkDecoded(input.account, input.unfinishedFiles),
     ...checked.checks,
     ...checkHandshakes(input.account),
   ];
-  const { verdict, warnings } = outcomeOf(file, checks, [...input.warnings, ...checked.warnings]);
+  const verdict = outcomeOf(checks);
+  const warnings = [...input.warnings, ...checked.warnings];
   const { operations, seconds } = check;
   // Reading and checking alternate, so the time for reading is whatever the checks have not used.
   const readSeconds = (performance.now() - beganMs) / 1000 - seconds;
@@ -154,6 +156,7 @@ async function buildOutcome(
     readSeconds,
     operations,
     checks,
+    withoutEvidence,
     observations,
     windowSeconds,
   };

@@ -1,12 +1,13 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { type Format, isWholeHistory } from "../../../checkers/histories/readers/index.ts";
-import { type Verdict, storedVerdict } from "../../../checkers/verdicts/verdict.ts";
+import { checkEvidence } from "../../../checkers/evidence/index.ts";
+import { storedVerdict } from "../../../checkers/verdicts/verdict.ts";
 import { InputError } from "../../../model/errors.ts";
-import type { HistoryAnalysis } from "./check-object.ts";
-import { outcomeOf, type FileOutcome } from "./file-outcome.ts";
-import { type CheckFlags, electionOptions, searchOptions } from "./flags.ts";
-import { notChecked } from "./not-checked.ts";
+import { gatherEvidence } from "./file-evidence.ts";
+import type { FileOutcome } from "./file-outcome.ts";
+import type { CheckFlags } from "./flags.ts";
+import { type HistoryFile, openHistory } from "./history-file.ts";
+import { initialLine } from "./initial-value.ts";
 import { workloadOfRun } from "./run-beside.ts";
 
 /**
@@ -27,63 +28,46 @@ export async function checkFile(file: string, flags: CheckFlags): Promise<FileOu
       "give the directory of a run, without --as",
     );
 
-  if (canStream(file, flags)) return checkStreaming(file, flags);
-  const { checkInMemory } = await import("./check-in-memory.ts");
-  return checkInMemory(file, flags);
+  const startMs = performance.now();
+  const input = await openHistory(file, flags);
+  const readSeconds = (performance.now() - startMs) / 1000;
+  try {
+    const { format, operations } = input;
+    const read = input.file === file ? {} : { read: input.file };
+    return { file, ...read, format, readSeconds, operations, ...(await checkHistory(input, flags)) };
+  } catch (error) {
+    throw input.explain(error);
+  }
+}
+
+async function checkHistory(
+  input: HistoryFile,
+  flags: CheckFlags,
+): Promise<Omit<FileOutcome, "file" | "readSeconds" | "operations">> {
+  const startMs = performance.now();
+  const { evidence, initial, observations, ...gathered } = await gatherEvidence(input, flags);
+  const { outcome, verdicts, withoutEvidence } = await checkEvidence(evidence);
+  const seconds = (performance.now() - startMs) / 1000;
+  const checks = verdicts.map(storedVerdict);
+  const warnings = [...input.warnings, ...gathered.warnings];
+  if (flags.report !== undefined) {
+    const { writeHistoryPage } = await import("./history-page.ts");
+    const notes = initial === undefined ? warnings : [...warnings, initialLine(initial, input.format)];
+    await writeHistoryPage(flags.report, input.loaded!, checks, notes, observations);
+  }
+  return {
+    verdict: outcome,
+    seconds,
+    ...(initial && { initial }),
+    warnings,
+    checks,
+    ...(withoutEvidence.length > 0 && { withoutEvidence }),
+    observations,
+  };
 }
 
 function isRunDirectory(path: string): boolean {
   if (workloadOfRun(path) !== undefined) return true;
   // A run with a damaged manifest still counts. Otherwise only its history would be checked, and might hold.
   return ["manifest.json", "servers"].every((name) => existsSync(join(path, name)));
-}
-
-/** ZooKeeper's guarantees are checked without loading the events into memory, unless an option needs them. */
-function canStream(file: string, flags: CheckFlags): boolean {
-  if (flags.as !== "zookeeper" && flags.as !== "znodes") return false;
-  const needsEvents = [flags.report, flags.initial, flags.logs, flags.clockError].some(
-    (flag) => flag !== undefined,
-  );
-  return !needsEvents && isWholeHistory(file, flags.format as Format | "auto");
-}
-
-async function checkStreaming(file: string, flags: CheckFlags): Promise<FileOutcome> {
-  flags.given.refuse(searchOptions, "a history of the type zookeeper");
-  const { analyzeZookeeper, readZookeeperFile } =
-    await import("../../../checkers/histories/zookeeper/index.ts");
-
-  const readStartMs = performance.now();
-  const { history, operations, warnings: readWarnings, partial } = readZookeeperFile(file);
-  if (partial === undefined) flags.given.refuse(electionOptions, "a history that is not a capture");
-  const warnings = [...readWarnings, ...notChecked(file, history.otherOperationCounts)];
-
-  const checkStartMs = performance.now();
-  let analysis: HistoryAnalysis;
-  if (partial === undefined) {
-    analysis = { verdicts: analyzeZookeeper(history) };
-  } else {
-    // A partial history, such as one made from a capture, may lack writes. It has its own, weaker checks.
-    const { checkPartialHistory } = await import("./check-partial.ts");
-    analysis = checkPartialHistory({ ...partial, steps: history }, flags);
-  }
-  const { verdicts, observations } = analysis;
-
-  const seconds = (performance.now() - checkStartMs) / 1000;
-  const readSeconds = (checkStartMs - readStartMs) / 1000;
-  return {
-    file,
-    format: "zabcheck",
-    ...outcomeOf(file, verdicts, warnings),
-    seconds,
-    readSeconds,
-    operations,
-    checks: (await withCauses(verdicts)).map(storedVerdict),
-    observations,
-  };
-}
-
-/** Attribution loads the checkers of disks, which a history without findings does not need. */
-async function withCauses(verdicts: readonly Verdict[]): Promise<readonly Verdict[]> {
-  if (verdicts.every(({ findings = [] }) => findings.length === 0)) return verdicts;
-  return (await import("../../../checkers/servers/attribution/index.ts")).attribute(verdicts);
 }

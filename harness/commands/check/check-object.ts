@@ -1,4 +1,4 @@
-import type { FileHistory, Verdict, Observation } from "../../../checkers/index.ts";
+import type { FileHistory, Verdict } from "../../../checkers/index.ts";
 import {
   type LinearizabilityOptions,
   type LinearizabilityVerdict,
@@ -23,7 +23,7 @@ import { decideRegister, withoutUnclear } from "./excerpts.ts";
 import { explainByFailedWrite, withFailedWrite } from "./failed-write.ts";
 import type { CheckFlags } from "./flags.ts";
 import type { InitialValue } from "./initial-value.ts";
-import { downgradeForExcerpt, downgradeToUnknown } from "./uncertain.ts";
+import { downgradeForExcerpt, downgradeToUnknown } from "../../../checkers/verdicts/uncertain.ts";
 
 /*
  * A violation is only as certain as the object's initial state. An *excerpt* is a history that begins in the
@@ -34,11 +34,8 @@ import { downgradeForExcerpt, downgradeToUnknown } from "./uncertain.ts";
 /** The verdicts on a history. */
 export interface HistoryAnalysis {
   readonly verdicts: readonly Verdict[];
-  /** Only for histories of one object. */
   readonly initial?: InitialValue;
   readonly warnings?: readonly string[];
-  /** Only for partial histories. */
-  readonly observations?: readonly Observation[] | undefined;
 }
 
 const registers: { readonly [name: string]: (initial: Json) => SequentialSpecification<Json> } = {

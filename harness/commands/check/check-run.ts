@@ -25,7 +25,7 @@ export async function checkRun(directory: string, flags: CheckFlags): Promise<Fi
   const checkStartMs = performance.now();
   const { election, guards } = flags;
   const analysis = await analyzeRun(directory, { events: history.events, workload, election, guards });
-  const { outcome: verdict, verdicts: checks, operations, observations } = analysis;
+  const { outcome: verdict, verdicts: checks, operations, observations, withoutEvidence } = analysis;
   const warnings = [...history.warnings, ...analysis.warnings];
   const readSeconds = (checkStartMs - readStartMs) / 1000;
   const seconds = (performance.now() - checkStartMs) / 1000;
@@ -45,6 +45,7 @@ export async function checkRun(directory: string, flags: CheckFlags): Promise<Fi
     operations,
     warnings,
     checks,
+    withoutEvidence,
     observations,
   };
 }

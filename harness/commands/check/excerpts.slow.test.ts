@@ -6,12 +6,11 @@ import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { sized } from "../../../model/testing/index.ts";
 import type { Verdict } from "../../../checkers/index.ts";
-import { readHistory } from "../../../checkers/histories/readers/index.ts";
 import { storedVerdict } from "../../../checkers/verdicts/verdict.ts";
 import { type Event, InputError } from "../../../model/index.ts";
 import { Random } from "../../../model/random.ts";
 import { GivenOptions } from "../../io/terminal/given-options.ts";
-import { evaluate } from "./checkers.ts";
+import { checkFile } from "./check-file.ts";
 import { soundHistory } from "./testing/sound-histories.ts";
 import { soundTypes } from "./testing/sound-objects.ts";
 
@@ -35,8 +34,7 @@ async function checked(events: readonly Event[], as: string, initial?: string): 
     memory: 2 ** 28,
     results: folder,
   };
-  const history = await readHistory(file);
-  return (await evaluate(history, initial === undefined ? flags : { ...flags, initial })).verdicts;
+  return (await checkFile(file, initial === undefined ? flags : { ...flags, initial })).checks;
 }
 
 /** Without the completions whose invocations are missing. */

@@ -4,7 +4,7 @@ import {
   type LinearizabilityOptions,
 } from "../../../checkers/histories/linearizability/index.ts";
 import type { Event, Json, SequentialSpecification } from "../../../model/index.ts";
-import { downgradeToUnknown } from "./uncertain.ts";
+import { downgradeToUnknown } from "../../../checkers/verdicts/uncertain.ts";
 
 /*
  * An excerpt begins in the middle of a recording. The earlier state is unknown, and so are earlier operations

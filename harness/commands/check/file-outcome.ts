@@ -1,5 +1,4 @@
 import type { Format, Outcome, Verdict, Observation } from "../../../checkers/index.ts";
-import { worst } from "../../../checkers/verdicts/verdict.ts";
 import type { InitialValue } from "./initial-value.ts";
 
 /** The outcome for one file. */
@@ -20,17 +19,7 @@ export interface FileOutcome {
   readonly initial?: InitialValue;
   readonly warnings: readonly string[];
   readonly checks: readonly Verdict[];
+  /** The checks of ZooKeeper that did not run, for lack of their evidence. */
+  readonly withoutEvidence?: readonly string[] | undefined;
   readonly observations?: readonly Observation[] | undefined;
-}
-
-/** The worst of the verdicts; unknown if nothing was exercised. */
-export function outcomeOf(
-  file: string,
-  verdicts: readonly Verdict[],
-  warnings: readonly string[],
-): { readonly verdict: Outcome; readonly warnings: readonly string[] } {
-  if (verdicts.some((verdict) => verdict.vacuous !== true))
-    return { verdict: worst(verdicts.map((verdict) => verdict.verdict)), warnings };
-  const warning = `${file}: nothing in this history tests this type; is --as correct?`;
-  return { verdict: "unknown", warnings: [...warnings, warning] };
 }

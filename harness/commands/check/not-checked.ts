@@ -7,7 +7,7 @@ export function countUnchecked(
 ): ReadonlyMap<string, number> {
   const counts = new Map<string, number>();
   for (const { type, process, f } of events) {
-    if (type !== "invoke" || isChecked(f) || bystanders.has(process)) continue;
+    if (type !== "invoke" || isChecked(f) || f === "ping" || bystanders.has(process)) continue;
     counts.set(f, (counts.get(f) ?? 0) + 1);
   }
   return counts;

@@ -1,44 +1,117 @@
-import type { FileHistory, NamedCheck, Verdict } from "../../../checkers/index.ts";
+import type { HistorySource, NamedCheck } from "../../../checkers/index.ts";
 import { InputError } from "../../../model/errors.ts";
 import type { Event } from "../../../model/index.ts";
+import { operationNamed, sessionsProcess } from "../../../model/sequential/znodes/index.ts";
 import { hintOfNames, isModule } from "../../io/terminal/names.ts";
 import { loadWorkload, workloadNames } from "../../workloads/index.ts";
+import type { Workload } from "../../workloads/workload.ts";
 import { historyTypes } from "./history-types.ts";
 
 /*
- * Finds out what the name in `--as` stands for. Checkers and specifications are imported only when the lookup
- * reaches them, so that the command starts fast.
+ * Finds out what a history is about. Checkers and specifications are imported only when the lookup reaches
+ * them, so that the command starts fast.
  */
 
-/** Checks the properties of a workload, of a recipe, or of ZooKeeper itself. */
-export interface PropertyChecker extends Pick<NamedCheck, "covers"> {
-  check(
-    events: readonly Event[],
-    history: Pick<FileHistory, "isExcerpt">,
-  ): readonly Verdict[] | Promise<readonly Verdict[]>;
+/** What a name in `--as` or in a header stands for. An object has a sequential specification. */
+export type ResolvedType = { readonly name: string } & (
+  | { readonly kind: "object" | "zookeeper" }
+  | { readonly kind: "recipe"; readonly recipe: NamedCheck }
+  | { readonly kind: "workload"; readonly workload: Workload }
+);
+
+export function isZookeeperType(name: string | undefined): boolean {
+  return name === "zookeeper" || name === "znodes";
 }
 
-/** An object needs no checker of its own, because it has a sequential specification. */
-type ResolvedType =
-  | { readonly kind: "object" }
-  | { readonly kind: "properties"; readonly checker: PropertyChecker };
+const zookeeper: ResolvedType = { name: "zookeeper", kind: "zookeeper" };
+
+/** The type that a history has without `--as`, and the one that `--as` adds. At least one is present. */
+export interface ResolvedTypes {
+  readonly own?: ResolvedType | undefined;
+  readonly added?: ResolvedType | undefined;
+}
 
 /**
- * Throws InputError for an unknown name. A name can have two meanings: "register" is a workload and an
- * object, and "lock" is a workload and a recipe. The events then decide. The name means the workload if they
- * come from a run, and the object or the recipe otherwise.
+ * `--as` takes no check from a history of ZooKeeper. For any other history, it replaces the type in the
+ * header, because the same operations cannot be those of two types. Throws InputError if the type is
+ * unknown, or if only the file names code to execute.
  */
-export async function resolveType(name: string, events: readonly Event[]): Promise<ResolvedType> {
-  if (name === "election") return workloadType("leader-election", events);
+export async function resolveTypes(
+  { file, history, ownType }: { file: string; history: HistorySource; ownType: string | undefined },
+  as: string | undefined,
+): Promise<ResolvedTypes> {
+  if (as === undefined) return { own: await resolveType(ownNameOf(file, history, ownType), history) };
+  const added = await resolveType(as, history);
+  if (ownType === undefined || isModule(ownType))
+    return { added, own: added.kind !== "zookeeper" && hasZookeeperForm(history) ? zookeeper : undefined };
 
-  const isWorkload = workloadNames.includes(name);
-  if (isWorkload && events.some(isEventOfRun)) return workloadType(name, events);
-  const type = await findObjectOrRecipe(name);
-  if (type !== undefined) return type;
-  if (isWorkload || isModule(name)) return workloadType(name, events);
+  const isOfZookeeper = isZookeeperType(ownType) ? hasZookeeperForm(history) : isWorkload(ownType, history);
+  if (!isOfZookeeper) return { added };
+  const own = await resolveType(ownType, history);
+  return own.name === added.name ? { own } : { own, added };
+}
+
+function ownNameOf(file: string, history: HistorySource, ownType: string | undefined): string {
+  const name = ownType ?? (history.events.some(isOnlyOfZookeeper) ? "zookeeper" : undefined);
+  if (name === undefined)
+    throw new InputError(
+      `${file}: the type of this history is unknown`,
+      "set it with --as, for example --as cas-register",
+    );
+  if (isModule(name))
+    throw new InputError(
+      `${file}: checking it would execute the module ${name}`,
+      "if you trust that code, give it with --as",
+    );
+  return name;
+}
+
+/** Other types share the names of operations, but have no zxids or sessions. */
+function isOnlyOfZookeeper({ process, f, zxid }: Event): boolean {
+  return process === sessionsProcess
+    ? f === "connect"
+    : zxid !== undefined && operationNamed(f) !== undefined;
+}
+
+/** True if `check` without `--as` could apply ZooKeeper's guarantees. */
+function hasZookeeperForm(history: HistorySource): boolean {
+  if (!history.isInMemory) return true;
+  try {
+    return history.events.some(isOnlyOfZookeeper) && history.calls.unknown === undefined;
+  } catch (error) {
+    if (error instanceof InputError) return false;
+    throw error;
+  }
+}
+
+async function resolveType(name: string, history: HistorySource): Promise<ResolvedType> {
+  if (isZookeeperType(name)) return zookeeper;
+  if (name === "election") return workloadType("leader-election");
+  if (isWorkload(name, history)) return workloadType(name);
+
+  const { namedSpecifications } = await import("../../../model/sequential/data-types/index.ts");
+  if (namedSpecifications.some((specification) => specification.name === name))
+    return { name, kind: "object" };
+  const { namedChecks } = await import("../../../checkers/histories/recipes/index.ts");
+  const recipe = namedChecks.find((check) => check.name === name);
+  if (recipe !== undefined) return { name, kind: "recipe", recipe };
+  if (workloadNames.includes(name) || isModule(name)) return workloadType(name);
 
   const names = [...new Set([...historyTypes.map((each) => each.name), ...workloadNames])];
   throw new InputError(`unknown type '${name}' for --as`, hintOfNames(name, names));
+}
+
+async function workloadType(name: string): Promise<ResolvedType> {
+  return { name, kind: "workload", workload: await loadWorkload(name) };
+}
+
+/**
+ * A name can have two meanings: "register" is a workload and an object, and "lock" is a workload and a
+ * recipe. It means the workload if the events come from a run.
+ */
+function isWorkload(name: string, history: HistorySource): boolean {
+  if (name === "app") return true;
+  return workloadNames.includes(name) && (!history.isInMemory || history.events.some(isEventOfRun));
 }
 
 /** The operations of ZooKeeper's clients. */
@@ -59,37 +132,4 @@ const zookeeperOperations: ReadonlySet<string> = new Set([
 /** The clients of a run either send requests to ZooKeeper, or are programs. */
 function isEventOfRun({ f }: Event): boolean {
   return zookeeperOperations.has(f) || f === "program";
-}
-
-/** The checks of recipes include "zookeeper", whose other name is "znodes". */
-async function findObjectOrRecipe(name: string): Promise<ResolvedType | undefined> {
-  const { namedSpecifications } = await import("../../../model/sequential/data-types/index.ts");
-  if (namedSpecifications.some((specification) => specification.name === name)) return { kind: "object" };
-
-  const { namedChecks } = await import("../../../checkers/index.ts");
-  const checkName = name === "znodes" ? "zookeeper" : name;
-  const checker = namedChecks.find((check) => check.name === checkName);
-  return checker && { kind: "properties", checker };
-}
-
-/** A workload's history gets those checks of a run that need nothing but the events. */
-async function workloadType(name: string, allEvents: readonly Event[]): Promise<ResolvedType> {
-  const { findCheckers } = await import("../../workloads/checks.ts");
-  const { checksFor } = await import("../../run/analysis/check-table.ts");
-  const { evidenceInHistory } = await import("../../run/analysis/evidence.ts");
-  const { checksRequest } = await import("../../../checkers/index.ts");
-
-  const workload = await loadWorkload(name);
-  const { functions } = findCheckers(workload, allEvents);
-  const checker: PropertyChecker = {
-    covers: (f) => checksRequest(f) || functions.includes(f),
-    async check(events) {
-      // A check returns one verdict or a list of them.
-      const results: (Verdict | readonly Verdict[])[] = [];
-      for (const check of checksFor(evidenceInHistory(events, workload)))
-        results.push(await check.run(events));
-      return results.flat();
-    },
-  };
-  return { kind: "properties", checker };
 }

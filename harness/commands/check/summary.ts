@@ -6,6 +6,7 @@ import {
   briefObservationLines,
   briefVerdictLines,
   suggestedElection,
+  withoutEvidenceLines,
 } from "../../io/terminal/brief-verdicts.ts";
 import { marked } from "../../io/terminal/marked-lines.ts";
 import {
@@ -63,6 +64,7 @@ function briefLines(result: FileOutcome): readonly string[] {
     ...result.warnings.flatMap((warning) => marked("warning", warning, { linesMax: Infinity })),
     ...briefObservationLines(result.observations),
     ...briefVerdictLines(result.checks, (_, violated) => lastEvents(violated)),
+    ...(result.verdict === "holds" ? withoutEvidenceLines(result.withoutEvidence) : []),
   ];
 }
 
@@ -72,6 +74,7 @@ function fullLines(result: FileOutcome): readonly string[] {
     ...result.warnings.map((warning) => `warning   ${warning}`),
     ...observationLines(result.observations),
     ...allVerdictLines(result.checks),
+    ...withoutEvidenceLines(result.withoutEvidence, { isFull: true }),
   ];
 }
 

@@ -1,6 +1,11 @@
-import { attribute } from "../../../checkers/servers/attribution/index.ts";
 import { maxBy } from "../../../checkers/support/collections.ts";
-import { type Observation, observe } from "../../../checkers/index.ts";
+import {
+  type Observation,
+  observe,
+  type Conclusion,
+  historyInMemory,
+  loadEvidenceChecker,
+} from "../../../checkers/index.ts";
 import { type Verdict, byWeight, storedVerdict } from "../../../checkers/verdicts/verdict.ts";
 import {
   HistoryWindow,
@@ -11,7 +16,7 @@ import {
 import type { Event, Finding, Partiality } from "../../../model/index.ts";
 import { plural } from "../../../model/plural.ts";
 import type { CheckFlags } from "./flags.ts";
-import { type PartialFlags, partialVerdicts } from "./check-partial.ts";
+import { type PartialFlags, partialEvidence } from "./partial-evidence.ts";
 import { GivenLogs } from "./given-logs.ts";
 import { notChecked } from "./not-checked.ts";
 
@@ -24,6 +29,7 @@ interface WindowOptions extends Partiality, PartialFlags, Pick<CheckFlags, "serv
 
 interface WindowOutcome {
   readonly checks: readonly Verdict[];
+  readonly withoutEvidence: readonly string[];
   readonly warnings: readonly string[];
   /** The events of the first window with a violation, or else of the last window. */
   readonly events: readonly Event[];
@@ -36,6 +42,8 @@ interface WindowOutcome {
 const previewTimeShare = 0.2;
 /** A preview of this many events takes about a second. Nothing is read meanwhile. */
 const previewEventsMax = 100_000;
+
+const checkWindow = await loadEvidenceChecker(["requests", "election"]);
 
 const isViolated = ({ verdict }: Verdict): boolean => verdict === "violated";
 
@@ -63,6 +71,7 @@ export class WindowCheck {
   readonly #announcer: ViolationAnnouncer;
   /** The first window that had a violation. */
   #violatingEvents: readonly Event[] | undefined;
+  #withoutEvidence: readonly string[] = [];
   #closedWindows = 0;
   #windowSeconds: number | undefined;
   readonly #previews = new PreviewPacer();
@@ -122,6 +131,7 @@ export class WindowCheck {
 
     return {
       checks: [...this.#worstVerdicts.values()],
+      withoutEvidence: this.#withoutEvidence.filter((name) => !this.#worstVerdicts.has(name)),
       warnings,
       events,
       windowSeconds: this.#windowSeconds,
@@ -151,9 +161,10 @@ export class WindowCheck {
     const startMs = performance.now();
     const steps = readEvents(events);
     this.#servers.add(steps);
-    let verdicts = this.#verdictsOf(events, steps);
+    const concluded = this.#check(events, steps);
+    this.#withoutEvidence = concluded.withoutEvidence;
+    let { verdicts } = concluded;
     if (this.#holdsOnlyPerGroup(events, verdicts)) verdicts = [this.#undecidedEnsemble(verdicts)];
-    if (verdicts.some(({ findings = [] }) => findings.length > 0)) verdicts = attribute(verdicts, { events });
     for (const verdict of verdicts.filter(isViolated)) this.#announcer.announce(verdict);
 
     const tookMs = performance.now() - startMs;
@@ -162,12 +173,10 @@ export class WindowCheck {
     return { steps, verdicts };
   }
 
-  #verdictsOf(events: readonly Event[], steps = readEvents(events)): readonly Verdict[] {
-    return partialVerdicts(
-      { hasOneClock: this.#options.hasOneClock, steps, isInWireOrder: true },
-      this.#options,
-      this.#logs,
-    );
+  #check(events: readonly Event[], steps?: ZookeeperHistory): Conclusion {
+    const options = this.#options;
+    const partial = { hasOneClock: options.hasOneClock, isInWireOrder: true };
+    return checkWindow(partialEvidence(historyInMemory(events, steps), partial, options, this.#logs));
   }
 
   get #mayBeSeveralEnsembles(): boolean {
@@ -191,7 +200,7 @@ export class WindowCheck {
 
     return this.#servers.groups.every((group) => {
       const groupEvents = events.filter(({ server }) => server === undefined || group.includes(server));
-      return !this.#verdictsOf(groupEvents).some(isViolated);
+      return !this.#check(groupEvents).verdicts.some(isViolated);
     });
   }
 

@@ -7,6 +7,7 @@ import {
   briefObservationLines,
   briefVerdictLines,
   suggestedElection,
+  withoutEvidenceLines,
 } from "../../io/terminal/brief-verdicts.ts";
 import { marked, noMark } from "../../io/terminal/marked-lines.ts";
 import { variantFileWords } from "../../io/terminal/consent.ts";
@@ -64,6 +65,7 @@ function briefLines(manifest: RunManifest, outcome: Outcome): readonly string[] 
     ...describeNotChecked(manifest.notChecked).flatMap((sentence) => marked("skipped", sentence)),
     ...briefObservationLines(observations),
     ...briefVerdictLines(ordered, (incident) => faultBefore(incident, evidence)),
+    ...(outcome === "holds" ? withoutEvidenceLines(manifest.withoutEvidence) : []),
   ];
 }
 
@@ -79,6 +81,7 @@ function fullLines(manifest: RunManifest): readonly string[] {
   const lines = [
     ...observationLines(observations),
     ...allVerdictLines(verdicts),
+    ...withoutEvidenceLines(manifest.withoutEvidence, { isFull: true }),
     "",
     ...(searchLines(manifest) ?? []),
     workSentence(manifest),

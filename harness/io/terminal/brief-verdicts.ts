@@ -10,6 +10,12 @@ import { describeIssue } from "../../../checkers/verdicts/known-issues.ts";
 import { isUntested } from "../../../checkers/verdicts/verdict.ts";
 import { marked, namesLine, namesWithin, noMark } from "./marked-lines.ts";
 import { incidentSentence, verdictMarks } from "./verdicts.ts";
+import {
+  type Tolerance,
+  describeTolerated,
+  excuses,
+  sumTolerated,
+} from "../../../checkers/verdicts/tolerances.ts";
 
 /** The number of reasons that are spelled out for each outcome. Further properties are only named. */
 const reasonsMax = 3;
@@ -22,6 +28,7 @@ const namesColumns = 40;
  * Every property is named or counted:
  *
  *     holds     NAME, NAME and 4 more
+ *               tolerated: TOLERANCE (3)
  *     skipped   not exercised: NAME
  *     unknown   NAME  the reason
  *     incident  its title, start and servers
@@ -51,6 +58,7 @@ export function briefVerdictLines(
   const shownMax = reasonLimits(violatedVerdicts.length, defects.length, partial.length);
   const lines = [
     ...byReason(holding, { shownMax: shownMax.holding }),
+    ...(shownMax.holding === 0 ? [] : toleratedLines(holding)),
     ...namesLine("skipped", "not exercised: ", untested),
     ...byReason(undecidedVerdicts, { shownMax: shownMax.undecided }),
     ...namesLine(noMark, "broken after that: ", uncheckedVerdicts),
@@ -78,6 +86,31 @@ function reasonLimits(
   if (violatedCount > 0) return { holding: 0, undecided: 1, defects: 1 };
   if (defectCount > 0) return { holding: 0, undecided: 1, defects: reasonsMax };
   return { holding: Math.max(reasonsMax, partialCount), undecided: reasonsMax, defects: reasonsMax };
+}
+
+/** A pass must not hide what it has forgiven. What was not judged comes first. */
+function toleratedLines(holding: readonly Verdict[]): readonly string[] {
+  const used = Object.entries<number>(sumTolerated(holding).tolerated ?? {});
+  const isExcuse = ([name]: [string, number]): number => Number(excuses.has(name as Tolerance));
+  const names = used
+    .toSorted((a, b) => isExcuse(b) - isExcuse(a))
+    .map(([name, times]) => ({ name: describeTolerated({ [name]: times }) }));
+  return namesLine(noMark, "tolerated: ", names);
+}
+
+/** The checks that did not run. The verbose output names them all. */
+export function withoutEvidenceLines(
+  names: readonly string[] = [],
+  { isFull = false }: { readonly isFull?: boolean } = {},
+): readonly string[] {
+  const before = "not checked, for lack of evidence: ";
+  if (!isFull)
+    return namesLine(
+      "skipped",
+      before,
+      names.map((name) => ({ name })),
+    );
+  return names.length === 0 ? [] : marked("skipped", before + names.join(", "), { linesMax: Infinity });
 }
 
 function similarDefectLines(failedVerdicts: readonly Verdict[]): readonly string[] {

@@ -23,7 +23,10 @@ export function decidingOutcomes(
   outcomes: readonly Outcome[],
   how: KnownDefects = "fail",
 ): readonly Outcome[] {
-  return how === "fail" ? outcomes : outcomes.filter((outcome) => outcome !== "known-defect");
+  // A defect that is only reported leaves the pass that the rest has earned.
+  return how === "fail"
+    ? outcomes
+    : outcomes.map((outcome) => (outcome === "known-defect" ? "holds" : outcome));
 }
 
 /**

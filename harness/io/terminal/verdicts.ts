@@ -74,8 +74,7 @@ function indented(text: string, { isUnexplained = false } = {}): string {
 /** The lines for one verdict. */
 function verdictLines(verdict: Verdict, describe: (issue: KnownIssue) => string): readonly string[] {
   const { name, detail, meaning, violation, tolerated } = verdict;
-  const vacuous = verdict.vacuous === true ? " (not exercised)" : "";
-  const lines = [`${verdictMarks[verdict.verdict]}  ${name.padEnd(nameColumns)} ${detail}${vacuous}`];
+  const lines = [`${verdictMarks[verdict.verdict]}  ${name.padEnd(nameColumns)} ${detail}`];
 
   if (violation !== undefined && violation.isInDetail !== true) lines.push(indented(violation.summary));
   if (verdict.verdict !== "holds" && meaning !== undefined) lines.push(indented(`expected: ${meaning}`));

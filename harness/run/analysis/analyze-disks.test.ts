@@ -3,19 +3,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { incidentsOf } from "../../../checkers/verdicts/incidents/index.ts";
-import { type Verdict, attribute } from "../../../checkers/index.ts";
+import { type Verdict, attribute, Missing, present, summarizeDisks } from "../../../checkers/index.ts";
 import { logRecord } from "../../../clusters/index.ts";
 import { logFile } from "../../../clusters/protocol/disk/testing/index.ts";
 import { faultsProcess } from "../../../model/history/index.ts";
 import type { Event, Transaction } from "../../../model/index.ts";
-import {
-  type DiskInput,
-  compareDisks,
-  damagedOnPurpose,
-  summarizeDisks,
-  commonLogOf,
-} from "./analyze-disks.ts";
-import { Missing, present } from "./missing.ts";
+import { type DiskInput, compareDisks, damagedOnPurpose, commonLogOf } from "./analyze-disks.ts";
 import { writeReadableLogs } from "./readable-log.ts";
 
 let folder = "";
@@ -64,7 +57,7 @@ function put(server: string, log: Buffer): void {
 }
 
 function analyzeDisks(input: DiskInput): readonly Verdict[] {
-  return attribute(summarizeDisks(present(compareDisks(input))!));
+  return attribute(summarizeDisks(present(compareDisks(input))!, 1));
 }
 
 test("gives one verdict for disks that agree, with the amount of compared data", () => {

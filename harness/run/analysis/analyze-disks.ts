@@ -3,26 +3,22 @@ import { join } from "node:path";
 import {
   type CommittedLog,
   type ServerCrash,
-  type Verdict,
   checkTransactionLogs,
   committedLog,
-  sumTolerated,
+  type ComparedDisks,
+  Missing,
 } from "../../../checkers/index.ts";
 import { readServerDisks } from "../../../clusters/protocol/index.ts";
 import {
   type Event,
-  type ServerDisk,
   type ServerName,
   type Zxid,
   endsProcess,
-  formatCount,
   messageOf,
   parseInitialZnode,
   traitsOf,
 } from "../../../model/index.ts";
-import { Missing } from "./missing.ts";
 import { faultSpans } from "./fault-spans.ts";
-import { sumBy } from "../../../checkers/support/collections.ts";
 
 /** The disks of a run's servers, and the clients' history. */
 export interface DiskInput {
@@ -31,17 +27,6 @@ export interface DiskInput {
   readonly events: readonly Event[];
   readonly voters: readonly ServerName[];
 }
-
-/** Decoded disks, and a verdict for each of their properties. */
-export interface ComparedDisks {
-  readonly disks: readonly ServerDisk[];
-  readonly verdicts: readonly Verdict[];
-}
-
-const disksCheck = {
-  name: "disks",
-  meaning: "The servers' transaction logs and snapshots agree, and hold every acknowledged write.",
-};
 
 /**
  * Compares the transaction logs and snapshots of a run's servers with each other and with its history, like
@@ -64,15 +49,6 @@ export function compareDisks({ folder, events, voters }: DiskInput): ComparedDis
     // An error here must not hide the other verdicts.
     return new Missing(`The disks could not be compared: ${messageOf(error)}.`);
   }
-}
-
-/**
- * The verdicts that do not hold. If all hold, one verdict named `disks` stands for them. It counts what they
- * have tolerated and skipped. `diagnose` shows the details.
- */
-export function summarizeDisks({ disks, verdicts }: ComparedDisks): readonly Verdict[] {
-  const failedVerdicts = verdicts.filter(({ verdict }) => verdict !== "holds");
-  return failedVerdicts.length === 0 ? [agreementVerdict(verdicts, disks.length)] : failedVerdicts;
 }
 
 /** The log on which the disks agree, if they do. */
@@ -111,23 +87,4 @@ function firstWriteAfter(events: readonly Event[], timeNs: number): Zxid {
     if (type === "ok" && zxid !== undefined && writers.has(process)) return zxid;
   }
   return Infinity;
-}
-
-function agreementVerdict(verdicts: readonly Verdict[], servers: number): Verdict {
-  const count = (check: string, figure: string): number =>
-    verdicts.find(({ name }) => name === check)?.counts?.[figure] ?? 0;
-  const transactions = count("nothing-missing", "transactions");
-  const acknowledged = count("acknowledged-on-disk", "acknowledged");
-  const skips = verdicts
-    .map(({ name, coverage }) => [`skipped by ${name}`, coverage?.skipped ?? 0] as const)
-    .filter(([, skipped]) => skipped > 0);
-  return {
-    ...disksCheck,
-    verdict: "holds",
-    detail: `The disks of ${servers} servers agree on ${formatCount(transactions)} transactions, and ${formatCount(acknowledged)} acknowledged writes are on a quorum.`,
-    ...(transactions === 0 ? { vacuous: true } : {}),
-    coverage: { examined: transactions, skipped: sumBy(skips, ([, skipped]) => skipped) },
-    ...sumTolerated(verdicts),
-    counts: { servers, transactions, acknowledged, ...Object.fromEntries(skips) },
-  };
 }

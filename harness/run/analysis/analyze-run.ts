@@ -5,16 +5,21 @@ import {
   type Outcome,
   type ReadServerLog,
   type Verdict,
-  attribute,
   observe,
-  readEvents,
   readHistory,
   storedVerdict,
   worst,
+  bypassWarnings,
+  checkEvidence,
+  failedCheck,
+  hasGaps,
+  present,
+  timeoutsIn,
+  zookeeperPurpose,
 } from "../../../checkers/index.ts";
 import { omitUndefined } from "../../../checkers/support/collections.ts";
 import { nsPerMs } from "../../../checkers/support/time-units.ts";
-import { type Event, InputError, type ServerDisk, messageOf, plural } from "../../../model/index.ts";
+import { type Event, InputError, type ServerDisk, plural } from "../../../model/index.ts";
 import { programOf } from "../../../model/recipes/index.ts";
 import {
   type RunDirectory,
@@ -23,24 +28,17 @@ import {
   readRunManifest,
   runFiles,
 } from "../../../results/index.ts";
-import { scheduleOfRun } from "../../schedules/schedule.ts";
+import { scheduleOfRun, scriptedClientsIn } from "../../schedules/schedule.ts";
 import { isModule } from "../../io/terminal/names.ts";
 import { type Progress, noProgress } from "../../io/terminal/progress.ts";
 import { loadWorkload } from "../../workloads/index.ts";
-import type { Check, Workload } from "../../workloads/workload.ts";
-import { bypassWarnings, hasGaps } from "./analyze-application.ts";
-import { checksFor } from "./check-table.ts";
-import {
-  type AvailableEvidence,
-  type StoredRun,
-  causeEvidenceIn,
-  evidenceInRun,
-  readLogsOfRun,
-} from "./evidence.ts";
-import { present } from "./missing.ts";
+import type { Workload } from "../../workloads/workload.ts";
+import { runOwnChecks } from "../../workloads/checks.ts";
+import { type StoredRun, causeEvidenceIn, evidenceInRun, readLogsOfRun } from "./evidence.ts";
 import { runEvidence } from "./run-evidence.ts";
 import { checkRunCoverage } from "./run-coverage.ts";
 import { totalIdleMs, totalOutageMs } from "../../clients/outages.ts";
+import { serverVariants } from "../../../clusters/index.ts";
 
 /** The result of checking a run. */
 export interface RunAnalysis {
@@ -50,6 +48,8 @@ export interface RunAnalysis {
   /** What the run has exercised; absent for other systems, because it counts what happens to ZooKeeper. */
   readonly evidence?: RunEvidence;
   readonly observations?: readonly Observation[];
+  /** The checks that did not run, because such a run lacks their evidence. */
+  readonly withoutEvidence: readonly string[];
   /** What was not checked now, and why. */
   readonly warnings: readonly string[];
 }
@@ -94,31 +94,37 @@ export async function analyzeRun(directory: string, options: CheckingOptions = {
   const disks = present(evidence.disks);
 
   progress.phase(`checking ${plural(operations, "operation")}`);
-  const byCheck = withoutPrevented(await runChecks(checksFor(evidence), events, progress), manifest);
-  const newVerdicts = [coverageVerdict(run, evidence, byCheck), ...allVerdicts(byCheck)];
-  const oldVerdicts = lookup.kind === "found" ? [] : keptVerdicts(manifest, newVerdicts, lookup.problem);
-
-  // Known defects are blamed only now, because a finding of one check can explain those of another.
-  const causes = {
-    ...causeEvidenceIn(manifest),
-    isRun: true,
-    events,
-    logs: present(evidence.serverLogs)?.logs,
-    disks: disks?.disks,
-  };
-  const verdicts = [...attribute(newVerdicts, causes).map(storedVerdict), ...oldVerdicts];
+  const { own, purposes } = await runOwnChecks(workload ?? {}, evidence.history, { onError: failedCheck });
+  // The bugs that can be seeded into servers take effect when those fail.
+  const hasServerVariant = Object.hasOwn(serverVariants, String(manifest.spec["variant"]));
+  // Steps that request each write and read decide what the run is for.
+  const required = scriptedClientsIn(run.schedule) > 0 ? [zookeeperPurpose()] : purposes;
+  const checked = await checkEvidence({
+    ...evidence,
+    own,
+    purposes: hasServerVariant ? [...required, { checks: ["recovery"] }] : required,
+    run: {
+      coverage: (isViolated) => coverageVerdict(run, isViolated),
+      prevented: (manifest.notChecked ?? []).map(({ name }) => name),
+      causes: { ...causeEvidenceIn(manifest), logs: present(evidence.serverLogs)?.logs, disks: disks?.disks },
+      onRow: (share, name) => progress.update(share, name),
+    },
+  });
+  const oldVerdicts = lookup.kind === "found" ? [] : keptVerdicts(manifest, checked.verdicts, lookup.problem);
+  const verdicts = [...checked.verdicts.map(storedVerdict), ...oldVerdicts];
   if (disks !== undefined) options.onDisks?.(disks.disks, verdicts);
 
   const isOfApplication = evidence.application !== undefined;
-  const observations = isOfApplication ? observe(readEvents(events), election?.election) : undefined;
+  const observations = isOfApplication ? observe(evidence.history.calls, election?.election) : undefined;
   // The manifest calls these figures `evidence`. They are unrelated to the evidence that checks need.
   const exercised = logs === undefined ? undefined : countExercised(run, logs, verdicts);
   const warnings = isOfApplication ? [...bypassWarnings(events)] : [];
   if (lookup.kind !== "found")
     warnings.push(`the workload's own checks did not run again: ${lookup.problem}`);
   return {
-    outcome: worst(verdicts.map(({ verdict }) => verdict)),
+    outcome: worst([checked.outcome, ...oldVerdicts.map(({ verdict }) => verdict)]),
     verdicts,
+    withoutEvidence: checked.withoutEvidence,
     operations,
     ...omitUndefined({ observations, evidence: exercised }),
     warnings,
@@ -210,50 +216,11 @@ async function findWorkload(
   }
 }
 
-type VerdictsByCheck = ReadonlyMap<Check, readonly Verdict[]>;
-
-/** A check that fails with an error gives `unknown`, with the reason. */
-async function runChecks(
-  checks: readonly Check[],
-  events: readonly Event[],
-  progress: Progress,
-): Promise<VerdictsByCheck> {
-  const byCheck = new Map<Check, readonly Verdict[]>();
-  for (const check of checks) {
-    progress.update(byCheck.size / checks.length, check.name);
-    try {
-      byCheck.set(check, [await check.run(events)].flat());
-    } catch (error) {
-      const detail = `The checker failed: ${messageOf(error)}`;
-      byCheck.set(check, [{ name: check.name, verdict: "unknown", detail }]);
-    }
-  }
-  return byCheck;
-}
-
-/** A check can give several verdicts, so a prevented one is dropped by the name of its verdict. */
-function withoutPrevented(byCheck: VerdictsByCheck, { notChecked = [] }: RunManifest): VerdictsByCheck {
-  const isPossible = ({ name }: Verdict): boolean => !notChecked.some((check) => check.name === name);
-  return new Map([...byCheck].map(([check, verdicts]) => [check, verdicts.filter(isPossible)]));
-}
-
-function allVerdicts(byCheck: VerdictsByCheck): readonly Verdict[] {
-  return [...byCheck.values()].flat();
-}
-
-/** The verdicts of the check that the workload exists for. The run must have exercised one of them. */
-function primaryVerdicts(evidence: AvailableEvidence, byCheck: VerdictsByCheck): readonly Verdict[] {
-  if (evidence.testsResponses !== undefined)
-    return [...byCheck].filter(([check]) => check.name === "zookeeper").flatMap(([, verdicts]) => verdicts);
-  const firstCheck = present(evidence.workload)?.[0];
-  return (firstCheck && byCheck.get(firstCheck)) ?? [];
-}
-
-function coverageVerdict(run: StoredRun, evidence: AvailableEvidence, byCheck: VerdictsByCheck): Verdict {
+function coverageVerdict(run: StoredRun, isViolated: boolean): Verdict {
   const { manifest, events, schedule, stoppedNs } = run;
   const { clients, requestedFaults, machineLimits, notChecked, durationMs } = manifest;
   // A long outage counts against a run only if clients wrote all the time and no step directed the ensemble.
-  const isSteady = evidence.timeouts !== undefined && schedule.steps.length === 0;
+  const isSteady = timeoutsIn(events) !== undefined && schedule.steps.length === 0;
   return checkRunCoverage({
     events,
     clients,
@@ -263,13 +230,12 @@ function coverageVerdict(run: StoredRun, evidence: AvailableEvidence, byCheck: V
     notChecked,
     durationMs,
     search: manifest.search,
-    isViolated: allVerdicts(byCheck).some(({ verdict }) => verdict === "violated"),
+    isViolated,
     workedMs: stoppedNs / nsPerMs,
     // Only a run that has reached its end has a verdict on recovery.
     interrupted: manifest.status === "interrupted" || manifest.recovery === undefined,
     outageMs: isSteady ? totalOutageMs(events, stoppedNs) : undefined,
     idleMs: totalIdleMs(events, stoppedNs),
-    workloadVerdicts: primaryVerdicts(evidence, byCheck),
   });
 }
 

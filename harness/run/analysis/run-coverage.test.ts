@@ -33,7 +33,7 @@ function run(
       ...(error && { error }),
     });
   const events: readonly Event[] = history.events;
-  const workloadVerdicts = [{ name: "lock", verdict: "holds", detail: "" }] as const;
+
   return {
     ...{
       events,
@@ -42,7 +42,6 @@ function run(
       requestedFaults: [],
       durationMs: 9000,
       interrupted: false,
-      workloadVerdicts,
     },
   };
 }
@@ -105,13 +104,6 @@ test("is unknown with the reason if requested faults had no effect", () => {
       ...all,
     }),
   ).toBe("unknown: No fault took effect: no disk. Try another --seed, or other faults.");
-});
-
-test("is unknown if the workload's own check had nothing to check", () => {
-  const idle = [{ name: "mutual-exclusion", verdict: "holds", vacuous: true, detail: "" }] as const;
-  expect(detailOf({ ...run(3, "ok"), workloadVerdicts: idle })).toBe(
-    "unknown: No check of the workload was exercised (mutual-exclusion): increase --time or --rate.",
-  );
 });
 
 test("a run lacks responses until its workers have got some", () => {

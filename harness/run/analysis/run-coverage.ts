@@ -1,5 +1,5 @@
 import { sumBy } from "../../../checkers/support/collections.ts";
-import { ToleranceTally, type Verdict } from "../../../checkers/index.ts";
+import { ToleranceTally, type Verdict, declared, conclude, undecided } from "../../../checkers/index.ts";
 import { type Event, formatCount, plural } from "../../../model/index.ts";
 import { programOf } from "../../../model/recipes/index.ts";
 import type { RunManifest } from "../../../results/index.ts";
@@ -36,8 +36,6 @@ export interface RunCoverageInput extends FaultRequest {
   readonly outageMs?: number | undefined;
   /** The length of its idle phases, in which it has not tried. */
   readonly idleMs?: number;
-  /** The verdicts of the workload's own check. */
-  readonly workloadVerdicts: readonly Verdict[];
 }
 
 const lessStressHint = "Increase --time, lower --rate, choose fewer --faults, or use a less busy machine.";
@@ -62,14 +60,13 @@ export function checkRunCoverage(run: RunCoverageInput): Verdict {
     ...missingTrials(run),
     ...missingByMachine(run),
     ...missingFaults(run, faults),
-    ...missingOwnProperties(run),
   ];
 
   const invoked = total(operations, "invoked");
   const answered = total(operations, "answered");
   const verdictBase = {
-    name: "run-coverage",
-    meaning: "The run exercised the requested workload and faults.",
+    ...declared("run-coverage"),
+    covered: invoked,
     coverage: {
       examined: invoked,
       skipped: (run.machineLimits?.length ?? 0) + (run.notChecked?.length ?? 0),
@@ -79,8 +76,10 @@ export function checkRunCoverage(run: RunCoverageInput): Verdict {
   const limits = [...describeMachineLimits([run]), ...describeNotChecked(run.notChecked)];
   // A search stops at its first violation, so what it has left untried is not a shortcoming.
   const hasSearchFoundViolation = run.search !== undefined && run.isViolated === true;
-  if (reasons.length > 0 && !hasSearchFoundViolation)
-    return { ...verdictBase, verdict: "unknown", detail: [...reasons, ...limits].join(" "), counts };
+  if (reasons.length > 0 && !hasSearchFoundViolation) {
+    const detail = [...reasons, ...limits].join(" ");
+    return conclude({ ...verdictBase, failure: undecided(detail), detail, counts });
+  }
 
   const { search } = run;
   const unanswered = [...operations.values()].filter((kind) => kind.answered === 0);
@@ -90,15 +89,19 @@ export function checkRunCoverage(run: RunCoverageInput): Verdict {
     "trials that missed their packet",
     search === undefined ? 0 : search.singles.missed + search.pairs.missed,
   );
-  const passed = { ...verdictBase, ...tolerated.field, verdict: "holds" } as const;
+  const passed = { ...verdictBase, ...tolerated.field };
   if (search !== undefined) {
     const sentences = `${describeSearch(search)}. ${describeTrials(search)} Not checked: ${describeUnchecked(search)}.`;
-    return { ...passed, detail: [sentences, ...limits].join(" "), counts: { ...counts, ...search.sums } };
+    return conclude({
+      ...passed,
+      detail: [sentences, ...limits].join(" "),
+      counts: { ...counts, ...search.sums },
+    });
   }
 
   let detail = describeCounts(counts);
   if (limits.length > 0) detail += `. ${limits.join(" ")}`;
-  return { ...passed, detail, counts };
+  return conclude({ ...passed, detail, counts });
 }
 
 /** "980 of 1,000 operations were answered, and 3 of 4 faults took effect" */
@@ -197,15 +200,6 @@ function missingByMachine({ machineLimits = [] }: RunCoverageInput): readonly st
     return ["This machine cannot perform the run as requested: see zabcheck faults, or use another machine."];
   if (limits.has(wholeRun)) return ["The run ended early: use several runs with a shorter --time."];
   return [];
-}
-
-/** A check holds vacuously if nothing has exercised it. At least one check of the workload must do more. */
-function missingOwnProperties({ workloadVerdicts }: RunCoverageInput): readonly string[] {
-  const isUnexercised = ({ verdict, vacuous }: Verdict): boolean => verdict === "holds" && vacuous === true;
-  if (workloadVerdicts.length === 0 || !workloadVerdicts.every(isUnexercised)) return [];
-  return [
-    `No check of the workload was exercised (${workloadVerdicts.map(({ name }) => name).join(", ")}): increase --time or --rate.`,
-  ];
 }
 
 /*

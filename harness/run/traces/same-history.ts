@@ -1,4 +1,4 @@
-import type { Verdict } from "../../../checkers/index.ts";
+import { type Verdict, declared, conclude, undecided } from "../../../checkers/index.ts";
 import {
   type Event,
   type Json,
@@ -22,20 +22,16 @@ export function compareWithModel(model: readonly Event[], real: readonly Event[]
   const found = normalForm(real.filter(({ process }) => process !== serversProcess));
   const at = expected.findIndex((line, index) => line !== found[index]);
   const examined = at === -1 ? expected.length : at;
-  const named = {
-    name: "same-history",
-    meaning: "The history on the ensemble equals the model's, up to ids and times.",
+  const report = {
+    ...declared("same-history"),
+    detail: `all ${examined} events equal the model's, up to ids and times`,
+    covered: examined,
     coverage: { examined, skipped: expected.length - examined },
   };
-  if (at === -1)
-    return {
-      ...named,
-      verdict: "holds",
-      detail: `all ${examined} events equal the model's, up to ids and times`,
-    };
+  if (at === -1) return conclude(report);
   const evidence = { event: at, model: expected[at]!, ensemble: found[at] ?? "nothing" };
   const detail = `The first difference is event ${at}. The ensemble has ${evidence.ensemble}; the model has ${evidence.model}`;
-  return { ...named, verdict: "unknown", detail, evidence };
+  return conclude({ ...report, failure: undecided(detail), evidence });
 }
 
 /**

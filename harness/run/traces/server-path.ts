@@ -29,6 +29,7 @@ import { type LogReading, logsProcess } from "../../schedules/read-logs.ts";
 import { scriptedClientsIn } from "../../schedules/schedule.ts";
 import { hintOfNames } from "../../io/terminal/names.ts";
 import { sameHistory } from "./same-history.ts";
+import { declared, conclude, undecided, type CheckReport } from "../../../checkers/index.ts";
 
 export const sameLogs = "same-logs";
 
@@ -77,27 +78,31 @@ export function compareServers(
     Object.hasOwn(coveringPaths, trace.counterexample.property) &&
     [real.release, trace.parameters["release"]].every((release) => release === defaultRelease);
 
-  const compare = (what: string, expected: Lines, found: Lines, skipped: number): Omit<Verdict, "name"> => {
+  const compare = (
+    what: string,
+    expected: Lines,
+    found: Lines,
+    skipped: number,
+  ): Omit<CheckReport, "name"> => {
     for (const [at, { before }] of checkpoints.entries()) {
-      if (found[at] === undefined)
-        return {
-          verdict: "unknown",
-          detail: `The servers left the path before ${before}${describeStall(history)}.`,
-        };
+      if (found[at] === undefined) {
+        const detail = `The servers left the path before ${before}${describeStall(history)}.`;
+        return { failure: undecided(detail), detail, covered: at };
+      }
       const difference = firstDifference(expected[at]!, found[at]);
       if (difference === undefined) continue;
       const detail = `The first difference is before ${before}. The ensemble has: ${difference.ensemble}. The model has: ${difference.model}. Names and zxids are the model's.`;
-      return { ...(isExact ? violatedWith(detail) : { verdict: "unknown", detail }), evidence: difference };
+      return {
+        failure: (isExact ? violatedWith : undecided)(detail),
+        detail,
+        covered: at,
+        evidence: difference,
+      };
     }
     const examined = expected.flat().length;
     const rest = skipped === 0 ? "" : `; skipped ${plural(skipped, what)} that a thread was still writing`;
     const detail = `no difference from the model in ${plural(examined, what)}, at ${plural(checkpoints.length, "checkpoint")}${rest}`;
-    return {
-      verdict: "holds",
-      detail,
-      coverage: { examined, skipped },
-      ...(examined === 0 && { vacuous: true }),
-    };
+    return { detail, covered: examined, coverage: { examined, skipped } };
   };
 
   // Without a writer there is no znode, so the reader sends nothing.
@@ -110,16 +115,12 @@ export function compareServers(
   );
   const busyLogs = checkpoints.length * schedule.cast.size - logs.flat().length;
   return [
-    {
-      name: sameHistory,
+    conclude({
+      ...declared(sameHistory),
       meaning: "Clients get the model's responses, with its zxids and in its order.",
       ...compare("response", responses, real.responses, 0),
-    },
-    {
-      name: "same-logs",
-      meaning: "Each server has the model's transactions in its log, and its epochs.",
-      ...compare("log", logs, real.logs, busyLogs),
-    },
+    }),
+    conclude({ ...declared(sameLogs), ...compare("log", logs, real.logs, busyLogs) }),
   ];
 }
 

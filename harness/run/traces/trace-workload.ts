@@ -8,7 +8,7 @@ import {
   describeKind,
   replay,
 } from "../../../checkers/models/exploration/index.ts";
-import type { Verdict } from "../../../checkers/index.ts";
+import { type Verdict, declared, conclude, undecided } from "../../../checkers/index.ts";
 import { violatedWith } from "../../../checkers/verdicts/verdict.ts";
 import {
   type Event,
@@ -104,10 +104,15 @@ export async function traceWorkload(loaded: LoadedTrace): Promise<TraceWorkload>
 async function serverWorkload(trace: Trace): Promise<TraceWorkload> {
   const schedule = scheduleOfTrace(trace);
   const register = await loadWorkload("register");
-  const comparison: Check = { name: sameHistory, run: (history) => compareServers(trace, schedule, history) };
+  const comparison: Check = {
+    name: sameHistory,
+    // A path need not have clients.
+    optional: [sameHistory],
+    run: (history) => compareServers(trace, schedule, history),
+  };
   return {
     ...register,
-    checks: [comparison, ...(register.checks ?? [])],
+    checks: [comparison, ...(register.checks ?? []).map((check) => ({ ...check, optional: [check.name] }))],
     runOptions: { ...schedule.options, schedule: schedule.steps.map(formatStep), time: "5m" },
   };
 }
@@ -181,13 +186,15 @@ async function sameVerdict(
 ): Promise<Verdict> {
   const verdicts = await Promise.all(checks.map((check) => runCheck(check, history)));
   const isShown = verdicts.flat().some(({ name, verdict }) => name === property && verdict === "violated");
-  return {
-    name: "same-verdict",
-    meaning: "The checker finds the model's violation in the history.",
-    verdict: isShown ? "holds" : "unknown",
-    detail: `${property} is violated in the model, ${isShown ? "and in the history" : "but the history does not show that"}`,
+  return conclude({
+    ...declared("same-verdict"),
+    failure: isShown
+      ? undefined
+      : undecided(`${property} is violated in the model, but the history does not show that`),
+    detail: `${property} is violated in the model, and in the history`,
+    covered: 1,
     coverage: { examined: 1, skipped: 0 },
-  };
+  });
 }
 
 /**

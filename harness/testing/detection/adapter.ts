@@ -1,12 +1,11 @@
-import { type Verdict, checkZookeeper, committedLog } from "../../../checkers/index.ts";
+import { type Verdict, committedLog, checkEvidence, historyInMemory } from "../../../checkers/index.ts";
 import { readServerDisks } from "../../../clusters/index.ts";
 import { type Event, ensembleTraits } from "../../../model/index.ts";
-import { checksFor } from "../../run/analysis/check-table.ts";
-import { evidenceInHistory } from "../../run/analysis/evidence.ts";
 import { WindowCheck } from "../../commands/check/window-check.ts";
 import { loadWorkload } from "../../workloads/index.ts";
 import type { StockRecording } from "./recordings.ts";
 import { type EvidenceName, disguise } from "./views.ts";
+import { evidenceOfClients } from "../../workloads/checks.ts";
 
 /* All calls of the checkers. Each mirrors a command. */
 
@@ -21,7 +20,8 @@ export async function checkersOf(recording: StockRecording): Promise<CheckerByEv
   return {
     logs: await checkerWithLogs(recording),
     // zabcheck check history.jsonl --as zookeeper
-    whole: (events) => checkZookeeper(events),
+    whole: async (events) =>
+      (await checkEvidence({ history: historyInMemory(events), requests: {} })).verdicts,
     // zabcheck check x.pcap
     capture: captureChecker({ window: defaultWindow, disguise }),
     // zabcheck check x.pcap --servers ONE
@@ -50,9 +50,6 @@ async function checkerWithLogs({ manifest, diskFolders }: StockRecording): Promi
     isInWireOrder: true,
     traits: ensembleTraits(manifest.cluster.version, manifest.build),
   };
-  return async (events) => {
-    const checks = checksFor({ ...evidenceInHistory(events, workload), workload: undefined, requests });
-    const verdicts = await Promise.all(checks.map((check) => check.run(events)));
-    return verdicts.flat();
-  };
+  return async (events) =>
+    (await checkEvidence({ ...evidenceOfClients(historyInMemory(events), workload), requests })).verdicts;
 }

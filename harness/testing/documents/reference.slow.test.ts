@@ -4,8 +4,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { startProcess } from "../../../results/testing/index.ts";
 import { installed } from "../index.ts";
-import { checkList } from "./reference/check-list.ts";
-import { checksPage, declaredChecks } from "./reference/checks-page.ts";
+import { checksPage } from "./reference/checks-page.ts";
 import { dimensionsPage } from "./reference/dimensions-page.ts";
 import { commandsPage, libraryPage } from "./reference/reference.ts";
 import { repository } from "./sessions.ts";
@@ -14,9 +13,7 @@ test("the reference of commands is their help", async () => {
   await expect(await commandsPage()).toMatchFileSnapshot("../../../docs/reference/commands.md");
 });
 
-test("the reference of checks has every check that the code declares", async () => {
-  const listed = Object.values(checkList).flatMap((rows) => rows.flatMap(([names]) => names.split(" ")));
-  expect(listed.toSorted()).toEqual([...declaredChecks().keys()].toSorted());
+test("the reference of checks is their table", async () => {
   await expect(checksPage()).toMatchFileSnapshot("../../../docs/reference/checks.md");
 });
 

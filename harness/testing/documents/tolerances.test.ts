@@ -1,19 +1,18 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { checkList } from "./reference/check-list.ts";
+import { checkRows } from "../../../checkers/index.ts";
 import { repository } from "./sessions.ts";
 import { toleranceList } from "./reference/tolerances/index.ts";
 
 test("each tolerance names checks that exist, and tests of its count and of both sides of its bound", () => {
-  const known = Object.values(checkList).flatMap((rows) => rows.flatMap(([names]) => names.split(" ")));
   const missing = Object.values(toleranceList)
     .flatMap((rows) => Object.entries(rows))
     .flatMap(([name, { checks, tests }]) => {
       const [file, ...sides] = tests;
       const text = readFileSync(join(repository, file), "utf8");
       return [
-        ...checks.split(" ").filter((check) => !known.includes(check)),
+        ...checks.split(" ").filter((check) => !checkRows.has(check)),
         ...[name, ...sides].filter((piece) => !text.includes(piece)),
       ].map((piece) => `${name}: ${piece}`);
     });

@@ -88,11 +88,13 @@ test("a small check loads only what it needs", async () => {
 });
 
 test("a check of ZooKeeper's guarantees loads neither models nor other checkers", async () => {
-  const loaded = await loadedBy("check", join(storedRun, "history.jsonl"), "--as", "zookeeper");
+  const text = readFileSync(join(storedRun, "history.jsonl"), "utf8");
+  writeFileSync(join(folder, "own.jsonl"), text.replace(/"as":"[^"]*"/, '"as":"zookeeper"'));
+  const loaded = await loadedBy("check", "own.jsonl");
   expect(loaded).toContain("zabcheck/dist/checkers/histories/zookeeper/check.js");
   const heavy = /\/(?:specification|recipes|exploration|linearizability|clusters)\//;
   expect(loaded.filter((url) => heavy.test(url))).toEqual([]);
-  const forOtherFiles = /\/(?:edn|detect|event-list|check-in-memory)\.js$/;
+  const forOtherFiles = /\/(?:edn|detect|event-list)\.js$/;
   expect(loaded.filter((url) => forOtherFiles.test(url))).toEqual([]);
 });
 

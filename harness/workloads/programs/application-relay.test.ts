@@ -10,7 +10,7 @@ import {
   connectToServer,
 } from "../../../clusters/index.ts";
 import type { Event } from "../../../model/index.ts";
-import { checkRelay } from "../../run/analysis/analyze-application.ts";
+import { checkRelay } from "../../../checkers/histories/applications/index.ts";
 import { ApplicationRelay } from "./application-relay.ts";
 
 async function relayTo(server: Endpoint) {

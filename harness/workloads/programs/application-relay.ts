@@ -1,13 +1,7 @@
 import { ConnectionDecoder, type Endpoint, Recording, newDataDisguise } from "../../../clusters/index.ts";
-import { type ServerName, messageOf } from "../../../model/index.ts";
+import { type ServerName, messageOf, type RecordingGap, applicationProcess } from "../../../model/index.ts";
 import type { RunContext } from "../../clients/run-context.ts";
 import { ClientNetwork, type ConnectionRecorder } from "./client-network.ts";
-
-/** The process of the events about an application and its relay. */
-export const applicationProcess = "application";
-
-/** The events for traffic that the history lacks: that of one connection, or all from some moment on. */
-export type RecordingGap = "undecoded" | "unrecorded";
 
 export interface RelayOptions {
   /** Where it listens for each server. By default, on free ports of the loopback. */

@@ -1,10 +1,10 @@
 import { createWriteStream, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { OperationError, redact } from "../../../model/index.ts";
+import { OperationError, redact, applicationProcess } from "../../../model/index.ts";
 import type { RunContext } from "../../clients/run-context.ts";
 import { type ProcessHandle, type LaunchOptions, launchProgram } from "./launch.ts";
-import { type ApplicationRelay, applicationProcess } from "./application-relay.ts";
+import type { ApplicationRelay } from "./application-relay.ts";
 import { readWholeLines } from "./whole-lines.ts";
 
 /** How long an application may take to get its first response. */

@@ -84,7 +84,8 @@ test("a program that has said that it lost the lock is still asked to release it
   const flags = ["--clients", "1", "--time", "1s", "--session-timeout", "1s", "-o", "keepMs=60000"];
   const printed = await runOf(`${process.execPath} ${join(folder, "lock.cjs")}`, "lock", ...flags);
   rmSync(folder, { recursive: true });
-  expect(printed).toMatch(/^holds +WhoWaitsHolds /m);
+  // A copy that is never asked would wait forever. That it is the only one leaves the check unexercised.
+  expect(printed).toMatch(/^unknown +WhoWaitsHolds +not exercised/m);
 });
 
 test.each(["membership", "double-barrier"])(

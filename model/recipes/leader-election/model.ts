@@ -33,7 +33,7 @@ import {
   type ServiceState,
   type ServiceBounds,
 } from "../service/index.ts";
-import { electionTurns, fencing, nobodyGivesUp, noHerd, oneLeader } from "../guarantees.ts";
+import { electionTurns, fencing, nobodyGivesUp, noHerd, oneLeader } from "../../recipe-guarantees.ts";
 import { fairness } from "../liveness.ts";
 import {
   allowHerd,

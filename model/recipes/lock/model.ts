@@ -33,7 +33,7 @@ import {
   type Properties,
 } from "../recipe.ts";
 import type { Decisions } from "../decisions.ts";
-import { exclusion, lockTurns, nobodyGivesUp, noHerd } from "../guarantees.ts";
+import { exclusion, lockTurns, nobodyGivesUp, noHerd } from "../../recipe-guarantees.ts";
 import { fairness } from "../liveness.ts";
 import type { Recipe } from "../script.ts";
 import {
@@ -104,7 +104,10 @@ function roleOf(key: string): Recipe<LockState>["role"] {
 /** One client of the lock at this path, with the changes of a variant. */
 export function lockClient(kind: LockKind, path: string, variant: LockVariant = {}): Decisions<LockState> {
   const modes: readonly LockMode[] = kind === "lock" ? ["write"] : ["read", "write"];
-  return changed(lockDecisions(path, modes, variant.blockers), variant);
+  return {
+    ...changed(lockDecisions(path, modes, variant.blockers), variant),
+    original: lockDecisions(path, modes),
+  };
 }
 
 function build(name: LockKind, parameters: Parameters, variant: LockVariant): Model<unknown> {

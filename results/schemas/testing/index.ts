@@ -1,7 +1,13 @@
 import { z } from "zod";
 import { nightlySummarySchema } from "../../nightly/summary.ts";
 import { runEvidenceSchema } from "../run-evidence.ts";
-import { incidentsSchema, outcomeSchema, verdictSchema, observationsSchema } from "../verdict.ts";
+import {
+  incidentsSchema,
+  outcomeSchema,
+  verdictSchema,
+  observationsSchema,
+  withoutEvidenceSchema,
+} from "../verdict.ts";
 
 /**
  * The objects that `--json` prints, one for each command. They are stable: fields may be added, but not
@@ -112,6 +118,7 @@ const checkOutput: z.ZodType = z.object({
             "only if a part of a capture was forgotten: the shortest time that a full window spanned",
           ),
         checks: z.array(verdictSchema),
+        withoutEvidence: withoutEvidenceSchema.optional(),
         observations: observationsSchema.optional(),
       }),
     )

@@ -6,7 +6,7 @@ import {
 } from "../../../../model/index.ts";
 import { groupBy, maxBy } from "../../../support/collections.ts";
 import { unknownBlame } from "../../../verdicts/blame.ts";
-import { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
+import type { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
 import { type Recovery, describeRecoveries, summarizeRecoveries } from "../../../verdicts/recoveries.ts";
 import { seconds } from "../../../verdicts/sentences/index.ts";
 import type { Verdict } from "../../../verdicts/verdict.ts";
@@ -15,6 +15,7 @@ import { type MachineDelay, MachineDelays, doubtAbout, longWait } from "./machin
 import { situationsIn } from "./situations.ts";
 import { lengthMs, partsWithin } from "./spans.ts";
 import { type WriteWait, retryMs, writeWaitsIn } from "./write-waits.ts";
+import { beginCheck } from "../../../verdicts/checks/index.ts";
 
 /** The settings that a history states; undefined if it has none, and so cannot be judged by its times. */
 export function timeoutsIn(events: readonly Event[]): EnsembleTimeouts | undefined {
@@ -117,10 +118,7 @@ export function recoveriesIn(events: readonly Event[], timeouts: EnsembleTimeout
  * listen (README.md). O(n log n + changes × servers³).
  */
 export function checkAvailability(events: readonly Event[], timeouts: EnsembleTimeouts): Verdict {
-  const check = new GuaranteeCheck(
-    "availability",
-    "A server answers writes within its timeouts, once it and a quorum have no fault.",
-  );
+  const check = beginCheck("availability");
   const recoveries: Recovery[] = [];
   for (const [wait, outages] of outagesIn(events, timeouts)) {
     for (const outage of outages) judge(check, wait, outage, timeouts);
@@ -142,7 +140,7 @@ const machineShareMax = 0.5;
 function judge(check: GuaranteeCheck, wait: WriteWait, outage: Outage, timeouts: EnsembleTimeouts): void {
   const { since, ms, settingsMs, backoffMs, machine } = outage;
   const boundMs = settingsMs + backoffMs;
-  check.checked();
+  check.checked(1, wait.server);
   if (ms > boundMs + Math.min(machine.measuredMs, machineShareMax * boundMs)) {
     const { server, first, last } = wait;
     check.broken({
@@ -153,7 +151,7 @@ function judge(check: GuaranteeCheck, wait: WriteWait, outage: Outage, timeouts:
       blame: unknownBlame,
       doubt: doubtAbout(ms - boundMs, machine),
     });
-  } else if (ms > boundMs) check.tolerate("outages on a busy machine");
+  } else if (ms > boundMs) check.tolerate("outages on a busy machine", 1, wait.server);
   else if (ms > settingsMs) check.tolerate("waits for a retransmission");
   else if (ms > timeouts.initLimitMs) check.tolerate("long waits for a write");
 }

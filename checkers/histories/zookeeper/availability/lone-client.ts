@@ -1,10 +1,10 @@
 import { type EnsembleTimeouts, type Event, isResponse, parseServiceFact } from "../../../../model/index.ts";
 import { unknownBlame } from "../../../verdicts/blame.ts";
-import { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
 import { seconds } from "../../../verdicts/sentences/index.ts";
 import type { Verdict } from "../../../verdicts/verdict.ts";
 import { MachineDelays, doubtAbout, longWait } from "./machine-delays.ts";
 import { lengthMs } from "./spans.ts";
+import { beginCheck } from "../../../verdicts/checks/index.ts";
 
 /**
  * Only `flushDelay` lets an idle ensemble wait with a request. The rest is work of a few ms. This leaves room
@@ -17,10 +17,7 @@ const workMs = 2000;
  * shows only then, because any other request would wake it. O(n).
  */
 export function checkLoneClient(events: readonly Event[], timeouts: EnsembleTimeouts): Verdict {
-  const check = new GuaranteeCheck(
-    "lone-client",
-    "An idle ensemble without faults answers a request at once.",
-  );
+  const check = beginCheck("lone-client");
   const boundMs = workMs + timeouts.flushDelayMs;
   const delays = new MachineDelays(events);
   const start = events.findIndex((event) => parseServiceFact(event)?.f === "alone");
@@ -38,7 +35,7 @@ export function checkLoneClient(events: readonly Event[], timeouts: EnsembleTime
       check.notChecked("the connection ended before the bound");
       continue;
     }
-    check.checked();
+    check.checked(1, request.server);
     longestMs = Math.max(longestMs, ms);
     if (isLate) {
       check.broken({
@@ -49,7 +46,7 @@ export function checkLoneClient(events: readonly Event[], timeouts: EnsembleTime
         blame: unknownBlame,
         doubt: doubtAbout(ms - boundMs, machine),
       });
-    } else if (ms > boundMs) check.tolerate("slow responses on a busy machine");
+    } else if (ms > boundMs) check.tolerate("slow responses on a busy machine", 1, request.server);
   }
   const what = `a lone client gets each response within ${seconds(boundMs)}`;
   return check.verdict(what, "requests", undefined, `; the slowest took ${Math.round(longestMs)} ms`);

@@ -1,6 +1,6 @@
 import { plural } from "../../../../model/plural.ts";
 import type { Json } from "../../../../model/json.ts";
-import { hexZxid } from "../../../../model/zxid.ts";
+import { epochOf, hexZxid } from "../../../../model/zxid.ts";
 import { blameAll, blameOneOf, unknownBlame } from "../../../verdicts/blame.ts";
 import { type BrokenGuarantee, toFinding, toViolation } from "../../../verdicts/guarantee-check.ts";
 import { EventReference } from "../../../verdicts/recorded-events.ts";
@@ -10,6 +10,9 @@ import { referToWrite } from "../history/describe.ts";
 import { type ZnodeCall, unknownServer } from "../history/calls.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import type { LostWrite } from "./lost-writes.ts";
+import { declared } from "../../../verdicts/checks/index.ts";
+import { conclude } from "../../../verdicts/conclude.ts";
+import { sumBy } from "../../../support/collections.ts";
 
 /*
  * Reports the writes that `findLostWrites` has found. There are three kinds:
@@ -26,24 +29,19 @@ export function checkAcknowledgedWrites(
   lostWrites: readonly LostWrite[],
 ): Verdict {
   const writes = history.writesWithZxid.filter(({ outcome }) => outcome === "ok").length;
-  const common = {
-    name: "acknowledged-writes",
-    meaning: "A write that was acknowledged, or that somebody has read, is never lost.",
+  const everywhere = lostWrites.filter((loss) => isLostEverywhere(loss, history));
+  const report = {
+    ...declared("acknowledged-writes"),
+    detail: `no acknowledged write was lost: ${plural(writes, "write")}`,
+    covered: countEndangeredWrites(history),
     findings: lostWrites.map((loss) => toFinding(reportLoss(loss, history))),
     coverage: { examined: writes, skipped: 0 },
+    counts: { checked: writes, violations: lostWrites.length, "lost everywhere": everywhere.length },
   };
-
-  const everywhere = lostWrites.filter((loss) => isLostEverywhere(loss, history));
-  const counts = { checked: writes, violations: lostWrites.length, "lost everywhere": everywhere.length };
-  if (writes === 0 && lostWrites.length === 0)
-    return { ...common, verdict: "holds", vacuous: true, detail: "no write was acknowledged", counts };
   // The sentence is about the writes that are lost everywhere, if there are any.
   const gravest = everywhere.length > 0 ? everywhere : lostWrites;
   const [first] = gravest;
-  if (first === undefined) {
-    const detail = `no acknowledged write was lost: ${plural(writes, "write")}`;
-    return { ...common, verdict: "holds", detail, counts };
-  }
+  if (first === undefined) return conclude(report);
 
   const others = gravest.slice(1).map((loss) => lossDetails(loss, history));
   const detail = describeLosses(lossDetails(first, history), others, lostWrites.length - gravest.length);
@@ -55,14 +53,22 @@ export function checkAcknowledgedWrites(
     missingOn: [...loss.stillMissingOn.keys()],
     shownBy: loss.visibleOn,
   }));
-  return {
-    ...common,
-    verdict: "violated",
-    detail,
-    counts,
-    violation: { ...toViolation(reportLoss(first, history)), summary: detail },
-    evidence,
-  };
+  const violation = { ...toViolation(reportLoss(first, history)), summary: detail };
+  return conclude({ ...report, failure: { verdict: "violated", detail, violation }, evidence });
+}
+
+/** The acknowledged writes that a fault or a new epoch has followed. Nothing else can make servers lose one. */
+export function countEndangeredWrites({
+  writesWithZxid,
+  answered,
+  faults,
+  events,
+}: ZookeeperHistory): number {
+  const lastEpoch = epochOf(answered.reduce((newest, { zxid }) => Math.max(newest, zxid), 0));
+  const { lastBeginNs } = faults;
+  return sumBy(writesWithZxid, ({ outcome, zxid, completedAt }) =>
+    Number(outcome === "ok" && (epochOf(zxid) < lastEpoch || events.timeAt(completedAt) <= lastBeginNs)),
+  );
 }
 
 function lossDetails(lostWrite: LostWrite, history: ZookeeperHistory): WriteLoss {

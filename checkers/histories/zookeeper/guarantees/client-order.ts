@@ -1,12 +1,12 @@
 import { refusalIn } from "../../../../model/sequential/znodes/index.ts";
 import type { Zxid } from "../../../../model/zxid.ts";
 import { blameAll } from "../../../verdicts/blame.ts";
-import { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
 import type { Verdict } from "../../../verdicts/verdict.ts";
 import type { ZnodeCall } from "../history/calls.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import type { ZxidScan } from "../scan/zxid-scan.ts";
 import { referTo, referToWrite } from "../history/describe.ts";
+import { beginCheck } from "../../../verdicts/checks/index.ts";
 
 /**
  * The writes of a session take effect in the order in which it sent them, and at most once. That includes the
@@ -18,10 +18,7 @@ export function checkClientOrder(
   { timeline, options }: ZxidScan,
   hasOneClock: boolean,
 ): Verdict {
-  const guarantee = new GuaranteeCheck(
-    "client-order",
-    "The writes of one client take effect in the order in which it sent them.",
-  );
+  const guarantee = beginCheck("client-order");
   // By session: of its writes so far, the one that it sent last.
   const newest = new Map<string, ZnodeCall>();
   const ended = new Set<string>();

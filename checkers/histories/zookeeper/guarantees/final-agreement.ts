@@ -6,17 +6,14 @@ import type { Verdict } from "../../../verdicts/verdict.ts";
 import { type ZnodeCall, unknownServer } from "../history/calls.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { referTo } from "../history/describe.ts";
-import { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
+import { beginCheck } from "../../../verdicts/checks/index.ts";
 
 /**
  * When faults are undone and nobody writes, all servers show the same. For each path, the last final reads of
  * all servers must have the same response. Needs no zxids.
  */
 export function checkFinalReads(history: ZookeeperHistory): Verdict {
-  const guarantee = new GuaranteeCheck(
-    "final-agreement",
-    "After all faults and writes have ended, all servers return the same data.",
-  );
+  const guarantee = beginCheck("final-agreement");
   const groups = [...groupFinalReads(history.calls)];
   for (const readByServer of groups) {
     // Equality is transitive, so it is enough to compare each server with the first.
@@ -46,7 +43,7 @@ export function checkFinalReads(history: ZookeeperHistory): Verdict {
       .map(({ op, path, server }) => `${op} ${path} ${server}`),
   );
   const leftOut = asked.size - sumBy(groups, ({ size }) => size);
-  // Without any pair, the verdict is vacuous.
+  // Without any pair, the check is not exercised.
   if (groups.some(({ size }) => size > 1))
     guarantee.notChecked("they lack a response or a server, or a write followed them", leftOut);
   return guarantee.verdict("all servers return the same data at the end", "pairs of final reads");
@@ -66,7 +63,7 @@ function groupFinalReads(calls: readonly ZnodeCall[]): Iterable<ReadonlyMap<stri
   );
   const callsAfterWrites = calls.slice(Math.max(0, lastWrite));
   for (const call of callsAfterWrites.filter(({ isFinal }) => isFinal)) {
-    if (!call.isAnswered || call.server === unknownServer) continue;
+    if (!call.observesTree || call.server === unknownServer) continue;
     const readByServer = getOrCreate(byRequest, `${call.op} ${call.path}`, () => new Map());
     readByServer.set(call.server, call);
   }

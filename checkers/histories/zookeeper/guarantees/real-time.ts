@@ -1,5 +1,5 @@
 import { unknownBlame } from "../../../verdicts/blame.ts";
-import { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
+import type { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
 import type { CallVisitor } from "../history/call-lists.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import type { WritesByZxid } from "../history/writes-by-zxid.ts";
@@ -7,6 +7,7 @@ import { referTo, referToWrite } from "../history/describe.ts";
 import type { Verdict } from "../../../verdicts/verdict.ts";
 import { type StatVisitor, forEachStat } from "../history/for-each-stat.ts";
 import type { ZnodeCall } from "../history/calls.ts";
+import { beginCheck } from "../../../verdicts/checks/index.ts";
 
 /**
  * Writes take effect in real-time order: a write that began after another was acknowledged has a greater
@@ -49,10 +50,7 @@ export function writeOrderVisitor(
  * reply had reached before the write began.
  */
 export class FutureCheck {
-  readonly #guarantee = new GuaranteeCheck(
-    "never-from-the-future",
-    "No response shows a write that had not happened yet.",
-  );
+  readonly #guarantee = beginCheck("never-from-the-future");
   readonly #newestReadBefore: (index: number) => ZnodeCall | undefined;
 
   constructor({ newestReplies }: Pick<ZookeeperHistory, "newestReplies">) {

@@ -9,13 +9,14 @@ import {
 import { unknownBlame } from "../../../verdicts/blame.ts";
 import { firstAtLeast } from "../../../support/ascending.ts";
 import { appendTo, getOrCreate } from "../../../support/collections.ts";
-import { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
+import type { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
 import type { Verdict } from "../../../verdicts/verdict.ts";
 import { hasZxid } from "../../../support/zxids.ts";
 import type { ZnodeCall } from "../history/calls.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { writesOf } from "../history/written.ts";
 import { referTo } from "../history/describe.ts";
+import { beginCheck } from "../../../verdicts/checks/index.ts";
 
 interface NumberedZnode {
   readonly call: ZnodeCall;
@@ -29,10 +30,7 @@ interface NumberedZnode {
  * follows 2147483647.
  */
 export function checkSequentialNodes(history: ZookeeperHistory): Verdict {
-  const guarantee = new GuaranteeCheck(
-    "sequential-nodes",
-    "Each sequential znode gets a greater number than its siblings before it.",
-  );
+  const guarantee = beginCheck("sequential-nodes");
   const byParent = new Map<string, NumberedZnode[]>();
   let lives: ZnodeLives | undefined;
   for (const { call, requested, path } of sequentialCreates(history.calls)) {

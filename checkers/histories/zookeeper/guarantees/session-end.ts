@@ -1,5 +1,5 @@
 import { blameFor, unknownBlame } from "../../../verdicts/blame.ts";
-import { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
+import type { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
 import type { Doubt } from "../../../verdicts/sentences/index.ts";
 import type { Verdict } from "../../../verdicts/verdict.ts";
 import type { CallVisitor } from "../history/call-lists.ts";
@@ -10,16 +10,14 @@ import { EventReference, type RecordedEvents } from "../../../verdicts/recorded-
 import { referTo } from "../history/describe.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { placeOfEvent } from "../../../verdicts/event-names.ts";
+import { beginCheck } from "../../../verdicts/checks/index.ts";
 
 /**
  * No operation succeeds after its session was closed or reported as expired. `checkLeases` judges when a
  * session ends. Call `visit` with every call, and then `verdict` once.
  */
 export class SessionEndCheck {
-  readonly guarantee: GuaranteeCheck = new GuaranteeCheck(
-    "session-end",
-    "No operation succeeds after its session has ended, and no new client gets a session that is in use.",
-  );
+  readonly guarantee: GuaranteeCheck = beginCheck("session-end");
   /** By session: the index of the event that reported its end. */
   readonly #endedAt = new Map<string, number>();
   /** The sessions whose first handshake the history has. */

@@ -1,11 +1,12 @@
 import { countFrom } from "../../../../model/sequential/znodes/index.ts";
 import { blameFor } from "../../../verdicts/blame.ts";
-import { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
+import type { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
 import type { Verdict } from "../../../verdicts/verdict.ts";
 import type { CallVisitor } from "../history/call-lists.ts";
 import { isUnknownSession, type ZnodeCall, unknownServer } from "../history/calls.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { referTo } from "../history/describe.ts";
+import { beginCheck } from "../../../verdicts/checks/index.ts";
 
 /**
  * A session never sees older data than before: the zxids of its replies never decrease, and each of its
@@ -13,14 +14,8 @@ import { referTo } from "../history/describe.ts";
  * guarantee of a single system image.
  */
 export class SessionOrderCheck {
-  readonly sameServer: GuaranteeCheck = new GuaranteeCheck(
-    "session-order",
-    "A session never sees older data than before.",
-  );
-  readonly acrossServers: GuaranteeCheck = new GuaranteeCheck(
-    "single-system-image",
-    "A session never sees older data than before, even after it moves to another server.",
-  );
+  readonly sameServer: GuaranteeCheck = beginCheck("session-order");
+  readonly acrossServers: GuaranteeCheck = beginCheck("single-system-image");
   /** By session: the reply with the highest zxid so far. */
   readonly #newest = new Map<string, ZnodeCall>();
 
@@ -68,10 +63,7 @@ function goesBack(earlierCall: ZnodeCall, laterCall: ZnodeCall): boolean {
  * never decrease. After its own setData, they are at least the version that it made.
  */
 export class VersionOrderCheck {
-  readonly guarantee: GuaranteeCheck = new GuaranteeCheck(
-    "session-order-by-version",
-    "A session never sees the version of a znode decrease.",
-  );
+  readonly guarantee: GuaranteeCheck = beginCheck("session-order-by-version");
   readonly #deletablePaths: ReadonlySet<string>;
   /** By session and path. */
   readonly #newest = new Map<string, Map<string, ZnodeCall>>();

@@ -1,12 +1,12 @@
 import { plural } from "../../../../model/plural.ts";
 import { firstThat } from "../../../support/ascending.ts";
-import { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
 import type { Doubt } from "../../../verdicts/sentences/index.ts";
 import { type Verdict, withDetail } from "../../../verdicts/verdict.ts";
 import type { CallVisitor } from "../history/call-lists.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { nsPerMs } from "../../../support/time-units.ts";
 import { referTo, referToWrite } from "../history/describe.ts";
+import { beginCheck } from "../../../verdicts/checks/index.ts";
 
 /** See `ZookeeperOptions`. */
 interface StalenessBounds {
@@ -26,15 +26,15 @@ const percentiles = [50, 90, 99, 99.9, 100] as const;
 export class StalenessCheck {
   readonly #history: ZookeeperHistory;
   readonly #agesMs: number[] = [];
+  readonly #firstWriteAt: number;
+  #readsAfterWrites = 0;
   readonly #bounds: StalenessBounds;
-  readonly #guarantee = new GuaranteeCheck(
-    "staleness",
-    "A plain read may be stale, but not by more than the given bound.",
-  );
+  readonly #guarantee = beginCheck("staleness");
 
   constructor(history: ZookeeperHistory, bounds: StalenessBounds) {
     this.#history = history;
     this.#bounds = bounds;
+    this.#firstWriteAt = history.newestReplies.writes.firstAbove(0)?.completedAt ?? Infinity;
   }
 
   readonly visit: CallVisitor = (call) => {
@@ -47,6 +47,7 @@ export class StalenessCheck {
     if (isPlain) {
       this.#agesMs.push(ageMs);
       this.#guarantee.checked();
+      if (call.invokedAt > this.#firstWriteAt) this.#readsAfterWrites++;
     }
     if (!isStale) return;
 
@@ -81,10 +82,10 @@ export class StalenessCheck {
   }
 
   verdict(): Verdict {
+    this.#guarantee.covered(this.#readsAfterWrites);
     const verdict = this.#guarantee.verdict("plain reads are recent", "reads");
     const reads = this.#agesMs.length;
-    if (reads === 0)
-      return verdict.vacuous === true ? withDetail(verdict, "no plain read was answered") : verdict;
+    if (reads === 0) return verdict;
 
     const sortedMs = Float64Array.from(this.#agesMs).sort();
     const stale = reads - firstThat(reads, (rank) => sortedMs[rank]! > 0);
@@ -94,7 +95,7 @@ export class StalenessCheck {
     const share = ((100 * stale) / reads).toFixed(1);
     const oldestMs = percentile(sortedMs, 100).toFixed(1);
     const summary = `${share} % of ${plural(reads, "plain read")} are stale, at most by ${oldestMs} ms`;
-    if (verdict.verdict === "unknown") return { ...verdict, counts };
+    if (verdict.verdict === "unknown" || verdict.vacuous === true) return { ...verdict, counts };
     const detail = verdict.verdict === "holds" ? summary : `${summary}: above the bound`;
     return { ...withDetail(verdict, detail), counts };
   }

@@ -3,7 +3,7 @@ import { epochOf } from "../../../../model/zxid.ts";
 import { formatCount } from "../../../../model/plural.ts";
 import { blameFor } from "../../../verdicts/blame.ts";
 import { groupBy, sumBy } from "../../../support/collections.ts";
-import { GuaranteeCheck, toFinding } from "../../../verdicts/guarantee-check.ts";
+import { type GuaranteeCheck, toFinding } from "../../../verdicts/guarantee-check.ts";
 import type { Verdict } from "../../../verdicts/verdict.ts";
 import { hasZxid } from "../../../support/zxids.ts";
 import type { EnsembleFacts } from "../history/ensemble-facts.ts";
@@ -11,6 +11,7 @@ import { type ZnodeCall, unknownServer } from "../history/calls.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { outlastsFailover } from "../partial/epochs.ts";
 import { referTo, referToWrite } from "../history/describe.ts";
+import { beginCheck } from "../../../verdicts/checks/index.ts";
 
 /**
  * Checks whether a read after a sync shows all writes that were acknowledged before the sync began. A read
@@ -26,12 +27,9 @@ import { referTo, referToWrite } from "../history/describe.ts";
  * one epoch, only one can lead. And no server may keep missing one write.
  */
 export function checkSyncedReads({ syncedReads: reads, newestReplies, facts }: ZookeeperHistory): Verdict {
-  const guarantee = new GuaranteeCheck(
-    "synced-reads",
-    "A read after a sync shows all that was written before, unless its leader was deposed.",
-  );
+  const guarantee = beginCheck("synced-reads");
   const checkedCalls = reads.filter(
-    (call) => call.isAnswered && !call.isWrite && hasZxid(call) && call.op !== "sync",
+    (call) => call.observesTree && !call.isWrite && hasZxid(call) && call.op !== "sync",
   );
   const stale = checkedCalls.flatMap((call): StaleRead[] => {
     const missed = newestReplies.writes.before(call.syncedSince!);
@@ -50,10 +48,21 @@ export function checkSyncedReads({ syncedReads: reads, newestReplies, facts }: Z
     mayBeOfLeader,
     ({ call }) => `${epochOf(call.zxid)} ${call.server === unknownServer}`,
   );
-  const unjudged = sumBy(groups.values(), (staleReads) => checkEpoch(staleReads, facts, guarantee));
-  guarantee.checked(checkedCalls.length - unjudged);
-  guarantee.notChecked("they are stale, and the history does not say whether their server led", unjudged);
-  guarantee.tolerate("stale syncs of deposed leaders", stale.length - inEpoch.length);
+  const unjudged = new Set([...groups.values()].flatMap((group) => checkEpoch(group, facts, guarantee)));
+  for (const call of checkedCalls) {
+    if (!unjudged.has(call)) guarantee.checked(1, call.server);
+    else
+      guarantee.notChecked(
+        "they are stale, and the history does not say whether their server led",
+        1,
+        call.server,
+      );
+  }
+  const isStaleInEpoch = new Set(inEpoch.map(({ call }) => call));
+  for (const { call } of stale)
+    if (!isStaleInEpoch.has(call)) guarantee.tolerate("stale syncs of deposed leaders", 1, call.server);
+  const firstWriteAt = newestReplies.writes.firstAbove(0)?.completedAt ?? Infinity;
+  guarantee.covered(sumBy(checkedCalls, ({ syncedSince }) => Number(syncedSince! > firstWriteAt)));
 
   const verdict = guarantee.verdict("reads after a sync are current", "reads");
   const { findings: violations = [] } = verdict;
@@ -61,7 +70,7 @@ export function checkSyncedReads({ syncedReads: reads, newestReplies, facts }: Z
   return {
     ...verdict,
     detail:
-      verdict.verdict === "holds" && unjudged === 0
+      verdict.verdict === "holds" && verdict.vacuous !== true && unjudged.size === 0
         ? describeLegal(checkedCalls.length, stale)
         : verdict.detail,
     findings: [...violations, ...warnings],
@@ -97,15 +106,19 @@ function reportFollower(
   return true;
 }
 
-/** Reports one epoch's stale reads if two servers gave them. Returns how many it could not judge. */
-function checkEpoch(stale: readonly StaleRead[], facts: EnsembleFacts, guarantee: GuaranteeCheck): number {
+/** Reports one epoch's stale reads if two servers gave them. Returns those that it cannot judge. */
+function checkEpoch(
+  stale: readonly StaleRead[],
+  facts: EnsembleFacts,
+  guarantee: GuaranteeCheck,
+): readonly ZnodeCall[] {
   const onePerServer = [...new Map(stale.map(({ call }) => [call.server, call])).values()];
   if (onePerServer.length === 1) {
     const { server, zxid } = onePerServer[0]!;
     const brief = reportLongLags(stale, guarantee);
     if (facts.roleOf(server, epochOf(zxid)) === undefined) return brief;
-    guarantee.tolerate("stale syncs of leaders", brief);
-    return 0;
+    guarantee.tolerate("stale syncs of leaders", brief.length, server);
+    return [];
   }
   for (const { call, missed } of stale) {
     const other = onePerServer.find(({ server }) => server !== call.server)!;
@@ -117,21 +130,21 @@ function checkEpoch(stale: readonly StaleRead[], facts: EnsembleFacts, guarantee
       blame: blameFor(call, other),
     });
   }
-  return 0;
+  return [];
 }
 
 /**
  * Divides one server's stale reads into series that miss the same write, and reports each that lasts too
- * long. Returns the number of reads in the others.
+ * long. Returns the reads of the others.
  */
-function reportLongLags(stale: readonly StaleRead[], guarantee: GuaranteeCheck): number {
+function reportLongLags(stale: readonly StaleRead[], guarantee: GuaranteeCheck): readonly ZnodeCall[] {
   let { missed } = stale[0]!;
-  let brief = 0;
+  const brief: ZnodeCall[] = [];
   const series = groupBy(stale, (read) => (missed = read.call.zxid < missed.zxid ? missed : read.missed));
   for (const [write, reads] of series) {
     const times = reads.map(({ call }) => call.invocation.read().time).sort((a, b) => a - b);
     if (!outlastsFailover(times, write.reply.read().time)) {
-      brief += reads.length;
+      for (const { call } of reads) brief.push(call);
       continue;
     }
     const { call } = reads.at(-1)!;
@@ -157,7 +170,6 @@ function warningAbout({ call, missed }: StaleRead): Finding {
 }
 
 function describeLegal(synced: number, stale: readonly StaleRead[]): string {
-  if (synced === 0) return "no read followed a sync";
   const [first] = stale;
   if (first === undefined)
     return `each of ${formatCount(synced)} reads after a sync shows every write acknowledged before the sync began`;

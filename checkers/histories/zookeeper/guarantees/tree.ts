@@ -1,8 +1,8 @@
 import { formatCount } from "../../../../model/plural.ts";
 import type { Zxid } from "../../../../model/zxid.ts";
 import { unknownBlame } from "../../../verdicts/blame.ts";
-import { getOrCreate, groupBy } from "../../../support/collections.ts";
-import { type BrokenGuarantee, GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
+import { getOrCreate, groupBy, sumBy } from "../../../support/collections.ts";
+import type { BrokenGuarantee, GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
 import { EventReference } from "../../../verdicts/recorded-events.ts";
 import { type StatMisfit, asKind, withRemarks } from "../../../verdicts/sentences/index.ts";
 import type { Verdict } from "../../../verdicts/verdict.ts";
@@ -11,7 +11,7 @@ import { forEachStat, lengthOf } from "../history/for-each-stat.ts";
 import { type ZnodeCall, type WritePart, anyVersion } from "../history/calls.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { type Contradiction, reportContradiction } from "../scan/contradictions.ts";
-import type { ResponseCounts, ZxidScan } from "../scan/zxid-scan.ts";
+import type { ResponseCounts, ServerCounts, ZxidScan } from "../scan/zxid-scan.ts";
 import type { AppliedRefusal, RefusedWrites } from "./refused-writes.ts";
 import { referTo, referToWrite } from "../history/describe.ts";
 import type { Stat } from "../../../../model/history/index.ts";
@@ -21,22 +21,14 @@ import {
   noOwner,
   requestedNames,
 } from "../../../../model/sequential/znodes/index.ts";
+import { beginCheck } from "../../../verdicts/checks/index.ts";
 
 /** The guarantees about the contents of responses. It sorts the scan's findings into them. */
 export class TreeGuarantees {
-  readonly writes: GuaranteeCheck = new GuaranteeCheck(
-    "writes-linearizable",
-    "Writes are linearizable: each takes effect at one point between its request and its response.",
-  );
-  readonly reads: GuaranteeCheck = new GuaranteeCheck(
-    "reads-from-snapshot",
-    "A response shows all znodes as they were after the last transaction that its server had applied.",
-  );
-  readonly #multi = new GuaranteeCheck(
-    "multi",
-    "The operations of a multi take effect together or not at all.",
-  );
-  readonly #ephemerals = new GuaranteeCheck("ephemerals", "An ephemeral znode lives as long as its session.");
+  readonly writes: GuaranteeCheck = beginCheck("writes-linearizable");
+  readonly reads: GuaranteeCheck = beginCheck("reads-from-snapshot");
+  readonly #multi = beginCheck("multi");
+  readonly #ephemerals = beginCheck("ephemerals");
   /** The sessions that have expired at an unknown zxid. Their znodes may have outlived them. */
   readonly #undatedEnds = new Set<string>();
 
@@ -65,8 +57,8 @@ export class TreeGuarantees {
     if (placed.length > 0) this.writes.count("unanswered writes found to have happened", placed.length);
     const order = "acknowledged writes have one order that fits real time and explains every response";
     return {
-      writes: countedVerdict(this.writes, scan.writeCounts, order, "writes"),
-      reads: countedVerdict(this.reads, scan.readCounts, "reads show the tree at their zxid", "reads"),
+      writes: countedVerdict(this.writes, history, scan, order, "writes"),
+      reads: countedVerdict(this.reads, history, scan, "reads show the tree at their zxid", "reads"),
       multi: this.#multi.verdict("a multi takes effect as a whole", "multis"),
       ephemerals: this.#ephemerals.verdict(
         "ephemeral nodes live as long as their session, and disappear in one step",
@@ -87,7 +79,7 @@ export class TreeGuarantees {
       call.zxid < 0 ||
       (call.zxid === 0 && call.readsTree && newestReplies.writes.before(call.invokedAt) !== undefined);
     if (lacksZxid && (call.readsTree || call.isWrite))
-      this.#of(call).notChecked("their replies have no zxid");
+      this.#of(call).notChecked("their replies have no zxid", 1, call.server);
     if (!hasZxid(call)) return;
     if (call.op === "multi" && call.hasOwnZxid) this.#multi.checked();
     if (call.outcome !== "ok" || (call.op !== "multi" && !call.createsEphemeral)) return;
@@ -147,30 +139,29 @@ function withRefusal(report: BrokenGuarantee, refusal: AppliedRefusal | undefine
   return { ...withRemarks(report, { applied }), with: [...(report.with ?? []), ...events] };
 }
 
-/** This many errors of sessions and settings are tolerated even if they are most of the responses. */
-const fewErrorsMax = 10;
-
 function countedVerdict(
   guarantee: GuaranteeCheck,
-  counts: ResponseCounts,
+  { faults, events }: ZookeeperHistory,
+  { countsByServer, refusals }: ZxidScan,
   what: string,
-  unit: string,
+  unit: keyof ServerCounts,
 ): Verdict {
-  const { full, part, none, excused } = counts;
-  const responses = full + part + none;
-  if (excused > Math.max(fewErrorsMax, responses / 2))
-    guarantee.broken({
-      kind: "mostly-refused",
-      details: { refused: excused, responses },
-      blame: unknownBlame,
-      doubt: "mostly-refused",
-    });
-  else guarantee.tolerate("errors of sessions and settings", excused);
-  guarantee.checked(full + part);
-  guarantee.count("in full", full);
-  guarantee.count("in part", part);
-  if (none > 0) guarantee.count("not about the tree", none);
-  const extent = `, ${formatCount(full)} checked in full and ${formatCount(part)} in part`;
+  for (const [server, counts] of countsByServer)
+    guarantee.checked(counts[unit].full + counts[unit].part, server);
+  for (const { isWrite, server, error, invokedAt, completedAt } of refusals) {
+    if (isWrite !== (unit === "writes")) continue;
+    // A server without a leader, or without the session, is right to refuse for as long as the fault lasts.
+    if (faults.overlap(events.timeAt(invokedAt), events.timeAt(completedAt)))
+      guarantee.tolerate("refusals during faults");
+    else guarantee.excuse("errors of sessions and settings", server, `they were refused with ${error}`);
+  }
+
+  const total = (field: keyof ResponseCounts): number =>
+    sumBy(countsByServer.values(), (counts) => counts[unit][field]);
+  guarantee.count("in full", total("full"));
+  guarantee.count("in part", total("part"));
+  if (total("none") > 0) guarantee.count("not about the tree", total("none"));
+  const extent = `, ${formatCount(total("full"))} checked in full and ${formatCount(total("part"))} in part`;
   return guarantee.verdict(what, unit, undefined, extent);
 }
 

@@ -39,6 +39,14 @@ const leaderErrors: ReadonlySet<string> = new Set<ErrorCode>([
   "RuntimeInconsistency",
 ]);
 
+/**
+ * True for the errors that a server finds in its tree. With any other, such as ThrottledOp, it refuses a
+ * request without looking.
+ */
+export function isErrorOfTree(error: string): boolean {
+  return leaderErrors.has(error);
+}
+
 function outcomeIn({ type, zxid = -1, error = "" }: Event): CallOutcome {
   if (type === "info") return "unknown";
   if (type === "ok") return "ok";
@@ -231,6 +239,11 @@ export class ZnodeCall {
    */
   get isAnswered(): boolean {
     return this.outcome === "ok" || this.outcome === "rejected";
+  }
+
+  /** True if the response says something about the tree. A refusal does not. */
+  get observesTree(): boolean {
+    return this.outcome === "ok" || (this.outcome === "rejected" && isErrorOfTree(this.#errorOrCreatedPath));
   }
 
   get error(): ErrorCode | undefined {

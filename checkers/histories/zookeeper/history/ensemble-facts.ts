@@ -9,6 +9,8 @@ import { type Zxid, epochOf } from "../../../../model/zxid.ts";
 import { getOrCreate, groupBy } from "../../../support/collections.ts";
 import type { Verdict } from "../../../verdicts/verdict.ts";
 import { isSessionId, noIdentities, type ZnodeCall } from "./calls.ts";
+import { declared } from "../../../verdicts/checks/index.ts";
+import { conclude } from "../../../verdicts/conclude.ts";
 
 type RoleFact = Extract<ServerFact, { f: "role" }>;
 type Flag = Exclude<keyof ServerSettings, "digestUser" | "identities">;
@@ -96,15 +98,14 @@ export class EnsembleFacts {
     ].filter((gap) => gap !== false);
     if (gaps.length === 0) return [];
     return [
-      {
-        name: "server-facts",
-        meaning: "The checks know the servers' roles and settings.",
-        verdict: "holds",
+      conclude({
+        ...declared("server-facts"),
+        covered: this.#settings.size,
         detail: `not checked: ${gaps.join("; ")}`,
         findings: [],
         coverage: { examined: this.#settings.size, skipped: gaps.length },
         counts: { "not checked": gaps.length },
-      },
+      }),
     ];
   }
 

@@ -17,6 +17,11 @@ export class FaultPeriods {
     return this.#periods.length;
   }
 
+  /** When the last fault began; -Infinity if there was none. */
+  get lastBeginNs(): number {
+    return this.#periods.at(-1)?.beginNs ?? -Infinity;
+  }
+
   overlap(fromNs: number, toNs: number): boolean {
     return this.#periods.some(({ beginNs, endNs }) => beginNs <= toNs && endNs >= fromNs);
   }

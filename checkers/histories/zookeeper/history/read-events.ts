@@ -1,9 +1,10 @@
 import {
+  applicationProcess,
   byIndex,
+  bystanders,
   type EventHead,
   HistoryRules,
   type Event,
-  faultsProcess,
   isResponse,
 } from "../../../../model/history/index.ts";
 import {
@@ -20,6 +21,7 @@ import {
   parseServerFact,
   parseSessionEvent,
   parseWatchEvent,
+  watchesProcess,
 } from "../../../../model/sequential/znodes/index.ts";
 import { initialZxid } from "../../../support/zxids.ts";
 import { isUncheckedRead, findOperationKind, type OperationKind } from "./operation-kinds.ts";
@@ -43,6 +45,12 @@ export function readEvents(events: readonly Event[]): ZookeeperHistory {
   return reader.end();
 }
 
+/** True for faults, changes of connections and facts. They are few, so they always stay in memory. */
+export function isReport({ process, type, f }: Event): boolean {
+  if (typeof process === "number" || process === watchesProcess) return false;
+  return bystanders.has(process) || (type === "info" && (process === applicationProcess || f === "program"));
+}
+
 export class CallReader {
   readonly #events: RecordedEvents;
   readonly #rules: HistoryRules<ZnodeCall | undefined>;
@@ -52,7 +60,7 @@ export class CallReader {
   readonly #watches: WatchCall[] = [];
   readonly #sessions: SessionCall[] = [];
   readonly #attempts: SessionCall[] = [];
-  readonly #faultEvents: Event[] = [];
+  readonly #reports: Event[] = [];
   readonly #facts: ServerFact[] = [];
   readonly #initialZnodes: InitialZnode[] = [];
   readonly #endedByFault = new Map<string, number>();
@@ -98,7 +106,7 @@ export class CallReader {
   /** Keeps faults, facts, watch events, changes of connections, and the zxids of reads that are no calls. */
   #takeOtherEvent(event: Event): void {
     const { index, f, session = "", server = unknownServer, zxid = initialZxid } = event;
-    if (event.process === faultsProcess) this.#faultEvents.push(event);
+    if (isReport(event)) this.#reports.push(event);
     checkReport(event);
     if (f === "session-ended") this.#endedByFault.set(String(event.value), index);
     const fact = parseServerFact(event);
@@ -139,9 +147,10 @@ export class CallReader {
       lacksBeginning: (this.#firstIndex ?? 0) > 1,
       events: this.#events,
       calls,
+      reports: this.#reports,
       watches: this.#watches,
       sessions,
-      faults: new FaultPeriods(this.#faultEvents),
+      faults: new FaultPeriods(this.#reports),
       initialZnodes: this.#initialZnodes,
       facts,
       globalSessions: this.#globalSessions,

@@ -1,6 +1,7 @@
 import { EventError, InputError, OperationError } from "../../../../model/errors.ts";
 import {
   type Event,
+  HistoryDecoder,
   HistoryLines,
   type Partiality,
   type TornLine,
@@ -100,6 +101,18 @@ export class FiledEvents implements RecordedEvents {
 
   timeAt(index: number): number {
     return this.#times.at(this.#rowOf(index));
+  }
+
+  all(): readonly Event[] {
+    const decoder = new HistoryDecoder({ file: this.#file, normalize: normalizeEvent });
+    const events: Event[] = [];
+    for (const chunk of chunksOf(this.#file)) for (const event of decoder.write(chunk)) events.push(event);
+    events.push(...decoder.end().events);
+    // A run may have appended more since the file was read.
+    const { length } = this.#indexes;
+    if (events.length < length) throw this.#fileChangedError(this.#indexes.at(events.length));
+    events.length = length;
+    return events;
   }
 
   /** The event's row in the three columns. Rows ascend by index, but a history's indexes can have gaps. */

@@ -1,4 +1,4 @@
-import type { InitialZnode, SessionEvent, WatchEventType, Zxid } from "../../../../model/index.ts";
+import type { Event, InitialZnode, SessionEvent, WatchEventType, Zxid } from "../../../../model/index.ts";
 import type { RecordedEvents } from "../../../verdicts/recorded-events.ts";
 import type { KindOfChange } from "../../../verdicts/sentences/index.ts";
 import type { EnsembleFacts } from "./ensemble-facts.ts";
@@ -57,6 +57,8 @@ export interface ZookeeperHistory extends CallLists {
   readonly lacksBeginning: boolean;
   /** In the order of their invocations. */
   readonly calls: readonly ZnodeCall[];
+  /** The events for which `isReport` is true. */
+  readonly reports: readonly Event[];
   readonly watches: readonly WatchCall[];
   readonly sessions: readonly SessionCall[];
   readonly faults: FaultPeriods;

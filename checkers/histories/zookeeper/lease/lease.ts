@@ -1,8 +1,8 @@
-import { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
 import type { Verdict } from "../../../verdicts/verdict.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { type EarlyEndOptions, EarlyEnds } from "./early-ends.ts";
 import { LateEnds } from "./late-ends.ts";
+import { beginCheck } from "../../../verdicts/checks/index.ts";
 
 /**
  * Checks the lease of each session, with whatever evidence the history has. A session ends no earlier than
@@ -11,10 +11,7 @@ import { LateEnds } from "./late-ends.ts";
  * ends. O(n), and O(n) more for each session that comes near a bound.
  */
 export function checkLeases(history: ZookeeperHistory, options: EarlyEndOptions): Verdict {
-  const guarantee = new GuaranteeCheck(
-    "session-lease",
-    "A session expires when it has been silent for its timeout: not before, and not much later.",
-  );
+  const guarantee = beginCheck("session-lease");
   const checked = new Set(new EarlyEnds(history, options, guarantee).check());
   if (options.isWhole) for (const session of new LateEnds(history, guarantee).check()) checked.add(session);
   guarantee.checked(checked.size);

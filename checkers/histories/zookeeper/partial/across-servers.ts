@@ -1,7 +1,7 @@
 import type { Zxid } from "../../../../model/zxid.ts";
 import { unknownBlame } from "../../../verdicts/blame.ts";
 import { SortedCursor, groupBy } from "../../../support/collections.ts";
-import { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
+import type { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
 import { EventReference } from "../../../verdicts/recorded-events.ts";
 import { type Verdict, combinedFindings, worst } from "../../../verdicts/verdict.ts";
 import { hasZxid } from "../../../support/zxids.ts";
@@ -10,6 +10,7 @@ import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { referTo } from "../history/describe.ts";
 import { nsPerMs } from "../../../support/time-units.ts";
 import { CompletionListsBuilder, listByInvocation } from "../history/call-lists.ts";
+import { beginCheck } from "../../../verdicts/checks/index.ts";
 
 /** What each server saw. Without a common clock, the order of two events is known only within one server. */
 export function splitByServer(history: ZookeeperHistory): readonly ZookeeperHistory[] {
@@ -54,10 +55,7 @@ function totalCounts(verdicts: readonly Verdict[]): { [name: string]: number } {
  * be older. O(n).
  */
 export function checkResumedSessions({ calls, sessions, events }: ZookeeperHistory): GuaranteeCheck {
-  const guarantee = new GuaranteeCheck(
-    "resumed-sessions",
-    "A server accepts a client only if it has all that the client has seen.",
-  );
+  const guarantee = beginCheck("resumed-sessions");
   // By connection: its handshake, until the first response with a zxid is compared with it.
   const uncheckedHandshakes = new Map<string, { readonly zxid: Zxid; readonly index: number }>();
   const sessionEvents = new SortedCursor(sessions, ({ index }) => index);
@@ -95,10 +93,7 @@ export function checkWritesAcrossClocks(
   { writesWithZxid, answered, events, newestReplies: { reads, writes } }: ZookeeperHistory,
   errorMs: number,
 ): Verdict {
-  const guarantee = new GuaranteeCheck(
-    "writes-across-servers",
-    "A write follows everything that any server had answered before it began.",
-  );
+  const guarantee = beginCheck("writes-across-servers");
   // Of the responses that surely came before the current write: the one with the greatest zxid.
   let newestCall: ZnodeCall | undefined;
   const responses = new SortedCursor(answered, ({ completedAt }) => events.timeAt(completedAt));

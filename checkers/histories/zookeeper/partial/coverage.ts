@@ -5,6 +5,8 @@ import { sumBy } from "../../../support/collections.ts";
 import type { Verdict } from "../../../verdicts/verdict.ts";
 import { hasZxid } from "../../../support/zxids.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
+import { declared } from "../../../verdicts/checks/index.ts";
+import { conclude, undecided } from "../../../verdicts/conclude.ts";
 
 /** What a check had besides the history itself. */
 interface CoverageContext {
@@ -47,15 +49,16 @@ export function coverageVerdict(
   if (!canCompareClocks)
     sentences.push("The servers' clocks may differ, so real-time order between servers is not checked.");
 
-  return {
-    name: "coverage",
-    meaning: "The history shows enough to check something.",
-    verdict: answered.length === 0 ? "unknown" : "holds",
-    detail: sentences.join(" "),
+  const detail = sentences.join(" ");
+  return conclude({
+    ...declared("coverage"),
+    failure: answered.length === 0 ? undecided(detail) : undefined,
+    detail,
+    covered: answered.length,
     findings: [],
     coverage: { examined: answered.length, skipped: counts["not checked"] },
     counts,
-  };
+  });
 }
 
 /** The number of transactions from the lowest to the highest of these zxids, summed over the epochs. */

@@ -1,12 +1,12 @@
 import { counterOf, epochOf } from "../../../../model/zxid.ts";
 import { SortedCursor, groupBy, sumBy, withPrevious } from "../../../support/collections.ts";
-import { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
 import { EventReference } from "../../../verdicts/recorded-events.ts";
 import type { Verdict } from "../../../verdicts/verdict.ts";
 import { responseOf } from "../history/moments.ts";
 import type { ZnodeCall } from "../history/calls.ts";
 import type { OtherResponse, ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { nsPerMs } from "../../../support/time-units.ts";
+import { beginCheck } from "../../../verdicts/checks/index.ts";
 
 /**
  * A server without a quorum stops serving after syncLimit ticks. This is one tick more than in
@@ -34,10 +34,7 @@ export function outlastsFailover(timesNs: readonly number[], sinceNs: number, cl
  * the next 20 seconds. O(n).
  */
 export function checkEpochs(history: ZookeeperHistory, clockErrorMs: number | undefined): Verdict {
-  const guarantee = new GuaranteeCheck(
-    "one-epoch",
-    "Two epochs serve at the same time only during a failover.",
-  );
+  const guarantee = beginCheck("one-epoch");
   const timeOf = ({ index }: OtherResponse): number => history.events.timeAt(index);
   const eventOf = ({ index }: OtherResponse): EventReference => new EventReference(history.events, index);
   for (const [epoch, { successor, late: allLate }] of findEndsOfEpochs(history)) {

@@ -2,13 +2,13 @@ import { parentPath } from "../../../../model/sequential/znodes/index.ts";
 import { type Zxid, epochOf } from "../../../../model/zxid.ts";
 import { unknownBlame } from "../../../verdicts/blame.ts";
 import { appendTo } from "../../../support/collections.ts";
-import { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
 import type { Verdict } from "../../../verdicts/verdict.ts";
 import type { ZnodeCall } from "../history/calls.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { referTo } from "../history/describe.ts";
 import { effectsOf, type Timeline } from "../scan/timeline.ts";
 import type { ZxidScan } from "../scan/zxid-scan.ts";
+import { beginCheck } from "../../../verdicts/checks/index.ts";
 
 /**
  * Looks for signs that an ensemble was restored from an old backup, and so began an epoch in an earlier
@@ -22,7 +22,7 @@ export function checkRollback(
   { creates }: ZookeeperHistory,
   { timeline, tree: { vanished } }: ZxidScan,
 ): Verdict {
-  const guarantee = new GuaranteeCheck("no-rollback", "A new epoch continues where the one before it ended.");
+  const guarantee = beginCheck("no-rollback");
   let lifeChanges: ReadonlyMap<string, readonly Zxid[]> | undefined;
   const createsByPath = new Map<string, ZnodeCall>();
   for (const call of creates.filter(({ outcome }) => outcome === "ok")) {

@@ -15,7 +15,7 @@ import {
   type ZnodeTree,
 } from "../../../../model/sequential/znodes/index.ts";
 import { unknownBlame } from "../../../verdicts/blame.ts";
-import { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
+import type { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
 import {
   type DetailsOf,
   type ReportWithout,
@@ -36,6 +36,7 @@ import { type Writes, versionAfterMinusTwo } from "./writes.ts";
 import type { KnownZnode } from "./znode.ts";
 import type { Json } from "../../../../model/index.ts";
 import { isRecord } from "../../../../model/json.ts";
+import { beginCheck } from "../../../verdicts/checks/index.ts";
 
 /*
  * A wrong deletion is a "late-collection" if the znode was due within `commitMs` after a write was prepared,
@@ -49,10 +50,7 @@ const unusedContainerMs = 300_000;
 
 /** Applies the transactions of a log. Each must be the one that the znode model prepares for its request. */
 export class LoggedWrites {
-  readonly guarantee: GuaranteeCheck = new GuaranteeCheck(
-    "transactions",
-    "The leader logs for each request the transaction that the znode model prepares.",
-  );
+  readonly guarantee: GuaranteeCheck = beginCheck("transactions");
   readonly #log: TransactionLog;
   readonly #compare: Comparison;
   readonly #tree: KnownTree;

@@ -16,8 +16,6 @@ import type { Quotas } from "./quotas.ts";
 import type { Known, KnownServers } from "./servers.ts";
 import type { KnownZnode } from "./znode.ts";
 
-const multiReadsMax = 1000;
-
 /** A read, or one part of a multiRead, with its response. */
 interface Read {
   readonly op: string;
@@ -48,20 +46,11 @@ export class Reads {
     if (call.readsTree || op === "getACL" || op === "getAllChildrenNumber") this.#checkRead(call, call);
     else if (error !== undefined) {
       const mayFail = error === "NoWatcher" && (op === "checkWatches" || op === "removeWatches");
-      if (!mayFail && !this.#exceedsLimit(call))
-        this.#compare.differs({ path, expected: { outcome: "ok" }, found: { outcome: error } });
+      if (!mayFail) this.#compare.differs({ path, expected: { outcome: "ok" }, found: { outcome: error } });
     } else if (op === "multiRead") this.#checkMultiRead(call);
     else if (op === "getEphemerals") this.#checkEphemerals(call);
     else if (op === "whoAmI") this.#checkIdentities(call);
     else if (op === "sync") this.#expect(path, "path", path, call.result.path ?? path);
-  }
-
-  /** Only the default limit on the number of reads is known, and not that on the size of the response. */
-  #exceedsLimit(call: ZnodeCall): boolean {
-    const { op, error } = call;
-    if (op !== "multiRead" || error !== "BadArguments" || this.#servers.have("validatesMore") === false)
-      return false;
-    return (call.request["operations"] as readonly unknown[]).length > multiReadsMax;
   }
 
   #expect(path: string, field: string, expected: number | string, found: number | string): boolean {

@@ -67,6 +67,17 @@ export class KnownServers {
     return agreed(this.releases, ({ features }) => features[feature]);
   }
 
+  /** True if the server may have refused this request without looking at its tree. */
+  mayRefuse({
+    op,
+    error = "",
+    isWrite,
+  }: Pick<ZnodeCall, "op" | "isWrite"> & { error?: string | undefined }): boolean {
+    // No history shows the limits on the number of reads and on the size of the response.
+    if (op === "multiRead" && error === "BadArguments") return this.have("validatesMore") !== false;
+    return this.mayRefuseWith(error, isWrite);
+  }
+
   /** True if the cause of this error lies outside the tree and the known settings. */
   mayRefuseWith(error: string, isWrite: boolean = true): boolean {
     if (sessionErrors.has(error)) return this.settings?.disabledErrors.includes(error) !== true;

@@ -1,4 +1,4 @@
-import { SortedCursor } from "../../../support/collections.ts";
+import { SortedCursor, getOrCreate } from "../../../support/collections.ts";
 import type { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
 import type { ZnodeCall } from "../history/calls.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
@@ -32,8 +32,12 @@ export interface ResponseCounts {
   full: number;
   part: number;
   none: number;
-  /** Those among them with an error whose cause lies outside the tree. */
-  excused: number;
+}
+
+/** The responses of one server. */
+export interface ServerCounts {
+  readonly reads: ResponseCounts;
+  readonly writes: ResponseCounts;
 }
 
 /** One scan of a history in the order of the zxids (README.md). The constructor performs it. */
@@ -42,8 +46,9 @@ export class ZxidScan {
   /** The tree after the last gap. */
   readonly tree: KnownTree;
   readonly contradictions: Contradiction[] = [];
-  readonly readCounts: ResponseCounts = { full: 0, part: 0, none: 0, excused: 0 };
-  readonly writeCounts: ResponseCounts = { full: 0, part: 0, none: 0, excused: 0 };
+  readonly countsByServer: Map<string, ServerCounts> = new Map();
+  /** The responses with an error whose cause lies outside the tree. They count as `none`. */
+  readonly refusals: ZnodeCall[] = [];
   readonly options: ScanInput;
   readonly #hindsight: LaterStats;
   readonly #compare: Comparison;
@@ -124,10 +129,7 @@ export class ZxidScan {
     if (logged !== undefined) this.#logged.commit(commit, logged);
     else this.#writes.commit(commit, call!);
     if (call === undefined) return this.#refute(commit);
-    if (call.zxid === zxid) {
-      this.#excuseError(call);
-      this.#count(call);
-    }
+    if (call.zxid === zxid && !this.#excuseError(call)) this.#count(call);
     this.#conclude(call, commit);
   }
 
@@ -147,10 +149,11 @@ export class ZxidScan {
     if (op === "closeSession" && error === undefined)
       this.tree.endSession(call.session, { write: { is: "commit", zxid: call.zxid, call } });
     // The end of a local session is no transaction, and the model does not know configurations.
-    if (op === "closeSession" || op === "reconfig" || this.#excuseError(call)) {
-      (call.isWrite ? this.writeCounts : this.readCounts).none++;
+    if (op === "closeSession" || op === "reconfig") {
+      this.#countsOf(call).none++;
       return;
     }
+    if (this.#excuseError(call)) return;
     this.#compare.begin(call);
     if (call.isWrite) {
       const found = { outcome: error ?? "ok" };
@@ -161,16 +164,22 @@ export class ZxidScan {
     this.#conclude(call);
   }
 
-  #excuseError({ error, isWrite }: ZnodeCall): boolean {
-    if (error === undefined || !this.options.servers.mayRefuseWith(error, isWrite)) return false;
-    (isWrite ? this.writeCounts : this.readCounts).excused++;
+  #excuseError(call: ZnodeCall): boolean {
+    if (call.error === undefined || !this.options.servers.mayRefuse(call)) return false;
+    this.refusals.push(call);
+    this.#countsOf(call).none++;
     return true;
   }
 
-  #count({ isWrite }: ZnodeCall): void {
-    const counts = isWrite ? this.writeCounts : this.readCounts;
+  #count(call: ZnodeCall): void {
+    const counts = this.#countsOf(call);
     if (this.#compare.isFull) counts.full++;
     else counts.part++;
+  }
+
+  #countsOf({ server, isWrite }: ZnodeCall): ResponseCounts {
+    const counts = getOrCreate(this.countsByServer, server, noResponses);
+    return isWrite ? counts.writes : counts.reads;
   }
 
   #conclude(call: ZnodeCall, commit?: Commit): void {
@@ -187,4 +196,8 @@ export class ZxidScan {
       isLogged: commit?.logged !== undefined,
     });
   }
+}
+
+function noResponses(): ServerCounts {
+  return { reads: { full: 0, part: 0, none: 0 }, writes: { full: 0, part: 0, none: 0 } };
 }

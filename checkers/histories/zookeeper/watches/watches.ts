@@ -1,5 +1,5 @@
 import { type Zxid, counterOf, epochOf } from "../../../../model/zxid.ts";
-import { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
+import type { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
 import { EventReference } from "../../../verdicts/recorded-events.ts";
 import { asKind, type Doubt } from "../../../verdicts/sentences/index.ts";
 import { hasZxid } from "../../../support/zxids.ts";
@@ -22,6 +22,7 @@ import { searchFirst, searchIndex } from "../../../support/ascending.ts";
 import { appendTo } from "../../../support/collections.ts";
 import { placeOfEvent } from "../../../verdicts/event-names.ts";
 import type { ZnodeChange, KnownAcl } from "../scan/znode.ts";
+import { beginCheck } from "../../../verdicts/checks/index.ts";
 
 /** Checks the watch events of each connection by the changes that the scan has found (README.md). */
 export function checkWatches(
@@ -32,10 +33,7 @@ export function checkWatches(
 ): GuaranteeCheck {
   const { servers, isWhole } = scan.options;
   const { events, floor } = history;
-  const guarantee = new GuaranteeCheck(
-    "watches",
-    "A watch reports every change once, in order, and before its client can read the change.",
-  );
+  const guarantee = beginCheck("watches");
   changes.collect(scan.tree, scan.timeline, history.watches);
   const shared = { changes, servers, events, guarantee, hasOneClock };
   const sessionDoubt = findDoubt(history);

@@ -1,5 +1,5 @@
 import type { LoggedTransaction, ServerDisk, Zxid } from "../../../../model/index.ts";
-import type { LogCheck } from "../findings.ts";
+import type { CheckName } from "../../../verdicts/checks/index.ts";
 
 /**
  * The reference for the checker: the same analyses, computed directly from their definitions without indexes.
@@ -7,7 +7,7 @@ import type { LogCheck } from "../findings.ts";
  */
 export function slowTwin(disks: readonly ServerDisk[]): string[] {
   const found = new Set<string>();
-  const violated = (check: LogCheck, server: ServerDisk, zxid: Zxid): void =>
+  const violated = (check: CheckName, server: ServerDisk, zxid: Zxid): void =>
     void found.add(`${check} ${server.name} ${zxid}`);
   const quorum = Math.floor(disks.length / 2) + 1;
   const everyZxid = disks.flatMap(zxidsOf);

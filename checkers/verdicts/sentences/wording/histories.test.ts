@@ -108,7 +108,11 @@ const table = [
     "c1 create /a; c1 setData /a x; c2 exists /a -> without=2",
     "exists /a (event 6) at zxid 1:2 answered mzxid 1:1; expected mzxid 1:2, given setData /a (event 3)",
   ],
-  ["acknowledged-writes", "c1 exists /a", "no write was acknowledged"],
+  [
+    "acknowledged-writes",
+    "c1 exists /a",
+    "the evidence lacks a fault or a new epoch after an acknowledged write",
+  ],
   [
     "acknowledged-writes",
     "c1 multi create /a, setData /a x, setData /a y, setData /a data=null; c2 exists /a -> NoNode; c2 exists /a",
@@ -164,7 +168,7 @@ const table = [
     "c1 create /a; c2 gets NodeCreated /a zxid=none",
     "session 0x2 got the watch event NodeCreated /a without a zxid, although its connection never asked for such a watch",
   ],
-  ["synced-reads", "c1 create /a", "no read followed a sync"],
+  ["synced-reads", "c1 create /a", "the evidence lacks a read after a sync, and after an acknowledged write"],
   [
     "synced-reads",
     "c1 create /a; c1 sync+exists /a",

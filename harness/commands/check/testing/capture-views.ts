@@ -1,5 +1,12 @@
 import fc from "fast-check";
-import { type Verdict, checkElection, checkZookeeper, readEvents } from "../../../../checkers/index.ts";
+import {
+  type Verdict,
+  checkElection,
+  checkZookeeper,
+  readEvents,
+  historyInMemory,
+  loadEvidenceChecker,
+} from "../../../../checkers/index.ts";
 import {
   type TcpPacket,
   historyOf,
@@ -8,7 +15,9 @@ import {
   pcapOf,
 } from "../../../../clusters/capture/testing/index.ts";
 import { type Event, InputError, Random, fieldsOf } from "../../../../model/index.ts";
-import { checkPartialHistory } from "../check-partial.ts";
+import { logsForFile, partialEvidence } from "../partial-evidence.ts";
+
+const checkCapture = await loadEvidenceChecker(["requests"]);
 
 /** Those of the recorded captures. */
 const elections = [
@@ -17,10 +26,11 @@ const elections = [
 ];
 
 function verdictsOn(events: readonly Event[], logs?: string): readonly Verdict[] {
-  const flags = logs === undefined ? {} : { logs: [logs] };
+  const given = logs === undefined ? undefined : logsForFile([logs], events);
   const steps = readEvents(events);
   return [
-    ...checkPartialHistory({ hasOneClock: true, steps, events }, flags).verdicts,
+    ...checkCapture(partialEvidence(historyInMemory(events, steps), { hasOneClock: true }, {}, given))
+      .verdicts,
     ...elections.flatMap((each) => checkElection(steps, { ...each, clockErrorMs: 0 })),
   ];
 }

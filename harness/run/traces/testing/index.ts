@@ -1,6 +1,6 @@
 import { expect } from "vitest";
 import { buildModel, explore, traceOf, type Trace } from "../../../../checkers/models/exploration/index.ts";
-import type { Verdict } from "../../../../checkers/index.ts";
+import { checkEvidence, historyInMemory } from "../../../../checkers/index.ts";
 import type { Cluster, ClusterClient } from "../../../../clusters/cluster.ts";
 import {
   type Event,
@@ -14,8 +14,7 @@ import {
 import { type Recipe, type TraceScript, scriptOf } from "../../../../model/recipes/index.ts";
 import { serviceStepOf } from "../../../../model/recipes/service/index.ts";
 import { models } from "../../../../model/registry.ts";
-import { checksFor } from "../../analysis/check-table.ts";
-import { evidenceInHistory } from "../../analysis/evidence.ts";
+
 import { makeCluster } from "../../clusters.ts";
 import { parseRunSpec } from "../../parse-spec.ts";
 import { lookUpByName } from "../../../io/terminal/named.ts";
@@ -24,6 +23,7 @@ import { root } from "../../../workloads/workload.ts";
 import { modelHistory, performScript } from "../perform.ts";
 import { compareWithModel } from "../same-history.ts";
 import { scriptOfPath } from "../trace-workload.ts";
+import { evidenceOfClients, runOwnChecks } from "../../../workloads/checks.ts";
 
 const withClaims = ["leader-election", "lock", "read-write-lock"];
 
@@ -138,9 +138,9 @@ export function randomScript(
 
 async function failuresIn(name: string, events: readonly Event[]): Promise<readonly string[]> {
   const workload = withClaims.includes(name) ? await loadWorkload(name) : undefined;
-  const verdicts: Verdict[] = [];
-  for (const check of checksFor(evidenceInHistory(events, workload)))
-    verdicts.push(...[await check.run(events)].flat());
+  const history = historyInMemory(events);
+  const { own } = await runOwnChecks(workload ?? {}, history);
+  const { verdicts } = await checkEvidence({ ...evidenceOfClients(history, workload), own });
   return verdicts.filter(({ verdict }) => verdict !== "holds").map((each) => `${each.name} ${each.verdict}`);
 }
 

@@ -1,65 +1,30 @@
-import { readFileSync, readdirSync } from "node:fs";
-import { join } from "node:path";
-import { checkList, sources } from "./check-list.ts";
+import { checkGroups, sources, type Tolerance, excuses } from "../../../../checkers/index.ts";
 import { notice } from "./reference.ts";
-import { repository } from "../sessions.ts";
 import { toleranceList } from "./tolerances/index.ts";
-
-/** The ways in which code declares the name of a check and its meaning. */
-const declarations = [
-  /(?:GuaranteeCheck|verdictFromFindings)\(\s*"([\w-]+)",\s*"(.*?)"/g,
-  /\bname(?::| =) "([\w-]+)"[,;](?:\n.*){0,3}?\s*meaning(?::| =)\s*"(.*?)"/g,
-  /"?([\w-]+)"?: \{\s*meaning: "(.*?)"/g,
-  /(?<=const logChecks = \{[^}]*\n +)"?([\w-]+)"?:\s*"(.*?)"/g,
-];
-
-/**
- * The meaning of each check that the product declares. If several files declare one name, the
- * shortest path counts.
- */
-export function declaredChecks(): ReadonlyMap<string, string> {
-  const files = ["checkers", "harness"]
-    .flatMap((folder) =>
-      readdirSync(join(repository, folder), { recursive: true, encoding: "utf8" }).map((name) =>
-        join(folder, name),
-      ),
-    )
-    .filter((file) => file.endsWith(".ts") && !/\.(?:test|bench)\.|\/(?:testing|exploration)\//.test(file))
-    .toSorted((a, b) => b.length - a.length || a.localeCompare(b));
-  const checks = new Map<string, string>();
-  for (const file of [...files, "model/recipes/guarantees.ts"]) {
-    const code = readFileSync(join(repository, file), "utf8");
-    for (const pattern of declarations)
-      for (const [, name, meaning] of code.matchAll(pattern)) checks.set(name!, meaning!);
-  }
-  return checks;
-}
 
 /** docs/reference/checks.md */
 export function checksPage(): string {
-  const checks = declaredChecks();
   const lines = [
     "# Checks",
     "",
-    notice("the checkers' code and `harness/testing/documents/reference/check-list.ts`"),
+    notice("the table in `checkers/verdicts/checks`"),
     "",
     "These are the checks of `run`, `check`, `replay` and `diagnose`. [Reading a report](../reports.md) explains their verdicts.",
     "A model has its own properties, which the page of its exploration lists. `reproduce` names its verdicts after the defect or the release.",
+    "",
+    "A check runs if it has its _evidence_, and is listed as not checked otherwise. Its _cover condition_ is the situation in which it could have failed.",
+    "If that never occurred, the check is not exercised.",
   ];
-  for (const [heading, rows] of Object.entries(checkList)) {
+  for (const [heading, rows] of Object.entries(checkGroups)) {
     lines.push(
       "",
       `## ${heading}`,
       "",
-      "| check | guarantee | source | evidence |",
-      "| --- | --- | --- | --- |",
+      "| check | guarantee | source | evidence | cover condition |",
+      "| --- | --- | --- | --- | --- |",
     );
-    for (const [names, source, evidence] of rows) {
-      for (const name of names.split(" ")) {
-        const meaning = checks.get(name)!;
-        lines.push(`| \`${name}\` | ${meaning} | ${sources[source]} | ${evidence} |`);
-      }
-    }
+    for (const [name, { meaning, source, evidence, cover }] of Object.entries(rows))
+      lines.push(`| \`${name}\` | ${meaning} | ${sources[source]} | ${evidence} | ${cover} |`);
   }
   return `${[...lines, ...toleranceLines()].join("\n")}\n`;
 }
@@ -70,13 +35,17 @@ function toleranceLines(): readonly string[] {
     "## Tolerances",
     "",
     "A correct system can look suspicious, so the checks forgive the following. A real fault within one of these bounds can pass.",
-    "A verdict counts each use under `tolerated`, which `--verbose`, `--json` and the page show.",
+    "A pass names the tolerances that it has used. `--verbose`, `--json` and the page count each use.",
     "A verdict also counts the cases that it has skipped, or checked only in part, because evidence is missing.",
+    "If it has skipped more than 10 cases, and those are most of all cases or most of one server's, it is `unknown`.",
+    "A case that needs a tolerance marked with † counts as skipped for that.",
   ];
   for (const [heading, rows] of Object.entries(toleranceList)) {
     lines.push("", `### ${heading}`, "", "| tolerated | by | reason | bound |", "| --- | --- | --- | --- |");
     for (const [name, { checks, reason, bound }] of Object.entries(rows))
-      lines.push(`| ${name} | \`${checks.replaceAll(" ", "`, `")}\` | ${reason} | ${bound} |`);
+      lines.push(
+        `| ${name}${excuses.has(name as Tolerance) ? " †" : ""} | \`${checks.replaceAll(" ", "`, `")}\` | ${reason} | ${bound} |`,
+      );
   }
   return lines;
 }

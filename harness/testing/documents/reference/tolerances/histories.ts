@@ -147,10 +147,21 @@ export const historyTolerances: Record<HistoryTolerance, ToleranceRow> = {
     checks: "writes-linearizable reads-from-snapshot",
     reason: "Errors such as SessionMoved and ThrottledOp say nothing about the tree.",
     bound:
-      "10, or half of the responses. The request has no effect, and known settings must allow the error. `session-end` demands a move for SessionMoved, and `session-lease` judges SessionExpired, if they see the handshakes",
+      "10, or half of each server's reads or writes. The request has no effect, and known settings must allow the error. `session-end` demands a move for SessionMoved, and `session-lease` judges SessionExpired, if they see the handshakes",
     tests: rules(
       "sessions",
       "10 errors of sessions and settings are few",
+      "more of them must not be the majority",
+    ),
+  },
+  "refusals during faults": {
+    checks: "writes-linearizable reads-from-snapshot",
+    reason:
+      "A server without a leader, or without the session, answers with such errors until the fault ends.",
+    bound: "the same errors, for requests that overlap a fault",
+    tests: rules(
+      "sessions",
+      "any number of requests may be refused during a fault",
       "more of them must not be the majority",
     ),
   },

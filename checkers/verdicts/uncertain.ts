@@ -1,4 +1,4 @@
-import type { Verdict } from "../../../checkers/index.ts";
+import type { Verdict } from "./verdict.ts";
 
 /** Violations that these checks find are certain, whatever existed before the first event. */
 const certainInExcerpts: ReadonlySet<string> = new Set([

@@ -1,23 +1,25 @@
-import type { Verdict } from "../../../checkers/index.ts";
-import { type Event, fieldsOf, plural } from "../../../model/index.ts";
-import { type RecordingGap, applicationProcess } from "../../workloads/programs/application-relay.ts";
+import { type Event, type RecordingGap, applicationProcess, fieldsOf, plural } from "../../../model/index.ts";
+import type { Verdict } from "../../verdicts/verdict.ts";
+import { declared } from "../../verdicts/checks/index.ts";
+import { conclude, undecided } from "../../verdicts/conclude.ts";
 
 /**
  * An application that fails under faults has not shown a defect of the servers, but the rest of the run lacks
  * it.
  */
 export function checkApplication(events: readonly Event[]): Verdict {
-  const named = {
-    name: "application",
-    meaning: "The application does not fail during the run.",
-    coverage: { examined: 1, skipped: 0 },
-  };
   const end = events.find(
     ({ process, f, value }) => process === applicationProcess && f === "ended" && value !== "exit code 0",
   );
-  if (end === undefined) return { ...named, verdict: "holds", detail: "It did not fail." };
-  const detail = `It ended with ${String(end.value)} at ${(end.time / 1e9).toFixed(1)} s; see app.log.`;
-  return { ...named, verdict: "unknown", detail };
+  return conclude({
+    ...declared("application"),
+    failure:
+      end &&
+      undecided(`It ended with ${String(end.value)} at ${(end.time / 1e9).toFixed(1)} s; see app.log.`),
+    detail: "It did not fail.",
+    covered: 1,
+    coverage: { examined: 1, skipped: 0 },
+  });
 }
 
 function gapsOf(events: readonly Event[], kind: RecordingGap): readonly Event[] {
@@ -39,15 +41,16 @@ export function checkRelay(events: readonly Event[]): Verdict {
     reasons.push(
       `${plural(undecoded, "connection")} could not be decoded: clients must reach the relay without TLS.`,
     );
-  if (reasons.length === 0 && !events.some(({ f }) => f === "connect"))
+  const connections = events.filter(({ f }) => f === "connect").length;
+  if (reasons.length === 0 && connections === 0)
     reasons.push("No client opened a session through it: point the application at the relay's ports.");
-  const named = {
-    name: "relay",
-    meaning: "The history has all the traffic that passed the relay.",
+  return conclude({
+    ...declared("relay"),
+    failure: reasons.length > 0 ? undecided(reasons.join(" ")) : undefined,
+    detail: "It recorded all that passed it.",
+    covered: connections,
     coverage: { examined: 1, skipped: undecoded },
-  };
-  if (reasons.length > 0) return { ...named, verdict: "unknown", detail: reasons.join(" ") };
-  return { ...named, verdict: "holds", detail: "It recorded all that passed it." };
+  });
 }
 
 /** This znode has the servers' own addresses. */

@@ -4,7 +4,9 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { faultsProcess } from "../../../model/history/index.ts";
 import { type Event, faultEventDraft } from "../../../model/index.ts";
-import { analyzeMessages } from "./analyze-messages.ts";
+import { readMessages } from "./server-records.ts";
+import { Missing, historyInMemory, loadEvidenceChecker } from "../../../checkers/index.ts";
+import type { RecordedMessages } from "../../../checkers/servers/conformance/index.ts";
 
 let folder: string;
 let path: string;
@@ -19,6 +21,19 @@ beforeAll(() => {
 });
 
 afterAll(() => rmSync(folder, { recursive: true }));
+
+const check = await loadEvidenceChecker(["messages"]);
+
+function analyzeMessages({
+  path,
+  events,
+  ...rest
+}: Omit<RecordedMessages, "record"> & { path: string; events: readonly Event[] }) {
+  const read = readMessages(path, undefined);
+  const messages = read instanceof Missing ? read : { ...rest, ...read };
+  const { verdicts } = check({ history: historyInMemory(events), programs: true, messages });
+  return verdicts;
+}
 
 const input = { voters: 3, zeroMs: 0, events: [] };
 

@@ -1,31 +1,22 @@
-import { existsSync, readFileSync } from "node:fs";
-import {
-  checkConformance,
-  type RecordEnd,
-  type RecordedDiskEvent,
-  checkSyncedAcks,
-} from "../../../checkers/servers/conformance/index.ts";
-import type { Verdict } from "../../../checkers/index.ts";
-import { readMessageRecord } from "../../../clusters/interposer/index.ts";
 import {
   type Event,
   type Fault,
   type FaultEvent,
   type MessageEvent,
-  InputError,
   faultEvents,
   positionOf,
   serversOf,
   traitsOf,
 } from "../../../model/index.ts";
+import type { Verdict } from "../../verdicts/verdict.ts";
+import { type RecordEnd, checkConformance } from "./check.ts";
+import { type RecordedDiskEvent, checkSyncedAcks } from "./synced-acks.ts";
 
 /** The record of what a run's servers sent each other. */
-export interface MessageInput {
-  readonly path: string;
+export interface RecordedMessages {
+  readonly record: readonly MessageEvent[];
   /** The record of `--disk-events`, if the run has asked for one. */
-  readonly disks?: string | undefined;
-  /** The history of the run, with its faults. */
-  readonly events: readonly Event[];
+  readonly disks?: readonly RecordedDiskEvent[] | "missing" | undefined;
   /** The servers that a repair has given an empty disk. */
   readonly emptied?: readonly string[];
   /** The releases whose choice of DIFF, TRUNC or SNAP the leaders must make. */
@@ -42,39 +33,29 @@ export interface MessageInput {
 /**
  * Checks whether the servers followed Zab. The model of Zab assumes fixed members, and disks that keep their
  * data. Once a run breaks either assumption, correct servers may send what the model forbids. Each such
- * moment is a `RecordEnd`, and the check stops at the earliest.
+ * moment is a `RecordEnd`, and the check stops at the earliest. `events` has the faults of the run.
  */
-export function analyzeMessages(input: MessageInput): readonly Verdict[] {
-  const { path, disks, events, emptied = [], releases, voters, firstCounter, firstId = 1, zeroMs } = input;
-  try {
-    const messages = readMessageRecord(path).map((message) => withLeaderPosition(message, firstId));
-    const ends = [
-      ...endsByFaults(events, zeroMs),
-      ...emptied.flatMap((server) => endByWipedDisk(server, messages)),
-    ];
-    const [earliestEnd] = ends.toSorted((one, other) => one.timeMs - other.timeMs);
-    const verdicts = [
-      checkConformance(messages, {
-        voters,
-        zeroMs,
-        releases,
-        firstCounter,
-        ...(earliestEnd && { end: earliestEnd }),
-      }),
-    ];
-    if (disks !== undefined && existsSync(disks))
-      verdicts.push(checkSyncedAcks(messages, readDiskRecord(disks), zeroMs));
-    else if (disks !== undefined)
-      verdicts.push({
-        name: "synced-acks",
-        verdict: "unknown",
-        detail: "The run has no record of --disk-events.",
-      });
-    return verdicts;
-  } catch (error) {
-    if (!(error instanceof InputError)) throw error;
-    return [{ name: "follows-zab", verdict: "unknown", detail: `${path}: ${error.message}` }];
-  }
+export function checkMessages(recorded: RecordedMessages, events: readonly Event[]): readonly Verdict[] {
+  const { record, disks, emptied = [], releases, voters, firstCounter, firstId = 1, zeroMs } = recorded;
+  const messages = record.map((message) => withLeaderPosition(message, firstId));
+  const ends = [
+    ...endsByFaults(events, zeroMs),
+    ...emptied.flatMap((server) => endByWipedDisk(server, messages)),
+  ];
+  const [end] = ends.toSorted((one, other) => one.timeMs - other.timeMs);
+  const conformance = checkConformance(messages, {
+    voters,
+    zeroMs,
+    releases,
+    firstCounter,
+    ...(end && { end }),
+  });
+  if (disks === undefined) return [conformance];
+  if (disks !== "missing") return [conformance, checkSyncedAcks(messages, disks, zeroMs)];
+  return [
+    conformance,
+    { name: "synced-acks", verdict: "unknown", detail: "The run has no record of --disk-events." },
+  ];
 }
 
 /** The record names servers by their position, but a vote names its leader by myid. */
@@ -83,17 +64,6 @@ function withLeaderPosition(message: MessageEvent, firstId: number): MessageEven
   return details?.["leader"] === undefined
     ? message
     : { ...message, details: { ...details, leader: String(Number(details["leader"]) - firstId + 1) } };
-}
-
-/** Each line has a time in ms, a server and an event, separated by spaces. */
-function readDiskRecord(path: string): readonly RecordedDiskEvent[] {
-  return [...readFileSync(path, "utf8").matchAll(/^([\d.]+) (\S+) (.+)$/gm)].map(
-    ([, timeMs, server = "", what = ""]) => ({
-      timeMs: Number(timeMs),
-      server: positionOf(server),
-      what,
-    }),
-  );
 }
 
 /** The reason why the model of Zab does not cover a fault; undefined if it does. */

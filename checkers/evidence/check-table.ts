@@ -1,0 +1,169 @@
+import {
+  type EnsembleTimeouts,
+  parseServiceFact,
+  parseSessionEvent,
+} from "../../model/sequential/znodes/index.ts";
+import { type CheckName, declared } from "../verdicts/checks/index.ts";
+import { conclude } from "../verdicts/conclude.ts";
+import type { Verdict } from "../verdicts/verdict.ts";
+import type { Evidence, EvidenceKinds } from "./evidence.ts";
+import type { HistorySource } from "./history-source.ts";
+
+/** With the evidence that a history has in its own events, by whichever route it comes. */
+export interface AllEvidenceKinds extends EvidenceKinds {
+  /** How long the servers may wait. A history says so only if a client has written through each server. */
+  readonly timeouts: EnsembleTimeouts;
+  /** A client has called the admin server. */
+  readonly adminCommands: true;
+}
+
+export type Kind = keyof AllEvidenceKinds;
+
+/** The kinds of evidence that a history's reports supply. */
+export function evidenceInReports({ history: { reports }, wire }: Evidence): Partial<AllEvidenceKinds> {
+  const timeouts = reports.map(parseServiceFact).find((fact) => fact?.f === "timeouts");
+  const hasBreach = (): boolean =>
+    reports.map(parseSessionEvent).some((event) => event?.f === "disconnect" && event.breach !== undefined);
+  return {
+    ...(timeouts && { timeouts }),
+    ...(wire === undefined && hasBreach() && { wire: true }),
+    ...(reports.some(({ f }) => f === "admin-command") && { adminCommands: true }),
+  };
+}
+
+export type Checker = (history: HistorySource, evidence: AllEvidenceKinds) => Verdict | readonly Verdict[];
+
+export interface Row {
+  /** Its checks. The first names the verdict if it cannot run. */
+  readonly checks: readonly [CheckName, ...CheckName[]];
+  readonly needs: readonly Kind[];
+  /** Loading all checkers would take longer than most checks. */
+  readonly load: () => Promise<Checker>;
+}
+
+/** The compiler lets a checker use only the evidence that its row names. */
+function row<Needed extends Kind, Module>(
+  checks: Row["checks"],
+  needs: readonly Needed[],
+  importModule: () => Promise<Module>,
+  evaluate: (
+    module: Module,
+    history: HistorySource,
+    evidence: Pick<AllEvidenceKinds, Needed>,
+  ) => ReturnType<Checker>,
+): Row {
+  const load = async (): Promise<Checker> => {
+    const module = await importModule();
+    return (history, evidence) => evaluate(module, history, evidence);
+  };
+  return { checks, needs, load };
+}
+
+const nothing = async () => undefined;
+const zookeeper = () => import("../histories/zookeeper/index.ts");
+const availability = () => import("../histories/zookeeper/availability/index.ts");
+const watchLeaks = () => import("../histories/zookeeper/watch-leaks.ts");
+const applications = () => import("../histories/applications/index.ts");
+const adminCommands = () => import("../servers/admin-commands.ts");
+const transactionLogs = () => import("../servers/transaction-logs/index.ts");
+const restoring = () => import("../servers/restores/index.ts");
+const conformance = () => import("../servers/conformance/index.ts");
+const textLogs = () => import("../servers/server-logs/index.ts");
+const disksAndHistory = async () => ({ ...(await zookeeper()), ...(await transactionLogs()) });
+
+const zookeeperGuarantees: Row["checks"] = [
+  "writes-linearizable",
+  "acknowledged-writes",
+  "reads-from-snapshot",
+  "session-order",
+  "single-system-image",
+  "never-from-the-future",
+  "synced-reads",
+  "staleness",
+  "session-end",
+  "session-lease",
+  "client-order",
+  "multi",
+  "ephemerals",
+  "watches",
+  "transactions",
+  "session-order-by-version",
+  "sequential-nodes",
+  "final-agreement",
+  "one-epoch",
+];
+
+/** It comes before a workload's own checks. */
+export const recoveryRow: Row = row(["recovery"], ["recovery"], nothing, (_, __, { recovery }) => recovery);
+
+/** Every checker besides a workload's own, in the order in which people read their verdicts. */
+export const checkTable: readonly Row[] = [
+  recoveryRow,
+  row(["VariantDeparts"], ["hasDeparted"], nothing, (_, __, { hasDeparted }) =>
+    conclude({
+      ...declared("VariantDeparts"),
+      detail: "a client has acted differently from the original",
+      covered: Number(hasDeparted),
+    }),
+  ),
+  row(["OneLeader"], ["election"], applications, (code, { calls }, { election }) =>
+    code.checkElection(calls, election),
+  ),
+  row(zookeeperGuarantees, ["requests"], zookeeper, (code, { calls }, { requests }) =>
+    code.analyzeZookeeper(calls, requests),
+  ),
+  row(["application"], ["startedApplication"], applications, (code, { reports }) =>
+    code.checkApplication(reports),
+  ),
+  row(["relay"], ["application"], applications, (code, { reports }) => code.checkRelay(reports)),
+  row(["session-lease"], ["programs", "allFaults"], zookeeper, (code, { calls }) =>
+    code.checkLeases(calls, { isWhole: false, hasOneClock: true, hasAllFaults: true }),
+  ),
+  row(["read-only-mode"], ["allFaults"], zookeeper, (code, { reports }) => code.checkReadOnlyMode(reports)),
+  row(["session-passwords"], ["requests"], zookeeper, (code, { reports }) =>
+    code.checkSessionPasswords(reports),
+  ),
+  row(["admin-server"], ["adminCommands"], adminCommands, (code, { reports }) =>
+    code.checkAdminCommands(reports),
+  ),
+  row(["back-pressure"], ["requests"], zookeeper, (code, { reports }) => code.checkBackPressure(reports)),
+  row(["wire-protocol"], ["wire"], zookeeper, (code, { events }) => code.checkWireProtocol(events)),
+  row(["availability"], ["timeouts"], availability, (code, { events }, { timeouts }) =>
+    code.checkAvailability(events, timeouts),
+  ),
+  row(["lone-client"], ["timeouts"], availability, (code, { events }, { timeouts }) =>
+    code.checkLoneClient(events, timeouts),
+  ),
+  row(["disks"], ["disks"], disksAndHistory, (code, { calls }, { disks }) =>
+    code.summarizeDisks(disks, code.countEndangeredWrites(calls)),
+  ),
+  row(["restores"], ["disks", "restores"], restoring, (code, _, { disks, restores }) =>
+    code.checkRestores(disks.disks, restores),
+  ),
+  row(["crash-states"], ["crashStates", "serverLogs"], restoring, (code, _, { crashStates, serverLogs }) =>
+    code.checkCrashStates(crashStates, serverLogs.zeroMs),
+  ),
+  row(["repairs"], ["repairs"], transactionLogs, (code, _, { repairs }) => code.checkRepairs(repairs)),
+  row(["watch-leaks"], ["watchLists"], watchLeaks, (code, { events }, { watchLists: { lists, skipped } }) =>
+    code.checkWatchLeaks(lists, skipped, events),
+  ),
+  row(["follows-zab", "synced-acks"], ["messages"], conformance, (code, { reports }, { messages }) =>
+    code.checkMessages(messages, reports),
+  ),
+  row(
+    ["server-logs"],
+    ["serverLogs"],
+    textLogs,
+    (code, { events }, { serverLogs: { logs, zeroMs, unread, disks } }) =>
+      code.analyzeServerLogs(logs, { events, zeroMs, unread, disks }),
+  ),
+];
+
+/** These are about something that need not have happened, so their absence is no gap. */
+export const occasionalChecks: ReadonlySet<CheckName> = new Set([
+  "VariantDeparts",
+  "OneLeader",
+  "application",
+  "relay",
+  "repairs",
+]);

@@ -1,0 +1,83 @@
+import { basename, dirname } from "node:path";
+import { type HistorySource, historyInFile, historyInMemory } from "../../../checkers/evidence/index.ts";
+import {
+  type FileHistory,
+  type Format,
+  headerOfWholeHistory,
+  readHistory,
+} from "../../../checkers/histories/readers/index.ts";
+import type { LinedEvent } from "../../../checkers/verdicts/event-names.ts";
+import { EventError, InputError } from "../../../model/errors.ts";
+import { withDeepValue } from "./deep-values.ts";
+import type { CheckFlags } from "./flags.ts";
+import { isZookeeperType } from "./resolve-type.ts";
+import { workloadOfRun } from "./run-beside.ts";
+
+/** A history that has been read, into memory or not. */
+export interface HistoryFile extends Pick<FileHistory, "file" | "format" | "warnings" | "partial"> {
+  readonly history: HistorySource;
+  /** Absent if the events have stayed in the file. */
+  readonly loaded?: FileHistory;
+  /** The type that its header, its format or the run beside it names. */
+  readonly ownType: string | undefined;
+  readonly operations: number;
+  /** Adds file and line to the error of a check, which knows only an event's index. */
+  explain(error: unknown): unknown;
+}
+
+/**
+ * Reads a history. The events of one of ZooKeeper stay in the file, unless an option needs them all. Throws
+ * InputError if the file is not a history.
+ */
+export async function openHistory(file: string, flags: CheckFlags): Promise<HistoryFile> {
+  const format = flags.format as Format | "auto";
+  const needsEvents = [flags.report, flags.initial, flags.logs].some((flag) => flag !== undefined);
+  const header = needsEvents ? undefined : headerOfWholeHistory(file, format);
+  const ownType = header && typeOf({ file, format: "zabcheck", ...header });
+  if (header === undefined || !isZookeeperType(flags.as ?? ownType))
+    return inMemory(await readHistory(file, format));
+
+  const { readZookeeperFile } = await import("../../../checkers/histories/zookeeper/index.ts");
+  const { history, ...read } = readZookeeperFile(file);
+  return {
+    file,
+    format: "zabcheck",
+    ...read,
+    history: historyInFile(history),
+    ownType,
+    explain: (error) => error,
+  };
+}
+
+function inMemory(loaded: FileHistory): HistoryFile {
+  const { file, format, warnings, partial, lineOf } = loaded;
+  // Verdicts name an event by its line, if it has one.
+  const events =
+    lineOf === undefined
+      ? loaded.events
+      : loaded.events.map((event): LinedEvent => ({ ...event, line: lineOf(event.index) }));
+  return {
+    file,
+    format,
+    warnings,
+    partial,
+    history: historyInMemory(events),
+    loaded,
+    ownType: typeOf(loaded),
+    operations: events.filter(({ type }) => type === "invoke").length,
+    explain: (error) =>
+      error instanceof EventError
+        ? new InputError(`${loaded.locate(error)}: ${error.problem}`, error.hint, error)
+        : withDeepValue(error, loaded),
+  };
+}
+
+function typeOf({
+  file,
+  format,
+  declared,
+}: Pick<FileHistory, "file" | "format" | "declared">): string | undefined {
+  const beside = format === "etcd-report" ? "etcd" : workloadOfRun(dirname(file));
+  // A run's own history gets the checks of its manifest, whatever its header says.
+  return basename(file) === "history.jsonl" ? (beside ?? declared?.as) : (declared?.as ?? beside);
+}
