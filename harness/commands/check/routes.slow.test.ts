@@ -4,11 +4,11 @@ import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
-import { ScriptedHistory } from "../../../checkers/histories/zookeeper/testing/scripts/scripted-history.ts";
 import {
+  ScriptedHistory,
   simulatedHistory,
   stepChoices,
-} from "../../../checkers/histories/zookeeper/testing/simulated-history.ts";
+} from "../../../checkers/histories/zookeeper/testing/scripts/index.ts";
 import type { Verdict } from "../../../checkers/index.ts";
 import { type Event, encodeEvent, encodeHeader } from "../../../model/index.ts";
 import { sized } from "../../../model/testing/index.ts";
