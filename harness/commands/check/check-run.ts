@@ -3,7 +3,8 @@ import { livenessOf, ownerSchema } from "../../../clusters/index.ts";
 import { InputError } from "../../../model/index.ts";
 import { RunDirectory, renderRun } from "../../../results/index.ts";
 import { analyzeRun, saveAnalysis } from "../../run/analysis/analyze-run.ts";
-import { loadWorkload } from "../../workloads/index.ts";
+import { loadWorkload, workloadNames } from "../../workloads/index.ts";
+import type { Workload } from "../../workloads/workload.ts";
 import type { FileOutcome } from "./file-outcome.ts";
 import { type CheckFlags, electionOptions, searchOptions } from "./flags.ts";
 import { writeHistoryPage } from "./history-page.ts";
@@ -19,7 +20,7 @@ export async function checkRun(directory: string, flags: CheckFlags): Promise<Fi
       `${directory}: the run is still in progress`,
       "wait for its end, or leave --save out",
     );
-  const workload = flags.workload === undefined ? undefined : await loadWorkload(flags.workload);
+  const workload = flags.workload === undefined ? undefined : await workloadWith(run, flags.workload);
   const readStartMs = performance.now();
   const history = await readHistory(run.file("history"), "zabcheck");
   const checkStartMs = performance.now();
@@ -48,6 +49,15 @@ export async function checkRun(directory: string, flags: CheckFlags): Promise<Fi
     withoutEvidence,
     observations,
   };
+}
+
+/** `--workload` only adds to a built-in workload, so that it cannot hide what the run itself has found. */
+async function workloadWith({ manifest }: RunDirectory, name: string): Promise<Workload> {
+  const given = await loadWorkload(name);
+  const ownName = manifest.spec.workload;
+  if (ownName === name || !["app", ...workloadNames].includes(ownName)) return given;
+  const own = await loadWorkload(ownName);
+  return { ...own, checks: [...(own.checks ?? []), ...(given.checks ?? [])] };
 }
 
 function isInProgress({ manifest }: RunDirectory): boolean {

@@ -110,3 +110,15 @@ test.each([
     verdicts.map(({ name, verdict, vacuous }) => ({ name, verdict, vacuous }));
   expect(outcomes(run.manifest.verdicts)).toEqual(expect.arrayContaining(outcomes(checks)));
 });
+
+test("--workload adds its checks to those of a built-in workload", async () => {
+  const run = await performIn(folder, "multi", { time: "3s", rate: 200, variant: "two-writes" });
+  const module = join(folder, "mine.mjs");
+  const mine = `{ name: "Mine", run: () => ({ name: "Mine", verdict: "holds", detail: "fine" }) }`;
+  writeFileSync(module, `export const mine = { name: "mine", async work() {}, checks: [${mine}] };`);
+  const plain = await check(run.directory);
+  const added = await check(run.directory, "--workload", module);
+  expect(added.code).toBe(1);
+  expect(added.checks.filter(({ name }) => name !== "Mine")).toEqual(plain.checks);
+  expect(added.checks).toContainEqual(expect.objectContaining({ name: "Mine", verdict: "holds" }));
+});
