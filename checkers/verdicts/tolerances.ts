@@ -56,6 +56,7 @@ export type ServerTolerance =
   | "repeated records"
   | "replaced conflicts"
   | "gaps before a purge"
+  | "deleted logs"
   | "fuzzy snapshots"
   | "plain warnings"
   | "routine errors"

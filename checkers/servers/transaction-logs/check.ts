@@ -53,7 +53,7 @@ export function checkTransactionLogs(
   const found = [
     ...ensemble.servers.flatMap((server) => checkServer(server, ensemble, options)),
     ...checkAgreement(ensemble),
-    ...checkSkimmedLogs(disks),
+    ...checkSkimmedLogs(ensemble.servers),
     ...treeFindings,
   ];
   const findings = options.crashes ? requireCrashes(found, ensemble.servers, options.crashes) : found;
@@ -199,7 +199,10 @@ function nothingMissingVerdict(totals: Totals, options: TransactionLogOptions): 
   const missingVerdict = buildVerdict("nothing-missing", findings, {
     detailIfHolds: `no server lacks one of ${formatCount(transactions)} transactions that a quorum (${quorum} of ${voters.size}) logged`,
     coverage: { examined: transactions, skipped: 0 },
-    tolerated: { "gaps before a purge": sumBy(servers, countPurgedGaps) },
+    tolerated: {
+      "gaps before a purge": sumBy(servers, countPurgedGaps),
+      "deleted logs": sumBy(servers, ({ afterDeletedLogs }) => afterDeletedLogs.size),
+    },
     counts: { transactions, missing: sumBy(losses, ({ count = 1 }) => count) },
     covered: canShowLoss ? transactions : 0,
   });

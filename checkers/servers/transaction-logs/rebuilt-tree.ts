@@ -55,6 +55,7 @@ export function rebuild(server: ServerLog, digestZxids: ReadonlySet<Zxid>): Rebu
 
   for (const entry of server.entries) {
     addSnapshotsBefore(entry.zxid);
+    if (entry.zxid > highestApplied && server.afterDeletedLogs.has(entry.zxid)) rebuilder.loseTree();
     rebuilder.apply(entry);
     // A record that is logged behind a newer one is applied, too. But its digest describes a tree without the
     // newer one, so that digest is not compared.
@@ -129,6 +130,13 @@ class Rebuilder {
     this.#tree = tree;
     this.#fuzzyTo = snapshot.newestZxid;
     this.#digestCheck.restartFrom(snapshot, this.#snapshotCheck.fuzzyEnds.get(snapshot)!);
+  }
+
+  /** The tree is unknown until the next snapshot takes over. */
+  loseTree(): void {
+    this.#tree = undefined;
+    this.#snapshotCheck.dropUnfinished();
+    this.#digestCheck.forgive();
   }
 
   apply(entry: LoggedRecord): void {

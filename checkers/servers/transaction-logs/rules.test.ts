@@ -195,7 +195,7 @@ const rules: { readonly [kind in DiskFindingKind]: readonly [Row, Row, ...Row[]]
     ],
     ["with a snapshot after it", "hole-in-log s1 1:2-1:3", [s1([11, 14], taken(14))]],
     ["whose snapshot a purge may have deleted", "", [s1([11, 13, 14, 15], taken(13, 14, 15))]],
-    ["after the oldest of three snapshots", "hole-in-log s1 1:2", [s1([13, 14], taken(11, 13, 14))]],
+    ["after the oldest of three snapshots", "hole-in-log s1 1:2", [s1([11, 13, 14], taken(11, 13, 14))]],
     ["at the start of an epoch", "hole-in-log s1 2:1", [s1([11, 22])]],
     [
       "two of them",

@@ -1,6 +1,7 @@
 import { type ServerDisk, type SnapshotFile, type Zxid, epochOf } from "../../../model/index.ts";
 import { firstAtLeast } from "../../support/ascending.ts";
 import { afterAllZxids, initialZxid, newestOf } from "../../support/zxids.ts";
+import { zxidsAfterDeletedLogs } from "./deleted-logs.ts";
 import type { LoggedRecord } from "./findings.ts";
 
 interface RecordIndex {
@@ -30,6 +31,8 @@ export interface ServerLog extends RecordIndex {
    * deleted. 0 if everything that the server ever wrote may still be there.
    */
   readonly purgedTo: Zxid;
+  /** See `zxidsAfterDeletedLogs`. The gap before each of these zxids proves nothing either. */
+  readonly afterDeletedLogs: ReadonlySet<Zxid>;
   /** False if the snapshot folder was not given. A snapshot may then cover any gap. */
   readonly hasDataFolder: boolean;
 }
@@ -50,7 +53,17 @@ export function indexServerLog(disk: ServerDisk): ServerLog {
   // Snapshots and epoch files are in one folder, so either shows that it was given.
   const hasEpochFile = disk.currentEpoch !== undefined || disk.acceptedEpoch !== undefined;
   const hasDataFolder = disk.snapshots.length > 0 || hasEpochFile;
-  return { name: disk.name, disk, entries, ...indexRecords(entries), snapshots, purgedTo, hasDataFolder };
+  const afterDeletedLogs = zxidsAfterDeletedLogs(disk);
+  return {
+    name: disk.name,
+    disk,
+    entries,
+    ...indexRecords(entries),
+    snapshots,
+    purgedTo,
+    afterDeletedLogs,
+    hasDataFolder,
+  };
 }
 
 function firstDecodedZxid({ skimmed, logs }: ServerDisk): Zxid {
@@ -135,7 +148,7 @@ export function classifyAbsence(server: ServerLog, zxid: Zxid): AbsenceFromLog {
   if (zxid >= server.last || server.byZxid.has(zxid)) return "legal";
   // The first record after the missing one. It exists, because `zxid` is less than `server.last`.
   const afterGap = server.zxids[firstAtLeast(server.zxids, zxid)] as Zxid;
-  if (afterGap <= server.purgedTo) return "legal";
+  if (afterGap <= server.purgedTo || server.afterDeletedLogs.has(afterGap)) return "legal";
   if (server.snapshots.some((snapshot) => zxid <= snapshot.zxid && snapshot.zxid < afterGap)) return "legal";
   if (mayBeUnread(server, zxid)) return "unknown";
   if (server.hasDataFolder) return "lost";

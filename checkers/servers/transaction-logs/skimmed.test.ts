@@ -1,7 +1,8 @@
 import { expect, test } from "vitest";
 import { type LogEnd, type ServerDisk, parseZxid } from "../../../model/index.ts";
 import { checkTransactionLogs } from "./check.ts";
-import { countOfRecords, runsOf } from "./skimmed.ts";
+import { runsOf } from "./log-runs.ts";
+import { countOfRecords } from "./skimmed.ts";
 import { fieldsIn, findingsOn, s1, s2, zx } from "./testing/rows.ts";
 
 /** The disk with an older log of these runs, such as "1:1-1:9". Each record adds `weight` to the checksum. */

@@ -2,36 +2,15 @@ import {
   type ServerDisk,
   type SkimmedLog,
   type Zxid,
-  type ZxidRun,
   firstInEpochOf,
   runLengthMax,
   successorOf,
 } from "../../../model/index.ts";
-import type { LoggedTransaction } from "../../../model/server-disk.ts";
 import { getOrCreate, sumBy } from "../../support/collections.ts";
 import { afterAllZxids, initialZxid } from "../../support/zxids.ts";
 import type { DiskFinding } from "./findings.ts";
+import { type LogRuns, runsOf } from "./log-runs.ts";
 import type { ServerLog } from "./server-log.ts";
-
-/** A log as the zxids in it. */
-export type LogRuns = Omit<SkimmedLog, "runs"> & { readonly runs: readonly Omit<ZxidRun, "sum">[] };
-
-/** All logs of a disk in their order, whether they were skimmed or not. */
-export function runsOf({ skimmed = [], logs }: ServerDisk): readonly LogRuns[] {
-  const decodedLogs = logs.map(({ records, ...log }) => ({ ...log, runs: runsIn(records) }));
-  return [...skimmed, ...decodedLogs];
-}
-
-function runsIn(records: readonly LoggedTransaction[]): LogRuns["runs"] {
-  const runs: { from: Zxid; to: Zxid }[] = [];
-  for (const { transaction } of records) {
-    const { zxid } = transaction.header;
-    const last = runs.at(-1);
-    if (last?.to === zxid - 1) last.to = zxid;
-    else runs.push({ from: zxid, to: zxid });
-  }
-  return runs;
-}
 
 /** The number of records on a skimmed disk; 0 for a disk that was read completely. */
 export function countOfRecords(disk: ServerDisk): number {
@@ -52,9 +31,12 @@ function countIn(logs: readonly LogRuns[]): number {
  * Checks the logs that were only skimmed, and their seam with the others: damage, holes, and blocks of
  * transactions whose headers differ between servers. O(records / `runLengthMax`).
  */
-export function checkSkimmedLogs(disks: readonly ServerDisk[]): readonly DiskFinding[] {
-  const large = disks.filter(({ skimmed }) => skimmed !== undefined);
-  return [...large.flatMap((disk) => [...findDamage(disk), ...findHoles(disk)]), ...differingBlocks(large)];
+export function checkSkimmedLogs(servers: readonly ServerLog[]): readonly DiskFinding[] {
+  const large = servers.filter(({ disk }) => disk.skimmed !== undefined);
+  return [
+    ...large.flatMap((server) => [...findDamage(server.disk), ...findHoles(server)]),
+    ...differingBlocks(large.map(({ disk }) => disk)),
+  ];
 }
 
 function findDamage({ name: server, skimmed = [] }: ServerDisk): readonly DiskFinding[] {
@@ -68,10 +50,11 @@ function findDamage({ name: server, skimmed = [] }: ServerDisk): readonly DiskFi
 }
 
 /** The other checks cover the gaps within the decoded logs. */
-function findHoles(disk: ServerDisk): readonly DiskFinding[] {
+function findHoles({ disk, afterDeletedLogs }: ServerLog): readonly DiskFinding[] {
   const { name: server, logs } = disk;
   return gapsWithoutSnapshot(disk)
     .filter(({ next }) => oldestSnapshotZxid(disk) < next && next <= (logs[0]?.firstZxid ?? afterAllZxids))
+    .filter(({ next }) => !afterDeletedLogs.has(next))
     .map(({ from, next }) => ({
       kind: "hole-in-log",
       severity: "violation",

@@ -3,7 +3,7 @@ import type { ServerDisk } from "../../../model/index.ts";
 import { type Tolerated, sumTolerated } from "../../verdicts/tolerances.ts";
 import { type TransactionLogOptions, checkTransactionLogs } from "./check.ts";
 import { at } from "./testing/checked-disks.ts";
-import { creation, digested, request, s1, s2, snap, txn, zx } from "./testing/rows.ts";
+import { type ShortLog, creation, digested, request, s1, s2, snap, txn, zx } from "./testing/rows.ts";
 import { record, snapshot } from "./testing/server-disks.ts";
 
 const ending = (...kinds: readonly ("torn" | "damaged" | "clean")[]): ServerDisk => ({
@@ -33,6 +33,20 @@ const ownSnapshot = (count: number) => [s1([a, ...healing(count)], { snapshots: 
 const guarded = (id: string) => txn(11, { ...creation("/a"), acl: [{ scheme: "ip", id, permissions: 1 }] });
 const opens = txn(11, { type: "createSession", timeoutMs: 1 });
 const later = digested(txn(12, refusal));
+
+const files = (logs: readonly ShortLog[], ...snapshots: readonly number[]): ServerDisk => ({
+  ...s1([], { snapshots: snapshots.map(zx) }),
+  logs: logs.flatMap((log) => s1(log).logs),
+});
+
+const b = txn(12, creation("/b"));
+
+/** The log that created /b is gone, and the snapshot after it has the znodes of `shown`. */
+function withoutLogOfB(shown: ShortLog): ServerDisk {
+  const [c, d] = [txn(13, creation("/c")), txn(14, creation("/d"))];
+  const logs = [[digested(a)], [digested(a, b, c), digested(a, b, c, d)]];
+  return { ...files(logs), snapshots: [snap(0, []), snap(13, [...shown, c])] };
+}
 
 /** A row expects either what is tolerated, or the kinds of the findings. */
 test.for<readonly [string, Tolerated | string, readonly ServerDisk[], TransactionLogOptions?]>([
@@ -69,6 +83,19 @@ test.for<readonly [string, Tolerated | string, readonly ServerDisk[], Transactio
     "hole-in-log",
     [s1([11, 13, 14, 15], { snapshots: [11, 14, 15].map(zx) })],
   ],
+  ["a deleted log before the newest snapshot", { "deleted logs": 1 }, [files([[11], [15, 16]], 0, 13, 16)]],
+  ["a deleted log that the next start needs", "hole-in-log", [files([[11], [15, 16]], 0, 13)]],
+  ["the oldest log deleted", { "deleted logs": 1 }, [files([[15, 16]], 0, 16)]],
+  ["a deleted log whose snapshot began late", { "deleted logs": 1 }, [files([[11], [14, 15, 16]], 0, 15)]],
+  ["a gap between logs with no snapshot near it", "hole-in-log", [files([[11], [14, 15, 16]], 0, 16)]],
+  ["a gap within a log before the newest snapshot", "hole-in-log", [files([[11, 15, 16]], 0, 13, 16)]],
+  [
+    "a deleted log before a snapshot that does not load",
+    "hole-in-log",
+    [{ ...files([[11], [15, 16]]), snapshots: [snapshot(zx(13)), { ...snapshot(zx(16)), invalid: "" }] }],
+  ],
+  ["a deleted log that changed the znodes", { "deleted logs": 1 }, [withoutLogOfB([a, b])]],
+  ["a gap whose znodes the next snapshot lacks", "digest-unexplained", [withoutLogOfB([a])]],
   [
     "a SNAP that is right after 1,001 records",
     { "fuzzy snapshots": 1 },

@@ -125,6 +125,10 @@ function isLost(server: ServerDisk, zxid: Zxid): boolean {
   if (snapshots.some((snapshot) => zxid <= snapshot && snapshot < next)) return false;
   const beginsWithLog = !snapshots.some((snapshot) => snapshot < (server.logs[0]?.firstZxid ?? 0));
   if (beginsWithLog && next <= (server.logs[0]?.firstZxid ?? 0)) return false;
+  // The oldest logs may have been deleted, if the server starts without them. These disks have one log each.
+  const isBeforeAll = next === zxidsOf(server)[0] && snapshots.some((snapshot) => snapshot >= next);
+  const isGap = counterOf(next) > 1 && !snapshots.includes(next - 1);
+  if (isBeforeAll && isGap && snapshots.some((snapshot) => snapshot < next)) return false;
   // Three snapshots, none of them the initial one: older ones may have been deleted.
   return snapshots.length < 3 || next > Math.min(...snapshots);
 }

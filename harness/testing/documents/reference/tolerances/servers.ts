@@ -32,6 +32,13 @@ export const serverTolerances: Record<ServerTolerance, ToleranceRow> = {
     bound: "Up to the oldest snapshot. Decoded logs need three snapshots, which a purge always leaves.",
     tests: [disks, "a gap up to the oldest snapshot", "a gap just after the oldest snapshot"],
   },
+  "deleted logs": {
+    checks: "nothing-missing",
+    reason: "A purge that is interrupted has deleted some old logs, and none of the old snapshots.",
+    bound:
+      "A gap between two files, before the snapshot that the server loads. Unless it precedes all logs, a snapshot must lie within the gap, or follow it by fewer transactions than the gap lacks.",
+    tests: [disks, "a deleted log before the newest snapshot", "a deleted log that the next start needs"],
+  },
   "fuzzy snapshots": {
     checks: "digests",
     reason: "A server applies transactions while it writes or sends a snapshot.",
