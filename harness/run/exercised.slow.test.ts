@@ -36,7 +36,9 @@ test("a variant that acts only after a lost connection needs a fault", async () 
   const calm = await trial("leader-election", options);
   expect([calm.outcome("VariantDeparts"), outcomeOf(calm.verdicts)]).toEqual(["vacuous", "unknown"]);
   expect(
-    (await trial("leader-election", { ...options, time: "60s", faults: "all" })).outcome("VariantDeparts"),
+    (await trial("leader-election", { ...options, time: "60s", faults: "all", clients: 10 })).outcome(
+      "VariantDeparts",
+    ),
   ).toBe("holds");
   expect((await trial("lock", { time: "1s" })).outcome("VariantDeparts")).toBe("missing");
 });
