@@ -4,10 +4,12 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from "vitest";
 import { largeTest } from "../../model/testing/index.ts";
 import type { Link } from "../../model/fault.ts";
 import type { ServerName } from "../../model/server-names.ts";
+import type { ZnodeRequest } from "../../model/index.ts";
+import { askAnother } from "./administrator.ts";
 import { createDockerCluster, type DockerCluster } from "./docker-cluster.ts";
 import { connectEngine } from "./engine.ts";
 import { dockerForTests } from "../testing/docker.ts";
@@ -212,6 +214,30 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults on real server
     const added = await cluster.apply({ kind: "reconfig", leaving: [], joining: cluster.spares });
     expect(await membersOf(cluster)).toBe("1 2 3 4");
     await added.undo();
+    expect(await membersOf(cluster)).toBe("1 2 3");
+  });
+
+  test("reconfig: a request that was given up cannot commit after its fault is undone", async () => {
+    const late: ZnodeRequest[] = [];
+    const connectReally = cluster.connect.bind(cluster);
+    // The spare joins. The request that removes s1 is held back, and the fault fails.
+    const spy = vi.spyOn(cluster, "connect").mockImplementation(async (options) => {
+      const result = await connectReally(options);
+      if (!result.connected) return result;
+      const { client } = result;
+      const send = client.request.bind(client);
+      vi.spyOn(client, "request").mockImplementation((request) => {
+        if (request.op !== "reconfig" || request.leaving !== "1") return send(request);
+        late.push(request);
+        client.disconnect();
+        throw new Error("given up");
+      });
+      return result;
+    });
+    const fault = cluster.apply({ kind: "reconfig", leaving: ["s1"], joining: cluster.spares });
+    await expect(fault.finally(() => spy.mockRestore())).rejects.toThrow("given up");
+    await cluster.heal();
+    expect((await askAnother(cluster, late[0]!, [], 10_000))?.error).toBe("BadVersion");
     expect(await membersOf(cluster)).toBe("1 2 3");
   });
 });

@@ -61,9 +61,17 @@ async function join(server: ServerName, ensemble: DockerEnsemble): Promise<void>
   await changeMembership(server, "add", ensemble);
 }
 
+/** For each ensemble: the newest version of its configuration that a request has named. */
+const requestedVersions = new WeakMap<DockerEnsemble, number>();
+
 /**
- * Repeats the request until the ensemble's configuration shows the change. The response to a reconfig may be
- * lost, and always is if the leader leaves. Throws OperationError if the change never happens.
+ * Repeats the request until the ensemble's configuration shows the change for good. The response to a reconfig
+ * may be lost, and always is if the leader leaves. Throws OperationError if the change never happens.
+ *
+ * A request that we have given up can still commit, and a server may show an old configuration. So each request
+ * names the version that it changes, and only a version that no request has named is final. If the members
+ * are right in an earlier version, they are committed again. That also ends a proposal that only one server has
+ * logged: in each election, that server would wait for a quorum of the proposed members.
  */
 async function changeMembership(
   server: ServerName,
@@ -78,8 +86,12 @@ async function changeMembership(
     const members = await membersNow(server, ensemble);
     // Both requests go to other servers than this one. If none answers, `members` is undefined.
     if (members !== undefined) {
-      if (members.types.has(id) === isJoining) return;
-      const response = await ensemble.requestAsAdmin(requestFor(server, members, ensemble), [server], askMs);
+      const requestedVersion = requestedVersions.get(ensemble) ?? -1;
+      const isShown = members.types.has(id) === isJoining;
+      if (isShown && members.version > requestedVersion) return;
+      requestedVersions.set(ensemble, Math.max(requestedVersion, members.version));
+      const request = isShown ? reconfigOf(members, { members: members.lines.join(",") }) : requestFor(server, members, ensemble);
+      const response = await ensemble.requestAsAdmin(request, [server], askMs);
       if (response !== undefined) lastResponse = response.error ?? "it was granted";
     }
     await sleep(pollMs);
@@ -91,6 +103,14 @@ async function changeMembership(
   );
 }
 
+/** A request that succeeds only while the ensemble has this version of its configuration. */
+function reconfigOf(
+  { version }: Members,
+  change: { readonly [field in "joining" | "leaving" | "members"]?: string },
+): ZnodeRequest {
+  return { op: "reconfig", joining: null, leaving: null, members: null, ...change, version };
+}
+
 /** The request that removes a server if it is among these members, and adds it otherwise. */
 function requestFor(server: ServerName, members: Members, ensemble: DockerEnsemble): ZnodeRequest {
   const { addresses, grouping } = ensemble;
@@ -99,27 +119,21 @@ function requestFor(server: ServerName, members: Members, ensemble: DockerEnsemb
     return { id, hosts: addresses.hostsOf(name), type: members.types.get(id) ?? "participant" };
   };
   const isMember = (name: ServerName): boolean => members.types.has(peerOf(name).id);
-  const request = { op: "reconfig", joining: null, leaving: null, members: null, version: -1 } as const;
-  // Servers with weights refuse an incremental change, so they get the whole list. The version keeps it from
-  // undoing another change that was made since the list was read.
+  // Servers with weights refuse an incremental change, so they get the whole list.
   if (grouping !== undefined) {
     const next = addresses.servers.filter((name) => (name === server ? !isMember(name) : isMember(name)));
-    return {
-      ...request,
-      members: memberLines(next.map(peerOf), grouping).join(","),
-      version: members.version,
-    };
+    return reconfigOf(members, { members: memberLines(next.map(peerOf), grouping).join(",") });
   }
   const peer = peerOf(server);
-  return isMember(server)
-    ? { ...request, leaving: String(peer.id) }
-    : { ...request, joining: memberLine(peer) };
+  return reconfigOf(members, isMember(server) ? { leaving: String(peer.id) } : { joining: memberLine(peer) });
 }
 
 /** The ensemble's configuration. */
 interface Members {
   /** By the id of each member. */
   readonly types: ReadonlyMap<number, Peer["type"]>;
+  /** All but the version, with groups and weights. */
+  readonly lines: readonly string[];
   readonly version: number;
 }
 
@@ -137,6 +151,7 @@ async function membersNow(server: ServerName, ensemble: DockerEnsemble): Promise
     types: new Map(
       lines.map(([line, id]) => [Number(id), line.includes(":observer") ? "observer" : "participant"]),
     ),
+    lines: text.match(/^(?:server|group|weight)\..*/gm) ?? [],
     version: Number.parseInt(version, 16),
   };
 }
