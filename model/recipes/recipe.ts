@@ -213,6 +213,7 @@ export function keepsItsPart<State extends Now<ServiceState>>(
     const [client, command] = parameters as readonly [Client, string];
     if (action === "Expire" || isUnaware(before, client)) return vacuous;
     if (action === "Command") return wants(after, client) === !endings.includes(command);
+    if (!wants(before, client) && !wants(after, client)) return vacuous;
     return wants(after, client) === wants(before, client);
   };
 }
