@@ -15,9 +15,12 @@ const alikeMin = 3;
 /** The verdicts of a run or an exploration. Untested properties share one line at the end. */
 export function VerdictSection({
   verdicts,
+  withoutEvidence = [],
   actions,
 }: {
   readonly verdicts: readonly Verdict[];
+  /** The names of the checks that did not run. */
+  readonly withoutEvidence?: readonly string[] | undefined;
   /** Buttons for one verdict, such as those that open its incidents. */
   readonly actions?: (verdict: Verdict) => ComponentChild;
 }): ComponentChild {
@@ -39,6 +42,9 @@ export function VerdictSection({
       <AlikeVerdicts verdicts={alike} />
       {untested.length === 0 ? null : (
         <p class="note">Not exercised: {untested.map(({ name }) => name).join(", ")}.</p>
+      )}
+      {withoutEvidence.length === 0 ? null : (
+        <p class="note">Not checked, for lack of evidence: {withoutEvidence.join(", ")}.</p>
       )}
     </section>
   );

@@ -115,6 +115,7 @@ function RunWithHistoryFile(props: ContentProps): ComponentChild {
           content: () => (
             <VerdictSection
               verdicts={verdicts}
+              withoutEvidence={manifest?.withoutEvidence}
               actions={(verdict) => (
                 <IncidentButtons verdict={verdict} incidents={incident?.incidents ?? []} />
               )}

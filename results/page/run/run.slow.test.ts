@@ -351,3 +351,11 @@ for (const [what, evidence] of Object.entries(withoutOperations)) {
     });
   });
 }
+
+test("the verdicts name the checks that lack their evidence", async () => {
+  const verdicts: readonly Verdict[] = [{ name: "rule", verdict: "holds", detail: "" }];
+  const { id } = storeRun(history(), { outcome: "holds", verdicts, withoutEvidence: ["disks", "restores"] });
+  await served({ hash: `#/run/${id}?tab=verdicts` }, async ({ text }) => {
+    expect(await text("Not checked, for lack of evidence")).toContain("disks, restores.");
+  });
+});
