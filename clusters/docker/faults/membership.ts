@@ -90,7 +90,9 @@ async function changeMembership(
       const isShown = members.types.has(id) === isJoining;
       if (isShown && members.version > requestedVersion) return;
       requestedVersions.set(ensemble, Math.max(requestedVersion, members.version));
-      const request = isShown ? reconfigOf(members, { members: members.lines.join(",") }) : requestFor(server, members, ensemble);
+      const request = isShown
+        ? reconfigOf(members, { members: members.lines.join(",") })
+        : requestFor(server, members, ensemble);
       const response = await ensemble.requestAsAdmin(request, [server], askMs);
       if (response !== undefined) lastResponse = response.error ?? "it was granted";
     }
