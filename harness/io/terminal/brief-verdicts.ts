@@ -58,7 +58,7 @@ export function briefVerdictLines(
   const shownMax = reasonLimits(violatedVerdicts.length, defects.length, partial.length);
   const lines = [
     ...byReason(holding, { shownMax: shownMax.holding }),
-    ...(shownMax.holding === 0 ? [] : toleratedLines(holding)),
+    ...(shownMax.holding === 0 ? [] : toleratedLines([...holding, ...untested])),
     ...namesLine("skipped", "not exercised: ", untested),
     ...byReason(undecidedVerdicts, { shownMax: shownMax.undecided }),
     ...namesLine(noMark, "broken after that: ", uncheckedVerdicts),
@@ -89,13 +89,13 @@ function reasonLimits(
 }
 
 /** A pass must not hide what it has forgiven. What was not judged comes first. */
-function toleratedLines(holding: readonly Verdict[]): readonly string[] {
-  const used = Object.entries<number>(sumTolerated(holding).tolerated ?? {});
+function toleratedLines(passed: readonly Verdict[]): readonly string[] {
+  const used = Object.entries<number>(sumTolerated(passed).tolerated ?? {});
   const isExcuse = ([name]: [string, number]): number => Number(excuses.has(name as Tolerance));
   const names = used
     .toSorted((a, b) => isExcuse(b) - isExcuse(a))
-    .map(([name, times]) => ({ name: describeTolerated({ [name]: times }) }));
-  return namesLine(noMark, "tolerated: ", names);
+    .map(([name, times]) => describeTolerated({ [name]: times }));
+  return names.length === 0 ? [] : marked(noMark, `tolerated: ${names.join(", ")}`, { linesMax: Infinity });
 }
 
 /** The checks that did not run. The verbose output names them all. */

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { knownIssue } from "../../../model/defects/testing/index.ts";
+import { briefVerdictLines } from "./brief-verdicts.ts";
 import { allVerdictLines } from "./verdicts.ts";
 
 test("a known issue is described once, with each new reason", () => {
@@ -16,6 +17,27 @@ test("a known issue is described once, with each new reason", () => {
     "          ZOOKEEPER-4925, described above.",
     "          ZOOKEEPER-4925, described above. But s2 led.",
   ]);
+});
+
+test("a pass names all its tolerances, also those of a check that was not exercised", () => {
+  const tolerated = {
+    "long waits for a write": 1,
+    "outages during faults": 2,
+    "waits for a retransmission": 3,
+  };
+  const lines = briefVerdictLines([
+    { name: "availability", verdict: "holds", detail: "", tolerated },
+    {
+      name: "session-lease",
+      verdict: "holds",
+      vacuous: true,
+      detail: "",
+      tolerated: { "expiries near faults": 4 },
+    },
+  ]);
+  expect(lines.join(" ").replaceAll(/ +/g, " ")).toContain(
+    "tolerated: long waits for a write (1), outages during faults (2), waits for a retransmission (3), expiries near faults (4)",
+  );
 });
 
 test("the first unexplained event is printed, however many follow it", () => {
