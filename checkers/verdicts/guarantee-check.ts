@@ -89,7 +89,7 @@ export class GuaranteeCheck {
   }
 
   /** Notes a case that is forgiven in place of being checked. */
-  excuse(tolerance: Tolerance, server: string, why: string): void {
+  excuse(tolerance: Tolerance, server: string | undefined, why: string): void {
     this.#tolerated.add(tolerance);
     this.#cases.add(1, server);
     this.#cases.mark("forgiven", why, 1, server);

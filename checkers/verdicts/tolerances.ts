@@ -101,9 +101,12 @@ export const excuses: ReadonlySet<Tolerance> = new Set<Tolerance>([
   "stale syncs of leaders",
   "stale syncs of deposed leaders",
   "slightly early expiries",
+  "slightly late expiries",
   "expiries after half a timeout",
   "outages on a busy machine",
   "slow responses on a busy machine",
+  "herds of unknown changes",
+  "ACKs just before their sync",
 ]);
 
 /** How often each tolerance was used. One that was not used is absent. */

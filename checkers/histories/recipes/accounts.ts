@@ -4,6 +4,7 @@ import { unknownBlame } from "../../verdicts/blame.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import type { GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
 import { beginCheck } from "../../verdicts/checks/index.ts";
+import { isErrorOfTree } from "../zookeeper/history/calls.ts";
 
 export interface AccountOptions {
   /** The prefix of the accounts' paths. */
@@ -123,6 +124,8 @@ function checkAudit(completion: Event, invocation: Event, initial: number, audit
 function checkForgery({ invocation, completion }: Operation, failedMultis: GuaranteeCheck): void {
   // Without a response, we cannot tell whether the multi was refused.
   if (completion === undefined || completion.type === "info") return;
+  // A failure to connect, or a refusal of the session, comes before the multi's check.
+  if (completion.error !== undefined && !isErrorOfTree(completion.error)) return;
   failedMultis.checked();
   if (completion.type !== "ok") return;
   failedMultis.broken({

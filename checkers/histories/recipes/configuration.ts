@@ -92,7 +92,8 @@ function checkCaughtUp(
         with: [missedEvent],
       });
   }
-  if (acknowledgedEvents.length === 0) last.covered(0);
+  const firstAcknowledgedAt = acknowledgedEvents[0]?.index ?? Infinity;
+  last.covered(caughtUp.filter(({ event }) => event.index > firstAcknowledgedAt).length);
   return last.verdict("every reader that has caught up has the last acknowledged version", "readers");
 }
 

@@ -15,7 +15,9 @@ export function checkCurrentReads(events: readonly Event[]): Verdict {
   const operations = pairOperations(events).filter(({ completion }) => completion?.type === "ok");
   const reads = operations.filter(({ f }) => f === "read");
   const replaced = replacements(operations, reads);
-  const firstWriteAt = operations.find(({ f }) => f !== "read")?.completion?.index ?? Infinity;
+  const firstWriteAt = operations
+    .filter(hasWritten)
+    .reduce((first, write) => Math.min(first, completionOf(write).index), Infinity);
   guarantee.covered(reads.filter(({ invocation }) => invocation.index > firstWriteAt).length);
   let longestNs = 0;
   for (const read of reads) {
@@ -55,9 +57,7 @@ function replacements(
   operations: readonly Operation[],
   reads: readonly Operation[],
 ): ReadonlyMap<string, Operation> {
-  const writes = operations.filter(
-    ({ f, completion }) => f === "write" || (f === "cas" && completion?.value !== false),
-  );
+  const writes = operations.filter(hasWritten);
   // By value: the index of the first completion that shows it. The initial null precedes all events.
   const firstShownAt = new Map<string, number>([["null", -1]]);
   for (const operation of [...writes, ...reads]) {
@@ -81,6 +81,10 @@ function replacements(
     if (firstToEnd !== undefined) found.set(value, firstToEnd);
   }
   return found;
+}
+
+function hasWritten({ f, completion }: Operation): boolean {
+  return f === "write" || (f === "cas" && completion?.value !== false);
 }
 
 /** What was read or written, as text. */

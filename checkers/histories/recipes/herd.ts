@@ -10,6 +10,7 @@ import { getOrCreate } from "../../support/collections.ts";
 import { blameOneOf } from "../../verdicts/blame.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import { withoutAbandonedWatches } from "./abandoned-watches.ts";
+import { isWaiting } from "../../../model/recipes/index.ts";
 import { beginCheck } from "../../verdicts/checks/index.ts";
 
 /**
@@ -35,7 +36,12 @@ export function checkHerd(events: readonly Event[], isRelevant: (path: string) =
     const { session } = watch;
     if (deletion === "no deletion" && !deletedPaths.has(watch.zxid)) {
       const first = getOrCreate(woken, `${watch.path} ${watch.zxid}`, () => ({ first: event, session }));
-      if (first.session !== session) guarantee.tolerate("herds of unknown changes");
+      if (first.session !== session)
+        guarantee.excuse(
+          "herds of unknown changes",
+          event.server,
+          "the history does not show what woke them",
+        );
     }
     if (deletion === "no deletion" || !isRelevant(deletion.path)) continue;
 
@@ -55,7 +61,14 @@ export function checkHerd(events: readonly Event[], isRelevant: (path: string) =
       });
     }
   }
+  if (!hasCrowd(events)) guarantee.covered(0);
   return guarantee.verdict("a departure wakes at most one client", "departures");
+}
+
+/** A herd takes three: one client that departs, and two that it wakes. */
+function hasCrowd(events: readonly Event[]): boolean {
+  const claimants = events.filter(({ type, f }) => type === "invoke" && isWaiting(f));
+  return new Set(claimants.map(({ process }) => process)).size >= 3;
 }
 
 /** The removal of a znode. Watch events with the same `key` were caused by the same removal. */

@@ -22,6 +22,7 @@ export function checkOwnEphemerals(events: readonly Event[], parent: string): Ve
   );
   // By path: from when on a delete may have removed that znode.
   const deletableFrom = new Map<string, number>();
+  const finalListsAt: number[] = [];
   const closedAt = new Map(
     events
       .filter(({ f, type }) => f === "closeSession" && type === "ok")
@@ -45,11 +46,16 @@ export function checkOwnEphemerals(events: readonly Event[], parent: string): Ve
     const listsParent = f === "sync+getChildren" && path === parent;
     if (listsParent && completion.type === "ok" && isFinalRead(invocation)) {
       cleanup.checked();
+      finalListsAt.push(invocation.index);
       for (const survivor of findSurvivors(invocation, completion, created, closedAt))
         cleanup.broken(survivor);
     }
   }
-  if (![...created.values()].some(({ session }) => closedAt.has(session))) cleanup.covered(0);
+  const firstEndAt = [...created.values()].reduce(
+    (first, { session }) => Math.min(first, closedAt.get(session) ?? Infinity),
+    Infinity,
+  );
+  cleanup.covered(finalListsAt.filter((index) => index > firstEndAt).length);
   return [
     survival.verdict("a session finds the ephemeral znodes that it made", "looks"),
     cleanup.verdict("ephemeral znodes are gone when their sessions are over", "final lists"),

@@ -29,8 +29,20 @@ export function checkQueue(events: readonly Event[]): Verdict[] {
   const order = linearizableOperations(operations, queue);
   return [
     guarantee.verdict("each element is dequeued once, and none is lost", "elements"),
-    concludeAs(declared("queue-order"), order, order.covered ?? 0),
+    concludeAs(declared("queue-order"), order, countChoices(operations)),
   ];
+}
+
+/** The dequeues that could have taken another element. With one element at a time, every order is FIFO. */
+function countChoices(operations: readonly TimedOperation[]): number {
+  const enqueuedAt = operations.filter(({ f }) => f === "enqueue").map(({ call }) => call);
+  const taken = operations.filter(
+    ({ f, result }) => f === "dequeue" && result !== undefined && result !== null,
+  );
+  enqueuedAt.sort((a, b) => a - b);
+  taken.sort((a, b) => a.return - b.return);
+  // With k elements taken before it, a dequeue has a choice if enqueue k + 2 has begun.
+  return taken.filter((dequeue, before) => (enqueuedAt[before + 1] ?? Infinity) < dequeue.return).length;
 }
 
 /** The operations on elements with one value. */

@@ -47,6 +47,17 @@ test.each<[string, WatchEventType, number[], string]>([
 });
 
 test.each([
+  [10, "holds"],
+  [11, "unknown"],
+])("one departure wakes one client, and %d unknown changes wake two: %s", (changes, verdict) => {
+  const wake = (type: WatchEventType, zxid: number, process: number): EventDraft =>
+    watchEventDraft({ type, path: "/l", zxid }, { session: `0x${process + 1}`, server: "s1", process });
+  const zxids = Array.from({ length: changes }, (_, at) => 10 + at);
+  const herds = zxids.flatMap((zxid) => [0, 1].map((process) => wake("NodeChildrenChanged", zxid, process)));
+  expect(checkHerd(history(wake("NodeDeleted", 5, 0), ...herds), () => true).verdict).toBe(verdict);
+});
+
+test.each([
   ["has left the queue", ["exists", "delete"], "holds"],
   ["has returned to it", ["exists", "delete", "exists"], "violated"],
   ["still waits", ["exists"], "violated"],

@@ -100,6 +100,7 @@ describe("what sessions prove", () => {
   test("a departure that wakes two sessions is a herd", () => {
     const woken = (...sessions: readonly string[]): Verdict[] => {
       const builder = new HistoryBuilder();
+      for (const client of ["client-0", "client-1", "client-2"]) builder.invoke(client, "lead");
       const event = { type: "NodeDeleted", path: "/l/n-0000000001", zxid: 7 } as const;
       for (const session of sessions)
         builder.add(watchEventDraft(event, { session, server: "s1", process: 1 }));

@@ -3,7 +3,7 @@ export const captureChecks = {
     meaning: "A new epoch continues where the one before it ended.",
     source: "consistency",
     evidence: "a capture",
-    cover: "a sequential znode",
+    cover: "sequential znodes of one parent in two epochs",
   },
   "resumed-sessions": {
     meaning: "A server accepts a client only if it has all that the client has seen.",

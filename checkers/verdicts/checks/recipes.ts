@@ -112,7 +112,7 @@ export const recipeChecks: { readonly [name in RecipeCheck]: CheckRow } = {
     meaning: noHerd.meaning,
     source: "recipes",
     evidence: "watch events with zxids",
-    cover: "a departure that wakes a client",
+    cover: "a departure that wakes one of three or more clients",
   },
   "one-lowest-candidate": {
     meaning: "At any time one candidate has the lowest number.",
@@ -180,7 +180,7 @@ export const recipeChecks: { readonly [name in RecipeCheck]: CheckRow } = {
     meaning: "Elements are dequeued in FIFO order.",
     source: "recipes",
     evidence: "enqueue and dequeue operations",
-    cover: "a response to a dequeue",
+    cover: "a dequeue from a queue that may have two elements",
   },
   "queue-remains": {
     meaning: "Every element left in the queue was enqueued, and not dequeued.",

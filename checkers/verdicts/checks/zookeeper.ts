@@ -83,7 +83,7 @@ export const zookeeperChecks = {
     meaning: "Each sequential znode gets a greater number than its siblings before it.",
     source: "guide",
     evidence: "a history with zxids",
-    cover: "a sequential znode",
+    cover: "two sequential znodes with one parent",
   },
   watches: {
     meaning: "A watch reports every change once, in order, and before its client can read the change.",
@@ -102,7 +102,7 @@ export const zookeeperChecks = {
     meaning: "A session expires when it has been silent for its timeout: not before, and not much later.",
     source: "guide",
     evidence: "a history with session events",
-    cover: "a session that expires, or is silent for its timeout",
+    cover: "a session that is silent for its timeout, or an expiry that no fault or close explains",
   },
   "session-passwords": {
     meaning: "A client can resume a session only with its password.",

@@ -8,7 +8,7 @@ import {
 } from "../../../../model/sequential/znodes/index.ts";
 import { unknownBlame } from "../../../verdicts/blame.ts";
 import { firstAtLeast } from "../../../support/ascending.ts";
-import { appendTo, getOrCreate } from "../../../support/collections.ts";
+import { sumBy, appendTo, getOrCreate } from "../../../support/collections.ts";
 import type { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
 import type { Verdict } from "../../../verdicts/verdict.ts";
 import { hasZxid } from "../../../support/zxids.ts";
@@ -61,6 +61,7 @@ export function checkSequentialNodes(history: ZookeeperHistory): Verdict {
     checkGrowingByZxid(siblings, guarantee);
     checkGrowingInTime(siblings, guarantee);
   }
+  guarantee.covered(sumBy(byParent.values(), (siblings) => siblings.length - 1));
   return guarantee.verdict("the numbers of sequential nodes are unique and increase", "sequential nodes");
 }
 

@@ -67,6 +67,7 @@ export class EarlyEnds {
   readonly #guarantee: GuaranteeCheck;
   readonly #closes: Closes;
   readonly #sessionEvents: ReadonlyMap<string, readonly SessionCall[]>;
+  readonly #unjudged = new Set<string>();
   #globalServers: ReadonlySet<string> | undefined;
 
   constructor(history: ZookeeperHistory, options: EarlyEndOptions, guarantee: GuaranteeCheck) {
@@ -77,19 +78,25 @@ export class EarlyEnds {
     this.#sessionEvents = groupBy(history.sessions, ({ event }) => event.session);
   }
 
-  /** Reports its findings, and returns the sessions that it has judged. */
-  check(): readonly string[] {
-    const judged: string[] = [];
+  /** Reports its findings. Returns the sessions that it has examined, and those whose end it cannot judge. */
+  check(): { readonly examined: readonly string[]; readonly unjudged: ReadonlySet<string> } {
+    const examined: string[] = [];
     for (const end of this.#findEnds()) {
       const finding = this.#beforeFirstTimeout(end) ?? this.#whileServed(end);
-      judged.push(end.session);
+      examined.push(end.session);
       if (finding === undefined) continue;
-      if (this.#mayBeLocal(end)) this.#guarantee.tolerate("ends of local sessions");
+      if (this.#mayBeLocal(end)) this.#leaveUnjudged(end, "ends of local sessions");
       else if (this.#closes.explain(end.session, end.seenNs, this.#options.slackMs))
-        this.#guarantee.tolerate("expiries after a close");
+        this.#leaveUnjudged(end, "expiries after a close");
       else this.#guarantee.broken({ ...finding, blame: unknownBlame, session: end.session });
     }
-    return judged;
+    return { examined, unjudged: this.#unjudged };
+  }
+
+  /** Faults and local sessions can explain most ends of a healthy run, so their share has no limit. */
+  #leaveUnjudged({ session }: SessionEnd, tolerance: Tolerance): undefined {
+    this.#unjudged.add(session);
+    return this.#tolerate(tolerance);
   }
 
   /** The first sign of each session's end, in order. Seeing it late cannot cause a false finding. */
@@ -153,7 +160,7 @@ export class EarlyEnds {
     if (first === undefined || last === undefined) return undefined;
     // The timeout before the first request must be free of faults, too.
     if (this.#history.faults.overlap(seenNs - 2 * timeoutMs * nsPerMs, seenNs))
-      return this.#tolerate("expiries near faults");
+      return this.#leaveUnjudged(end, "expiries near faults");
 
     const at = this.#refer(seenAt);
     const write = this.#findContact(end);

@@ -61,13 +61,16 @@ export class LateEnds {
     for (const { zxid, completedAt } of this.#history.answered)
       if (zxid > 0 && !epochStarts.has(epochOf(zxid))) epochStarts.set(epochOf(zxid), completedAt);
 
-    const judged = new Set<string>();
-    for (const [session, byEpoch] of lastSightings(this.#history, silent))
-      for (const [epoch, sightings] of byEpoch) {
-        judged.add(session);
-        this.#checkEpoch(silent.get(session)!, sightings, epochStarts.get(epoch)!);
-      }
-    return [...judged];
+    const { answered, events } = this.#history;
+    const judged: string[] = [];
+    for (const [session, byEpoch] of lastSightings(this.#history, silent)) {
+      const owner = silent.get(session)!;
+      for (const [epoch, sightings] of byEpoch) this.#checkEpoch(owner, sightings, epochStarts.get(epoch)!);
+      // A session cannot be late before its timeout has passed.
+      const silenceNs = events.timeAt(answered.at(-1)!.completedAt) - events.timeAt(owner.heardAt);
+      if (silenceNs >= owner.timeoutMs * nsPerMs) judged.push(session);
+    }
+    return judged;
   }
 
   #checkEpoch(owner: SilentSession, sightings: readonly Sighting[], epochStart: number): void {

@@ -12,8 +12,10 @@ import { beginCheck } from "../../../verdicts/checks/index.ts";
  */
 export function checkLeases(history: ZookeeperHistory, options: EarlyEndOptions): Verdict {
   const guarantee = beginCheck("session-lease");
-  const checked = new Set(new EarlyEnds(history, options, guarantee).check());
+  const { examined, unjudged } = new EarlyEnds(history, options, guarantee).check();
+  const checked = new Set(examined);
   if (options.isWhole) for (const session of new LateEnds(history, guarantee).check()) checked.add(session);
   guarantee.checked(checked.size);
+  guarantee.covered(checked.size - unjudged.size);
   return guarantee.verdict(`no session expires early${options.isWhole ? " or late" : ""}`, "sessions");
 }

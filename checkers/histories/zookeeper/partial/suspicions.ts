@@ -1,7 +1,7 @@
 import { parentPath } from "../../../../model/sequential/znodes/index.ts";
 import { type Zxid, epochOf } from "../../../../model/zxid.ts";
 import { unknownBlame } from "../../../verdicts/blame.ts";
-import { appendTo } from "../../../support/collections.ts";
+import { getOrCreate, sumBy, appendTo } from "../../../support/collections.ts";
 import type { Verdict } from "../../../verdicts/verdict.ts";
 import type { ZnodeCall } from "../history/calls.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
@@ -25,6 +25,7 @@ export function checkRollback(
   const guarantee = beginCheck("no-rollback");
   let lifeChanges: ReadonlyMap<string, readonly Zxid[]> | undefined;
   const createsByPath = new Map<string, ZnodeCall>();
+  const epochsByParent = new Map<string, Set<number>>();
   for (const call of creates.filter(({ outcome }) => outcome === "ok")) {
     const path = call.createdPath;
     const earlierCall = createsByPath.get(path);
@@ -32,6 +33,7 @@ export function checkRollback(
 
     if (!call.createsSequential) continue;
     guarantee.checked();
+    getOrCreate(epochsByParent, parentPath(path), () => new Set()).add(epochOf(call.zxid));
     if (earlierCall === undefined) continue;
     lifeChanges ??= lifeChangesIn(timeline);
     const changes = [path, parentPath(path)].flatMap((each) => lifeChanges!.get(each) ?? []);
@@ -54,6 +56,7 @@ export function checkRollback(
     const why = `a later epoch lacks them, such as ${vanished[0]}, and only --logs can tell whether somebody deleted them`;
     guarantee.notChecked(why, vanished.length);
   }
+  guarantee.covered(sumBy(epochsByParent.values(), ({ size }) => size - 1));
   return guarantee.verdict("no epoch repeats a sequential name", "created znodes");
 }
 

@@ -71,7 +71,8 @@ export const recipeTolerances: Record<RecipeTolerance, ToleranceRow> = {
   "herds of unknown changes": {
     checks: "NoHerd",
     reason: "NodeChildrenChanged does not say whether a child came or went.",
-    bound: "Only zxids without an answered create, delete or closeSession.",
+    bound:
+      "Only zxids without an answered create, delete or closeSession. 10, or half of each server's departures.",
     tests: ["checkers/histories/recipes/turns.test.ts", "a change without a response", "a deleted child"],
   },
   "reads in flight at a takeover": {
