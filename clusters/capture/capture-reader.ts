@@ -3,7 +3,7 @@ import { ProtocolError } from "../protocol/index.ts";
 import { ConnectionDecoder, captureEnded } from "./connection-decoder.ts";
 import { Flow, synSequenceOf } from "./flow.ts";
 import { type Packet, PacketReader } from "./packets.ts";
-import { type Segment, isKnownLinkType, parseSegment } from "./segments.ts";
+import { type Segment, parseSegment } from "./segments.ts";
 import { RecentMap } from "./recent-map.ts";
 import { type EventSource, Recording, type RecordingOptions } from "./recording.ts";
 import { type CapturedEvent, HeldEvents } from "./held-events.ts";
@@ -133,9 +133,11 @@ export class CaptureReader {
   #handlePacket(packet: Packet): void {
     const { counts } = this.#file;
     counts.packets++;
-    if (!isKnownLinkType(packet.linkType)) counts.foreign++;
     const segment = parseSegment(packet);
-    if (segment === undefined) return;
+    if (typeof segment === "string") {
+      if (segment === "with an unknown link type") counts.foreign++;
+      return this.#options.account.addOtherPacket(segment, packet.bytes.length);
+    }
     const flow = this.#findOrOpenFlow(segment);
     flow.lastPacket = ++this.#segmentCount;
     this.#recentSegments[this.#segmentCount % recentMax] = segment;

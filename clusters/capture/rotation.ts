@@ -29,7 +29,7 @@ export async function spanOf(file: string, chunks: AsyncIterable<Uint8Array>): P
     span.fromUs = Math.min(span.fromUs, packet.timeUs);
     span.toUs = Math.max(span.toUs, packet.timeUs);
     const segment = span.endpoints.size < endpointsMax ? parseSegment(packet) : undefined;
-    if (segment !== undefined) span.endpoints.add(segment.from).add(segment.to);
+    if (typeof segment === "object") span.endpoints.add(segment.from).add(segment.to);
   });
   try {
     for await (const chunk of chunks) packets.write(chunk);

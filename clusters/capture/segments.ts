@@ -1,9 +1,5 @@
+import { type IpPayload, type PacketFate, tcpProtocol, unwrapTcp, wordBytes } from "./layers.ts";
 import type { Packet } from "./packets.ts";
-
-/*
- * Unwraps a captured packet layer by layer: the link header (such as Ethernet), then IPv4 or IPv6, then TCP.
- * Each layer returns undefined if the packet is of another kind, or too short for that layer's header.
- */
 
 /** A TCP segment. */
 export interface Segment {
@@ -24,35 +20,9 @@ export interface Segment {
   readonly checksum: "right" | "wrong" | "none";
 }
 
-/**
- * By link type: where the IP packet begins. Ethernet, and the two cooked headers of `tcpdump -i any`, have a
- * type field.
- */
-const linkLayers: ReadonlyMap<number, { readonly length: number; readonly typeAt?: number }> = new Map([
-  [0, { length: 4 }], // NULL
-  [1, { length: 14, typeAt: 12 }], // ETHERNET
-  [101, { length: 0 }], // RAW
-  [108, { length: 4 }], // LOOP
-  [113, { length: 16, typeAt: 14 }], // LINUX_SLL
-  [228, { length: 0 }], // IPV4
-  [229, { length: 0 }], // IPV6
-  [276, { length: 20, typeAt: 0 }], // LINUX_SLL2
-]);
-const vlanTagBytes = 4;
-const ipv4HeaderBytesMin = 20;
-const ipv6HeaderBytes = 40;
 const tcpHeaderBytesMin = 20;
-/** The flag "more fragments" and the fragment offset. */
-const fragmentMask = 0x3fff;
-const etherTypes = { ip: new Set([0x0800, 0x86dd]), vlan: new Set([0x8100, 0x88a8, 0x9100]) };
-const tcp = 6;
-/** Hop-by-hop options, routing, and destination options. */
-const ipv6Extensions: ReadonlySet<number> = new Set([0, 43, 60]);
 const flags = { fin: 1, syn: 2, rst: 4, ack: 16 };
-
-// The offsets of the header fields that are read, in bytes.
-const ipv4Field = { headerWords: 0, totalLength: 2, fragment: 6, protocol: 9, addresses: 12 };
-const ipv6Field = { payloadLength: 4, nextHeader: 6, addresses: 8 };
+/** The offsets of the header fields that are read, in bytes. */
 const tcpField = {
   sourcePort: 0,
   destinationPort: 2,
@@ -63,92 +33,17 @@ const tcpField = {
   checksum: 16,
 };
 
-/** IPv4 and TCP give the length of their header in words of this size. */
-const wordBytes = 4;
-/** An IPv6 extension gives its length in units of this size, without counting the first unit. */
-const extensionUnitBytes = 8;
-
-const highNibble = (byte: number): number => byte >> 4;
-const lowNibble = (byte: number): number => byte & 0x0f;
-
-/** What an IP packet carries. */
-interface IpPayload {
-  readonly bytes: Buffer;
-  /** The length on the wire. `bytes` is shorter if the capture has cut the packet off. */
-  readonly wireBytes: number;
-  /** The source address, followed by the destination address. */
-  readonly addresses: Buffer;
-}
-
-export function isKnownLinkType(linkType: number): boolean {
-  return linkLayers.has(linkType);
-}
-
-/**
- * The TCP segment in a packet; undefined for other packets, for fragments, and if its headers are incomplete.
- */
-export function parseSegment(packet: Packet): Segment | undefined {
-  const ip = stripLinkLayer(packet);
-  if (ip === undefined) return undefined;
-  const version = highNibble(ip[0]!);
-  if (version === 4) return parseIpv4(ip);
-  return version === 6 ? parseIpv6(ip) : undefined;
-}
-
-/** The IP packet in a frame, if it is long enough for a TCP header. */
-function stripLinkLayer({ linkType, bytes }: Packet): Buffer | undefined {
-  const layer = linkLayers.get(linkType);
-  if (layer === undefined) return undefined;
-
-  let { length: start, typeAt } = layer;
-  while (typeAt !== undefined && start <= bytes.length && etherTypes.vlan.has(bytes.readUInt16BE(typeAt))) {
-    // A VLAN tag ends with the next type field.
-    typeAt = start + 2;
-    start += vlanTagBytes;
-  }
-
-  if (start + ipv4HeaderBytesMin + tcpHeaderBytesMin > bytes.length) return undefined;
-  const isIp = typeAt === undefined || etherTypes.ip.has(bytes.readUInt16BE(typeAt));
-  return isIp ? bytes.subarray(start) : undefined;
-}
-
-/** RFC 791, section 3.1. */
-function parseIpv4(ip: Buffer): Segment | undefined {
-  const isFragment = (ip.readUInt16BE(ipv4Field.fragment) & fragmentMask) !== 0;
-  if (ip[ipv4Field.protocol] !== tcp || isFragment) return undefined;
-
-  const start = wordBytes * lowNibble(ip.readUInt8(ipv4Field.headerWords));
-  // With segmentation offload, the sender writes the length 0, and the network card fills it in later.
-  const end = ip.readUInt16BE(ipv4Field.totalLength) || ip.length;
-  const addresses = ip.subarray(ipv4Field.addresses, ipv4HeaderBytesMin);
-  return parseTcp({ bytes: ip.subarray(start, end), wireBytes: end - start, addresses });
-}
-
-/** RFC 8200, sections 3 and 4. */
-function parseIpv6(ip: Buffer): Segment | undefined {
-  let headerType = ip.readUInt8(ipv6Field.nextHeader);
-  let start = ipv6HeaderBytes;
-  while (ipv6Extensions.has(headerType)) {
-    // An extension begins with the type of the next header, and then its own length.
-    const [nextType, units] = ip.subarray(start);
-    if (nextType === undefined || units === undefined) return undefined;
-    headerType = nextType;
-    start += extensionUnitBytes * (units + 1);
-  }
-  if (headerType !== tcp) return undefined;
-
-  const payloadBytes = ip.readUInt16BE(ipv6Field.payloadLength);
-  // As in IPv4, a length of 0 means that the packet reaches to the end of the frame.
-  const end = payloadBytes === 0 ? ip.length : ipv6HeaderBytes + payloadBytes;
-  const addresses = ip.subarray(ipv6Field.addresses, ipv6HeaderBytes);
-  return parseTcp({ bytes: ip.subarray(start, end), wireBytes: end - start, addresses });
+/** The TCP segment in a packet, or why there is none. */
+export function parseSegment(packet: Packet): Segment | PacketFate {
+  const payload = unwrapTcp(packet);
+  return typeof payload === "string" ? payload : parseTcp(payload);
 }
 
 /** RFC 9293, section 3.1. */
-function parseTcp({ bytes, wireBytes, addresses }: IpPayload): Segment | undefined {
-  if (bytes.length < tcpHeaderBytesMin) return undefined;
-  const headerBytes = wordBytes * highNibble(bytes.readUInt8(tcpField.headerWords));
-  if (headerBytes < tcpHeaderBytesMin || headerBytes > wireBytes) return undefined;
+function parseTcp({ bytes, wireBytes, addresses }: IpPayload): Segment | PacketFate {
+  if (bytes.length < tcpHeaderBytesMin) return "with incomplete headers";
+  const headerBytes = wordBytes * (bytes.readUInt8(tcpField.headerWords) >> 4);
+  if (headerBytes < tcpHeaderBytesMin || headerBytes > wireBytes) return "with incomplete headers";
 
   const source = formatAddress(addresses.subarray(0, addresses.length / 2));
   const destination = formatAddress(addresses.subarray(addresses.length / 2));
@@ -174,7 +69,7 @@ function formatAddress(bytes: Buffer): string {
 
 /** RFC 1071. A sender with checksum offload writes only the sum of the pseudo header. */
 function verifyChecksum(segment: Buffer, addresses: Buffer): Segment["checksum"] {
-  const pseudoHeaderSum = onesComplementSum(addresses, tcp + segment.length);
+  const pseudoHeaderSum = onesComplementSum(addresses, tcpProtocol + segment.length);
   const checksum = segment.readUInt16BE(tcpField.checksum);
   if (checksum === pseudoHeaderSum || checksum === 0) return "none";
   // The checksum is the complement of the sum of everything else. So a sum that includes it has all bits set.

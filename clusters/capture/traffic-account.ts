@@ -1,4 +1,5 @@
 import type { Zxid } from "../../model/zxid.ts";
+import type { PacketFate } from "./layers.ts";
 
 /** What became of a byte of TCP payload. docs/captures.md explains each. */
 export type ByteFate =
@@ -92,6 +93,13 @@ export class TrafficAccount {
   readonly #serverPorts = new Set(["2181", "2281"]);
   readonly #refusals = new RefusalTracker();
 
+  /** The captured bytes of the packets that gave no TCP segment. */
+  readonly otherPackets: Map<PacketFate, number> = new Map();
+
+  addOtherPacket(fate: PacketFate, bytes: number): void {
+    this.otherPackets.set(fate, (this.otherPackets.get(fate) ?? 0) + bytes);
+  }
+
   /** Notes that a ZooKeeper server listens at this address. */
   addServer(address: string): void {
     this.#serverPorts.add(portOf(address));
@@ -132,6 +140,14 @@ export class TrafficAccount {
       ([port, { bytes }]) => !this.#serverPorts.has(port) && bytes.has("encrypted"),
     );
     return hasTls ? ["connections that are encrypted with TLS were left out"] : [];
+  }
+
+  /** The bytes that may have requests or responses in them, and were not decoded. */
+  get unreadBytes(): number {
+    const { bytes } = this.total;
+    let unread = (bytes.get("shortened or damaged") ?? 0) + (bytes.get("in incomplete exchanges") ?? 0);
+    for (const [fate, count] of this.otherPackets) if (fate !== "of other protocols") unread += count;
+    return unread;
   }
 
   /** The bytes at the servers' ports. */

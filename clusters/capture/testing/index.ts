@@ -51,7 +51,7 @@ export function packetsOf(capture: Buffer): readonly TcpPacket[] {
   const packets: TcpPacket[] = [];
   const reader = new PacketReader((packet) => {
     const segment = parseSegment(packet);
-    if (segment !== undefined) packets.push({ ...packet, segment });
+    if (typeof segment !== "string") packets.push({ ...packet, segment });
   });
   reader.write(capture);
   reader.flush();

@@ -3,19 +3,27 @@ import type { TrafficAccount } from "../../../clusters/index.ts";
 import { formatZxid, formatCount } from "../../../model/index.ts";
 import { plural } from "../../../model/plural.ts";
 
+/** A few lost packets are usual, and the start and the end of a capture cut some exchanges. */
+const unreadShareMax = 0.1;
+const unreadBytesTolerated = 500;
+
 /** Says what became of each byte. `unfinished` are the files that were not read to their end. */
-export function checkDecoded({ total }: TrafficAccount, unfinished: readonly string[]): Verdict {
+export function checkDecoded(
+  { total, otherPackets, unreadBytes }: TrafficAccount,
+  unfinished: readonly string[],
+): Verdict {
   const { bytes, undecodedConnections, undecodedExamples } = total;
   const sum = [...bytes.values()].reduce((before, count) => before + count, 0);
-  const categories = [...bytes]
-    .sort(([, a], [, b]) => b - a)
-    .map(([fate, count]) => `${formatCount(count)} ${fate}`);
   const problems = unfinished.map((file) => `${file} was not read to its end`);
   if (undecodedConnections > 0)
     problems.push(
       `${plural(undecodedConnections, "connection")} could not be decoded, such as ${undecodedExamples.join(", ")}`,
     );
-  const detail = `${plural(sum, "byte")} at the servers' ports: ${categories.join(", ") || "none"}`;
+  const unreadShare = unreadBytes / (unreadBytes + (bytes.get("decoded") ?? 0));
+  if (unreadBytes > unreadBytesTolerated && unreadShare > unreadShareMax)
+    problems.push(`${Math.floor(100 * unreadShare)} % of the traffic was not read`);
+  const others = otherPackets.size === 0 ? "" : `; bytes of other packets: ${listFates(otherPackets)}`;
+  const detail = `${plural(sum, "byte")} at the servers' ports: ${listFates(bytes) || "none"}${others}`;
   return conclude({
     ...declared("decoded"),
     // The bytes say more than the cover condition does.
@@ -24,8 +32,17 @@ export function checkDecoded({ total }: TrafficAccount, unfinished: readonly str
     detail,
     covered: sum,
     findings: [],
-    counts: { bytes: sum, ...Object.fromEntries(bytes), "undecoded connections": undecodedConnections },
+    counts: {
+      bytes: sum,
+      ...Object.fromEntries([...bytes, ...otherPackets]),
+      "undecoded connections": undecodedConnections,
+    },
   });
+}
+
+function listFates(bytes: ReadonlyMap<string, number>): string {
+  const largestFirst = [...bytes].sort(([, a], [, b]) => b - a);
+  return largestFirst.map(([fate, count]) => `${formatCount(count)} ${fate}`).join(", ");
 }
 
 /** A verdict on the handshakes without a reply, if there are any. */
