@@ -1,5 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { basename, isAbsolute } from "node:path";
+import { prometheusArtifact } from "./images/class-path.ts";
+import { librariesMissingIn } from "./images/libraries.ts";
 import { InputError } from "../../model/errors.ts";
 import { learnSecrets } from "../../model/secrets.ts";
 import type { ServerBuild } from "../cluster.ts";
@@ -25,8 +27,9 @@ export async function withAllSettings(
   const configuration = options.configuration ?? ofImage?.configuration;
   // A user's own zoo.cfg is tested as it is.
   const randomSetup = configuration === undefined ? options.randomSetup : undefined;
-  const settings =
+  const given =
     randomSetup === undefined ? options.settings : { ...randomSetup.settings, ...options.settings };
+  const settings = await withAvailableMetrics(engine, { ...options, configuration, settings: given }, image);
   const { inForce, overridden } = ensembleSettings(configuration, settings);
   // A user's image may contain its key stores. Without one, they can only come from this machine.
   if (options.image === undefined) refuseMissingKeyStores(inForce);
@@ -44,6 +47,23 @@ export async function withAllSettings(
   // The user's flags come last, so that they win.
   const jvmFlags = [ofImage, randomSetup, byteman, options].flatMap((source) => source?.jvmFlags ?? []);
   return { ...options, randomSetup, configuration, settings, jvmFlags, bytemanRules: byteman?.rules };
+}
+
+const metricsProvider = "metricsProvider.className";
+
+/** If our own image of a release lacks the Prometheus provider, that is no fault of the user's zoo.cfg. */
+async function withAvailableMetrics(
+  engine: Engine,
+  { configuration, settings, image: ownImage, distribution, progress }: DockerClusterOptions,
+  image: string,
+): Promise<Settings | undefined> {
+  const provider = String(ensembleSettings(configuration, settings).inForce[metricsProvider]);
+  if ((ownImage ?? distribution) !== undefined || !provider.includes(".prometheus.")) return settings;
+  if ((await librariesMissingIn(engine, image, [prometheusArtifact])).length === 0) return settings;
+  progress?.(
+    `the servers use the default ${metricsProvider}, because ${image} lacks the Prometheus provider; zabcheck docker image builds it again`,
+  );
+  return { ...settings, [metricsProvider]: "org.apache.zookeeper.metrics.impl.DefaultMetricsProvider" };
 }
 
 /** Undefined if the servers need no agent. The rules of failpoints differ by server, and are added later. */

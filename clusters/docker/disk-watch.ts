@@ -1,6 +1,7 @@
 import { appendFileSync } from "node:fs";
 import { createInterface } from "node:readline";
 import { PassThrough } from "node:stream";
+import { attach } from "./attach.ts";
 import { type MemberPlan, traceContainerOf, traceOptions } from "./containers.ts";
 import { type Engine, engineFailure } from "./engine.ts";
 import { removeContainer } from "./removal.ts";
@@ -59,7 +60,7 @@ export class DiskWatch {
       // The output is read from the attached stream, so the Engine need not store it.
       const HostConfig = { ...options.HostConfig, LogConfig: { Type: "none", Config: {} } };
       const container = await this.#engine.createContainer({ ...options, HostConfig });
-      const stream = await container.attach({ stream: true, stdout: true, stderr: true });
+      const stream = await attach(container, { stdout: true, stderr: true });
       this.#engine.modem.demuxStream(stream, stdout, stderr);
       const closed = new Promise((resolve) => stream.on("close", resolve).on("error", resolve));
       await container.start();

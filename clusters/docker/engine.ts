@@ -26,7 +26,7 @@ const headers = { Connection: "keep-alive" };
  */
 export async function connectEngine(): Promise<Engine> {
   try {
-    const engine = await newEngine(callTimeoutMs);
+    const engine = await newEngine(callTimeoutMs, await apiVersion());
     await engine.ping();
     return engine;
   } catch (error) {
@@ -35,13 +35,52 @@ export async function connectEngine(): Promise<Engine> {
 }
 
 /** The same Engine without a time limit for calls, for builds, exports and shells. */
-export function streamingEngine(): Promise<Engine> {
-  return newEngine(0);
+export async function streamingEngine(): Promise<Engine> {
+  return newEngine(0, await apiVersion());
 }
 
-async function newEngine(timeout: number): Promise<Engine> {
+/** The version of the API for which this code is written: that of Docker 20.10. */
+const wantedMinor = 41;
+/** The Engine starts several programs to answer that question, so it is asked only once. */
+const versionByUrl = new Map<string, string>();
+
+/**
+ * The version that is nearest to ours among those that the Engine serves. Without a version, an Engine
+ * answers in its newest, which may have dropped a field.
+ */
+async function apiVersion(): Promise<string> {
+  const { url } = findEngine();
+  if (!versionByUrl.has(url)) {
+    const { ApiVersion, MinAPIVersion } = await (await newEngine(callTimeoutMs)).version();
+    const minorOf = (version: string | undefined): number => Number(version?.split(".")[1] ?? wantedMinor);
+    versionByUrl.set(
+      url,
+      `v1.${Math.min(Math.max(wantedMinor, minorOf(MinAPIVersion)), minorOf(ApiVersion))}`,
+    );
+  }
+  return versionByUrl.get(url)!;
+}
+
+/** What the Engine's machine has. */
+export interface EngineResources {
+  readonly processors: number;
+  readonly memoryBytes: number;
+}
+
+/** Throws OperationError. */
+export async function engineResources(): Promise<EngineResources> {
+  const engine = await connectEngine();
+  try {
+    const { NCPU, MemTotal } = (await engine.info()) as { readonly NCPU: number; readonly MemTotal: number };
+    return { processors: NCPU, memoryBytes: MemTotal };
+  } catch (error) {
+    throw engineFailure("describe its machine", error);
+  }
+}
+
+async function newEngine(timeout: number, version?: string): Promise<Engine> {
   const { default: Engine } = await import("dockerode");
-  const options = { ...dockerodeOptions(findEngine()), timeout, headers };
+  const options = { ...dockerodeOptions(findEngine()), timeout, headers, version };
   // dockerode would read this folder again, and demand a client's certificate even without TLS.
   const { DOCKER_CERT_PATH } = process.env;
   delete process.env["DOCKER_CERT_PATH"];

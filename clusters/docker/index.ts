@@ -32,3 +32,5 @@ export {
 } from "./coverage/index.ts";
 export { releaseOfJars } from "./images/class-path.ts";
 export type { Engine } from "./engine.ts";
+export { type EngineResources, engineResources } from "./engine.ts";
+export { prepareImages, releaseToUpgradeFrom } from "./prepare-images.ts";

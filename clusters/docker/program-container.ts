@@ -1,5 +1,6 @@
 import { PassThrough, type Readable } from "node:stream";
 import type { Container, ContainerCreateOptions } from "dockerode";
+import { attach } from "./attach.ts";
 import type { ProgressListener } from "../host-tools/tool.ts";
 import { connectEngine, type Engine, engineFailure, streamingEngine } from "./engine.ts";
 import { requireImage } from "./images/pull.ts";
@@ -84,13 +85,7 @@ function programOptions(
 }
 
 async function attachAndStart(engine: Engine, container: Container): Promise<ProgramContainer> {
-  const stream = await container.attach({
-    stream: true,
-    hijack: true,
-    stdin: true,
-    stdout: true,
-    stderr: true,
-  });
+  const stream = await attach(container, { stdin: true, stdout: true, stderr: true });
   const stdout = new PassThrough();
   const stderr = new PassThrough();
   engine.modem.demuxStream(stream, stdout, stderr);

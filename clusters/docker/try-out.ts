@@ -1,4 +1,5 @@
 import type { Container, ContainerCreateOptions, HostConfig } from "dockerode";
+import { attach } from "./attach.ts";
 import { archiveOf, extractFiles } from "./archive.ts";
 import { logOf } from "./container-log.ts";
 import { type Engine, reasonOf } from "./engine.ts";
@@ -52,7 +53,7 @@ export async function tryOut(
     container = await engine.createContainer(containerOptions(trial, labels));
     if (trial.files !== undefined) await container.putArchive(await archiveOf(trial.files), { path: "/" });
     if (trial.endsWithUs === true) {
-      input = await container.attach({ stream: true, hijack: true, stdin: true });
+      input = await attach(container, { stdin: true });
       input.on("error", () => undefined).resume();
     }
     await container.start();

@@ -4,15 +4,10 @@ import {
   connectEngine,
   imageOfRelease,
   librariesMissingInBuild,
+  releaseToUpgradeFrom,
   releasesOf,
 } from "../../clusters/index.ts";
-import {
-  InputError,
-  OperationError,
-  compareReleases,
-  defaultRelease,
-  releaseBefore,
-} from "../../model/index.ts";
+import { InputError, OperationError, compareReleases, defaultRelease } from "../../model/index.ts";
 import { changesServers, dimensionsIn } from "./dimensions/choose.ts";
 import type { Dimension } from "./dimensions/dimension.ts";
 import { chooseFaults } from "../schedules/choose-faults.ts";
@@ -58,10 +53,7 @@ function startsOnOlderRelease(spec: RunSpec, schedule: Schedule | undefined): bo
 
 /** The release on which the servers start; undefined if a restart cannot upgrade any to the tested one. */
 function firstRelease({ upgradeFrom, release }: RunSpec, tested: string | undefined): string | undefined {
-  if (upgradeFrom !== undefined && upgradeFrom !== release) return upgradeFrom;
-  // A build that does not say its release is probably the next one.
-  const previous = tested === undefined ? defaultRelease : releaseBefore(tested);
-  return previous?.startsWith("3.4.") === true ? undefined : previous;
+  return upgradeFrom !== undefined && upgradeFrom !== release ? upgradeFrom : releaseToUpgradeFrom(tested);
 }
 
 /** Returns the release once its image exists. A run with `--vary` does without one that it cannot get. */

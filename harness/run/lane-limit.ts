@@ -1,8 +1,9 @@
-import { availableParallelism, freemem } from "node:os";
+import { availableParallelism } from "node:os";
+import { availableMemory } from "../../checkers/support/machine-memory.ts";
 
 /** Trials mostly wait, for a reconnection or a timeout, so a processor can serve several lanes. */
 const lanesMax = Math.min(24, 10 * availableParallelism());
-/** No lane is added with less free memory. */
+/** No lane is added with less available memory. */
 const freeBytesMin = 2 ** 31;
 /**
  * If timers are this late, no lane is added, and half of the lanes end. An overloaded machine lets sessions
@@ -41,7 +42,7 @@ export class LaneLimit {
 
   allowsAnother(activeLanes: number): boolean {
     if (activeLanes === 0) return true;
-    return activeLanes < this.#limit && this.#lagMs < lagMs.full && freemem() > freeBytesMin;
+    return activeLanes < this.#limit && this.#lagMs < lagMs.full && availableMemory() > freeBytesMin;
   }
 
   isExceededBy(activeLanes: number): boolean {

@@ -4,6 +4,7 @@ export {
   agentFlag,
   attachJacoco,
   executionDataFile,
+  jacocoImage,
   recordedAgentFlag,
   recorderFile,
   startRecorder,

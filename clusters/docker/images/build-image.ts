@@ -94,7 +94,9 @@ interface ImageEvent {
   readonly stream?: string;
   readonly status?: string;
   readonly progress?: string;
+  /** Deprecated since the API's version 1.48. */
   readonly error?: string;
+  readonly errorDetail?: { readonly message?: string };
 }
 
 /** Reads these events to their end. Resolves to the first error among them. */
@@ -105,9 +107,13 @@ export function followEvents(
 ): Promise<string | undefined> {
   return new Promise((resolve, reject) => {
     const end = (error: Error | null, allEvents: readonly ImageEvent[]): void =>
-      error === null ? resolve(allEvents.find((event) => event.error !== undefined)?.error) : reject(error);
+      error === null ? resolve(allEvents.flatMap(failureIn)[0]) : reject(error);
     engine.modem.followProgress(events, end, see);
   });
+}
+
+function failureIn({ error, errorDetail }: ImageEvent): readonly string[] {
+  return (error ?? errorDetail) === undefined ? [] : [errorDetail?.message ?? error ?? "no reason was given"];
 }
 
 /** The proxy variables of this process. The Engine does not store them in an image. */

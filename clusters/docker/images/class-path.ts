@@ -1,8 +1,11 @@
 import { readFileSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { InputError, messageOf, releaseLine, releases } from "../../../model/index.ts";
+import { InputError, includesChange, messageOf, releaseLine, releases } from "../../../model/index.ts";
 import { type JarsWanted, copyJars } from "./maven.ts";
 import type { ProgressListener } from "../../host-tools/tool.ts";
+
+/** The tarball has this provider of metrics too, and zoo_sample.cfg suggests it. */
+export const prometheusArtifact = "zookeeper-prometheus-metrics";
 
 const ownArtifacts = ["zookeeper", "zookeeper-jute"];
 
@@ -22,7 +25,20 @@ export async function resolveClassPath(
     const pom = join(directory, "lib", `zookeeper-${version}.pom`);
     const libraries = librariesIn(readFileSync(pom, "utf8"), version);
     rmSync(pom);
-    await copyJars({ ...wanted, ...libraries, alone }, directory, progress);
+    const copyWith = (more: readonly string[]): Promise<void> =>
+      copyJars(
+        { ...wanted, ...libraries, artifacts: [...libraries.artifacts, ...more], alone },
+        directory,
+        progress,
+      );
+    if (!includesChange(version, ["3.6.0"])) return copyWith([]);
+    try {
+      await copyWith([`org.apache.zookeeper:${prometheusArtifact}:${version}`]);
+    } catch {
+      // Few runs need it, so a mirror that lacks it must not prevent all others.
+      await copyWith([]);
+      progress(`the repository lacks the Prometheus provider of ${version}, so the image does too`);
+    }
   };
   try {
     await copyRelease(release);

@@ -13,6 +13,7 @@ afterEach(() => {
 async function engineThat(answers: (response: ServerResponse) => void): Promise<readonly string[]> {
   const asked: string[] = [];
   const server = createServer((request, response) => {
+    if (request.url === "/version") return void response.end('{"ApiVersion":"1.52","MinAPIVersion":"1.44"}');
     asked.push(`${request.method} ${request.url}`);
     answers(response);
   });
@@ -37,7 +38,7 @@ test.each([
     response.end(event({ status: "Status: Downloaded newer image for zookeeper:3.9.4" }));
   });
   expect(await pullImage(image, () => {})).toBeUndefined();
-  expect(asked).toEqual([`POST /images/create?${query}`]);
+  expect(asked).toEqual([`POST /v1.44/images/create?${query}`]);
 });
 
 test.each<[string, (response: ServerResponse) => void, RegExp]>([
@@ -49,6 +50,11 @@ test.each<[string, (response: ServerResponse) => void, RegExp]>([
   [
     "has no such image",
     (response) => response.end(event({ error: "manifest unknown" })),
+    /cannot be pulled: manifest unknown/,
+  ],
+  [
+    "says so only in errorDetail",
+    (response) => response.end(event({ errorDetail: { message: "manifest unknown" } })),
     /cannot be pulled: manifest unknown/,
   ],
   ["does not answer", () => undefined, /the registry does not answer/],

@@ -1,5 +1,5 @@
 import { readdirSync, statSync } from "node:fs";
-import { freemem } from "node:os";
+import { availableMemory } from "../../../checkers/support/machine-memory.ts";
 import { join } from "node:path";
 import { isCaptureFile, isPipe, textBytesOf } from "../../../checkers/histories/readers/index.ts";
 import { chosenHeapBytes, usableHeapBytes } from "../../io/terminal/larger-heap.ts";
@@ -46,9 +46,7 @@ function captureBytesOf(file: string): number {
 export function windowEvents(flags: CheckFlags): number {
   if (needsAllEvents(flags)) return Infinity;
   if (flags.window !== undefined) return flags.window;
-  // Only Linux counts its caches as free.
-  const freeBytes = process.platform === "linux" ? freemem() : Infinity;
-  const heapBytes = Math.min(usableHeapBytes(), freeBytes) - baseBytes;
+  const heapBytes = Math.min(usableHeapBytes(), availableMemory()) - baseBytes;
   // Of a long log, only the transactions of one window are in memory.
   const eventBytes = heapBytes - Math.min(heapBytes / 2, heapForDisks(flags));
   return Math.max(windowEventsMin, Math.floor(eventBytes / heapPerEvent));

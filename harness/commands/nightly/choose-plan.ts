@@ -1,5 +1,4 @@
 import { existsSync } from "node:fs";
-import { availableParallelism } from "node:os";
 import { InputError, type Json, type JsonObject, fieldsOf } from "../../../model/index.ts";
 import { reproductionsForBuilds } from "../../defects/reproductions.ts";
 import { readLogPatterns } from "../../run/analysis/log-patterns.ts";
@@ -8,6 +7,8 @@ import { hintOfNames } from "../../io/terminal/names.ts";
 import { readPlan } from "../../nightly/plan/plan-file.ts";
 import type { WrittenPlan } from "../../nightly/plan/plan.ts";
 import { shippedPlans } from "../../nightly/plan/shipped.ts";
+import type { QueueAddress } from "../../nightly/queue/address.ts";
+import { capacityOf, ensemblesAtOnce } from "../../nightly/scheduler/capacity.ts";
 
 /** The options of `zabcheck nightly` that shape its plan. */
 export interface PlanFlags {
@@ -17,6 +18,7 @@ export interface PlanFlags {
   /** The release that the build is compared with, that repeats failures, and on which upgrades start. */
   readonly baseline?: string;
   readonly processors?: number;
+  readonly queue?: QueueAddress;
   /** False after `--no-patches`. */
   readonly patches?: boolean;
   /** False after `--no-coverage`. */
@@ -77,8 +79,10 @@ async function loadPlan(planName: string, flags: PlanFlags, build: RunOptions): 
     throw new InputError("--release excludes --image and --distribution", "give one of them");
   if (makeBuiltIn === undefined) return readPlan(planName);
 
-  // A built-in plan depends on how many jobs can run at once. A job on real servers takes two processors.
-  const parallelJobs = Math.max(1, Math.floor((flags.processors ?? availableParallelism()) / 2));
+  // A built-in plan depends on how many jobs can run at once.
+  const parallelJobs = ensemblesAtOnce(
+    await capacityOf(flags, planName === "docker" && flags.queue === undefined),
+  );
   let written = await makeBuiltIn(flags.time, parallelJobs, releases);
   // The defects of other products say nothing about a build.
   if (isOwnBuild(build) && planName === "defects")

@@ -1,4 +1,4 @@
-import { availableParallelism } from "node:os";
+import { capacityOf, ensemblesAtOnce } from "../../nightly/scheduler/capacity.ts";
 import { fieldsOf, plural } from "../../../model/index.ts";
 import { print } from "../../io/terminal/command-line.ts";
 import { exitCodeOf } from "../../io/terminal/exit-codes.ts";
@@ -39,7 +39,7 @@ const defaultTimeMs = 15 * 60_000;
  * The exit code is 0 if it caught all, and 2 otherwise. Throws InputError and OperationError.
  */
 export async function mutantsCommand(flags: MutantsFlags): Promise<void> {
-  const { time = defaultTimeMs, processors = availableParallelism() } = flags;
+  const { time = defaultTimeMs } = flags;
   const uncounted = lackingWitness(flags.mutants);
   const mutants = findMutants(flags.mutants).filter((file) => !uncounted.includes(file));
   const written = await planForOneMutant(time);
@@ -61,8 +61,7 @@ export async function mutantsCommand(flags: MutantsFlags): Promise<void> {
   await withInterruption(async (stop) => {
     await scoreMutants(waiting, jobs, {
       timeMs: time,
-      // A job on real servers takes two processors.
-      parallel: Math.max(1, Math.floor(processors / 2)),
+      parallel: ensemblesAtOnce(await capacityOf(flags, true)),
       stop,
       tryMutants: trialsIn({ directory, command: ownCommand() }, stop),
       whyUnfit,

@@ -1,6 +1,4 @@
 import { existsSync } from "node:fs";
-import { availableParallelism } from "node:os";
-import { machineMemory } from "../../../checkers/support/machine-memory.ts";
 import { InputError, plural, redact, redactData } from "../../../model/index.ts";
 import { verdictsOf, type NightlySummary } from "../../../results/nightly/index.ts";
 import { type RunOptions, clusterKindOf } from "../../run/spec.ts";
@@ -18,11 +16,10 @@ import { type Sources, readSources } from "../../nightly/coverage/sources.ts";
 import { parsePlan } from "../../nightly/plan/parse-plan.ts";
 import { formatPlan } from "../../nightly/plan/plan-file.ts";
 import type { NightlyPlan } from "../../nightly/plan/plan.ts";
-import type { QueueAddress } from "../../nightly/queue/address.ts";
 import { localExecutor, type JobExecutor } from "../../nightly/scheduler/job-executor.ts";
 import { runJobs } from "../../nightly/scheduler/job-scheduler.ts";
 import type { OwnedNightlyState } from "../../nightly/scheduler/journal.ts";
-import { type Capacity, memoryShare } from "../../nightly/scheduler/next-job.ts";
+import { type Capacity, capacityOf, describeCapacity, requireFit } from "../../nightly/scheduler/capacity.ts";
 import { addRetries, openNightlyRun, type NightlyRun } from "../../nightly/scheduler/nightly.ts";
 import { retain, retainCoverage } from "../../nightly/scheduler/retention.ts";
 import { earlierNightlyRuns } from "../../nightly/summary/earlier-runs.ts";
@@ -33,6 +30,7 @@ import { checkExplorations } from "./check-explorations.ts";
 import { type PlanFlags, choosePlan } from "./choose-plan.ts";
 import { makeDisplay, type Display } from "./display.ts";
 import { followUp } from "./follow-up.ts";
+import { prepareImagesOf } from "./prepare-images.ts";
 import { requirePartitions } from "./require-partitions.ts";
 import { decidingOutcome, summarize } from "./summarize.ts";
 
@@ -42,7 +40,6 @@ export interface NightlyFlags extends PlanFlags, Verbosity {
   readonly memory?: number;
   readonly seed?: number;
   readonly fresh?: boolean;
-  readonly queue?: QueueAddress;
   readonly mutants?: string;
   readonly triage?: string;
   readonly sources?: string;
@@ -92,27 +89,50 @@ export async function nightlyCommand(
   const { results, seed, fresh } = flags;
   // `state` exists if an unfinished nightly run of this plan is resumed.
   const { nightlyRun, state } = await openNightlyRun({ results, name, written, seed, fresh: fresh === true });
+  const capacity = await capacityFor(nightlyRun, flags);
   const display = await makeDisplay(nightlyRun.jobs.length, state?.results.size ?? 0, flags);
   display.note(
     state === undefined
       ? `nightly run ${nightlyRun.directory}, seed ${nightlyRun.seed}, ${plural(nightlyRun.jobs.length, "job")}`
       : `resuming ${nightlyRun.directory}: ${state.results.size} of ${nightlyRun.jobs.length} jobs are done`,
   );
+  if (flags.queue === undefined) display.note(describeCapacity(capacity));
 
-  const command = repeatCommand(planName, nightlyRun.seed, flags, given);
-  const summary = await executePlan(nightlyRun, state, display, { command, triage, sources }, flags);
+  const command = repeatCommand(planName, nightlyRun.seed, capacity, flags, given);
+  const summary = await executePlan(
+    nightlyRun,
+    state,
+    display,
+    { command, triage, sources, capacity },
+    flags,
+  );
   printResult(summary, nightlyRun, flags);
   process.exitCode = exitCodeOfNightlyRun(summary);
 }
 
-/** Throws if the plan's jobs could not start, so that no nightly run is created in vain. */
+/** Makes the images. Throws if the plan's jobs could not start, so that no nightly run is created in vain. */
 async function requireEnvironment(plan: NightlyPlan, { queue, quiet }: NightlyFlags): Promise<void> {
   if (queue === undefined) {
-    await requirePartitions(plan, quiet === true ? () => {} : printNote);
+    const progress = quiet === true ? () => {} : printNote;
+    await requirePartitions(plan, progress);
+    await prepareImagesOf(plan, progress);
   } else {
     const { tryRedis } = await import("../../nightly/queue/address.ts");
     await tryRedis(queue);
   }
+}
+
+/** Throws OperationError if one of the jobs that the seed has drawn cannot fit. */
+async function capacityFor({ plan, jobs }: NightlyRun, flags: NightlyFlags): Promise<Capacity> {
+  // Every job goes into the queue at once. The workers enforce their own limits.
+  if (flags.queue !== undefined) return { memoryBytes: Infinity, processors: Infinity };
+  const { memory = plan.memory, processors = plan.processors } = flags;
+  const capacity = await capacityOf(
+    { memory, processors },
+    jobs.some(({ usesDocker }) => usesDocker),
+  );
+  requireFit(jobs, capacity);
+  return capacity;
 }
 
 function printResult(summary: NightlySummary, { directory }: NightlyRun, flags: NightlyFlags): void {
@@ -122,12 +142,18 @@ function printResult(summary: NightlySummary, { directory }: NightlyRun, flags: 
 }
 
 /** The command that runs the same jobs again. */
-function repeatCommand(planName: string, seed: number, flags: NightlyFlags, given: GivenOptions): string {
+function repeatCommand(
+  planName: string,
+  seed: number,
+  { processors }: Capacity,
+  flags: NightlyFlags,
+  given: GivenOptions,
+): string {
   const omittedFlags = ["--seed", "--fresh", "--json", "--verbose", "--quiet"];
   const words = given.words(omittedFlags);
   // The size of the plan `docker` depends on the number of processors, so the command has to fix it.
   const usesAllProcessors = flags.processors === undefined && flags.queue === undefined;
-  if (planName === "docker" && usesAllProcessors) words.push("--processors", String(availableParallelism()));
+  if (planName === "docker" && usesAllProcessors) words.push("--processors", String(processors));
   return commandOf("nightly", planName, ...words.map(redact), "--fresh", "--seed", String(seed));
 }
 
@@ -192,8 +218,9 @@ function refuseIgnored(
     );
 }
 
-/** What a summary needs besides the results of the jobs. */
-interface SummaryInput {
+/** What a nightly run needs besides its jobs. */
+interface ExecutionInput {
+  readonly capacity: Capacity;
   /** The command that repeats this nightly run. */
   readonly command: string;
   readonly triage: TriageFile;
@@ -208,7 +235,7 @@ async function executePlan(
   nightlyRun: NightlyRun,
   state: OwnedNightlyState | undefined,
   display: Display,
-  { command, triage, sources }: SummaryInput,
+  { command, triage, sources, capacity }: ExecutionInput,
   flags: NightlyFlags,
 ): Promise<NightlySummary> {
   const { plan, directory, name } = nightlyRun;
@@ -218,7 +245,7 @@ async function executePlan(
   try {
     const earlier = earlierNightlyRuns(results, nightlyRun, note);
     const budgetMs = flags.time ?? plan.time;
-    const { executor, capacity, close } = await chooseExecutor(nightlyRun, flags, display);
+    const { executor, close } = await chooseExecutor(nightlyRun, flags, display);
     // Without a time limit, no time counts as left over, so the follow-up below shrinks nothing.
     const deadlineMs = performance.now() + (budgetMs ?? 0);
     const setup = { nightlyRun, state, makeRoom, executor, capacity, budgetMs, observer: display };
@@ -276,7 +303,6 @@ function refuseLimitsWithQueue({ queue, memory, processors }: NightlyFlags): voi
 
 interface Execution {
   readonly executor: JobExecutor;
-  readonly capacity: Capacity;
   readonly close: () => Promise<void>;
 }
 
@@ -291,24 +317,12 @@ async function chooseExecutor(
 ): Promise<Execution> {
   if (flags.queue === undefined) {
     const executor = localExecutor({ directory: nightlyRun.directory, command: ownCommand() });
-    return { executor, capacity: capacityOf(nightlyRun.plan, flags), close: async () => undefined };
+    return { executor, close: async () => undefined };
   }
   // This module imports BullMQ, which only users of `--queue` have to install.
   const { openQueue } = await import("../../nightly/queue/queue-executor.ts");
   const executor = await openQueue(flags.queue, nightlyRun, display.note);
-  // Every job goes into the queue at once. The workers enforce their own limits.
-  const unlimited = { memoryBytes: Number.POSITIVE_INFINITY, processors: Number.POSITIVE_INFINITY };
-  return { executor, capacity: unlimited, close: () => executor.close() };
-}
-
-function capacityOf(
-  plan: Pick<NightlyPlan, "memory" | "processors">,
-  { memory, processors }: NightlyFlags,
-): Capacity {
-  return {
-    memoryBytes: memory ?? plan.memory ?? memoryShare * machineMemory(),
-    processors: processors ?? plan.processors ?? availableParallelism(),
-  };
+  return { executor, close: () => executor.close() };
 }
 
 function exitCodeOfNightlyRun(summary: NightlySummary): number {

@@ -44,12 +44,12 @@ function addPlanOptions(command: Command): void {
     .option("--release <list>", `releases for the plan docker (default: ${defaultRelease})`)
     .option(
       "--memory <size>",
-      "for all jobs together (default: the plan's, or three quarters of the machine's)",
+      "for all jobs together (default: the plan's, or what is available, up to three quarters of the machine's)",
       parseSizeBytes,
     )
     .option(
       "--processors <number>",
-      "for all jobs together (default: the plan's, or the machine's)",
+      "for all jobs together (default: the plan's, or those of the machine and its Engine)",
       integerBetween(1, 1024),
     )
     .option(

@@ -1,5 +1,3 @@
-import { availableParallelism } from "node:os";
-import { machineMemory } from "../../../checkers/support/machine-memory.ts";
 import { WaitingError, Worker, type Job as Entry } from "bullmq";
 import type { Redis } from "ioredis";
 import { OperationError, messageOf } from "../../../model/index.ts";
@@ -25,7 +23,8 @@ import {
 } from "../../nightly/queue/orders.ts";
 import { offerFolder } from "../../nightly/queue/transfer.ts";
 import { doJob } from "../../nightly/scheduler/do-job.ts";
-import { nextJob, type Capacity, memoryShare } from "../../nightly/scheduler/next-job.ts";
+import { type Capacity, capacityOf, describeCapacity } from "../../nightly/scheduler/capacity.ts";
+import { nextJob } from "../../nightly/scheduler/next-job.ts";
 import { lineOf } from "./display.ts";
 
 /** If a job has lost this many workers, it is probably killing them, and is abandoned. */
@@ -42,11 +41,13 @@ const stalledIntervalMsMin = 500;
  */
 export async function workerCommand(flags: WorkerFlags): Promise<void> {
   const log = printNote;
+  const capacity = await capacityOf(flags, true);
   const redis = await connectRedis(flags.queue, log);
   sweepJobFolders(flags.results);
-  const host = new Host(redis, flags, log);
+  const host = new Host(redis, flags, capacity, log);
   try {
     log(`${thisHost()}, zabcheck ${version()}, takes jobs from ${flags.queue.shown}`);
+    log(describeCapacity(capacity));
     await withInterruption((interruption) => host.serve(interruption), log);
   } finally {
     redis.disconnect();
@@ -90,12 +91,11 @@ class Host {
   #isInterrupted = false;
   #deliveredJobs = 0;
 
-  constructor(redis: Redis, flags: WorkerFlags, log: (line: string) => void) {
+  constructor(redis: Redis, flags: WorkerFlags, capacity: Capacity, log: (line: string) => void) {
     this.#redis = redis;
     this.#results = flags.results;
     this.#log = log;
-    const processors = flags.processors ?? availableParallelism();
-    this.#capacity = { processors, memoryBytes: flags.memory ?? memoryShare * machineMemory() };
+    this.#capacity = capacity;
     this.#worker = new Worker(
       queueName,
       // BullMQ's types make the token optional, but a worker passes one with every entry.
@@ -104,7 +104,7 @@ class Host {
         connection: redis,
         autorun: false,
         name: `zabcheck-${version()}`,
-        concurrency: processors,
+        concurrency: capacity.processors,
         lockDuration: flags.lock,
         stalledInterval: Math.max(stalledIntervalMsMin, flags.lock / 2),
         maxStalledCount: lostMax,

@@ -14,7 +14,7 @@ export function defineWorker(command: Command): void {
     .requiredOption("--queue <url>", "the plan's Redis server: redis://HOST:PORT", parseQueueAddress)
     .option(
       "--memory <size>",
-      "for all jobs together (default: three quarters of the machine's)",
+      "for all jobs together (default: what is available, up to three quarters of the machine's)",
       parseSizeBytes,
     )
     .option(

@@ -1,7 +1,6 @@
 import { spawn } from "node:child_process";
 import { realpathSync } from "node:fs";
-import { freemem } from "node:os";
-import { machineMemory } from "../../../checkers/support/machine-memory.ts";
+import { availableMemory, machineMemory } from "../../../checkers/support/machine-memory.ts";
 import { OperationError } from "../../../model/errors.ts";
 import { exitCodes } from "./exit-codes.ts";
 import { codeOfSignal, endingSignals, waitingParentVariable } from "./interruption.ts";
@@ -50,7 +49,7 @@ export async function withLargerHeap(neededBytes: number, hint: string): Promise
   const heapOptions = [`--max-old-space-size=${heapMiB}`, `--max-semi-space-size=${semiSpaceMiB}`];
   const { code, signal } = await runAgainWith(heapOptions);
   if (memoryIsFull.has(signal)) {
-    const freeMiB = Math.floor(freemem() / 2 ** 20);
+    const freeMiB = Math.floor(availableMemory() / 2 ** 20);
     throw new OperationError(
       "memory",
       `the command ended with ${signal}, probably because it needs more memory (its limit was ${heapMiB} MiB, and ${freeMiB} MiB are free)`,

@@ -12,7 +12,7 @@ import { wordsOfOptions, type NightlyPlan, type PlannedExploration } from "./pla
 const mebibyte = 2 ** 20;
 
 /** The memory of one server in its container. */
-const serverBytes = 512 * mebibyte;
+export const serverBytes: number = 512 * mebibyte;
 /** Measured: 0.3 GiB, and 5 KiB for each operation of the history. The limit leaves room for checkers. */
 const processBytesMin = 1024 * mebibyte;
 const operationBytes = 12 * 1024;
@@ -33,6 +33,11 @@ const embeddedOverheadMs = 3000;
 const limitMarginMs = 300_000;
 /** How long a job may take to stop after SIGINT. */
 const graceMs = { inProcess: 30_000, withServers: 90_000 };
+
+/** The memory that is reserved for a job's containers. */
+export function containerBytesOf({ usesDocker, memoryBytes, processBytes }: Job): number {
+  return usesDocker ? memoryBytes - processBytes : 0;
+}
 
 /** The job for a run. `name` is that of its workload. */
 export function runJob(name: string, spec: RunSpec, limitMs?: number): Job {

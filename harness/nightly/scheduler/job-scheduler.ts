@@ -10,7 +10,8 @@ import { freeBytes, freeBytesMin, Reserve } from "./disk-space.ts";
 import type { JobExecutor } from "./job-executor.ts";
 import { noTimeLeft, notRun, resultOfOrphan, type JobOutcome } from "./job-result.ts";
 import { Journal, type OwnedJournalLine, type OwnedNightlyState } from "./journal.ts";
-import { nextJob, type Capacity } from "./next-job.ts";
+import type { Capacity } from "./capacity.ts";
+import { nextJob } from "./next-job.ts";
 import type { NightlyRun } from "./nightly.ts";
 
 /*

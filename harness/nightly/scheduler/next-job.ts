@@ -1,10 +1,6 @@
 import type { Job } from "../plan/job.ts";
-
-/** The memory and processors that jobs may use together. */
-export interface Capacity {
-  readonly memoryBytes: number;
-  readonly processors: number;
-}
+import { containerBytesOf } from "../plan/make-job.ts";
+import type { Capacity } from "./capacity.ts";
 
 /**
  * The first waiting job that fits beside the running ones. If nothing runs, any job may start, however large
@@ -14,13 +10,19 @@ export interface Capacity {
 export function nextJob(
   waitingJobs: readonly Job[],
   running: readonly Job[],
-  { memoryBytes, processors }: Capacity,
+  { memoryBytes, processors, engineBytes = Infinity }: Capacity,
 ): Job | undefined {
   if (running.length === 0) return waitingJobs[0];
   const freeBytes = memoryBytes - running.reduce((sum, job) => sum + job.memoryBytes, 0);
   const freeProcessors = processors - running.reduce((sum, job) => sum + job.processors, 0);
-  return waitingJobs.find((job) => job.memoryBytes <= freeBytes && job.processors <= freeProcessors);
+  const freeInEngine = Math.max(
+    0,
+    engineBytes - running.reduce((sum, job) => sum + containerBytesOf(job), 0),
+  );
+  return waitingJobs.find(
+    (job) =>
+      job.memoryBytes <= freeBytes &&
+      job.processors <= freeProcessors &&
+      containerBytesOf(job) <= freeInEngine,
+  );
 }
-
-/** The default share of the machine's memory. */
-export const memoryShare = 0.75;

@@ -1,0 +1,42 @@
+import { prepareImages, systems } from "../../../clusters/index.ts";
+import { OperationError } from "../../../model/index.ts";
+import type { NightlyPlan } from "../../nightly/plan/plan.ts";
+import { parseRunSpec } from "../../run/parse-spec.ts";
+import { clusterKindOf, kindsOfRun } from "../../run/spec.ts";
+
+/**
+ * Pulls or builds the images of a plan's runs, so that this does not use up its time. If one cannot be had,
+ * only its own jobs fail.
+ */
+export async function prepareImagesOf(
+  { runs }: NightlyPlan,
+  progress: (line: string) => void,
+): Promise<void> {
+  const prepared = new Set<string>();
+  for (const { workload, options } of runs.flatMap(({ combinations }) => combinations)) {
+    if (!["docker", "system"].includes(clusterKindOf(options))) continue;
+    const spec = parseRunSpec(workload, options);
+    const { system, image, distribution, release, upgradeFrom, upgradeTo, coverage } = spec;
+    // A seed that draws the faults may draw an upgrade.
+    const drawsFaults = options.vary === true && (options.faults ?? options.schedule) === undefined;
+    const upgrades = drawsFaults || kindsOfRun(spec).includes("upgrade");
+    const wanted = {
+      image,
+      distribution,
+      release: release?.split("+"),
+      upgradeFrom,
+      upgradeTo,
+      coverage,
+      upgrades,
+    };
+    const key = JSON.stringify([system, wanted]);
+    if (prepared.has(key)) continue;
+    prepared.add(key);
+    try {
+      await prepareImages({ ...wanted, system: systems.find(({ name }) => name === system) }, progress);
+    } catch (error) {
+      if (!(error instanceof OperationError)) throw error;
+      progress(error.message);
+    }
+  }
+}
