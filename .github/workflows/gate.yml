@@ -11,8 +11,8 @@ jobs:
     # A clone lacks the histories of Porcupine and Knossos (CONTRIBUTING.md).
     env: { ZABCHECK_HISTORIES: none, CHROMIUM: /usr/bin/google-chrome }
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with: { node-version: "${{ matrix.node }}" }
       # One test mounts a tiny disk in a user namespace, which Ubuntu forbids by default.
       - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0

@@ -32,14 +32,14 @@ jobs:
     # A clone lacks the histories of Porcupine and Knossos (CONTRIBUTING.md).
     env: { ZABCHECK_HISTORIES: none, CHROMIUM: /usr/bin/google-chrome }
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with: { node-version: "${{ matrix.node }}" }
       # Tests mount a tiny disk in a user namespace, and capture packets.
       - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - run: sudo apt-get update -qq && sudo apt-get install -y -qq tcpdump && sudo setcap cap_net_raw+ep /usr/bin/tcpdump
       - if: startsWith(matrix.series, 'docker')
-        uses: actions/cache/restore@v4
+        uses: actions/cache/restore@v5
         with:
           path: |
             zabcheck-results/nightly-docker/2*/summary.json
@@ -48,18 +48,18 @@ jobs:
           restore-keys: nights-
       - run: .ci/run ${{ matrix.series }}
       - if: always() && startsWith(matrix.series, 'docker')
-        uses: actions/cache/save@v4
+        uses: actions/cache/save@v5
         with:
           path: |
             zabcheck-results/nightly-docker/2*/summary.json
             ~/.cache/zabcheck/failpoints
           key: nights-${{ github.run_id }}
       - if: failure() && startsWith(matrix.series, 'docker')
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with: { name: docker, path: zabcheck-results/nightly-docker/latest/ }
       - if: failure() && matrix.series == 'defects'
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with: { name: defects, path: zabcheck-results/nightly-defects/latest/ }
       - if: failure() && startsWith(matrix.series, 'soak')
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with: { name: soak, path: zabcheck-soak/ }

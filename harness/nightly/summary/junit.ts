@@ -31,9 +31,9 @@ export function junitOf(summary: NightlySummary): string {
   const patches = describePatches(summary);
   const patchLines = patches === undefined ? [] : [`${patches.sentence}: ${patches.names}.`];
   const output = [headline(summary), ...remarksOn(summary), ...patchLines].join("\n");
+  // The schema of Jenkins's xUnit plugin allows `system-out` and `skipped` only within a suite.
   const document = xml`<testsuites name="zabcheck nightly ${plan}" ${countAttributes(jobs)} time="${totalSeconds(jobs)}">
-${[...suites].map(([name, cases]) => testsuite(name, cases, startedAt))}  <system-out>${output}</system-out>
-</testsuites>`;
+${[...suites].map(([name, cases], at) => testsuite(name, cases, startedAt, at === 0 ? output : undefined))}</testsuites>`;
   return `<?xml version="1.0" encoding="UTF-8"?>\n${replaceInvalidCharacters(document.text)}\n`;
 }
 
@@ -59,19 +59,27 @@ function caseOf(job: JobSummary, summary: NightlySummary): Case {
   return { job: job.status === "done" ? { ...job, failed: [...job.failed, failure] } : job, result: "error" };
 }
 
+function countOf(cases: readonly Case[], wanted: Result): number {
+  return cases.filter(({ result }) => result === wanted).length;
+}
+
 function countAttributes(cases: readonly Case[]): Html {
-  const count = (wanted: Result): number => cases.filter(({ result }) => result === wanted).length;
-  return xml`tests="${cases.length}" failures="${count("failure")}" errors="${count("error")}" skipped="${count("skipped")}"`;
+  return xml`tests="${cases.length}" failures="${countOf(cases, "failure")}" errors="${countOf(cases, "error")}"`;
 }
 
 function totalSeconds(cases: readonly Case[]): string {
   return cases.reduce((sum, { job }) => sum + job.seconds, 0).toFixed(3);
 }
 
-function testsuite(name: string, cases: readonly Case[], startedAt: string): Html {
+function testsuite(
+  name: string,
+  cases: readonly Case[],
+  startedAt: string,
+  output: string | undefined,
+): Html {
   const timestamp = startedAt.slice(0, "YYYY-MM-DDThh:mm:ss".length);
-  return xml`  <testsuite name="${name}" ${countAttributes(cases)} time="${totalSeconds(cases)}" timestamp="${timestamp}">
-${cases.map((each) => testcase(each, name))}  </testsuite>
+  return xml`  <testsuite name="${name}" ${countAttributes(cases)} skipped="${countOf(cases, "skipped")}" time="${totalSeconds(cases)}" timestamp="${timestamp}">
+${cases.map((each) => testcase(each, name))}${output === undefined ? xml`` : xml`    <system-out>${output}</system-out>\n`}  </testsuite>
 `;
 }
 

@@ -145,8 +145,24 @@ test("the JUnit file is valid XML for any message, and its counts are those of C
   const document = new JSDOM(junitOf(summary), { contentType: "text/xml" }).window.document;
   const root = document.documentElement;
   expect(root.tagName).toBe("testsuites");
-  const counts = ["tests", "failures", "errors", "skipped"].map((name) => root.getAttribute(name));
-  expect(counts).toEqual(["6", "1", "2", "1"]);
+  const counts = ["tests", "failures", "errors"].map((name) => root.getAttribute(name));
+  expect(counts).toEqual(["6", "1", "2"]);
+  // What junit-10.xsd of Jenkins's xUnit plugin allows, of the things that we might write.
+  const allowed = {
+    testsuites: "name time tests failures errors testsuite",
+    testsuite: "name time tests failures errors skipped timestamp testcase system-out",
+    testcase: "name time classname skipped error failure system-out",
+    skipped: "type message",
+    error: "type message",
+    failure: "type message",
+    "system-out": "",
+  };
+  for (const element of document.querySelectorAll("*")) {
+    const parts = [...element.getAttributeNames(), ...[...element.children].map(({ tagName }) => tagName)];
+    expect(allowed[element.tagName as keyof typeof allowed].split(" ")).toEqual(
+      expect.arrayContaining(parts),
+    );
+  }
   expect(document.querySelectorAll("testsuite")).toHaveLength(2);
   const kinds = [...document.querySelectorAll("testcase")].map((each) => [
     each.getAttribute("name"),
