@@ -65,7 +65,15 @@ describe.skipIf(docker.reason !== undefined).each(sampled(releases, (_, at) => a
           const both = new SideBySide(cluster, release, `/list-${++list}`);
           try {
             await both.open();
-            for (const step of steps) await both.step(step);
+            // Only servers whose modes coexist can remove the watches of one mode.
+            const isKnown = (step: ClientStep): boolean =>
+              serverFeatures(release).watchModesCoexist ||
+              !(
+                step.do === "request" &&
+                "kind" in step.request &&
+                step.request.kind.startsWith("persistent")
+              );
+            for (const step of steps.filter(isKnown)) await both.step(step);
           } finally {
             await both.close();
           }

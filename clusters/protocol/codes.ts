@@ -72,11 +72,13 @@ export const keeperStates: ReadonlyMap<number, string> = new Map([
   [-112, "Expired"],
 ]);
 
-/** Watcher.WatcherType. */
+/** Watcher.WatcherType. The last two came with 3.9.0. */
 export const watcherKindNumbers: { readonly [kind in WatcherKind]: number } = {
   children: 1,
   data: 2,
   any: 3,
+  persistent: 4,
+  "persistent-recursive": 5,
 };
 
 export const watcherKinds: ReadonlyMap<number, WatcherKind> = new Map(

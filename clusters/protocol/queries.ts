@@ -92,7 +92,7 @@ export function readQuery(reader: JuteReader, type: number): QueryRequest | unde
       return {
         op: "checkWatches",
         path: reader.string("path"),
-        kind: reader.named("type", watcherKinds, "the kind of a watch, 1 to 3"),
+        kind: reader.named("type", watcherKinds, "the kind of a watch, 1 to 5"),
       };
     case opCode.whoAmI:
       return { op: "whoAmI" };

@@ -246,7 +246,7 @@ function readRequestRecord(reader: JuteReader, type: number, partTypes: number[]
       return {
         op: "removeWatches",
         path: reader.string("path"),
-        kind: reader.named("type", watcherKinds, "the kind of a watch, 1 to 3"),
+        kind: reader.named("type", watcherKinds, "the kind of a watch, 1 to 5"),
       };
     case opCode.setWatches:
     case opCode.setWatches2:

@@ -77,7 +77,7 @@ export const requests: fc.Arbitrary<ZnodeRequest> = fc.oneof(
   fc.record({
     op: fc.constant("removeWatches" as const),
     path,
-    kind: fc.constantFrom("children" as const, "data" as const, "any" as const),
+    kind: fc.constantFrom(...(["children", "data", "any", "persistent", "persistent-recursive"] as const)),
   }),
   fc.record({
     op: fc.constant("setWatches" as const),

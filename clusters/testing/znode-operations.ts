@@ -115,7 +115,7 @@ const request: fc.Arbitrary<ZnodeRequest> = fc.oneof(
     arbitrary: fc.record({
       op: fc.constant("removeWatches" as const),
       path,
-      kind: fc.constantFrom("data" as const, "children" as const, "any" as const),
+      kind: fc.constantFrom(...(["data", "children", "any", "persistent", "persistent-recursive"] as const)),
     }),
   },
   {

@@ -19,7 +19,13 @@ export class ClientWatches {
     if (request.op === "addWatch" && error === null) {
       (request.mode === "persistent" ? persistent : persistentRecursive).add(request.path);
     } else if (request.op === "removeWatches" && error === null) {
-      const removed = { data: [data, exists], children: [children], any: Object.values(this.#paths) };
+      const removed = {
+        data: [data, exists],
+        children: [children],
+        persistent: [persistent],
+        "persistent-recursive": [persistentRecursive],
+        any: Object.values(this.#paths),
+      };
       for (const paths of removed[request.kind]) paths.delete(request.path);
     } else if ("watch" in request && request.watch === true) {
       if (error === null) (request.op === "getChildren" ? children : data).add(request.path);

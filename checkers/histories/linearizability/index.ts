@@ -1,4 +1,4 @@
-export { linearizable, linearizableOperations } from "./linearizable.ts";
+export { acceptedBy, linearizable, linearizableOperations } from "./linearizable.ts";
 export type { LinearizabilityOptions } from "./linearizable.ts";
 export type { LinearizabilityVerdict } from "./verdicts.ts";
 export { splitByIndependentKey } from "./independent.ts";

@@ -108,6 +108,16 @@ export function splitIntoObjects<State>(
   return objects;
 }
 
+/** Tells for any specification whether it refuses none of these operations. */
+export function acceptedBy(
+  operations: readonly TimedOperation[],
+  options: LinearizabilityOptions,
+): (specification: SequentialSpecification<unknown>) => boolean {
+  const parts = [...splitByOuterKey(operations, options).values()];
+  return (specification) =>
+    parts.every((part) => part.every((call) => specification.refuse?.(call) === undefined));
+}
+
 /** The key of the only part, if a history was not split. */
 const notSplit = undefined;
 

@@ -2,7 +2,8 @@ import { InputError } from "../../../model/errors.ts";
 import { parseExactJson } from "../../../model/history/index.ts";
 import type { Event, Json } from "../../../model/index.ts";
 import { inNanoseconds, isTime } from "./clock.ts";
-import type { ParsedHistory, HistoryReader } from "./history-reader.ts";
+import { type TopForm, TopForms } from "./forms.ts";
+import { type ParsedHistory, type HistoryReader, textBytesMax } from "./history-reader.ts";
 import { Lines } from "./lines.ts";
 
 /** An event before all events are known, sorted and numbered. */
@@ -16,7 +17,7 @@ interface LocatedEvent {
   readonly line: number;
 }
 
-/** One line of a report. */
+/** One object of a report. */
 interface ReportedOperation {
   readonly process: number;
   readonly f: string;
@@ -30,7 +31,7 @@ const neverReturned = 0;
 const firstRevision = 1;
 
 /**
- * Reads the operations of a report of etcd's robustness tests (`client-N/operations.json`: one JSON object on
+ * Reads the operations of a report of etcd's robustness tests (`client-N/operations.json`: JSON objects, indented or one on
  * each line, with ClientId, Input, Call, Output, Return; times in ns). Several files make one history: write
  * each, then `nextFile`. Watch responses (`watch.json`) and server data are not read. Fields that are empty
  * or zero are left out of requests and responses, as most fields are.
@@ -38,6 +39,9 @@ const firstRevision = 1;
 export class EtcdReportReader implements HistoryReader {
   #file: string;
   #lines: Lines;
+  #forms: TopForms = new TopForms();
+  /** Where the current operation begins. */
+  #line = 0;
   readonly #events: LocatedEvent[] = [];
   readonly #files: Set<string> = new Set();
 
@@ -52,13 +56,14 @@ export class EtcdReportReader implements HistoryReader {
 
   /** Begins another client's file of the same report. */
   nextFile(file: string): void {
-    this.#lines.end((line) => this.#readLine(line));
+    this.#endFile();
+    this.#forms = new TopForms();
     this.#file = file;
     this.#lines = new Lines(file);
   }
 
   end(): ParsedHistory {
-    this.#lines.end((line) => this.#readLine(line));
+    this.#endFile();
     const located = this.#events;
     if (located.length === 0)
       throw this.#inputError("there is no operation; expected etcd's report", { line: 1 });
@@ -83,13 +88,28 @@ export class EtcdReportReader implements HistoryReader {
     };
   }
 
+  #endFile(): void {
+    this.#lines.end((line) => this.#readLine(line));
+    const open = this.#forms.unfinishedForm;
+    if (open !== undefined) throw this.#inputError("this is not valid JSON: the file ends within it", open);
+  }
+
   #readLine(text: string): void {
-    if (text.trim() === "") return;
+    const problem = this.#forms.line(text, this.#lines.line, (form) => this.#readOperation(form));
+    if (problem !== undefined) throw this.#inputError("this is not valid JSON", this.#lines);
+    if (this.#forms.pending > textBytesMax)
+      throw this.#inputError(`an operation is longer than ${textBytesMax} bytes`, this.#lines);
+  }
+
+  #readOperation({ text, line }: TopForm): void {
+    this.#line = line;
     const { process, f, argument, response, callTime, returnTime } = this.#parseOperation(text);
 
     // Without a response, the operation may still take effect. If the server refused it, nothing happened.
-    const isAnswered = returnTime !== neverReturned && !hasText(response["Error"]);
-    if (isAnswered && hasText(response["ClientError"])) return;
+    // Only the refusal of a compaction says something about the store.
+    const isAnswered =
+      returnTime !== neverReturned && !hasText(response["Error"]) && response["Persisted"] !== true;
+    if (isAnswered && hasText(response["ClientError"]) && f !== "compact") return;
     if (isAnswered && Number(returnTime) < Number(callTime)) {
       throw this.#inputError(`time goes backwards: Return ${returnTime} is before Call ${callTime}`);
     }
@@ -124,10 +144,10 @@ export class EtcdReportReader implements HistoryReader {
 
   #addEvent(time: number | string, { process, type, f, value }: Omit<Event, "index" | "time">): void {
     const event: UnnumberedEvent = { index: 0, time: 0, process, type, f, value: withoutZeros(value) };
-    this.#events.push({ event, time, file: this.#file, line: this.#lines.line });
+    this.#events.push({ event, time, file: this.#file, line: this.#line });
   }
 
-  #inputError(what: string, { line }: { readonly line: number } = this.#lines): InputError {
+  #inputError(what: string, { line }: { readonly line: number } = { line: this.#line }): InputError {
     return new InputError(
       `${this.#file}:${line}: ${what}; expected {"ClientId", "Input", "Call", "Output", "Return"}`,
       "give operations.json of etcd's robustness tests, or the directory of the report",

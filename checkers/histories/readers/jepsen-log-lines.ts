@@ -1,3 +1,5 @@
+import type { Json } from "../../../model/index.ts";
+
 /**
  * An operation as Jepsen prints it: process, type, function, value, and perhaps an error. In `history.txt` it
  * has no prefix. In a log, the prefix names a Jepsen logger: `jepsen.util` until March 2026, `jepsen.print`
@@ -7,7 +9,7 @@
  *     INFO  jepsen.util - 3  :fail  :read  nil  :timed-out
  */
 export const operation: RegExp =
-  /(?:^[\s>]*|\bjepsen\.[\w.$-]+(?:\s+-|:)?\s+(?=[\d:]))(:?[\w.-]+)\s+:(invoke|ok|fail|info)\s+:?([^\s,{}]+)(?:\s+(.*))?$/;
+  /(?:^[\s>]*|\bjepsen\.[\w.$-]+(?:\s+-|:)?\s+(?=[\d:]))(:?[\w.-]+)\s+:(invoke|ok|fail|info)\s+:?(\[(?:[^[\]]|\[[^[\]]*\])*\]|[^\s,{}]+)(?:\s+(.*))?$/;
 /** Knossos's older files have each operation in brackets: `[0 :invoke :read nil]`. */
 export const bracketedLine: RegExp = /^\s*\[\s*(:?[\w.-]+\s+:(?:invoke|ok|fail|info)\s.*)\]\s*$/;
 /** A log with one JSON object on each line, which Jepsen writes on demand. */
@@ -19,4 +21,11 @@ export function isJepsenLog(beginning: string): boolean {
   return beginning
     .split(/\r?\n/)
     .some((line) => [operation, bracketedLine, isLogLine, jsonLine].some((form) => form.test(line)));
+}
+
+/** "zk start-partition" for the function `[:zk :start-partition]`, which is given parsed or as one text. */
+export function nameOfVector(parts: readonly Json[]): string | undefined {
+  return JSON.stringify(parts)
+    .match(/[^\s:,"\\[\]]+/g)
+    ?.join(" ");
 }

@@ -5,7 +5,7 @@ import type { EventType, Json } from "../../../model/index.ts";
 import { EdnError, parseFirstEdn } from "./edn.ts";
 import { EventList } from "./event-list.ts";
 import type { ParsedHistory, HistoryReader } from "./history-reader.ts";
-import { bracketedLine, operation, jsonLine } from "./jepsen-log-lines.ts";
+import { bracketedLine, operation, jsonLine, nameOfVector } from "./jepsen-log-lines.ts";
 import { Lines } from "./lines.ts";
 import { StringPool } from "./texts.ts";
 
@@ -62,7 +62,13 @@ export class JepsenLogReader implements HistoryReader {
     // Only the arguments and results of clients are checked.
     const mustBeEdn = (type === "invoke" || type === "ok") && typeof process === "number";
     const { value, error } = this.#parseValue(rest, mustBeEdn);
-    const event = { process, type: this.#texts.intern(type) as EventType, f: this.#texts.intern(f), value };
+    const functionName = f.startsWith("[") ? (nameOfVector([f]) ?? f) : f;
+    const event = {
+      process,
+      type: this.#texts.intern(type) as EventType,
+      f: this.#texts.intern(functionName),
+      value,
+    };
     this.#list.add(error === "" ? event : { ...event, error }, {
       line: this.#lines.line,
       time: undefined,

@@ -8,6 +8,7 @@ import { EdnError, parseEdn } from "./edn.ts";
 import { EventList } from "./event-list.ts";
 import { TopForms, type TopForm } from "./forms.ts";
 import { textBytesMax, type ParsedHistory, type HistoryReader } from "./history-reader.ts";
+import { nameOfVector } from "./jepsen-log-lines.ts";
 import { Lines } from "./lines.ts";
 import { PlainLines } from "./plain-lines.ts";
 import { StringPool } from "./texts.ts";
@@ -141,7 +142,9 @@ export class JepsenMapsReader implements HistoryReader {
   }
 
   #readFunction(map: Fields, line: number): string {
-    const f = this.#nameOf(map["f"]);
+    const given = map["f"];
+    // jepsen.role and nemesis/f-map name a function by a vector: [:zk :start-partition].
+    const f = Array.isArray(given) ? nameOfVector(given as readonly Json[]) : this.#nameOf(given);
     if (f === undefined) throw this.#fieldError(map, "f", line, "the operation's name");
     return f;
   }

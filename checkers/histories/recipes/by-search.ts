@@ -18,7 +18,7 @@ import type { Verdict } from "../../verdicts/verdict.ts";
 import { declared } from "../../verdicts/checks/index.ts";
 import { concludeAs } from "../../verdicts/conclude.ts";
 import { countRepeated } from "./contention.ts";
-import { isErrorOfTree } from "../zookeeper/history/calls.ts";
+import { isErrorOfTree } from "../../../model/sequential/znodes/index.ts";
 
 /*
  * Checks that treat the ensemble as a black box. They ignore zxids and search for an order of the operations

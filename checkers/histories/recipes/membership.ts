@@ -243,6 +243,7 @@ function memberNameOf({ invocation }: Operation): string {
 
 /** Throws InputError for a response that is not a list. */
 function parseMembers({ value, index }: Event): ReadonlySet<string> {
+  if (value === null) return new Set();
   if (Array.isArray(value))
     return new Set((value as readonly Json[]).map((member) => JSON.stringify(member)));
   throw new EventError(

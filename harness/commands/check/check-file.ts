@@ -7,7 +7,8 @@ import { gatherEvidence } from "./file-evidence.ts";
 import type { FileOutcome } from "./file-outcome.ts";
 import type { CheckFlags } from "./flags.ts";
 import { type HistoryFile, openHistory } from "./history-file.ts";
-import { initialLine } from "./initial-value.ts";
+import { assumedTypeLine, initialLine } from "./initial-value.ts";
+import { namesItsType } from "./resolve-type.ts";
 import { workloadOfRun } from "./run-beside.ts";
 
 /**
@@ -40,27 +41,37 @@ export async function checkFile(file: string, flags: CheckFlags): Promise<FileOu
   }
 }
 
-async function checkHistory(
-  input: HistoryFile,
-  flags: CheckFlags,
-): Promise<Omit<FileOutcome, "file" | "readSeconds" | "operations">> {
+type Checked = Omit<FileOutcome, "file" | "readSeconds" | "operations">;
+
+async function checkHistory(input: HistoryFile, flags: CheckFlags): Promise<Checked> {
   const startMs = performance.now();
-  const { evidence, initial, observations, ...gathered } = await gatherEvidence(input, flags);
-  const { outcome, verdicts, withoutEvidence } = await checkEvidence(evidence);
+  let checked: Omit<Checked, "seconds">;
+  if (flags.as !== undefined || input.partial !== undefined || namesItsType(input)) {
+    checked = await checkAsNamed(input, flags);
+  } else {
+    const { checkAsAssumedType } = await import("./assume-type.ts");
+    checked = await checkAsAssumedType(input, flags, (as) => checkAsNamed(input, { ...flags, as }));
+  }
   const seconds = (performance.now() - startMs) / 1000;
-  const checks = verdicts.map(storedVerdict);
-  const warnings = [...input.warnings, ...gathered.warnings];
   if (flags.report !== undefined) {
     const { writeHistoryPage } = await import("./history-page.ts");
-    const notes = initial === undefined ? warnings : [...warnings, initialLine(initial, input.format)];
+    const { checks, warnings, initial, observations, assumedType } = checked;
+    const notes = [...warnings];
+    if (assumedType !== undefined) notes.push(assumedTypeLine(assumedType));
+    if (initial !== undefined) notes.push(initialLine(initial, input.format));
     await writeHistoryPage(flags.report, input.loaded!, checks, notes, observations);
   }
+  return { ...checked, seconds };
+}
+
+async function checkAsNamed(input: HistoryFile, flags: CheckFlags): Promise<Omit<Checked, "seconds">> {
+  const { evidence, initial, observations, warnings } = await gatherEvidence(input, flags);
+  const { outcome, verdicts, withoutEvidence } = await checkEvidence(evidence);
   return {
     verdict: outcome,
-    seconds,
     ...(initial && { initial }),
-    warnings,
-    checks,
+    warnings: [...input.warnings, ...warnings],
+    checks: verdicts.map(storedVerdict),
     ...(withoutEvidence.length > 0 && { withoutEvidence }),
     observations,
   };

@@ -13,7 +13,7 @@ import type { Workload } from "../../workloads/workload.ts";
 import { type CheckFlags, electionOptions, searchOptions } from "./flags.ts";
 import type { HistoryFile } from "./history-file.ts";
 import { type InitialValue, parseInitial } from "./initial-value.ts";
-import { countUnchecked, notChecked } from "./not-checked.ts";
+import { countUnchecked, notChecked, unknownErrors } from "./not-checked.ts";
 import { type ResolvedType, isZookeeperType, resolveTypes } from "./resolve-type.ts";
 
 /* Gathers the evidence in a history file. Each type imports its code only when it is used. */
@@ -60,6 +60,8 @@ export async function gatherEvidence(input: HistoryFile, flags: CheckFlags): Pro
     purposes: parts.flatMap((part) => part.purposes),
   };
   const warnings = [...parts.flatMap((part) => part.warnings ?? []), ...uncheckedWarnings(input, parts)];
+  if (clients?.requests !== undefined)
+    warnings.push(...unknownErrors(file, history.calls.unknownErrorCounts));
   return { evidence, warnings, initial: parts.at(-1)?.initial };
 }
 

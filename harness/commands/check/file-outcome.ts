@@ -16,6 +16,8 @@ export interface FileOutcome {
   readonly operations: number;
   /** Only if a part of a capture was forgotten: the shortest time that a full window spanned. */
   readonly windowSeconds?: number | undefined;
+  /** The type as which it was checked, if neither the file nor `--as` names one. */
+  readonly assumedType?: string;
   readonly initial?: InitialValue;
   readonly warnings: readonly string[];
   readonly checks: readonly Verdict[];

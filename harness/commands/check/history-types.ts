@@ -7,6 +7,10 @@ export interface HistoryType {
   readonly example: readonly [invoked: string, answered: string];
   /** What --initial must contain; absent if it is optional. */
   readonly initial?: string;
+  /** False if it needs `--as`: it demands more than its operations suggest, or repeats another type. */
+  readonly isAssumed?: false;
+  /** It holds wherever one of these earlier types does. */
+  readonly weakerThan?: readonly string[];
 }
 
 /** An event in the format of Jepsen's history.txt: process, type, function, value. */
@@ -26,11 +30,13 @@ export const historyTypes: readonly HistoryType[] = [
   { name: "register", operations: "write v; read -> v", example: events("read", "nil", "nil") },
   {
     name: "cas-register",
+    weakerThan: ["register"],
     operations: "write v; read -> v; cas [old new], which fails or answers false if it finds another value",
     example: events("cas", "[nil 3]", "[nil 3]"),
   },
   {
     name: "zookeeper-register",
+    weakerThan: ["register", "cas-register"],
     operations: "the same with ZooKeeper's guarantee: a process may read stale values, but never goes back",
     example: events("read", "nil", "nil"),
   },
@@ -113,6 +119,7 @@ export const historyTypes: readonly HistoryType[] = [
   },
   {
     name: "recipe-queue",
+    weakerThan: ["queue"],
     operations: "the same as queue; also checks that nothing is lost or dequeued twice",
     example: events("dequeue", "nil", "nil"),
   },
@@ -128,11 +135,13 @@ export const historyTypes: readonly HistoryType[] = [
   },
   {
     name: "ids",
+    isAssumed: false,
     operations: "generate -> an id; all are different",
     example: events("generate", "nil", "7"),
   },
   {
     name: "increasing-ids",
+    isAssumed: false,
     operations: "generate -> an id; later ones are greater",
     example: events("generate", "nil", "7"),
   },

@@ -46,3 +46,7 @@ export function initialLine(
     return `initial value: ${shown}, assumed; the violation below disappears if it was ${JSON.stringify(fitting)}`;
   return `initial value: ${shown}${isAssumed ? ", assumed; set it with --initial" : ""}`;
 }
+
+export function assumedTypeLine(type: string): string {
+  return `type ${type} assumed, because it accepts all operations (--as sets another)`;
+}

@@ -1,4 +1,5 @@
 import { bystanders, type Event } from "../../../model/history/index.ts";
+import { plural } from "../../../model/plural.ts";
 
 /** How many times each operation that no check covers was invoked, by name. */
 export function countUnchecked(
@@ -20,5 +21,18 @@ export function notChecked(file: string, counts: ReadonlyMap<string, number>): r
   const names = [...counts].map(([f, count]) => `${f} (${String(count)})`).join(", ");
   return [
     `${file}: ${total === 1 ? "1 operation was" : `${String(total)} operations were`} not checked: ${names}`,
+  ];
+}
+
+const shownErrorLengthMax = 60;
+
+/** Such errors weaken a pass, so the user must hear of them. */
+export function unknownErrors(file: string, counts: ReadonlyMap<string, number>): readonly string[] {
+  const [example] = counts.keys();
+  if (example === undefined) return [];
+  const total = [...counts.values()].reduce((sum, count) => sum + count, 0);
+  const shown = example.slice(0, shownErrorLengthMax);
+  return [
+    `${file}: the outcome of ${plural(total, "failed request")} counts as unknown, because the error is none of ZooKeeper's, such as ${shown}`,
   ];
 }

@@ -33,14 +33,14 @@ export interface ResolvedTypes {
 
 /**
  * `--as` takes no check from a history of ZooKeeper. For any other history, it replaces the type in the
- * header, because the same operations cannot be those of two types. Throws InputError if the type is
+ * header, because the same operations cannot be those of two types. Without it, `namesItsType` must be true. Throws InputError if the type is
  * unknown, or if only the file names code to execute.
  */
 export async function resolveTypes(
   { file, history, ownType }: { file: string; history: HistorySource; ownType: string | undefined },
   as: string | undefined,
 ): Promise<ResolvedTypes> {
-  if (as === undefined) return { own: await resolveType(ownNameOf(file, history, ownType), history) };
+  if (as === undefined) return { own: await resolveType(ownNameOf(file, ownType), history) };
   const added = await resolveType(as, history);
   if (ownType === undefined || isModule(ownType))
     return { added, own: added.kind !== "zookeeper" && hasZookeeperForm(history) ? zookeeper : undefined };
@@ -51,13 +51,18 @@ export async function resolveTypes(
   return own.name === added.name ? { own } : { own, added };
 }
 
-function ownNameOf(file: string, history: HistorySource, ownType: string | undefined): string {
-  const name = ownType ?? (history.events.some(isOnlyOfZookeeper) ? "zookeeper" : undefined);
-  if (name === undefined)
-    throw new InputError(
-      `${file}: the type of this history is unknown`,
-      "set it with --as, for example --as cas-register",
-    );
+/** False if only the operations can tell what the history is about. */
+export function namesItsType({
+  history,
+  ownType,
+}: {
+  history: HistorySource;
+  ownType: string | undefined;
+}): boolean {
+  return ownType !== undefined || history.events.some(isOnlyOfZookeeper);
+}
+
+function ownNameOf(file: string, name: string = "zookeeper"): string {
   if (isModule(name))
     throw new InputError(
       `${file}: checking it would execute the module ${name}`,

@@ -21,7 +21,7 @@ import {
 import { allVerdictLines, observationLines } from "../../io/terminal/verdicts.ts";
 import type { FileOutcome } from "./file-outcome.ts";
 import type { CheckFlags } from "./flags.ts";
-import { initialLine } from "./initial-value.ts";
+import { assumedTypeLine, initialLine } from "./initial-value.ts";
 import { workloadOfRun } from "./run-beside.ts";
 
 /** What `zabcheck check` prints at its end. `words` are its arguments, from "check" on. */
@@ -123,7 +123,8 @@ function suggestOptions(onlyFile: FileOutcome | undefined, flags: CheckFlags): r
   return flags.verbose === true ? [] : ["--verbose"];
 }
 
-function factLines({ file, read, format, operations, seconds, initial }: FileOutcome): readonly string[] {
+function factLines(outcome: FileOutcome): readonly string[] {
+  const { file, read, format, operations, seconds, initial, assumedType } = outcome;
   const lines: string[] = [];
   if (read !== undefined) lines.push(`read ${shortPath(read)}`);
   // The user has named a history inside a run's directory, and may expect that the whole run is checked.
@@ -132,6 +133,7 @@ function factLines({ file, read, format, operations, seconds, initial }: FileOut
     lines.push("this checks only the history; for the whole run:", commandOf("check", dirname(file)));
 
   lines.push(`${plural(operations, "operation")}, checked in ${seconds.toFixed(3)} s`);
+  if (assumedType !== undefined) lines.push(assumedTypeLine(assumedType));
   if (initial !== undefined && format !== undefined) lines.push(initialLine(initial, format));
   return lines;
 }

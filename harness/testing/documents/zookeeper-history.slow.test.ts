@@ -186,8 +186,15 @@ test.each([
   ["ConnectionLoss", 0],
   ["SessionExpiredError", 0],
   ["KazooTimeoutError", 0],
-  ["KeeperErrorCode = ConnectionLoss for /a", 64],
-  ["RuntimeError", 64],
+  ["KeeperErrorCode = ConnectionLoss for /a", 0],
+  ["connection loss", 0],
+  ["ECONNRESET", 0],
+  ["MarshallingError", 0],
+  ["RuntimeError", 0],
+  ["", 0],
+  [null, 0],
+  ["KeeperErrorCode = BadVersion for /a", 1],
+  ["not connected: no route", 1],
   ["not connected", 1],
 ])("a write that fails with %s, and is then seen, exits with %i", async (error, code) => {
   const history = historyOf(

@@ -1,7 +1,7 @@
 import { compareNumbers, isLongInteger } from "../../history/long-integers.ts";
 import type { Json } from "../../json.ts";
 import type { Call, SequentialSpecification } from "../specification.ts";
-import { refusal, refuseNoList, refuseNullElement, withoutRefused } from "./refusal.ts";
+import { refusal, refuseNoList, refuseNullElement, withNilAs, withoutRefused } from "./refusal.ts";
 
 /*
  * Sequential specifications of collections. `step` returns the states that can follow a call: `[]` if its
@@ -27,6 +27,7 @@ export function setOfValues(initial: Values = []): SequentialSpecification<Value
   return {
     name: "set",
     dataType: "set",
+    interpret: (recorded) => withNilAs(recorded, "read", []),
     refuse: (call) => refusal(call, calls.set) ?? refuseNoList(call),
     initial: sorted(initial),
     key: (state) => JSON.stringify(state),

@@ -1,11 +1,12 @@
 import { isLongInteger, sumOf } from "../../history/long-integers.ts";
 import type { Call, SequentialSpecification } from "../specification.ts";
-import { refusal } from "./refusal.ts";
+import { refusal, withNilAs } from "./refusal.ts";
 
 /** A counter: `add n` (n may be negative), `read` -> the sum. */
 export function counter(initial: number | string = 0): SequentialSpecification<number | string> {
   return {
     name: "counter",
+    interpret: (recorded) => withNilAs(recorded, "read", 0),
     refuse: (call) => refusal(call, ["add", "read"]) ?? refuseNoNumber(call),
     initial,
     key: String,
@@ -19,7 +20,7 @@ export function counter(initial: number | string = 0): SequentialSpecification<n
 }
 
 function refuseNoNumber(call: Call): string | undefined {
-  const value = call.f === "add" ? call.argument : call.result;
+  const value = call.f === "add" ? call.argument : (call.result ?? undefined);
   return value === undefined || isNumber(value)
     ? undefined
     : `${call.f} needs a number, not ${JSON.stringify(value)}`;

@@ -1,5 +1,5 @@
 import { compareNumbers, isLongInteger } from "../../history/long-integers.ts";
-import type { Json } from "../../json.ts";
+import { type Json, isRecord } from "../../json.ts";
 import type { Call, SequentialSpecification } from "../specification.ts";
 import { refusal } from "./refusal.ts";
 
@@ -18,12 +18,14 @@ interface Entry {
 
 export interface EtcdState {
   readonly revision: number;
+  /** Older revisions than this one are gone. At first it is -1, because etcd lets a client compact 0. */
+  readonly compacted: number;
   readonly keys: { readonly [key: string]: Entry };
   readonly leases: readonly LeaseId[];
 }
 
 const requestTypes = ["range", "txn", "leaseGrant", "leaseRevoke", "defragment", "compact"];
-const readOnlyTypes = ["range", "defragment", "compact"];
+const readOnlyTypes = ["range", "defragment"];
 
 /**
  * etcd's key-value store as etcd's robustness tests record it: calls are named by the request's type, the
@@ -35,20 +37,20 @@ const readOnlyTypes = ["range", "defragment", "compact"];
  * is deleted. A `txn` tests conditions, and then runs one of two lists of operations. Every put is in a
  * `txn`.
  *
- * Differs: reads of an older revision, defragmentation and compaction may return anything.
+ * A `compact` forgets older revisions. For a read of an older one, only the revision of the response is
+ * compared, because the state has no past.
  */
 export function etcd(): SequentialSpecification<EtcdState> {
   return {
     name: "etcd",
-    initial: { revision: 1, keys: {}, leases: [] },
-    key: (state) => JSON.stringify([state.revision, Object.entries(state.keys).sort(byKey), state.leases]),
+    initial: { revision: 1, compacted: -1, keys: {}, leases: [] },
+    key: (state) =>
+      JSON.stringify([state.revision, state.compacted, Object.entries(state.keys).sort(byKey), state.leases]),
     // Returns the state after the call, or no state if the recorded response is impossible here.
     step: (state, call) => {
       if (!requestTypes.includes(call.f)) return [];
-      const { next, response } = applyRequest(state, call);
-      // There is nothing to compare if the call was not answered, or if the model allows any response.
-      if (call.result === undefined || response === undefined) return [next];
-      return matchesRecorded(response, call.result as Fields) ? [next] : [];
+      const { next, allows } = applyRequest(state, call);
+      return call.result === undefined || allows(asFields(call.result)) ? [next] : [];
     },
     readOnly: (call) => readOnlyTypes.includes(call.f) || isReadOnlyTxn(call),
     refuse: (call) => refusal(call, requestTypes),
@@ -77,42 +79,69 @@ const contentOf = (value: Json | undefined): string => {
 /** For a range request that asked for keys only. */
 const noContent: string = contentOf({});
 
-interface ExpectedResponse {
-  readonly revision: number;
-  /** The results as a canonical text. A recorded response is converted to the same form for comparison. */
-  readonly body: string;
-}
-
 interface Transition {
   readonly next: EtcdState;
-  /** The response that etcd must give; undefined if any response is allowed. */
-  readonly response: ExpectedResponse | undefined;
+  /** Whether etcd can give this response. It compares only what the report has recorded. */
+  readonly allows: (response: Fields) => boolean;
 }
 
 function applyRequest(state: EtcdState, call: Call): Transition {
   const request = asFields(call.argument);
   switch (call.f) {
-    case "range": {
-      const readsLatestRevision = asNumber(request["Revision"]) === 0;
-      if (!readsLatestRevision) return { next: state, response: undefined };
-      return { next: state, response: { revision: state.revision, body: readRange(state, request) } };
-    }
+    case "range":
+      return { next: state, allows: (response) => allowsRead(state, request, response) };
     case "txn":
       return applyTransaction(state, request);
     case "leaseGrant":
       return withEmptyResponse(grantLease(state, asLease(request["LeaseID"])));
     case "leaseRevoke":
       return withEmptyResponse(revokeLease(state, asLease(request["LeaseID"])));
+    case "compact":
+      return applyCompaction(state, asNumber(request["Revision"]));
     default:
-      return { next: state, response: undefined };
+      return { next: state, allows: () => true };
   }
 }
 
+/** Revisions begin at 1, so a lower number means that none was recorded. */
+function hasRevision(response: Fields, { revision }: EtcdState): boolean {
+  const recorded = asNumber(response["Revision"]);
+  return recorded < 1 || recorded === revision;
+}
+
+/** The response's part of this name. A partial response has just a revision. */
+function bodyOf(response: Fields, name: "Range" | "Txn"): Fields | undefined {
+  const body = response[name];
+  return response["PartialResponse"] !== true && isRecord(body) ? body : undefined;
+}
+
+function allowsRead(state: EtcdState, request: Fields, response: Fields): boolean {
+  const revision = asNumber(request["Revision"]) || state.revision;
+  if (revision > state.revision || revision < state.compacted || !hasRevision(response, state)) return false;
+  const range = bodyOf(response, "Range");
+  return revision < state.revision || range === undefined || matchesRange(range, readRange(state, request));
+}
+
+function applyCompaction(state: EtcdState, revision: number): Transition {
+  const refusedWith = (words: string): Transition => ({
+    next: state,
+    allows: (response) => asText(response["ClientError"]).includes(words),
+  });
+  if (revision <= state.compacted) return refusedWith("has been compacted");
+  if (revision > state.revision) return refusedWith("is a future revision");
+  return {
+    next: { ...state, compacted: revision },
+    allows: (response) => asText(response["ClientError"]) === "",
+  };
+}
+
 function withEmptyResponse(next: EtcdState): Transition {
-  return { next, response: { revision: next.revision, body: "" } };
+  return { next, allows: (response) => hasRevision(response, next) };
 }
 
 function grantLease(state: EtcdState, lease: LeaseId): EtcdState {
+  // A client that got no response knows no id.
+  if (lease === noLease) return state;
   return { ...state, leases: [...state.leases, lease].sort(compareNumbers) };
 }
 
@@ -120,6 +149,7 @@ function revokeLease(state: EtcdState, lease: LeaseId): EtcdState {
   const kept = Object.entries(state.keys).filter(([, entry]) => entry.lease !== lease);
   const deletesKeys = kept.length < Object.keys(state.keys).length;
   return {
+    ...state,
     revision: state.revision + (deletesKeys ? 1 : 0),
     keys: Object.fromEntries(kept),
     leases: state.leases.filter((other) => other !== lease),
@@ -133,22 +163,26 @@ function applyTransaction(state: EtcdState, request: Fields): Transition {
   const newRevision = state.revision + 1;
 
   let next = state;
-  const results: string[] = [];
+  const results: OperationResult[] = [];
   for (const operation of operations) {
     if (operation["Type"] === "put-operation") {
       next = applyPut(next, asFields(operation["Put"]), newRevision);
-      results.push(resultText({}));
+      results.push(nothingRead);
     } else if (operation["Type"] === "delete-operation") {
       const key = asText(asFields(operation["Delete"])["Key"]);
-      results.push(resultText({ deleted: Object.hasOwn(next.keys, key) ? 1 : 0 }));
+      results.push({ ...nothingRead, deleted: Object.hasOwn(next.keys, key) ? 1 : 0 });
       next = applyDelete(next, key);
     } else {
-      results.push(resultText({ range: readRange(next, asFields(operation["Range"])) }));
+      results.push(readRange(next, asFields(operation["Range"])));
     }
   }
 
   if (hasChangedKeys(state, next)) next = { ...next, revision: newRevision };
-  return { next, response: { revision: next.revision, body: transactionText(hasFailed, results) } };
+  const allows = (response: Fields): boolean => {
+    const txn = bodyOf(response, "Txn");
+    return hasRevision(response, next) && (txn === undefined || matchesTransaction(txn, hasFailed, results));
+  };
+  return { next, allows };
 }
 
 /** A condition expects a version, or else a modRevision. Both are 0 for a key that does not exist. */
@@ -185,7 +219,7 @@ function hasChangedKeys(before: EtcdState, after: EtcdState): boolean {
   return old.length !== now.length || now.some((key) => before.keys[key] !== after.keys[key]);
 }
 
-function readRange(state: EtcdState, options: Fields): string {
+function readRange(state: EtcdState, options: Fields): OperationResult {
   const start = asText(options["Start"]);
   const end = asText(options["End"]);
   const limit = asNumber(options["Limit"]);
@@ -197,62 +231,54 @@ function readRange(state: EtcdState, options: Fields): string {
   const limited = limit > 0 ? entries.slice(0, limit) : entries;
   const shown = options["CountOnly"] === true ? [] : limited;
   const isKeysOnly = options["KeysOnly"] === true;
-  return rangeText(
-    shown.map(([key, entry]) => [key, isKeysOnly ? noContent : entry.value, entry.modRevision]),
-    entries.length,
-  );
+  return {
+    entries: isKeysOnly ? shown.map(([key, entry]) => [key, { ...entry, value: noContent }]) : shown,
+    count: entries.length,
+    deleted: 0,
+  };
 }
 
-type RangeEntry = readonly [key: string, content: string, modRevision: number];
-
-/** `count` is the number of keys in the range, which a limit does not reduce. */
-function rangeText(entries: readonly RangeEntry[], count: number): string {
-  return JSON.stringify([entries, count]);
-}
-
-const nothingRead = rangeText([], 0);
-
-/** The result of one operation in a transaction. A put has neither field. */
+/** The result of a range, or of one operation in a transaction. */
 interface OperationResult {
-  /** What the operation has read, as a `rangeText`. */
-  readonly range?: string;
-  /** The number of keys that it has deleted. */
-  readonly deleted?: number;
+  readonly entries: readonly (readonly [key: string, entry: Entry])[];
+  /** The number of keys in the range, which a limit does not reduce. */
+  readonly count: number;
+  readonly deleted: number;
 }
 
-function resultText({ range = nothingRead, deleted = 0 }: OperationResult): string {
-  return `${range}-${String(deleted)}`;
-}
+const nothingRead: OperationResult = { entries: [], count: 0, deleted: 0 };
 
-function transactionText(hasFailed: boolean, results: readonly string[]): string {
-  return `${String(hasFailed)} ${results.join(" ")}`;
-}
-
-function recordedRange(response: Fields): string {
-  const entries = asList(response["KVs"]).map(
-    (pair) => [asText(pair["Key"]), contentOf(pair["Value"]), asNumber(pair["ModRevision"])] as const,
+function matchesRange(recorded: Fields, { entries, count, deleted }: OperationResult): boolean {
+  const pairs = asList(recorded["KVs"]);
+  return (
+    asNumber(recorded["Count"]) === count &&
+    asNumber(recorded["Deleted"]) === deleted &&
+    pairs.length === entries.length &&
+    entries.every(([key, entry], at) => matchesEntry(pairs[at]!, key, entry))
   );
-  return rangeText(entries, asNumber(response["Count"]));
 }
 
-/** Compares only what the report has recorded: a partial response has just a revision. */
-function matchesRecorded(response: ExpectedResponse, recordedFields: Fields): boolean {
-  const revision = asNumber(recordedFields["Revision"]);
-  // Revisions begin at 1, so 0 means that none was recorded.
-  if (revision > 0 && revision !== response.revision) return false;
-  if (recordedFields["PartialResponse"] === true) return true;
-
-  const { Range: range, Txn: txn } = recordedFields;
-  if (typeof range === "object" && range !== null) return response.body === recordedRange(range as Fields);
-  if (typeof txn === "object" && txn !== null) return response.body === recordedTransaction(txn as Fields);
-  return true;
-}
-
-function recordedTransaction(response: Fields): string {
-  const results = asList(response["Results"]).map((result) =>
-    resultText({ range: recordedRange(result), deleted: asNumber(result["Deleted"]) }),
+function matchesEntry(recorded: Fields, key: string, { value, modRevision, version }: Entry): boolean {
+  return (
+    asText(recorded["Key"]) === key &&
+    contentOf(recorded["Value"]) === value &&
+    asNumber(recorded["ModRevision"]) === modRevision &&
+    // Older reports have no versions.
+    (asNumber(recorded["Version"]) || version) === version
   );
-  return transactionText(response["Failure"] === true, results);
+}
+
+function matchesTransaction(
+  recorded: Fields,
+  hasFailed: boolean,
+  results: readonly OperationResult[],
+): boolean {
+  const recordedResults = asList(recorded["Results"]);
+  return (
+    (recorded["Failure"] === true) === hasFailed &&
+    recordedResults.length === results.length &&
+    results.every((result, at) => matchesRange(recordedResults[at]!, result))
+  );
 }
 
 function isReadOnlyTxn(call: Call): boolean {

@@ -92,7 +92,7 @@ function textReadBy({ f, text }: StringCall): readonly string[] {
 }
 
 function textIn(entry: Call["result"]): string {
-  return (entry as { readonly value?: string }).value ?? "";
+  return (entry as { readonly value?: string } | null)?.value ?? "";
 }
 
 /** Whether a value that was read begins with the text; `reads` must be sorted. */

@@ -12,7 +12,7 @@ interface Entry {
 }
 
 /**
- * A store of strings whose keys are independent of each other. A key that was never written has "".
+ * A store of strings whose keys are independent of each other. A key that was never written has "", or nil.
  *
  *     put {key, value}
  *     append {key, value}
@@ -66,7 +66,7 @@ function textReadBy(get: Call): string | undefined {
 }
 
 function entryOf(value: Json): Entry {
-  const { key, value: text } = value as { readonly key?: Json; readonly value?: Json };
+  const { key, value: text } = fieldsOf(value);
   return {
     key: typeof key === "string" ? key : JSON.stringify(key ?? null),
     value: typeof text === "string" ? text : "",
@@ -100,5 +100,6 @@ function refuseMalformedEntry(call: Call): string | undefined {
   // A get has its text in the response, which is undefined if it was not answered.
   const entry = call.f === "get" ? call.result : call.argument;
   if (entry === undefined || typeof fieldsOf(entry)["value"] === "string") return undefined;
+  if (call.f === "get" && (entry === null || fieldsOf(entry)["value"] === null)) return undefined;
   return `${call.f} needs {key, value} with a text for value, not ${JSON.stringify(entry)}`;
 }

@@ -1,13 +1,13 @@
 import type { Json } from "../../json.ts";
 import type { SequentialSpecification } from "../specification.ts";
-import { refusal, refuseNoList, withoutRefused } from "./refusal.ts";
+import { refusal, refuseNoList, withNilAs, withoutRefused } from "./refusal.ts";
 
 /** A list that grows at its end: `append v`, `read` -> every element in order. */
 export function appendList(initial: readonly Json[] = []): SequentialSpecification<readonly Json[]> {
   return {
     name: "append-list",
     dataType: "append-list",
-    interpret: (recorded) => withoutRefused(recorded, "append"),
+    interpret: (recorded) => withNilAs(withoutRefused(recorded, "append"), "read", []),
     refuse: (call) => refusal(call, ["append", "read"]) ?? refuseNoList(call),
     initial,
     key: textOf,

@@ -1,6 +1,6 @@
 import { type Json, fieldsOf } from "../../json.ts";
 import type { Call, RecordedCall, SequentialSpecification } from "../specification.ts";
-import { refusal, refuseNullElement, withoutRefused } from "./refusal.ts";
+import { refusal, refuseNullElement, withNilAs, withoutRefused } from "./refusal.ts";
 
 /*
  * A *drain* dequeues until the queue is empty. It is not atomic, so it is checked as several dequeues:
@@ -41,7 +41,8 @@ export function fifoQueue(initial: readonly Json[] = []): SequentialSpecificatio
     name: "queue",
     dataType: "queue",
     begins: initial,
-    interpret: (recorded) => expandDrains(withoutRefused(recorded, "enqueue"), initial.length),
+    interpret: (recorded) =>
+      expandDrains(withNilAs(withoutRefused(recorded, "enqueue"), "drain", []), initial.length),
     refuse: (call) =>
       refusal(call, ["enqueue", "dequeue", "drain"]) ??
       refuseNullElement(call, "enqueue") ??
@@ -126,7 +127,7 @@ function dequeuesOfDrain<Recorded extends RecordedCall>(call: Recorded, drain: n
 }
 
 function refuseMalformedDrain({ f, result }: Call): string | undefined {
-  if (f !== "drain" || result === undefined) return undefined;
+  if (f !== "drain" || result === undefined || result === null) return undefined;
   const taken = fieldsOf(result)["unordered"] ?? result;
   if (Array.isArray(taken)) return undefined;
   return `drain answers the list of what it took, not ${JSON.stringify(result)}`;

@@ -28,7 +28,7 @@ function isPair(value: Json): boolean {
 
 /** Refuses a `read` of a collection whose response is not a list. */
 export function refuseNoList(call: Call): string | undefined {
-  if (call.f !== "read" || call.result === undefined || Array.isArray(call.result)) return undefined;
+  if (call.f !== "read" || Array.isArray(call.result ?? [])) return undefined;
   return `read answers the list of all elements, not ${JSON.stringify(call.result)}`;
 }
 
@@ -50,4 +50,17 @@ export function withoutRefused<Recorded extends RecordedCall>(
   const isRefused = ({ f, argument, result }: Recorded): boolean =>
     f === insertion && result === false && argument !== false;
   return calls.some(isRefused) ? calls.filter((call) => !isRefused(call)) : calls;
+}
+
+/**
+ * The calls, with `empty` in place of each response nil to `f`. Many stores answer nil for an object that
+ * nobody has written yet.
+ */
+export function withNilAs<Recorded extends RecordedCall>(
+  calls: readonly Recorded[],
+  f: string,
+  empty: Json,
+): readonly Recorded[] {
+  const isNil = (call: Recorded): boolean => call.result === null && call.f === f;
+  return calls.some(isNil) ? calls.map((call) => (isNil(call) ? { ...call, result: empty } : call)) : calls;
 }

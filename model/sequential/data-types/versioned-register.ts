@@ -14,7 +14,8 @@ export type VersionedState = { readonly data: string | null; readonly version: n
  *
  * A result is what the server answered: `{data, stat}` with the fields that the operation has (of the Stat
  * only `version` is looked at), or `{error}` with a definite error: BadVersion, NoNode and NodeExists
- * describe the znode, any other error says nothing about it. Errors never change the state. Not for znodes
+ * describe the znode, any other error says nothing about it. A read may answer nil for a znode that
+ * is absent, or empty in version 0. Errors never change the state. Not for znodes
  * that vanish with their session.
  */
 export function versionedRegister(
@@ -77,6 +78,9 @@ function stepOfZnode(state: VersionedState, call: Call): readonly VersionedState
   // Without a response, the state alone decides whether the call succeeds.
   if (call.result === undefined)
     return error === undefined ? [applyRequest(state, call.f, request)] : [state];
+
+  if (call.result === null && (call.f === "getData" || call.f === "exists"))
+    return state === "absent" || (state.version === 0 && !state.data) ? [state] : [];
 
   const recordedError = errorOf(call.result);
   if (recordedError !== undefined) {

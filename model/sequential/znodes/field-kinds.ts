@@ -1,11 +1,11 @@
 import { isStat } from "../../history/events.ts";
 import { type Json, type JsonObject, isRecord } from "../../json.ts";
 import { servingRoles } from "./codes.ts";
+import { partErrorSpellings } from "./error-spellings.ts";
 import {
   type Spellings,
   integerText,
   modeSpellings,
-  partErrorSpellings,
   statFieldSpellings,
   statFields,
   watchModeSpellings,
@@ -30,7 +30,7 @@ export type FieldKind =
   | "a list of operations"
   | "a create mode"
   | "persistent or persistent-recursive"
-  | "children, data or any"
+  | "a kind of watch"
   | "an error of ZooKeeper";
 
 interface KindRules {
@@ -73,7 +73,7 @@ export const fieldKinds: { readonly [kind in FieldKind]: KindRules } = {
   "a list of operations": { is: Array.isArray },
   "a create mode": oneOf(modeSpellings),
   "persistent or persistent-recursive": oneOf(watchModeSpellings),
-  "children, data or any": oneOf(watcherKindSpellings),
+  "a kind of watch": oneOf(watcherKindSpellings),
   "an error of ZooKeeper": oneOf(partErrorSpellings),
 };
 

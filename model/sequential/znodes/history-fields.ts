@@ -11,7 +11,7 @@ import {
   responseFields,
 } from "./history-tables.ts";
 import type { ClientRequest, WatchEventType } from "./operations.ts";
-import { errorSpellings, eventTypeSpellings, reasonInWords } from "./spellings.ts";
+import { eventTypeSpellings } from "./spellings.ts";
 
 /*
  * Validates the fields of a history of znode operations (history-tables.ts). A history can come from
@@ -67,17 +67,10 @@ function alternatives(names: readonly string[]): string {
   return `${names.slice(0, -1).join(", ")} or ${names.at(-1)}`;
 }
 
-/**
- * Checks the field `error` of a completion. Throws InputError for one that is unknown, because a checker
- * would have to guess whether the request had an effect.
- */
+/** Throws InputError for a success that names an error. */
 export function checkError(completion: Event): void {
-  const { type, error, zxid = -1 } = completion;
-  if (type === "ok" && error !== undefined)
+  if (completion.type === "ok" && completion.error !== undefined)
     throw unusable(completion, "error to be absent, or the type fail");
-  if (type !== "fail" || (errorSpellings.get(error ?? "") === error && error !== undefined)) return;
-  if (zxid < 0 && reasonInWords.test(error ?? "")) return;
-  throw unusable(completion, `error to be an error of ZooKeeper, such as NoNode${butIs(error)}`);
 }
 
 /** Checks that a server's response has the right form for its operation. Throws InputError if it does not. */

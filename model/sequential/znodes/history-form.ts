@@ -1,3 +1,4 @@
+import { notSent, saysNotSent } from "./error-spellings.ts";
 import type { Event, Evidence } from "../../history/events.ts";
 import { type Json, type JsonObject, fieldsOf } from "../../json.ts";
 import type { Zxid } from "../../zxid.ts";
@@ -92,7 +93,8 @@ export function znodeCompletion(
   const { session, server } = connection;
   // "fail" says that the request had no effect. "info" says that it may have had one, or may yet have one.
   if (outcome.outcome === "unsent") {
-    return { process, type: "fail", f, value, session, server, error: outcome.reason };
+    const error = saysNotSent(outcome.reason) ? outcome.reason : `${notSent}: ${outcome.reason}`;
+    return { process, type: "fail", f, value, session, server, error };
   }
   if (outcome.outcome === "unknown") {
     return { process, type: "info", f, value, session, server, xid: outcome.xid, error: outcome.reason };

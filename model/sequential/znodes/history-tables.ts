@@ -34,7 +34,7 @@ export const requestFields: { readonly [op in Op]: readonly Field[] } = {
   sync: [path],
   multi: [["operations", "a list of operations"]],
   addWatch: [path, ["mode", "persistent or persistent-recursive"]],
-  removeWatches: [path, ["kind", "children, data or any"]],
+  removeWatches: [path, ["kind", "a kind of watch"]],
   setWatches: [
     ["relativeZxid", "integer"],
     ["data", "a list of text"],
@@ -52,7 +52,7 @@ export const requestFields: { readonly [op in Op]: readonly Field[] } = {
   multiRead: [["operations", "a list of operations"]],
   getEphemerals: [["prefix", "text", "optional"]],
   getAllChildrenNumber: [path],
-  checkWatches: [path, ["kind", "children, data or any", "optional"]],
+  checkWatches: [path, ["kind", "a kind of watch", "optional"]],
   whoAmI: [],
 };
 

@@ -23,6 +23,7 @@ export type { FieldKind } from "./field-kinds.ts";
 export * from "./history-tables.ts";
 export * from "./normalize-event.ts";
 export * from "./spellings.ts";
+export * from "./error-spellings.ts";
 export * from "./history-form.ts";
 
 export * from "./backlog.ts";
@@ -33,3 +34,4 @@ export * from "./server-traits.ts";
 export { ownerOf } from "./new-node.ts";
 export type { PreparedNode } from "./outstanding-changes.ts";
 export { shownIdentities } from "./queries.ts";
+export { isErrorOfTree, outcomeOfFailure } from "./failures.ts";

@@ -11,7 +11,9 @@ import {
   watchEventFields,
 } from "./history-tables.ts";
 import type { ClientRequest, ErrorCode } from "./operations.ts";
-import { errorSpellings, eventTypeSpellings, partErrorSpellings } from "./spellings.ts";
+import { eventTypeSpellings } from "./spellings.ts";
+import { errorNamed, notUnderstood, partErrorSpellings } from "./error-spellings.ts";
+import { outcomeOfFailure } from "./failures.ts";
 
 type Fields = Record<string, Json | undefined>;
 
@@ -64,21 +66,29 @@ function normalizeOperation(event: Fields, op: ClientRequest["op"], value: Field
   normalizeFields(value, responseFields(op));
   for (const result of recordsIn(compound && value[compound.resultsField]))
     normalizeFields(result, compound!.results.get(result["op"] as string));
-  if (event["error"] !== undefined) normalizeError(event, event["error"]);
+  if (event["error"] !== undefined || event["type"] === "fail") normalizeError(event, event["error"] ?? null);
 }
 
 function normalizeError(event: Fields, given: Json): void {
-  const error = errorSpellings.get(given as string);
+  const error = errorNamed(given);
   const isNone =
     given === null || (event["type"] === "ok" && partErrorSpellings.get(given as string) === "ok");
   setOrDelete(event, "error", isNone ? null : (error ?? given));
 
+  if (event["type"] !== "fail") return;
+
+  const { zxid, xid, session } = event;
   // Only the reply's header shows that a server has sent such an error, and a client does not reveal its xid.
-  const isFromServer =
-    event["zxid"] !== undefined && (event["xid"] !== undefined || given === "SessionExpired");
-  if (event["type"] !== "fail" || !clientErrors.has(error) || isFromServer) return;
+  const isFromServer = zxid !== undefined && (xid !== undefined || given === "SessionExpired");
+  // Other data types have a `create` or `delete` too. There, `fail` means what it says.
+  const isOfZookeeper = session !== undefined || zxid !== undefined;
+  const isUnknown = clientErrors.has(error)
+    ? !isFromServer
+    : isOfZookeeper && outcomeOfFailure(event["error"], Number(zxid ?? -1)) === "unknown";
+  if (!isUnknown) return;
   event["type"] = "info";
   delete event["zxid"];
+  if (error === undefined) event["error"] = notUnderstood + JSON.stringify(given);
 }
 
 function normalizeWatchEvent(event: Fields, value: Fields): void {

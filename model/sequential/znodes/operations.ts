@@ -50,7 +50,7 @@ export type CheckRequest = { readonly op: "check"; readonly path: string; readon
 export type SubRequest = CreateRequest | DeleteRequest | SetDataRequest | CheckRequest;
 
 export type AddWatchMode = "persistent" | "persistent-recursive";
-export type WatcherKind = "children" | "data" | "any";
+export type WatcherKind = "children" | "data" | "any" | AddWatchMode;
 
 export type ZnodeRequest =
   | SubRequest

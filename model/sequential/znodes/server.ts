@@ -17,7 +17,7 @@ import { countBelow, ephemeralsBelow, shownIdentities } from "./queries.ts";
 import { latestFeatures, type ServerFeatures } from "./server-version.ts";
 import type { Applied, TransactionBody, TransactionHeader } from "./transactions.ts";
 import { type TreeListener, ZnodeTree } from "./tree.ts";
-import { WatchManager } from "./watches.ts";
+import { WatchManager, watchesOfKind } from "./watches.ts";
 import { statOf, type Znode, ttlOf } from "./znode.ts";
 
 /** What a server answers from its own tree, without a transaction. */
@@ -242,20 +242,22 @@ export class ZnodeServer<Watcher> implements TreeListener {
     return { error: null, zxid, result: {} };
   }
 
-  /** The kinds "data" and "children" ask for standard watches, and "any" asks for every mode. */
   #hasWatch(path: string, kind: WatcherKind, watcher: Watcher): boolean {
-    const mode = kind === "any" ? "any" : "standard";
-    if (kind !== "data" && this.#childWatches.has(path, watcher, mode)) return true;
-    return kind !== "children" && this.#dataWatches.has(path, watcher, mode);
+    return this.#managersOf(kind).some((manager) => manager.has(path, watcher, watchesOfKind[kind].mode));
   }
 
   #removeWatches(path: string, kind: WatcherKind, watcher: Watcher): boolean {
-    if (kind === "data") return this.#dataWatches.remove(path, watcher, "standard");
-    if (kind === "children") return this.#childWatches.remove(path, watcher, "standard");
-    // Both removals must run, so they are not joined by `||` directly.
-    const children = this.#childWatches.remove(path, watcher, "any");
-    const data = this.#dataWatches.remove(path, watcher, "any");
-    return children || data;
+    // All removals must run, so `some` does not make them.
+    const removals = this.#managersOf(kind).map((manager) =>
+      manager.remove(path, watcher, watchesOfKind[kind].mode),
+    );
+    return removals.includes(true);
+  }
+
+  #managersOf(kind: WatcherKind): readonly WatchManager<Watcher>[] {
+    return watchesOfKind[kind].managers.map((name) =>
+      name === "data" ? this.#dataWatches : this.#childWatches,
+    );
   }
 
   /**

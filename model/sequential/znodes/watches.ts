@@ -1,4 +1,4 @@
-import type { Acl, WatchEvent, WatchEventType } from "./operations.ts";
+import type { Acl, WatchEvent, WatchEventType, WatcherKind } from "./operations.ts";
 import { parentPath } from "./paths.ts";
 import { latestFeatures, type ServerFeatures } from "./server-version.ts";
 
@@ -6,6 +6,20 @@ export type WatchMode = "standard" | "persistent" | "recursive";
 
 /** Which watches `has` and `remove` mean: those of one mode, or all. */
 type ModeFilter = WatchMode | "any";
+
+/** The watches that each kind of checkWatches and removeWatches means (DataTree.removeWatch). */
+export const watchesOfKind: {
+  readonly [kind in WatcherKind]: {
+    readonly managers: readonly ("data" | "children")[];
+    readonly mode: ModeFilter;
+  };
+} = {
+  children: { managers: ["children"], mode: "standard" },
+  data: { managers: ["data"], mode: "standard" },
+  any: { managers: ["children", "data"], mode: "any" },
+  persistent: { managers: ["children", "data"], mode: "persistent" },
+  "persistent-recursive": { managers: ["data"], mode: "recursive" },
+};
 
 /** The watches that one watcher has on one path. */
 type Modes = Readonly<Record<WatchMode, boolean>>;

@@ -110,6 +110,7 @@ const checkOutput: z.ZodType = z.object({
           })
           .optional()
           .describe("the object's initial value"),
+        assumedType: z.string().optional().describe("its type, if neither the file nor --as names one"),
         seconds: z.number().nonnegative().describe("time until the verdict, without reading the file"),
         windowSeconds: z
           .number()

@@ -12,7 +12,6 @@ import {
   modeSpellings,
   operationFieldNames,
   partErrorSpellings,
-  reasonInWords,
   reportFields,
   requestFields,
   responseFields,
@@ -80,7 +79,7 @@ const kinds: { readonly [kind in FieldKind]: z.ZodType } = {
   "a list of operations": z.array(z.unknown()),
   "a create mode": oneOf("createMode", modeSpellings),
   "persistent or persistent-recursive": oneOf("watchMode", watchModeSpellings),
-  "children, data or any": oneOf("watcherKind", watcherKindSpellings),
+  "a kind of watch": oneOf("watcherKind", watcherKindSpellings),
   "an error of ZooKeeper": named(
     "partError",
     z.union([error, z.literal([...partErrorSpellings.keys()].filter((each) => !errorSpellings.has(each)))]),
@@ -148,13 +147,11 @@ function eventsOfOperation(op: ClientRequest["op"]): z.ZodType {
 const anyOperation = named("operation", z.literal(operations.flatMap(namesOf)));
 const failedValue = z.looseObject({ results: listOfParts(compounds.multi.results).optional() });
 const withoutResult = [
-  named("rejected", kindOfEvent("fail", anyOperation, { value: failedValue, error })),
   named(
-    "unsent",
+    "failed",
     kindOfEvent("fail", anyOperation, {
-      value: z.looseObject({}),
-      error: z.string().regex(reasonInWords).nullish(),
-      zxid: z.literal(-1).nullish(),
+      value: failedValue,
+      error: z.union([error, z.string(), z.int()]).nullish(),
     }),
   ),
   named(

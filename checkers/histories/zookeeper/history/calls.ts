@@ -11,7 +11,9 @@ import {
   type ZnodeResult,
   checkError,
   checkResponse,
+  isErrorOfTree,
   isFinalRead,
+  outcomeOfFailure,
   noOwner,
 } from "../../../../model/sequential/znodes/index.ts";
 import type { Zxid } from "../../../../model/zxid.ts";
@@ -22,35 +24,10 @@ import { EventReference, type RecordedEvents } from "../../../verdicts/recorded-
 /** `rejected`: the server answered with an error. `unsent`: the request certainly never reached a server. */
 export type CallOutcome = "ok" | "rejected" | "unsent" | "unknown";
 
-/** The names of ZooKeeper's errors. A `fail` with any other text was never sent. */
-const errorName = /^[A-Z][A-Za-z]+$/;
-
-/** Errors that the leader returns when it prepares a write. Such a write has its own transaction. */
-const leaderErrors: ReadonlySet<string> = new Set<ErrorCode>([
-  "BadArguments",
-  "BadVersion",
-  "InvalidACL",
-  "NoAuth",
-  "NoChildrenForEphemerals",
-  "NoNode",
-  "NodeExists",
-  "NotEmpty",
-  "QuotaExceeded",
-  "RuntimeInconsistency",
-]);
-
-/**
- * True for the errors that a server finds in its tree. With any other, such as ThrottledOp, it refuses a
- * request without looking.
- */
-export function isErrorOfTree(error: string): boolean {
-  return leaderErrors.has(error);
-}
-
 function outcomeIn({ type, zxid = -1, error = "" }: Event): CallOutcome {
   if (type === "info") return "unknown";
   if (type === "ok") return "ok";
-  return leaderErrors.has(error) || (zxid >= 0 && errorName.test(error)) ? "rejected" : "unsent";
+  return outcomeOfFailure(error, zxid);
 }
 
 /** Above every index of an event, and small enough for V8 to store without an object. */
@@ -165,7 +142,7 @@ export class ZnodeCall {
     // The end of a local session is no transaction, so its reply has the zxid of another one.
     if (op === "closeSession" && !globalSessions.has(this.session)) return;
     // A write that the leader rejects still becomes a transaction, with a zxid of its own.
-    const isTransaction = this.isWrite && (this.outcome === "ok" || leaderErrors.has(error));
+    const isTransaction = this.isWrite && (this.outcome === "ok" || isErrorOfTree(error));
     if (isTransaction && hasZxid(this)) this.#flags |= flags.hasOwnZxid;
   }
 

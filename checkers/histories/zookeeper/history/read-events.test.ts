@@ -67,10 +67,14 @@ describe("a call", () => {
       outcome: "rejected",
       hasOwnZxid: false,
     });
-    // A zxid says that a server has answered, so its error must be known.
-    for (const evidence of [{ error: "no connection", zxid: 4 }, { zxid: 4 }])
-      expect(() => lastOf(build().fail(0, request, evidence))).toThrow("expected error to be");
-    for (const evidence of [{ error: "ConnectionLoss" }, { error: "no connection" }, {}])
+    for (const evidence of [
+      { error: "no connection", zxid: 4 },
+      { zxid: 4 },
+      { error: "ConnectionLoss" },
+      {},
+    ])
+      expect(lastOf(build().fail(0, request, evidence)).outcome).toBe("unknown");
+    for (const evidence of [{ error: "not connected" }, { error: "not connected: no route" }])
       expect(lastOf(build().fail(0, request, evidence))).toMatchObject({
         outcome: "unsent",
         error: undefined,

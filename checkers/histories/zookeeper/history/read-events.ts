@@ -17,6 +17,7 @@ import {
   checkedOperation,
   createsEphemeral,
   noOwner,
+  notUnderstood,
   parseInitialZnode,
   parseServerFact,
   parseSessionEvent,
@@ -65,6 +66,7 @@ export class CallReader {
   readonly #initialZnodes: InitialZnode[] = [];
   readonly #endedByFault = new Map<string, number>();
   readonly #otherOperationCounts = new Map<string, number>();
+  readonly #unknownErrorCounts = new Map<string, number>();
   readonly #otherResponses: OtherResponse[] = [];
   /** By process: the index of its last such read. */
   readonly #otherRequests = new Map<Event["process"], number>();
@@ -92,6 +94,10 @@ export class CallReader {
     call.complete(event, this.#paths, this.#globalSessions);
     this.#noteGlobalSession(call);
     this.#completions.add(call);
+    if (event.error?.startsWith(notUnderstood) === true) {
+      const text = event.error.slice(notUnderstood.length);
+      this.#unknownErrorCounts.set(text, (this.#unknownErrorCounts.get(text) ?? 0) + 1);
+    }
   }
 
   /** Only a global session can own a znode. */
@@ -157,6 +163,7 @@ export class CallReader {
       endedByFault: this.#endedByFault,
       attempts: this.#attempts,
       otherOperationCounts: this.#otherOperationCounts,
+      unknownErrorCounts: this.#unknownErrorCounts,
       otherResponses: this.#otherResponses,
       unknown: this.#firstUnknownRequest,
     };

@@ -76,6 +76,8 @@ export interface ZookeeperHistory extends CallLists {
    * no check uses.
    */
   readonly otherOperationCounts: ReadonlyMap<string, number>;
+  /** The number of failures whose outcome is unknown because their error is, by its text as JSON. */
+  readonly unknownErrorCounts: ReadonlyMap<string, number>;
   readonly otherResponses: readonly OtherResponse[];
   /** The first request that is not an operation of ZooKeeper, and its position for messages. */
   readonly unknown: UnknownRequest | undefined;

@@ -73,7 +73,7 @@ const watching = fc
     fc.constantFrom(true, true, true, false),
     paths,
     fc.nat(13),
-    fc.constantFrom("any" as const, "any" as const, "data" as const, "children" as const),
+    fc.constantFrom(...(["any", "any", "data", "children", "persistent", "persistent-recursive"] as const)),
   )
   .map(([watch, path, kind, removed]): ZnodeRequest => {
     if (kind === 0) return { op: "addWatch", path, mode: "persistent" };
@@ -126,8 +126,14 @@ class ClientWatches {
     if (request.op === "addWatch")
       this.#paths[request.mode === "persistent" ? "persistent" : "persistentRecursive"].add(request.path);
     if (request.op === "removeWatches" && error === null) {
-      const { data, exists, children } = this.#paths;
-      const removed = { any: Object.values(this.#paths), data: [data, exists], children: [children] };
+      const { data, exists, children, persistent, persistentRecursive } = this.#paths;
+      const removed = {
+        data: [data, exists],
+        children: [children],
+        persistent: [persistent],
+        "persistent-recursive": [persistentRecursive],
+        any: Object.values(this.#paths),
+      };
       for (const paths of removed[request.kind]) paths.delete(request.path);
     }
     if (!("watch" in request) || request.watch !== true) return;

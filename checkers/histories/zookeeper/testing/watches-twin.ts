@@ -152,6 +152,8 @@ function withoutRemoved(watches: readonly Watch[], isOld: boolean, call: ZnodeCa
   const isRemoved = ({ manager, mode, path }: Watch): boolean => {
     if (path !== call.path) return false;
     if (kind === "any") return true;
+    if (kind === "persistent") return isOld || mode === "persistent";
+    if (kind === "persistent-recursive") return manager === "data" && (isOld || mode === "recursive");
     return manager === (kind === "data" ? "data" : "child") && (isOld || mode === "standard");
   };
   return watches.filter((watch) => !isRemoved(watch));

@@ -1,3 +1,4 @@
+import { type WatcherKind, watchesOfKind } from "../../../../model/sequential/znodes/index.ts";
 import type { Zxid } from "../../../../model/zxid.ts";
 import { appendTo, getOrCreate } from "../../../support/collections.ts";
 import type { ZnodeCall } from "../history/calls.ts";
@@ -125,13 +126,15 @@ export class WatchTable {
 
   /** The watches that a checkWatches or removeWatches may mean, and whether it surely does. */
   *#selectedBy({ path, request: { kind } }: ZnodeCall): Generator<readonly [HeldWatch, boolean]> {
-    for (const manager of managers.filter((each) => kind === each || !managers.includes(kind as Manager))) {
+    // Some recorders leave out the kind of a checkWatches.
+    const meant = watchesOfKind[(kind as WatcherKind | undefined) ?? "any"];
+    for (const manager of meant.managers) {
       for (const mode of modes) {
         const watch = this.placed.get(path)?.[manager][mode].at(-1);
         if (watch === undefined || watch.possibleUpTo <= this.#zxid) continue;
-        // Since 3.9, the kinds "data" and "children" mean only one-shot watches.
-        if (kind !== manager) yield [watch, kind === "any"];
-        else if (mode === "one-shot") yield [watch, true];
+        if (meant.mode === "any") yield [watch, kind !== undefined];
+        else if (meant.mode === (mode === "one-shot" ? "standard" : mode)) yield [watch, true];
+        // Before 3.9, a kind means the watches of all modes.
         else if (this.#modesCoexist !== true) yield [watch, this.#modesCoexist === false];
       }
     }
@@ -159,7 +162,9 @@ export class WatchTable {
       );
     const halves = managers.map((manager) => this.placed.get(path)?.[manager].persistent.at(-1));
     const removesHalf =
-      op === "removeWatches" && call.request["kind"] !== "any" && held?.mode === "persistent";
+      op === "removeWatches" &&
+      managers.includes(call.request["kind"] as Manager) &&
+      held?.mode === "persistent";
     return removesHalf && halves.every((half) => half && this.#isHeld(half))
       ? wrong("NoWatcher", "half-removed-watch")
       : [];

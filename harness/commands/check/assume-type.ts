@@ -1,0 +1,73 @@
+import { acceptedBy, operationsOf } from "../../../checkers/histories/linearizability/index.ts";
+import { namedChecks } from "../../../checkers/histories/recipes/index.ts";
+import type { Outcome } from "../../../checkers/index.ts";
+import { InputError } from "../../../model/errors.ts";
+import { type Event, bystanders } from "../../../model/history/index.ts";
+import { namedSpecifications } from "../../../model/sequential/data-types/index.ts";
+import type { CheckFlags } from "./flags.ts";
+import type { HistoryFile } from "./history-file.ts";
+import { historyTypes } from "./history-types.ts";
+
+/**
+ * Checks a history that names no type as each type that accepts all its operations. If they agree, the result
+ * of the first counts. Otherwise, or if there is none, throws InputError.
+ */
+export async function checkAsAssumedType<Result extends { readonly verdict: Outcome }>(
+  input: HistoryFile,
+  flags: CheckFlags,
+  checkAs: (type: string) => Promise<Result>,
+): Promise<Result & { readonly assumedType: string }> {
+  const accepting = acceptingTypes(input, flags);
+  const results = new Map<string, Result>();
+  let refusal: InputError | undefined;
+  for (const { name, isAssumed, weakerThan = [] } of historyTypes) {
+    if (!accepting.has(name) || isAssumed === false) continue;
+    if (weakerThan.some((stricter) => results.get(stricter)?.verdict === "holds")) continue;
+    try {
+      results.set(name, await checkAs(name));
+    } catch (error) {
+      // An option such as --initial can rule a type out.
+      if (!(error instanceof InputError)) throw error;
+      refusal ??= error;
+    }
+  }
+
+  const [first] = results;
+  if (first === undefined) throw refusal ?? noTypeError(input);
+  const [assumedType, result] = first;
+  if ([...results.values()].every(({ verdict }) => verdict === result.verdict))
+    return { ...result, assumedType };
+  const list = [...results].map(([name, { verdict }]) => `${name} (${verdict})`).join(", ");
+  throw new InputError(`${input.file}: the verdict depends on the type: ${list}`, "choose one with --as");
+}
+
+function acceptingTypes({ history, loaded }: HistoryFile, flags: CheckFlags): ReadonlySet<string> {
+  const operations = operationsOf(history.events, (event) => loaded!.locate(event));
+  const accepts = acceptedBy(operations, {
+    independentKeys: flags.independentKeys === true ? "always" : true,
+  });
+  // A semaphore needs some number of permits, and accepts the same operations with each.
+  const objects = namedSpecifications.filter((type) =>
+    accepts(type.make(type.initial !== undefined && type.initial.assumed === undefined ? 1 : undefined)),
+  );
+  const functions = functionsIn(history.events);
+  const recipes = namedChecks.filter((recipe) => functions.every((f) => recipe.covers(f)));
+  return new Set([...objects, ...recipes].map(({ name }) => name));
+}
+
+function functionsIn(events: readonly Event[]): readonly string[] {
+  const functions = new Set<string>();
+  for (const { type, process, f } of events)
+    if (type === "invoke" && !bystanders.has(process)) functions.add(f);
+  return [...functions];
+}
+
+const shownFunctionsMax = 8;
+
+function noTypeError({ file, history }: HistoryFile): InputError {
+  const shown = functionsIn(history.events).slice(0, shownFunctionsMax);
+  return new InputError(
+    `${file}: no type accepts all its operations (${shown.map((f) => JSON.stringify(f)).join(", ")})`,
+    "name the nearest one with --as to see what it refuses; zabcheck check --help-all lists them",
+  );
+}
