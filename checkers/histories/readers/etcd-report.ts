@@ -117,6 +117,9 @@ export class EtcdReportReader implements HistoryReader {
     this.#files.add(this.#file);
     this.#addEvent(callTime, { process, type: "invoke", f, value: argument });
     if (isAnswered) this.#addEvent(returnTime, { process, type: "ok", f, value: response as Json });
+    // After a failed read, a client continues under the same number. An operation without end may return at 2^63.
+    else if (Number(returnTime) > Number(callTime) && Number(returnTime) < 2 ** 62)
+      this.#addEvent(returnTime, { process, type: "info", f, value: argument });
   }
 
   #parseOperation(text: string): ReportedOperation {

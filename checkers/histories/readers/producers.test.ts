@@ -71,3 +71,8 @@ test.each([
 ])("etcd's report with a wrong %s is violated", async (_, pattern, replacement) => {
   expect(await etcdVerdict(pattern, replacement)).toBe("violated");
 });
+
+test("a client of etcd continues after a read that has failed", async () => {
+  const failure = /("Range": \{\s*"KVs"[^]*?"Error": )""/;
+  expect(await etcdVerdict(failure, '$1"context deadline exceeded"')).toBe("holds");
+});
