@@ -4,7 +4,7 @@ import { unknownBlame } from "../../verdicts/blame.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import type { GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
 import { beginCheck } from "../../verdicts/checks/index.ts";
-import { isErrorOfTree } from "../zookeeper/history/calls.ts";
+import { isErrorOfTree } from "../../../model/sequential/znodes/index.ts";
 
 export interface AccountOptions {
   /** The prefix of the accounts' paths. */
