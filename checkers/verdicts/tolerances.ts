@@ -136,6 +136,15 @@ export function sumTolerated(parts: Iterable<ToleratedField>): ToleratedField {
   return tally.field;
 }
 
+/** The same for verdicts whose cases overlap: the highest count of each tolerance. */
+export function mostTolerated(parts: readonly ToleratedField[]): ToleratedField {
+  const counts = parts.flatMap(({ tolerated = {} }) => Object.entries<number>(tolerated));
+  // Of entries with one name, the last counts.
+  return counts.length === 0
+    ? {}
+    : { tolerated: Object.fromEntries(counts.toSorted(([, a], [, b]) => a - b)) };
+}
+
 /** "torn logs (2), fuzzy snapshots (1)" */
 export function describeTolerated(tolerated: Tolerated): string {
   return Object.entries<number>(tolerated)

@@ -146,7 +146,10 @@ async function buildOutcome(
   // Reading and checking alternate, so the time for reading is whatever the checks have not used.
   const readSeconds = (performance.now() - beganMs) / 1000 - seconds;
   if (report !== undefined)
-    await writeHistoryPage(report, { file, format: "pcap", events }, checks, warnings, observations);
+    await writeHistoryPage(report, { file, format: "pcap", events }, checks, warnings, {
+      observations,
+      withoutEvidence,
+    });
   return {
     file,
     format: "pcap",

@@ -55,11 +55,11 @@ async function checkHistory(input: HistoryFile, flags: CheckFlags): Promise<Chec
   const seconds = (performance.now() - startMs) / 1000;
   if (flags.report !== undefined) {
     const { writeHistoryPage } = await import("./history-page.ts");
-    const { checks, warnings, initial, observations, assumedType } = checked;
+    const { checks, warnings, initial, assumedType } = checked;
     const notes = [...warnings];
     if (assumedType !== undefined) notes.push(assumedTypeLine(assumedType));
     if (initial !== undefined) notes.push(initialLine(initial, input.format));
-    await writeHistoryPage(flags.report, input.loaded!, checks, notes, observations);
+    await writeHistoryPage(flags.report, input.loaded!, checks, notes, checked);
   }
   return { ...checked, seconds };
 }

@@ -34,8 +34,7 @@ export async function checkRun(directory: string, flags: CheckFlags): Promise<Fi
     saveAnalysis(run, analysis);
     await renderRun(directory);
   }
-  if (flags.report !== undefined)
-    await writeHistoryPage(flags.report, history, checks, warnings, observations);
+  if (flags.report !== undefined) await writeHistoryPage(flags.report, history, checks, warnings, analysis);
   return {
     file: directory,
     read: history.file,

@@ -1,8 +1,9 @@
 import { writeFileSync } from "node:fs";
-import type { FileHistory, Verdict, Observation } from "../../../checkers/index.ts";
+import type { FileHistory, Verdict } from "../../../checkers/index.ts";
 import { OperationError } from "../../../model/errors.ts";
 import type { Event, Finding } from "../../../model/index.ts";
 import { plural } from "../../../model/plural.ts";
+import type { FileOutcome } from "./file-outcome.ts";
 
 type ShownHistory = Pick<FileHistory, "file" | "format" | "events" | "lineOf">;
 
@@ -82,12 +83,14 @@ export async function writeHistoryPage(
   history: ShownHistory,
   verdicts: readonly Verdict[],
   notes: readonly string[],
-  observations?: readonly Observation[],
+  { observations, withoutEvidence = [] }: Pick<FileOutcome, "observations" | "withoutEvidence"> = {},
 ): Promise<void> {
   // The page's code is imported only now, so that a check without a report starts fast.
   const { headlineOf, renderHistory } = await import("../../../results/index.ts");
   const { events } = history;
   const facts = [`${plural(events.length, "event")}, ${history.format}`, ...notes];
+  if (withoutEvidence.length > 0)
+    facts.push(`Not checked, for lack of evidence: ${withoutEvidence.join(", ")}`);
   const timeOf = hasClock(events) ? undefined : drawnTimes(events);
   if (timeOf !== undefined) facts.push("The history has no clock, so events are drawn one millisecond apart");
   const lineOf = lineNumbers(history);

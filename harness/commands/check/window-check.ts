@@ -6,6 +6,7 @@ import {
   historyInMemory,
   loadEvidenceChecker,
 } from "../../../checkers/index.ts";
+import { mostTolerated } from "../../../checkers/verdicts/tolerances.ts";
 import { type Verdict, byWeight, storedVerdict } from "../../../checkers/verdicts/verdict.ts";
 import {
   HistoryWindow,
@@ -147,8 +148,8 @@ export class WindowCheck {
     if (verdicts.some(isViolated)) this.#violatingEvents ??= this.#window.events;
     for (const verdict of verdicts) {
       const before = this.#worstVerdicts.get(verdict.name);
-      if (before === undefined || outweighs(verdict, before))
-        this.#worstVerdicts.set(verdict.name, storedVerdict(verdict));
+      const kept = before === undefined || outweighs(verdict, before) ? storedVerdict(verdict) : before;
+      this.#worstVerdicts.set(verdict.name, { ...kept, ...mostTolerated([before ?? {}, verdict]) });
     }
     return steps;
   }
