@@ -118,10 +118,6 @@ test.each<[string, string, Json]>([
 });
 
 test.each<[string, string, Json | undefined]>([
-  ["fail setData", "error", "WrongVersion"],
-  ["fail setData", "error", "wrong version"],
-  ["fail setData", "error", -999],
-  ["fail setData", "error", undefined],
   ["ok setData", "error", "BadVersion"],
   ["ok setData", "zxid", "1:3"],
   ["ok setData", "value.stat.ephemeralOwner", "none"],
@@ -221,3 +217,13 @@ test("as a versioned register, each znode may begin absent or empty, but not bot
   expect(await check(historyOf(create, create), ...as)).toBe(1);
   expect(await check(historyOf(create), ...as, "--initial", '""')).toBe(1);
 });
+
+test.each(["WrongVersion", "wrong version", -999, undefined])(
+  "a failure with the error %j has an unknown outcome, and a warning",
+  async (error) => {
+    const { lines, at } = changed("fail setData", "error", error);
+    expect(schema.safeParse(lines[at]).success).toBe(true);
+    expect(await check(lines), stdout).toBe(0);
+    expect(stdout.replaceAll(/\s+/g, " ")).toContain("the outcome of 1 failed request counts as unknown");
+  },
+);
