@@ -120,6 +120,5 @@ function findClosedQuorumPort(server: TimedServer): BrokenLink[] {
     ({ failedJoins, hasFoundLeader, service }) => failedJoins > 0 || hasFoundLeader || service,
   );
   const call = attempt?.contacts.leaderCall;
-  const endedThere = /\bconnectToLeader\b|Failed connect to /.test(attempt?.failure ?? "");
-  return call !== undefined && endedThere ? [{ kind: "quorum-port", ...call }] : [];
+  return call !== undefined && attempt?.failedAt === "connection" ? [{ kind: "quorum-port", ...call }] : [];
 }

@@ -2,8 +2,6 @@ import { type ServerDisk, type Zxid, epochOf, successorOf } from "../../../model
 import { runsOf } from "../transaction-logs/index.ts";
 
 export interface RefusalKind {
-  /** What a server logs for it, unless only its disk tells it from another kind. */
-  readonly logPattern?: RegExp;
   /** What makes this server start, as a sentence. It never replaces or wipes a disk (README.md). */
   readonly remedy: string;
   /** For a remedy that changes what the server loads: whether this disk allows it. */
@@ -32,59 +30,49 @@ const noRemedy = "No remedy is known that is sure to keep its transactions";
 
 export const refusalKinds: { readonly [name in RefusalName]: RefusalKind } = {
   "no-snapshot": {
-    logPattern: /No snapshot found, but there are log entries/,
     remedy: "Start it once with snapshot.trust.empty=true",
     isSafe: (disk) => hasLogsAfter(disk, 0),
     causes:
       "an upgrade from 3.4, which writes no first snapshot (ZOOKEEPER-3056); deleted or truncated snapshots; a power cut before the first one was synced",
   },
   "bad-snapshots": {
-    logPattern: /Not able to find valid snapshots/,
     remedy: noRemedy,
     causes: "a failing disk, or an incomplete copy",
   },
   "empty-log": {
-    logPattern: /EOFException.*FileHeader\.deserialize|Unable to run quorum server.*EOFException/,
     remedy: "Move that log file, which has no transaction, out of its folder",
     isSafe: (disk) => hasLogsAfter(disk, validSnapshots(disk).at(-1) ?? 0),
     causes: "a full disk, or a crash, when the file was created (ZOOKEEPER-2332)",
   },
   "bad-log": {
-    logPattern: /CRC check failed|invalid magic number/,
     remedy: `${noRemedy}. zkTxnLogToolkit.sh shows the damaged records`,
     causes:
       "a failing disk, a power cut, an incomplete copy, or records larger than preAllocSize (padded-log)",
   },
   "long-record": {
-    logPattern: /Unreasonable length/,
     remedy: "Set -Djute.maxbuffer on all servers to more than the record's length",
     causes: "the end of a session with very many ephemeral znodes",
   },
   hole: {
-    logPattern: /Committed proposal cached out of order/,
     remedy: noRemedy,
     causes:
       "a deleted or truncated log file; an earlier disk error (ZOOKEEPER-4882) or synchronization (ZOOKEEPER-4925, crash-in-truncate); a leader that dropped it (cleared-queue)",
   },
   replay: {
-    logPattern: /Failed to fetch acls for/,
     remedy: "Move the newest snapshot out of its folder",
     isSafe: (disk) => hasLogsAfter(disk, validSnapshots(disk).at(-2)),
     causes: "an ACL that was replaced while the snapshot was written (ZOOKEEPER-4689)",
   },
   epoch: {
-    logPattern: /The (current|accepted) epoch, |Found .* in \S+Epoch/,
     remedy:
       "Write the epoch of its last zxid into currentEpoch, and the highest acceptedEpoch of all servers into acceptedEpoch. Keep a copy of both files, and never lower a number",
     isSafe: (disk) => hasLogsAfter(disk, validSnapshots(disk).at(-1) ?? 0),
     causes: "a crash or a full disk during an election (ZOOKEEPER-1653), or files of different times",
   },
   myid: {
-    logPattern: /myid file is missing|serverid .* is not a number/,
     remedy: "Write the server's number from zoo.cfg into myid",
   },
   "not-member": {
-    logPattern: /My id \d+ not in the peer list/,
     remedy:
       "If its configuration lists its address, write that line's number into myid. Otherwise add it to the ensemble",
   },
@@ -93,7 +81,6 @@ export const refusalKinds: { readonly [name in RefusalName]: RefusalKind } = {
       "Its myid is right. To bring it back, add its line to its dynamic configuration file, start it, and run reconfig -add",
   },
   folders: {
-    logPattern: /(Snapshot|Log) directory has (log|snapshot) files/,
     remedy: "Make dataDir and dataLogDir in zoo.cfg name the folders that have the snapshots and the logs",
     causes: "a dataLogDir that was added later, or a copy that has merged both folders",
   },
@@ -101,7 +88,6 @@ export const refusalKinds: { readonly [name in RefusalName]: RefusalKind } = {
     remedy: "Do not start it before dataLogDir in zoo.cfg names the folder that has the logs",
   },
   port: {
-    logPattern: /BindException/,
     remedy: "End the process that uses its port, or correct its address",
   },
 };

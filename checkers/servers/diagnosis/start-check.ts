@@ -56,18 +56,18 @@ export function remediesFor(servers: readonly ExaminedServer[]): readonly string
 }
 
 /** A disk that prevents the start decides. Otherwise the last state in the server's log does. */
-function adviceFor({ start, now, disk }: ExaminedServer): string | undefined {
+function adviceFor({ start, now, disk, terms, incarnations }: ExaminedServer): string | undefined {
   if (start?.starts === "no") return describeRemedy(refusalKinds[start.kind], disk);
 
-  const { state, reason = "" } = now;
-  const rejectsLeader = state === "joins" && /Leaders epoch, \S+ is less than accepted epoch/.test(reason);
-  if (rejectsLeader)
+  const { state, failedJoins } = now;
+  const lastFailure = failedJoins > 0 ? terms.findLast(({ failure }) => failure !== undefined) : undefined;
+  if (state === "joins" && lastFailure?.failedAt === "older leader")
     return "It has accepted a later epoch than its leader's. The others may have lost their data, so leave its files as they are. If the check one-history holds for all disks, restart the leader.";
 
   if (state !== "has failed") return undefined;
   // The disk does not explain the exit, or was not given. So we recognize the refusal by its logged error.
-  const refusal = Object.values(refusalKinds).find(({ logPattern }) => logPattern?.test(reason));
-  return refusal && describeRemedy(refusal);
+  const refusal = incarnations.at(-1)?.end?.refusal;
+  return refusal && describeRemedy(refusalKinds[refusal]);
 }
 
 function describeRemedy(refusal: RefusalKind, disk?: ExaminedServer["disk"]): string {

@@ -98,7 +98,7 @@ function isUnreachable(
   return all.some((peer) => {
     const terms = peer.incarnations.at(-1)?.terms ?? [];
     const contact = terms.at(-1)?.contacts.latestWith(id);
-    const isRefused = contact?.kind === "failed" && contact.error?.includes("Connection refused") === true;
+    const isRefused = contact?.kind === "failed" && contact.isRefused;
     const refusedMs = isRefused ? (contact.timeMs ?? 0) : 0;
     return (
       peer.now.state === "joins" &&

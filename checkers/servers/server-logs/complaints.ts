@@ -1,39 +1,20 @@
-import type { LogFindingKind, Severity, Zxid } from "../../../model/index.ts";
-import { complaintsMax } from "../../verdicts/sentences/index.ts";
-import { textOfException, type LogEntry } from "./log-entries.ts";
+import { type Classification, type Complaint, ComplaintTable, RepeatedHole } from "./complaint-table.ts";
+import { FollowUps } from "./follow-ups.ts";
 import {
   type Cause,
-  SnapshotWarnings,
-  digestMismatch,
-  mismatchedZxid,
-  ordinaryCause,
-  receivedSnapshot,
+  type ParsedEntry,
+  type ParsedException,
+  type Statement,
+  preventsStart,
   routineCauses,
-} from "./ordinary.ts";
-import { growsWithLoad, isExpectedInRun } from "./plain-warnings.ts";
+  shortened,
+  withoutNumbers,
+} from "./lines/index.ts";
+import { OvertakenCommit } from "./overtaken-commit.ts";
+import { Repeats } from "./repeats.ts";
 import { Rollovers } from "./rollovers.ts";
-import { type LogPattern, OvertakenCommit, preventsStart, signatures } from "./signatures.ts";
+import { SnapshotWarnings } from "./snapshot-warnings.ts";
 import { ToleranceTally } from "../../verdicts/tolerances.ts";
-
-/** Something in a server's log that is not an ordinary error. Equal ones are counted together. */
-export interface Complaint {
-  readonly kind: LogFindingKind;
-  readonly severity: Severity;
-  /** The defect that a user's pattern names. */
-  readonly issue?: string | undefined;
-  /** What to show if the kind says too little: the line, or the text of the user's pattern. */
-  readonly quote?: string;
-  /** The first occurrence as the server wrote it, on one line. `line` and `timeMs` are its place. */
-  readonly text: string;
-  readonly count: number;
-  readonly line: number;
-  readonly timeMs: number | undefined;
-  /**
-   * The zxid in each of the first lines, if they warn about a wrong digest, or about a transaction that was
-   * logged twice in a row ("Current zxid 7 is <= 7").
-   */
-  readonly zxids?: readonly Zxid[];
-}
 
 /** Whether a fault explains an error with this cause at that time, in ms on the log's clock. */
 export type Explains = (cause: Cause, timeMs: number | undefined) => boolean;
@@ -41,35 +22,15 @@ export type Explains = (cause: Cause, timeMs: number | undefined) => boolean;
 /** Whether a run's workload ran undisturbed by faults at that time, in ms on the log's clock. */
 export type IsQuiet = (timeMs: number) => boolean;
 
-const textCharactersMax = 300;
-/** A process logs why it exits just before it logs that it exits. An exception may come in between. */
-const reasonLinesMax = 60;
 /** An exception follows its announcement within this time, even if its thread has to wait for a processor. */
 const exceptionDelayMsMax = 1000;
 /** A thread can meet a server that is half stopped only this close to a time at which it does not serve. */
 const shutdownMsMax = 60_000;
 /** A server may still apply its DIFF or SNAP this long after it begins to serve. */
 const catchUpMsMax = 5000;
-const shutdownRace = /^java\.[\w.]+\.(NullPointer|RejectedExecution)Exception\b/;
-
-type Classification = Pick<Complaint, "kind" | "severity" | "issue" | "quote">;
 
 const severityOfVerdict = { violated: "violation", "known-defect": "anomaly", unknown: "undecided" } as const;
 
-/** Messages that usually announce an exception. Lines of other threads may come between the two. */
-const announcement =
-  /^(Unexpected|Exception|Error|Failed|Unable|Interrupted|Couldn't|Could not|Severe unrecoverable error)\b/;
-
-/** Printed by Java itself, bypassing the logger. */
-const endOfProcess =
-  /^# A fatal error has been detected by the Java Runtime Environment|^Terminating due to java\.lang\./;
-
-/** The audit log has the level ERROR for each refused write, such as one with a wrong version. */
-const auditRecord = /^session=0x\w+\s+user=.*\soperation=\w+\s.*\bresult=failure$/;
-
-/** A committed write failed on the server's own tree, so the response has no Stat to serialize. */
-export const responseWithoutStat: RegExp =
-  /^java\.lang\.NullPointerException\b.* at (Create2|SetData|SetACL)Response\.serialize\b/;
 const commitFailed: Classification = { kind: "commit-failed", severity: "undecided" };
 
 const lateLogThread: Classification = { kind: "log-thread-outlives-term", severity: "anomaly" };
@@ -78,23 +39,8 @@ const lateLogThread: Classification = { kind: "log-thread-outlives-term", severi
  * At the end of a term, a server reads its newest log, and finds a file without a header. It could read its
  * logs at its start. So unless its disk has failed since, its log thread is still creating that file.
  */
-function findsUnfinishedLog(exception: string, { message }: LogEntry): boolean {
-  return (
-    message === "Error updating DB" && /^java\.io\.EOFException.* at FileHeader\.deserialize/.test(exception)
-  );
-}
-
-/** Such a request can never succeed. A port scanner causes the same exception, but has no session. */
-function refusesLongRequest(exception: string, { message }: LogEntry): boolean {
-  return exception.startsWith("java.io.IOException: Len error") && /\bof session 0x0*[1-9a-f]/.test(message);
-}
-
-/** A server that cannot load its database logs the exception, and then again as the cause of this one. */
-const failedStart = /^java\.lang\.RuntimeException: Unable to run quorum server\b.*?; caused by ([^;]+)/;
-
-function wraps(exception: string, inner: string): boolean {
-  const firstLineOfCause = failedStart.exec(exception)?.[1];
-  return firstLineOfCause !== undefined && inner.startsWith(`${firstLineOfCause} at `);
+function findsUnfinishedLog(exception: Statement, { says }: ParsedEntry): boolean {
+  return says.cannotReplay !== undefined && exception.says.logWithoutHeader !== undefined;
 }
 
 /**
@@ -115,7 +61,6 @@ export class Complaints {
   readonly #explains: Explains;
   readonly #isQuiet: IsQuiet | undefined;
   readonly #repeats = new Repeats();
-  readonly #patterns: readonly LogPattern[];
   readonly #complaints = new ComplaintTable();
   readonly #repeatedHole = new RepeatedHole(this.#complaints);
   readonly #ordinary = new Map<Cause, number>();
@@ -124,7 +69,7 @@ export class Complaints {
   readonly #rollovers: Rollovers;
   readonly #commit = new OvertakenCommit();
   /** The errors that have announced an exception which has not come yet, the oldest first. */
-  readonly #announcements: LogEntry[] = [];
+  readonly #announcements: ParsedEntry[] = [];
   /**
    * True if the server has reported a tree that differs from the leader's, and has received no snapshot
    * since.
@@ -132,7 +77,7 @@ export class Complaints {
   #hasDiverged = false;
   /** True once the server has logged a disk error, whether or not a fault explains it. */
   #hasDiskFailed = false;
-  /** The newest error about a damaged file, if it came after a disk error. */
+  /** The headline of the newest exception about a damaged file, if it came after a disk error. */
   #damageAfterDiskError: string | undefined;
   /**
    * How many elections the server has begun. It can only vote after it has loaded its database. So two
@@ -140,19 +85,18 @@ export class Complaints {
    */
   #elections = 0;
   /** The entry with which the server began to serve, while it does. */
-  #service: LogEntry | undefined;
+  #service: ParsedEntry | undefined;
   /** Errors in the middle of a term that are ordinary only if it ends soon. */
-  readonly #races: { readonly text: string; readonly entry: LogEntry }[] = [];
+  readonly #races: { readonly error: Statement; readonly entry: ParsedEntry }[] = [];
   /** How often it has begun to serve since a disk error that a fault explains. */
   #termsSinceDiskError = Infinity;
   #hasLoggedAgain = false;
 
-  constructor(explains: Explains, patterns: readonly LogPattern[], firstCounter: number, isQuiet?: IsQuiet) {
+  constructor(explains: Explains, firstCounter: number, isQuiet?: IsQuiet) {
     this.#snapshotWarnings = new SnapshotWarnings(firstCounter);
     this.#rollovers = new Rollovers(firstCounter);
     this.#explains = explains;
     this.#isQuiet = isQuiet;
-    this.#patterns = patterns;
   }
 
   get all(): readonly Complaint[] {
@@ -163,12 +107,12 @@ export class Complaints {
     return this.#ordinary;
   }
 
-  read(entry: LogEntry, isServing: boolean): void {
-    const { message, text, exceptions } = entry;
-    if (auditRecord.test(message) && exceptions.length === 0) return;
+  read(entry: ParsedEntry, isServing: boolean): void {
+    const { says, exceptions } = entry;
+    if (says.auditsRefusal && exceptions.length === 0) return;
     this.#trackService(entry, isServing);
     this.#recordAnnouncementsBefore((entry.timeMs ?? -Infinity) - exceptionDelayMsMax);
-    if (message.startsWith("New election. ")) this.#elections++;
+    if (says.election) this.#elections++;
     this.#rollovers.read(entry);
     // A rollover causes an election, with all of its warnings.
     if (this.#rollovers.hasJustEndedEpoch) this.#repeats.clear();
@@ -177,21 +121,21 @@ export class Complaints {
     if (this.#snapshotWarnings.isHarmless(entry)) return this.#countOrdinary("fuzzy snapshots");
 
     // Only a mismatch of digests that is no false alarm shows that the tree has diverged.
-    if (receivedSnapshot.test(message)) this.#hasDiverged = false;
-    else this.#hasDiverged ||= digestMismatch.test(message);
+    if (says.snap) this.#hasDiverged = false;
+    else this.#hasDiverged ||= says.digestMismatch !== undefined;
 
-    if (!this.#tryRecordUserPattern(text, entry)) this.#recordMessage(entry);
+    if (!this.#tryRecordUserPattern(entry.message.userPattern, entry.quote, entry))
+      this.#recordMessage(entry);
     for (const exception of exceptions) {
-      const line = textOfException(exception);
       const isRecorded =
-        this.#tryRecordUserPattern(line, entry) ||
-        this.#tryRecordSymptom(line, entry) ||
-        this.#tryRecordLongRequest(line, entry);
-      if (!isRecorded) this.#recordError(line, entry);
+        this.#tryRecordUserPattern(exception.userPattern, exception.quote, entry) ||
+        this.#tryRecordSymptom(exception, entry) ||
+        this.#tryRecordLongRequest(exception, entry);
+      if (!isRecorded) this.#recordError(exception, entry);
     }
     // The log does not say which entry an exception belongs to. We match it with an earlier announcement if
     // we can. That may hide an error, but it avoids false alarms.
-    const ownExceptions = isError(entry) && announcement.test(message) ? 1 : 0;
+    const ownExceptions = isError(entry) && says.errorAnnounces ? 1 : 0;
     const announced = this.#announcements.splice(0, exceptions.length - ownExceptions);
     this.tolerated.add("accompanying errors", announced.length);
     this.#followUps.endEntry(entry);
@@ -202,13 +146,13 @@ export class Complaints {
     this.#forgiveRaces();
   }
 
-  #trackService(entry: LogEntry, isServing: boolean): void {
+  #trackService(entry: ParsedEntry, isServing: boolean): void {
     if (isServing && this.#service === undefined) this.#termsSinceDiskError++;
     this.#service = isServing ? (this.#service ?? entry) : undefined;
     if (!isServing) this.#forgiveRaces();
     while (isLongAfter(entry, this.#races[0]?.entry)) {
       const race = this.#races.shift()!;
-      this.#recordUnknown(race.text, race.entry);
+      this.#recordUnknown(race.error, race.entry);
     }
   }
 
@@ -225,44 +169,46 @@ export class Complaints {
   }
 
   /** Skips the messages that only accompany another error, so that one error counts once. */
-  #recordMessage(entry: LogEntry): void {
-    const { message } = entry;
+  #recordMessage(entry: ParsedEntry): void {
+    const { message, says } = entry;
     if (this.#tryRecordSymptom(message, entry)) return;
-    if (endOfProcess.test(message)) return this.#recordError(message, entry);
+    if (says.jvmDies) return this.#recordError(message, entry);
     if (entry.exceptions.length > 0) return;
     if (entry.level === "WARN") return this.#recordWarning(entry);
     if (!isError(entry)) return;
 
     // The messages with an ordinary cause are known to come without an exception.
-    if (announcement.test(message) && ordinaryCause(message) === undefined) this.#announcements.push(entry);
+    if (says.errorAnnounces && message.cause === undefined) this.#announcements.push(entry);
     else if (this.#followUps.tryAbsorb(entry)) this.tolerated.add("accompanying errors");
     else this.#recordError(message, entry);
   }
 
-  #recordWarning(entry: LogEntry): void {
-    const { message } = entry;
+  #recordWarning(entry: ParsedEntry): void {
+    const { message, says } = entry;
     const mayRecover = !this.#isInQuietTime(entry) || !isLongAfter(entry, this.#service, catchUpMsMax);
-    const isExpected = isExpectedInRun(message, mayRecover) || this.#rollovers.isAboutFirstCounter(message);
+    const isExpected =
+      message.occasions.some((occasion) => occasion !== "recovery" || mayRecover) ||
+      this.#rollovers.isAboutFirstCounter(says);
     if (this.#isQuiet === undefined || isExpected) {
       if (!this.#tryRecordRepeat(message, entry)) this.tolerated.add("plain warnings");
-    } else if (/^(Exception|Error) wh(en|ile) /.test(message)) this.#announcements.push(entry);
+    } else if (says.warningAnnounces) this.#announcements.push(entry);
     else this.#recordError(message, entry);
   }
 
-  #isInQuietTime({ timeMs }: LogEntry): boolean {
+  #isInQuietTime({ timeMs }: ParsedEntry): boolean {
     return timeMs !== undefined && this.#isQuiet?.(timeMs) === true;
   }
 
-  #tryRecordRepeat(text: string, entry: LogEntry): boolean {
-    if (!this.#isInQuietTime(entry) || this.#repeats.allows(text, entry.timeMs!)) return false;
+  #tryRecordRepeat(statement: Statement, entry: ParsedEntry): boolean {
+    if (!this.#isInQuietTime(entry) || this.#repeats.allows(statement, entry.timeMs!)) return false;
     // One loop repeats many lines, so the first stands for all.
     const kind = "repeated-error";
+    const text = statement.quote;
     this.#complaints.add(kind, { kind, severity: "undecided", quote: shortened(text) }, text, entry);
     return true;
   }
 
-  #tryRecordUserPattern(text: string, entry: LogEntry): boolean {
-    const match = this.#patterns.find(({ pattern }) => pattern.test(text));
+  #tryRecordUserPattern(match: Statement["userPattern"], text: string, entry: ParsedEntry): boolean {
     if (match === undefined) return false;
     this.#followUps.noteError(entry);
     const { verdict, issue, summary = text } = match;
@@ -278,8 +224,7 @@ export class Complaints {
     return true;
   }
 
-  #tryRecordSymptom(text: string, entry: LogEntry): boolean {
-    const match = signatures.find(({ pattern }) => pattern.test(text));
+  #tryRecordSymptom({ signature: match, says, quote: text }: Statement, entry: ParsedEntry): boolean {
     if (match === undefined) return false;
     this.#followUps.noteError(entry);
     const { severity, followsDiskErrors = false } = match;
@@ -287,7 +232,7 @@ export class Complaints {
     const isRace = match.kind === "refuses-hole" && this.#commit.isOvertaken && !this.#hasDiskFailed;
     const kind = isRace ? "replay-overtakes-commit" : match.kind;
     // The next leader sends again what the server failed to log. Every later replay meets those records, too.
-    const isReplay = this.#hasLoggedAgain && text.includes("(next log)");
+    const isReplay = this.#hasLoggedAgain && says.replaysRepeat !== undefined;
     if (followsDiskErrors && (this.#termsSinceDiskError <= 1 || isReplay)) {
       this.#hasLoggedAgain = true;
       this.tolerated.add("warnings about repeated zxids");
@@ -296,43 +241,47 @@ export class Complaints {
     // Each failed start is a complaint of its own. Other symptoms are counted together, by kind.
     const key = preventsStart(kind) ? `${kind} ${this.#elections}` : kind;
     this.#complaints.add(key, { kind, severity }, text, entry);
-    this.#complaints.noteZxid(key, text);
-    if (kind === "refuses-hole") this.#repeatedHole.note(key, text);
+    this.#complaints.noteZxid(key, says);
+    if (kind === "refuses-hole") this.#repeatedHole.note(key, says);
     return true;
   }
 
-  /** In a run, the history shows what became of such a request. Elsewhere only the log does. */
-  #tryRecordLongRequest(exception: string, entry: LogEntry): boolean {
-    if (this.#isQuiet !== undefined || !refusesLongRequest(exception, entry)) return false;
+  /**
+   * Such a request can never succeed. In a run, the history shows what became of it. Elsewhere only the log
+   * does. A port scanner causes the same exception, but has no session.
+   */
+  #tryRecordLongRequest({ says, quote }: Statement, entry: ParsedEntry): boolean {
+    if (this.#isQuiet !== undefined || !says.longRequest || !entry.says.ofSession) return false;
     const kind = "request-too-long";
-    this.#complaints.add(kind, { kind, severity: "undecided" }, exception, entry);
+    this.#complaints.add(kind, { kind, severity: "undecided" }, quote, entry);
     return true;
   }
 
-  #recordError(text: string, entry: LogEntry): void {
-    const cause = this.#causeOf(text);
+  #recordError(error: Statement | ParsedException, entry: ParsedEntry): void {
+    const { says, quote: text } = error;
+    const cause = this.#causeOf(error);
     this.#hasDiskFailed ||= cause === "disk";
     if ((cause === "damaged files" || cause === "corrupt files") && this.#hasDiskFailed)
-      this.#damageAfterDiskError = text;
-    if (cause === "shutdown" && shutdownRace.test(text) && isLongAfter(entry, this.#service)) {
-      this.#races.push({ text, entry });
+      this.#damageAfterDiskError = "headline" in error ? error.headline : undefined;
+    if (cause === "shutdown" && says.mayBeShutdownRace && isLongAfter(entry, this.#service)) {
+      this.#races.push({ error, entry });
       return;
     }
     // A routine cause needs no fault to explain it, and is no reason for an exit.
     const isRoutine = cause !== undefined && routineCauses.has(cause);
     if (!isRoutine) this.#followUps.noteError(entry);
     if (cause !== undefined && (isRoutine || this.#explains(cause, entry.timeMs))) {
-      if (!this.#tryRecordRepeat(text, entry)) this.#countOrdinary(cause);
+      if (!this.#tryRecordRepeat(error, entry)) this.#countOrdinary(cause);
       return;
     }
-    if (this.#hasDiverged && responseWithoutStat.test(text))
+    if (this.#hasDiverged && says.responseWithoutStat)
       return this.#complaints.add(commitFailed.kind, commitFailed, text, entry);
-    if (!this.#hasDiskFailed && findsUnfinishedLog(text, entry))
+    if (!this.#hasDiskFailed && findsUnfinishedLog(error, entry))
       return this.#complaints.add(lateLogThread.kind, lateLogThread, text, entry);
-    this.#recordUnknown(text, entry);
+    this.#recordUnknown(error, entry);
   }
 
-  #recordUnknown(text: string, entry: LogEntry): void {
+  #recordUnknown({ quote: text }: Statement, entry: ParsedEntry): void {
     const quote = shortened(text);
     this.#complaints.add(
       withoutNumbers(text),
@@ -346,10 +295,10 @@ export class Complaints {
    * A failed start has the cause of the error that it wraps. That needs a disk error as evidence: a torn
    * record can have an "Unreasonable length", but so can an intact one that exceeds jute.maxbuffer.
    */
-  #causeOf(text: string): Cause | undefined {
-    if (this.#rollovers.isDueRollover(text)) return "rollovers";
-    const damage = this.#damageAfterDiskError;
-    return damage !== undefined && wraps(text, damage) ? "damaged files" : ordinaryCause(text);
+  #causeOf(error: Statement | ParsedException): Cause | undefined {
+    if (this.#rollovers.isDueRollover(error.says)) return "rollovers";
+    const wrapped = error.says.cannotRunPeer && "headline" in error ? error.wrappedHeadline : undefined;
+    return wrapped !== undefined && wrapped === this.#damageAfterDiskError ? "damaged files" : error.cause;
   }
 
   #countOrdinary(cause: Cause): void {
@@ -360,161 +309,14 @@ export class Complaints {
   }
 }
 
-function isLongAfter(entry: LogEntry, earlier: LogEntry | undefined, ms: number = shutdownMsMax): boolean {
+function isLongAfter(
+  entry: ParsedEntry,
+  earlier: ParsedEntry | undefined,
+  ms: number = shutdownMsMax,
+): boolean {
   return (entry.timeMs ?? NaN) - (earlier?.timeMs ?? NaN) > ms;
 }
 
-function isError({ level }: LogEntry): boolean {
+function isError({ level }: ParsedEntry): boolean {
   return level === "ERROR" || level === "FATAL";
-}
-
-/**
- * A busy machine can cause an election without a fault, and each logs some lines for every peer. Only a loop
- * logs more than this within one window.
- */
-const repeats = { windowMs: 60_000, countMax: 30, countMaxOfLoad: 10_000 };
-
-/** Counts equal lines in a sliding window. */
-class Repeats {
-  /** By line: the times of its last repetitions, as many as a window may have. */
-  readonly #timesMs = new Map<string, number[]>();
-
-  clear(): void {
-    this.#timesMs.clear();
-  }
-
-  allows(text: string, timeMs: number): boolean {
-    const key = withoutNumbers(text);
-    const timesMs = this.#timesMs.get(key) ?? [];
-    this.#timesMs.set(key, timesMs);
-    timesMs.push(timeMs);
-    const countMax = growsWithLoad(text) ? repeats.countMaxOfLoad : repeats.countMax;
-    return timesMs.length <= countMax || timeMs - timesMs.shift()! >= repeats.windowMs;
-  }
-}
-
-/** Once the table is full, all new complaints are counted as this one, under a key of its own. */
-const overflow: Classification = { kind: "unknown-error", severity: "undecided" };
-const overflowKey = "";
-
-const repeatedZxid = /^Current zxid (?<zxid>\d+) is <= \k<zxid> for\b/;
-const zxidsMax = 100;
-
-/** Stores a bounded number of complaints. Those with the same key are counted together. */
-class ComplaintTable {
-  readonly #byKey = new Map<string, Complaint>();
-
-  get all(): readonly Complaint[] {
-    return [...this.#byKey.values()];
-  }
-
-  add(wantedKey: string, classification: Classification, text: string, { line, timeMs }: LogEntry): void {
-    // Unknown errors may fill only half of the table, so that a flood of them leaves room for symptoms.
-    const sizeMax = classification.kind === "unknown-error" ? complaintsMax : 2 * complaintsMax;
-    const fits = this.#byKey.has(wantedKey) || this.#byKey.size < sizeMax;
-    const key = fits ? wantedKey : overflowKey;
-    const storedClassification = fits ? classification : overflow;
-
-    const complaint = this.#byKey.get(key) ?? {
-      ...storedClassification,
-      text: shortened(text),
-      count: 0,
-      line,
-      timeMs,
-    };
-    this.#byKey.set(key, { ...complaint, count: complaint.count + 1 });
-  }
-
-  /** Counts a complaint as further occurrences of another, and frees its place. */
-  merge(key: string, intoKey: string): void {
-    const complaint = this.#byKey.get(key);
-    const into = this.#byKey.get(intoKey);
-    if (complaint === undefined || into === undefined) return;
-    this.#byKey.set(intoKey, { ...into, count: into.count + complaint.count });
-    this.#byKey.delete(key);
-  }
-
-  noteZxid(key: string, text: string): void {
-    const zxid = repeatedZxid.exec(text)?.groups?.["zxid"] ?? mismatchedZxid(text);
-    const complaint = this.#byKey.get(key);
-    if (zxid === undefined || complaint === undefined || complaint.count > zxidsMax) return;
-    const { zxids = [] } = complaint;
-    this.#byKey.set(key, { ...complaint, zxids: [...zxids, Number(zxid)] });
-  }
-}
-
-const zxidsOfHole = /0x[0-9a-f]+ is not the next proposal of 0x[0-9a-f]+/;
-
-/**
- * A running server can fail on the same hole after each of hundreds of elections, which would fill the table.
- * So these attempts count as the first one. Only the last stays apart, because its time tells whether the
- * server has come back since.
- */
-class RepeatedHole {
-  readonly #table: ComplaintTable;
-  #attempts: { readonly hole: string; readonly firstKey: string; lastKey: string } | undefined;
-
-  constructor(table: ComplaintTable) {
-    this.#table = table;
-  }
-
-  /** Takes each refusal, after it was added to the table under this key. */
-  note(key: string, text: string): void {
-    const hole = zxidsOfHole.exec(text)?.[0];
-    if (hole === undefined) return;
-    if (this.#attempts?.hole !== hole) this.#attempts = { hole, firstKey: key, lastKey: key };
-
-    const { firstKey, lastKey } = this.#attempts;
-    if (lastKey !== firstKey && lastKey !== key) this.#table.merge(lastKey, firstKey);
-    this.#attempts.lastKey = key;
-  }
-}
-
-/** The audit log also records each failed start, just before the exit. */
-const exitMessage = /^Exiting JVM with code \d+|^user=\S+\s+operation=serverStart\s+result=failure$/;
-
-/**
- * Recognizes the two messages that only follow an error which was already counted: "Exiting JVM", and the
- * dump of a request that failed.
- *
- *     Failed to process sessionid:...    with an exception, which is counted
- *     Dumping request buffer ...         a follow-up
- *     Exiting JVM with code 1            a follow-up, if an error came at most `reasonLinesMax` lines before
- *
- * For each entry, call `noteError` for its errors, and then `endEntry`.
- */
-class FollowUps {
-  /** The line of the newest error that can end a process, if there was one. */
-  #errorLine: number | undefined;
-  /** Requests that failed with such an error. The server dumps each one's bytes in an entry of its own. */
-  #dumpsExpected = 0;
-
-  /** The entry has an error that is not routine. */
-  noteError({ line }: LogEntry): void {
-    this.#errorLine = Math.max(line, this.#errorLine ?? line);
-  }
-
-  endEntry({ line, message }: LogEntry): void {
-    const hasError = this.#errorLine === line;
-    if (hasError && message.startsWith("Failed to process ")) this.#dumpsExpected++;
-  }
-
-  /** Returns true if the entry is a follow-up. Each failed request accounts for only one dump. */
-  tryAbsorb({ line, message }: LogEntry): boolean {
-    if (exitMessage.test(message))
-      return this.#errorLine !== undefined && line - this.#errorLine <= reasonLinesMax;
-    if (!message.startsWith("Dumping request buffer") || this.#dumpsExpected === 0) return false;
-    this.#dumpsExpected--;
-    return true;
-  }
-}
-
-/** The same error names different zxids, addresses and threads each time. */
-export function withoutNumbers(text: string): string {
-  return shortened(text).replaceAll(/(0x)?[0-9a-f]*\d[0-9a-f]*/g, "N");
-}
-
-export function shortened(text: string): string {
-  const line = text.replaceAll(/\s+/g, " ").trim();
-  return line.length <= textCharactersMax ? line : `${line.slice(0, textCharactersMax)}…`;
 }

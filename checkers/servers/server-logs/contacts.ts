@@ -1,4 +1,4 @@
-import { type LogEntry, briefRootCause } from "./log-entries.ts";
+import type { ParsedEntry, Said } from "./lines/index.ts";
 
 /** A connection that a server could not open. */
 export interface FailedCall {
@@ -13,7 +13,7 @@ export interface FailedCall {
  */
 export type Contact = (
   | { readonly kind: "vote" | "awaits-call" }
-  | ({ readonly kind: "failed" } & FailedCall)
+  | ({ readonly kind: "failed"; readonly isRefused: boolean } & FailedCall)
 ) & {
   readonly timeMs: number | undefined;
 };
@@ -51,25 +51,24 @@ export class Contacts {
     return last && this.#timeouts - last.timeouts <= timeoutsPerCallMax ? last.contact : undefined;
   }
 
-  read({ message, timeMs, exceptions: [exception] }: LogEntry): void {
-    const [, timeoutMs] = timeout.exec(message) ?? [];
-    if (timeoutMs !== undefined) {
+  read({ says, timeMs, exceptions: [exception] }: ParsedEntry): void {
+    const { electionTimeout, notification, hangsUp, callFails, leaderCallFails } = says;
+    if (electionTimeout) {
       this.#timeouts++;
-      this.#timeoutsMs += Number(timeoutMs);
+      this.#timeoutsMs += electionTimeout.ms;
     }
-    const voter = peerIn(message, vote);
-    if (voter !== undefined) {
-      this.#voters.add(voter);
-      this.#note(voter, { kind: "vote", timeMs });
+    if (notification) {
+      this.#voters.add(notification.sender);
+      this.#note(notification.sender, { kind: "vote", timeMs });
     }
-    const called = peerIn(message, hangsUp);
-    if (called !== undefined) this.#note(called, { kind: "awaits-call", timeMs });
+    if (hangsUp) this.#note(hangsUp.id, { kind: "awaits-call", timeMs });
 
-    const error = (): string | undefined => exception && briefRootCause(exception);
-    const [, peer, address] = failedCall.exec(message) ?? [];
-    if (address !== undefined) this.#note(Number(peer), { kind: "failed", timeMs, address, error: error() });
-    const [, leader] = failedLeaderCall.exec(message) ?? [];
-    if (leader !== undefined) this.leaderCall = { address: leader, error: error() };
+    const error = exception?.briefQuote;
+    if (callFails) {
+      const isRefused = exception?.isConnectionRefused === true;
+      this.#note(callFails.id, { kind: "failed", timeMs, address: callFails.address, error, isRefused });
+    }
+    if (leaderCallFails) this.leaderCall = { address: leaderCallFails.address, error };
   }
 
   #note(peer: number, contact: Contact): void {
@@ -77,18 +76,7 @@ export class Contacts {
   }
 }
 
-const timeout = /^Notification time out: (\d+)/;
-// Each of the next two has the form of newer releases, and then that of 3.4 and early 3.5.
-const vote = /^Notification: .*?(?:\bn\.sid:(\d+)|\b(\d+) \(n\.sid\))/;
-const hangsUp = /^Have smaller server identifier, .*?\((?:myId:\d+ --> sid:(\d+)|(\d+), \d+)\)/;
-const failedCall = /^Cannot open (?:secure )?channel to (\d+) at election address ([!-~]{1,300})/;
-const failedLeaderCall = /^(?:Unexpected exception, .*\bconnecting|Failed connect) to ([!-~]{1,300})/;
-
-export function isAboutContact(message: string): boolean {
-  return [timeout, vote, hangsUp, failedCall, failedLeaderCall].some((pattern) => pattern.test(message));
-}
-
-function peerIn(message: string, pattern: RegExp): number | undefined {
-  const match = pattern.exec(message);
-  return match === null ? undefined : Number(match[1] ?? match[2]);
+export function isAboutContact(says: Said): boolean {
+  const { electionTimeout, notification, hangsUp, callFails, leaderCallFails } = says;
+  return (electionTimeout ?? notification ?? hangsUp ?? callFails ?? leaderCallFails) !== undefined;
 }

@@ -1,14 +1,14 @@
 import { type LoggedTrigger, TermTriggers } from "./triggers.ts";
 import { type Zxid, counterOf, epochOf, makeZxid } from "../../../model/index.ts";
-import { type LogEntry, hexIn } from "./log-entries.ts";
-import type { ServerEvent, ZxidRange } from "./server-events.ts";
+import type { ParsedEntry, Said } from "./lines/index.ts";
+import { type ServerEvent, type ZxidRange, voteOfObserver } from "./server-events.ts";
 import { afterAllZxids } from "../../support/zxids.ts";
 
 /** A state machine that finds the triggers of some known defects in the entries of one log. */
 interface TriggerDetector {
   readonly triggers: readonly LoggedTrigger[];
   /** Gets each entry in order, with the events that were recognized in it, and may add to `triggers`. */
-  read(entry: LogEntry, events: readonly ServerEvent[]): void;
+  read(entry: ParsedEntry, events: readonly ServerEvent[]): void;
 }
 
 export function createTriggerDetectors(firstCounter: number): readonly TriggerDetector[] {
@@ -35,7 +35,7 @@ class TruncatedProposals {
   #removed: ZxidRange | undefined;
   #awaitsUpToDate = false;
 
-  read({ message, timeMs }: LogEntry, events: readonly ServerEvent[]): void {
+  read({ says, timeMs }: ParsedEntry, events: readonly ServerEvent[]): void {
     // Every event, such as a start or an election, ends the current synchronization.
     for (const { kind, zxids } of events) {
       if (this.#awaitsUpToDate)
@@ -47,11 +47,11 @@ class TruncatedProposals {
     if (this.#removed === undefined) return;
 
     const { after, to } = this.#removed;
-    const snapshot = hexIn(message, /^Snapshotting: 0x([0-9a-f]+)/);
+    const snapshot = says.writesSnapshot?.zxid;
     if (snapshot !== undefined) this.#removed = { after: Math.max(after, snapshot), to };
     // They can only be open proposals of this leader if they are of its own epoch.
-    if (message === `Set the current epoch to ${epochOf(to)}`) this.#awaitsUpToDate = true;
-    if (message.startsWith("Learner received UPTODATE")) this.#awaitsUpToDate = false;
+    if (says.setsEpoch?.epoch === epochOf(to)) this.#awaitsUpToDate = true;
+    if (says.upToDate) this.#awaitsUpToDate = false;
   }
 }
 
@@ -69,19 +69,17 @@ class UnfinishedTruncations {
   /** The trigger of that truncation, once the server has found the hole. */
   #trigger: (LoggedTrigger & { untilMs?: number | undefined }) | undefined;
 
-  read({ message }: LogEntry, events: readonly ServerEvent[]): void {
+  read({ says }: ParsedEntry, events: readonly ServerEvent[]): void {
     for (const event of events) this.#takeEvent(event);
     const truncation = this.#truncation;
     if (truncation === undefined || this.#trigger !== undefined) return;
     if (!truncation.hasCrashed) {
-      if (message.startsWith("Reading snapshot ")) this.#truncation = undefined;
+      if (says.readsSnapshot) this.#truncation = undefined;
       return;
     }
 
-    const next = hexIn(message, /\b0x([0-9a-f]+) is not the next proposal of /);
-    const last = hexIn(message, / is not the next proposal of 0x([0-9a-f]+)/);
-    if (next === undefined || last !== truncation.to) return;
-    const zxids = { after: last, to: next - 1 };
+    if (says.hole?.previous !== truncation.to) return;
+    const zxids = { after: truncation.to, to: says.hole.next - 1 };
     this.#trigger = { kind: "hole-at-truncation", timeMs: truncation.timeMs, zxids };
     this.triggers.push(this.#trigger);
   }
@@ -97,9 +95,6 @@ class UnfinishedTruncations {
   }
 }
 
-/** An observer votes with the smallest Java long, 0x8000000000000000, and not with its zxid. */
-const voteOfObserver = 2 ** 63;
-
 /**
  * Finds a server whose log has grown beyond its vote, because the log thread (SyncRequestProcessor) of an
  * earlier term was never stopped:
@@ -114,24 +109,22 @@ class LateAppends {
   /** The server's last vote, if the log thread of an earlier term still ran then. */
   #vote: { readonly timeMs: number | undefined; zxid: Zxid } | undefined;
 
-  read({ message, timeMs }: LogEntry, events: readonly ServerEvent[]): void {
-    if (message.startsWith("Configuring CommitProcessor with")) this.#hasLogThread = true;
-    if (message === "SyncRequestProcessor exited!" || events.some(({ kind }) => kind === "starts"))
-      this.#hasLogThread = false;
+  read({ says, timeMs }: ParsedEntry, events: readonly ServerEvent[]): void {
+    if (says.commitThreadStarts) this.#hasLogThread = true;
+    if (says.logThreadEnds || events.some(({ kind }) => kind === "starts")) this.#hasLogThread = false;
 
-    const zxid = hexIn(message, /^New election\. .* proposed zxid=0x([0-9a-f]+)/);
+    const zxid = says.election && says.vote?.zxid;
     if (zxid !== undefined) this.#vote = this.#hasLogThread ? { timeMs, zxid } : undefined;
     const vote = this.#vote;
     if (vote === undefined) return;
 
     // The first proposal of an observer's DIFF follows the observer's own zxid.
-    const firstProposal = hexIn(message, /^Got zxid 0x([0-9a-f]+) expected 0x1$/);
-    if (firstProposal !== undefined && vote.zxid === voteOfObserver) vote.zxid = firstProposal - 1;
+    if (says.proposalGap?.expected === 1 && vote.zxid === voteOfObserver)
+      vote.zxid = says.proposalGap.zxid - 1;
 
     // If the transaction after the vote is in the log already, the old thread has appended it since.
-    const [, repeated, logEnd] = /^Current zxid (\d+) is <= (\d+)/.exec(message) ?? [];
-    if (Number(repeated) !== vote.zxid + 1) return;
-    const zxids = { after: vote.zxid, to: Number(logEnd) };
+    if (says.repeatsZxid?.zxid !== vote.zxid + 1) return;
+    const zxids = { after: vote.zxid, to: says.repeatsZxid.last };
     this.triggers.push({ kind: "append-after-term", timeMs: vote.timeMs, zxids });
   }
 }
@@ -147,11 +140,9 @@ class RelayedSessions {
   readonly triggers: LoggedTrigger[] = [];
   #master: number | undefined;
 
-  read({ message, timeMs }: LogEntry): void {
-    const [, id] = /^Observing new leader sid=(\d+)/.exec(message) ?? [];
-    if (id !== undefined) this.#master = Number(id);
-    if (message === "LOOKING") this.#master = undefined;
-    const [, session] = /^Revalidating client: (0x[0-9a-f]+)/.exec(message) ?? [];
+  read({ says, timeMs }: ParsedEntry): void {
+    this.#master = says.looking ? undefined : (says.observesMaster?.id ?? this.#master);
+    const session = says.revalidates?.session;
     if (session === undefined || this.#master === undefined || timeMs === undefined) return;
     this.triggers.push({
       kind: "session-relayed",
@@ -172,15 +163,14 @@ class RefusedSessions {
   /** The epoch of the current term, if the log names it. The followers of older releases do not log it. */
   #epoch: number | undefined;
 
-  read({ message, timeMs }: LogEntry, events: readonly ServerEvent[]): void {
+  read({ says, timeMs }: ParsedEntry, events: readonly ServerEvent[]): void {
     for (const { kind, epoch } of events) {
       if (kind === "starts" || kind === "looks for a leader") this.#epoch = undefined;
       if (kind === "leads") this.#epoch = epoch;
     }
-    const [, followedEpoch] = /^Set the current epoch to (\d+)/.exec(message) ?? [];
-    if (followedEpoch !== undefined) this.#epoch = Number(followedEpoch);
+    this.#epoch = says.setsEpoch?.epoch ?? this.#epoch;
 
-    const [, session] = /^Invalid session (0x[0-9a-f]+) for client\b/.exec(message) ?? [];
+    const session = says.invalidSession?.session;
     if (session === undefined || this.#epoch === undefined) return;
     const zxids = { after: makeZxid(this.#epoch + 1, 0), to: afterAllZxids };
     this.triggers.push({ kind: "newer-session-refused", timeMs, session, zxids });
@@ -202,40 +192,34 @@ class DiffsFromFiles {
   /** True if the last synchronization from log files is the last one in `triggers`. */
   #canWithdrawLast = false;
   /** The last zxid of each learner, by its myid. */
-  readonly #lastZxids = new Map<string, Zxid>();
+  readonly #lastZxids = new Map<number, Zxid>();
 
-  read({ message, timeMs }: LogEntry): void {
-    const zxid = hexIn(message, /^Getting a snapshot from leader 0x([0-9a-f]+)/);
-    if (zxid !== undefined) this.#snapshot = { zxid, timeMs };
-
-    const [, peer, last = ""] =
-      /^Synchronizing with \w+ sid: (\d+) .* peerLastZxid=0x([0-9a-f]+)/.exec(message) ?? [];
-    if (peer !== undefined) this.#lastZxids.set(peer, Number.parseInt(last, 16));
-
-    if (message.startsWith("Use txnlog")) this.#takeSyncFromFiles(message);
-    if (message.startsWith("Detected gap between")) this.#takeGap(message);
+  read({ says, timeMs }: ParsedEntry): void {
+    const { snap, syncsLearner, syncsFromFiles, gapInFiles } = says;
+    if (snap?.zxid !== undefined) this.#snapshot = { zxid: snap.zxid, timeMs };
+    if (syncsLearner) this.#lastZxids.set(syncsLearner.id, syncsLearner.zxid);
+    if (syncsFromFiles) this.#takeSyncFromFiles(syncsFromFiles.id);
+    if (gapInFiles) this.#takeGap(says);
   }
 
-  #takeSyncFromFiles(message: string): void {
-    const [, learner] = /^Use txnlog and committedLog for peer sid: (\d+)/.exec(message) ?? [];
+  #takeSyncFromFiles(learner: number | undefined): void {
     const trigger = learner === undefined ? undefined : this.#triggerFor(learner);
     if (trigger !== undefined) this.triggers.push(trigger);
     this.#canWithdrawLast = trigger !== undefined;
   }
 
   /** Undefined unless the learner is known to be behind the snapshot. */
-  #triggerFor(learner: string): LoggedTrigger | undefined {
+  #triggerFor(learner: number): LoggedTrigger | undefined {
     const after = this.#lastZxids.get(learner);
     const snapshot = this.#snapshot;
     if (after === undefined || snapshot === undefined || after >= snapshot.zxid) return undefined;
     const zxids = { after, to: snapshot.zxid };
-    return { kind: "diff-across-snapshot", zxids, timeMs: snapshot.timeMs, learner: Number(learner) };
+    return { kind: "diff-across-snapshot", zxids, timeMs: snapshot.timeMs, learner };
   }
 
   /** The sender found a gap in its files, and sends a snapshot instead. The message names no learner. */
-  #takeGap(message: string): void {
-    if (message.startsWith("Detected gap between end of txnlog") && this.#canWithdrawLast)
-      this.triggers.pop();
+  #takeGap(says: Said): void {
+    if (says.gapAtEndOfFiles && this.#canWithdrawLast) this.triggers.pop();
     this.#canWithdrawLast = false;
   }
 }
@@ -244,13 +228,13 @@ const counterMax = 0xffff_ffff;
 /** Until a line says how many transactions are unapplied, they can be all those of the epoch. */
 const wholeEpoch = counterMax;
 
-/** After UPTODATE or a start, a server has applied every transaction in its log. */
-const caughtUp = /^(Learner received UPTODATE|Reading configuration from)/;
+/** With a greater epoch, a zxid is no exact number. */
+const epochMax = 0xf_ffff;
 
 /** A vote whose zxid lacks transactions that its server has logged. */
 interface IncompleteVote {
   /** The server's myid. */
-  readonly id: string;
+  readonly id: number;
   readonly zxid: Zxid;
   /** At most this many logged transactions follow `zxid`. */
   readonly unappliedMax: number;
@@ -259,7 +243,7 @@ interface IncompleteVote {
 
 /**
  * Finds the elections that a follower entered between NEWLEADER and UPTODATE. It has logged transactions by
- * then that it has not applied, so its vote lacks them. The patterns come from logs of 3.8.7:
+ * then that it has not applied, so its vote lacks them. The lines come from logs of 3.8.7:
  *
  *     Learner received NEWLEADER ...
  *     3 txns have been persisted ...                       logged, but applied only after UPTODATE
@@ -281,46 +265,43 @@ class UnfinishedSyncs {
     this.#firstCounter = firstCounter;
   }
 
-  read({ message, timeMs }: LogEntry): void {
-    this.#takeEndOfElection(message);
-    this.#takeSyncProgress(message);
-    this.#takeVote(message, timeMs);
-    if (this.#voteWithoutEpoch !== undefined) this.#takeNotification(message, this.#voteWithoutEpoch);
+  read({ says, timeMs }: ParsedEntry): void {
+    this.#takeEndOfElection(says);
+    this.#takeSyncProgress(says);
+    this.#takeVote(says, timeMs);
+    if (this.#voteWithoutEpoch !== undefined) this.#takeNotification(says, this.#voteWithoutEpoch);
   }
 
-  #takeEndOfElection(message: string): void {
+  #takeEndOfElection(says: Said): void {
     // A server that dies in that election reads its disk again, and votes with all of it. So the trigger is
     // withdrawn.
-    const hasRestarted = message.startsWith("Reading configuration from");
+    const hasRestarted = says.readsConfiguration !== undefined;
     if (hasRestarted && this.#canWithdrawLast) this.triggers.pop();
-    if (hasRestarted || /^(FOLLOWING|LEADING)$/.test(message)) this.#canWithdrawLast = false;
+    if (hasRestarted || says.following || says.leading) this.#canWithdrawLast = false;
   }
 
-  #takeSyncProgress(message: string): void {
-    const [, persisted] = /^(\d+) txns have been persisted/.exec(message) ?? [];
-    if (message.startsWith("Learner received NEWLEADER")) this.#unappliedMax = wholeEpoch;
-    else if (persisted !== undefined) this.#unappliedMax = Number(persisted);
-    else if (caughtUp.test(message)) this.#unappliedMax = 0;
+  #takeSyncProgress(says: Said): void {
+    if (says.newLeader) this.#unappliedMax = wholeEpoch;
+    else if (says.persisted) this.#unappliedMax = says.persisted.count;
+    // After UPTODATE or a start, a server has applied every transaction in its log.
+    else if (says.upToDate || says.readsConfiguration) this.#unappliedMax = 0;
   }
 
-  #takeVote(message: string, timeMs: number | undefined): void {
-    const [, id, zxid] = /^New election\. My id = +(\d+), proposed zxid=(0x[0-9a-f]+)/.exec(message) ?? [];
-    if (id === undefined) return;
+  #takeVote(says: Said, timeMs: number | undefined): void {
+    if (says.vote?.id === undefined) return;
+    const { id, zxid } = says.vote;
     const unappliedMax = this.#unappliedMax;
-    this.#voteWithoutEpoch = unappliedMax > 0 ? { id, zxid: Number(zxid), unappliedMax, timeMs } : undefined;
+    this.#voteWithoutEpoch = unappliedMax > 0 ? { id, zxid, unappliedMax, timeMs } : undefined;
     this.#unappliedMax = 0;
   }
 
   /** A server also sends its vote to itself, and only that notification has the epoch. */
-  #takeNotification(message: string, vote: IncompleteVote): void {
-    // The backreference requires that the sender votes for itself.
-    const [, sender, hexEpoch] =
-      /^Notification: .* n\.sid:(\d+),.* n\.leader:\1,.* n\.peerEpoch:(0x[0-9a-f]{1,5}),/.exec(message) ?? [];
-    if (sender !== vote.id) return;
+  #takeNotification(says: Said, vote: IncompleteVote): void {
+    const { sender, leader, epoch = Infinity } = says.notification ?? {};
+    if (sender !== vote.id || leader !== vote.id || epoch > epochMax) return;
     this.#voteWithoutEpoch = undefined;
     this.#canWithdrawLast = true;
 
-    const epoch = Number(hexEpoch);
     // If the vote's zxid is of an older epoch, the unapplied transactions can be the first of this one.
     const applied = Math.max(epochOf(vote.zxid) === epoch ? counterOf(vote.zxid) : 0, this.#firstCounter - 1);
     const lastLogged = makeZxid(epoch, Math.min(applied + vote.unappliedMax, counterMax));

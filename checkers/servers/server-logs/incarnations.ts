@@ -5,8 +5,8 @@
 import { type Zxid, epochOf, firstInEpochOf } from "../../../model/index.ts";
 import { initialZxid } from "../../support/zxids.ts";
 import { Contacts, isAboutContact } from "./contacts.ts";
-import { type LogEntry, hexIn, textOfException } from "./log-entries.ts";
-import type { ServerEvent } from "./server-events.ts";
+import { type LoggedRefusal, type ParsedEntry, type Said, isStart } from "./lines/index.ts";
+import { type ServerEvent, voteOfObserver } from "./server-events.ts";
 
 /** Something that the log shows. Its time is in ms since 1970. */
 type Moment = { readonly timeMs: number | undefined };
@@ -21,14 +21,22 @@ export interface Incarnation {
   stored?: Zxid;
   readonly terms: Term[];
   /** A killed server logs nothing, so its end shows only in the lines of its supervisor. */
-  end?: (Moment & { readonly state: "has failed" | "has stopped"; readonly reason?: string }) | undefined;
+  end?: End | undefined;
   lastMs?: number | undefined;
+}
+
+interface End extends Moment {
+  readonly state: "has failed" | "has stopped";
+  /** A quote of its error. */
+  readonly reason?: string;
+  readonly refusal?: LoggedRefusal | undefined;
 }
 
 export interface Term {
   election?: Moment;
   /** Why it could not join a leader, and how often that failed. */
   failure?: string | undefined;
+  failedAt?: "connection" | "older leader" | undefined;
   failedJoins: number;
   role?: "leader" | "follower" | "observer" | "standalone" | undefined;
   epoch?: number | undefined;
@@ -65,17 +73,6 @@ export function stateOf({ start, terms, end }: Incarnation): LoggedState {
   return start === undefined ? "unknown" : "starts";
 }
 
-/** The id in a line with "[myid:2]", "[myid=2]" or "My id = 2". */
-export function myidIn(line: string): number | undefined {
-  const [, digits] = /\b(?:myid[:=]|My id ?= *)(\d+)/.exec(line) ?? [];
-  return digits === undefined ? undefined : Number(digits);
-}
-
-/** True for the messages with which a server starts. */
-export function isStartOfServer(message: string): boolean {
-  return /^(Reading configuration from|Starting (quorum peer|server)\b)/.test(message);
-}
-
 export class IncarnationReader {
   readonly incarnations: Incarnation[] = [{ terms: [] }];
   /** The myid. */
@@ -102,30 +99,27 @@ export class IncarnationReader {
     return this.current.terms.at(-1) ?? this.#beginTerm();
   }
 
-  read(entry: LogEntry, events: readonly ServerEvent[]): void {
-    const { message, timeMs } = entry;
-    const isStart = isStartOfServer(message);
-    if (this.#isRepeated(entry, isStart || events.length > 0)) return;
-    this.#readOrigin(entry, isStart || events.length > 0);
-    // A few words may precede the number: "jute.maxbuffer value is 1048575".
-    const [, limit] = /\bjute\.maxbuffer\D{1,12}(\d+)/.exec(message) ?? [];
-    if (limit !== undefined) this.maxBufferBytes = Number(limit);
+  read(entry: ParsedEntry, events: readonly ServerEvent[]): void {
+    const { says, timeMs } = entry;
+    const isEvent = isStart(says) || events.length > 0;
+    if (this.#isRepeated(entry, isEvent)) return;
+    this.#readOrigin(entry, isEvent);
+    this.maxBufferBytes = says.bufferLimit?.bytes ?? this.maxBufferBytes;
 
     // This line comes late in a start, so it counts only if the others were cut out.
-    const isLateSign = message.startsWith("currentEpoch not found") && this.current.terms.length > 0;
-    if (isStart || isLateSign) this.#readStart(entry);
+    const isLateSign = says.lacksEpochFile && this.current.terms.length > 0;
+    if (isStart(says) || isLateSign) this.#readStart(entry);
     else this.#readState(entry);
     for (const event of events) this.#readEvent(event);
-    if (message.includes("0x")) this.#readZxids(entry);
-    this.#readTerm(entry);
+    this.#readZxids(entry);
+    this.#readTerm(says);
     this.#readLearners(entry);
-    if (isAboutContact(message)) this.#term.contacts.read(entry);
+    if (isAboutContact(says)) this.#term.contacts.read(entry);
     this.current.lastMs = timeMs ?? this.current.lastMs;
   }
 
   /** People join the logs of several servers, and `cat zookeeper.log*` puts the newest part first. */
-  #readOrigin({ text, timeMs }: LogEntry, isEvent: boolean): void {
-    const id = myidIn(text) ?? this.id;
+  #readOrigin({ id = this.id, timeMs }: ParsedEntry, isEvent: boolean): void {
     this.#firstMs ??= timeMs;
     const isOlder = isEvent && timeMs !== undefined && timeMs < this.#firstMs!;
     if (isOlder) this.#firstMs = timeMs;
@@ -134,12 +128,12 @@ export class IncarnationReader {
     this.id = id;
   }
 
-  #isRepeated({ text, timeMs }: LogEntry, isEvent: boolean): boolean {
+  #isRepeated({ quote, timeMs }: ParsedEntry, isEvent: boolean): boolean {
     if (timeMs === undefined) return false;
     this.#newestMs = Math.max(this.#newestMs, timeMs);
-    if (isEvent && timeMs < this.#newestMs && this.#eventLines.has(text))
+    if (isEvent && timeMs < this.#newestMs && this.#eventLines.has(quote))
       this.#repeatsUntilMs = this.#newestMs;
-    if (isEvent) this.#eventLines.add(text);
+    if (isEvent) this.#eventLines.add(quote);
     return timeMs <= this.#repeatsUntilMs;
   }
 
@@ -149,46 +143,43 @@ export class IncarnationReader {
   }
 
   /** Each start logs several of these signs. */
-  #readStart({ message, timeMs }: LogEntry): void {
+  #readStart({ says, timeMs }: ParsedEntry): void {
     const { terms, end, loaded } = this.current;
     if (terms.length > 0 || end !== undefined || loaded !== undefined) this.incarnations.push({ terms: [] });
     this.current.start ??= { timeMs };
     // A standalone server serves unless it logs a failure.
-    if (message.startsWith("Starting server")) this.#beginTerm({ role: "standalone", service: { timeMs } });
+    if (says.startsStandalone) this.#beginTerm({ role: "standalone", service: { timeMs } });
   }
 
-  #readState({ message, timeMs, exceptions: [exception] }: LogEntry): void {
+  #readState({ says, message, timeMs, exceptions: [exception] }: ParsedEntry): void {
     const { current } = this;
     const state = stateOf(current);
-    const reason = (): string | undefined => exception && textOfException(exception);
-    if (this.#beginsTerm(message, state)) {
+    if (this.#beginsTerm(says, state)) {
       current.end = undefined;
       this.#beginTerm({ election: { timeMs } });
-    } else if (signsOfService.test(message) || (state === "unknown" && signsOfSessions.test(message))) {
+    } else if (showsService(says) || (state === "unknown" && showsSessions(says))) {
       current.end = undefined;
       this.#term.service ??= { timeMs };
-    } else if (state !== "serves" && signsOfLostLeader.test(message)) {
+    } else if (state !== "serves" && says.losesLeader) {
       this.#term.election ??= { timeMs };
       this.#term.failedJoins++;
-      this.#term.failure = reason();
+      this.#term.failure = exception?.quote;
+      this.#term.failedAt = exception && failedStepOf(exception.says);
     } else if (state !== "has failed") {
       // The first failure is the cause, so later messages do not replace it.
-      if (signsOfStop.test(message)) current.end = { state: "has stopped", timeMs };
-      else if (signsOfFailure.test(message))
-        current.end = { state: "has failed", timeMs, reason: reason() ?? message };
+      const { quote: reason, refusal } = exception ?? message;
+      if (says.stops) current.end = { state: "has stopped", timeMs };
+      else if (says.fails || says.jvmDies) current.end = { state: "has failed", timeMs, reason, refusal };
     }
   }
 
   /** A reconfiguration can hand over the leadership without an election, and an excerpt can lack any line. */
-  #beginsTerm(message: string, state: LoggedState): boolean {
+  #beginsTerm(says: Said, state: LoggedState): boolean {
     const term = this.current.terms.at(-1);
     const isDecided = state === "serves" || term?.hasFoundLeader === true;
-    if (message.startsWith("New election")) return isDecided || term?.ownZxid !== undefined;
-    if (/^(LEADING|FOLLOWING|OBSERVING)$/.test(message)) return isDecided;
-    return (
-      message === "LOOKING" ||
-      (state === "unknown" && /^Notification( time out|: my state:LOOKING)/.test(message))
-    );
+    if (says.election) return isDecided || term?.ownZxid !== undefined;
+    if (says.leading || says.following || says.observing) return isDecided;
+    return says.looking !== undefined || (state === "unknown" && says.waitsForVotes !== undefined);
   }
 
   #readEvent({ kind, timeMs, epoch, zxids }: ServerEvent): void {
@@ -205,14 +196,13 @@ export class IncarnationReader {
     if (kind !== "DIFF") this.current.stored = initialZxid;
   }
 
-  #readZxids({ message, timeMs }: LogEntry): void {
+  #readZxids({ says, timeMs }: ParsedEntry): void {
     const { current } = this;
     const state = stateOf(current);
     const isAlone = current.terms[0]?.role === "standalone";
-    const vote = hexIn(message, /proposed zxid=0x([0-9a-f]{1,15})\b/);
-    const snapshot = hexIn(message, /^Snapshotting: 0x([0-9a-f]+)/);
-    const loaded =
-      hexIn(message, /^Snapshot loaded in .* highest zxid is 0x([0-9a-f]+)/) ?? (isAlone ? snapshot : vote);
+    const vote = says.vote !== undefined && says.vote.zxid < voteOfObserver ? says.vote.zxid : undefined;
+    const snapshot = says.writesSnapshot?.zxid;
+    const loaded = says.snapshotLoaded?.zxid ?? (isAlone ? snapshot : vote);
     if (loaded !== undefined && current.start !== undefined && current.loaded === undefined) {
       current.loaded = loaded;
       current.stored = loaded;
@@ -222,69 +212,65 @@ export class IncarnationReader {
     if (snapshot !== undefined && (state === "serves" || state === "unknown"))
       this.#term.snapshotZxid = snapshot;
     if (snapshot !== undefined && state === "serves") this.#term.epoch ??= epochOf(snapshot);
-    const proposal = hexIn(message, /^Got zxid 0x([0-9a-f]+) expected/);
+    const proposal = says.proposalGap?.zxid;
     if (proposal !== undefined && !this.#term.established) this.#term.epoch = epochOf(proposal);
 
-    const seen = hexIn(message, / as it has seen zxid 0x([0-9a-f]+)/);
-    const own = hexIn(message, /our last zxid is 0x([0-9a-f]+)/);
+    const { seen, own } = says.clientAhead ?? {};
     if (seen === undefined || own === undefined || seen < (this.#term.refusal?.seen ?? seen)) return;
     const first = this.#term.refusal?.seen === seen ? this.#term.refusal : { timeMs };
     this.#term.refusal = { timeMs: first.timeMs, seen, own, forMs: (timeMs ?? 0) - (first.timeMs ?? 0) };
   }
 
-  #readTerm({ message }: LogEntry): void {
-    // "Peer state changed: following - broadcast", or only "FOLLOWING".
-    const role = roles.get(
-      /^(?:Peer state changed: (?=\w)|(?=[A-Z]+$))(\w+)/.exec(message)?.[1]!.toLowerCase() ?? "",
-    );
+  #readTerm(says: Said): void {
+    const role = roleIn(says);
     if (role !== undefined) this.#term.role = role;
-    if (role !== undefined && message.startsWith("Peer state changed")) this.#term.logsPhases = true;
-    const [, epoch] = /^Set the current epoch to (\d+)/.exec(message) ?? [];
-    if (epoch !== undefined && !this.#term.established) this.#term.epoch = Number(epoch);
+    if (role !== undefined && says.peerState) this.#term.logsPhases = true;
+    if (says.setsEpoch && !this.#term.established) this.#term.epoch = says.setsEpoch.epoch;
 
     // A crash may leave the new file empty. So it proves only the transaction before, or that there is any.
-    const file = hexIn(message, /^Creating new log file: log\.([0-9a-f]+)/);
+    const file = says.createsLog?.zxid;
     if (file === undefined) return;
     if (file > firstInEpochOf(file, this.#firstCounter)) this.current.stored = file - 1;
     else this.current.stored ||= 1;
   }
 
-  #readLearners({ text, message, timeMs }: LogEntry): void {
-    const [, learner] = /^Follower sid: (\d+)/.exec(message) ?? [];
-    if (learner !== undefined) {
-      const joins = (this.#term.learners.get(Number(learner))?.joins ?? 0) + 1;
-      this.#term.learners.set(Number(learner), {
-        address: /LearnerHandler-(\S+?:\d+)[:\]]/.exec(text)?.[1],
-        joins,
-      });
+  #readLearners({ says, learnerThread, timeMs }: ParsedEntry): void {
+    const { learnerJoins, closesLearner, learnerLeaves } = says;
+    if (learnerJoins) {
+      const joins = (this.#term.learners.get(learnerJoins.id)?.joins ?? 0) + 1;
+      this.#term.learners.set(learnerJoins.id, { address: learnerThread?.address, joins });
     }
     // In a long term, the line with which this learner joined has been rotated away.
-    const [, closed] = /^A?synchronously closing socket to learner ([1-9]\d*)/i.exec(message) ?? [];
-    if (closed !== undefined && !this.#term.election && !this.#term.learners.has(Number(closed))) {
+    const closed = closesLearner?.id ?? 0;
+    if (closed > 0 && !this.#term.election && !this.#term.learners.has(closed)) {
       this.#term.role ??= "leader";
-      this.#term.learners.set(Number(closed), { address: undefined, joins: 1, end: { timeMs } });
+      this.#term.learners.set(closed, { address: undefined, joins: 1, end: { timeMs } });
     }
-    const [, address] = /^\*+ GOODBYE (?:sid:\d+ )?(\S+)/.exec(message) ?? [];
-    if (address === undefined) return;
-    for (const each of this.#term.learners.values()) if (each.address === address) each.end = { timeMs };
+    if (learnerLeaves === undefined) return;
+    for (const each of this.#term.learners.values())
+      if (each.address === learnerLeaves.address) each.end = { timeMs };
   }
 }
 
-const roles: ReadonlyMap<string, Term["role"]> = new Map([
-  ["leading", "leader"],
-  ["following", "follower"],
-  ["observing", "observer"],
-]);
+function roleIn({ peerState, leading, following, observing }: Said): Term["role"] {
+  if (leading || peerState?.role === "leading") return "leader";
+  if (following || peerState?.role === "following") return "follower";
+  return observing || peerState?.role === "observing" ? "observer" : undefined;
+}
+
+function failedStepOf({ inConnectToLeader, refusesOlderLeader }: Said): Term["failedAt"] {
+  if (refusesOlderLeader) return "older leader";
+  return inConnectToLeader && "connection";
+}
 
 /** Only since 3.6 does a server say that it serves. Earlier ones show it by what they do. */
-const signsOfService =
-  /^Peer state changed: \w+ - broadcast|^Have quorum of supporters|^Learner received UPTODATE|^Established session|^Got zxid 0x\S+ expected|^Configuring CommitProcessor with \d+ worker/;
+function showsService(says: Said): boolean {
+  const { peerState, established, upToDate, sessionEstablished, proposalGap, commitThreadStarts } = says;
+  const deed = established ?? upToDate ?? sessionEstablished ?? proposalGap ?? commitThreadStarts;
+  return peerState?.phase === "broadcast" || deed !== undefined;
+}
+
 /** All that a rotated log may show of a long term. */
-const signsOfSessions =
-  /^(Committing global session|Submitting global closeSession|Expiring session)| as it has seen zxid /;
-const signsOfLostLeader = /^Exception when (following|observing) the leader/;
-/** The lines with "Main process" and "OOM killer" are systemd's. SIGTERM ends a JVM with the status 143. */
-const signsOfStop =
-  /^(Exiting normally|QuorumPeer main thread exited)|^(zk|\S*zookeeper)\S*: Main process exited, .*status=(0|15|143)\b/;
-const signsOfFailure =
-  /^Exiting JVM with code [1-9]|^(zk|\S*zookeeper)\S*: (Main process exited|.* killed by the OOM killer)|exiting abnormally|^Unable to load database on disk|^Severe unrecoverable error|^Terminating due to java\.lang\.|^# A fatal error has been detected/;
+function showsSessions({ sessionActivity, clientAhead }: Said): boolean {
+  return (sessionActivity ?? clientAhead) !== undefined;
+}

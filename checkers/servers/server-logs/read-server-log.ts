@@ -1,13 +1,11 @@
 import { createReadStream, existsSync } from "node:fs";
 import { createInterface } from "node:readline";
 import type { Zxid } from "../../../model/zxid.ts";
-import { Complaints, type Complaint, type Explains, type IsQuiet } from "./complaints.ts";
+import type { Complaint } from "./complaint-table.ts";
+import { Complaints, type Explains, type IsQuiet } from "./complaints.ts";
 import { EmbeddedEvents, type ServerEvent, ZookeeperEvents } from "./server-events.ts";
-import { withHead } from "./layouts.ts";
-import { LogEntries, isBelowInfo } from "./log-entries.ts";
 import { type Incarnation, IncarnationReader, stateOf } from "./incarnations.ts";
-import type { Cause } from "./ordinary.ts";
-import type { LogPattern } from "./signatures.ts";
+import { type Cause, LogEntries, type LogPattern, parseEntry, withHead } from "./lines/index.ts";
 import type { LoggedTrigger } from "./triggers.ts";
 import { type WarningGroup, WarningGroups } from "./warning-groups.ts";
 import type { Tolerated } from "../../verdicts/tolerances.ts";
@@ -39,7 +37,7 @@ export interface ReadServerLog {
 
 export interface ServerLogOptions {
   readonly server: string;
-  /** "zookeeper" by default: releases 3.4 to 3.9, in any of the layouts in `layouts.ts`. */
+  /** "zookeeper" by default: releases 3.4 to 3.9, in any of the layouts in `lines/layouts.ts`. */
   readonly kind?: "embedded" | "zookeeper";
   /** By default no fault is known, so only routine errors are ordinary. */
   readonly explains?: Explains;
@@ -90,11 +88,11 @@ export async function readServerLines(
   const events = new ZookeeperEvents();
   const lives = new IncarnationReader(firstCounter);
   const detectors = createTriggerDetectors(firstCounter);
-  const complaints = new Complaints(explains, patterns, firstCounter, isQuiet);
-  const warnings = new WarningGroups(patterns);
-  const entries = new LogEntries((entry) => {
-    // At DEBUG, a server logs exceptions that it expects, such as the one at the end of each transaction log.
-    if (isBelowInfo(entry) && !patterns.some(({ pattern }) => pattern.test(entry.text))) return;
+  const complaints = new Complaints(explains, firstCounter, isQuiet);
+  const warnings = new WarningGroups();
+  const entries = new LogEntries((text) => {
+    const entry = parseEntry(text, patterns);
+    if (entry === undefined) return;
     const reported = events.read(entry);
     for (const detector of detectors) detector.read(entry, reported);
     lives.read(entry, reported);

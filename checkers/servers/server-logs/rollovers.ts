@@ -1,7 +1,5 @@
 import { counterOf, epochOf, isFirstInEpoch, lastCounter } from "../../../model/index.ts";
-import { type LogEntry, hexIn } from "./log-entries.ts";
-
-const rolloverException = /\bXidRolloverException\b|: zxid lower 32 bits have rolled over\b/;
+import type { ParsedEntry, Said } from "./lines/index.ts";
 
 /** A server names a zxid with each new log file. Few settings let a file have more transactions than this. */
 const transactionsInFileMax = 2 ** 24;
@@ -25,26 +23,25 @@ export class Rollovers {
     this.#counter = firstCounter;
   }
 
-  read({ message }: LogEntry): void {
-    const file = hexIn(message, /^Creating new log file: log\.([0-9a-f]+)/);
-    if (file !== undefined) this.#counter = counterOf(file);
+  read({ says }: ParsedEntry): void {
+    if (says.createsLog) this.#counter = counterOf(says.createsLog.zxid);
     // The old leader's exception can come after its vote, so only the next term starts again.
-    if (message.startsWith("LEADING")) this.#counter = this.#firstCounter;
+    if (says.leading) this.#counter = this.#firstCounter;
 
-    const vote = hexIn(message, /^New election\. .* proposed zxid=0x([0-9a-f]+)/) ?? 0;
+    const vote = (says.election && says.vote?.zxid) ?? 0;
     this.hasJustEndedEpoch =
       counterOf(vote) >= lastCounter - openProposalsMax && epochOf(vote) > this.#lastEndedEpoch;
     if (this.hasJustEndedEpoch) this.#lastEndedEpoch = epochOf(vote);
   }
 
   /** True for the exception of a rollover, if the epoch was near its end. */
-  isDueRollover(exception: string): boolean {
-    return this.#counter > lastCounter - transactionsInFileMax && rolloverException.test(exception);
+  isDueRollover({ rollover }: Said): boolean {
+    return this.#counter > lastCounter - transactionsInFileMax && rollover !== undefined;
   }
 
   /** Leaders and followers expect an epoch to begin at 1, whatever the setting says. */
-  isAboutFirstCounter(warning: string): boolean {
-    const zxid = hexIn(warning, /^(?:Got|Commit+ing) zxid 0x([0-9a-f]+) (?:expected|from) /);
+  isAboutFirstCounter({ proposalGap, commitGap }: Said): boolean {
+    const zxid = (proposalGap ?? commitGap)?.zxid;
     return this.#firstCounter > 1 && zxid !== undefined && isFirstInEpoch(zxid, this.#firstCounter);
   }
 }

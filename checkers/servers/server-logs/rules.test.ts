@@ -5,7 +5,7 @@ import { expectReadable } from "../../testing/readable.ts";
 import { analyzeServerLogs } from "./check.ts";
 import type { Explains } from "./complaints.ts";
 import { stateOf } from "./incarnations.ts";
-import { type Cause, ordinaryCause } from "./ordinary.ts";
+import { type Cause, causeOf } from "./lines/cause-table.ts";
 import { readServerLines } from "./read-server-log.ts";
 import { closedAt, diskFull, hole, read, thrown } from "./testing/entries.ts";
 
@@ -275,7 +275,7 @@ test.each<readonly [Cause, string, boolean]>([
   ["elections", "LearnerHandler is too far behind (", true],
   ["elections", "java.io.IOException: Follower is ahead of the leader", true],
 ])("%s explain: %s", async (cause, text, isAnchored) => {
-  expect([ordinaryCause(text), ordinaryCause(`a.Error; caused by ${text}`)]).toEqual([
+  expect([causeOf(text), causeOf(`a.Error; caused by ${text}`)]).toEqual([
     cause,
     isAnchored ? undefined : cause,
   ]);

@@ -1,6 +1,6 @@
-import { type Zxid, formatZxid } from "../../../model/zxid.ts";
+import { type Zxid, counterOf, epochOf, formatZxid } from "../../../model/zxid.ts";
 import { initialZxid } from "../../support/zxids.ts";
-import { type LogEntry, hexIn } from "./log-entries.ts";
+import { type ParsedEntry, type Said, embeddedNoteIn } from "./lines/index.ts";
 
 export type ServerEventKind =
   | "starts"
@@ -39,6 +39,9 @@ export interface ServerEvent {
   readonly zxids?: ZxidRange;
 }
 
+/** An observer votes with the smallest Java long, 0x8000000000000000, and not with its zxid. */
+export const voteOfObserver: Zxid = 2 ** 63;
+
 type Details = Pick<ServerEvent, "epoch" | "zxids">;
 
 /** "epoch 2", or "from 1:7 to 1:9"; undefined if the log shows neither. */
@@ -47,13 +50,6 @@ export function describeDetails({ epoch, zxids }: Details): string | undefined {
   if (zxids === undefined) return undefined;
   const to = `to ${formatZxid(zxids.to)}`;
   return zxids.after === initialZxid ? to : `from ${formatZxid(zxids.after)} ${to}`;
-}
-
-/** Recognises an entry by its message, because layouts differ between releases and between images. */
-interface EventPattern {
-  readonly kind: ServerEventKind;
-  /** Its groups are the event's details. */
-  readonly pattern: RegExp;
 }
 
 class ServerEvents {
@@ -70,30 +66,9 @@ class ServerEvents {
 }
 
 /**
- * Messages of QuorumPeerMain, QuorumPeer, Leader and Learner in ZooKeeper 3.4 to 3.9. Synchronizations are
- * read from the learner's side, because the leader logs several kinds in one attempt. 3.4 logs the reason for
- * a leader's end in an exception.
+ * The steps in the life of a real server. Synchronizations are read from the learner's side, because the
+ * leader logs several kinds in one attempt.
  */
-const zookeeperPatterns: readonly EventPattern[] = [
-  { kind: "starts", pattern: /^Starting (?:quorum peer|server)\b/ },
-  { kind: "looks for a leader", pattern: /^LOOKING$/ },
-  { kind: "follows", pattern: /^FOLLOWING$/ },
-  { kind: "observes", pattern: /^OBSERVING$/ },
-  {
-    kind: "leads",
-    // The group is the epoch: the zxid 0x200000000 without the eight digits of its counter.
-    pattern: /^Have quorum of supporters, sids: .*; starting up\b(?:.*zxid: 0x([0-9a-f]+)0{8}\b)?/,
-  },
-  // An orderly end has the reason `quorum Peer shutdown`.
-  {
-    kind: "is deposed",
-    pattern: /(?:Shutdown called\. For the reason |shutdown Leader! reason: )(?!quorum Peer shutdown)/,
-  },
-  { kind: "DIFF", pattern: /^Getting a diff from the leader\b(?: 0x([0-9a-f]+))?/ },
-  { kind: "TRUNC", pattern: /^Truncating log to get in sync with the leader\b(?: 0x([0-9a-f]+))?/ },
-  { kind: "SNAP", pattern: /^Getting a snapshot from leader\b(?: 0x([0-9a-f]+))?/ },
-];
-
 export class ZookeeperEvents {
   readonly loadedSnapshots: Map<Zxid, number | undefined> = new Map();
   readonly #events = new ServerEvents();
@@ -116,24 +91,33 @@ export class ZookeeperEvents {
   }
 
   /** Returns the events that this entry reports. */
-  read({ message, exceptions, timeMs }: LogEntry): readonly ServerEvent[] {
-    this.#trackRelease(message, timeMs);
-    const voteZxid = hexIn(message, /^New election\. My id =\s*\d+, proposed zxid=0x([0-9a-f]+)/);
-    if (voteZxid !== undefined) this.#ownZxid = voteZxid;
+  read({ says, exceptions, timeMs }: ParsedEntry): readonly ServerEvent[] {
+    if (says.release) this.#trackRelease(says.release, timeMs);
+    if (says.vote?.id !== undefined) this.#ownZxid = says.vote.zxid;
 
     const earlierEventCount = this.events.length;
-    for (const text of [message, ...exceptions.map(({ firstLine }) => firstLine)]) {
-      const match = zookeeperPatterns.find(({ pattern }) => pattern.test(text));
-      if (match !== undefined) this.#events.add(match.kind, timeMs, this.#detailsOf(match, text));
-    }
-    this.#trackSnapshots(message, timeMs);
-    this.#trackCatchingUp(message, timeMs);
+    this.#addStep(says, timeMs);
+    for (const exception of exceptions) this.#addStep(exception.says, timeMs);
+    this.#trackSnapshots(says, timeMs);
+    this.#trackCatchingUp(says, timeMs);
     return this.events.slice(earlierEventCount);
   }
 
-  #trackRelease(message: string, timeMs: number | undefined): void {
-    const [, release] = /^Server environment:zookeeper\.version=(\d+\.\d+\.\d+)/.exec(message) ?? [];
-    if (release === undefined) return;
+  #addStep(says: Said, timeMs: number | undefined): void {
+    const add = (kind: ServerEventKind, details?: Details): void => this.#events.add(kind, timeMs, details);
+    if (says.startsPeer || says.startsStandalone) add("starts");
+    else if (says.looking) add("looks for a leader");
+    else if (says.following) add("follows");
+    else if (says.observing) add("observes");
+    else if (says.established) add("leads", epochBegunBy(says.established.zxid));
+    else if (says.leaderEnds && !says.peerShutsDown) add("is deposed");
+    else if (says.diff) add("DIFF", this.#rangeTo(says.diff.zxid));
+    else if (says.trunc) add("TRUNC", this.#rangeTo(says.trunc.zxid));
+    else if (says.snap) add("SNAP", this.#rangeTo(says.snap.zxid));
+  }
+
+  #trackRelease({ major, minor, patch }: NonNullable<Said["release"]>, timeMs: number | undefined): void {
+    const release = `${major}.${minor}.${patch}`;
     const previous = [...this.releases].at(-1);
     if (previous !== undefined) this.replacedReleases.set(previous, timeMs);
     this.replacedReleases.delete(release);
@@ -142,27 +126,21 @@ export class ZookeeperEvents {
     this.releases.add(release);
   }
 
-  /**
-   * The pattern of "leads" captures an epoch, and that of a synchronization captures the leader's zxid. A
-   * synchronization takes the server from its own zxid to that one, so the range of a TRUNC runs backwards.
-   */
-  #detailsOf({ kind, pattern }: EventPattern, text: string): Pick<ServerEvent, "epoch" | "zxids"> {
-    const epochOrZxid = hexIn(text, pattern);
-    if (epochOrZxid === undefined) return {};
-    return kind === "leads" ? { epoch: epochOrZxid } : { zxids: { after: this.#ownZxid, to: epochOrZxid } };
+  /** A synchronization takes the server from its own zxid to the leader's, so a TRUNC's runs backwards. */
+  #rangeTo(zxid: Zxid | undefined): Details {
+    return zxid === undefined ? {} : { zxids: { after: this.#ownZxid, to: zxid } };
   }
 
   /**
    * TRUNC cuts the log, but leaves the snapshots. The server then reloads its data. If it truncates to 1:5
    * and next reads a snapshot of 1:7, the dropped transactions 1:6 and 1:7 are back in its tree.
    */
-  #trackSnapshots(message: string, timeMs: number | undefined): void {
-    const target = hexIn(message, /^Truncating log to get in sync with the leader 0x([0-9a-f]+)/);
-    if (target !== undefined) this.#truncatedTo = target;
+  #trackSnapshots(says: Said, timeMs: number | undefined): void {
+    this.#truncatedTo = says.trunc?.zxid ?? this.#truncatedTo;
     // A server that writes a snapshot first had none to read.
-    if (message.startsWith("Snapshotting: ")) this.#truncatedTo = undefined;
+    if (says.writesSnapshot) this.#truncatedTo = undefined;
 
-    const snapshot = hexIn(message, /^Reading snapshot \S*\bsnapshot\.([0-9a-f]+)/);
+    const snapshot = says.readsSnapshot?.zxid;
     if (snapshot === undefined) return;
     if (!this.loadedSnapshots.has(snapshot)) this.loadedSnapshots.set(snapshot, timeMs);
     if (this.#truncatedTo === undefined) return;
@@ -175,28 +153,17 @@ export class ZookeeperEvents {
    * A server refuses a client that has seen newer data, and logs its own last zxid. If that is 1:7 after a
    * DIFF up to 1:9, the server handles clients before it has applied the DIFF.
    */
-  #trackCatchingUp(message: string, timeMs: number | undefined): void {
-    const diffEnd = hexIn(message, /^Getting a diff from the leader 0x([0-9a-f]+)/);
-    if (diffEnd !== undefined) this.#synchronizedTo = diffEnd;
-    if (message === "LOOKING") this.#synchronizedTo = undefined;
-
-    // Since 3.9 the session's id is in brackets.
-    const lastZxid = hexIn(message, /^Refusing session\S* request .* our last zxid is 0x([0-9a-f]+)/);
+  #trackCatchingUp(says: Said, timeMs: number | undefined): void {
+    this.#synchronizedTo = says.looking ? undefined : (says.diff?.zxid ?? this.#synchronizedTo);
+    const lastZxid = says.refusesSession && says.clientAhead?.own;
     if (lastZxid === undefined || this.#synchronizedTo === undefined) return;
     if (lastZxid < this.#synchronizedTo) this.#events.add("serves before it has caught up", timeMs);
   }
 }
 
-const embeddedPatterns: readonly EventPattern[] = [
-  { kind: "starts", pattern: /^starts\b/ },
-  { kind: "looks for a leader", pattern: /^looks for a leader\b/ },
-  { kind: "leads", pattern: /^leads in epoch (\d+)/ },
-  { kind: "follows", pattern: /^follows \S+ in epoch (\d+)/ },
-  { kind: "DIFF", pattern: /\bsynchronized by DIFF\b/ },
-  { kind: "TRUNC", pattern: /\bsynchronized by TRUNC\b/ },
-  { kind: "SNAP", pattern: /\bsynchronized by SNAP\b/ },
-  { kind: "observes", pattern: /^observes\b/ },
-];
+function epochBegunBy(zxid: Zxid | undefined): Details {
+  return zxid === undefined || zxid === initialZxid || counterOf(zxid) > 0 ? {} : { epoch: epochOf(zxid) };
+}
 
 /** Reads events from the notes of an embedded server: "5.554000 looks for a leader: started". */
 export class EmbeddedEvents {
@@ -208,19 +175,14 @@ export class EmbeddedEvents {
   }
 
   write(line: string): void {
-    const [, seconds, note] = /^(\d+\.\d{6}) (.*)$/.exec(line) ?? [];
+    const note = embeddedNoteIn(line);
     if (note === undefined) return;
     this.understood = true;
-    const timeMs = Number(seconds) * 1000;
-
-    // One note may report two events: "observes s1, synchronized by SNAP".
-    for (const { kind, pattern } of embeddedPatterns) {
-      const match = pattern.exec(note);
-      if (match === null) continue;
+    const { timeMs, steps } = note;
+    for (const [kind, details] of steps) {
       // It looks for a leader again only if its term has ended for a reason other than a kill.
       if (kind === "looks for a leader" && this.#events.leads) this.#events.add("is deposed", timeMs);
-      const [, epoch] = match;
-      this.#events.add(kind, timeMs, epoch === undefined ? {} : { epoch: Number(epoch) });
+      this.#events.add(kind, timeMs, details);
     }
   }
 }

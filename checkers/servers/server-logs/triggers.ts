@@ -1,9 +1,7 @@
 import { type TriggerKind, type Zxid, epochOf, makeZxid } from "../../../model/index.ts";
 import { afterAllZxids } from "../../support/zxids.ts";
-import { responseWithoutStat } from "./complaints.ts";
-import { type LogEntry, hexIn, textOfException } from "./log-entries.ts";
+import type { ParsedEntry, ParsedException, Said } from "./lines/index.ts";
 import type { ServerEvent, ZxidRange } from "./server-events.ts";
-import { ordinaryCause } from "./ordinary.ts";
 
 /**
  * A moment at which a server's log shows the trigger of a known defect. Only a symptom can tell whether it
@@ -23,8 +21,6 @@ export interface LoggedTrigger {
 
 /** A handshake precedes its synchronization by milliseconds, but its time comes from another clock. */
 const clockErrorMs = 1000;
-
-const hasJoined = /^Learner received UPTODATE|^Peer state changed: \w+ - broadcast/;
 
 /**
  * Finds the triggers in a server's terms: crashes, disk errors, and synchronizations that did not end well.
@@ -55,39 +51,39 @@ export class TermTriggers {
   readonly #deletedLogs = new DeletedLogs();
   readonly #diskErrors = new TermDiskErrors();
 
-  read(entry: LogEntry, events: readonly ServerEvent[]): void {
-    const { message, exceptions, timeMs } = entry;
+  read(entry: ParsedEntry, events: readonly ServerEvent[]): void {
+    const { says, exceptions, timeMs } = entry;
     for (const event of events) this.#takeEvent(event);
-    this.#takeLogFile(message, timeMs);
-    for (const exception of exceptions) this.#takeException(textOfException(exception), entry);
+    this.#takeLogFile(says, timeMs);
+    for (const exception of exceptions) this.#takeException(exception, entry);
 
-    if (/^Using \S+\.WatchManagerOptimized as watch manager/.test(message))
-      this.triggers.push({ kind: "optimized-watch-manager", timeMs });
-    if (hasJoined.test(message)) this.#sync = undefined;
-    if (hasJoined.test(message) || message.startsWith("Set the current epoch to ")) {
+    if (says.optimizesWatches) this.triggers.push({ kind: "optimized-watch-manager", timeMs });
+    const hasJoined = says.upToDate !== undefined || says.peerState?.phase === "broadcast";
+    if (hasJoined) this.#sync = undefined;
+    if (hasJoined || says.setsEpoch) {
       this.#isEpochUnwritten = false;
       this.#crashesBeforeEpoch.end(timeMs);
     }
   }
 
-  #takeException(text: string, entry: LogEntry): void {
+  #takeException(exception: ParsedException, entry: ParsedEntry): void {
     const { timeMs } = entry;
-    const diskErrors = this.#diskErrors.read(text, entry, { isSynchronizing: this.#sync !== undefined });
+    const diskErrors = this.#diskErrors.read(exception, entry, { isSynchronizing: this.#sync !== undefined });
     for (const kind of diskErrors) this.triggers.push({ kind, timeMs });
-    if (text.includes("Learner.syncWithLeader")) this.#takeInterruption(timeMs);
-    if (/Leaders epoch, \d+ is less than accepted epoch/.test(text)) this.#takeRefusal(timeMs);
-    if (responseWithoutStat.test(text)) this.triggers.push({ kind: "commit-failed", timeMs });
+    if (exception.says.inSyncWithLeader) this.#takeInterruption(timeMs);
+    if (exception.says.refusesOlderLeader) this.#takeRefusal(timeMs);
+    if (exception.says.responseWithoutStat) this.triggers.push({ kind: "commit-failed", timeMs });
   }
 
-  #takeLogFile(message: string, timeMs: number | undefined): void {
-    const createdZxid = hexIn(message, /^Creating new log file.* log\.([0-9a-f]+)/);
+  #takeLogFile(says: Said, timeMs: number | undefined): void {
+    const createdZxid = says.createsLog?.zxid;
     if (createdZxid !== undefined) {
       this.#createdZxid = createdZxid;
       this.#diskErrors.noteNewLog(timeMs);
       this.#deletedLogs.endRangeBefore(createdZxid);
     }
 
-    const deletedZxid = hexIn(message, /^Delete empty tail log file.* log\.([0-9a-f]+)/);
+    const deletedZxid = says.deletesLog?.zxid;
     // A server that has just started has no open log, so it may safely delete an empty one.
     if (deletedZxid === undefined || this.#previousEvent === "starts") return;
     // A disk error in a new log leaves that file empty while the server still holds it open.
@@ -257,7 +253,6 @@ function toEndOfEpoch({ after, to }: ZxidRange): ZxidRange {
   return { after, to: makeZxid(epochOf(to) + 1, 0) };
 }
 
-const writesEpoch = /\bQuorumPeer\.(writeLongToFile|set\w+Epoch)\b|\bAtomicFileWritingIdiom\b/;
 /** A server writes the header of a log right after it has created the file. */
 const headerMsMax = 5000;
 
@@ -283,29 +278,28 @@ class TermDiskErrors {
 
   /** The kinds that an exception shows, and that this term has not had yet. */
   read(
-    exception: string,
-    entry: LogEntry,
+    { cause, says }: ParsedException,
+    entry: ParsedEntry,
     { isSynchronizing }: { readonly isSynchronizing: boolean },
   ): readonly TriggerKind[] {
-    if (ordinaryCause(exception) !== "disk") return [];
+    if (cause !== "disk") return [];
 
-    const isInEpochFile = writesEpoch.test(exception);
+    const isInEpochFile = says.inEpochFile !== undefined;
     const kinds: TriggerKind[] = [isInEpochFile ? "disk-error-in-election" : "disk-error"];
     // A LearnerHandler writes an epoch only in `Leader.getEpochToPropose`, which can be too far down in the
     // stack to show. So the name in the entry's own line decides.
-    if (isInEpochFile && entry.text.includes("LearnerHandler")) kinds.push("disk-error-in-new-epoch");
+    if (isInEpochFile && entry.learnerThread) kinds.push("disk-error-in-new-epoch");
 
-    const isOutsideSyncThread =
-      exception.includes("FileTxnLog.") && !exception.includes("SyncRequestProcessor.");
+    const isOutsideSyncThread = says.inTransactionLog && !says.inLogThread;
     if (isSynchronizing && isOutsideSyncThread) kinds.push("disk-error-in-sync");
-    if (exception.includes("FileTxnLog.append") && this.#isLogNew(entry)) kinds.push("disk-error-in-new-log");
+    if (says.inAppend && this.#isLogNew(entry)) kinds.push("disk-error-in-new-log");
 
     const newKinds = kinds.filter((kind) => !this.#reportedKinds.has(kind));
     for (const kind of newKinds) this.#reportedKinds.add(kind);
     return newKinds;
   }
 
-  #isLogNew({ timeMs }: LogEntry): boolean {
+  #isLogNew({ timeMs }: ParsedEntry): boolean {
     if (timeMs === undefined || this.#newLogMs === undefined) return false;
     return timeMs - this.#newLogMs <= headerMsMax;
   }

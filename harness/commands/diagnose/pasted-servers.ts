@@ -2,7 +2,7 @@
  * People paste the lines of several servers into one text: one log after the other, or merged by time. Only
  * the myid in a line tells them apart, and since 3.8 many lines lack it.
  */
-import { isStartOfServer, myidIn, parseEntryHead, unwrap } from "../../../checkers/index.ts";
+import { outlineOf } from "../../../checkers/index.ts";
 
 /** Consecutive lines of one server. They end where the next block begins. */
 export interface Block {
@@ -24,13 +24,11 @@ export async function blocksIn(lines: AsyncIterable<string>): Promise<readonly B
   let line = -1;
   for await (const raw of lines) {
     line++;
-    const text = unwrap(raw).lines[0] ?? "";
-    const { timeMs = previousMs, message = "" } = parseEntryHead(text) ?? {};
+    const { timeMs = previousMs, isStart, id } = outlineOf(raw);
     if (timeMs < previousMs - disorderMsMax) signs.goesBack ??= line;
-    if (isStartOfServer(message)) signs.starts ??= line;
+    if (isStart) signs.starts ??= line;
     previousMs = timeMs;
 
-    const id = myidIn(text);
     if (id === undefined) continue;
     if (blocks.length === 0) blocks.push({ id, firstLine: 0 });
     if (id !== blocks.at(-1)!.id) {
@@ -58,8 +56,8 @@ export async function* linesOfServer(
   for await (const raw of lines) {
     if (blocks[block + 1]?.firstLine === line++) block++;
     if (blocks[block]!.id !== id) continue;
-    const text = unwrap(raw).lines[0] ?? "";
-    const isAnybodys = isMerged && myidIn(text) === undefined && parseEntryHead(text)?.level === "INFO";
+    const outline = isMerged ? outlineOf(raw) : undefined;
+    const isAnybodys = outline?.level === "INFO" && outline.id === undefined;
     if (!isAnybodys) yield raw;
   }
 }

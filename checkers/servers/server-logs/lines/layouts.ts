@@ -1,4 +1,4 @@
-import { type Json, type JsonObject, fieldsOf } from "../../../model/index.ts";
+import { type Json, type JsonObject, fieldsOf } from "../../../../model/index.ts";
 
 const levels = ["TRACE", "DEBUG", "INFO", "WARN", "ERROR", "FATAL"] as const;
 export type LogLevel = (typeof levels)[number];

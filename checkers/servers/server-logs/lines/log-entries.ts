@@ -110,10 +110,10 @@ export class LogEntries {
     );
   }
 
-  #begin(text: string, head: EntryHead): void {
+  #begin(text: string, { timeMs, level, message }: EntryHead): void {
     this.end();
-    this.#timeMs = head.timeMs;
-    this.#drafts.push(new Draft({ line: this.#line, text, ...head }));
+    this.#timeMs = timeMs;
+    this.#drafts.push(new Draft({ line: this.#line, text, timeMs, level, message }));
   }
 }
 
@@ -150,9 +150,9 @@ class Draft {
   readonly entry: LogEntry;
   readonly #exceptions: Exception[] = [];
 
-  constructor(first: Omit<LogEntry, "exceptions">) {
+  constructor({ line, timeMs, level, text, message }: Omit<LogEntry, "exceptions">) {
     // The entry shares this array, so it also gets the exceptions that are appended later.
-    this.entry = { ...first, exceptions: this.#exceptions };
+    this.entry = { line, timeMs, level, text, message, exceptions: this.#exceptions };
   }
 
   tryAppend(line: string): boolean {
@@ -199,10 +199,4 @@ class Exception implements LoggedException {
     const limit = line.includes("ZKDatabase.loadDataBase(") ? framesMax + 1 : framesMax;
     if (this.frames.length < limit) this.frames.push(`${className}.${method}`);
   }
-}
-
-/** The hexadecimal number in the pattern's first group; undefined if the text has none. */
-export function hexIn(text: string, pattern: RegExp): number | undefined {
-  const digits = pattern.exec(text)?.[1];
-  return digits === undefined ? undefined : Number.parseInt(digits, 16);
 }

@@ -1,0 +1,103 @@
+import type { Said } from "./events.ts";
+import { eventsIn } from "./event-table.ts";
+import { type LogLevel, parseEntryHead, unwrap } from "./layouts.ts";
+import { type LogEntry, briefRootCause, isBelowInfo, rootCause, textOfException } from "./log-entries.ts";
+import type { LogPattern } from "./signatures.ts";
+import { type Statement, statementOf } from "./statement.ts";
+import { type Warning, warningOf } from "./warnings.ts";
+
+export interface ParsedException extends Statement {
+  /** "ConnectException: Connection refused". */
+  readonly briefQuote: string;
+  /** Its first line, and that of the exception which it wraps. They are equal if one wraps the other. */
+  readonly headline: string;
+  readonly wrappedHeadline: string | undefined;
+  /** True if nobody listens on the port that was called. */
+  readonly isConnectionRefused: boolean;
+}
+
+/** An entry of a log as typed events. Code outside this folder reads nothing else. */
+export interface ParsedEntry {
+  /** Number of its first line, from 1. */
+  readonly line: number;
+  /** ms since 1970; undefined before the log's first timestamp. */
+  readonly timeMs: number | undefined;
+  readonly level: LogLevel | undefined;
+  /** The first line as it appears in the file, only to show it and to tell it from others. */
+  readonly quote: string;
+  /** The myid, if the line names it. */
+  readonly id: number | undefined;
+  /** Set if a leader's thread for one learner has logged it. */
+  readonly learnerThread: { readonly address: string | undefined } | undefined;
+  readonly message: Statement;
+  /** The events of `message`. */
+  readonly says: Said;
+  /** As in `LogEntry`, an exception may belong to an earlier entry. */
+  readonly exceptions: readonly ParsedException[];
+  /** One for each exception, or else one for a warning or an error. */
+  readonly warnings: readonly Warning[];
+}
+
+/**
+ * Undefined for an entry below the level INFO that matches none of the user's patterns. At DEBUG, a server
+ * logs exceptions that it expects, such as the one at the end of each transaction log.
+ */
+export function parseEntry(entry: LogEntry, patterns: readonly LogPattern[]): ParsedEntry | undefined {
+  const { line, timeMs, level, text } = entry;
+  const patternOf = (each: string): LogPattern | undefined =>
+    patterns.find(({ pattern }) => pattern.test(each));
+  const userPattern = patternOf(text);
+  if (isBelowInfo(entry) && userPattern === undefined) return undefined;
+
+  const isWarning = level === "WARN" || level === "ERROR" || level === "FATAL";
+  const message = statementOf(entry.message, userPattern, isWarning);
+  const thrown = entry.exceptions.map((exception) => {
+    const quote = textOfException(exception);
+    const statement: ParsedException = Object.assign(statementOf(quote, patternOf(quote), true), {
+      briefQuote: briefRootCause(exception),
+      headline: exception.firstLine,
+      wrappedHeadline: exception.causes[0],
+      isConnectionRefused: rootCause(exception).includes("Connection refused"),
+    });
+    return { exception, statement };
+  });
+  const warnings = thrown.map((each) => warningOf(text, message, isWarning, each));
+  if (isWarning && thrown.length === 0) warnings.push(warningOf(text, message, true));
+  return {
+    line,
+    timeMs,
+    level,
+    quote: text,
+    id: myidIn(text),
+    learnerThread: text.includes("LearnerHandler")
+      ? { address: /LearnerHandler-(\S+?:\d+)[:\]]/.exec(text)?.[1] }
+      : undefined,
+    message,
+    says: message.says,
+    exceptions: thrown.map(({ statement }) => statement),
+    warnings,
+  };
+}
+
+/** What a single line shows, without the lines below it. */
+export interface LineOutline extends Pick<ParsedEntry, "timeMs" | "level" | "id"> {
+  readonly isStart: boolean;
+}
+
+/** For a caller that sorts the lines of a file by their servers, before they are read as a log. */
+export function outlineOf(raw: string): LineOutline {
+  const text = unwrap(raw).lines[0] ?? "";
+  const { timeMs, level, message = "" } = parseEntryHead(text) ?? {};
+  return { timeMs, level, id: myidIn(text), isStart: isStart(eventsIn(message)) };
+}
+
+/** Each start logs several of these. */
+export function isStart({ readsConfiguration, startsPeer, startsStandalone }: Said): boolean {
+  return (readsConfiguration ?? startsPeer ?? startsStandalone) !== undefined;
+}
+
+/** The id in a line with "[myid:2]", "[myid=2]" or "My id = 2". */
+function myidIn(line: string): number | undefined {
+  const [, digits] = /\b(?:myid[:=]|My id ?= *)(\d+)/.exec(line) ?? [];
+  return digits === undefined ? undefined : Number(digits);
+}
