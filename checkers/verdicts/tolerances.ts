@@ -68,6 +68,8 @@ export type ServerTolerance =
   | "past refusals to start"
   | "quick restarts"
   | "silent followers"
+  | "silent starts"
+  | "refused clients"
   | "second leaders"
   | "older configurations"
   | "disks ahead of a quorum"

@@ -118,8 +118,10 @@ export const messageKinds = {
 export const logKinds = {
   /** An error that is neither routine nor the effect of a fault. */
   "unknown-error": "conduct",
-  /** A routine error or warning keeps recurring, although the run has no fault at that time. */
+  /** A routine error or warning keeps recurring, more often than faults or clients explain. */
   "repeated-error": "conduct",
+  /** A thread met a java.lang.Error, such as an OutOfMemoryError. */
+  "jvm-error": "conduct",
   /** A line that matches one of the user's patterns. */
   "user-pattern": "conduct",
   /** The server's tree has another digest than the leader's. */

@@ -566,7 +566,7 @@ test("only what was given is checked", async () => {
 });
 
 test("an error that no pattern knows decides only in a run", async () => {
-  const servers = [logged(1, serves, "WARN x\njava.lang.Error: Odd")];
+  const servers = [logged(1, serves, "WARN x\njava.lang.Exception: Odd")];
   const [own, ofRun] = [await diagnosed(servers), await diagnosed(servers, { run: {} })];
   expect([own.checks.at(-1)?.verdict, own.observed]).toEqual(["holds", [expect.stringContaining("Odd")]]);
   expect([ofRun.checks.at(-1)?.verdict, ofRun.observed]).toEqual(["unknown", []]);

@@ -1,9 +1,9 @@
 import { FaultPeriods } from "../../histories/zookeeper/history/fault-periods.ts";
-import { type Finding, type ServerDisk, plural } from "../../../model/index.ts";
+import { type Finding, type ServerDisk } from "../../../model/index.ts";
 import { type CauseEvidence, attribute } from "../attribution/index.ts";
 import { describeWarning } from "../../verdicts/sentences/index.ts";
 import { type ManualRepairStep, describeManualRepairStep } from "../../verdicts/sentences/repairs.ts";
-import { type ReadServerLog, analyzeServerLogs, preventsStart } from "../server-logs/index.ts";
+import { type ReadServerLog, analyzeServerLogs } from "../server-logs/index.ts";
 import { checkTransactionLogs, type TransactionLogOptions } from "../transaction-logs/index.ts";
 import { type Verdict, storedVerdict } from "../../verdicts/verdict.ts";
 import { type DiskDivergence, checkOneHistory, findDivergences } from "./divergences.ts";
@@ -28,7 +28,8 @@ import { withMoments } from "./moments.ts";
 import { summaryOf } from "./summary.ts";
 import { type TimelineEntry, entriesOf, timelineOf } from "./timeline.ts";
 import { type EnsembleWarning, warningsOf } from "./warnings.ts";
-import { type Tolerated, sumTolerated } from "../../verdicts/tolerances.ts";
+import { conclude, undecided } from "../../verdicts/conclude.ts";
+import { checkSignsOfHarm, withoutRefusals } from "./signs-of-harm.ts";
 import { declared } from "../../verdicts/checks/index.ts";
 
 export { nextRelease } from "./server.ts";
@@ -45,6 +46,8 @@ export interface DiagnosisOptions extends TransactionLogOptions {
   readonly injectedFaults?: number;
   /** The verdict of `checkRestores`, if a real server was asked. */
   readonly restores?: Verdict | undefined;
+  /** The logs of clients. Their unusual warnings are shown, and decide nothing. */
+  readonly clients?: readonly ReadServerLog[];
   /** The files that could matter and were not read, each with the reason. */
   readonly unread?: readonly string[];
 }
@@ -81,12 +84,17 @@ export function diagnose(givenServers: readonly GivenServer[], options: Diagnosi
   const logs = servers.flatMap(({ log }) => log ?? []);
   const { unread = [], run } = options;
   const warnings = warningsOf(servers);
+  const ofClients = warningsOf(
+    (options.clients ?? []).map((log) => ({ name: `the client in ${log.server}`, log })),
+  );
   const replicas = new Replicas(servers, options.voters);
   const divergences = findDivergences(replicas);
   const { injectedFaults = new FaultPeriods(run?.events ?? []).count } = options;
   // Injected faults cause warnings and outages, so those must not be reported as problems.
   const isOfRun = run !== undefined || injectedFaults > 0;
-  const observed = isOfRun ? [] : warnings.filter(({ isUnusual }) => isUnusual).map(describeWarning);
+  const observed = isOfRun
+    ? []
+    : [...warnings, ...ofClients].filter(({ isUnusual }) => isUnusual).map(describeWarning);
   const verdicts = runChecks(
     { servers, disks, logs, replicas, divergences, injectedFaults, isOfRun },
     options,
@@ -189,44 +197,12 @@ function runChecks(examination: Examination, options: DiagnosisOptions): readonl
   return verdicts;
 }
 
-/**
- * Drops the log's complaints that the server could not start, because an operator may have repaired it since.
- * If not, `checkStarts` and `checkServes` report it.
- */
-function withoutRefusals(log: ReadServerLog): ReadServerLog {
-  return tolerate(log, "past refusals to start", preventsStart);
-}
-
-/**
- * A run knows all that happens to its servers, so any unlisted error counts there. In production, no list of
- * harmless errors is complete. So only a signature or a user's pattern decides.
- */
-function checkSignsOfHarm(logs: readonly ReadServerLog[], disks: readonly ServerDisk[]): Verdict {
-  const recognized = logs.map((log) => tolerate(log, "observed errors", (kind) => kind === "unknown-error"));
-  const verdict = {
-    ...analyzeServerLogs(recognized, { disks }),
-    meaning: "Servers log no known sign of harm.",
-  };
-  if (verdict.verdict !== "holds") return verdict;
-  return { ...verdict, detail: `${plural(logs.length, "server")} logged no known sign of harm` };
-}
-
-function tolerate(
-  log: ReadServerLog,
-  name: keyof Tolerated,
-  isTolerated: (kind: string) => boolean,
-): ReadServerLog {
-  const complaints = log.complaints.filter(({ kind }) => !isTolerated(kind));
-  const tolerated = { [name]: log.complaints.length - complaints.length };
-  return { ...log, complaints, ...sumTolerated([log, { tolerated }]) };
-}
-
 function unreadFiles(reasons: readonly string[]): Verdict {
-  return {
-    name: "files-read",
-    meaning: declared("files-read").meaning,
-    verdict: "unknown",
-    detail: reasons.join("; "),
+  return conclude({
+    ...declared("files-read"),
+    failure: undecided(reasons.join("; ")),
+    detail: "",
+    covered: reasons.length,
     coverage: { examined: 0, skipped: reasons.length },
-  };
+  });
 }

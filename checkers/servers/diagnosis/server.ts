@@ -8,7 +8,7 @@ import {
   makeZxid,
 } from "../../../model/index.ts";
 import { omitUndefined } from "../../support/collections.ts";
-import type { Incarnation, LoggedState, ReadServerLog, Term } from "../server-logs/index.ts";
+import type { Incarnation, LoggedState, ReadServerLog, Setback, Term } from "../server-logs/index.ts";
 import { runsOf } from "../transaction-logs/index.ts";
 import { initialZxid, newestOf } from "../../support/zxids.ts";
 import type { StartOutlook } from "./start-outlook.ts";
@@ -54,8 +54,10 @@ export interface Presence {
    * an election.
    */
   readonly state: LoggedState | "is silent" | "is left behind" | "has left" | "is unreachable";
-  /** True if it counts as serving only because it has logged no failure since it found its leader. */
-  readonly isAssumed?: true;
+  /** Set if it counts as serving only because 3.4 logs nothing at the end of a synchronization or a start. */
+  readonly assumedAfter?: "synchronization" | "start";
+  /** What speaks against its service, and is later than all that speaks for it. */
+  readonly setbacks: readonly Setback[];
   readonly sinceMs: number | undefined;
   /** Those of its last term, which may have ended. */
   readonly role: string | undefined;
@@ -68,6 +70,19 @@ export interface Presence {
 
 export function isServing({ now }: TimedServer): boolean {
   return now.state === "serves";
+}
+
+/** A scanner or a misconfigured client can be refused this often by a healthy server. */
+const refusalsByChanceMax = 2;
+
+/** Why a server that has a role may still be of no use to its clients. */
+export function doubtAbout({ now }: TimedServer): Setback | undefined {
+  return now.setbacks.find(({ kind, count }) => kind === "jvm-error" || count > refusalsByChanceMax);
+}
+
+/** It has a role, and no later evidence speaks against its service. */
+export function isServingClients(server: TimedServer): boolean {
+  return isServing(server) && doubtAbout(server) === undefined;
 }
 
 /** The last zxid that its log names as its own. */
@@ -238,7 +253,9 @@ export function isNewEnsemble(servers: readonly ExaminedServer[]): boolean {
   const isWhole = withDisks.length > 1 || withDisks[0]?.now.role === "standalone";
   const isWitnessed = (server: ExaminedServer): boolean =>
     missingFilesOf(server) === undefined &&
-    (server.status?.zxid !== undefined || server.incarnations.at(-1)?.loaded !== undefined);
+    (server.status?.zxid !== undefined ||
+      server.incarnations.at(-1)?.loaded !== undefined ||
+      server.now.assumedAfter === "start");
   return isWhole && withDisks.every(isWitnessed) && !servers.some(showsTransaction);
 }
 

@@ -1,9 +1,9 @@
 import { type Finding, blamedServers } from "../../../model/index.ts";
 import { names, namesOf } from "../names-of.ts";
-import { isUnusual, warningKinds } from "../server-logs/index.ts";
+import { type Setback, isUnusual, warningKinds } from "../server-logs/index.ts";
 import type { DetailsOf } from "../../verdicts/sentences/index.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
-import { type TimedServer, isServing } from "./server.ts";
+import { type TimedServer, doubtAbout, isServing } from "./server.ts";
 import { serverCoverage, undecidedOn, verdictFromFindings, violationOn } from "./verdicts.ts";
 import { brokenLinksOf } from "./links.ts";
 import { bestFirst, explanationFor, warningBeforeOutages } from "./warnings.ts";
@@ -57,7 +57,14 @@ export function checkServes(
     tolerated: {
       "quick restarts": sumBy(withoutLoop, (server) => lastQuickStarts(server).slice(1).length),
       "quick outages": isOfRun ? 0 : sumBy(withoutFinding, (server) => lastQuickOutages(server).length),
-      "silent followers": serving.filter(({ now }) => now.isAssumed).length,
+      "silent followers": serving.filter(({ now }) => now.assumedAfter === "synchronization").length,
+      "silent starts": serving.filter(({ now }) => now.assumedAfter === "start").length,
+      "refused clients": isOfRun
+        ? 0
+        : sumBy(
+            withoutFinding.flatMap(({ now }) => now.setbacks),
+            ({ count }) => count,
+          ),
     },
     detailIfHolds: `${namesOf(serving)} served when last seen`,
   });
@@ -151,6 +158,8 @@ function whyNotServing(timed: TimedServer, all: readonly TimedServer[]): Finding
   const isAbsent = state === "has failed" || state === "is silent" || status?.role === "none";
   if (incarnations[0]?.followsOtherLog && !isAbsent)
     return undecidedOn([server], { kind, details: { case: "mixed-log", server } });
+  const doubt = state === "serves" || state === "unknown" ? doubtAbout(timed) : undefined;
+  if (doubt !== undefined) return reportSetback(server, doubt);
   if (state === "serves") return undefined;
   const explanation = explanationFor(timed, all);
   const details = outageOf(timed, all);
@@ -190,10 +199,21 @@ function whyNotServing(timed: TimedServer, all: readonly TimedServer[]): Finding
   }
 
   if (status?.role === "none") return violationOn([timed], { kind, details });
+  if (state === "starts")
+    return undecidedOn([server], { kind, details: { ...details, case: "unfinished-start" } });
   // A rotated log may show no state. That is no outage, unless it also has a warning that may mean one.
   const isQuiet = state === "unknown" && (explanation === undefined || !isUnusual(explanation));
   if (incarnations.length === 0 || (isQuiet && all.some(isServing))) return undefined;
   return undecidedOn([server], { kind, details: { ...details, case: "no-sign-of-service" } });
+}
+
+function reportSetback(server: string, setback: Setback): Finding {
+  const { count, sinceMs, quote: reason } = setback;
+  const details =
+    setback.kind === "jvm-error"
+      ? ({ case: "no-service-after-error", server, reason, sinceMs } as const)
+      : ({ case: "refuses-clients", server, reason, count, sinceMs } as const);
+  return undecidedOn([server], { kind, details });
 }
 
 /** The broken links, and the warning that best explains the rest. Another server may have logged that. */

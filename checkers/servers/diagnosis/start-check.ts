@@ -10,13 +10,13 @@ export function checkStarts(servers: readonly ExaminedServer[]): Verdict {
   const problems = servers.flatMap((server) => startProblemOf(server) ?? []);
   const starting = servers.filter(({ start }) => start?.starts === "yes");
   const inPart = servers.filter(skipsAcls).length;
-  const verdict = verdictFromFindings({
+  return verdictFromFindings({
     name: "starts",
     findings: problems,
     coverage: serverCoverage(starting.length + problems.length, servers),
+    counts: inPart === 0 ? undefined : { "without a replay of ACLs": inPart },
     detailIfHolds: `${namesOf(starting)} can load the data; settings, ports and permissions were not examined`,
   });
-  return inPart === 0 ? verdict : { ...verdict, counts: { "without a replay of ACLs": inPart } };
 }
 
 function skipsAcls({ start, disk, release }: ExaminedServer): boolean {

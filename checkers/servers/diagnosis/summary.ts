@@ -2,8 +2,8 @@ import type { Finding } from "../../../model/index.ts";
 import { formatCount } from "../../../model/plural.ts";
 import { maxBy, minBy } from "../../support/collections.ts";
 import { describeBriefly, when } from "../../verdicts/sentences/index.ts";
-import { type Verdict, outcomeOfSeverity, worst } from "../../verdicts/verdict.ts";
-import { type TimedServer, isServing } from "./server.ts";
+import { type Verdict, outcomeOf, outcomeOfSeverity } from "../../verdicts/verdict.ts";
+import { type TimedServer, isServingClients } from "./server.ts";
 
 /*
  * Chooses the one sentence with which `diagnose` begins. It takes the checks with the worst verdict, picks
@@ -45,12 +45,12 @@ export function summaryOf(
   servers: readonly TimedServer[],
   observed: string | undefined,
 ): string {
-  const outcome = worst(checks.map(({ verdict }) => verdict));
+  const outcome = outcomeOf(checks);
   const worstChecks = checks.filter(({ verdict }) => verdict === outcome);
   const mainCheck = outcome === "unknown" ? mainDoubtOf(worstChecks) : mainProblemOf(worstChecks);
   if (outcome === "holds" || mainCheck === undefined) {
     if (observed === undefined) return describeHealth(checks, servers);
-    const service = servers.every(isServing) ? `${describeNow(servers)}.` : describeService(servers);
+    const service = servers.every(isServingClients) ? `${describeNow(servers)}.` : describeService(servers);
     return inTwoLines(`${service} ${withFullStop(observed)}`);
   }
 
@@ -73,7 +73,9 @@ function mainProblemOf(checks: readonly Verdict[]): Verdict | undefined {
 function mainDoubtOf(checks: readonly Verdict[]): Verdict | undefined {
   const outage = checks.find(({ name }) => name === "serves");
   // A server that is gone now matters more than anything that was logged before.
-  if (outage?.findings?.some(({ details }) => details?.["case"] !== "no-sign-of-service")) return outage;
+  const isGone = ({ details }: Finding): boolean =>
+    details?.["case"] !== "no-sign-of-service" && details?.["case"] !== "unfinished-start";
+  if (outage?.findings?.some(isGone)) return outage;
   const recognizedError = checks.find(
     ({ name, findings = [] }) => name === "server-logs" && findings[0]?.kind !== "unknown-error",
   );
@@ -128,7 +130,7 @@ function describeProblem(check: Verdict, servers: readonly TimedServer[]): strin
 }
 
 function describeNow(servers: readonly TimedServer[]): string | undefined {
-  const serving = servers.filter(isServing);
+  const serving = servers.filter(isServingClients);
   if (serving.length === 0) return undefined;
   if (serving.length < servers.length)
     return `${serving.length} of ${servers.length} servers ${serving.length === 1 ? "serves" : "serve"}`;
@@ -143,9 +145,9 @@ function withFullStop(text: string): string {
 }
 
 /** The words before a check's own text. `isAboutAll` says that it has a finding for every server. */
-function prefixOf({ name, verdict, counts }: Verdict, isAboutAll: boolean): string {
+function prefixOf({ name, verdict, counts, findings = [] }: Verdict, isAboutAll: boolean): string {
   if (verdict === "known-defect") return "A server showed a known defect: ";
-  if (verdict === "unknown") return prefixOfDoubt(name);
+  if (verdict === "unknown") return prefixOfDoubt(name, findings[0]);
 
   if (name === "serves") return isAboutAll ? "No server serves; " : "";
   const missing = counts?.["missing"] ?? 0;
@@ -153,15 +155,16 @@ function prefixOf({ name, verdict, counts }: Verdict, isAboutAll: boolean): stri
   return missing === 1 ? "1 transaction is missing: " : `${missing} transactions are missing: `;
 }
 
-function prefixOfDoubt(checkName: string): string {
+function prefixOfDoubt(checkName: string, first: Finding | undefined): string {
   if (checkName === "serves") return "";
+  if (first?.kind === "jvm-error") return "A log shows an error of the JVM. ";
   if (checkName === "server-logs")
     return "Inconclusive: a log reports a problem that the other files do not confirm. ";
   return "Inconclusive: ";
 }
 
 function describeService(servers: readonly TimedServer[]): string {
-  const serving = servers.filter(isServing).length;
+  const serving = servers.filter(isServingClients).length;
   if (serving === 0) return "Service was not examined: add the servers' logs, or their responses to srvr.";
   const subject = serving === servers.length ? "Every server" : `${serving} of ${servers.length} servers`;
   return `${subject} served when last seen.`;

@@ -35,7 +35,7 @@ export function timelineOf(given: readonly GivenServer[]): readonly TimedServer[
 }
 
 function lastObservationOf({ incarnations, terms, log, disk, status }: Omit<TimedServer, "now">): Presence {
-  const last = incarnations.at(-1) ?? { terms: [] };
+  const last: Partial<Incarnation> & Pick<Incarnation, "terms"> = incarnations.at(-1) ?? { terms: [] };
   const term = last.terms.at(-1);
   const attempts = terms.slice(terms.findLastIndex(({ service }) => service !== undefined) + 1);
   const firstAttempt = attempts.find((each) => last.terms.includes(each));
@@ -51,16 +51,24 @@ function lastObservationOf({ incarnations, terms, log, disk, status }: Omit<Time
     sinceMs: (last.end ?? term?.service ?? firstAttempt?.election ?? last.start)?.timeMs,
     reason: last.end?.reason ?? attempts.findLast(({ failure }) => failure !== undefined)?.failure,
     failedJoins: sumBy(attempts, ({ failedJoins }) => failedJoins),
+    setbacks: last.setbacks?.all ?? [],
   };
-  if (status?.role !== undefined && status.role !== "none")
-    return { ...logged, state: "serves", role: status.role };
+  if (status?.role !== undefined && status.role !== "none") {
+    // A response to srvr needs neither a session nor TLS, so it says nothing about refused clients.
+    const setbacks = logged.setbacks.filter(({ kind }) => kind === "refused-clients");
+    return { ...logged, state: "serves", role: status.role, setbacks };
+  }
   if (status?.role === "none")
     return logged.state === "serves" ? { ...logged, state: "joins", sinceMs: undefined } : logged;
   if (status?.isSilent === true && last.end === undefined) return { ...logged, state: "is silent" };
   // An idle follower of 3.4 logs nothing after its synchronization, so it seems to be joining forever.
   const mayRun34 = log?.releases.at(-1)?.startsWith("3.4.") ?? !terms.some(({ logsPhases }) => logsPhases);
   const isIdle = logged.state === "joins" && mayRun34 && term?.hasFoundLeader && term.failedJoins === 0;
-  return isIdle ? { ...logged, state: "serves", isAssumed: true } : logged;
+  if (isIdle) return { ...logged, state: "serves", assumedAfter: "synchronization" };
+  // A standalone server of 3.4 binds its port, and logs nothing more unless it has a snapshot to read.
+  const isStandalone34 = term?.role === "standalone" && log?.releases.at(-1)?.startsWith("3.4.") === true;
+  const hasStarted = logged.state === "starts" && isStandalone34 && last.hasBoundPort === true;
+  return hasStarted ? { ...logged, state: "serves", assumedAfter: "start" } : logged;
 }
 
 /** A server that serves is in the newest epoch, and connected to its leader. */

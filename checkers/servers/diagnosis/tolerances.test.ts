@@ -10,7 +10,7 @@ const starts = "Starting quorum peer";
 const serves = "Peer state changed: following - broadcast";
 const leads = "Peer state changed: leading - broadcast";
 const diff = "Getting a diff from the leader 0x0";
-const odd = "WARN x\njava.lang.Error: Odd";
+const odd = "WARN x\njava.lang.Exception: Odd";
 const refusal = ["x\njava.io.IOException: No snapshot found, but there are log entries", dies];
 const lives = (count: number): Given => logOf(...repeated(count, starts, diff, serves));
 const leadsFor = (seconds: number): Given => ({ log: { 0: leads, [seconds]: "x" } });
@@ -23,6 +23,22 @@ const refusesFor = (seconds: number): Given =>
 const emptied = [starts, "LOOKING", "proposed zxid=0x100000005", starts, "LOOKING", "proposed zxid=0x0"];
 const outages = (count: number): Given =>
   logOf(serves, ...repeated(count, "WARN x\njava.net.SocketException: Connection reset", "LOOKING", serves));
+
+const turnsAway = "WARN Too many connections from /10.0.0.1 - max is 60";
+const notRunning = "WARN Close of session 0x0\njava.io.IOException: ZooKeeperServer not running";
+const noMemory = "WARN x\njava.lang.OutOfMemoryError";
+const sessionOf = (id: number): string => `Committing global session 0x${id}00001394990000`;
+const peer = ["Starting quorum peer, myid=1", serves];
+const alone = (release: string, ...lines: readonly string[]): Given =>
+  logOf(
+    "Starting server",
+    `Server environment:zookeeper.version=${release}`,
+    "binding to port /:2181",
+    ...lines,
+  );
+const oddEvery = (seconds: number): Given => ({
+  log: { 0: serves, ...Object.fromEntries(repeated(10, odd).map((text, at) => [(at + 1) * seconds, text])) },
+});
 
 function aheadBy(ms: number): readonly Given[] {
   const log = [0, 0, ms].map((timeMs, at) => {
@@ -79,6 +95,45 @@ test.for<readonly [string, Tolerated | string, ...Given[]]>([
   ["three outages, ten minutes before the end", "not-serving", { log: { ...outages(3).log, 608: "x" } }],
   ["three outages that are over", { "routine errors": 3 }, { log: { ...outages(3).log, 609: "x" } }],
   ["an unlisted error of a server that serves", { "observed errors": 1 }, logOf(serves, odd)],
+  ["9 unlisted errors in a row", { "observed errors": 9 }, logOf(serves, ...repeated(9, odd))],
+  ["10 unlisted errors in a row", "unknown-error", logOf(serves, ...repeated(10, odd))],
+  ["10 unlisted errors, one each hour", "unknown-error", oddEvery(3600)],
+  ["10 unlisted errors that are further apart", { "observed errors": 10 }, oddEvery(3601)],
+  ["10 unlisted errors that are over", { "observed errors": 10 }, { log: { ...oddEvery(1).log, 3611: "x" } }],
+  ["an Error before a new session", "jvm-error", logOf(...peer, noMemory, sessionOf(1))],
+  ["an Error after the last session", "not-serving", logOf(...peer, sessionOf(1), noMemory)],
+  ["an Error before a response to srvr", "jvm-error", { ...logOf(...peer, noMemory), ...role("leader") }],
+  [
+    "two refused clients",
+    { "plain warnings": 2, "refused clients": 2 },
+    logOf(...peer, turnsAway, turnsAway),
+  ],
+  ["three refused clients", "not-serving", logOf(...peer, ...repeated(3, turnsAway))],
+  [
+    "three refused clients, and a response to srvr",
+    "not-serving",
+    { ...logOf(...repeated(3, turnsAway)), ...role("leader") },
+  ],
+  [
+    "refused clients before a session",
+    { "plain warnings": 3 },
+    logOf(...peer, ...repeated(3, turnsAway), sessionOf(1)),
+  ],
+  [
+    "refused clients between the sessions of another server",
+    "not-serving",
+    logOf(...peer, ...repeated(3, turnsAway, sessionOf(2))),
+  ],
+  ["clients that come too early", { "routine errors": 5 }, logOf(...peer, ...repeated(5, notRunning))],
+  [
+    "a server that keeps saying that it does not run",
+    "not-serving",
+    logOf(...peer, ...repeated(8, notRunning)),
+  ],
+  ["a rotated log that only says so", "not-serving", logOf(...repeated(3, notRunning)), role("leader")],
+  ["3.4 has bound its port", { "silent starts": 1 }, alone("3.4.14")],
+  ["3.4 still reads its snapshot", "not-serving", alone("3.4.14", "Reading snapshot /d/snapshot.1")],
+  ["a later release has only bound its port", "not-serving", alone("3.5.10")],
   ["an unlisted error of one that does not", "not-serving", logOf(odd), role("leader")],
   [
     "a sign of harm of a server that serves",

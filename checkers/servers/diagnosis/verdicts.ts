@@ -21,14 +21,23 @@ interface CheckResult {
   readonly findings: readonly Finding[];
   readonly coverage: CheckCoverage;
   readonly tolerated?: Tolerated;
+  readonly counts?: Verdict["counts"] | undefined;
   readonly detailIfHolds: string;
 }
 
 /** The verdict of a check whose every examined case meets its cover condition. */
 export function verdictFromFindings(result: CheckResult): Verdict {
-  const { name, findings, coverage, detailIfHolds: detail } = result;
+  const { name, findings, coverage, counts, detailIfHolds: detail } = result;
   const covered = coverage.examined;
-  return conclude({ ...declared(name), detail, covered, findings, coverage, ...sumTolerated([result]) });
+  return conclude({
+    ...declared(name),
+    detail,
+    covered,
+    findings,
+    coverage,
+    ...(counts && { counts }),
+    ...sumTolerated([result]),
+  });
 }
 
 export function serverCoverage(examined: number, servers: readonly unknown[]): CheckCoverage {

@@ -45,7 +45,9 @@ export function bestFirst<Item>(
 
 type ServerWarnings = WarningGroup & { readonly server: string };
 
-function groupsOf({ name, log }: TimedServer): readonly ServerWarnings[] {
+type Logger = Pick<TimedServer, "name" | "log">;
+
+function groupsOf({ name, log }: Logger): readonly ServerWarnings[] {
   return (log?.warnings ?? []).map((group) => ({ ...group, server: name }));
 }
 
@@ -103,7 +105,7 @@ function quorumWarningsOfPeers(
 }
 
 /** All groups of all logs, the best explanation of an outage first. */
-export function warningsOf(servers: readonly TimedServer[]): readonly EnsembleWarning[] {
+export function warningsOf(servers: readonly Logger[]): readonly EnsembleWarning[] {
   const groupsByTemplate = groupBy(servers.flatMap(groupsOf), ({ template }) => template);
   const merged = [...groupsByTemplate.values()].map((groups) => ({
     firstGroup: groups[0]!,

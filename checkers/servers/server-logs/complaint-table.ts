@@ -15,6 +15,9 @@ export interface Complaint {
   readonly count: number;
   readonly line: number;
   readonly timeMs: number | undefined;
+  /** The time of the last occurrence, and how many came in a row up to it, each within `recurrenceMsMax`. */
+  readonly lastMs: number | undefined;
+  readonly streak: number;
   /**
    * The zxid in each of the first lines, if they warn about a wrong digest, or about a transaction that was
    * logged twice in a row ("Current zxid 7 is <= 7").
@@ -29,6 +32,9 @@ const overflow: Classification = { kind: "unknown-error", severity: "undecided" 
 const overflowKey = "";
 
 const zxidsMax = 100;
+
+/** An error that comes again within this time is still going on. */
+export const recurrenceMsMax = 3_600_000;
 
 /** Stores a bounded number of complaints. Those with the same key are counted together. */
 export class ComplaintTable {
@@ -51,8 +57,11 @@ export class ComplaintTable {
       count: 0,
       line,
       timeMs,
+      lastMs: timeMs,
+      streak: 0,
     };
-    this.#byKey.set(key, { ...complaint, count: complaint.count + 1 });
+    const streak = (timeMs ?? 0) - (complaint.lastMs ?? 0) > recurrenceMsMax ? 1 : complaint.streak + 1;
+    this.#byKey.set(key, { ...complaint, count: complaint.count + 1, lastMs: timeMs, streak });
   }
 
   /** Counts a complaint as further occurrences of another, and frees its place. */

@@ -11,8 +11,9 @@ import {
   withoutNumbers,
 } from "./lines/index.ts";
 import { OvertakenCommit } from "./overtaken-commit.ts";
-import { Repeats } from "./repeats.ts";
+import { Repeats, faultLimit, productionLimit, quietLimit } from "./repeats.ts";
 import { Rollovers } from "./rollovers.ts";
+import { isJvmError } from "./setbacks.ts";
 import { SnapshotWarnings } from "./snapshot-warnings.ts";
 import { ToleranceTally } from "../../verdicts/tolerances.ts";
 
@@ -49,6 +50,7 @@ function findsUnfinishedLog(exception: Statement, { says }: ParsedEntry): boolea
  *
  *     a user's pattern                         a complaint, unless the user declares it harmless
  *     the signature of a symptom               a complaint of that kind
+ *     a java.lang.Error                        a complaint of the kind "jvm-error"
  *     a cause that is routine or explained     an ordinary error, which is only counted
  *     a warning that is expected in a run      only counted; so is any warning outside of runs
  *     anything else                            a complaint of the kind "unknown-error"
@@ -60,7 +62,8 @@ export class Complaints {
   readonly tolerated: ToleranceTally = new ToleranceTally();
   readonly #explains: Explains;
   readonly #isQuiet: IsQuiet | undefined;
-  readonly #repeats = new Repeats();
+  readonly #quietRepeats = new Repeats(quietLimit);
+  readonly #otherRepeats: Repeats;
   readonly #complaints = new ComplaintTable();
   readonly #repeatedHole = new RepeatedHole(this.#complaints);
   readonly #ordinary = new Map<Cause, number>();
@@ -97,6 +100,7 @@ export class Complaints {
     this.#rollovers = new Rollovers(firstCounter);
     this.#explains = explains;
     this.#isQuiet = isQuiet;
+    this.#otherRepeats = new Repeats(isQuiet === undefined ? productionLimit : faultLimit);
   }
 
   get all(): readonly Complaint[] {
@@ -115,7 +119,7 @@ export class Complaints {
     if (says.election) this.#elections++;
     this.#rollovers.read(entry);
     // A rollover causes an election, with all of its warnings.
-    if (this.#rollovers.hasJustEndedEpoch) this.#repeats.clear();
+    if (this.#rollovers.hasJustEndedEpoch) this.#quietRepeats.clear();
     this.#commit.read(entry);
     this.#snapshotWarnings.read(entry);
     if (this.#snapshotWarnings.isHarmless(entry)) return this.#countOrdinary("fuzzy snapshots");
@@ -172,7 +176,7 @@ export class Complaints {
   #recordMessage(entry: ParsedEntry): void {
     const { message, says } = entry;
     if (this.#tryRecordSymptom(message, entry)) return;
-    if (says.jvmDies) return this.#recordError(message, entry);
+    if (says.jvmDies || isJvmError(says, entry)) return this.#recordError(message, entry);
     if (entry.exceptions.length > 0) return;
     if (entry.level === "WARN") return this.#recordWarning(entry);
     if (!isError(entry)) return;
@@ -200,7 +204,11 @@ export class Complaints {
   }
 
   #tryRecordRepeat(statement: Statement, entry: ParsedEntry): boolean {
-    if (!this.#isInQuietTime(entry) || this.#repeats.allows(statement, entry.timeMs!)) return false;
+    // In production, the check `serves` reports a server that does not serve, whatever it repeats.
+    if (entry.timeMs === undefined || (this.#isQuiet === undefined && this.#service === undefined))
+      return false;
+    const repeats = this.#isInQuietTime(entry) ? this.#quietRepeats : this.#otherRepeats;
+    if (repeats.allows(statement, entry.timeMs)) return false;
     // One loop repeats many lines, so the first stands for all.
     const kind = "repeated-error";
     const text = statement.quote;
@@ -259,6 +267,11 @@ export class Complaints {
 
   #recordError(error: Statement | ParsedException, entry: ParsedEntry): void {
     const { says, quote: text } = error;
+    if (isJvmError(says, entry)) {
+      this.#followUps.noteError(entry);
+      const kind = "jvm-error";
+      return this.#complaints.add(kind, { kind, severity: "undecided", quote: shortened(text) }, text, entry);
+    }
     const cause = this.#causeOf(error);
     this.#hasDiskFailed ||= cause === "disk";
     if ((cause === "damaged files" || cause === "corrupt files") && this.#hasDiskFailed)

@@ -5,8 +5,9 @@
 import { type Zxid, epochOf, firstInEpochOf } from "../../../model/index.ts";
 import { initialZxid } from "../../support/zxids.ts";
 import { Contacts, isAboutContact } from "./contacts.ts";
-import { type LoggedRefusal, type ParsedEntry, type Said, isStart } from "./lines/index.ts";
+import { type LoggedRefusal, type ParsedEntry, type Said, type Statement, isStart } from "./lines/index.ts";
 import { type ServerEvent, voteOfObserver } from "./server-events.ts";
+import { Setbacks, isJvmError } from "./setbacks.ts";
 
 /** Something that the log shows. Its time is in ms since 1970. */
 type Moment = { readonly timeMs: number | undefined };
@@ -23,6 +24,9 @@ export interface Incarnation {
   /** A killed server logs nothing, so its end shows only in the lines of its supervisor. */
   end?: End | undefined;
   lastMs?: number | undefined;
+  /** True while the last step of its start is that it has bound its port. 3.4 logs nothing after that. */
+  hasBoundPort?: boolean;
+  readonly setbacks: Setbacks;
 }
 
 interface End extends Moment {
@@ -66,15 +70,19 @@ export interface Term {
 export type LoggedState = "unknown" | "starts" | "joins" | "serves" | "has failed" | "has stopped";
 
 /** What a server was doing when this part of its log ended. */
-export function stateOf({ start, terms, end }: Incarnation): LoggedState {
+export function stateOf({ start, terms, end }: Pick<Incarnation, "start" | "terms" | "end">): LoggedState {
   if (end !== undefined) return end.state;
   if (terms.at(-1)?.service !== undefined) return "serves";
   if (terms.at(-1)?.election !== undefined) return "joins";
   return start === undefined ? "unknown" : "starts";
 }
 
+function newIncarnation(): Incarnation {
+  return { terms: [], setbacks: new Setbacks() };
+}
+
 export class IncarnationReader {
-  readonly incarnations: Incarnation[] = [{ terms: [] }];
+  readonly incarnations: Incarnation[] = [newIncarnation()];
   /** The myid. */
   id: number | undefined;
   /** The setting jute.maxbuffer. */
@@ -84,6 +92,8 @@ export class IncarnationReader {
   /** Two copies of a log may overlap. Read twice, they would look like a server that went back in time. */
   #repeatsUntilMs = -1;
   #newestMs = 0;
+  /** The JVM names an Error some lines before it kills itself. */
+  #jvmError: Statement | undefined;
   #firstMs: number | undefined;
   readonly #firstCounter: number;
 
@@ -99,6 +109,10 @@ export class IncarnationReader {
     return this.current.terms.at(-1) ?? this.#beginTerm();
   }
 
+  get #isStandalone(): boolean {
+    return this.current.terms[0]?.role === "standalone";
+  }
+
   read(entry: ParsedEntry, events: readonly ServerEvent[]): void {
     const { says, timeMs } = entry;
     const isEvent = isStart(says) || events.length > 0;
@@ -110,6 +124,9 @@ export class IncarnationReader {
     const isLateSign = says.lacksEpochFile && this.current.terms.length > 0;
     if (isStart(says) || isLateSign) this.#readStart(entry);
     else this.#readState(entry);
+    this.#readEnd(entry);
+    if (says.bindsPort || says.readsSnapshot) this.current.hasBoundPort = says.bindsPort !== undefined;
+    this.current.setbacks.read(entry, this.#isStandalone ? undefined : this.id, this.#isStandalone);
     for (const event of events) this.#readEvent(event);
     this.#readZxids(entry);
     this.#readTerm(says);
@@ -124,7 +141,7 @@ export class IncarnationReader {
     const isOlder = isEvent && timeMs !== undefined && timeMs < this.#firstMs!;
     if (isOlder) this.#firstMs = timeMs;
     if (isOlder || id !== (this.id ?? id))
-      this.incarnations.splice(0, Infinity, { terms: [], followsOtherLog: true });
+      this.incarnations.splice(0, Infinity, { ...newIncarnation(), followsOtherLog: true });
     this.id = id;
   }
 
@@ -145,31 +162,49 @@ export class IncarnationReader {
   /** Each start logs several of these signs. */
   #readStart({ says, timeMs }: ParsedEntry): void {
     const { terms, end, loaded } = this.current;
-    if (terms.length > 0 || end !== undefined || loaded !== undefined) this.incarnations.push({ terms: [] });
+    if (terms.length > 0 || end !== undefined || loaded !== undefined)
+      this.incarnations.push(newIncarnation());
     this.current.start ??= { timeMs };
-    // A standalone server serves unless it logs a failure.
-    if (says.startsStandalone) this.#beginTerm({ role: "standalone", service: { timeMs } });
+    if (says.startsStandalone) this.#beginTerm({ role: "standalone" });
   }
 
-  #readState({ says, message, timeMs, exceptions: [exception] }: ParsedEntry): void {
+  #readState({ says, timeMs, exceptions: [exception] }: ParsedEntry): void {
     const { current } = this;
     const state = stateOf(current);
     if (this.#beginsTerm(says, state)) {
       current.end = undefined;
       this.#beginTerm({ election: { timeMs } });
-    } else if (showsService(says) || (state === "unknown" && showsSessions(says))) {
+    } else if (this.#showsService(says, state)) {
       current.end = undefined;
+      if (this.#term.service === undefined) current.setbacks.beginService(timeMs);
       this.#term.service ??= { timeMs };
     } else if (state !== "serves" && says.losesLeader) {
       this.#term.election ??= { timeMs };
       this.#term.failedJoins++;
       this.#term.failure = exception?.quote;
       this.#term.failedAt = exception && failedStepOf(exception.says);
-    } else if (state !== "has failed") {
-      // The first failure is the cause, so later messages do not replace it.
-      const { quote: reason, refusal } = exception ?? message;
-      if (says.stops) current.end = { state: "has stopped", timeMs };
-      else if (says.fails || says.jvmDies) current.end = { state: "has failed", timeMs, reason, refusal };
+    }
+  }
+
+  #showsService(says: Said, state: LoggedState): boolean {
+    if (state === "unknown" && showsSessions(says)) return true;
+    const finishesStart = says.managesContainers ?? says.createsLog ?? says.sessionActivity;
+    if (state === "starts" && this.#isStandalone && finishesStart !== undefined) return true;
+    return showsService(says);
+  }
+
+  #readEnd(entry: ParsedEntry): void {
+    const { says, message, timeMs, exceptions } = entry;
+    const { current } = this;
+    if (isJvmError(says, entry)) this.#jvmError = message;
+    // The first failure is the cause, so later messages do not replace it.
+    if (current.end?.state === "has failed") return;
+    const uncaught = exceptions.find(({ endsMainThread }) => endsMainThread);
+    if (says.stops) current.end = { state: "has stopped", timeMs };
+    else if (says.fails || says.jvmDies || says.jvmKillsItself || uncaught) {
+      const cause = says.jvmKillsItself ? this.#jvmError : (uncaught ?? exceptions[0]);
+      const { quote: reason, refusal } = cause ?? message;
+      current.end = { state: "has failed", timeMs, reason, refusal };
     }
   }
 
@@ -199,7 +234,7 @@ export class IncarnationReader {
   #readZxids({ says, timeMs }: ParsedEntry): void {
     const { current } = this;
     const state = stateOf(current);
-    const isAlone = current.terms[0]?.role === "standalone";
+    const isAlone = this.#isStandalone;
     const vote = says.vote !== undefined && says.vote.zxid < voteOfObserver ? says.vote.zxid : undefined;
     const snapshot = says.writesSnapshot?.zxid;
     const loaded = says.snapshotLoaded?.zxid ?? (isAlone ? snapshot : vote);

@@ -21,3 +21,5 @@ export { type ServerEvent, type ServerEventKind, type ZxidRange, describeDetails
 export { type WarningGroup, isUnusual } from "./warning-groups.ts";
 export { type Incarnation, type LoggedState, type Term, stateOf } from "./incarnations.ts";
 export type { Contact } from "./contacts.ts";
+export type { Setback } from "./setbacks.ts";
+export { type Complaint, recurrenceMsMax } from "./complaint-table.ts";

@@ -5,7 +5,7 @@ import type { Complaint } from "./complaint-table.ts";
 import { Complaints, type Explains, type IsQuiet } from "./complaints.ts";
 import { EmbeddedEvents, type ServerEvent, ZookeeperEvents } from "./server-events.ts";
 import { type Incarnation, IncarnationReader, stateOf } from "./incarnations.ts";
-import { type Cause, LogEntries, type LogPattern, parseEntry, withHead } from "./lines/index.ts";
+import { type Cause, LogEntries, type LogPattern, type Said, parseEntry, withHead } from "./lines/index.ts";
 import type { LoggedTrigger } from "./triggers.ts";
 import { type WarningGroup, WarningGroups } from "./warning-groups.ts";
 import type { Tolerated } from "../../verdicts/tolerances.ts";
@@ -31,6 +31,8 @@ export interface ReadServerLog {
   /** The myid, and the setting jute.maxbuffer. */
   readonly id?: number | undefined;
   readonly maxBufferBytes?: number | undefined;
+  /** True if a client has written it, and no server. */
+  readonly isOfClient?: boolean;
   readonly ordinary: ReadonlyMap<Cause, number>;
   readonly tolerated?: Tolerated;
 }
@@ -90,9 +92,13 @@ export async function readServerLines(
   const detectors = createTriggerDetectors(firstCounter);
   const complaints = new Complaints(explains, firstCounter, isQuiet);
   const warnings = new WarningGroups();
+  let hasClientLines = false;
+  let hasServerLines = false;
   const entries = new LogEntries((text) => {
     const entry = parseEntry(text, patterns);
     if (entry === undefined) return;
+    hasClientLines ||= entry.says.ofClient !== undefined;
+    hasServerLines ||= isOfServer(entry.says);
     const reported = events.read(entry);
     for (const detector of detectors) detector.read(entry, reported);
     lives.read(entry, reported);
@@ -116,9 +122,20 @@ export async function readServerLines(
     maxBufferBytes: lives.maxBufferBytes,
     complaints: complaints.all,
     warnings: warnings.all,
+    isOfClient: hasClientLines && !hasServerLines,
     ordinary: complaints.ordinary,
     ...complaints.tolerated.field,
   };
+}
+
+/** A process such as Solr can be both a client and a server. */
+function isOfServer(says: Said): boolean {
+  const { release, startsPeer, election, peerState, createsLog, writesSnapshot } = says;
+  const ofSessions = says.sessionEstablished ?? says.sessionActivity;
+  return (
+    (release ?? startsPeer ?? election ?? peerState ?? createsLog ?? writesSnapshot ?? ofSessions) !==
+    undefined
+  );
 }
 
 async function readEmbeddedLines(

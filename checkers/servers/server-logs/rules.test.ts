@@ -35,6 +35,7 @@ const idle = (count: number): readonly string[] => Array.from({ length: count },
 type Row = readonly [findings: string, ...entries: readonly string[]];
 
 const unknown = "unknown-error undecided";
+const jvmError = "jvm-error undecided";
 const mismatch = "digest-mismatch undecided";
 
 /**
@@ -53,11 +54,20 @@ const rules: { readonly [kind in LogFindingKind]: readonly [Row, Row, ...Row[]] 
     ["", `!${closedAt("X.run")}`],
     [unknown, "!at 0xa1b of 7", "!at 0xffc2 of 123"],
     [`${unknown}, ${unknown}`, "!one", "!two"],
-    [unknown, "Terminating due to java.lang.OutOfMemoryError"],
+    [unknown, "# A fatal error has been detected by the Java Runtime Environment:"],
     [unknown, closedAt("X.run"), exits],
     ["", diskFull, exits],
     [unknown, "!one", ...idle(59), exits],
     [`${unknown}, ${unknown}`, "!one", ...idle(60), exits],
+  ],
+  "jvm-error": [
+    [jvmError, thrown("lang.OutOfMemoryError: Java heap space")],
+    ["", "path /java.lang.OutOfMemoryError"],
+    [unknown, "Unable to load jetty, not starting JettyAdminServer\njava.lang.NoClassDefFoundError"],
+    [jvmError, "Terminating due to java.lang.OutOfMemoryError"],
+    [jvmError, "# java.lang.OutOfMemoryError: Metaspace"],
+    [jvmError, `${closedAt("X.run")}\nCaused by: java.lang.NoSuchMethodError: x`],
+    [jvmError, thrown("io.IOError: java.io.IOException: No space left on device"), exits],
   ],
   "user-pattern": [
     ["user-pattern violation", "forbidden 1", "forbidden 2", exits],
@@ -360,8 +370,21 @@ test.for<readonly [string, object, ...string[]]>([
   ],
   ["starts", {}, "Reading configuration from", starts, "currentEpoch not found"],
   ["serves, starts", {}, joined, "currentEpoch not found"],
-  ["serves, starts", {}, "Starting server", "Reading configuration from"],
-  ["serves", { terms: [{ role: "standalone" }] }, "Starting server"],
+  ["serves, starts", {}, "Starting server", "Using checkIntervalMs=60000", "Reading configuration from"],
+  ["starts", { terms: [{ role: "standalone" }] }, "Starting server", "Reading snapshot /d/snapshot.1"],
+  ["serves", { terms: [{ role: "standalone" }] }, "Starting server", "Creating new log file: log.1"],
+  ["starts", {}, starts, "Using checkIntervalMs=60000"],
+  ["has failed", {}, starts, 'x\nException in thread "main" java.lang.IllegalStateException'],
+  ["serves", {}, joined, 'x\nException in thread "other" java.lang.IllegalStateException'],
+  ["has failed", {}, joined, "!Thread Thread[main,5,main] died"],
+  ["has failed", {}, joined, "x\n/bin/start.sh: line 7:    41 Killed                  java -cp lib"],
+  [
+    "has failed",
+    { end: { reason: "# java.lang.OutOfMemoryError" } },
+    joined,
+    'x\njava.io.EOFException\n#\n# java.lang.OutOfMemoryError\n#   Executing /bin/sh -c "kill -9 41"...',
+  ],
+  ["serves", {}, joined, 'x\n#   Executing /bin/sh -c "notify 41"...'],
   [
     "serves",
     { terms: [{ role: "observer", service: { timeMs: 2000 } }] },

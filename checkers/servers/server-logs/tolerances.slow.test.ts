@@ -24,12 +24,12 @@ test.for<readonly [string, Tolerated | string, ...string[]]>([
   ["a stranger's long packet", routine, thrown(tooLong, "LearnerHandler.run")],
   ["a leader's long packet", unknown, thrown(tooLong, "Learner.readPacket")],
   ["an inconsistency", unknown, "x\norg.apache.zookeeper.KeeperException$DataInconsistencyException"],
-  ["Netty without memory", unknown, "x\nio.netty.util.internal.OutOfDirectMemoryError"],
+  ["Netty without memory", "jvm-error", "x\nio.netty.util.internal.OutOfDirectMemoryError"],
   ["a wrapped bug", unknown, `${closed}\nCaused by: java.lang.NullPointerException`],
   [
     "a bug after eight routine exceptions",
     unknown,
-    `x${"\njava.io.EOFException".repeat(8)}\njava.lang.Error`,
+    `x${"\njava.io.EOFException".repeat(8)}\njava.lang.Exception`,
   ],
   ["an exception 1 s after its announcement", { ...routine, "accompanying errors": 1 }, "!Failed", closed],
   ["an exception 2 s after its announcement", unknown, "!Failed", "x", closed],
@@ -58,7 +58,7 @@ test.for<readonly [string, Tolerated | string, ...string[]]>([
     repeat,
   ],
   ["an ignored line", { "lines that the user ignores": 1 }, "!ignored"],
-  ["an exception below an ignored line", unknown, "!ignored\njava.lang.Error"],
+  ["an exception below an ignored line", unknown, "!ignored\njava.lang.Exception"],
 ])("%s", async ([, expected, ...entries]) => {
   const log = await read(entries, { patterns: [{ pattern: /ignored/, verdict: "holds" }] });
   const { findings = [], tolerated } = analyzeServerLogs([log]);
@@ -67,7 +67,7 @@ test.for<readonly [string, Tolerated | string, ...string[]]>([
 
 test.each([
   ["a warning alone", ["WARN X - x"], { verdict: "holds", tolerated: { "plain warnings": 1 } }],
-  ["a warning with an exception", ["WARN X - x", "java.lang.Error"], { verdict: "unknown" }],
+  ["a warning with an exception", ["WARN X - x", "java.lang.Exception"], { verdict: "unknown" }],
   ["a warning with a signature", [`WARN X - ${repeat}`], { findings: [{ kind: "zxid-order-warning" }] }],
 ])("%s", async (_, [first, ...rest], expected) => {
   const log = await readServerLines([`00:00:00 ${first}`, ...rest], { server: "s1" });
@@ -119,6 +119,33 @@ test.for<readonly [string, Tolerated | string, readonly TimedLine[]]>([
     ...warnings.flatMap(([ms, text]) => `${new Date(ms).toISOString()} WARN X - ${text}`.split("\n")),
   ];
   const log = await readServerLines(lines, { server: "s1", explains: () => true, isQuiet: () => true });
+  const { findings = [], tolerated } = analyzeServerLogs([log!]);
+  expect(findings.map(({ kind }) => kind).join() || tolerated).toEqual(expected);
+});
+
+const warned = (count: number, text: string, lastMs = 0): readonly string[] =>
+  Array.from(
+    { length: count },
+    (_, index) => `${new Date(index === count - 1 ? lastMs : 0).toISOString()} WARN X - ${text}`,
+  );
+const serving = term.map((text) => `${new Date(0).toISOString()} INFO X - ${text}`);
+const duringFault = { isQuiet: () => false };
+
+test.for<readonly [string, Tolerated | string, readonly string[], typeof duringFault?]>([
+  ["1,000 in production", { "plain warnings": 1000 }, [...serving, ...warned(1000, election)]],
+  ["1,001 in production", repeated, [...serving, ...warned(1001, election, 59_999)]],
+  [
+    "1,001 in more than a minute",
+    { "plain warnings": 1001 },
+    [...serving, ...warned(1001, election, 60_000)],
+  ],
+  ["1,001 of a server that does not serve", { "plain warnings": 1001 }, warned(1001, election)],
+  ["100,000 about clients", { "plain warnings": 100_000 }, [...serving, ...warned(100_000, guess)]],
+  ["100,001 about clients", repeated, [...serving, ...warned(100_001, guess)]],
+  ["10,000 during a fault", { "plain warnings": 10_000 }, warned(10_000, election), duringFault],
+  ["10,001 during a fault", repeated, warned(10_001, election), duringFault],
+])("equal warnings outside of a quiet time: %s", async ([, expected, lines, options]) => {
+  const log = await readServerLines(lines, { server: "s1", ...options });
   const { findings = [], tolerated } = analyzeServerLogs([log!]);
   expect(findings.map(({ kind }) => kind).join() || tolerated).toEqual(expected);
 });

@@ -1,6 +1,6 @@
 import { type Event, type ServerDisk, type Severity, epochOf, formatCount } from "../../../model/index.ts";
 import { sumBy } from "../../support/collections.ts";
-import { type Verdict, isUntested } from "../../verdicts/verdict.ts";
+import type { Verdict } from "../../verdicts/verdict.ts";
 import { initialZxid } from "../../support/zxids.ts";
 import { checkAgreement } from "./agreement.ts";
 import { type LoggedEnsemble, indexEnsemble } from "./ensemble.ts";
@@ -129,7 +129,7 @@ function readabilityVerdict(
   const incomplete = findingsOf(findings, "logs-readable", "warning").filter(
     ({ details }) => !("why" in details) || details.why === "invalid",
   );
-  const readable = buildVerdict("logs-readable", findings, {
+  return buildVerdict("logs-readable", findings, {
     detailIfHolds: `${formatCount(records)} records of ${serversText} were read to the ends of their logs${caveat}`,
     coverage: { examined: files - unread, skipped: unread + malformed },
     tolerated: {
@@ -137,12 +137,11 @@ function readabilityVerdict(
     },
     counts: { records, files },
     covered: records,
+    // Without a single record, "holds" would only hide that the wrong folder may have been read.
+    doubtIfUncovered: isNew
+      ? undefined
+      : `no transaction was found in the logs of ${serversText}: are they elsewhere (dataLogDir)?`,
   });
-  if (!isUntested(readable) || isNew === true) return readable;
-
-  // Without a single record, "holds" would only hide that the wrong folder may have been read.
-  const detail = `no transaction was found in the logs of ${serversText}: are they elsewhere (dataLogDir)?`;
-  return { ...readable, verdict: "unknown", vacuous: false, detail };
 }
 
 function orderVerdicts({ servers, records, serversText, findings }: Totals): Verdict[] {
@@ -196,7 +195,7 @@ function nothingMissingVerdict(totals: Totals, options: TransactionLogOptions): 
   const isInEpochZero = loggedZxids.length > 0 && epochOf(loggedZxids.at(-1)!) <= 0;
   const isStandalone = servers.length === 1 && (options.voters?.length === 1 || isInEpochZero);
   const canShowLoss = !hasNothingToCompare || (isStandalone && options.isNew !== true);
-  const missingVerdict = buildVerdict("nothing-missing", findings, {
+  return buildVerdict("nothing-missing", findings, {
     detailIfHolds: `no server lacks one of ${formatCount(transactions)} transactions that a quorum (${quorum} of ${voters.size}) logged`,
     coverage: { examined: transactions, skipped: 0 },
     tolerated: {
@@ -205,14 +204,8 @@ function nothingMissingVerdict(totals: Totals, options: TransactionLogOptions): 
     },
     counts: { transactions, missing: sumBy(losses, ({ count = 1 }) => count) },
     covered: canShowLoss ? transactions : 0,
+    doubtIfUncovered: canShowLoss || options.isNew ? undefined : whyUntested(servers.length, withLogs),
   });
-  if (canShowLoss || options.isNew === true || !isUntested(missingVerdict)) return missingVerdict;
-  return {
-    ...missingVerdict,
-    verdict: "unknown",
-    vacuous: false,
-    detail: whyUntested(servers.length, withLogs),
-  };
 }
 
 function nothingKeptVerdict({ transactions, hasNothingToCompare, findings }: Totals): Verdict {

@@ -108,6 +108,8 @@ export interface CheckSummary {
   readonly tolerated?: Tolerated;
   /** How often the cover condition was met; by default, once for each examined case. */
   readonly covered?: number;
+  /** Set if the check must be `unknown` when it was not exercised: why it was not. */
+  readonly doubtIfUncovered?: string | undefined;
 }
 
 export function buildVerdict(
@@ -115,7 +117,7 @@ export function buildVerdict(
   allFindings: readonly DiskFinding[],
   compared: CheckSummary,
 ): Verdict {
-  const { detailIfHolds, coverage, counts, covered = coverage.examined } = compared;
+  const { detailIfHolds, coverage, counts, doubtIfUncovered, covered = coverage.examined } = compared;
   const findings = allFindings.filter(({ kind }) => checkOfKind[kind] === name);
   const withSeverity = (severity: Severity): readonly DiskFinding[] =>
     findings.filter((finding) => finding.severity === severity);
@@ -129,9 +131,10 @@ export function buildVerdict(
     const detail = `${summary}${describeExample(withSeverity(severity)[0]!.details)}${warned}`;
     return severity === "undecided" ? undecided(detail) : { ...violatedWith(summary), detail };
   };
+  const doubt = covered === 0 && doubtIfUncovered !== undefined ? undecided(doubtIfUncovered) : undefined;
   return conclude({
     ...declared(name),
-    failure: gravest && failure(gravest),
+    failure: gravest ? failure(gravest) : doubt,
     detail: `${detailIfHolds}${warned}`,
     covered,
     findings: severities.flatMap(withSeverity).map(asFinding),

@@ -1,6 +1,7 @@
 import type { Finding, AutomaticRepair } from "../../../model/index.ts";
 import { describeFinding, type RuleReport } from "../../verdicts/sentences/index.ts";
 import { type Verdict, violatedWith } from "../../verdicts/verdict.ts";
+import { conclude } from "../../verdicts/conclude.ts";
 import { declared } from "../../verdicts/checks/index.ts";
 
 /**
@@ -19,12 +20,13 @@ export function checkRepairs(repairs: readonly AutomaticRepair[]): readonly Verd
   });
   if (findings.length === 0) return [];
   return [
-    {
-      name: "repairs",
-      meaning: declared("repairs").meaning,
-      ...violatedWith(findings.map(describeFinding).join(" ")),
+    conclude({
+      ...declared("repairs"),
+      failure: violatedWith(findings.map(describeFinding).join(" ")),
+      detail: "",
+      covered: findings.length,
       findings,
       coverage: { examined: repairs.length, skipped: 0 },
-    },
+    }),
   ];
 }

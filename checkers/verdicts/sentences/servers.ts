@@ -42,6 +42,9 @@ export interface ServerDetails extends Record<LogFindingKind, LogLines> {
   "server-down": Outage;
   "not-serving": Outage;
   "no-sign-of-service": Outage;
+  "unfinished-start": Outage;
+  "refuses-clients": Outage & { count: number; sinceMs: number | undefined };
+  "no-service-after-error": Outage & { sinceMs: number | undefined };
   "cannot-join": Outage & { failedJoins: number };
   "without-leader": Outage & { forMs: number };
   "repeated-outages": Outage & { outages: number; sinceMs: number };
@@ -67,7 +70,8 @@ export interface ServerDetails extends Record<LogFindingKind, LogLines> {
 export const serverSentences: Sentences<ServerDetails> = {
   "unknown-error": (lines) =>
     `${describePlace(lines)}: ${lines.quote ?? `It logged more than ${complaintsMax} kinds of errors`}.`,
-  "repeated-error": (lines) => `${describePlace(lines)}: Without a fault, it keeps logging: ${lines.quote}.`,
+  "repeated-error": (lines) => `${describePlace(lines)}: It keeps logging: ${lines.quote}.`,
+  "jvm-error": (lines) => `${describePlace(lines)}: ${lines.quote}.`,
   "user-pattern": (lines) => `${describePlace(lines)}: ${lines.quote}`,
   "digest-mismatch": logs(
     "Its digest differs from the one that the leader logged with the same transaction.",
@@ -106,6 +110,12 @@ export const serverSentences: Sentences<ServerDetails> = {
   "not-serving": (outage) => `${outage.server} does not serve${quoted(outage)}`,
   "no-sign-of-service": (outage) =>
     `${outage.server} is not seen to serve clients at the end of its log${quoted(outage)}`,
+  "unfinished-start": (outage) =>
+    `${outage.server} has not finished its start at the end of its log${quoted(outage)}`,
+  "refuses-clients": (outage) =>
+    `${outage.server} has refused clients ${times(outage.count)}${when("since", outage.sinceMs)}, and shows no new session${quoted(outage)}`,
+  "no-service-after-error": (outage) =>
+    `${outage.server} shows no new session after an error${when("at", outage.sinceMs)}${quoted(outage)}`,
   "cannot-join": (outage) =>
     `${outage.server} does not serve, and has failed ${outage.failedJoins} times to join a leader${quoted(outage)}`,
   "without-leader": (outage) =>

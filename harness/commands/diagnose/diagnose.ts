@@ -2,7 +2,15 @@ import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
 import type { Command } from "commander";
-import { FaultPeriods, type Diagnosis, readHistory, worst, diagnose } from "../../../checkers/index.ts";
+import {
+  FaultPeriods,
+  type Diagnosis,
+  isUntested,
+  outcomeOf,
+  readHistory,
+  worst,
+  diagnose,
+} from "../../../checkers/index.ts";
 import { omitUndefined } from "../../../checkers/support/collections.ts";
 import { InputError } from "../../../model/errors.ts";
 import { parseRelease, plural, releases } from "../../../model/index.ts";
@@ -119,7 +127,7 @@ async function diagnoseCommand(
       scratch,
       progress,
     });
-    const outcomes = diagnosis.checks.map((check) => check.verdict);
+    const outcomes = diagnosis.checks.filter((check) => !isUntested(check)).map(({ verdict }) => verdict);
     progress.done();
     printDiagnosis(diagnosis, files, flags);
     if (flags.report !== undefined) {
@@ -183,6 +191,7 @@ async function diagnoseFiles(
     ...omitUndefined({ history, damaged, voters }),
     release: flags.release,
     restores,
+    clients: files.clients,
     injectedFaults,
     run: manifest && { ...causeEvidenceIn(manifest), events: history },
     unread: files.unread
@@ -208,7 +217,7 @@ function refuseUnused(files: GivenFiles, flags: DiagnoseFlags, givenOptions: Giv
 }
 
 function printDiagnosis(diagnosis: Diagnosis, files: GivenFiles, flags: DiagnoseFlags): void {
-  const verdict = worst(diagnosis.checks.map((check) => check.verdict));
+  const verdict = outcomeOf(diagnosis.checks);
   const servers = files.servers.map(({ name }) => name);
   if (flags.json === true) {
     const filesOfServers = Object.fromEntries(files.files);

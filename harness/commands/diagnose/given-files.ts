@@ -1,7 +1,7 @@
 import { createWriteStream, existsSync, mkdirSync, readdirSync, statSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { pipeline } from "node:stream/promises";
-import type { GivenServer } from "../../../checkers/index.ts";
+import type { GivenServer, ReadServerLog } from "../../../checkers/index.ts";
 import {
   distinctNames,
   extractTarball,
@@ -23,6 +23,7 @@ export interface GivenFiles {
   readonly servers: readonly GivenServer[];
   /** By server. */
   readonly files: ReadonlyMap<string, readonly string[]>;
+  readonly clients: readonly ReadServerLog[];
   readonly unread: readonly UnreadFile[];
 }
 
@@ -51,12 +52,20 @@ export async function gather(paths: readonly string[], options: GatheringOptions
   // The disks come first, so that each log can join the server of its disk. `readTexts` adds to `servers`.
   const textFiles = all.filter((path) => !isDiskFileOrMyid(path) && !hasSettings(path));
   const firstCounter = servers.all.find(({ disk }) => disk?.firstCounter !== undefined)?.disk?.firstCounter;
-  const unreadFiles = await readTexts(textFiles, namedFiles, servers, { ...options, firstCounter });
+  const { unread: unreadFiles, clients } = await readTexts(textFiles, namedFiles, servers, {
+    ...options,
+    firstCounter,
+  });
   const refused = unreadFiles.find(({ file }) => namedFiles.includes(file));
   if (refused !== undefined)
     throw new InputError(
       `${displayPath(refused.file)}: expected the log of a ZooKeeper server, but ${refused.reason}`,
       "use the server's console output or its zookeeper.log, or a saved response to srvr, mntr or conf",
+    );
+  if (servers.all.length === 0 && clients.length > 0)
+    throw new InputError(
+      `${displayPath(clients[0]!.server)}: expected the log of a ZooKeeper server, but it is the log of a client`,
+      "add the logs of the servers; see docs/diagnose.md for how to collect them",
     );
   if (servers.all.length === 0)
     throw new InputError(
@@ -77,8 +86,14 @@ export async function gather(paths: readonly string[], options: GatheringOptions
       log: log && { ...log, server: names[index]! },
     })),
     files: new Map(servers.all.map(({ files }, index) => [names[index]!, files.map(displayPath)])),
+    clients: clients.map((log) => ({ ...log, server: displayPath(log.server) })),
     unread: [
       ...unreadFiles.map((file) => ({ ...file, file: displayPath(file.file) })),
+      ...clients.map(({ server }) => ({
+        file: displayPath(server),
+        reason: "it is the log of a client",
+        couldMatter: false,
+      })),
       ...skipped.map((file) => ({ file, reason: notRegular, couldMatter: isDiskFile(file) })),
     ],
   };

@@ -2,6 +2,7 @@ import { statSync } from "node:fs";
 import { basename, dirname } from "node:path";
 import { appendTo } from "../../../checkers/support/collections.ts";
 import {
+  type ReadServerLog,
   type SavedStatus,
   type ServerLogOptions,
   parseEntryHead,
@@ -38,7 +39,7 @@ export const notRegular = "it is not a regular file";
 const beginningCharacters = 256 * 1024;
 
 const signsOfExcerpt =
-  /\b(WARN|ERROR|INFO|FATAL|zxid|myid)\b|Exception|Error|[Zz]oo[Kk]eeper|[Qq]uorum|election/;
+  /\b(WARN|ERROR|INFO|FATAL|zxid|myid)\b|Exception|Error|[Zz]oo[Kk]eeper|[Qq]uorum|election|ZOO_/;
 
 /** One file of a server's rotated log. */
 interface LogPart {
@@ -53,6 +54,13 @@ interface LogPart {
   readonly timeMs: number | undefined;
 }
 
+/** The text files that belong to no server. */
+export interface OtherTexts {
+  readonly unread: readonly UnreadFile[];
+  /** Each has the path of its first file in the place of a server's name. */
+  readonly clients: readonly ReadServerLog[];
+}
+
 /**
  * Reads logs and saved responses into `servers`, and returns the other files. Those in `namedPaths` may be
  * excerpts without times, or have the lines of several servers.
@@ -62,7 +70,8 @@ export async function readTexts(
   namedPaths: readonly string[],
   servers: CollectedServers,
   options: TextOptions,
-): Promise<readonly UnreadFile[]> {
+): Promise<OtherTexts> {
+  const clients: ReadServerLog[] = [];
   const unreadFiles: UnreadFile[] = [];
   const partsByPlace = new Map<string, LogPart[]>();
   // First pass: classify each file. A log is read only in the second pass, once all its parts are known.
@@ -95,12 +104,16 @@ export async function readTexts(
     const inOrder = parts.toSorted((a, b) => (a.timeMs ?? 0) - (b.timeMs ?? 0));
     const isUntimed = parts.every(({ timeMs }) => timeMs === undefined);
     const log = (await readServerLines(concatenateParts(inOrder), { ...options, server: place, isUntimed }))!;
+    if (log.isOfClient) {
+      clients.push({ ...log, server: inOrder[0]!.path });
+      continue;
+    }
     // A server has one log, so this one may join only a server that has none yet.
     const server = servers.findOrAdd(place, log.id, (server) => server.log === undefined);
     server.log = log;
     server.files.push(...inOrder.map(({ path }) => path));
   }
-  return unreadFiles;
+  return { unread: unreadFiles, clients };
 }
 
 /** One part for each container whose lines the file mixes, or else one for the whole file. */
@@ -174,9 +187,11 @@ async function sourcesIn(path: string): Promise<ScannedText> {
 }
 
 async function* readLines(path: string): AsyncGenerator<string> {
-  const decoder = new TextDecoder();
+  let decoder: InstanceType<typeof TextDecoder> | undefined;
   let rest = "";
   for await (const chunk of unpackedChunksOf(path)) {
+    // Windows PowerShell redirects output as UTF-16, with a byte order mark.
+    decoder ??= new TextDecoder(chunk[0] === 0xff && chunk[1] === 0xfe ? "utf-16le" : "utf-8");
     const lines = (rest + decoder.decode(chunk, { stream: true })).split(/\r?\n/);
     // The last line is incomplete. It is cut short, so that a file without newlines cannot fill the memory.
     rest = lines.pop()!.slice(0, beginningCharacters);

@@ -6,6 +6,9 @@ const rows: { readonly [kind in keyof LineEvents]: readonly Pattern[] } = {
   readsConfiguration: ["Reading configuration from"],
   startsPeer: ["Starting quorum peer"],
   startsStandalone: ["Starting server$"],
+  bindsPort: ["binding to port"],
+  managesContainers: ["Using checkIntervalMs="],
+  lacksJetty: ["Unable to load jetty"],
   lacksEpochFile: ["currentEpoch~ not found"],
   release: ["Server environment:~zookeeper.version~={major:d}.{minor:d}.{patch:d}"],
   // A few words may precede the number: "jute.maxbuffer value is 1048575".
@@ -16,6 +19,8 @@ const rows: { readonly [kind in keyof LineEvents]: readonly Pattern[] } = {
     "QuorumPeer main thread exited",
     // systemd. SIGTERM ends a JVM with the status 143.
     /^(zk|\S*zookeeper)\S*: Main process exited, .*status=(0|15|143)\b/,
+    // zkServer.sh.
+    /^Stopping zookeeper \.\.\. STOPPED/,
   ],
   fails: [
     /^Exiting JVM with code [1-9]/,
@@ -23,8 +28,21 @@ const rows: { readonly [kind in keyof LineEvents]: readonly Pattern[] } = {
     "Unable to load database on disk",
     "Severe unrecoverable error",
     /^(zk|\S*zookeeper)\S*: (Main process exited|.* killed by the OOM killer)/,
+    // The main thread has thrown. Other threads can keep the process alive, but it serves nobody.
+    /^Thread Thread\[(#1,)?main,\d+,main\] died/,
+    // zkServer.sh, and the shell that has started the JVM.
+    /^Starting zookeeper \.\.\. FAILED TO START|^(\S+: line \d+: +\d+ )?Killed( {2}|$)/,
   ],
-  jvmDies: [/^# A fatal error has been detected|^Terminating due to java\.lang\./],
+  jvmDies: [
+    /^# (A fatal error has been detected|There is insufficient memory for the Java Runtime)/,
+    /^(Terminating|Aborting) due to java\.lang\./,
+    /^Error(: Could not (create the Java|find or load main)| occurred during initialization of)/,
+  ],
+  jvmKillsItself: [/^# +Executing .*\bkill /],
+  jvmError: [
+    /^(?:# |Exception: |(?:Terminating|Aborting) due to )?(?:[a-z][\w$]*\.)+[\w$]*Error\b/,
+    /^[\w$.]+(?:[: ].*)?; caused by (?:[a-z][\w$]*\.)+[\w$]*Error\b/,
+  ],
   // The audit log also records each failed start, just before the exit.
   exits: ["Exiting JVM with code {:d}", /^user=\S+\s+operation=serverStart\s+result=failure$/],
 
@@ -118,7 +136,20 @@ const rows: { readonly [kind in keyof LineEvents]: readonly Pattern[] } = {
   cannotReplay: ["Error updating DB$"],
 
   sessionEstablished: ["Established session"],
+  commitsSession: ["Committing global session 0x{session:x}"],
   sessionActivity: ["Committing global session", "Submitting global closeSession", "Expiring session"],
+  authenticates: ["Authenticated Id ", "Successfully authenticated client"],
+  refusesClient: [
+    "{}Too many connections from",
+    "{}Error accepting new connection",
+    "Closing client connection due to {}SASL",
+    // 3.4 logs only the exception.
+    /^java\.[\w.]+Exception: Too many open files\b.* at NIOServerCnxnFactory\.run\b/,
+    /^Failed to initialize a channel\.|^io\.netty\..*(Handshake|\.SSL)Exception\b/,
+    // A client without TLS at the port for TLS: these bytes are the length of its first request.
+    /^io\.netty\..*: not an SSL\/TLS record: 0000002[cd]/,
+  ],
+  notRunning: ["{}ZooKeeperServer not running", "{}ZK down"],
   revalidates: ["Revalidating client: {session:w}"],
   invalidSession: ["Invalid session {session:w} for client"],
   // Since 3.9 the session's id is in brackets.
@@ -129,6 +160,19 @@ const rows: { readonly [kind in keyof LineEvents]: readonly Pattern[] } = {
   auditsRefusal: [/^session=0x\w+\s+user=.*\soperation=\w+\s.*\bresult=failure$/],
   requestFails: ["Failed to process "],
   dumpsRequest: ["Dumping request buffer"],
+
+  ofClient: [
+    "Client environment:",
+    "Initiating client connection",
+    "Opening socket connection to server",
+    "Socket connection established",
+    "Session establishment complete",
+    "Client session timed out, have not heard from server",
+    "Session 0x{:x} for se",
+    // Curator, kazoo, and the library for C.
+    /^State change: [A-Z]+$|^Connecting to \S+:\d+, use_ssl|^Connection dropped: |^Zookeeper connection (established|lost)/,
+    /^:\d+(\(0x\w+\))?:ZOO_[A-Z]+@/,
+  ],
 
   errorAnnounces: [
     /^(Unexpected|Exception|Error|Failed|Unable|Interrupted|Couldn't|Could not)\b/,

@@ -12,6 +12,10 @@ export interface LineEvents {
   readsConfiguration: Plain;
   startsPeer: Plain;
   startsStandalone: Plain;
+  bindsPort: Plain;
+  /** The last step of a standalone server's start, since 3.5. */
+  managesContainers: Plain;
+  lacksJetty: Plain;
   lacksEpochFile: Plain;
   release: { major: number; minor: number; patch: number };
   bufferLimit: { bytes: number };
@@ -20,6 +24,10 @@ export interface LineEvents {
   fails: Plain;
   /** Printed by the JVM itself, bypassing the logger. */
   jvmDies: Plain;
+  /** The JVM runs its command for an OutOfMemoryError, which zkServer.sh sets to `kill -9`. */
+  jvmKillsItself: Plain;
+  /** A java.lang.Error, or an exception that wraps one. */
+  jvmError: Plain;
   /** The last line of a failure whose reason came before. */
   exits: Plain;
 
@@ -91,7 +99,13 @@ export interface LineEvents {
 
   // Clients.
   sessionEstablished: Plain;
+  /** Of any server. The number is exact only in its first bytes. */
+  commitsSession: { session: number };
   sessionActivity: Plain;
+  authenticates: Plain;
+  /** A client could not get as far as a session. A probe that only connects and hangs up does not count. */
+  refusesClient: Plain;
+  notRunning: Plain;
   revalidates: { session: string };
   invalidSession: { session: string };
   refusesSession: Plain;
@@ -103,6 +117,9 @@ export interface LineEvents {
   auditsRefusal: Plain;
   requestFails: Plain;
   dumpsRequest: Plain;
+
+  /** Only the library of a client logs it. */
+  ofClient: Plain;
 
   // An exception usually follows these. Lines of other threads may come between the two.
   errorAnnounces: Plain;

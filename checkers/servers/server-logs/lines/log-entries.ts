@@ -8,6 +8,8 @@ export interface LoggedException {
   readonly frames: readonly string[];
   /** First lines of its causes, the outermost first. */
   readonly causes: readonly string[];
+  /** True if it has ended the main thread, and Java has printed it. */
+  readonly endsMainThread: boolean;
 }
 
 /** One log entry: its first line, and the lines below it up to the next entry. */
@@ -158,7 +160,7 @@ class Draft {
   tryAppend(line: string): boolean {
     const what = exceptionLine.exec(line)?.[1];
     if (what !== undefined) {
-      this.#exceptions.push(new Exception(what));
+      this.#exceptions.push(new Exception(what, line.startsWith('Exception in thread "main" ')));
       return true;
     }
     return this.#exceptions.at(-1)?.tryAppend(line) ?? false;
@@ -169,11 +171,13 @@ class Exception implements LoggedException {
   readonly firstLine: string;
   readonly frames: string[] = [];
   readonly causes: string[] = [];
+  readonly endsMainThread: boolean;
   /** Lines below the first. */
   #lines = 0;
   #hasFrames = false;
 
-  constructor(what: string) {
+  constructor(what: string, endsMainThread: boolean) {
+    this.endsMainThread = endsMainThread;
     this.firstLine = what;
   }
 
@@ -188,8 +192,8 @@ class Exception implements LoggedException {
       if (this.causes.length < causesMax) this.causes.push(line.trim().replace(/^[^:]+: /, ""));
       return true;
     }
-    // Its message may have several lines.
-    return !this.#hasFrames && this.#lines <= messageLinesMax;
+    // Its message may have several lines. Those with "#" are the JVM's own.
+    return !this.#hasFrames && !line.startsWith("#") && this.#lines <= messageLinesMax;
   }
 
   #addFrame(line: string): void {

@@ -14,6 +14,7 @@ export interface ParsedException extends Statement {
   readonly wrappedHeadline: string | undefined;
   /** True if nobody listens on the port that was called. */
   readonly isConnectionRefused: boolean;
+  readonly endsMainThread: boolean;
 }
 
 /** An entry of a log as typed events. Code outside this folder reads nothing else. */
@@ -55,6 +56,7 @@ export function parseEntry(entry: LogEntry, patterns: readonly LogPattern[]): Pa
     const quote = textOfException(exception);
     const statement: ParsedException = Object.assign(statementOf(quote, patternOf(quote), true), {
       briefQuote: briefRootCause(exception),
+      endsMainThread: exception.endsMainThread,
       headline: exception.firstLine,
       wrappedHeadline: exception.causes[0],
       isConnectionRefused: rootCause(exception).includes("Connection refused"),
@@ -96,8 +98,8 @@ export function isStart({ readsConfiguration, startsPeer, startsStandalone }: Sa
   return (readsConfiguration ?? startsPeer ?? startsStandalone) !== undefined;
 }
 
-/** The id in a line with "[myid:2]", "[myid=2]" or "My id = 2". */
+/** The id in a line with "[myid:2]", "[myid=2]" or "My id = 2". A client has its server's address there. */
 function myidIn(line: string): number | undefined {
-  const [, digits] = /\b(?:myid[:=]|My id ?= *)(\d+)/.exec(line) ?? [];
+  const [, digits] = /\b(?:myid[:=]|My id ?= *)(\d+)(?!\d|\.\d)/.exec(line) ?? [];
   return digits === undefined ? undefined : Number(digits);
 }

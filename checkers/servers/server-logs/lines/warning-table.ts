@@ -214,6 +214,10 @@ export const meaningTable: Table<string> = /* @__PURE__ */ new Table([
     "the leader was silent for longer than syncLimit or initLimit",
     [/Read timed out.*when (following|observing) the leader/],
   ],
+  [
+    "a TLS handshake failed over a certificate, which may have expired",
+    [/^io\.netty\..*(certificate_(unknown|expired)|bad_certificate)/],
+  ],
   ["a client's address has reached maxClientCnxns", ["Too many connections from"]],
 ]);
 

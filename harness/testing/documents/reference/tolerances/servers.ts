@@ -50,7 +50,7 @@ export const serverTolerances: Record<ServerTolerance, ToleranceRow> = {
     checks: "server-logs",
     reason: "A correct server warns of each lost connection and each slow disk.",
     bound:
-      "In a run: only listed warnings, with the limit of routine errors. In a quiet time, those of a replay must come within 5 s after the server begins to serve. Outside of runs, the bound of observed errors applies.",
+      "In a run: only listed warnings, with the limit of routine errors. In a quiet time, those of a replay must come within 5 s after the server begins to serve. Outside of runs: any warning, with the limit of routine errors.",
     tests: [logs, "30 equal warnings in a minute", "31 equal warnings in a minute"],
     inPieces: [logs, "around the end of a minute"],
   },
@@ -58,7 +58,7 @@ export const serverTolerances: Record<ServerTolerance, ToleranceRow> = {
     checks: "server-logs",
     reason: "Connections break, elections fail, and a server that stops does not wait for its threads.",
     bound:
-      "Listed exceptions, unless they show wrong data or wrap a bug. A race of a shutdown must be within 60 s of an end of its term. A run's workload is in a quiet time unless a fault was in force within 30 s. Then a server may log 30 equal errors in a minute, or 10,000 about clients and load. Outside of runs, the bound of observed errors applies.",
+      "Listed exceptions, unless they show wrong data or wrap a bug. A race of a shutdown must be within 60 s of an end of its term. A run's workload is in a quiet time unless a fault was in force within 30 s. Then a server may log 30 equal errors in a minute, or 10,000 about clients and load. At other times of a run, these limits are 10,000 and 100,000. Outside of runs they are 1,000 and 100,000, while it serves.",
     tests: [logs, "a race 60 s into a term", "a race 61 s from both ends of a term"],
     inPieces: [logs, "around the end of a minute"],
   },
@@ -120,6 +120,20 @@ export const serverTolerances: Record<ServerTolerance, ToleranceRow> = {
     bound: "Until its next failure or election, and only if nothing shows a later release.",
     tests: [diagnosis, "silence after a DIFF", "silence of a server that logs its phases"],
   },
+  "silent starts": {
+    checks: "serves",
+    reason: "A standalone server of 3.4 does not log the end of its start.",
+    bound: "It has bound its port, and has not begun to read a snapshot since.",
+    tests: [diagnosis, "3.4 has bound its port", "3.4 still reads its snapshot"],
+  },
+  "refused clients": {
+    checks: "serves",
+    reason: "A healthy server also refuses scanners, and clients with wrong settings.",
+    bound:
+      "Two since its latest new session, start or election, and two more that it tells that it does not run. Those do not count in its first 5 s of service, or with a response to `srvr`.",
+    tests: [diagnosis, "two refused clients", "three refused clients"],
+    inPieces: [diagnosis, "refused clients between the sessions of another server"],
+  },
   "second leaders": {
     checks: "one-ensemble",
     reason:
@@ -174,7 +188,9 @@ export const serverTolerances: Record<ServerTolerance, ToleranceRow> = {
     checks: "server-logs",
     reason:
       "In production, clients, probes and scanners cause errors that no list can name. `diagnose` shows them.",
-    bound: "Only outside of runs. The line matches no known sign of harm, and its server serves.",
-    tests: [diagnosis, "an unlisted error of a server that serves", "an unlisted error of one that does not"],
+    bound:
+      "Only outside of runs. The line matches no known sign of harm, is no java.lang.Error, and its server serves. At most 9 equal ones in a row, each within an hour of the next, unless they ended before its last start or its last hour.",
+    tests: [diagnosis, "9 unlisted errors in a row", "10 unlisted errors in a row"],
+    inPieces: [diagnosis, "10 unlisted errors, one each hour"],
   },
 };
