@@ -4,6 +4,7 @@ import type { Verdict } from "../../verdicts/verdict.ts";
 import { initialZxid } from "../../support/zxids.ts";
 import { checkAgreement } from "./agreement.ts";
 import { type LoggedEnsemble, indexEnsemble } from "./ensemble.ts";
+import { withEpochEndsOfWholeLogs } from "./epoch-ends.ts";
 import { type DiskFinding, checkOfKind, buildVerdict } from "./findings.ts";
 import { analyzeHistory } from "./joined.ts";
 import { indexServerLog, type ServerLog } from "./server-log.ts";
@@ -52,7 +53,7 @@ export function checkTransactionLogs(
   const { trees, findings: treeFindings } = compareTrees(ensemble);
   const found = [
     ...ensemble.servers.flatMap((server) => checkServer(server, ensemble, options)),
-    ...checkAgreement(ensemble),
+    ...withEpochEndsOfWholeLogs(checkAgreement(ensemble), ensemble),
     ...checkSkimmedLogs(ensemble.servers),
     ...treeFindings,
   ];

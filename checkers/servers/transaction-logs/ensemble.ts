@@ -1,24 +1,28 @@
 import type { ServerDisk, Zxid } from "../../../model/index.ts";
 import { afterAllZxids, initialZxid, newestOf } from "../../support/zxids.ts";
 import type { LoggedRecord } from "./findings.ts";
-import { lastReplacedZxidOf, type ServerLog } from "./server-log.ts";
+import { lastReplacedZxidOf, type ServerLog, type ZxidLog } from "./server-log.ts";
 import { maxBy } from "../../support/collections.ts";
 
-export interface LoggedEnsemble {
-  readonly servers: readonly ServerLog[];
+/** What decides who is wrong if servers differ in a transaction. */
+export interface ZxidEnsemble<Log extends ZxidLog = ZxidLog> {
+  readonly servers: readonly Log[];
   /** The voting servers. The logs of other servers never count towards a quorum. */
-  readonly voters: ReadonlySet<ServerLog>;
+  readonly voters: ReadonlySet<Log>;
   /** The size of a quorum. It is based on all voters in the configuration, if one is known. */
   readonly quorum: number;
-  /** Every zxid that a server logged, ascending. */
-  readonly loggedZxids: readonly Zxid[];
-  /** How many of these were logged by more than one server. */
-  readonly sharedCount: number;
   /**
    * For each server, the newest record that a snapshot from its leader may have replaced. Such records stay
    * in the log, but no longer say what is in the server's tree.
    */
-  readonly lastReplacedZxids: ReadonlyMap<ServerLog, Zxid>;
+  readonly lastReplacedZxids: ReadonlyMap<ZxidLog, Zxid>;
+}
+
+export interface LoggedEnsemble extends ZxidEnsemble<ServerLog> {
+  /** Every zxid that a server logged, ascending. */
+  readonly loggedZxids: readonly Zxid[];
+  /** How many of these were logged by more than one server. */
+  readonly sharedCount: number;
 }
 
 export function indexEnsemble(servers: readonly ServerLog[], voterNames?: readonly string[]): LoggedEnsemble {
@@ -37,7 +41,7 @@ export function indexEnsemble(servers: readonly ServerLog[], voterNames?: readon
  * True if the server kept `zxid`: it logged it in order, and no snapshot of another server replaced its log
  * later.
  */
-export function isRetained(server: ServerLog, zxid: Zxid, ensemble: LoggedEnsemble): boolean {
+export function isRetained(server: ZxidLog, zxid: Zxid, ensemble: ZxidEnsemble): boolean {
   const lastReplaced = ensemble.lastReplacedZxids.get(server) ?? initialZxid;
   return zxid > lastReplaced && !server.late.has(zxid);
 }

@@ -4,24 +4,18 @@ import { afterAllZxids, initialZxid, newestOf } from "../../support/zxids.ts";
 import { zxidsAfterDeletedLogs } from "./deleted-logs.ts";
 import type { LoggedRecord } from "./findings.ts";
 
-interface RecordIndex {
-  /** The first entry of each zxid. */
-  readonly byZxid: ReadonlyMap<Zxid, LoggedRecord>;
+/** Which transactions a server has. That is enough to say who lacks one. */
+export interface ZxidLog {
+  readonly name: string;
+  readonly disk: ServerDisk;
+  readonly byZxid: Pick<ReadonlySet<Zxid>, "has">;
+  /** Those in `byZxid`, ascending. */
+  readonly zxids: readonly Zxid[];
   /** Zxids whose first entry comes after that of a higher one. */
   readonly late: ReadonlySet<Zxid>;
-  /** The values of `byZxid` by ascending zxid, and their zxids. */
-  readonly inOrder: readonly LoggedRecord[];
-  readonly zxids: readonly Zxid[];
   /** The newest readable record; `initialZxid` if there is none. */
   readonly last: Zxid;
   readonly lastOfEpoch: ReadonlyMap<number, Zxid>;
-}
-
-export interface ServerLog extends RecordIndex {
-  readonly name: string;
-  readonly disk: ServerDisk;
-  /** Every readable record, in the order in which the server reads them. */
-  readonly entries: readonly LoggedRecord[];
   /**
    * The snapshots that a server would load, and those that nobody could read, in the order of their zxids.
    */
@@ -36,6 +30,18 @@ export interface ServerLog extends RecordIndex {
   /** False if the snapshot folder was not given. A snapshot may then cover any gap. */
   readonly hasDataFolder: boolean;
 }
+
+/** The decoded records of a server. */
+export interface ServerLog extends ZxidLog {
+  /** Every readable record, in the order in which the server reads them. */
+  readonly entries: readonly LoggedRecord[];
+  /** The first entry of each zxid. */
+  readonly byZxid: ReadonlyMap<Zxid, LoggedRecord>;
+  /** The values of `byZxid`, parallel to `zxids`. */
+  readonly inOrder: readonly LoggedRecord[];
+}
+
+type RecordIndex = Pick<ServerLog, "byZxid" | "late" | "inOrder" | "zxids" | "last" | "lastOfEpoch">;
 
 export function indexServerLog(disk: ServerDisk): ServerLog {
   const entries = disk.logs.flatMap((file) =>
@@ -118,12 +124,12 @@ export function findRecord(servers: readonly ServerLog[], zxid: Zxid): LoggedRec
   return servers.find(({ byZxid }) => byZxid.has(zxid))?.byZxid.get(zxid);
 }
 
-export function newestSnapshotZxid(server: ServerLog): Zxid {
+export function newestSnapshotZxid(server: ZxidLog): Zxid {
   return server.snapshots.at(-1)?.zxid ?? initialZxid;
 }
 
 /** The server has reached this zxid: everything up to it is in the log or in a snapshot. */
-export function reachedZxid(server: ServerLog): Zxid {
+export function reachedZxid(server: ZxidLog): Zxid {
   return Math.max(server.last, newestSnapshotZxid(server));
 }
 
@@ -144,7 +150,7 @@ export type AbsenceFromLog =
  *     log 1:1 1:2 1:7 1:8, snapshot 1:8   lost: the server applied 1:7 to the tree of 1:2
  *     log 1:1 1:2                         legal: the server is only behind
  */
-export function classifyAbsence(server: ServerLog, zxid: Zxid): AbsenceFromLog {
+export function classifyAbsence(server: ZxidLog, zxid: Zxid): AbsenceFromLog {
   if (zxid >= server.last || server.byZxid.has(zxid)) return "legal";
   // The first record after the missing one. It exists, because `zxid` is less than `server.last`.
   const afterGap = server.zxids[firstAtLeast(server.zxids, zxid)] as Zxid;
@@ -160,7 +166,7 @@ export function classifyAbsence(server: ServerLog, zxid: Zxid): AbsenceFromLog {
   return isTooShortForSnapshot ? "lost" : "unknown";
 }
 
-function lastLoggedBefore({ zxids }: ServerLog, zxid: Zxid): Zxid {
+function lastLoggedBefore({ zxids }: ZxidLog, zxid: Zxid): Zxid {
   return zxids[firstAtLeast(zxids, zxid) - 1] ?? initialZxid;
 }
 
@@ -170,8 +176,9 @@ function lastLoggedBefore({ zxids }: ServerLog, zxid: Zxid): Zxid {
  */
 const sentByDiffMax = 500;
 
-function mayBeUnread(server: ServerLog, zxid: Zxid): boolean {
-  return server.disk.logs.some(({ end, firstZxid }, index, logs) => {
+function mayBeUnread(server: ZxidLog, zxid: Zxid): boolean {
+  const { skimmed = [], logs: decoded } = server.disk;
+  return [...skimmed, ...decoded].some(({ end, firstZxid }, index, logs) => {
     const next = logs[index + 1]?.firstZxid ?? afterAllZxids;
     return end.kind === "unread" && firstZxid <= zxid && zxid < next;
   });
@@ -183,7 +190,7 @@ function mayBeUnread(server: ServerLog, zxid: Zxid): boolean {
  * it had logged. With the log 1:1 1:2 1:3 2:5 and the snapshot 2:4, the result is 1:3. It is `initialZxid` if
  * nothing can have been replaced.
  */
-export function lastReplacedZxidOf(server: ServerLog): Zxid {
+export function lastReplacedZxidOf(server: ZxidLog): Zxid {
   const receivedSnapshots = server.snapshots.filter(({ zxid }) => !server.byZxid.has(zxid));
   // A purge may have deleted a received snapshot, which can have been anywhere before the oldest one.
   const [oldest] = server.snapshots;

@@ -3,7 +3,7 @@ import { type LogEnd, type ServerDisk, parseZxid } from "../../../model/index.ts
 import { checkTransactionLogs } from "./check.ts";
 import { runsOf } from "./log-runs.ts";
 import { countOfRecords } from "./skimmed.ts";
-import { fieldsIn, findingsOn, s1, s2, zx } from "./testing/rows.ts";
+import { fieldsIn, findingsOn, s1, s2, s3, zx } from "./testing/rows.ts";
 
 /** The disk with an older log of these runs, such as "1:1-1:9". Each record adds `weight` to the checksum. */
 function after(runs: string, disk: ServerDisk, weight = 1, kind: LogEnd["kind"] = "clean"): ServerDisk {
@@ -38,7 +38,7 @@ test.each([
   ["equal blocks in different files", "", [after("1:1-1:4095", one), after("1:1-1:7 1:8-1:4095", two)]],
   [
     "different first blocks",
-    "conflicting-transactions s1|s2 1:0",
+    "conflicting-transactions s1|s2 1:1",
     [after("1:1-1:4095", one), after("1:1-1:7 1:8-1:4095", two, 2)],
   ],
   [
@@ -46,8 +46,37 @@ test.each([
     "conflicting-transactions s1|s2 1:4096",
     [after("1:4096-1:8191", one), after("1:4096-1:8191", two, 2)],
   ],
-  ["a block that one has in part", "", [after("1:1-1:4095", one), after("1:1-1:4094", two)]],
-  ["a block with a repeated record", "", [after("1:1-1:4095", one), after("1:1-1:7 1:7-1:4094", two, 2)]],
+  [
+    "different ends of an epoch",
+    "conflicting-transactions s1|s2 1:1",
+    [after("1:1-1:7", one), after("1:1-1:7", two, 2)],
+  ],
+  [
+    "an end of an epoch that one of three lacks",
+    "epoch-end-missing s1 1:8-1:5000",
+    [after("1:1-1:7", one), after("1:1-1:4095 1:4096-1:5000", two), after("1:1-1:5000", s3([21]))],
+  ],
+  [
+    "that end, and a later snapshot",
+    "epoch-end-missing s1 1:8-1:9",
+    [after("1:1-1:7", taken(0, 21)), after("1:1-1:9", two), after("1:1-1:9", s3([21]))],
+  ],
+  [
+    "that end in a snapshot",
+    "",
+    [after("1:1-1:7", taken(0, 19)), after("1:1-1:9", two), after("1:1-1:9", s3([21]))],
+  ],
+  [
+    "an end that only one of three keeps",
+    "uncommitted-kept s1 1:8-1:9",
+    [after("1:1-1:9", one), after("1:1-1:7", two), after("1:1-1:7", s3([21]))],
+  ],
+  [
+    "a block that one has in part",
+    "",
+    [after("1:1-1:4095", one), after("1:2-1:4095", s2([21], { snapshots: [zx(11)] }))],
+  ],
+  ["a block with a repeated record", "", [after("1:1-1:4095", one), after("1:1-1:7 1:7-1:4095", two, 2)]],
 ])("skimmed logs with %s", (_, expected, disks) => {
   expect(findingsOn(disks).map(fieldsIn).join(", ")).toBe(expected);
 });

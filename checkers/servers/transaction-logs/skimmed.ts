@@ -2,7 +2,6 @@ import {
   type ServerDisk,
   type SkimmedLog,
   type Zxid,
-  firstInEpochOf,
   runLengthMax,
   successorOf,
 } from "../../../model/index.ts";
@@ -88,24 +87,24 @@ function gapsWithoutSnapshot(disk: ServerDisk): readonly { readonly from: Zxid; 
   return gaps.filter(({ from, next }) => !disk.snapshots.some(({ zxid }) => from <= zxid && zxid < next));
 }
 
-/** Compares each block with that of the first server that has all of it. */
+/** Compares each block with that of the first server that has the same part of it. */
 function differingBlocks(disks: readonly ServerDisk[]): readonly DiskFinding[] {
-  const firstByStart = new Map<Zxid, { readonly name: string; readonly sum: number }>();
+  const firstByRange = new Map<string, { readonly name: string; readonly sum: number }>();
   const findings: DiskFinding[] = [];
-  for (const { name, skimmed = [], firstCounter } of disks) {
-    for (const { start, sum } of completeBlocks(skimmed, firstCounter)) {
-      const other = getOrCreate(firstByStart, start, () => ({ name, sum }));
+  for (const { name, skimmed = [] } of disks) {
+    for (const { from, next, sum } of contiguousBlocks(skimmed)) {
+      const other = getOrCreate(firstByRange, `${from} ${next}`, () => ({ name, sum }));
       if (other.sum === sum) continue;
       findings.push({
         kind: "conflicting-transactions",
         severity: "violation",
         server: name,
         otherServer: other.name,
-        zxid: start,
+        zxid: from,
         details: {
           case: "blocks-differ",
           servers: [name, other.name],
-          range: [start, start + runLengthMax - 1],
+          range: [from, next - 1],
         },
       });
     }
@@ -113,10 +112,9 @@ function differingBlocks(disks: readonly ServerDisk[]): readonly DiskFinding[] {
   return findings;
 }
 
-/** The zxids from a multiple of `runLengthMax` to the next, with the checksum of their headers. */
+/** The logged zxids between two multiples of `runLengthMax`, with the checksum of their headers. */
 interface Block {
-  readonly start: Zxid;
-  count: number;
+  readonly from: Zxid;
   sum: number;
   /** The zxid at which the next run must begin for the block to stay contiguous. */
   next: Zxid;
@@ -128,28 +126,19 @@ interface Block {
  * run crosses the border of a block, and checksums are sums. So a block's sum does not depend on how it was
  * split.
  */
-function completeBlocks(logs: readonly SkimmedLog[], firstCounter: number | undefined): readonly Block[] {
+function contiguousBlocks(logs: readonly SkimmedLog[]): readonly Block[] {
   const blocks = new Map<Zxid, Block>();
   for (const { from, to, sum } of logs.flatMap(({ runs }) => runs)) {
     const start = from - (from % runLengthMax);
     const block = getOrCreate(blocks, start, () => ({
-      start,
-      count: 0,
+      from,
       sum: 0,
       next: from,
       isContiguous: true,
     }));
-    // The count alone would not do: a repeated record could make up for a missing one.
     if (from !== block.next) block.isContiguous = false;
-    block.count += to - from + 1;
     block.sum += sum;
     block.next = to + 1;
   }
-  return [...blocks.values()].filter((block) => isComplete(block, firstCounter));
-}
-
-function isComplete({ start, count, isContiguous }: Block, firstCounter: number | undefined): boolean {
-  // The first block of an epoch is shorter.
-  const fullCount = start + runLengthMax - Math.max(start, firstInEpochOf(start, firstCounter));
-  return isContiguous && count === fullCount;
+  return [...blocks.values()].filter(({ isContiguous }) => isContiguous);
 }
