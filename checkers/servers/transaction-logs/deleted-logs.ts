@@ -1,6 +1,9 @@
 import { type ServerDisk, type Zxid, counterOf, epochOf, successorOf } from "../../../model/index.ts";
 import { initialZxid } from "../../support/zxids.ts";
-import { runsOf } from "./log-runs.ts";
+import { type LogRuns, runsOf } from "./log-runs.ts";
+
+/** ZooKeeper's own purge never leaves fewer snapshots than this (DatadirCleanupManager, PurgeTxnLog). */
+export const keptSnapshotsMin = 3;
 
 /**
  * The first zxid of each log before which whole logs seem to have been deleted, and are not needed.
@@ -9,35 +12,41 @@ import { runsOf } from "./log-runs.ts";
  * gaps between files. But a server that has lost transactions can also begin a new file, at its restart. The
  * snapshots tell the two apart, because a server writes one whenever it ends a full log:
  *
- *     logs [1 2 3] [8 9] [10]   snapshots 6 9    deleted: the snapshot 6 is from the end of the log [4 .. 7]
- *     logs [1 2 3] [8 9] [10]   snapshots 8 9    deleted: the snapshot 8 began a moment later
- *     logs [8 9] [10]           snapshots 0 9    deleted: these are the oldest logs
- *     logs [1 2 3] [5 6 7 8 9]  snapshots 0 9    lost: no snapshot is near the gap
- *     logs [1 2 3 8 9] [10]     snapshots 6 9    lost: the gap is within a file
- *     logs [1 2 3] [8 9]        snapshots 0 6    lost: the server needs 7 at its next start
+ *     logs                      snapshots
+ *     [1 2 3] [8 9] [10]        6 9         deleted: the snapshot 6 is from the end of the log [4 .. 7]
+ *     [1 2 3] [8 9] [10]        8 9         deleted: the snapshot 8 began a moment later
+ *     [1 2 3] [5 6] [7] [8]     3 6 7 8     deleted: the log [4] began at a snapshot, and ended at a restart
+ *     [8 9] [10]                0 9         deleted: these are the oldest logs
+ *     [1 2 3] [5 6 7 8 9]       0 9         lost: no snapshot is near the gap
+ *     [1 2 3 8 9] [10]          6 9         lost: the gap is within a file
+ *     [1 2 3] [8 9]             0 6         lost: the server needs 7 at its next start
  */
 export function zxidsAfterDeletedLogs(disk: ServerDisk): ReadonlySet<Zxid> {
   const snapshotZxids = disk.snapshots
     .filter(({ invalid, unread }) => invalid === undefined && unread === undefined)
     .map(({ zxid }) => zxid);
   const loaded = snapshotZxids.at(-1) ?? initialZxid;
-  const isDeleted = (before: Zxid, next: Zxid): boolean => {
+  const isDeleted = (previous: LogRuns | undefined, before: Zxid, next: Zxid): boolean => {
     const reached = Math.max(before, snapshotZxids.findLast((zxid) => zxid < next) ?? initialZxid);
     // A disk that begins with a log has no gap there. Nor is there one that a snapshot closes.
     if (before === initialZxid && snapshotZxids[0]! >= next) return false;
     if (next <= successorOf(reached, next, disk.firstCounter)) return false;
-    return before === initialZxid || snapshotZxids.some((zxid) => isAtGap(zxid, before, next));
+    if (before === initialZxid || snapshotZxids.some((zxid) => isAtGap(zxid, before, next))) return true;
+    // This sign is weaker, so it needs the snapshots that a purge leaves.
+    const mayBePurged = snapshotZxids.filter((zxid) => zxid >= next).length >= keptSnapshotsMin;
+    return mayBePurged && snapshotZxids.some((zxid) => isNearEnd(zxid, previous));
   };
 
   const found = new Set<Zxid>();
   let highest = initialZxid;
-  let previousPath: string | undefined;
-  for (const { path, runs } of runsOf(disk)) {
+  let previous: LogRuns | undefined;
+  for (const log of runsOf(disk)) {
+    const { path, runs } = log;
     // A file can be skimmed in part, and so come twice.
-    const next = path === previousPath ? undefined : runs[0]?.from;
-    if (next !== undefined && next <= loaded && isDeleted(highest, next)) found.add(next);
+    const next = path === previous?.path ? undefined : runs[0]?.from;
+    if (next !== undefined && next <= loaded && isDeleted(previous, highest, next)) found.add(next);
     for (const { to } of runs) highest = Math.max(highest, to);
-    previousPath = path;
+    previous = log;
   }
   return found;
 }
@@ -46,4 +55,11 @@ export function zxidsAfterDeletedLogs(disk: ServerDisk): ReadonlySet<Zxid> {
 function isAtGap(zxid: Zxid, before: Zxid, next: Zxid): boolean {
   const missing = epochOf(before) === epochOf(next) ? next - before - 1 : counterOf(next) - 1;
   return before < zxid && zxid < next + missing;
+}
+
+/** True in the second half of the log, and in its last epoch. A new leader's snapshot is of an earlier one. */
+function isNearEnd(zxid: Zxid, log: LogRuns | undefined): boolean {
+  const end = log?.runs.at(-1)?.to;
+  if (log === undefined || end === undefined) return false;
+  return zxid <= end && epochOf(zxid) === epochOf(end) && end - zxid < zxid - log.firstZxid;
 }

@@ -1,7 +1,7 @@
 import { type ServerDisk, type SnapshotFile, type Zxid, epochOf } from "../../../model/index.ts";
 import { firstAtLeast } from "../../support/ascending.ts";
 import { afterAllZxids, initialZxid, newestOf } from "../../support/zxids.ts";
-import { zxidsAfterDeletedLogs } from "./deleted-logs.ts";
+import { keptSnapshotsMin, zxidsAfterDeletedLogs } from "./deleted-logs.ts";
 import type { LoggedRecord } from "./findings.ts";
 
 /** Which transactions a server has. That is enough to say who lacks one. */
@@ -95,9 +95,6 @@ function indexRecords(entries: readonly LoggedRecord[]): RecordIndex {
   for (const zxid of zxids) lastOfEpoch.set(epochOf(zxid), zxid);
   return { byZxid, late, inOrder, zxids, last, lastOfEpoch };
 }
-
-/** ZooKeeper's own purge never leaves fewer snapshots than this (DatadirCleanupManager, PurgeTxnLog). */
-const keptSnapshotsMin = 3;
 
 /**
  * The zxid up to which deleted files may explain a gap (`ServerLog.purgedTo`). With a log that begins at 1:5:

@@ -88,6 +88,39 @@ test.for<readonly [string, Tolerated | string, readonly ServerDisk[], Transactio
   ["the oldest log deleted", { "deleted logs": 1 }, [files([[15, 16]], 0, 16)]],
   ["a deleted log whose snapshot began late", { "deleted logs": 1 }, [files([[11], [14, 15, 16]], 0, 15)]],
   ["a gap between logs with no snapshot near it", "hole-in-log", [files([[11], [14, 15, 16]], 0, 16)]],
+  [
+    "a deleted log that a restart has ended",
+    { "deleted logs": 1 },
+    [
+      files(
+        [
+          [11, 12, 13],
+          [15, 16, 17, 18],
+        ],
+        0,
+        13,
+        16,
+        17,
+        18,
+      ),
+    ],
+  ],
+  [
+    "such a gap before too few snapshots",
+    "hole-in-log",
+    [
+      files(
+        [
+          [11, 12, 13],
+          [15, 16, 17, 18],
+        ],
+        0,
+        13,
+        17,
+        18,
+      ),
+    ],
+  ],
   ["a gap within a log before the newest snapshot", "hole-in-log", [files([[11, 15, 16]], 0, 13, 16)]],
   [
     "a deleted log before a snapshot that does not load",

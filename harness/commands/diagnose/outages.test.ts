@@ -29,13 +29,15 @@ test.each<[string, RegExp]>([
   }
 });
 
-test.each<[string, RegExp]>([
-  ["client-without-tls", /not an SSL\/TLS record/],
-  ["wrong-password", /failed to SASL authenticate/],
-])("the refused clients of %s are named, and decide nothing", async (name, cause) => {
-  expect(await main(["diagnose", join(cases, name)])).toBe(0);
-  expect(firstSentence()).toMatch(cause);
+test("clients with a wrong password are named, and decide nothing, because they got sessions", async () => {
+  expect(await main(["diagnose", join(cases, "wrong-password")])).toBe(0);
+  expect(firstSentence()).toMatch(/failed to SASL authenticate/);
   expect(stdout).toMatch(/^observed /m);
+});
+
+test("a server that has had only clients without TLS since its last session is in doubt", async () => {
+  expect(await main(["diagnose", join(cases, "client-without-tls")])).toBe(2);
+  expect(firstSentence()).toMatch(/not an SSL\/TLS record/);
 });
 
 test("a session's request that is too long is a sign of harm", async () => {

@@ -36,7 +36,7 @@ export const serverTolerances: Record<ServerTolerance, ToleranceRow> = {
     checks: "nothing-missing",
     reason: "A purge that is interrupted has deleted some old logs, and none of the old snapshots.",
     bound:
-      "A gap between two files, before the snapshot that the server loads. Unless it precedes all logs, a snapshot must lie within the gap, or follow it by fewer transactions than the gap lacks.",
+      "A gap between two files, before the snapshot that the server loads. Unless it precedes all logs, a snapshot must lie within the gap, or follow it by fewer transactions than the gap lacks. If three snapshots follow, one near the end of the previous file is enough. The counters must show the gap, so it cannot be only the end of an epoch.",
     tests: [disks, "a deleted log before the newest snapshot", "a deleted log that the next start needs"],
   },
   "fuzzy snapshots": {
