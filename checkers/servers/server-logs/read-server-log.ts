@@ -5,7 +5,7 @@ import type { Complaint } from "./complaint-table.ts";
 import { Complaints, type Explains, type IsQuiet } from "./complaints.ts";
 import { EmbeddedEvents, type ServerEvent, ZookeeperEvents } from "./server-events.ts";
 import { type Incarnation, IncarnationReader, stateOf } from "./incarnations.ts";
-import { type Cause, LogEntries, type LogPattern, type Said, parseEntry, withHead } from "./lines/index.ts";
+import { type Cause, LogEntries, type LogPattern, type Said, entryParser, withHead } from "./lines/index.ts";
 import type { LoggedTrigger } from "./triggers.ts";
 import { type WarningGroup, WarningGroups } from "./warning-groups.ts";
 import type { Tolerated } from "../../verdicts/tolerances.ts";
@@ -92,10 +92,11 @@ export async function readServerLines(
   const detectors = createTriggerDetectors(firstCounter);
   const complaints = new Complaints(explains, firstCounter, isQuiet);
   const warnings = new WarningGroups();
+  const parseEntry = entryParser(patterns);
   let hasClientLines = false;
   let hasServerLines = false;
   const entries = new LogEntries((text) => {
-    const entry = parseEntry(text, patterns);
+    const entry = parseEntry(text);
     if (entry === undefined) return;
     hasClientLines ||= entry.says.ofClient !== undefined;
     hasServerLines ||= isOfServer(entry.says);

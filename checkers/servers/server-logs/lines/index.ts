@@ -4,7 +4,7 @@ export type { LoggedRefusal } from "./event-table.ts";
 export type { Said } from "./events.ts";
 export { parseEntryHead, unwrap, withHead } from "./layouts.ts";
 export { LogEntries } from "./log-entries.ts";
-export { type ParsedEntry, type ParsedException, isStart, outlineOf, parseEntry } from "./parse-entry.ts";
+export { type ParsedEntry, type ParsedException, entryParser, isStart, outlineOf } from "./parse-entry.ts";
 export { shortened, withoutNumbers } from "./quotes.ts";
 export { type LogPattern, preventsStart } from "./signatures.ts";
 export type { Statement } from "./statement.ts";

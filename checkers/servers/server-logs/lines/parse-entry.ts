@@ -1,7 +1,15 @@
+import { getOrCreate } from "../../../support/collections.ts";
 import type { Said } from "./events.ts";
 import { eventsIn } from "./event-table.ts";
 import { type LogLevel, parseEntryHead, unwrap } from "./layouts.ts";
-import { type LogEntry, briefRootCause, isBelowInfo, rootCause, textOfException } from "./log-entries.ts";
+import {
+  type LogEntry,
+  type LoggedException,
+  briefRootCause,
+  isBelowInfo,
+  rootCause,
+  textOfException,
+} from "./log-entries.ts";
 import type { LogPattern } from "./signatures.ts";
 import { type Statement, statementOf } from "./statement.ts";
 import { type Warning, warningOf } from "./warnings.ts";
@@ -39,30 +47,46 @@ export interface ParsedEntry {
   readonly warnings: readonly Warning[];
 }
 
-/**
- * Undefined for an entry below the level INFO that matches none of the user's patterns. At DEBUG, a server
- * logs exceptions that it expects, such as the one at the end of each transaction log.
- */
-export function parseEntry(entry: LogEntry, patterns: readonly LogPattern[]): ParsedEntry | undefined {
-  const { line, timeMs, level, text } = entry;
-  const patternOf = (each: string): LogPattern | undefined =>
-    patterns.find(({ pattern }) => pattern.test(each));
-  const userPattern = patternOf(text);
-  if (isBelowInfo(entry) && userPattern === undefined) return undefined;
+/** A broken connection or a loop logs the same exception many times. This many are remembered. */
+const exceptionsMax = 100;
 
-  const isWarning = level === "WARN" || level === "ERROR" || level === "FATAL";
-  const message = statementOf(entry.message, userPattern, isWarning);
-  const thrown = entry.exceptions.map((exception) => {
+/**
+ * Parses the entries of one log. It gives undefined for an entry below the level INFO that matches none of
+ * the user's patterns. At DEBUG, a server logs exceptions that it expects, such as the one at the end of each
+ * transaction log.
+ */
+export function entryParser(patterns: readonly LogPattern[]): (entry: LogEntry) => ParsedEntry | undefined {
+  const patternOf = (text: string): LogPattern | undefined =>
+    patterns.find(({ pattern }) => pattern.test(text));
+  const known = new Map<string, ParsedException>();
+  const parseException = (exception: LoggedException): ParsedException => {
     const quote = textOfException(exception);
-    const statement: ParsedException = Object.assign(statementOf(quote, patternOf(quote), true), {
+    if (known.size >= exceptionsMax) known.clear();
+    return getOrCreate(known, `${exception.endsMainThread} ${quote}`, () => ({
+      ...statementOf(quote, patternOf(quote), true),
       briefQuote: briefRootCause(exception),
       endsMainThread: exception.endsMainThread,
       headline: exception.firstLine,
       wrappedHeadline: exception.causes[0],
       isConnectionRefused: rootCause(exception).includes("Connection refused"),
-    });
-    return { exception, statement };
-  });
+    }));
+  };
+  return (entry) => {
+    const userPattern = patternOf(entry.text);
+    if (isBelowInfo(entry) && userPattern === undefined) return undefined;
+    return parseEntry(entry, userPattern, parseException);
+  };
+}
+
+function parseEntry(
+  entry: LogEntry,
+  userPattern: LogPattern | undefined,
+  parseException: (exception: LoggedException) => ParsedException,
+): ParsedEntry {
+  const { line, timeMs, level, text } = entry;
+  const isWarning = level === "WARN" || level === "ERROR" || level === "FATAL";
+  const message = statementOf(entry.message, userPattern, isWarning);
+  const thrown = entry.exceptions.map((exception) => ({ exception, statement: parseException(exception) }));
   const warnings = thrown.map((each) => warningOf(text, message, isWarning, each));
   if (isWarning && thrown.length === 0) warnings.push(warningOf(text, message, true));
   return {
