@@ -1,5 +1,6 @@
 import { join, relative } from "node:path";
 import { worst } from "../../checkers/index.ts";
+import { formatVersions } from "../../model/formats/index.ts";
 import { InputError, hasDefect, isServerDefect, parseRelease } from "../../model/index.ts";
 import {
   type ReproductionManifest,
@@ -103,7 +104,7 @@ export async function storeReproduction(
 ): Promise<RunDirectory<ReproductionManifest>> {
   const directory = RunDirectory.create<ReproductionManifest>(results, {
     format: "zabcheck-run",
-    formatVersion: 2,
+    formatVersion: formatVersions.manifest,
     kind: "reproduction",
     zabcheck: version(),
     scenario: "reproduce",

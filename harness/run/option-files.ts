@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { parseSettings } from "../../clusters/index.ts";
+import { readStored } from "../../model/formats/index.ts";
 import { InputError, isRecord } from "../../model/index.ts";
 import { runFiles } from "../../results/index.ts";
 import { type Schedule, parseSchedule, scheduleForm } from "../schedules/schedule.ts";
@@ -25,7 +26,8 @@ export function readSchedule(given: unknown): Schedule {
       `${where}: that run followed a trace, not a schedule`,
       "repeat it with zabcheck replay",
     );
-  return parseSchedule(value["schedule"] ?? value, where);
+  const stored = value["format"] === "zabcheck-run" ? readStored<typeof value>("manifest", value, { where }) : value;
+  return parseSchedule(stored["schedule"] ?? stored, where);
 }
 
 /** The settings of a zoo.cfg, one `name=value` in each line. */

@@ -3,6 +3,7 @@ import { resolve } from "node:path";
 import { readHistory, storedVerdict } from "../../checkers/index.ts";
 import { checkedToEnd } from "../../checkers/verdicts/verdict.ts";
 import { filesBelow, thisOwner, type Cluster } from "../../clusters/index.ts";
+import { formatVersions } from "../../model/formats/index.ts";
 import { encodeHeader, messageOf, redact, redactData, plural } from "../../model/index.ts";
 import {
   HistoryRecorder,
@@ -346,7 +347,7 @@ function initialManifest({
   const absolute = (name: string): string => (isModule(name) ? resolve(name) : name);
   return {
     format: "zabcheck-run",
-    formatVersion: 2,
+    formatVersion: formatVersions.manifest,
     kind: "run",
     zabcheck: version(),
     scenario: workload.name,

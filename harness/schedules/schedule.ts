@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import { z } from "zod";
+import { readStored } from "../../model/formats/index.ts";
 import { type FaultKind, InputError, locatingErrors } from "../../model/index.ts";
 import { type RunManifest, runFiles } from "../../results/index.ts";
 import { isOfMover } from "../clients/scripted-operations.ts";
@@ -108,7 +109,7 @@ export const scheduleForm: string =
  * be performed.
  */
 export function parseSchedule(written: unknown, where: string): Schedule {
-  const parsed = scheduleSchema.safeParse(written);
+  const parsed = scheduleSchema.safeParse(readStored("schedule", written, { where }));
   if (!parsed.success) throw new InputError(`${where}: schedule: ${firstIssue(parsed.error)}`, scheduleForm);
   const faults: TimedFault[] = [];
   const steps: ScheduleStep[] = [];

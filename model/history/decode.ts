@@ -1,10 +1,10 @@
+import { readStored } from "../formats/index.ts";
 import { InputError } from "../errors.ts";
 import { isRecord, type Json } from "../json.ts";
 import {
   encodeHeader,
   historyFormat,
   historyLineBytesMax,
-  historyVersion,
   type DeclaredType,
   type Partiality,
 } from "./encode.ts";
@@ -254,13 +254,9 @@ export class HistoryLines {
     return { ...(event as object), time: Number(exact - this.#clockOrigin) };
   }
 
-  #readHeader(header: unknown): void {
-    if (!isRecord(header) || header["format"] !== historyFormat) throw this.#noHeader();
-    const version = header["version"];
-    if (version !== historyVersion) {
-      const shown = JSON.stringify(version) ?? "none";
-      throw this.#errorAt(1, `version ${shown} of the format; expected version ${historyVersion}`);
-    }
+  #readHeader(line: unknown): void {
+    if (!isRecord(line) || line["format"] !== historyFormat) throw this.#noHeader();
+    const header = readStored<typeof line>("history", line, { where: `${this.#file}:1` });
     // A partial history may lack writes. Its header has the field "clocks" only if it has several clocks.
     if (header["partial"] === true) this.partial = { hasOneClock: header["clocks"] === undefined };
     const { as, initial } = header;

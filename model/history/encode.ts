@@ -1,3 +1,4 @@
+import { formatVersions } from "../formats/index.ts";
 import type { Json } from "../json.ts";
 import type { Event } from "./events.ts";
 
@@ -6,7 +7,7 @@ import type { Event } from "./events.ts";
  * line feed. A writer appends whole lines, so only the last line can be torn, when the writer was cut off.
  */
 export const historyFormat = "zabcheck-history";
-export const historyVersion = 1;
+export const historyVersion: typeof formatVersions.history = formatVersions.history;
 
 /** The longest line that is read, in bytes. */
 export const historyLineBytesMax: number = 32 * 1024 * 1024;

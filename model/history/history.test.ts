@@ -130,7 +130,7 @@ describe("history", () => {
     );
     expect(messageOf(() => decode("{:type :invoke}\n"))).toMatch(/not a history/);
     expect(messageOf(() => decode('{"format":"zabcheck-history","version":2}\n'))).toMatch(
-      /version 2 of the format; expected version 1/,
+      /a newer zabcheck wrote this history/,
     );
     expect(messageOf(() => decode(Uint8Array.of(255, 254, 0, 10)))).toMatch(/not text in UTF-8/);
     const event = new Uint8Array([...encoder.encode(encode(sample.slice(0, 1))), 34, 255, 34, 10]);

@@ -1,3 +1,4 @@
+import { formatVersions, readStored } from "../../model/formats/index.ts";
 import type { ReadHistory } from "./operation-table.ts";
 
 /*
@@ -9,8 +10,6 @@ import type { ReadHistory } from "./operation-table.ts";
 /** The name of the file, which is next to the history. */
 export const columnFile = "history.columns";
 
-/** Increase this when the columns change. The page then ignores older files. */
-const version = 2;
 const newline = 0x0a;
 const arrayTypes = { Uint8Array, Int32Array, Float64Array } as const;
 
@@ -21,11 +20,11 @@ interface ColumnLocation {
   readonly length: number;
 }
 
-/** The content of the file. */
+/** The content of the file. When the columns change, increase their number in `formatVersions`. */
 export function encodeColumns(history: ReadHistory): Uint8Array<ArrayBuffer> {
   const parts: { readonly at: number; readonly bytes: Uint8Array }[] = [];
   let end = 0;
-  const text = JSON.stringify({ version, history }, (_, value: unknown) => {
+  const text = JSON.stringify({ version: formatVersions.columns, history }, (_, value: unknown) => {
     if (!ArrayBuffer.isView(value)) return value;
     const at = end;
     parts.push({ at, bytes: new Uint8Array(value.buffer, value.byteOffset, value.byteLength) });
@@ -56,8 +55,8 @@ export function decodeColumns(file: ArrayBuffer, historyBytes: number): ReadHist
   };
   try {
     const line = new TextDecoder().decode(new Uint8Array(file, 0, lineBytes));
-    const head = JSON.parse(line) as { readonly version: number; readonly history: ReadHistory };
-    if (head.version !== version || head.history.bytes !== historyBytes) return undefined;
+    const head = readStored<{ readonly history: ReadHistory }>("columns", JSON.parse(line), { where: columnFile });
+    if (head.history.bytes !== historyBytes) return undefined;
     return { ...head.history, operations: withArrays(head.history.operations) as ReadHistory["operations"] };
   } catch {
     return undefined;

@@ -1,7 +1,8 @@
 import { appendFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ExplorationProgress } from "../../checkers/models/exploration/index.ts";
-import { type ExplorationManifest, type Manifest, manifestVersion } from "../store/manifest.ts";
+import { formatVersions } from "../../model/formats/index.ts";
+import type { ExplorationManifest, Manifest } from "../store/manifest.ts";
 import { RunDirectory } from "../store/run-directory.ts";
 
 /** The file that grows while an exploration is running: JSON lines of `ProgressLine`. */
@@ -75,7 +76,7 @@ export class ExplorationLog {
 export function manifestOf(begunExploration: BegunExploration): ExplorationManifest {
   return {
     format: "zabcheck-run",
-    formatVersion: manifestVersion,
+    formatVersion: formatVersions.manifest,
     kind: "exploration",
     scenario: `explore-${begunExploration.model}`,
     ...begunExploration,

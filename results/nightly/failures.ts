@@ -81,7 +81,10 @@ function groupOf(
   }));
   const before = earlier
     .flatMap(({ failures }) => failures)
-    .filter((group) => group.key === key && group.verdict === first.failure.verdict);
+    .filter((group) => group.verdict === first.failure.verdict)
+    .filter((group) =>
+      occurrences.some(({ failure, job }) => isSameFailure(group, { ...failure, key, places: [job.topic] })),
+    );
   const knownServers = new Set(before.flatMap((group) => group.places).map(({ where }) => where));
   const isAlwaysLater = occurrences.every(({ failure }) => failure.mayFollow !== undefined);
   return omitUndefined({
@@ -100,6 +103,23 @@ function groupOf(
       command: result.command,
     })),
   });
+}
+
+type KeyedFailure = JobFailure & Pick<FailureGroup, "key" | "places">;
+
+/**
+ * The key decides. But a failure that was not grouped into incidents also stands for each in the same place
+ * that shares its title, a check or a kind of finding.
+ */
+function isSameFailure(earlier: KeyedFailure, later: KeyedFailure): boolean {
+  if (earlier.key === later.key) return true;
+  if (earlier.isUngrouped !== true && later.isUngrouped !== true) return false;
+  const shares = (list: "checks" | "findings"): boolean =>
+    earlier[list]?.some((name) => later[list]?.includes(name)) === true;
+  const isInSamePlace = earlier.places.some((one) =>
+    later.places.some(({ name, where }) => name === one.name && where === one.where),
+  );
+  return isInSamePlace && (earlier.title === later.title || shares("checks") || shares("findings"));
 }
 
 /** Without seeds and faults, because the same defect shows with several of them. */
@@ -127,7 +147,7 @@ export function goneSince(
     return here.length > 0 && here.every(({ id }) => results.has(id) && isChecked(results.get(id)!));
   };
   return (before?.failures ?? [])
-    .filter(({ key, places }) => places.every(wasSearched) && !failures.some((group) => group.key === key))
+    .filter((old) => old.places.every(wasSearched) && !failures.some((group) => isSameFailure(old, group)))
     .map(({ key, title, where, since }) => ({ key, title, where, since }));
 }
 

@@ -1,3 +1,4 @@
+import { type formatVersions, readStored } from "../../model/formats/index.ts";
 import type { Json } from "../../model/index.ts";
 import type { JobResult, JobTopic } from "./summary.ts";
 
@@ -10,12 +11,9 @@ export interface PlannedJob {
   readonly expectedMs: number;
 }
 
-/** The version of `nightly.json` that this zabcheck writes and reads. */
-export const nightlyRunVersion = 3;
-
 /** The parts of `nightly.json` that readers of results need. */
 export interface PlannedNightlyRun {
-  readonly formatVersion: typeof nightlyRunVersion;
+  readonly formatVersion: (typeof formatVersions)["nightly run"];
   readonly zabcheck: string;
   /** The plan's name. */
   readonly name: string;
@@ -103,7 +101,7 @@ export function stateOfNightlyRun<Owner>(lines: readonly JournalLine<Owner>[]): 
 export function journalLines(text: string): readonly JournalLine[] {
   return text.split("\n").flatMap((text) => {
     try {
-      const line = JSON.parse(text) as Partial<JournalLine> | null;
+      const line = readStored<Partial<JournalLine> | null>("journal line", JSON.parse(text), { where: "the journal" });
       const isWhole = line?.at !== undefined && (line.event !== "ended" || line.result !== undefined);
       return isWhole ? [line as JournalLine] : [];
     } catch {

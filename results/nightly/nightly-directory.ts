@@ -1,9 +1,9 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { z } from "zod";
-import { InputError, messageOf } from "../../model/index.ts";
-import { makeNew, pointTo, stampOf, unwritable } from "../store/index.ts";
-import { nightlyRunVersion, type PlannedNightlyRun } from "./journal.ts";
+import { formatVersions } from "../../model/formats/index.ts";
+import { makeNew, pointTo, readStoredFile, stampOf, unwritable } from "../store/index.ts";
+import type { PlannedNightlyRun } from "./journal.ts";
 import { nightlySummarySchema, topicSchema, type NightlySummary } from "./summary.ts";
 
 /** The files and folders in a nightly run's directory. */
@@ -55,7 +55,7 @@ export function nightlyRunsOfPlan(root: string, plan: string): readonly string[]
 
 /** What readers of results need from `nightly.json`. */
 const plannedNightlySchema: z.ZodType<PlannedNightlyRun> = z.object({
-  formatVersion: z.literal(nightlyRunVersion),
+  formatVersion: z.literal(formatVersions["nightly run"]),
   zabcheck: z.string(),
   name: z.string(),
   seed: z.int().nonnegative(),
@@ -63,29 +63,16 @@ const plannedNightlySchema: z.ZodType<PlannedNightlyRun> = z.object({
   jobs: z.array(z.object({ id: z.string(), topic: topicSchema, expectedMs: z.number() })),
 });
 
+const hint = "delete it, or run the plan again";
+
 /** Reads a nightly run's plan. Throws InputError if it is not valid. */
 export function readPlannedNightlyRun(directory: string): PlannedNightlyRun {
-  return readJson(join(directory, nightlyFiles.nightlyRun), plannedNightlySchema);
+  return readStoredFile("nightly run", join(directory, nightlyFiles.nightlyRun), plannedNightlySchema, hint);
 }
 
 /** A nightly run's summary; undefined if it has none yet. Throws InputError if it is not valid. */
 export function readSummary(directory: string): NightlySummary | undefined {
   const path = join(directory, nightlyFiles.summary);
   if (!existsSync(path)) return undefined;
-  return readJson(path, nightlySummarySchema);
-}
-
-function readJson<T>(path: string, schema: z.ZodType<T>): T {
-  const hint = "delete it, or run the plan again";
-  let data: unknown;
-  try {
-    data = JSON.parse(readFileSync(path, "utf8"));
-  } catch (error) {
-    const problem = error instanceof SyntaxError ? "expected JSON" : `cannot be read: ${messageOf(error)}`;
-    throw new InputError(`${path}: ${problem}`, hint, error);
-  }
-  const parsed = schema.safeParse(data);
-  if (parsed.success) return parsed.data;
-  const issue = parsed.error.issues[0];
-  throw new InputError(`${path}: ${issue?.path.join(".") ?? ""}: ${issue?.message ?? ""}`, hint);
+  return readStoredFile("nightly summary", path, nightlySummarySchema, hint);
 }

@@ -126,6 +126,7 @@ export function remarksOn({
     ...jobs.flatMap(({ release = "" }) => describeSubstitution(release) ?? []),
     ...describeMachineLimits(jobs),
     ...describePreventedChecks(jobs),
+    ...(triage?.notes ?? []),
     ...(triage?.expired.map(
       ({ issue, until }) => `${triage.file}: the entry for ${issue} expired after ${until}.`,
     ) ?? []),

@@ -1,6 +1,7 @@
 import { z } from "zod";
 import type { Outcome, Verdict } from "../../checkers/index.ts";
 import type { RecoveryTimes } from "../../checkers/verdicts/recoveries.ts";
+import { formatVersions } from "../../model/formats/index.ts";
 import type { LoadedPatches } from "../../model/index.ts";
 import { loadedPatchesSchema } from "../schemas/loaded-patches.ts";
 import { type MachineLimit, machineLimitsSchema } from "../schemas/machine-limits.ts";
@@ -15,7 +16,7 @@ import { type CodeCoverage, type Suspect, codeCoverageSchema, suspectSchema } fr
  */
 export interface NightlySummary {
   readonly format: "zabcheck-nightly-summary";
-  readonly formatVersion: 3;
+  readonly formatVersion: (typeof formatVersions)["nightly summary"];
   readonly zabcheck: string;
   /** The plan's name. */
   readonly plan: string;
@@ -93,6 +94,8 @@ export interface TriageReport {
   readonly suggested: readonly AcceptedFailure[];
   readonly expired: readonly AcceptedFailure[];
   readonly unmatched: readonly AcceptedFailure[];
+  /** A sentence for each entry that has to be rewritten. Absent if there is none. */
+  readonly notes?: readonly string[];
 }
 
 export type NightlyEnding = "finished" | "out of time" | "ended early" | "the disk is full";
@@ -180,6 +183,10 @@ export interface JobFailure {
   readonly meaning?: string;
   /** The checks that an incident violates. */
   readonly checks?: readonly string[];
+  /** The kinds of its findings. */
+  readonly findings?: readonly string[];
+  /** True if its findings were not grouped into incidents. It may then stand for several, under other titles. */
+  readonly isUngrouped?: true;
   /** For an incident of a run: the faults that may have brought it about, as "partition,power-cut" or "none". */
   readonly faults?: string;
   /** A guess: the title of an earlier incident that can cause this one. */
@@ -288,6 +295,8 @@ const failureFields = {
   seen: z.string().exactOptional().describe("when and where an incident began"),
   meaning: z.string().exactOptional().describe("what the check of its deepest evidence guarantees"),
   checks: z.array(z.string()).exactOptional().describe("the checks that an incident violates"),
+  findings: z.array(z.string()).exactOptional().describe("the kinds of its findings"),
+  isUngrouped: z.literal(true).exactOptional().describe("its findings were not grouped into incidents"),
   faults: z.string().exactOptional().describe("the faults that may have brought an incident about"),
   mayFollow: z.string().exactOptional().describe("a guess: the title of an incident that can cause it"),
   accepts: z.string().exactOptional().describe("for an issue in the triage file: the incident's title"),
@@ -352,7 +361,7 @@ const entriesSchema = z.array(
 
 export const nightlySummarySchema: z.ZodType<NightlySummary> = z.object({
   format: z.literal("zabcheck-nightly-summary"),
-  formatVersion: z.literal(3),
+  formatVersion: z.literal(formatVersions["nightly summary"]),
   zabcheck: z.string(),
   plan: z.string(),
   seed: z.int().nonnegative(),
@@ -437,7 +446,7 @@ export const nightlySummarySchema: z.ZodType<NightlySummary> = z.object({
     .exactOptional()
     .describe("how long servers took to recover: in this nightly run, and then in earlier ones"),
   triage: z
-    .object({ file: z.string(), suggested: entriesSchema, expired: entriesSchema, unmatched: entriesSchema })
+    .object({ file: z.string(), suggested: entriesSchema, expired: entriesSchema, unmatched: entriesSchema, notes: z.array(z.string()).exactOptional().describe("the entries that have to be rewritten, and how") })
     .exactOptional(),
   command: z.string(),
 }) as z.ZodType<NightlySummary>;

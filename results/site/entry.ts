@@ -1,12 +1,11 @@
-import { existsSync, lstatSync, readFileSync, statSync } from "node:fs";
+import { existsSync, lstatSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
 import { messageOf } from "../../model/errors.ts";
-import { fieldsOf, type Json } from "../../model/json.ts";
+import { fieldsOf } from "../../model/json.ts";
 import { progressFile } from "../exploration/exploration-log.ts";
-import { nightlyRunVersion } from "../nightly/journal.ts";
 import { nightlyFiles } from "../nightly/nightly-directory.ts";
 import type { Entry, EntryState } from "../page/common/data.ts";
-import { type Manifest, manifestVersion, titleOf } from "../store/manifest.ts";
+import { type Manifest, titleOf } from "../store/manifest.ts";
 import { readManifest, runFiles, refuseSpecialFiles } from "../store/run-directory.ts";
 import { explorationHeadline, headlineOf } from "../text/first-sentence.ts";
 import { describeNightlyRun, type IsAlive } from "./nightly-entry.ts";
@@ -54,9 +53,7 @@ export function describeEntry(directory: string, id: string, isAlive: IsAlive): 
       for (const name of [head, ...later]) refuseSpecialFiles(join(directory, name));
     return isNightly ? describeNightlyRun(directory, id, isAlive) : describeRun(directory, id, isAlive);
   } catch (error) {
-    const kind = isNightly ? "nightly" : "run";
-    const head = join(directory, describingFiles[kind].head);
-    return unreadable(id, kind, problemOf(kind, head, error));
+    return unreadable(id, isNightly ? "nightly" : "run", messageOf(error));
   }
 }
 
@@ -177,22 +174,4 @@ function unreadable(id: string, kind: Entry["kind"], problem: string): Entry {
     endedAt: null,
     problem,
   };
-}
-
-/** The reason why an entry cannot be read. For another format version, it says which zabcheck can read it. */
-function problemOf(kind: "run" | "nightly", head: string, error: unknown): string {
-  // The file is read again without its schema, which would reject another version before that can be named.
-  let content: Json;
-  try {
-    refuseSpecialFiles(head);
-    content = JSON.parse(readFileSync(head, "utf8")) as Json;
-  } catch (readError) {
-    return readError instanceof SyntaxError
-      ? `${head} is not valid JSON. It may be damaged.`
-      : messageOf(readError);
-  }
-  const { formatVersion, zabcheck } = fieldsOf(content);
-  const supported = kind === "run" ? manifestVersion : nightlyRunVersion;
-  if (typeof formatVersion !== "number" || formatVersion === supported) return messageOf(error);
-  return `This ${kind} has format version ${formatVersion}, and this zabcheck reads version ${supported}. Use zabcheck ${String(zabcheck)}, which wrote it.`;
 }

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { formatVersions } from "../../model/formats/index.ts";
 import { repairKinds } from "../../model/history/index.ts";
 import { defectReportSchema } from "../defects/report.ts";
 import { failpointCoverageSchema, runEvidenceSchema } from "../schemas/run-evidence.ts";
@@ -8,13 +9,13 @@ import {
   observationsSchema,
   withoutEvidenceSchema,
 } from "../schemas/verdict.ts";
-import { type Manifest, manifestVersion } from "./manifest.ts";
+import type { Manifest } from "./manifest.ts";
 import { loadedPatchesSchema } from "../schemas/loaded-patches.ts";
 import { machineLimitsSchema } from "../schemas/machine-limits.ts";
 
 const base = {
   format: z.literal("zabcheck-run"),
-  formatVersion: z.literal(manifestVersion),
+  formatVersion: z.literal(formatVersions.manifest),
   zabcheck: z.string(),
   scenario: z.string(),
   command: z.string().nullable(),

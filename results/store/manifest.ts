@@ -1,5 +1,6 @@
 import type { LoadedPatches } from "../../model/defects/index.ts";
 import type { Outcome, Verdict, Observation } from "../../checkers/index.ts";
+import type { formatVersions } from "../../model/formats/index.ts";
 import type { Json, JsonObject, AutomaticRepair } from "../../model/index.ts";
 import { plural } from "../../model/plural.ts";
 import type { DefectReport } from "../defects/report.ts";
@@ -18,13 +19,10 @@ export type Manifest = RunManifest | ExplorationManifest | ReproductionManifest;
  */
 export type RunStatus = "running" | "checking" | "complete" | "interrupted" | "failed";
 
-/** The version of `manifest.json` that this zabcheck writes and reads. */
-export const manifestVersion = 2;
-
 /** What all kinds of manifests have. */
 export interface ManifestBase {
   readonly format: "zabcheck-run";
-  readonly formatVersion: typeof manifestVersion;
+  readonly formatVersion: typeof formatVersions.manifest;
   /** zabcheck's version. */
   readonly zabcheck: string;
   /** The name of the parent folder: "register", "explore-zab". */
@@ -161,7 +159,7 @@ export interface ReproductionManifest extends ManifestBase {
   readonly defect: string;
   /** Their directories, relative to this one. */
   readonly runs: readonly string[];
-  /** What its page shows; absent in results of earlier versions. */
+  /** What its page shows; absent until it has ended. */
   readonly report?: DefectReport;
 }
 

@@ -3,17 +3,17 @@ import {
   lstatSync,
   mkdirSync,
   readdirSync,
-  readFileSync,
   renameSync,
   rmdirSync,
   rmSync,
   writeFileSync,
 } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
-import { InputError, type Json, redactData } from "../../model/index.ts";
+import { InputError, redactData } from "../../model/index.ts";
 import { makeNew, pointTo, stampOf, unwritable } from "./folders.ts";
 import { manifestSchema } from "./manifest-schema.ts";
 import type { Manifest, RunManifest } from "./manifest.ts";
+import { readStoredFile } from "./stored-file.ts";
 
 /** The files and folders in a run's directory. */
 export const runFiles = {
@@ -159,41 +159,10 @@ export function refuseSpecialFiles(path: string): void {
 export function readManifest(directory: string): Manifest {
   const path = join(directory, runFiles.manifest);
   const hint = "give the directory of a run, such as zabcheck-results/register/latest, or 'latest'";
-  if (existsSync(path)) refuseSpecialFiles(path);
-  let text: string;
-  try {
-    text = readFileSync(path, "utf8");
-  } catch (error) {
-    throw new InputError(
-      `${directory}: this is not the directory of a run (${path} cannot be read)`,
-      hint,
-      error,
-    );
-  }
-  let parsed: Json;
-  try {
-    // Before version 1.0, one effect of a fault had another name.
-    parsed = JSON.parse(text.replaceAll('"slow answers":', '"slow responses":')) as Json;
-  } catch (error) {
-    throw new InputError(`${path}: expected JSON`, hint, error);
-  }
-  const manifest = manifestSchema.safeParse(parsed);
-  if (manifest.success) return withCurrentNames(manifest.data);
-  const issue = manifest.error.issues[0];
-  throw new InputError(
-    `${path}: ${issue?.path.join(".") ?? ""}: ${issue?.message ?? "not a manifest"}`,
-    hint,
-  );
-}
-
-/** The options `program` and `programImage` were called `subject` and `subjectImage`. */
-function withCurrentNames(manifest: Manifest): Manifest {
-  if (manifest.kind !== "run") return manifest;
-  const options = Object.entries(manifest.spec).map(
-    ([name, value]) => [name.replace(/^subject/, "program"), value] as const,
-  );
-  // `workload` is repeated only for the compiler, because `fromEntries` loses the types of single keys.
-  return { ...manifest, spec: { ...Object.fromEntries(options), workload: manifest.spec.workload } };
+  if (!existsSync(path))
+    throw new InputError(`${directory}: this is not the directory of a run (${path} cannot be read)`, hint);
+  refuseSpecialFiles(path);
+  return readStoredFile("manifest", path, manifestSchema, hint);
 }
 
 /** Like `readManifest`. Also throws InputError if the directory holds an exploration or a reproduction. */

@@ -323,7 +323,7 @@ describe("a checkpoint", () => {
     const header = JSON.parse(readFileSync(path, "utf8")) as Record<string, unknown>;
     writeFileSync(path, JSON.stringify({ ...header, formatVersion: 99 }));
     await expect(explore(publishedZab, { parameters, resume: folder })).rejects.toThrow(
-      /has checkpoint format 99/,
+      /a newer zabcheck wrote this checkpoint/,
     );
     writeFileSync(path, JSON.stringify(header).replace('"engine":"', '"engine":"0'));
     await expect(explore(publishedZab, { parameters, resume: folder })).rejects.toThrow(/engine differs/);

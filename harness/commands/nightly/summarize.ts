@@ -1,5 +1,6 @@
 import { type Outcome, worst } from "../../../checkers/index.ts";
 import { summarizeRecoveries } from "../../../checkers/verdicts/recoveries.ts";
+import { formatVersions } from "../../../model/formats/index.ts";
 import { serverDefect } from "../../../model/index.ts";
 import {
   failsNightlyRun,
@@ -52,7 +53,7 @@ export function summarize(
   const deciding = decidingOutcome({ jobs: summaries, ending, undecided, knownDefects });
   return {
     format: "zabcheck-nightly-summary",
-    formatVersion: 3,
+    formatVersion: formatVersions["nightly summary"],
     zabcheck: version(),
     plan: name,
     seed,

@@ -1,7 +1,9 @@
 import { existsSync } from "node:fs";
 import { basename, dirname, resolve } from "node:path";
+import { readStored } from "../../../model/formats/index.ts";
 import { type Json, isRecord } from "../../../model/index.ts";
 import { readJsonFile } from "../../io/files/json-file.ts";
+import { printNote } from "../../io/terminal/command-line.ts";
 import { isModule } from "../../io/terminal/names.ts";
 import { parsePlan, planHint } from "./parse-plan.ts";
 import type { WrittenPlan } from "./plan.ts";
@@ -10,7 +12,9 @@ import type { WrittenPlan } from "./plan.ts";
 export async function readPlan(
   path: string,
 ): Promise<{ readonly name: string; readonly written: WrittenPlan }> {
-  const written = withPathsFrom(dirname(path), readJsonFile(path, planHint));
+  const note = (sentence: string): void => printNote(`${path}: ${sentence}`);
+  const stored = readStored("plan", readJsonFile(path, planHint), { where: path, note });
+  const written = withPathsFrom(dirname(path), stored);
   const plan = await parsePlan(written, path);
   // `parsePlan` has validated it, so the cast is safe.
   return { name: plan.name ?? nameFromPath(path), written: written as WrittenPlan };

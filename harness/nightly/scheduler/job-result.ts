@@ -162,6 +162,7 @@ export function failuresIn(run: KeptRun, interpreted: readonly Verdict[]): reado
 
 function asFailure(incident: Incident, { manifest, directory }: KeptRun): JobFailure {
   const { title, summary, meaning, checks, mayFollow } = incident;
+  const kinds = new Set(incident.evidence.map(({ kind }) => kind).filter((kind) => kind !== "other"));
   const seen = isBareVerdict(incident) ? undefined : describeSighting(incident);
   return omitUndefined({
     title,
@@ -170,6 +171,7 @@ function asFailure(incident: Incident, { manifest, directory }: KeptRun): JobFai
     meaning,
     seen,
     checks,
+    findings: kinds.size === 0 ? undefined : [...kinds],
     faults:
       manifest.kind === "run" && manifest.evidence !== undefined
         ? faultsOfIncident(incident, manifest.evidence.faults, scheduleOfRun(manifest, directory))

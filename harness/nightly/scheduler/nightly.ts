@@ -1,18 +1,13 @@
 import { randomBytes } from "node:crypto";
-import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { z } from "zod";
 import { livenessOf } from "../../../clusters/index.ts";
 import { OperationError, redactData, redactionMark } from "../../../model/index.ts";
-import { writeAtomically } from "../../../results/index.ts";
 import {
   type JobResult,
   makeNightlyDirectory,
   nightlyFiles,
-  nightlyRunVersion,
   nightlyRunsOfPlan,
-  topicSchema,
 } from "../../../results/nightly/index.ts";
 import { wordsOfRun } from "../../run/spec-flags.ts";
 import { version } from "../../io/terminal/version.ts";
@@ -23,6 +18,7 @@ import type { NightlyPlan, WrittenPlan } from "../plan/plan.ts";
 import { exercisedIn } from "../summary/coverage-gaps.ts";
 import { earlierNightlyRuns } from "../summary/earlier-runs.ts";
 import { readJournal, type OwnedNightlyState } from "./journal.ts";
+import { readNightlyRun, writeNightlyRun } from "./nightly-file.ts";
 import { retriesOf } from "./retries.ts";
 
 /** A nightly run on disk: one execution of a plan. */
@@ -37,39 +33,6 @@ export interface NightlyRun {
   readonly zabcheck: string;
 }
 
-export const jobSchema: z.ZodType<Job> = z.object({
-  id: z.string().regex(/^[\w.+~-]+$/),
-  topic: topicSchema,
-  words: z.array(z.string()),
-  expectedMs: z.number(),
-  limitMs: z.number(),
-  graceMs: z.number(),
-  memoryBytes: z.number(),
-  processBytes: z.number(),
-  processors: z.number(),
-  usesDocker: z.boolean(),
-  overrides: z
-    .object({
-      patches: z.literal("none").exactOptional(),
-      workload: z.string().exactOptional(),
-      faults: z.string().exactOptional(),
-      dimensions: z.string().exactOptional(),
-    })
-    .exactOptional(),
-  retryOf: z.string().exactOptional(),
-});
-
-const nightlySchema = z.object({
-  format: z.literal("zabcheck-nightly"),
-  formatVersion: z.literal(nightlyRunVersion),
-  zabcheck: z.string(),
-  name: z.string(),
-  seed: z.int().nonnegative(),
-  startedAt: z.iso.datetime(),
-  plan: z.record(z.string(), z.json()),
-  jobs: z.array(jobSchema),
-});
-
 export interface NightlyRequest {
   readonly results: string;
   readonly name: string;
@@ -78,6 +41,8 @@ export interface NightlyRequest {
   readonly seed: number | undefined;
   /** Start a new nightly run even if the last one was not finished. */
   readonly fresh: boolean;
+  /** Is told if the last nightly run cannot be read. */
+  readonly note?: (line: string) => void;
 }
 
 /**
@@ -91,7 +56,7 @@ export async function openNightlyRun(
   const { results, name, written, fresh } = request;
   const last = nightlyRunsOfPlan(results, name).at(-1);
   const plan = await parsePlan(written, "the plan");
-  const begun = last === undefined || fresh ? undefined : readNightlyRun(last);
+  const begun = last === undefined || fresh ? undefined : readNightlyRun(last, request.note);
   // Only the same plan is resumed. The stored one has no secrets, so ours is redacted for the comparison.
   if (begun !== undefined && isDeepStrictEqual(begun.written, redactData(written))) {
     const nightlyRun = { ...begun, plan, jobs: begun.jobs.map((job) => withSecrets(job, plan)) };
@@ -139,43 +104,6 @@ export function addRetries(nightlyRun: NightlyRun, results: ReadonlyMap<string, 
   const retries = retriesOf(nightlyRun.plan, nightlyRun.jobs, results);
   if (retries.length > 0) writeNightlyRun({ ...nightlyRun, jobs: [...nightlyRun.jobs, ...retries] });
   return retries;
-}
-
-/** Throws OperationError. */
-function writeNightlyRun({ directory, zabcheck, name, seed, startedAt, written, jobs }: NightlyRun): void {
-  const content = {
-    format: "zabcheck-nightly",
-    formatVersion: nightlyRunVersion,
-    zabcheck,
-    name,
-    seed,
-    startedAt,
-    plan: written,
-    jobs,
-  };
-  writeAtomically(
-    join(directory, nightlyFiles.nightlyRun),
-    `${JSON.stringify(redactData(content), null, 1)}\n`,
-  );
-}
-
-/**
- * Reads a nightly run. Undefined if it was killed before it was stored, or is damaged or of an older format.
- * Then a new one begins, because an error here would stop every later night as well.
- */
-function readNightlyRun(directory: string): Omit<NightlyRun, "plan"> | undefined {
-  const path = join(directory, nightlyFiles.nightlyRun);
-  if (!existsSync(path)) return undefined;
-  let data: unknown;
-  try {
-    data = JSON.parse(readFileSync(path, "utf8"));
-  } catch {
-    return undefined;
-  }
-  const parsed = nightlySchema.safeParse(data);
-  if (!parsed.success) return undefined;
-  const { name, seed, startedAt, jobs, zabcheck, plan } = parsed.data;
-  return { directory, name, written: plan as WrittenPlan, seed, startedAt, jobs, zabcheck };
 }
 
 /** Throws OperationError if another process still works on the nightly run. */

@@ -2,6 +2,7 @@ import { existsSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { z } from "zod";
 import { worst } from "../../../checkers/verdicts/verdict.ts";
+import { readStored } from "../../../model/formats/index.ts";
 import { InputError } from "../../../model/index.ts";
 import type {
   AcceptedFailure,
@@ -33,6 +34,10 @@ export interface TriageFile {
   readonly accepted: readonly AcceptedFailure[];
   /** The absolute paths of files with Byteman rules. */
   readonly patches: readonly string[];
+  /** The place of each accepted failure in the file. One written entry may accept several. */
+  readonly positions?: ReadonlyMap<AcceptedFailure, number>;
+  /** A sentence for each entry that has to be rewritten. */
+  readonly notes?: readonly string[];
 }
 
 export const noTriage: TriageFile = { file: defaultFile, accepted: [], patches: [] };
@@ -46,15 +51,22 @@ export function readTriage(given: string | undefined): TriageFile {
     if (!parsed.success) throw new InputError(`${place}: ${firstIssue(parsed.error)}`, hint);
     return parsed.data;
   };
-  const accepted: AcceptedFailure[] = [];
   const patches: string[] = [];
-  for (const [at, entry] of parse(z.array(z.looseObject({})), readJsonFile(file, hint), file).entries()) {
-    const place = `${file}: entry ${at + 1}`;
-    if ("patch" in entry) patches.push(resolve(dirname(file), parse(patchSchema, entry, place).patch));
-    else accepted.push(parse(acceptedSchema, entry, place));
+  const notes: string[] = [];
+  const positions = new Map<AcceptedFailure, number>();
+  // A single entry needs no brackets.
+  const list = [readJsonFile(file, hint)].flat();
+  for (const [at, written] of parse(z.array(z.looseObject({})), list, file).entries()) {
+    const where = `${file}: entry ${at + 1}`;
+    const note = (sentence: string): void => void notes.push(`${where}: ${sentence}.`);
+    // Each is read by itself, so that an error has its number in the user's file.
+    for (const entry of readStored<readonly object[]>("triage file", [written], { where, note })) {
+      if ("patch" in entry) patches.push(resolve(dirname(file), parse(patchSchema, entry, where).patch));
+      else positions.set(parse(acceptedSchema, entry, where), at);
+    }
   }
   for (const path of patches) readTextFile(path, `${file} names it as a patch`);
-  return { file, accepted, patches };
+  return { file, accepted: [...positions.keys()], patches, positions, notes };
 }
 
 /** Applies a triage file to the jobs of one nightly run. */
@@ -106,7 +118,9 @@ export class Triage {
 
   /** Call it after the last job. */
   report(): TriageReport {
-    const { file, accepted } = this.#file;
+    const { file, accepted, positions, notes = [] } = this.#file;
+    const writtenAs = (entry: AcceptedFailure): unknown => positions?.get(entry) ?? entry;
+    const matched = new Set([...this.#matched].map(writtenAs));
     // A bug that shows without faults would show beside any, so no list of them could name it.
     const withoutFaults = new Set(
       this.#unaccepted
@@ -127,7 +141,8 @@ export class Triage {
       file,
       suggested,
       expired: accepted.filter((entry) => !this.#current.includes(entry)),
-      unmatched: this.#current.filter((entry) => !this.#matched.has(entry)),
+      unmatched: this.#current.filter((entry) => !matched.has(writtenAs(entry))),
+      ...(notes.length > 0 && { notes }),
     };
   }
 }

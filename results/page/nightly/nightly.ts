@@ -1,3 +1,4 @@
+import { type StoredFormatName, readStored } from "../../../model/formats/index.ts";
 import { failuresOf, nightlyRunBefore } from "../../nightly/failures.ts";
 import { journalLines, stateOfNightlyRun, type PlannedNightlyRun } from "../../nightly/journal.ts";
 import type { JobTopic, JobSummary, NightlySummary } from "../../nightly/summary.ts";
@@ -34,7 +35,7 @@ export async function loadNightlyRun({ entry }: Listing): Promise<ShownNightlyRu
   const earlier = await earlierNightlyRuns(entry);
   const hasSummary = entry.state === "ended" || entry.state === "interrupted";
   if (!hasSummary) return loadJournal(entry, earlier);
-  const summary = await store.json<NightlySummary>(entry.id, "summary.json");
+  const summary = await loadSummary(entry.id);
   const { failures, gone, comparedWith, seed, zabcheck } = summary;
   const jobs = summary.jobs.map((result): ShownJob => ({
     id: result.id,
@@ -51,7 +52,7 @@ async function loadJournal(
   earlier: readonly EarlierNightlyRun[],
 ): Promise<ShownNightlyRun> {
   const [plannedRun, journal] = await Promise.all([
-    store.json<PlannedNightlyRun>(id, "nightly.json"),
+    loadStored<PlannedNightlyRun>("nightly run", id, "nightly.json"),
     store.text(id, "journal.jsonl"),
   ]);
   const { results, underWay, starts } = stateOfNightlyRun(journalLines(journal));
@@ -83,7 +84,7 @@ async function earlierNightlyRuns(nightlyRun: Entry): Promise<readonly EarlierNi
   const loaded = await Promise.all(
     before.map(async (entry): Promise<readonly EarlierNightlyRun[]> => {
       try {
-        return [{ entry, summary: await store.json<NightlySummary>(entry.id, "summary.json") }];
+        return [{ entry, summary: await loadSummary(entry.id) }];
       } catch {
         // Nightly runs that were killed have no summary.
         return [];
@@ -91,4 +92,12 @@ async function earlierNightlyRuns(nightlyRun: Entry): Promise<readonly EarlierNi
     }),
   );
   return loaded.flat();
+}
+
+function loadSummary(id: string): Promise<NightlySummary> {
+  return loadStored("nightly summary", id, "summary.json");
+}
+
+async function loadStored<Value>(format: StoredFormatName, id: string, path: string): Promise<Value> {
+  return readStored<Value>(format, await store.json(id, path), { where: path });
 }

@@ -2,6 +2,7 @@ import type { ComponentChild } from "preact";
 import { useMemo } from "preact/hooks";
 import { describeIncident, isBareVerdict } from "../../../checkers/verdicts/incidents/index.ts";
 import { diskKinds } from "../../../model/findings/index.ts";
+import { readStored } from "../../../model/formats/index.ts";
 import type { LogPictures } from "../../store/log-pictures.ts";
 import type { Manifest } from "../../store/manifest.ts";
 import type { CheckedFile, Listing } from "../common/data.ts";
@@ -294,6 +295,7 @@ function hasFile({ files }: Listing, file: string): boolean {
   return files.some(({ path }) => path === file);
 }
 
-function readFacts(id: string): Promise<Facts> {
-  return store.json<Facts>(id, "manifest.json");
+async function readFacts(id: string): Promise<Facts> {
+  const facts = await store.json<Facts>(id, "manifest.json");
+  return "notes" in facts ? facts : readStored<Facts>("manifest", facts, { where: "manifest.json" });
 }

@@ -1,4 +1,5 @@
 import { InputError } from "../../../../model/errors.ts";
+import { formatVersions, readStored } from "../../../../model/formats/index.ts";
 import {
   canonical,
   evaluateInvariant,
@@ -27,7 +28,6 @@ import {
 } from "./counterexample.ts";
 import { layoutOf } from "../states/layout.ts";
 
-const formatVersion = 1;
 
 /** A trace that the results page has made of a walk has this signature. */
 const unknownSignature = "";
@@ -35,7 +35,7 @@ const unknownSignature = "";
 /** A counterexample with everything that is needed to repeat it. */
 export interface Trace {
   readonly format: "zabcheck-trace";
-  readonly formatVersion: typeof formatVersion;
+  readonly formatVersion: typeof formatVersions.trace;
   readonly model: string;
   /** The URL of the module that exports the model; null for a built-in model. */
   readonly module: string | null;
@@ -51,7 +51,7 @@ export interface Trace {
 export function traceOf(model: Model<unknown>, module: string | null, counterexample: Counterexample): Trace {
   return {
     format: "zabcheck-trace",
-    formatVersion,
+    formatVersion: formatVersions.trace,
     model: model.name,
     module,
     parameters: model.parameters,
@@ -227,17 +227,10 @@ function isBroken(
 
 /** Checks that a parsed JSON value is a trace. Throws InputError if it is not. */
 export function asTrace(value: unknown, source: string): Trace {
-  const parsed = value as Partial<Trace> | null;
-  if (!isObject(parsed) || parsed.format !== "zabcheck-trace") {
+  if (!isObject(value) || (value as Partial<Trace>).format !== "zabcheck-trace") {
     throw new InputError(`${source}: is not a trace`, "expected a file from zabcheck explore --trace FILE");
   }
-  if (parsed.formatVersion !== formatVersion) {
-    throw new InputError(
-      `${source}: has trace format ${String(parsed.formatVersion)}`,
-      `this zabcheck reads format ${formatVersion}`,
-    );
-  }
-
+  const parsed = readStored<Partial<Trace>>("trace", value, { where: source });
   const hasModel = typeof parsed.model === "string" && isObject(parsed.parameters);
   const hasVariant = typeof (parsed.variant ?? "") === "string";
   if (!hasModel || !hasVariant || !isWellFormed(parsed.counterexample))

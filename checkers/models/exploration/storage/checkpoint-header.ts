@@ -1,6 +1,7 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { InputError, messageOf } from "../../../../model/errors.ts";
+import { readStored } from "../../../../model/formats/index.ts";
 import { isRecord } from "../../../../model/json.ts";
 import { checkIdentity, type ExplorationIdentity } from "./exploration-identity.ts";
 
@@ -14,7 +15,6 @@ import { checkIdentity, type ExplorationIdentity } from "./exploration-identity.
 export const headerName = "checkpoint.json";
 export const levelFolderPattern: RegExp = /^level-\d+-\w+$/;
 export const format = "zabcheck-checkpoint";
-export const formatVersion = 2;
 
 export interface CheckpointHeader {
   readonly format: typeof format;
@@ -55,22 +55,16 @@ export function readCheckpointHeader(directory: string, identity: ExplorationIde
 
 function parseHeader(path: string): CheckpointHeader {
   const hint = "expected a folder from --checkpoint";
-  let header: Partial<CheckpointHeader> | null;
+  let content: Partial<CheckpointHeader> | null;
   try {
-    header = JSON.parse(readFileSync(path, "utf8")) as Partial<CheckpointHeader> | null;
+    content = JSON.parse(readFileSync(path, "utf8")) as Partial<CheckpointHeader> | null;
   } catch (error) {
     throw new InputError(`${path}: is not a checkpoint: ${messageOf(error)}`, hint, error);
   }
 
-  if (header?.format !== format || !isRecord(header.identity)) {
-    throw new InputError(`${path}: is not a checkpoint`, hint);
-  }
-  if (header.formatVersion !== formatVersion) {
-    throw new InputError(
-      `${path}: has checkpoint format ${String(header.formatVersion)}`,
-      `this zabcheck reads format ${formatVersion}`,
-    );
-  }
+  if (content?.format !== format) throw new InputError(`${path}: is not a checkpoint`, hint);
+  const header = readStored<Partial<CheckpointHeader>>("checkpoint", content, { where: path, hint });
+  if (!isRecord(header.identity)) throw new InputError(`${path}: is not a checkpoint`, hint);
   if (!levelFolderPattern.test(header.folder ?? "")) {
     throw new InputError(`${path}: is damaged`, "expected the name of a level's folder");
   }

@@ -1,11 +1,11 @@
 import { mkdirSync, readdirSync, renameSync, rmSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
 import { OperationError, messageOf } from "../../../../model/errors.ts";
+import { formatVersions } from "../../../../model/formats/index.ts";
 import { logBytes } from "../states/value-log.ts";
 import {
   checkpointParts,
   format,
-  formatVersion,
   headerName,
   levelFolderPattern,
   type CheckpointHeader,
@@ -81,7 +81,7 @@ export class Checkpoints {
       const control = this.#control.snapshot();
       replaceHeader(directory, {
         format,
-        formatVersion,
+        formatVersion: formatVersions.checkpoint,
         identity,
         folder,
         chunkInts,

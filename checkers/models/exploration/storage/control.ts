@@ -12,7 +12,7 @@ export const workersMax = 64;
 
 /**
  * The position of each int in the block. Checkpoints store the block as it is, so a change here needs a new
- * `formatVersion` in checkpoint-header.ts.
+ * `formatVersions.checkpoint` in model/formats.
  */
 const positions = {
   lock: 0,
