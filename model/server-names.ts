@@ -6,7 +6,7 @@ export function serverName(position: number): ServerName {
   return `s${position}`;
 }
 
-/** The inverse of `serverName`. It also reads the "server-1" of older runs and schedules. */
+/** The inverse of `serverName`. */
 export function positionOf(server: ServerName): number {
   return Number(/\d+$/.exec(server)?.[0]);
 }

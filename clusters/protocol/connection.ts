@@ -6,7 +6,6 @@ import {
   type ZnodeResponse,
   type ClientRequest,
   type ServerName,
-  brokeProtocol,
   type ProtocolBreach,
 } from "../../model/index.ts";
 import type { ClusterClient, ConnectOptions, RequestOutcome, SessionCredentials } from "../cluster.ts";
@@ -254,7 +253,7 @@ export class ServerConnection implements ClusterClient {
       step();
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
-      this.#end(`${this.server} ${brokeProtocol}: ${error.message}`, error);
+      this.#end(`${this.server} broke the protocol: ${error.message}`, error);
     }
   }
 

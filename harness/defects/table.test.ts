@@ -92,13 +92,13 @@ test.each([...allRows.values()].filter(({ isConfirmed }) => isConfirmed))(
     expect(shown).toBe(series.reduce((sum, each) => sum + each.shown, 0));
     expect(runs).toBe(series.reduce((sum, each) => sum + each.runs, 0));
     // The same check reports a lost write that was never acknowledged.
-    if (impact === "lost writes" && series.some((each) => each.isCopied !== true))
+    if (impact === "lost writes" && series.some((each) => each.broke !== undefined))
       expect(readTrackRecord(name).excerpt?.symptom.join(" ")).toContain("acknowledged");
     // A symptom that also appears without the decisive step is not the defect's own.
     expect(
       all.filter((each) => each.isControl && each.recipe === recipeOf(reproduction, true) && each.shown > 0),
     ).toEqual([]);
-    for (const { broke = [] } of series.filter((each) => each.shown > 0 && each.isCopied !== true))
+    for (const broke of series.flatMap((each) => (each.shown > 0 && each.broke ? [each.broke] : [])))
       expect(
         checksOf[impact]?.some((check) => broke.includes(check)) ?? true,
         `${impact}: ${broke.join()}`,

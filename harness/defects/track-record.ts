@@ -31,8 +31,6 @@ export interface Series {
   readonly patch?: string;
   /** A hash of the steps, the options and the symptom. After a change, earlier series no longer count. */
   readonly recipe: string;
-  /** The recipe at the time of the measurement, if its symptom was still described by our sentences. */
-  readonly formerRecipe?: string;
   readonly runs: number;
   /**
    * Runs with the defect's own symptom. Where the defect should be absent, also those that broke any
@@ -46,8 +44,6 @@ export interface Series {
   /** The longest run, and the machine's load for each processor when the series ended. */
   readonly seconds?: number;
   readonly load?: number;
-  /** True for a series from before this record existed. Its numbers were copied from the defect's file. */
-  readonly isCopied?: true;
 }
 
 export interface TrackRecord {
@@ -73,8 +69,6 @@ const trackRecordSchema: z.ZodType<TrackRecord> = z.strictObject({
         broke: z.array(z.string()).exactOptional(),
         seconds: count.exactOptional(),
         load: z.number().exactOptional(),
-        formerRecipe: z.string().exactOptional(),
-        isCopied: z.literal(true).exactOptional(),
       })
       .refine(({ runs, shown, unfinished = 0 }) => shown + unfinished <= runs, "has more results than runs"),
   ),

@@ -26,7 +26,8 @@ export function readSchedule(given: unknown): Schedule {
       `${where}: that run followed a trace, not a schedule`,
       "repeat it with zabcheck replay",
     );
-  const stored = value["format"] === "zabcheck-run" ? readStored<typeof value>("manifest", value, { where }) : value;
+  const stored =
+    value["format"] === "zabcheck-run" ? readStored<typeof value>("manifest", value, { where }) : value;
   return parseSchedule(stored["schedule"] ?? stored, where);
 }
 

@@ -192,15 +192,10 @@ export function parseStep(text: string): ScheduleStep {
   );
 }
 
+/** "hold AcceptEpoch at A" means "hold LEADERINFO from all to A". */
 function replaceAliases(text: string): string {
-  return (
-    text
-      // Older schedules say "server-1".
-      .replaceAll(/\bserver-(?=\d)/g, "s")
-      // "hold AcceptEpoch at A" means "hold LEADERINFO from all to A".
-      .replaceAll(/(\w+) at /g, (words, action: string) =>
-        messageOfAction.has(action) ? `${messageOfAction.get(action)} from all to ` : words,
-      )
+  return text.replaceAll(/(\w+) at /g, (words, action: string) =>
+    messageOfAction.has(action) ? `${messageOfAction.get(action)} from all to ` : words,
   );
 }
 

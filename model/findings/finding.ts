@@ -87,8 +87,8 @@ export interface Finding {
   /** In a stored verdict: how many later findings like it were left out. */
   readonly omitted?: number;
   /**
-   * The values that the rule has compared; `checkers/verdicts/sentences` has their types. Old manifests lack
-   * them.
+   * The values that the rule has compared; `checkers/verdicts/sentences` has their types. A finding of the
+   * kind "other" has none.
    */
   readonly details?: FindingDetails;
 }

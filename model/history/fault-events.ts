@@ -46,7 +46,7 @@ export interface AutomaticRepair {
   readonly isEmptied: boolean;
   /**
    * When the repair was made, in the history's time. Its event can be much later, because it is recorded when
-   * the next fault is undone. Older runs lack this time.
+   * the next fault is undone. The cluster adds the time.
    */
   readonly timeNs?: number;
   readonly summary: string;
@@ -96,9 +96,7 @@ export function parseFaultEvent({
 }
 
 function parseRepair(value: JsonObject): AutomaticRepair | undefined {
-  // Older histories have no kind. They mark a hole in the log by naming this defect.
-  const legacyKind = value["issue"] === "ZOOKEEPER-4882" ? "hole-in-log" : "refusal";
-  const { server, kind: recordedKind = legacyKind, zxid, lastZxid, isEmptied, timeNs, summary } = value;
+  const { server, kind: recordedKind, zxid, lastZxid, isEmptied, timeNs, summary } = value;
   const kind = repairKinds.find((each) => each === recordedKind);
   // Every event of a fault is tried here. One that reports no repair lacks `server` and `summary`.
   if (kind === undefined || typeof server !== "string" || typeof summary !== "string") return undefined;

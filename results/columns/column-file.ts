@@ -55,7 +55,9 @@ export function decodeColumns(file: ArrayBuffer, historyBytes: number): ReadHist
   };
   try {
     const line = new TextDecoder().decode(new Uint8Array(file, 0, lineBytes));
-    const head = readStored<{ readonly history: ReadHistory }>("columns", JSON.parse(line), { where: columnFile });
+    const head = readStored<{ readonly history: ReadHistory }>("columns", JSON.parse(line), {
+      where: columnFile,
+    });
     if (head.history.bytes !== historyBytes) return undefined;
     return { ...head.history, operations: withArrays(head.history.operations) as ReadHistory["operations"] };
   } catch {

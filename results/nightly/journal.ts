@@ -101,7 +101,9 @@ export function stateOfNightlyRun<Owner>(lines: readonly JournalLine<Owner>[]): 
 export function journalLines(text: string): readonly JournalLine[] {
   return text.split("\n").flatMap((text) => {
     try {
-      const line = readStored<Partial<JournalLine> | null>("journal line", JSON.parse(text), { where: "the journal" });
+      const line = readStored<Partial<JournalLine> | null>("journal line", JSON.parse(text), {
+        where: "the journal",
+      });
       const isWhole = line?.at !== undefined && (line.event !== "ended" || line.result !== undefined);
       return isWhole ? [line as JournalLine] : [];
     } catch {

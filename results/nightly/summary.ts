@@ -446,7 +446,13 @@ export const nightlySummarySchema: z.ZodType<NightlySummary> = z.object({
     .exactOptional()
     .describe("how long servers took to recover: in this nightly run, and then in earlier ones"),
   triage: z
-    .object({ file: z.string(), suggested: entriesSchema, expired: entriesSchema, unmatched: entriesSchema, notes: z.array(z.string()).exactOptional().describe("the entries that have to be rewritten, and how") })
+    .object({
+      file: z.string(),
+      suggested: entriesSchema,
+      expired: entriesSchema,
+      unmatched: entriesSchema,
+      notes: z.array(z.string()).exactOptional().describe("the entries that have to be rewritten, and how"),
+    })
     .exactOptional(),
   command: z.string(),
 }) as z.ZodType<NightlySummary>;

@@ -14,7 +14,9 @@ export function readStoredFile<Value>(
     content = JSON.parse(readFileSync(path, "utf8"));
   } catch (error) {
     const problem =
-      error instanceof SyntaxError ? "is not valid JSON, and may be damaged" : `cannot be read: ${messageOf(error)}`;
+      error instanceof SyntaxError
+        ? "is not valid JSON, and may be damaged"
+        : `cannot be read: ${messageOf(error)}`;
     throw new InputError(`${path}: ${problem}`, hint, error);
   }
   return readStored(format, content, { where: path, hint, schema });

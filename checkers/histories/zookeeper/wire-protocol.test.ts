@@ -1,10 +1,5 @@
 import { expect, test } from "vitest";
-import {
-  HistoryBuilder,
-  brokeProtocol,
-  sessionEventDraft,
-  type ProtocolBreach,
-} from "../../../model/index.ts";
+import { HistoryBuilder, sessionEventDraft, type ProtocolBreach } from "../../../model/index.ts";
 import { checkWireProtocol } from "./connection-checks.ts";
 
 /** The findings if a connection with three open requests ends like this. */
@@ -23,9 +18,8 @@ test("a skipped response comes with both requests", () => {
   ).toMatchObject([{ kind: "skipped-response", blame: { all: ["s1"] }, session: "0x1", events: [3, 4, 6] }]);
 });
 
-test("any other breach is a malformed response, also in a history that has only the reason", () => {
+test("any other breach is a malformed response", () => {
   const malformed = [{ kind: "malformed-response", blame: { all: ["s1"] }, events: [3] }];
   expect(findingsOn({ reason: "x", breach: { kind: "malformed" } })).toMatchObject(malformed);
-  expect(findingsOn({ reason: `s1 ${brokeProtocol}` })).toMatchObject(malformed);
   expect(findingsOn({ reason: "connection reset" })).toEqual([]);
 });

@@ -51,10 +51,7 @@ export class Facts {
     this.fixed = fixed;
     this.clock = logClock(events, zeroMs);
     this.#release = release;
-    // A repair in an older history has only the time of its event.
-    const recorded = this.faults.flatMap(({ repair, time }) =>
-      repair === undefined ? [] : [{ ...repair, timeNs: repair.timeNs ?? time }],
-    );
+    const recorded = this.faults.flatMap(({ repair }) => repair ?? []);
     this.#repairs = [...recorded, ...repairs];
   }
 

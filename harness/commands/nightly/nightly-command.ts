@@ -88,7 +88,14 @@ export async function nightlyCommand(
   await requireEnvironment(parsed, flags);
   const { results, seed, fresh } = flags;
   // `state` exists if an unfinished nightly run of this plan is resumed.
-  const { nightlyRun, state } = await openNightlyRun({ results, name, written, seed, fresh: fresh === true, note: printNote });
+  const { nightlyRun, state } = await openNightlyRun({
+    results,
+    name,
+    written,
+    seed,
+    fresh: fresh === true,
+    note: printNote,
+  });
   const capacity = await capacityFor(nightlyRun, flags);
   const display = await makeDisplay(nightlyRun.jobs.length, state?.results.size ?? 0, flags);
   display.note(

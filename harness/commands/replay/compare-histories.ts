@@ -44,7 +44,7 @@ const lineFeed = 10;
 /** The number of bytes that are compared at a time. */
 const chunkBytes = 1 << 16;
 
-/** Of the header, only its line feed stays, because an older run does not name its workload there. */
+/** Only events are compared. The line feed of the header stays, so that one precedes each event. */
 function wholeLines(path: string): Buffer {
   const bytes = readFileSync(path);
   return bytes.subarray(Math.max(0, bytes.indexOf(lineFeed)), bytes.lastIndexOf(lineFeed) + 1);

@@ -43,7 +43,15 @@ const nightlySchema = z.object({
 });
 
 /** Throws OperationError. */
-export function writeNightlyRun({ directory, zabcheck, name, seed, startedAt, written, jobs }: NightlyRun): void {
+export function writeNightlyRun({
+  directory,
+  zabcheck,
+  name,
+  seed,
+  startedAt,
+  written,
+  jobs,
+}: NightlyRun): void {
   const content = {
     format: "zabcheck-nightly",
     formatVersion: formatVersions["nightly run"],
@@ -71,7 +79,12 @@ export function readNightlyRun(
   const path = join(directory, nightlyFiles.nightlyRun);
   if (!existsSync(path)) return undefined;
   try {
-    const { name, seed, startedAt, jobs, zabcheck, plan } = readStoredFile("nightly run", path, nightlySchema, "");
+    const { name, seed, startedAt, jobs, zabcheck, plan } = readStoredFile(
+      "nightly run",
+      path,
+      nightlySchema,
+      "",
+    );
     return { directory, name, written: plan as WrittenPlan, seed, startedAt, jobs, zabcheck };
   } catch (error) {
     if (!(error instanceof InputError)) throw error;

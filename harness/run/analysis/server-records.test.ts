@@ -105,7 +105,7 @@ test("a repair began when the disk fault ended, even if its finding is recorded 
 
 test("a repair during a rolling restart began with that fault", () => {
   const fault = { kind: "rolling-restart", servers: ["s1"] } as const;
-  const finding = { server: "s1", issue: "ZOOKEEPER-2332", summary: "" };
+  const finding = { server: "s1", kind: "refusal", summary: "" };
   const events = [
     [4430, { action: "apply", fault }],
     [9998, { action: "undo" }],

@@ -15,8 +15,7 @@ export async function inject(
   if (!client.isRunning) return;
   switch (family) {
     case "lose-reply":
-      // Older schedules have the key `write` in place of `request`.
-      return loseReply(client, plan["request"] ?? plan["write"] ?? "create", holdMs, begun);
+      return loseReply(client, plan["request"] ?? "create", holdMs, begun);
     case "kill-client":
       begun();
       return client.restart();

@@ -65,7 +65,9 @@ function withIncidents(verdicts: Json): Json {
 }
 
 function isNewViolation({ severity, causes, isUnchecked }: JsonObject): boolean {
-  return (severity === "violation" || severity === "anomaly") && causes === undefined && isUnchecked === undefined;
+  return (
+    (severity === "violation" || severity === "anomaly") && causes === undefined && isUnchecked === undefined
+  );
 }
 
 function titleOfFinding({ kind, details }: JsonObject): string | undefined {

@@ -87,7 +87,9 @@ function migrateGroups(groups: readonly JsonObject[], jobs: readonly JsonObject[
     });
     const { kind, name } = fieldsOf(topics[0]);
     return {
-      ...fieldsOf(inFields({ jobs: inItems(inFields({ command: migrateCommand })), shrunk: migrateCommand })(failure)),
+      ...fieldsOf(
+        inFields({ jobs: inItems(inFields({ command: migrateCommand })), shrunk: migrateCommand })(failure),
+      ),
       key: [failure["title"], ...(kind === "run" ? [] : [name])].map(String).join(" | "),
       places: distinct(topics.map(({ name = null, where = null }) => ({ name, where }))),
     };

@@ -46,9 +46,6 @@ import type { WatchEvent, WatchEventType, ZnodeResponse, ClientRequest } from ".
 export const watchesProcess = "watches";
 export const sessionsProcess = "sessions";
 
-/** Part of the reason of a `disconnect` if the server sent something that no client can accept. */
-export const brokeProtocol = "broke the protocol";
-
 /**
  * The reason of a `disconnect` that stands for a gap in a recording. The connection itself may have
  * continued.
@@ -244,9 +241,8 @@ export function parseSessionEvent(event: Event): SessionEvent | undefined {
 }
 
 /** The field `breach` of a disconnect, to be spread into it; empty if the server kept to the protocol. */
-function breachIn(event: Event, { breach, reason }: JsonObject): { readonly breach?: ProtocolBreach } {
-  // Older histories lack the field, and mention a breach only in the reason. It then counts as "malformed".
-  if (breach === undefined && !String(reason).includes(brokeProtocol)) return {};
+function breachIn(event: Event, { breach }: JsonObject): { readonly breach?: ProtocolBreach } {
+  if (breach === undefined) return {};
   const fields = fieldsOf(breach);
   if (fields["kind"] !== "skipped") return { breach: { kind: "malformed" } };
   const skippedXid = integer(event, fields, "skippedXid");

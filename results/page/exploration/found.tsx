@@ -1,12 +1,11 @@
 import type { ComponentChild } from "preact";
 import { useState } from "preact/hooks";
-import { showCall } from "../../../checkers/models/exploration/index.ts";
+import { type DescribedPath, showCall } from "../../../checkers/models/exploration/index.ts";
 import type { KeptExploration } from "../../exploration/kept-exploration.ts";
 import { Show, useLoaded } from "../common/loading.tsx";
 import { askModel } from "../stepping/ask-model.ts";
 import { NextSteps } from "../stepping/next.tsx";
 import type { ChosenPath } from "../stepping/chosen-path.ts";
-import type { ShownPath } from "../workspace/path.ts";
 import { Workspace } from "../workspace/workspace.tsx";
 
 /** A longer path needs the space of the choices, so they are folded at first. */
@@ -19,7 +18,7 @@ export function Found({
   parameters,
 }: {
   readonly exploration: KeptExploration;
-  readonly shown: ShownPath;
+  readonly shown: DescribedPath;
   readonly parameters: URLSearchParams;
 }): ComponentChild {
   const { model, variant } = result;

@@ -1,6 +1,6 @@
 import type { ComponentChild } from "preact";
 import { useMemo } from "preact/hooks";
-import { describeKind } from "../../../checkers/models/exploration/index.ts";
+import { type DescribedPath, describeKind } from "../../../checkers/models/exploration/index.ts";
 import type { KeptExploration } from "../../exploration/kept-exploration.ts";
 import { CommandLine } from "../common/command.tsx";
 import type { Entry, Listing } from "../common/data.ts";
@@ -14,7 +14,6 @@ import { Data } from "../common/text.tsx";
 import { VerdictSection } from "../common/verdicts.tsx";
 import type { ViewProps } from "../common/view.ts";
 import { LiveExploration } from "../live/exploration.tsx";
-import type { ShownPath } from "../workspace/path.ts";
 import { Save } from "../workspace/save.tsx";
 import { BoundsAndCoverage } from "./coverage.tsx";
 import { Found } from "./found.tsx";
@@ -84,12 +83,12 @@ function Details(props: DetailsProps): ComponentChild {
 }
 
 /** Without a violation, a simulation keeps one random walk, and a search the variant's first departure. */
-function isSample({ path }: ShownPath): boolean {
+function isSample({ path }: DescribedPath): boolean {
   return path.kind === "walk";
 }
 
 /** The tabs that have something to show. The first one opens by default. */
-function tabsOf(props: DetailsProps, shown: ShownPath | undefined): readonly Tab[] {
+function tabsOf(props: DetailsProps, shown: DescribedPath | undefined): readonly Tab[] {
   const { result, histories = [] } = props.exploration;
   const tabs: Tab[] = [];
   if (result.verdicts.length > 0) {
@@ -118,7 +117,7 @@ function tabsOf(props: DetailsProps, shown: ShownPath | undefined): readonly Tab
   return tabs;
 }
 
-function pathTitle({ path: { kind } }: ShownPath, { mode }: KeptExploration["result"]): string {
+function pathTitle({ path: { kind } }: DescribedPath, { mode }: KeptExploration["result"]): string {
   if (kind === "walk") return mode === "simulation" ? "A random walk" : "Where the variant departs";
   return kind === "witness" ? "Path" : "Counterexample";
 }
@@ -127,7 +126,7 @@ function RepeatAndSave({
   listing,
   exploration,
   shown,
-}: DetailsProps & { readonly shown: ShownPath | undefined }): ComponentChild {
+}: DetailsProps & { readonly shown: DescribedPath | undefined }): ComponentChild {
   return (
     <>
       <section id="again">
@@ -146,16 +145,16 @@ function RepeatAndSave({
 }
 
 /** The first counterexample, and those of further properties. */
-function allPathsIn(exploration: KeptExploration): readonly ShownPath[] {
+function allPathsIn(exploration: KeptExploration): readonly DescribedPath[] {
   const { others = [] } = exploration;
   return [pathIn(exploration), ...others].filter((path) => path !== undefined);
 }
 
 /** The counterexample of an exploration. Undefined if it has none. */
-function pathIn({ result, spaceTime, words = [], details }: KeptExploration): ShownPath | undefined {
+function pathIn({ result, spaceTime, words = [], details }: KeptExploration): DescribedPath | undefined {
   const { counterexample: path } = result;
-  if (path === null || spaceTime === null) return undefined;
-  return { path, spaceTime, words, ...(details === undefined ? {} : { details }) };
+  if (path === null || spaceTime === null || details === undefined) return undefined;
+  return { path, spaceTime, words, details };
 }
 
 /** What happened, and what was expected instead. */
@@ -167,13 +166,13 @@ function PathHead({
 }: {
   readonly entry: Entry;
   readonly exploration: KeptExploration;
-  readonly shown: ShownPath;
-  readonly paths: readonly ShownPath[];
+  readonly shown: DescribedPath;
+  readonly paths: readonly DescribedPath[];
 }): ComponentChild {
   const { release } = result.parameters;
   const meaning = result.verdicts.find(({ name }) => name === path.property)?.meaning;
   return (
-    <Head badge={<EntryBadge entry={entry} />} headline={details?.finding?.sentence ?? describeKind(path)}>
+    <Head badge={<EntryBadge entry={entry} />} headline={details.finding?.sentence ?? describeKind(path)}>
       <b>
         <Data text={`The model ${result.model}${release === undefined ? "" : ` ${release}`}`} />
       </b>
@@ -209,7 +208,7 @@ function Cause({
   shown,
 }: {
   readonly exploration: KeptExploration;
-  readonly shown: ShownPath | undefined;
+  readonly shown: DescribedPath | undefined;
 }): ComponentChild {
   const [issue] = result.verdicts.find(({ name }) => name === shown?.path.property)?.issues ?? [];
   if (issue === undefined && about?.variant === undefined) return null;

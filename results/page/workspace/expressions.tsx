@@ -1,6 +1,7 @@
 import type { ComponentChild } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import {
+  type DescribedPath,
   decodeValue,
   encodeValue,
   evaluate,
@@ -11,7 +12,6 @@ import {
 import { type Value, messageOf } from "../../../model/index.ts";
 import { setParameters } from "../common/route.ts";
 import { Data } from "../common/text.tsx";
-import type { ShownPath } from "./path.ts";
 
 /**
  * An expression that the reader entered, evaluated in every state. It is part of the address, so it is
@@ -23,7 +23,7 @@ export function Expression({
   text,
   choose,
 }: {
-  readonly shown: ShownPath;
+  readonly shown: DescribedPath;
   readonly step: number;
   readonly text: string;
   readonly choose: (step: number) => void;
@@ -77,7 +77,7 @@ function isCurrent(values: readonly string[], at: number, step: number): boolean
 }
 
 /** The expression's value after each step, or the reason why it has none. */
-function valuesOf({ path, spaceTime }: ShownPath, text: string): readonly string[] {
+function valuesOf({ path, spaceTime }: DescribedPath, text: string): readonly string[] {
   let node: ReturnType<typeof parseExpression>;
   try {
     node = parseExpression(text);
@@ -110,7 +110,7 @@ function identitiesIn(values: readonly EncodedValue[]): Set<string> {
 }
 
 /** "now.role[s1]": an example that is valid for this model. */
-function exampleFor({ path, spaceTime }: ShownPath): string {
+function exampleFor({ path, spaceTime }: DescribedPath): string {
   const [lane] = spaceTime.lanes;
   const entry = path.steps
     .flatMap(({ changes }) => changes)

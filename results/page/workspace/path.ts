@@ -8,9 +8,6 @@ import {
   type EncodedValue,
 } from "../../../checkers/models/exploration/index.ts";
 
-/** A path to draw. An exploration stored by an older zabcheck has no details. */
-export type ShownPath = Omit<DescribedPath, "details"> & Partial<Pick<DescribedPath, "details">>;
-
 /** A row of the diagram: the state after a step (0 is the initial state), or a remark between steps. */
 export type DiagramRow =
   | { readonly step: number }
@@ -25,9 +22,9 @@ export type DiagramRow =
  * A `departure` is the first step in which a seeded defect differs from the correct model. Its remark borrows
  * the tone "loop", because it is not the violation itself.
  */
-export function rowsOf(shownPath: ShownPath): readonly DiagramRow[] {
+export function rowsOf(shownPath: DescribedPath): readonly DiagramRow[] {
   const { steps, length, trap, loop } = shownPath.path;
-  const departure = shownPath.details?.departure;
+  const departure = shownPath.details.departure;
   // `length` counts the states up to the violation, including the initial one.
   const violationStep = length - 1;
   const rows: DiagramRow[] = [];
@@ -46,12 +43,12 @@ export function rowsOf(shownPath: ShownPath): readonly DiagramRow[] {
 }
 
 /** The row that says how a path ends. A plain walk that found nothing has none. */
-function closingRemark({ path, details }: ShownPath): DiagramRow | undefined {
+function closingRemark({ path, details }: DescribedPath): DiagramRow | undefined {
   const { steps, trap, loop, kind } = path;
   if (trap !== undefined) return { remark: trapEndings[trap], tone: "bad" };
   if (loop !== undefined) return { remark: `${capital(describeReturn(loop, steps.length))}.`, tone: "loop" };
-  if (kind === "walk" && details?.finding === undefined) return undefined;
-  const sentence = details?.finding?.sentence ?? describeKind(path);
+  if (kind === "walk" && details.finding === undefined) return undefined;
+  const sentence = details.finding?.sentence ?? describeKind(path);
   return { remark: `${sentence}.`, tone: kind === "witness" ? "end" : "bad" };
 }
 
@@ -101,16 +98,16 @@ export function variableOf(entry: string): string {
 }
 
 /** A step in the model's words, or its name with its parameters. */
-export function wordsAt({ path, words }: ShownPath, step: number): string {
+export function wordsAt({ path, words }: DescribedPath, step: number): string {
   const takenStep = path.steps[step - 1];
   if (takenStep === undefined) return "The initial state";
   return words[step - 1] ?? showCall(takenStep.action, takenStep.parameters);
 }
 
 /** What a step does, for readers who do not know the model; its words if there is no explanation. */
-export function explainedAt(shownPath: ShownPath, step: number): string {
+export function explainedAt(shownPath: DescribedPath, step: number): string {
   return (
-    shownPath.details?.steps[step - 1]?.explanation ??
+    shownPath.details.steps[step - 1]?.explanation ??
     shownPath.words[step - 1] ??
     withoutNotation(wordsAt(shownPath, step))
   );

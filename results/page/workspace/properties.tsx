@@ -1,7 +1,10 @@
 import type { ComponentChild } from "preact";
-import type { BrokenFor, CheckedProperty } from "../../../checkers/models/exploration/index.ts";
+import type {
+  DescribedPath,
+  BrokenFor,
+  CheckedProperty,
+} from "../../../checkers/models/exploration/index.ts";
 import { Data } from "../common/text.tsx";
-import type { ShownPath } from "./path.ts";
 import "./properties.css";
 
 interface Status {
@@ -26,10 +29,10 @@ export function Properties({
   shown,
   step,
 }: {
-  readonly shown: ShownPath;
+  readonly shown: DescribedPath;
   readonly step: number;
 }): ComponentChild {
-  const properties = shown.details?.properties ?? [];
+  const properties = shown.details.properties;
   const first = properties.filter(
     (property) =>
       property.name === shown.path.property ||

@@ -1,12 +1,12 @@
 import type { ComponentChild } from "preact";
 import { render } from "preact";
-import { pathLines, type Trace } from "../../../checkers/models/exploration/index.ts";
+import { type DescribedPath, pathLines, type Trace } from "../../../checkers/models/exploration/index.ts";
 import { cut } from "../../text/event-text.ts";
 import { CopyButton } from "../common/command.tsx";
 import { download } from "../common/download.ts";
 import { visible } from "../common/text.tsx";
 import { Diagram, type Geometry } from "./diagram.tsx";
-import { explainedAt, rowsOf, type DiagramRow, type ShownPath } from "./path.ts";
+import { explainedAt, rowsOf, type DiagramRow } from "./path.ts";
 import { storyboardOf } from "./path-storyboard.ts";
 
 /**
@@ -17,7 +17,7 @@ export function Save({
   name,
   trace,
 }: {
-  readonly shown: ShownPath;
+  readonly shown: DescribedPath;
   readonly name: string;
   readonly trace?: Trace;
 }): ComponentChild {
@@ -56,7 +56,7 @@ const laneWidth = 130;
 const wordsMax = 110;
 
 /** The diagram as a file of its own. It is rendered into the page for a moment, to learn its styles. */
-function renderSvg(shownPath: ShownPath): string {
+function renderSvg(shownPath: DescribedPath): string {
   const rows = rowsOf(shownPath);
   const tops = Array.from({ length: rows.length + 1 }, (_, row) => headHeight + rowHeight * row);
   const geometry = { width: laneWidth * Math.max(1, shownPath.spaceTime.lanes.length), tops };
@@ -80,7 +80,7 @@ function renderSvg(shownPath: ShownPath): string {
 }
 
 /** Names the lanes, and widens the picture to the left, for the steps in words. */
-function addCaptions(picture: SVGElement, shownPath: ShownPath, { width, tops }: Geometry): void {
+function addCaptions(picture: SVGElement, shownPath: DescribedPath, { width, tops }: Geometry): void {
   const whole = { x: -wordsWidth, y: 0, width: wordsWidth + width, height: tops.at(-1)! };
   picture.setAttribute("viewBox", `${whole.x} ${whole.y} ${whole.width} ${whole.height}`);
   picture.setAttribute("width", String(whole.width));
@@ -130,7 +130,7 @@ function inlineStyles(picture: SVGElement): void {
   }
 }
 
-function captionOf(shownPath: ShownPath, row: DiagramRow): string {
+function captionOf(shownPath: DescribedPath, row: DiagramRow): string {
   if ("step" in row) return `${row.step}. ${explainedAt(shownPath, row.step)}`;
   return row.remark;
 }

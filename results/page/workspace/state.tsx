@@ -1,8 +1,13 @@
 import type { ComponentChild } from "preact";
-import { changedParts, showValue, type EncodedValue } from "../../../checkers/models/exploration/index.ts";
+import {
+  type DescribedPath,
+  changedParts,
+  showValue,
+  type EncodedValue,
+} from "../../../checkers/models/exploration/index.ts";
 import { setParameters } from "../common/route.ts";
 import { Data } from "../common/text.tsx";
-import { entriesOf, stateAt, variableOf, type ShownPath } from "./path.ts";
+import { entriesOf, stateAt, variableOf } from "./path.ts";
 import { ValueView } from "./value.tsx";
 
 /*
@@ -16,7 +21,7 @@ export function Changes({
   step,
   hidden,
 }: {
-  readonly shown: ShownPath;
+  readonly shown: DescribedPath;
   readonly step: number;
   readonly hidden: readonly string[];
 }): ComponentChild {
@@ -48,7 +53,7 @@ export function StateTable({
   step,
   hidden,
 }: {
-  readonly shown: ShownPath;
+  readonly shown: DescribedPath;
   readonly step: number;
   readonly hidden: readonly string[];
 }): ComponentChild {
@@ -128,7 +133,7 @@ export function VariableChoice({
   shown: { path },
   hidden,
 }: {
-  readonly shown: ShownPath;
+  readonly shown: DescribedPath;
   readonly hidden: readonly string[];
 }): ComponentChild {
   const names = Object.keys(path.initial as object);
@@ -153,7 +158,7 @@ export function VariableChoice({
 }
 
 /** The variables that are hidden by default: those that no step changes. A path without steps hides none. */
-export function unchangedVariables({ path }: ShownPath): readonly string[] {
+export function unchangedVariables({ path }: DescribedPath): readonly string[] {
   if (path.steps.length === 0) return [];
   const changed = new Set(path.steps.flatMap(({ changes }) => changes.map(({ entry }) => variableOf(entry))));
   return Object.keys(path.initial as object).filter((name) => !changed.has(name));

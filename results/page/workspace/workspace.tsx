@@ -1,12 +1,13 @@
 import type { ComponentChild } from "preact";
 import { useMemo } from "preact/hooks";
+import type { DescribedPath } from "../../../checkers/models/exploration/index.ts";
 import type { Picture } from "../../../model/index.ts";
 import { StatePicture } from "../common/state-picture.tsx";
 import { Data } from "../common/text.tsx";
 import { Expression } from "./expressions.tsx";
 import { chooseStep, Panes, stepOf } from "./panes.tsx";
 import { storyboardOf } from "./path-storyboard.ts";
-import { rowsOf, wordsAt, type ShownPath } from "./path.ts";
+import { rowsOf, wordsAt } from "./path.ts";
 import { Properties } from "./properties.tsx";
 import { Changes, StateTable, unchangedVariables, VariableChoice } from "./state.tsx";
 
@@ -16,7 +17,7 @@ export function Workspace({
   parameters,
   choices,
 }: {
-  readonly shown: ShownPath;
+  readonly shown: DescribedPath;
   readonly parameters: URLSearchParams;
   readonly choices?: ((step: number) => ComponentChild) | undefined;
 }): ComponentChild {
@@ -42,7 +43,7 @@ export function Workspace({
           title: "Changes",
           content: () => <Step shown={shown} step={step} hidden={hidden} />,
         },
-        (shown.details?.properties.length ?? 0) > 0 && {
+        shown.details.properties.length > 0 && {
           name: "properties",
           title: "Properties",
           content: () => <Properties shown={shown} step={step} />,
@@ -74,11 +75,11 @@ function State({
   pictures,
   step,
 }: {
-  readonly shown: ShownPath;
+  readonly shown: DescribedPath;
   readonly pictures: readonly Picture[];
   readonly step: number;
 }): ComponentChild {
-  const allMarked = details?.finding?.marked ?? [];
+  const allMarked = details.finding?.marked ?? [];
   const markedItems = allMarked.filter((name) => !spaceTime.lanes.includes(name));
   // `path.length` counts the states up to the violation, including the initial one.
   const isViolated = step >= path.length - 1;
@@ -86,7 +87,7 @@ function State({
   const marked = isViolated ? allMarked : markedItems;
   // `sent` and `taken` are steps. `taken` is null for a message that is still in flight at the end.
   const inFlight = spaceTime.arrows.filter(({ sent, taken }) => sent <= step && (taken ?? Infinity) > step);
-  const sources = details?.steps[step - 1]?.sources ?? [];
+  const sources = details.steps[step - 1]?.sources ?? [];
   return (
     <>
       <StatePicture picture={pictures[step] ?? []} before={pictures[step - 1]} marked={marked} />
@@ -134,12 +135,12 @@ function Step({
   step,
   hidden,
 }: {
-  readonly shown: ShownPath;
+  readonly shown: DescribedPath;
   readonly step: number;
   readonly hidden: readonly string[];
 }): ComponentChild {
   // Guards are quoted from the action's source text. In the page's minified bundle, `undefined` is `void 0`.
-  const guards = shown.details?.steps[step - 1]?.guards ?? [];
+  const guards = shown.details.steps[step - 1]?.guards ?? [];
   return (
     <>
       <p class="path-now" aria-live="polite">

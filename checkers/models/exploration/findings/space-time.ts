@@ -21,10 +21,8 @@ export interface MessageArrow {
 export interface SpaceTime {
   readonly lanes: readonly string[];
   readonly arrows: readonly MessageArrow[];
-  /**
-   * Steps that break the connection between two lanes. Explorations that an older zabcheck stored lack them.
-   */
-  readonly cuts?: readonly Cut[];
+  /** Steps that break the connection between two lanes. */
+  readonly cuts: readonly Cut[];
 }
 
 interface Cut {

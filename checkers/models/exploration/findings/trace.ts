@@ -28,7 +28,6 @@ import {
 } from "./counterexample.ts";
 import { layoutOf } from "../states/layout.ts";
 
-
 /** A trace that the results page has made of a walk has this signature. */
 const unknownSignature = "";
 

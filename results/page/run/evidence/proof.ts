@@ -3,7 +3,6 @@ import { sourceOf } from "../../../../model/findings/index.ts";
 import type { Event } from "../../../../model/history/index.ts";
 import { noRow } from "../../../columns/operation-table.ts";
 import type { History } from "../history/history.ts";
-import { firstResponseTime } from "../history/zxid-times.ts";
 import { clientName, clientOfEvent } from "../timeline/groups.ts";
 import type { Focus, Period } from "../timeline/time-window.ts";
 import type { OpenedIncident } from "./opened-incident.ts";
@@ -155,11 +154,8 @@ function focusOf(
     };
   }
 
-  if (seenNs !== undefined)
-    return focusAround(seenNs, sourceOf(evidence.kind) === "messages" ? exchangeNs : recoveryNs);
-  // In an older manifest, a finding on a disk has only a zxid.
-  const responseNs = evidence.zxid === undefined ? undefined : firstResponseTime(operations, evidence.zxid);
-  return responseNs === undefined ? undefined : focusAround(responseNs, recoveryNs);
+  if (seenNs === undefined) return undefined;
+  return focusAround(seenNs, sourceOf(evidence.kind) === "messages" ? exchangeNs : recoveryNs);
 }
 
 /** The deepest evidence may be later than the incident's start. The period then has both. */

@@ -47,7 +47,6 @@ test.for<readonly [string, readonly Verdict[], LossCounts | undefined]>([
     [{ ...byReads(1, 1), findings: [onlyRead] }],
     { acknowledged: undefined, lost: 1, missing: 0 },
   ],
-  ["the manifest is older", [byReads(0, 0), byDisks({ violations: 52 })], undefined],
   ["the check is unknown", [{ ...byReads(0, 0), verdict: "unknown" }], undefined],
   ["the check is vacuous", [{ ...agreement, vacuous: true }], undefined],
 ])("the lost writes if %s", ([, verdicts, losses]) => {

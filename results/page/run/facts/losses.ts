@@ -29,9 +29,7 @@ export function lossesIn(verdicts: readonly Verdict[]): LossCounts | undefined {
     const { counts, findings = [] } = decided.find(({ name }) => name === source.check) ?? {};
     if (counts === undefined) continue;
     const violations = counts["violations"] ?? 0;
-    const lost = violations === 0 ? 0 : counts[source.lost];
-    // An older manifest does not say which of its violations are losses.
-    if (lost === undefined) return undefined;
+    const lost = counts[source.lost] ?? 0;
     const hasOthers = findings.some(({ kind }) => kind === "lost-observed-write");
     const acknowledged = hasOthers ? undefined : counts[source.acknowledged];
     byCheck.push({ acknowledged, lost, missing: violations - lost });
