@@ -89,3 +89,25 @@ it("puts what is undecided before a known defect, because that is why the nightl
   });
   expect(found[0]?.title).toBe("server-logs");
 });
+
+const ungrouped = incident("reads", { checks: ["reads"], findings: ["wrong-read"], isUngrouped: true });
+
+it.each([
+  ["shares its check", "api on 3.9", { checks: ["disks", "reads"] }, false],
+  ["shares a kind of finding", "api on 3.9", { checks: ["disks"], findings: ["wrong-read"] }, false],
+  ["shares neither", "api on 3.9", { checks: ["disks"], findings: ["trees-differ"] }, true],
+  ["is on other servers", "api on 3.8", { checks: ["reads"] }, true],
+  ["is in another workload", "lock on 3.9", { checks: ["reads"] }, true],
+])("after a failure that was not grouped, an incident that %s", (_, place, more, isNew) => {
+  const before = { failures: failures({ "api on 3.9": [ungrouped] }) } as NightlySummary;
+  const failed = { "api on 3.9": [], [place]: [incident("wrong cversion", more)] };
+  const found = failures(failed, before);
+  expect(found).toMatchObject([{ isNew }]);
+  expect(goneSince(before, found, ...jobsWith(failed))).toHaveLength(isNew ? 1 : 0);
+});
+
+it("two incidents that share a check are different failures", () => {
+  const night = (title: string): Failed => ({ "api on 3.9": [incident(title, { checks: ["reads"] })] });
+  const before = { failures: failures(night("wrong pzxid")) } as NightlySummary;
+  expect(failures(night("wrong cversion"), before)).toMatchObject([{ isNew: true }]);
+});

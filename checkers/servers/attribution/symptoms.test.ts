@@ -78,7 +78,12 @@ const ledLater: Scene = { s3: { 20: logFails, 30: looks, 31: leads } };
 table("a write that several servers lack after a disk error", [
   ["that server has led since", "4882", ledLater, loss],
   ["it never led", "new", full, loss],
-  ["it got an empty disk before it led", "new", { ...ledLater, history: { 25: repaired("s3", { timeNs: 25e9 }) } }, loss],
+  [
+    "it got an empty disk before it led",
+    "new",
+    { ...ledLater, history: { 25: repaired("s3", { timeNs: 25e9 }) } },
+    loss,
+  ],
   ["it has the write", "new", ledLater, found("write-not-on-quorum", "s1 and s2")],
 ]);
 

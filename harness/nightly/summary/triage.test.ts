@@ -2,7 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { type TriageFile, readTriage } from "./triage.ts";
+import { remarksOn } from "../../../results/nightly/index.ts";
+import { Triage, type TriageFile, readTriage } from "./triage.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "zabcheck-triage-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -21,12 +22,30 @@ test("a patch's path is relative to the file", () => {
   });
 });
 
+test("a single entry needs no brackets", () => {
+  writeFileSync(join(folder, "single.json"), JSON.stringify(entry));
+  expect(readTriage(join(folder, "single.json")).accepted).toEqual([entry]);
+});
+
+test("an entry whose findings give no title accepts nothing, and the summary says how to rewrite it", () => {
+  const { incident: _, ...scope } = entry;
+  const file = read(entry, { ...scope, findings: ["wrong-read"] });
+  expect(file.accepted).toEqual([entry]);
+  const triage = new Triage(file, "2027-01-01T00:00:00.000Z").report();
+  expect(remarksOn({ jobs: [], triage })[0]).toMatch(/entry 2: replace "findings" with .* accepts nothing/);
+});
+
+test("an error has the number of the written entry, although an earlier one names two incidents", () => {
+  const { incident: _, ...scope } = entry;
+  expect(() => read({ ...scope, findings: ["lost-write", "herd"] }, scope)).toThrow(/entry 2: incident/);
+});
+
 test.each([
   [{ ...entry, until: undefined }, /entry 2: until/],
   [{ ...entry, until: "soon" }, /entry 2: until: expected its last day/],
   [{ ...entry, issue: undefined }, /entry 2: issue/],
   [{ ...entry, incident: ["lost write", "herd"] }, /entry 2: incident: expected the title/],
-  [{ ...entry, incident: undefined, findings: ["lost-write"] }, /entry 2: incident: expected the title/],
+  [{ ...entry, incident: undefined, findings: [] }, /entry 2: incident: expected the title/],
   [{ patch: "gone.btm" }, /gone.btm/],
 ])("refuses %j", (wrong, message) => {
   expect(() => read(entry, wrong)).toThrow(message);

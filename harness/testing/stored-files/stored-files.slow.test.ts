@@ -1,23 +1,26 @@
 import { execFileSync, spawnSync } from "node:child_process";
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import {
+  existsSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import type { Verdict } from "../../../checkers/index.ts";
-import { readExploration } from "../../../results/index.ts";
-import { readPlannedNightlyRun, readSummary } from "../../../results/nightly/index.ts";
+import { readExploration, readRunManifest } from "../../../results/index.ts";
+import { type NightlySummary, readPlannedNightlyRun, readSummary } from "../../../results/nightly/index.ts";
+import type { Entry } from "../../../results/page/common/data.ts";
 import { main } from "../../main.ts";
+import { specOfRun } from "../../run/stored-spec.ts";
 import { installed } from "../index.ts";
 import { catchPrinted, forgetPrinted, stderr, stdout } from "../printed.ts";
 
-/** `refused` names the tests that still fail for a build. Each must go from the list once it passes. */
-const builds: readonly { readonly commit: string; readonly refused: readonly string[] }[] = [
-  {
-    commit: "65e72814",
-    refused: ["a run in Docker", "a night's jobs", "a night's summary", "the plan docker", "a triage file"],
-  },
-  { commit: "23ab3c34", refused: [] },
-];
+const commits = ["65e72814", "23ab3c34"];
 
 let project: string;
 
@@ -28,6 +31,10 @@ function stored(...path: readonly string[]): string {
 function storedRun(position: number): string {
   const folder = stored("zabcheck-results", "register");
   return join(folder, readdirSync(folder).toSorted()[position]!);
+}
+
+function dockerRun(): string {
+  return existsSync(stored("docker-run")) ? stored("docker-run") : storedRun(2);
 }
 
 function readJson<T>(path: string): T {
@@ -69,6 +76,20 @@ async function expectResumes(model: string, ...bounds: readonly string[]): Promi
   return notes;
 }
 
+/** Runs a plan beside the stored nights. Its jobs are processes of the build. */
+async function nightAfter(exitCode: number, plan: string, ...options: readonly string[]) {
+  const { zabcheck } = await installed();
+  const words = ["nightly", plan, "--seed", "1", "--json", ...options];
+  const {
+    status,
+    stdout: json,
+    stderr: notes,
+  } = spawnSync(zabcheck, words, { cwd: project, encoding: "utf8" });
+  expect(status, notes).toBe(exitCode);
+  expect(notes).not.toContain("left out");
+  return JSON.parse(json) as { readonly directory: string; readonly summary: NightlySummary };
+}
+
 const tests: { readonly [name: string]: () => unknown } = {
   "a run that holds": () => expectExit(notViolated, "check", storedRun(0)),
   async "a violated run"() {
@@ -76,11 +97,56 @@ const tests: { readonly [name: string]: () => unknown } = {
     await expectExit([1], "check", storedRun(1), "--json");
     const { checks } = JSON.parse(stdout) as { readonly checks: readonly Verdict[] };
     expect(violated(checks)).toEqual(expect.arrayContaining([...violated(verdicts), "acknowledged-writes"]));
-    await expectExit([1], "replay", storedRun(1), "--results", stored("again"));
+    await expectExit([1], "replay", storedRun(1), "--results", stored("again"), "--json");
+    expect(JSON.parse(stdout)).toMatchObject({ replay: { sameIncident: true } });
   },
   "a history alone": () => expectExit([1], "check", join(storedRun(1), "history.jsonl")),
-  "a run in Docker": () =>
-    expectExit(notViolated, "check", existsSync(stored("docker-run")) ? stored("docker-run") : storedRun(2)),
+  async "a violated run, to shrink it"() {
+    await expectExit([1], "shrink", storedRun(1), "--time", "5s", "--results", stored("again"), "--json");
+    expect(JSON.parse(stdout)).toMatchObject({ shrink: { incident: "lost write" } });
+  },
+  // The sample of 65e72814 lacks the servers' files, so the checks that need them are unknown.
+  "a run in Docker": () => expectExit(notViolated, "check", dockerRun()),
+  async "the patches, failpoints and options of a run in Docker"() {
+    const manifest = readRunManifest(dockerRun());
+    expect(manifest.build?.patches?.loaded).toContain("kept-ack");
+    expect(manifest.failpoints?.run.tested).toBeGreaterThan(0);
+    // `replay` and `shrink` start their servers from these.
+    expect(await specOfRun(manifest, dockerRun(), { yes: true })).toMatchObject({ patches: "all" });
+  },
+  async "a run's page"() {
+    for (const directory of [storedRun(1), dockerRun()]) {
+      await expectExit([0], "serve", directory, "--report");
+      expect(existsSync(join(directory, "report.html"))).toBe(true);
+    }
+  },
+  async "the list of results"() {
+    await expectExit([0], "serve", "--results", stored("zabcheck-results"), "--static", stored("site"));
+    const { entries } = readJson<{ readonly entries: readonly Entry[] }>(stored("site", "index.json"));
+    expect(entries.flatMap(({ problem }) => problem ?? [])).toEqual([]);
+    expect(entries.filter(({ kind }) => kind === "nightly")).toMatchObject([
+      { state: "interrupted" },
+      { state: "ended", outcome: "violated" },
+    ]);
+  },
+  async "a night, to compare the next one with"() {
+    const { startedAt } = readSummary(stored("zabcheck-results", "nightly-small", "latest"))!;
+    const { summary } = await nightAfter(1, "plan.json");
+    expect(summary).toMatchObject({ comparedWith: startedAt, gone: [] });
+    expect(summary.failures.map(({ title }) => title)).toEqual(
+      expect.arrayContaining(["NotSolved", "lost write"]),
+    );
+    expect(summary.failures.filter(({ isNew, since }) => isNew || since !== startedAt)).toEqual([]);
+  },
+  async "an interrupted night, to resume it"() {
+    const begun = realpathSync(stored("zabcheck-results", "nightly-interrupted", "latest"));
+    const ended = readSummary(begun)!.jobs.filter(({ status }) => status === "done");
+    const { directory, summary } = await nightAfter(1, "plan-interrupted.json");
+    expect(realpathSync(directory)).toBe(begun);
+    expect(summary.ending).toBe("finished");
+    expect(ended).not.toEqual([]);
+    expect(summary.jobs).toEqual(expect.arrayContaining([...ended]));
+  },
   "a night's jobs"() {
     for (const night of ["nightly-small", "nightly-interrupted"])
       expect(readPlannedNightlyRun(stored("zabcheck-results", night, "latest")).jobs).toHaveLength(3);
@@ -95,8 +161,17 @@ const tests: { readonly [name: string]: () => unknown } = {
   },
   "the plan embedded": () => expectPlanOpens("plan-embedded.json"),
   "the plan docker": () => expectPlanOpens("plan-docker.json"),
-  "a triage file": () =>
-    expectExit([0], "nightly", stored("plan.json"), "--triage", stored("triage.json"), "--print"),
+  async "a triage file"() {
+    // The entries expire, and this test must not.
+    const entries = readJson<readonly object[]>(stored("triage.json"));
+    writeFileSync(
+      stored("lasting.json"),
+      JSON.stringify(entries.map((each) => ({ ...each, until: "2999-01-01" }))),
+    );
+    const { summary } = await nightAfter(0, "plan.json", "--triage", "lasting.json");
+    expect(new Set(summary.failures.map(({ title }) => title))).toEqual(new Set(["OPS-7"]));
+    expect(summary.triage).toMatchObject({ suggested: [], expired: [], unmatched: [] });
+  },
   async "a schedule"() {
     await expectExit([0], "run", "register", "--schedule", stored("schedule.json"), "--print-schedule");
     expect(JSON.parse(stdout)).toEqual(readJson(stored("schedule.json")));
@@ -116,7 +191,7 @@ const tests: { readonly [name: string]: () => unknown } = {
   "a checkpoint of the queue": () => expectResumes("queue"),
 };
 
-describe.each(builds)("what $commit stored", ({ commit, refused }) => {
+describe.each(commits)("what %s stored", (commit) => {
   catchPrinted();
   beforeEach(() => {
     project = mkdtempSync(join(tmpdir(), "zabcheck-stored-"));
@@ -124,8 +199,5 @@ describe.each(builds)("what $commit stored", ({ commit, refused }) => {
   });
   afterEach(() => rmSync(project, { recursive: true }));
 
-  for (const [name, open] of Object.entries(tests)) {
-    if (refused.includes(name)) test.fails(`does not open yet: ${name}`, open);
-    else test(`opens: ${name}`, open);
-  }
+  for (const [name, open] of Object.entries(tests)) test(`opens: ${name}`, open);
 });

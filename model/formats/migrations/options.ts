@@ -11,9 +11,22 @@ export const migratePlan: Migration = (content, note) => {
   if (!isRecord(content)) return content;
   const { record, ...plan } = content;
   if (record === true) note("record has no effect; remove it, and use npm run track-record instead");
-  const migrateRun: Edit = (run) => (isRecord(run) ? withPatchKeys(withoutFirstId(run, note)) : run);
+  const migrateRun: Edit = (run) =>
+    isRecord(run) ? withPatchKeys(withUpgradeTo(withoutFirstId(run, note))) : run;
   return inFields({ runs: inItems(migrateRun) })(plan);
 };
+
+/**
+ * The fault `upgrade` led from a run's release to the default one, and now leads to the run's release. Only the
+ * key `repairs`, which every printed plan had, shows that a run means the former.
+ */
+function withUpgradeTo(run: JsonObject): JsonObject {
+  const upgrades = stringsOf([run["faults"] ?? []].flat()).some((list) =>
+    list.split(",").includes("upgrade"),
+  );
+  const namesEnd = ["upgradeTo", "upgradeFrom", "image", "distribution"].some((key) => key in run);
+  return "repairs" in run && upgrades && !namesEnd ? { ...run, upgradeTo: "3.10.0" } : run;
+}
 
 function withoutFirstId(run: JsonObject, note: (sentence: string) => void): JsonObject {
   const { firstId, ...others } = run;

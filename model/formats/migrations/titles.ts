@@ -4,8 +4,6 @@ import { findingKinds, logKinds } from "../../findings/index.ts";
 const titledByDetails: ReadonlySet<string> = new Set([
   ...Object.keys(logKinds),
   "crash-prevents-start",
-  "epoch-end-missing",
-  "hole-in-log",
   "inconsistent-stat",
   "invariant-broken",
   "replicas-diverge",
@@ -21,11 +19,14 @@ const titledByDetails: ReadonlySet<string> = new Set([
   "wrong-write-result",
 ]);
 
+const gapsInLogs: readonly string[] = ["hole-in-log", "epoch-end-missing"];
+
 /**
  * Before there were incidents, a failure was named by a kind of finding, or else by its check or property.
  * Returns the title of its incident; undefined if the name alone does not give it.
  */
 export function titleOfName(name: string): string | undefined {
   if (titledByDetails.has(name)) return undefined;
+  if (gapsInLogs.includes(name)) return "transactions missing from a log";
   return Object.hasOwn(findingKinds, name) ? name.replaceAll("-", " ") : name;
 }

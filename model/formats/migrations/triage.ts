@@ -19,9 +19,8 @@ function migrateEntry(entry: Json, note: (sentence: string) => void): readonly J
   if (untranslated.length > 0) {
     const accepted = titles.length === 0 ? "nothing" : `only ${titles.map((each) => `"${each}"`).join(", ")}`;
     note(
-      `it accepts ${accepted}, because no title of an incident follows from ${untranslated.join(", ")}. ` +
-        'Replace its "findings" with "incident": "TITLE", in one entry for each incident. ' +
-        "The summary offers that entry beside each failure",
+      'replace "findings" with the "incident" that is offered beside each failure. ' +
+        `No title follows from ${untranslated.join(", ")}, so it accepts ${accepted}`,
     );
   }
   return titles.map((incident) => ({ incident, ...scope }));
