@@ -42,7 +42,7 @@ test("migrations take any JSON, and leave their input as it is", () => {
     "findings",
     "plan",
   ];
-  const more = ["name", "property", "sameCauseAs", "vary", "repairs", "faults", "words", "command", "triage"];
+  const more = ["name", "property", "kind", "vary", "repairs", "faults", "words", "command", "triage"];
   const { json } = fc.letrec<{ json: Json }>((tie) => ({
     json: fc.oneof(
       { maxDepth: 5 },
@@ -55,7 +55,8 @@ test("migrations take any JSON, and leave their input as it is", () => {
   fc.assert(
     fc.property(json, (content) => {
       const before = structuredClone(content);
-      for (const { migrate } of migrations) migrate(content, () => undefined);
+      for (const { migrate } of migrations)
+        migrate(content, { note: () => undefined, withIncidents: (same) => same });
       expect(content).toEqual(before);
     }),
     { numRuns: 1000 },
@@ -181,4 +182,21 @@ test("a summary's failures of one title in two workloads become one", () => {
       },
     ],
   });
+});
+
+test("a run's findings get times before they are grouped, unless they have incidents", () => {
+  const violation = { events: [{ index: 7, time: 50, zxid: 9 }] };
+  const findings = [
+    { events: [7] },
+    { events: [], zxid: 8 },
+    { events: [], zxid: 10 },
+    { events: [7], timeNs: 60 },
+  ];
+  const run = { formatVersion: 2, kind: "run", stoppedNs: 90, verdicts: [{ violation, findings }] };
+  const reading = { where: "file", withIncidents: (grouped: Json): Json => ({ grouped }) };
+  expect(readStored("manifest", run, reading)).toMatchObject({
+    verdicts: { grouped: [{ findings: [50, 50, 90, 60].map((timeNs) => ({ timeNs })) }] },
+  });
+  const titled = { ...run, verdicts: [{ findings: [{ events: [], incident: "lost write" }] }] };
+  expect(readStored("manifest", titled, reading)).toEqual(titled);
 });

@@ -1,5 +1,6 @@
 import { InputError } from "../errors.ts";
 import { type Json, fieldsOf } from "../json.ts";
+import type { MigrationContext } from "./migrations/edit.ts";
 import { type StoredFormat, type StoredFormatName, storedFormats } from "./table.ts";
 
 /** What is needed of a Zod schema. Zod itself takes longer to load than a small history takes to check. */
@@ -14,15 +15,13 @@ export interface StoredSchema<Value> {
       };
 }
 
-interface Reading<Value> {
+interface Reading<Value> extends Partial<MigrationContext> {
   /** Names the file in errors. */
   readonly where: string;
   /** What to do about a file that is not valid. */
   readonly hint?: string;
   /** Today's form. Without it, the caller validates the result. */
   readonly schema?: StoredSchema<Value>;
-  /** Is told what a migration could not carry over, and what the user can do about it. */
-  readonly note?: (sentence: string) => void;
 }
 
 /**
@@ -32,12 +31,18 @@ interface Reading<Value> {
 export function readStored<Value = unknown>(
   name: StoredFormatName,
   content: unknown,
-  { where, hint = "it may be damaged", schema, note = () => undefined }: Reading<Value>,
+  { where, hint = "it may be damaged", schema, ...given }: Reading<Value>,
 ): Value {
   const { version, migrations } = storedFormats[name];
+  const context: MigrationContext = {
+    note: () => undefined,
+    withIncidents: (verdicts) => verdicts,
+    ...given,
+  };
   let current = content as Json;
   const found = version === undefined ? 0 : versionOf(current, version, name, where, hint);
-  for (const { upTo = Infinity, migrate } of migrations) if (found <= upTo) current = migrate(current, note);
+  for (const { upTo = Infinity, migrate } of migrations)
+    if (found <= upTo) current = migrate(current, context);
   if (version !== undefined) current = { ...fieldsOf(current), [version.field]: version.current };
 
   if (schema === undefined) return current as Value;

@@ -1,6 +1,8 @@
 import { readFileSync } from "node:fs";
+import { withIncidents } from "../../checkers/verdicts/incidents/index.ts";
 import { type StoredFormatName, type StoredSchema, readStored } from "../../model/formats/index.ts";
-import { InputError, messageOf } from "../../model/index.ts";
+import { InputError, type Json, messageOf } from "../../model/index.ts";
+import { verdictSchema } from "../schemas/verdict.ts";
 
 /** Reads a JSON file of results, which any release may have written. Throws InputError with this hint. */
 export function readStoredFile<Value>(
@@ -19,5 +21,11 @@ export function readStoredFile<Value>(
         : `cannot be read: ${messageOf(error)}`;
     throw new InputError(`${path}: ${problem}`, hint, error);
   }
-  return readStored(format, content, { where: path, hint, schema });
+  return readStored(format, content, { where: path, hint, schema, withIncidents: groupIfValid });
+}
+
+/** The file's schema reports verdicts that are not valid. */
+function groupIfValid(verdicts: Json): Json {
+  const parsed = verdictSchema.array().safeParse(verdicts);
+  return parsed.success ? (withIncidents(parsed.data) as unknown as Json) : verdicts;
 }

@@ -10,7 +10,7 @@ import { specOfJob } from "../../nightly/plan/jobs-of-plan.ts";
 import { jobId, runJob } from "../../nightly/plan/make-job.ts";
 import { doJob } from "../../nightly/scheduler/do-job.ts";
 import { newestRun, replayCommand } from "../../nightly/scheduler/job-files.ts";
-import type { NightlyRun } from "../../nightly/scheduler/nightly.ts";
+import type { NightlyRun } from "../../nightly/scheduler/nightly-file.ts";
 
 export interface FollowUpOptions {
   /** The release that repeats each failure. */

@@ -20,7 +20,8 @@ import { localExecutor, type JobExecutor } from "../../nightly/scheduler/job-exe
 import { runJobs } from "../../nightly/scheduler/job-scheduler.ts";
 import type { OwnedNightlyState } from "../../nightly/scheduler/journal.ts";
 import { type Capacity, capacityOf, describeCapacity, requireFit } from "../../nightly/scheduler/capacity.ts";
-import { addRetries, openNightlyRun, type NightlyRun } from "../../nightly/scheduler/nightly.ts";
+import type { NightlyRun } from "../../nightly/scheduler/nightly-file.ts";
+import { addRetries, openNightlyRun } from "../../nightly/scheduler/nightly.ts";
 import { retain, retainCoverage } from "../../nightly/scheduler/retention.ts";
 import { earlierNightlyRuns } from "../../nightly/summary/earlier-runs.ts";
 import { nightlyTerminalSummary } from "../../nightly/summary/text.ts";

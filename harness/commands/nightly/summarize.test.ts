@@ -10,7 +10,7 @@ import {
 import { job as jobNamed } from "../../nightly/testing/jobs.ts";
 import type { Job } from "../../nightly/plan/job.ts";
 import { notRun } from "../../nightly/scheduler/job-result.ts";
-import type { NightlyRun } from "../../nightly/scheduler/nightly.ts";
+import type { NightlyRun } from "../../nightly/scheduler/nightly-file.ts";
 import { junitOf } from "../../nightly/summary/junit.ts";
 import { markdownOf } from "../../nightly/summary/markdown.ts";
 import { nightlyTerminalSummary } from "../../nightly/summary/text.ts";

@@ -17,7 +17,7 @@ import { version } from "../../io/terminal/version.ts";
 import type { Job } from "../../nightly/plan/job.ts";
 import { noTimeLeft, notRun } from "../../nightly/scheduler/job-result.ts";
 import type { NightlyRunOutcome } from "../../nightly/scheduler/job-scheduler.ts";
-import type { NightlyRun } from "../../nightly/scheduler/nightly.ts";
+import type { NightlyRun } from "../../nightly/scheduler/nightly-file.ts";
 import { coverageOf } from "../../nightly/summary/coverage.ts";
 import { Triage, type TriageFile, noTriage } from "../../nightly/summary/triage.ts";
 import { asUndecided, openGoals } from "../../nightly/summary/undecided.ts";

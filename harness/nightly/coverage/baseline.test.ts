@@ -6,7 +6,7 @@ import type { Outcome } from "../../../checkers/index.ts";
 import { type CodeCoverage, makeNightlyDirectory } from "../../../results/nightly/index.ts";
 import { summarize } from "../../commands/nightly/summarize.ts";
 import { notRun } from "../scheduler/job-result.ts";
-import type { NightlyRun } from "../scheduler/nightly.ts";
+import type { NightlyRun } from "../scheduler/nightly-file.ts";
 import { retainCoverage } from "../scheduler/retention.ts";
 import { earlierNightlyRuns } from "../summary/earlier-runs.ts";
 import { job } from "../testing/jobs.ts";

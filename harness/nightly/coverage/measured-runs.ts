@@ -8,7 +8,7 @@ import { parseInjection } from "../../schedules/failpoints/injection.ts";
 import { failpointFamily } from "../../schedules/faults/failpoints.ts";
 import type { Job } from "../plan/job.ts";
 import { newestRun } from "../scheduler/job-files.ts";
-import type { NightlyRun } from "../scheduler/nightly.ts";
+import type { NightlyRun } from "../scheduler/nightly-file.ts";
 
 /** A job whose servers had JaCoCo. Its directory has all that is needed, wherever and whenever it ran. */
 export interface MeasuredRun {

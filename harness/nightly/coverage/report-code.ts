@@ -22,7 +22,7 @@ import { shellQuote } from "../../io/terminal/command-line.ts";
 import { specOfJob } from "../plan/jobs-of-plan.ts";
 import { jobId } from "../plan/make-job.ts";
 import { replayCommand } from "../scheduler/job-files.ts";
-import type { NightlyRun } from "../scheduler/nightly.ts";
+import type { NightlyRun } from "../scheduler/nightly-file.ts";
 import type { EarlierNightlyRun } from "../summary/earlier-runs.ts";
 import { chooseBaseline, differencesFrom } from "./baseline.ts";
 import { type MeasuredRun, appliedFaults, executionDataOf, jarsOf, runsByBuild } from "./measured-runs.ts";

@@ -5,8 +5,7 @@ import { InputError } from "../../../model/index.ts";
 import type { Job } from "../plan/job.ts";
 import type { JobOutcome } from "../scheduler/job-result.ts";
 import { jobResultSchema } from "../../../results/nightly/index.ts";
-import { jobSchema } from "../scheduler/nightly-file.ts";
-import type { NightlyRun } from "../scheduler/nightly.ts";
+import { jobSchema, type NightlyRun } from "../scheduler/nightly-file.ts";
 
 /** The messages between a plan and its workers in Redis, and their keys. */
 

@@ -6,7 +6,7 @@ import { version } from "../../io/terminal/version.ts";
 import type { Job } from "../plan/job.ts";
 import type { JobEvents, JobExecutor } from "../scheduler/job-executor.ts";
 import { notRun, type JobOutcome } from "../scheduler/job-result.ts";
-import type { NightlyRun } from "../scheduler/nightly.ts";
+import type { NightlyRun } from "../scheduler/nightly-file.ts";
 import { connectRedis, type QueueAddress } from "./address.ts";
 import { unpackInto } from "./archive.ts";
 import {

@@ -22,7 +22,7 @@ import { localExecutor } from "./job-executor.ts";
 import { notRun } from "./job-result.ts";
 import { runJobs, type NightlyRunOutcome, type JobSchedulerOptions } from "./job-scheduler.ts";
 import { readJournal } from "./journal.ts";
-import type { NightlyRun } from "./nightly.ts";
+import type { NightlyRun } from "./nightly-file.ts";
 
 /** For the tests of time limits: even a busy machine starts a process in this time. */
 const startMsMax = 10_000;

@@ -12,7 +12,7 @@ import { noTimeLeft, notRun, resultOfOrphan, type JobOutcome } from "./job-resul
 import { Journal, type OwnedJournalLine, type OwnedNightlyState } from "./journal.ts";
 import type { Capacity } from "./capacity.ts";
 import { nextJob } from "./next-job.ts";
-import type { NightlyRun } from "./nightly.ts";
+import type { NightlyRun } from "./nightly-file.ts";
 
 /*
  * A nightly run can be interrupted and resumed. A *session* is the part of it that one process of zabcheck

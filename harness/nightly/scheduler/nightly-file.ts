@@ -6,8 +6,19 @@ import { InputError, redactData } from "../../../model/index.ts";
 import { readStoredFile, writeAtomically } from "../../../results/index.ts";
 import { nightlyFiles, topicSchema } from "../../../results/nightly/index.ts";
 import type { Job } from "../plan/job.ts";
-import type { WrittenPlan } from "../plan/plan.ts";
-import type { NightlyRun } from "./nightly.ts";
+import type { NightlyPlan, WrittenPlan } from "../plan/plan.ts";
+
+/** A nightly run on disk: one execution of a plan. */
+export interface NightlyRun {
+  readonly directory: string;
+  readonly name: string;
+  readonly written: WrittenPlan;
+  readonly plan: NightlyPlan;
+  readonly seed: number;
+  readonly startedAt: string;
+  readonly jobs: readonly Job[];
+  readonly zabcheck: string;
+}
 
 export const jobSchema: z.ZodType<Job> = z.object({
   id: z.string().regex(/^[\w.+~-]+$/),

@@ -18,20 +18,8 @@ import type { NightlyPlan, WrittenPlan } from "../plan/plan.ts";
 import { exercisedIn } from "../summary/coverage-gaps.ts";
 import { earlierNightlyRuns } from "../summary/earlier-runs.ts";
 import { readJournal, type OwnedNightlyState } from "./journal.ts";
-import { readNightlyRun, writeNightlyRun } from "./nightly-file.ts";
+import { type NightlyRun, readNightlyRun, writeNightlyRun } from "./nightly-file.ts";
 import { retriesOf } from "./retries.ts";
-
-/** A nightly run on disk: one execution of a plan. */
-export interface NightlyRun {
-  readonly directory: string;
-  readonly name: string;
-  readonly written: WrittenPlan;
-  readonly plan: NightlyPlan;
-  readonly seed: number;
-  readonly startedAt: string;
-  readonly jobs: readonly Job[];
-  readonly zabcheck: string;
-}
 
 export interface NightlyRequest {
   readonly results: string;

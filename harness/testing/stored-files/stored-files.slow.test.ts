@@ -14,7 +14,6 @@ import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import type { Verdict } from "../../../checkers/index.ts";
 import { readExploration, readRunManifest } from "../../../results/index.ts";
 import { type NightlySummary, readPlannedNightlyRun, readSummary } from "../../../results/nightly/index.ts";
-import type { Entry } from "../../../results/page/common/data.ts";
 import { main } from "../../main.ts";
 import { specOfRun } from "../../run/stored-spec.ts";
 import { installed } from "../index.ts";
@@ -122,6 +121,7 @@ const tests: { readonly [name: string]: () => unknown } = {
   },
   async "the list of results"() {
     await expectExit([0], "serve", "--results", stored("zabcheck-results"), "--static", stored("site"));
+    type Entry = { readonly kind: string; readonly problem?: string };
     const { entries } = readJson<{ readonly entries: readonly Entry[] }>(stored("site", "index.json"));
     expect(entries.flatMap(({ problem }) => problem ?? [])).toEqual([]);
     expect(entries.filter(({ kind }) => kind === "nightly")).toMatchObject([

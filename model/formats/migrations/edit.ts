@@ -5,8 +5,16 @@ import { type Json, type JsonObject, fieldsOf, isRecord } from "../../json.ts";
  * than they expect, and the schema then reports it.
  */
 
+/** What a migration needs from the reader of its file. */
+export interface MigrationContext {
+  /** Is told what could not be carried over, and what the user can do about it. */
+  readonly note: (sentence: string) => void;
+  /** `withIncidents` of checkers/, which this module may not import. */
+  readonly withIncidents: Edit;
+}
+
 /** Turns one form of a file into the next. It does not change its argument. */
-export type Migration = (content: Json, note: (sentence: string) => void) => Json;
+export type Migration = (content: Json, context: MigrationContext) => Json;
 
 export type Edit = (value: Json) => Json;
 
@@ -29,7 +37,7 @@ export function renaming(names: { readonly [from: string]: string }): Edit {
   return (value) => {
     if (!isRecord(value)) return value;
     const nameOf = (name: string): string =>
-      Object.hasOwn(names, name) && !(names[name]! in value) ? names[name]! : name;
+      Object.hasOwn(names, name) && !Object.hasOwn(value, names[name]!) ? names[name]! : name;
     return Object.fromEntries(Object.entries(value).map(([name, field]) => [nameOf(name), field]));
   };
 }

@@ -1,8 +1,17 @@
-/* The first form of version 2. The second form has none of the fields that are edited here. */
+/* The first form of version 2. It had other names, and its findings had no incidents. */
 import { type Json, type JsonObject, fieldsOf, isRecord } from "../../json.ts";
-import { type Edit, inFields, inItems, inTurn, objectsOf, renaming, stringsOf } from "./edit.ts";
+import {
+  type Edit,
+  type Migration,
+  inFields,
+  inItems,
+  inTurn,
+  itemsOf,
+  objectsOf,
+  renaming,
+  stringsOf,
+} from "./edit.ts";
 import { dimensionsOfSettings, highId, migrateCommand, withPatchKeys } from "./options.ts";
-import { titleOfName } from "./titles.ts";
 
 export const withTestedCount: Edit = renaming({ struck: "tested" });
 
@@ -10,18 +19,24 @@ const migrateFailpoints = inFields({ run: withTestedCount, build: withTestedCoun
 
 export const migrateEvidence: Edit = inFields({ failpoints: migrateFailpoints });
 
-export const migrateManifest: Edit = inTurn(
-  withDimensions,
-  inFields({
-    command: migrateCommand,
-    report: inFields({ command: migrateCommand }),
-    spec: withPatchKeys,
-    build: renaming({ repairs: "patches" }),
-    failpoints: migrateFailpoints,
-    evidence: migrateEvidence,
-    verdicts: withIncidents,
-  }),
-);
+const withNewNames = inFields({
+  command: migrateCommand,
+  report: inFields({ command: migrateCommand }),
+  spec: withPatchKeys,
+  build: renaming({ repairs: "patches" }),
+  failpoints: migrateFailpoints,
+  evidence: migrateEvidence,
+});
+
+export const migrateManifest: Migration = (content, { withIncidents }) => {
+  const manifest = withNewNames(withDimensions(content));
+  const { kind, verdicts, stoppedNs } = fieldsOf(manifest);
+  const findings = objectsOf(verdicts).flatMap((verdict) => objectsOf(verdict["findings"]));
+  if (kind !== "run" || findings.length === 0 || findings.some((each) => "incident" in each)) return manifest;
+  const quoted = objectsOf(verdicts).flatMap(({ violation }) => objectsOf(fieldsOf(violation)["events"]));
+  const dated = inItems(inFields({ findings: inItems((finding) => withTime(finding, quoted, stoppedNs)) }));
+  return inFields({ verdicts: inTurn(dated, withIncidents) })(manifest);
+};
 
 /** A varied run did not name what it had drawn. A replay would draw again, from today's dimensions. */
 function withDimensions(manifest: Json): Json {
@@ -49,30 +64,16 @@ function drawnSettings(spec: JsonObject, build: Json | undefined): readonly stri
   ].filter((name) => !(name in fieldsOf(spec["set"])));
 }
 
-/** The findings of a verdict with `sameCauseAs` join the incident of the verdict that it names. */
-function withIncidents(verdicts: Json): Json {
-  return inItems((verdict) => {
-    if (!isRecord(verdict) || !("sameCauseAs" in verdict)) return verdict;
-    const { sameCauseAs, ...others } = verdict;
-    const root = objectsOf(verdicts).find(({ name }) => name === sameCauseAs);
-    const cause = objectsOf(root?.["findings"]).find(isNewViolation);
-    const incident = cause && titleOfFinding(cause);
-    if (incident === undefined) return others;
-    const titled: Edit = (finding) =>
-      isRecord(finding) && isNewViolation(finding) ? { ...finding, incident } : finding;
-    return inFields({ findings: inItems(titled) })(others);
-  })(verdicts);
-}
-
-function isNewViolation({ severity, causes, isUnchecked }: JsonObject): boolean {
-  return (
-    (severity === "violation" || severity === "anomaly") && causes === undefined && isUnchecked === undefined
+/**
+ * What the disks showed had no time. It gets that of its last event, or of the first response from its zxid on,
+ * as far as the manifest quotes them. Otherwise it gets the end of the run.
+ */
+function withTime(finding: Json, quoted: readonly JsonObject[], endNs: Json | undefined): Json {
+  if (!isRecord(finding) || "timeNs" in finding) return finding;
+  const last = itemsOf(finding["events"]).at(-1);
+  const showing = quoted.filter(({ index, zxid }) =>
+    last === undefined ? Number(zxid) >= Number(finding["zxid"]) : index === last,
   );
-}
-
-function titleOfFinding({ kind, details }: JsonObject): string | undefined {
-  if (typeof kind !== "string" || kind === "other") return undefined;
-  const { write, servers } = fieldsOf(details);
-  const isOnNoDisk = write !== undefined && Array.isArray(servers) && servers.length === 0;
-  return titleOfName(isOnNoDisk ? "lost-write" : kind);
+  const times = [...showing.map(({ time }) => time), endNs].filter((time) => typeof time === "number");
+  return times.length === 0 ? finding : { ...finding, timeNs: Math.min(...times) };
 }

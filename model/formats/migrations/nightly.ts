@@ -22,9 +22,9 @@ import { migrateTriage } from "./triage.ts";
  */
 const withCoverage: Edit = (run) => (isRecord(run) && "repairs" in run ? { ...run, coverage: true } : run);
 
-export const migrateNightlyRun: Migration = (content, note) =>
+export const migrateNightlyRun: Migration = (content, context) =>
   inFields({
-    plan: inTurn(inFields({ runs: inItems(withCoverage) }), (plan) => migratePlan(plan, note)),
+    plan: inTurn(inFields({ runs: inItems(withCoverage) }), (plan) => migratePlan(plan, context)),
     jobs: inItems(inFields({ words: migrateWords })),
   })(content);
 
@@ -35,9 +35,9 @@ const migrateResult: Edit = inTurn(
 
 export const migrateJournalLine: Edit = inFields({ result: migrateResult });
 
-export const migrateSummary: Migration = (content, note) => {
+export const migrateSummary: Migration = (content, context) => {
   const jobs = objectsOf(fieldsOf(content)["jobs"]);
-  const entries: Edit = (list) => migrateTriage(list, note);
+  const entries: Edit = (list) => migrateTriage(list, context);
   return inFields({
     command: migrateCommand,
     failures: (groups) => (Array.isArray(groups) ? migrateGroups(objectsOf(groups), jobs) : groups),
@@ -73,7 +73,8 @@ function asFailure({ name = null, ...failure }: JsonObject): JsonObject {
 /** A group was one check in one place. Now it is one title in all places. */
 function migrateGroups(groups: readonly JsonObject[], jobs: readonly JsonObject[]): Json {
   const jobsById = new Map(jobs.map((job) => [job["id"], job]));
-  const migrated = groups.map(({ property = null, run: _, ...group }): JsonObject => {
+  const migrated = groups.map((written): JsonObject => {
+    const { property = null, run: _, ...group } = written;
     const own = objectsOf(group["jobs"]).map(({ id }) => fieldsOf(jobsById.get(id)));
     const topics = own.map(({ topic }) => fieldsOf(topic));
     const findings = own

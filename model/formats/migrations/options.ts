@@ -7,7 +7,7 @@ export const withPatchKeys: Edit = renaming({ repairs: "patches", ownRepair: "ow
 /** The `firstId` that the dimension `high-ids` sets. */
 export const highId = 201;
 
-export const migratePlan: Migration = (content, note) => {
+export const migratePlan: Migration = (content, { note }) => {
   if (!isRecord(content)) return content;
   const { record, ...plan } = content;
   if (record === true) note("record has no effect; remove it, and use npm run track-record instead");

@@ -4,7 +4,7 @@ import { type Migration, itemsOf, renaming, stringsOf } from "./edit.ts";
 import { titleOfName } from "./titles.ts";
 
 /** An entry with `findings` becomes one for each incident that they name. */
-export const migrateTriage: Migration = (content, note) =>
+export const migrateTriage: Migration = (content, { note }) =>
   Array.isArray(content) ? itemsOf(content).flatMap((entry) => migrateEntry(entry, note)) : content;
 
 function migrateEntry(entry: Json, note: (sentence: string) => void): readonly Json[] {

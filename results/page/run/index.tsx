@@ -1,8 +1,14 @@
 import type { ComponentChild } from "preact";
 import { useMemo } from "preact/hooks";
-import { describeIncident, isBareVerdict } from "../../../checkers/verdicts/incidents/index.ts";
+import {
+  describeIncident,
+  isBareVerdict,
+  withIncidents,
+} from "../../../checkers/verdicts/incidents/index.ts";
+import type { Verdict } from "../../../checkers/verdicts/verdict.ts";
 import { diskKinds } from "../../../model/findings/index.ts";
 import { readStored } from "../../../model/formats/index.ts";
+import type { Json } from "../../../model/json.ts";
 import type { LogPictures } from "../../store/log-pictures.ts";
 import type { Manifest } from "../../store/manifest.ts";
 import type { CheckedFile, Listing } from "../common/data.ts";
@@ -297,5 +303,7 @@ function hasFile({ files }: Listing, file: string): boolean {
 
 async function readFacts(id: string): Promise<Facts> {
   const facts = await store.json<Facts>(id, "manifest.json");
-  return "notes" in facts ? facts : readStored<Facts>("manifest", facts, { where: "manifest.json" });
+  if ("notes" in facts) return facts;
+  const group = (verdicts: unknown): Json => withIncidents(verdicts as readonly Verdict[]) as unknown as Json;
+  return readStored<Facts>("manifest", facts, { where: "manifest.json", withIncidents: group });
 }
