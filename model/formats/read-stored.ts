@@ -43,7 +43,8 @@ export function readStored<Value = unknown>(
   const found = version === undefined ? 0 : versionOf(current, version, name, where, hint);
   for (const { upTo = Infinity, migrate } of migrations)
     if (found <= upTo) current = migrate(current, context);
-  if (version !== undefined) current = { ...fieldsOf(current), [version.field]: version.current };
+  if (version !== undefined && found < version.current)
+    current = { ...fieldsOf(current), [version.field]: version.current };
 
   if (schema === undefined) return current as Value;
   const parsed = schema.safeParse(current);
