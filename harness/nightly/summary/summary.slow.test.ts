@@ -251,7 +251,7 @@ test("reads back summaries, sorts nightly runs by time, and refuses invalid ones
     expect(readSummary(first!)).toEqual(summary);
     for (const name of ["page", "markdown", "junit"] as const)
       expect(existsSync(join(first!, nightlyFiles[name]))).toBe(true);
-    writeFileSync(join(first!, nightlyFiles.summary), '{"format":"other"}');
+    writeFileSync(join(first!, nightlyFiles.summary), '{"format":"other","formatVersion":3}');
     expect(() => readSummary(first!)).toThrow(/summary\.json: format: /);
   } finally {
     rmSync(results, { recursive: true, force: true });

@@ -327,6 +327,7 @@ const withoutOperations: { readonly [what: string]: Partial<Verdict> } = {
         kind: "hole-in-log",
         severity: "violation",
         blame: { all: ["s2"] },
+        timeNs: 2.5e9,
         zxid: 0x1_0000_00fa,
         events: [],
         summary: "s2 lacks 1:250",
