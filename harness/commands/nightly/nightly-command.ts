@@ -87,16 +87,9 @@ export async function nightlyCommand(
   if (build.distribution !== undefined && flags.queue === undefined && !existsSync(build.distribution))
     throw new InputError(`--distribution: ${build.distribution} does not exist`, "check the path");
   await requireEnvironment(parsed, flags);
-  const { results, seed, fresh } = flags;
+  const request = { name, written, results: flags.results, seed: flags.seed, fresh: flags.fresh === true };
   // `state` exists if an unfinished nightly run of this plan is resumed.
-  const { nightlyRun, state } = await openNightlyRun({
-    results,
-    name,
-    written,
-    seed,
-    fresh: fresh === true,
-    note: printNote,
-  });
+  const { nightlyRun, state } = await openNightlyRun({ ...request, note: printNote });
   const capacity = await capacityFor(nightlyRun, flags);
   const display = await makeDisplay(nightlyRun.jobs.length, state?.results.size ?? 0, flags);
   display.note(
