@@ -8,7 +8,7 @@ const allowedSkips = [
   {
     file: "checkers/histories/linearizability/recorded.test.ts",
     applies: process.env.ZABCHECK_HISTORIES === "none",
-    reason: "ZABCHECK_HISTORIES=none says that this machine lacks the histories of Porcupine and Knossos",
+    reason: "ZABCHECK_HISTORIES names no folder with the histories of Porcupine and Knossos",
   },
 ];
 

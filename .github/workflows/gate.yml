@@ -9,7 +9,7 @@ jobs:
       fail-fast: false
       matrix: { node: [20, 22, 24] }
     # A clone lacks the histories of Porcupine and Knossos (CONTRIBUTING.md).
-    env: { ZABCHECK_HISTORIES: none, CHROMIUM: /usr/bin/google-chrome }
+    env: { CHROMIUM: /usr/bin/google-chrome }
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7

@@ -30,7 +30,7 @@ jobs:
           - { series: defects, node: 22 }
           - { series: soak --minutes 240, node: 24 }
     # A clone lacks the histories of Porcupine and Knossos (CONTRIBUTING.md).
-    env: { ZABCHECK_HISTORIES: none, CHROMIUM: /usr/bin/google-chrome }
+    env: { CHROMIUM: /usr/bin/google-chrome }
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7

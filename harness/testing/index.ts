@@ -101,6 +101,7 @@ async function install(folder: string): Promise<void> {
   await execute(tsc, ["-p", "tsconfig.build.json", "--outDir", join(source, "dist")], {
     cwd: repository,
   });
+  await execute(process.execPath, [join("dist", "harness", "leave-out-main.js")], { cwd: source });
   const vite = join(repository, "node_modules", ".bin", "vite");
   await execute(vite, ["build", "results/page", "--outDir", join(source, "dist", "page")], {
     cwd: repository,
