@@ -1,13 +1,16 @@
 #!/usr/bin/env node
 import { existsSync } from "node:fs";
-import { redact } from "../model/secrets.ts";
+import { printable } from "../model/printable.ts";
 import { exitCodes } from "./io/terminal/exit-codes.ts";
 import { endWithWaitingParent } from "./io/terminal/interruption.ts";
 
 // By default, Node exits with code 1 on an uncaught error. Here, that code means a violation.
 process.on("uncaughtException", (error: unknown) => {
+  // A callback has nobody to throw to, for example if the disk is full. That is no bug.
+  const isExpected = error instanceof Error && ("syscall" in error || "hint" in error);
   const stack = String(error instanceof Error ? error.stack : error);
-  process.stderr.write(`zabcheck: internal error, please report it: ${redact(stack)}\n`);
+  const message = isExpected ? error.message : `internal error, please report it: ${stack}`;
+  process.stderr.write(`zabcheck: ${printable(message)}\n`);
   process.exit(exitCodes.internal);
 });
 

@@ -1,6 +1,7 @@
 import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";
-import { OperationError, redact } from "../../model/index.ts";
+import { printable } from "../../model/printable.ts";
+import { OperationError } from "../../model/index.ts";
 import type { AppliedFault } from "../cluster.ts";
 
 /** How long the command may take. */
@@ -89,7 +90,7 @@ export function inShell(command: string): CallCommand {
     });
     // Its standard output would be mixed with the verdicts.
     for (const output of [child.stdout, child.stderr])
-      createInterface(output).on("line", (line) => process.stderr.write(`${redact(line)}\n`));
+      createInterface(output).on("line", (line) => process.stderr.write(`${printable(line)}\n`));
     const ending = await new Promise((resolve) =>
       child.on("error", resolve).on("exit", (code, signal) => resolve(code ?? signal)),
     );

@@ -82,7 +82,9 @@ test("certificates and names are verified with our own keys, and not with a user
 });
 
 test("refuses what is not a zoo.cfg, and a time that is not a number", () => {
-  expect(() => parseSettings("tickTime=1\n<html>", "zoo.cfg")).toThrow("zoo.cfg:2: expected name=value");
+  expect(() => parseSettings("tickTime=1\n<html>", "zoo.cfg")).toThrow(
+    '"<html>" is not the name of a setting',
+  );
   expect(() => ensembleSettings(undefined, { tickTime: "2s" })).toThrow("tickTime is '2s'");
 });
 
@@ -101,4 +103,18 @@ test("a timeout comes from zoo.cfg, or else from a flag, or else from ZooKeeper"
     observerDelayMs: 200,
     flushDelayMs: 2,
   });
+});
+
+test("a zoo.cfg is read as Java reads it, and can be written again", () => {
+  const text =
+    "! a comment\ntickTime 2000 \r\ninitLimit:5\n4lw.commands.whitelist=srvr,\\\n    mntr\nssl.keyStore.password=a\\\\b\\:c\n";
+  const settings = parseSettings(text, "zoo.cfg");
+  expect(settings).toEqual({
+    tickTime: "2000",
+    initLimit: "5",
+    "4lw.commands.whitelist": "srvr,mntr",
+    "ssl.keyStore.password": "a\\\\b:c",
+  });
+  const lines = Object.entries(settings).map(([name, value]) => `${name}=${value}`);
+  expect(parseSettings(lines.join("\n"), "again")).toEqual(settings);
 });

@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto";
+import { parseZooCfg } from "../../model/zoo-cfg.ts";
 import { InputError } from "../../model/errors.ts";
 import type { EnsembleTimeouts } from "../../model/index.ts";
 import type { ServerBuild, ServerTiming } from "../cluster.ts";
@@ -166,16 +167,15 @@ export function timingOf(settings: Settings): ServerTiming {
   };
 }
 
-/** Reads the lines of a zoo.cfg. Throws InputError with `where` and the line. */
+/** Reads a zoo.cfg. The values can be written into another one as they are. Throws InputError with `where`. */
 export function parseSettings(text: string, where: string): Settings {
-  const entries = text.split(/\r?\n/).flatMap((line, index) => {
-    // As in any Java properties file, "#" and "!" begin comments, and ":" can stand for "=".
-    if (/^\s*([#!].*)?$/.test(line)) return [];
-    const [, name, value] = /^\s*([\w.-]+)\s*[=:]\s*(.*?)\s*$/.exec(line) ?? [];
-    // A backslash at the end would continue the value on the next line, which this reader does not support.
-    if (name === undefined || value === undefined || value.endsWith("\\"))
-      throw new InputError(`${where}:${index + 1}: expected name=value on one line`, "is this a zoo.cfg?");
-    return [[name, value] as const];
+  const entries = [...parseZooCfg(text)].map(([name, value]) => {
+    if (!/^[\w.-]+$/.test(name))
+      throw new InputError(
+        `${where}: ${JSON.stringify(name.slice(0, 60))} is not the name of a setting`,
+        "is this a zoo.cfg?",
+      );
+    return [name, value.replaceAll("\\", "\\\\").replaceAll("\n", "\\n").replaceAll("\r", "\\r")] as const;
   });
   return Object.fromEntries(entries);
 }

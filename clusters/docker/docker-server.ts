@@ -2,6 +2,7 @@ import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Container } from "dockerode";
+import { parseZooCfg } from "../../model/zoo-cfg.ts";
 import { OperationError, type ProcessFact } from "../../model/index.ts";
 import type { ServerName } from "../../model/server-names.ts";
 import { inParallel } from "./all.ts";
@@ -344,7 +345,8 @@ export class DockerServer {
     if (!this.#hasMembersFile) return true;
     const files = await this.files.read("/conf", isConfiguration);
     // After a reconfig, zoo.cfg may name another file with the members than the initial one.
-    const path = /^dynamicConfigFile=\/?(.+)$/m.exec(String(files["conf/zoo.cfg"]))?.[1] ?? membersFile;
+    const path =
+      parseZooCfg(String(files["conf/zoo.cfg"])).get("dynamicConfigFile")?.replace(/^\//, "") ?? membersFile;
     const members = files[path] ?? (await this.files.read(`/${path}`, (name) => name === path))[path];
     return new RegExp(`^server\\.${this.plan.id}=`, "m").test(String(members));
   }

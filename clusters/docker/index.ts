@@ -34,3 +34,4 @@ export { releaseOfJars } from "./images/class-path.ts";
 export type { Engine } from "./engine.ts";
 export { type EngineResources, engineResources } from "./engine.ts";
 export { prepareImages, releaseToUpgradeFrom } from "./prepare-images.ts";
+export { tryLock } from "./lock.ts";

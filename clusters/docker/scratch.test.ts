@@ -72,7 +72,7 @@ test("takes over the lock of a dead process, and times out for a running one", a
     () => (waited += 1),
     () => Promise.resolve(),
   );
-  expect(waited).toBe(1);
+  expect(waited).toBe(0);
   expect(existsSync(lock)).toBe(false);
   mkdirSync(lock);
   writeFileSync(join(lock, "owner.json"), JSON.stringify(thisOwner()));

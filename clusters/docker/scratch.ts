@@ -4,8 +4,6 @@ import {
   mkdirSync,
   mkdtempSync,
   readdirSync,
-  readFileSync,
-  renameSync,
   rmSync,
   statSync,
   writeFileSync,
@@ -14,7 +12,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { OperationError } from "../../model/index.ts";
-import { livenessOf, type Liveness, type Owner, ownerSchema, thisOwner } from "./owner.ts";
+import { ownerFile, readOwner, tryLock } from "./lock.ts";
+import { livenessOf, type Liveness, thisOwner } from "./owner.ts";
 
 /**
  * Folders that are needed only while a process runs: a run's journal, or an incomplete image. Each names its
@@ -43,7 +42,7 @@ export function scratchRoot(): string {
 /** Creates a scratch folder that belongs to this process. Its name begins with `kind`. */
 export function makeScratch(kind: string): string {
   const folder = mkdtempSync(join(scratchRoot(), `${kind}-`));
-  writeFileSync(join(folder, "owner.json"), JSON.stringify(thisOwner()));
+  writeFileSync(join(folder, ownerFile), JSON.stringify(thisOwner()));
   return folder;
 }
 
@@ -73,14 +72,6 @@ export function listScratch(): readonly { readonly folder: string; readonly live
     });
 }
 
-function readOwner(folder: string): Owner | undefined {
-  try {
-    return ownerSchema.parse(JSON.parse(readFileSync(join(folder, "owner.json"), "utf8")));
-  } catch {
-    return undefined;
-  }
-}
-
 function livenessOfNameless(folder: string): Liveness {
   try {
     return Date.now() - statSync(folder).mtimeMs > namelessMsMax ? "dead" : "unknown";
@@ -104,7 +95,8 @@ export async function whileLocked<T>(
 ): Promise<T> {
   const lock = join(scratchRoot(), `lock-${name.replaceAll(/[^\w.-]/g, "_")}`);
   const deadline = Date.now() + waitMsMax;
-  for (let hasWaited = false; !takeLock(lock); hasWaited = true) {
+  let attempt = await tryLock(lock);
+  for (let hasWaited = false; "holder" in attempt; hasWaited = true) {
     if (!hasWaited) onWait();
     if (Date.now() > deadline) {
       throw new OperationError(
@@ -114,36 +106,11 @@ export async function whileLocked<T>(
       );
     }
     await sleep(lockPollMs);
+    attempt = await tryLock(lock);
   }
   try {
     return await work();
   } finally {
-    rmSync(lock, { recursive: true, force: true });
+    attempt.release();
   }
-}
-
-/**
- * Moves a folder that contains its owner's name into place. This is atomic, because renaming onto a folder
- * that is not empty fails.
- */
-function takeLock(lock: string): boolean {
-  const own = makeScratch("taking");
-  try {
-    renameSync(own, lock);
-    return true;
-  } catch {
-    rmSync(own, { recursive: true, force: true });
-  }
-  const holder = readOwner(lock);
-  if (holder !== undefined && livenessOf(holder) === "dead") {
-    // Several processes may see the same dead holder. They all move the lock to the same name, and the moved
-    // folder stays until the next sweep. So a slow one fails, instead of moving the next holder's lock.
-    try {
-      renameSync(lock, `${lock}-of-${holder.pid}-${holder.start}`);
-    } catch {
-      // Another process did.
-    }
-  }
-  // Even after a dead holder's lock was moved away, the caller has to try again.
-  return false;
 }

@@ -1,3 +1,4 @@
+import type { Event } from "../../model/history/index.ts";
 import { readClocks, timeoutsOf } from "../../clusters/index.ts";
 import type { ClockReading, Cluster } from "../../clusters/cluster.ts";
 import {
@@ -69,6 +70,9 @@ export class RunContext {
   #phase: Phase = { kind: "working" };
   /** Independent of the phase: the final reads are still recorded after the clients have stopped. */
   #isHistoryClosed = false;
+  /** Why the history could not be written. It ends there. */
+  #writeError: { readonly error: unknown } | undefined;
+  #events = 0;
   #isIdle = false;
   #operations = 0;
   /** For each open connection of our clients: the function that ends it. */
@@ -168,7 +172,7 @@ export class RunContext {
     for (const end of this.connections) end();
   }
 
-  /** Hangs up, so that no event arrives later, and closes the history. */
+  /** Hangs up, so that no event arrives later, and closes the history. Throws like `requireHistory`. */
   close(): void {
     try {
       this.hangUp();
@@ -177,6 +181,12 @@ export class RunContext {
       this.#roles.stop();
       this.recorder.close();
     }
+    this.requireHistory();
+  }
+
+  /** Throws OperationError if an event could not be written. */
+  requireHistory(): void {
+    if (this.#writeError !== undefined) throw this.#writeError.error;
   }
 
   /** The number of operations so far. */
@@ -212,12 +222,24 @@ export class RunContext {
     // Notes and failures of programs and faults may quote a command with a secret in it. All other events
     // must reach the checks unchanged.
     const mayQuote = !isRequest && (event.type === "info" || event.type === "fail");
-    const recorded = this.recorder.append({ time: this.now(), ...(mayQuote ? redactData(event) : event) });
+    const recorded = this.#append({ time: this.now(), ...(mayQuote ? redactData(event) : event) });
     this.tally.add(recorded);
     this.#roles.see(recorded);
 
     const isCounted = this.options.hasPrograms === true ? !isRequest : isRequest;
     if (isCounted && event.type === "invoke") this.#operations++;
+  }
+
+  /** Many callers are callbacks, which have nobody to throw to. So a failed write ends the workload instead. */
+  #append(recorded: Recorded): Event {
+    const index = this.#events++;
+    try {
+      if (this.#writeError === undefined) return this.recorder.append(recorded);
+    } catch (error) {
+      this.#writeError = { error };
+      this.stop();
+    }
+    return { index, ...recorded };
   }
 
   /**

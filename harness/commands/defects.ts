@@ -10,7 +10,7 @@ import {
 } from "../../model/index.ts";
 import { releaseLines, upgradeLines } from "../defects/table-text.ts";
 import { compareDefects, defectsOf } from "../defects/table.ts";
-import { printJson, print } from "../io/terminal/command-line.ts";
+import { printNote, printJson, print } from "../io/terminal/command-line.ts";
 import { hintOfNames } from "../io/terminal/names.ts";
 
 interface DefectsFlags {
@@ -32,8 +32,7 @@ export function defineDefects(command: Command): void {
 function defectsCommand(lists: readonly string[], flags: DefectsFlags): void {
   const asked = lists.flatMap((list) => list.split(",")).map(resolveRelease);
   // The user must learn if another release stands in for the given one.
-  for (const line of asked.flatMap(({ given }) => describeSubstitution(given) ?? []))
-    process.stderr.write(`${line}\n`);
+  for (const line of asked.flatMap(({ given }) => describeSubstitution(given) ?? [])) printNote(line);
 
   const listed = asked.length === 0 ? [resolveRelease(defaultRelease)] : asked;
   const shown = listed.map(({ given, known }) => ({ release: given, defects: defectsOf(known) }));

@@ -123,7 +123,6 @@ export async function storeReproduction(
   });
   writeAtomically(join(directory.path, defectFile), defectMarkdown(report));
   await renderRun(directory.path);
-  directory.link();
   return directory;
 }
 

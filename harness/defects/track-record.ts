@@ -1,7 +1,8 @@
 import { createHash } from "node:crypto";
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { z } from "zod";
+import { writeAtomically } from "../../results/store/index.ts";
 import { packagePath, runTool } from "../../clusters/index.ts";
 import { type Defect, InputError, type Reproduction, isServerDefect } from "../../model/index.ts";
 import { type RunExcerpt, runExcerptSchema } from "../../results/index.ts";
@@ -186,7 +187,7 @@ export async function openTrackRecord(
         series: [...before.series, { date, commit, ...series }],
         excerpt: excerpt ?? before.excerpt,
       };
-      writeFileSync(join(into, `${name}.json`), formatTrackRecord(after));
+      writeAtomically(join(into, `${name}.json`), formatTrackRecord(after));
     },
   };
 }

@@ -1,4 +1,4 @@
-import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import { resolve } from "node:path";
 import { readHistory, storedVerdict } from "../../checkers/index.ts";
 import { checkedToEnd } from "../../checkers/verdicts/verdict.ts";
@@ -66,7 +66,7 @@ export interface RunEnvironment {
    * The end of the counterexample that the run's steps follow. The page shows it beside the servers' logs.
    */
   readonly model?: ModelPicture | undefined;
-  /** The search that has chosen this run. It links the run if it keeps it. */
+  /** The search that has chosen this run. */
   readonly search?: RunManifest["search"];
   /** False if nobody will look at the run, as for the trials of a search. */
   readonly report?: boolean;
@@ -78,7 +78,7 @@ export interface RunEnvironment {
  * left behind). The cluster is always stopped. If that fails, the manifest has a warning beside the verdicts.
  */
 export async function performRun(request: PreparedRun, environment: RunEnvironment): Promise<RunResult> {
-  const { progress, model, search, report = true } = environment;
+  const { progress, model, report = true } = environment;
   try {
     const { directory, injectionCounts } = await recordRun(request, environment);
     await checkRun(request, directory, progress, model);
@@ -88,7 +88,6 @@ export async function performRun(request: PreparedRun, environment: RunEnvironme
       progress.phase("writing the report");
       await renderRun(directory.path);
     }
-    if (search === undefined) directory.link();
     return { directory: directory.path, history: directory.file("history"), manifest: directory.manifest };
   } finally {
     progress.done();
@@ -259,6 +258,7 @@ async function recordHistory(
     if (isTimed) stopWatching = context.recordProcesses();
     await setUp(request, context);
     const worked = await runWorkload(request, context, { directory, progress, seenMessages });
+    context.requireHistory();
     const { faults, settles } = worked;
     injectionCounts = worked.injectionCounts;
     progress.phase("undoing any faults, and reading from every server");
@@ -315,11 +315,15 @@ const textLogName = /\.(?:log|out)\b[\d.-]*$/;
 /** Logs are evidence, but a run is useful without them. */
 async function collect(cluster: Cluster, directory: RunDirectory): Promise<void> {
   const folder = directory.file("servers");
+  // Half a disk looks like lost writes, so this file must exist first, whatever ends the collection.
+  const missing = directory.file("serversMissing");
+  writeAtomically(missing, "the collection has not finished\n");
   try {
     mkdirSync(folder, { recursive: true });
     await cluster.collect(folder);
+    rmSync(missing);
   } catch (error) {
-    writeFileSync(`${folder}-missing.txt`, `${redact(messageOf(error))}\n`);
+    writeAtomically(missing, `${redact(messageOf(error))}\n`);
   }
   redactLogs(folder);
 }

@@ -160,7 +160,6 @@ class Search {
     const directory = RunDirectory.open(result.directory);
     this.#warnings.forEach(warningsTo(directory));
     if (report) await renderRun(result.directory);
-    directory.link();
     return { ...result, manifest: directory.manifest };
   }
 

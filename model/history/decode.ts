@@ -9,6 +9,7 @@ import {
   type Partiality,
 } from "./encode.ts";
 import type { Event } from "./events.ts";
+import { LineSplitter } from "./line-splitter.ts";
 import { integerOf, parseExactJson } from "./long-integers.ts";
 import { HistoryRules } from "./operations.ts";
 import { anEvent, validateEvent } from "./validate-event.ts";
@@ -46,34 +47,9 @@ export interface LineSink {
 
 const lineFeed = 10;
 
-/** The pieces of a line whose line feed has not arrived yet. */
-class UnfinishedLine {
-  #pieces: Uint8Array[] = [];
-  byteLength = 0;
-
-  append(piece: Uint8Array): void {
-    this.#pieces.push(piece);
-    this.byteLength += piece.length;
-  }
-
-  /** Returns the pieces joined together, and starts a new line. */
-  take(): Uint8Array {
-    const line = new Uint8Array(this.byteLength);
-    let offset = 0;
-    for (const piece of this.#pieces) {
-      line.set(piece, offset);
-      offset += piece.length;
-    }
-
-    this.#pieces = [];
-    this.byteLength = 0;
-    return line;
-  }
-}
-
 /**
  * Cuts chunks of bytes into the lines of a history. Chunks may have any size and end anywhere; at most one
- * unfinished line is kept. Call `end` after the last chunk.
+ * unfinished line is kept. Empty lines are skipped. Call `end` after the last chunk.
  *
  * Throws InputError, which names file, line and what was expected, for a line that is not an event. A torn
  * last line is not an error: `end` returns it.
@@ -88,7 +64,8 @@ export class HistoryLines {
   readonly #sink: LineSink;
   readonly #normalize: DecoderOptions["normalize"];
   readonly #utf8: InstanceType<typeof TextDecoder>;
-  readonly #unfinished = new UnfinishedLine();
+  readonly #splitter: LineSplitter;
+  #hasHeader = false;
   #line = 0;
   /** The file offset of the next bytes to split. */
   #offset = 0;
@@ -102,9 +79,15 @@ export class HistoryLines {
     this.#sink = sink;
     this.#normalize = options.normalize;
     this.#utf8 = new TextDecoder("utf-8", { fatal: options.isLenient !== true });
+    this.#splitter = new LineSplitter(this.#lineBytesMax, {
+      lines: (bytes) => this.#readLines(bytes),
+      tooLong: () => {
+        throw this.#tooLong(this.#line + 1);
+      },
+    });
   }
 
-  /** The number of the last line that was read. The header is line 1. */
+  /** The number of the last line that was read. */
   get line(): number {
     return this.#line;
   }
@@ -119,35 +102,18 @@ export class HistoryLines {
     return `${this.#file}:${this.#line}`;
   }
 
-  /** A chunk has up to three parts: the end of the unfinished line, whole lines, and the start of another. */
   write(chunk: Uint8Array): void {
-    const lastFeed = chunk.lastIndexOf(lineFeed);
-    if (lastFeed === -1) {
-      this.#keepUnfinished(chunk);
-      return;
-    }
-
-    const firstFeed = chunk.indexOf(lineFeed);
-    this.#checkRoomInLine(firstFeed);
-    let wholeLinesAt = 0;
-    if (this.#unfinished.byteLength > 0) {
-      this.#unfinished.append(chunk.subarray(0, firstFeed));
-      this.#readLines(this.#unfinished.take());
-      wholeLinesAt = firstFeed + 1;
-    }
-
-    if (wholeLinesAt <= lastFeed) this.#readLines(chunk.subarray(wholeLinesAt, lastFeed));
-    this.#keepUnfinished(chunk.subarray(lastFeed + 1));
+    this.#splitter.write(chunk);
   }
 
   end(): TornLine | undefined {
-    const rest = this.#unfinished.take();
-    if (rest.length === 0) {
-      if (this.#line === 0) throw this.#errorAt(1, "the file is empty; expected a history");
+    const rest = this.#splitter.takeRest();
+    const text = this.#textOf(rest);
+    if (text?.trim() === "") {
+      if (!this.#hasHeader) throw this.#errorAt(1, "the file is empty; expected a history");
       return undefined;
     }
 
-    const text = this.#textOf(rest);
     // A whole event that only lacks its line feed is kept; no proper prefix of a line is valid JSON.
     if (text !== undefined && parseOrUndefined(text) !== undefined) {
       this.#lineAt = this.#offset;
@@ -156,20 +122,8 @@ export class HistoryLines {
     }
 
     const isTornHeader = text !== undefined && encodeHeader().startsWith(text);
-    if (this.#line === 0 && !isTornHeader) throw this.#noHeader();
+    if (!this.#hasHeader && !isTornHeader) throw this.#noHeader();
     return { line: this.#line + 1, bytes: rest.length };
-  }
-
-  #keepUnfinished(piece: Uint8Array): void {
-    if (piece.length === 0) return;
-    this.#checkRoomInLine(piece.length);
-    // The piece is kept beyond this call, so it is copied in case the caller reuses its chunk.
-    // `slice` would not do: that of a Node Buffer shares the memory.
-    this.#unfinished.append(new Uint8Array(piece));
-  }
-
-  #checkRoomInLine(moreBytes: number): void {
-    if (this.#unfinished.byteLength + moreBytes > this.#lineBytesMax) throw this.#tooLong(this.#line + 1);
   }
 
   /** Reads bytes that hold whole lines only, without the last line feed. */
@@ -185,7 +139,7 @@ export class HistoryLines {
 
   #readLineByLine(bytes: Uint8Array): void {
     let from = 0;
-    // At `from === bytes.length` there is one more line, an empty one, which must be reported as an error.
+    // At `from === bytes.length` there is one more line, an empty one, which counts too.
     while (from <= bytes.length) {
       this.#lineAt = this.#offset + from;
       const end = this.#offerToSink(bytes, from) ?? this.#decodeLine(bytes, from);
@@ -195,7 +149,7 @@ export class HistoryLines {
 
   /** The end of a line that the sink recognised; undefined if it did not. The header is never offered. */
   #offerToSink(bytes: Uint8Array, from: number): number | undefined {
-    if (this.#line === 0 || this.#sink.recognise === undefined) return undefined;
+    if (!this.#hasHeader || this.#sink.recognise === undefined) return undefined;
     // The line is counted first, because an error of the sink names the current line.
     this.#line++;
     const end = this.#sink.recognise(bytes, from);
@@ -228,7 +182,9 @@ export class HistoryLines {
     this.#line++;
     if (text.length > this.#lineBytesMax) throw this.#tooLong(this.#line);
     const parsed = parseOrUndefined(text);
-    if (this.#line === 1) {
+    if (parsed === undefined && text.trim() === "") return;
+    if (!this.#hasHeader) {
+      this.#hasHeader = true;
       this.#readHeader(parsed);
       return;
     }

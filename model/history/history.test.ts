@@ -106,7 +106,7 @@ describe("history", () => {
     expect(bad("{")).toBe(
       "h.jsonl:4: this is not valid JSON; expected an event in JSON: {index, time, process, type, f, value}",
     );
-    expect(bad("")).toMatch(/^h.jsonl:4: this is not valid JSON/);
+    expect(bad("\n{")).toMatch(/^h.jsonl:5: this is not valid JSON/);
     expect(bad("[]")).toMatch(/not an object/);
     expect(with_({ index: -1 })).toBe("h.jsonl:4: index is -1; expected a non-negative integer");
     expect(with_({ index: 1 })).toMatch(/^h.jsonl:4: index 1 follows index 1/);

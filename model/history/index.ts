@@ -9,3 +9,4 @@ export * from "./processes.ts";
 export * from "./fault-events.ts";
 
 export * from "./captures.ts";
+export { LineSplitter } from "./line-splitter.ts";

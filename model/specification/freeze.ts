@@ -5,20 +5,36 @@ import { fieldOrderOf, hashOf, partsOf, type Value } from "./value.ts";
 
 /**
  * Makes a value and everything in it immutable. A model that changes one in place then throws an error and
- * damages nothing. Throws ModelError as `canonical` does.
+ * damages nothing. Throws ModelError as `canonical` does, and for a value that is nested too deeply.
  */
 export function freeze<T extends Value>(value: T): T {
-  if (typeof value !== "object" || value === null || isFrozen(value)) return value;
+  freezeLevels(value);
+  return value;
+}
+
+/** Values are copied, compared and printed by recursion. */
+const valueDepthMax = 200;
+
+/** Returns the number of levels that the value has. */
+function freezeLevels(value: Value): number {
+  if (typeof value !== "object" || value === null) return 0;
+  if (isFrozen(value)) return WithMemo.depth(value);
   const parts = partsOf(value);
-  for (let i = 0; i < parts.length; i++) freeze(parts[i] as Value);
+  let depth = 1;
+  for (let i = 0; i < parts.length; i++) depth = Math.max(depth, 1 + freezeLevels(parts[i] as Value));
+  if (depth > valueDepthMax)
+    throw new ModelError(
+      `makes a value with more than ${valueDepthMax} nested levels: does each step wrap it once more?`,
+    );
   if (isCollection(value)) disableMutators(value);
   // The constructor of WithMemo stores the hashes in `value` itself. A value that the model has already
   // passed to `Object.freeze` gets no memo.
   if (Object.isExtensible(value)) {
     const { lo, hi } = hashOf(value);
-    new WithMemo(value, lo, hi, fieldOrderOf(value));
+    new WithMemo(value, lo, hi, fieldOrderOf(value), depth);
   }
-  return Object.freeze(value);
+  Object.freeze(value);
+  return depth;
 }
 
 /** `Object.freeze` does not stop `set.add(x)`. So an own property that throws hides each such method. */

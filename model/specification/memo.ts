@@ -13,7 +13,7 @@ class Existing {
  * them. `new WithMemo(value, ...)` creates no object: it adds the fields to `value` itself.
  *
  *     const list = [1, 2];
- *     new WithMemo(list, lo, hi, fieldOrder);
+ *     new WithMemo(list, lo, hi, fieldOrder, 1);
  *     WithMemo.has(list);    // true
  *     Reflect.ownKeys(list); // still "0", "1" and "length"
  */
@@ -21,13 +21,15 @@ export class WithMemo extends Existing {
   readonly #lo: number;
   readonly #hi: number;
   readonly #fieldOrder: number;
+  readonly #depth: number;
   #text: string | undefined;
 
-  constructor(value: object, lo: number, hi: number, fieldOrder: number) {
+  constructor(value: object, lo: number, hi: number, fieldOrder: number, depth: number) {
     super(value);
     this.#lo = lo;
     this.#hi = hi;
     this.#fieldOrder = fieldOrder;
+    this.#depth = depth;
   }
 
   /** True if a value has these fields. The other functions need them. */
@@ -44,6 +46,11 @@ export class WithMemo extends Existing {
   /** The hash of the order of the value's fields, as `fieldOrderOf` (value.ts) has computed it. */
   static fieldOrder(value: object): number {
     return (value as WithMemo).#fieldOrder;
+  }
+
+  /** The number of levels of the value: 1 if it has only atoms as parts. */
+  static depth(value: object): number {
+    return (value as WithMemo).#depth;
   }
 
   /** The text, which is computed when it is first needed. */

@@ -4,7 +4,7 @@ import { greatest, isMeasuring, measuring } from "./measure.ts";
 import { permute } from "./permute.ts";
 import { ModelError } from "./model-error.ts";
 import { freeze } from "./freeze.ts";
-import { canonical, setOf } from "./value.ts";
+import { type Value, canonical, setOf } from "./value.ts";
 
 const [one, two] = clients(2, { symmetric: true }).members;
 const [server] = servers(1, { symmetric: true }).members;
@@ -68,4 +68,10 @@ describe("a measure", () => {
     expect(witnesses.every(({ name }) => isMeasuring([measure], name))).toBe(true);
     expect(isMeasuring([measure], "SomebodyLeads")).toBe(false);
   });
+});
+
+it("a value may have 200 levels, also if each step adds one", () => {
+  let value: Value = 0;
+  for (let level = 1; level <= 200; level++) value = freeze([value]);
+  expect(() => freeze({ value })).toThrow("more than 200 nested levels");
 });

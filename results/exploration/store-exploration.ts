@@ -4,7 +4,8 @@ import type { Trace } from "../../checkers/models/exploration/index.ts";
 import { worst } from "../../checkers/verdicts/verdict.ts";
 import { InputError } from "../../model/index.ts";
 import type { Manifest, ExplorationManifest } from "../store/manifest.ts";
-import { RunDirectory, writeAtomically, refuseSpecialFiles } from "../store/run-directory.ts";
+import { RunDirectory, refuseSpecialFiles } from "../store/run-directory.ts";
+import { writeAtomically } from "../store/write-file.ts";
 import { manifestOf } from "./exploration-log.ts";
 import type { KeptExploration } from "./kept-exploration.ts";
 
@@ -45,7 +46,6 @@ export function storeExploration(
   if (trace !== null) writeAtomically(join(run.path, files.trace), `${JSON.stringify(trace)}\n`);
   // Live readers load the files once the manifest says that the exploration has ended.
   run.update(manifest);
-  run.link();
   return run.path;
 }
 

@@ -1,13 +1,6 @@
-import {
-  constants,
-  copyFileSync,
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  writeFileSync,
-} from "node:fs";
+import { constants, copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join, resolve, sep } from "node:path";
+import { writeAtomically } from "../store/index.ts";
 import { InputError } from "../../model/index.ts";
 import { unwritable } from "../store/folders.ts";
 import { readPageFiles, servedDocument, type PageFiles } from "./page-files.ts";
@@ -27,7 +20,7 @@ export function writeSite(reader: StoreReader, folder: string, page: PageFiles =
   }
   const write = (path: string, text: string): void => {
     mkdirSync(dirname(join(target, path)), { recursive: true });
-    writeFileSync(join(target, path), text);
+    writeAtomically(join(target, path), text);
   };
   const copy = (id: string): void => {
     const listing = reader.listing(id);

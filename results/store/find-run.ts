@@ -13,7 +13,10 @@ const runName = /^\d{8}T\d{6}Z-[\w.-]+$/;
 export function findRun(name: string, root: string): string {
   const [found, other] = matchingRuns(name, root);
   if (found === undefined && name === "latest")
-    throw new InputError(`no run is kept in ${root}`, "make one: zabcheck run register");
+    throw new InputError(
+      `${root} has no latest run`,
+      "make one, such as with zabcheck run register, or name a run's directory",
+    );
   if (found === undefined)
     throw new InputError(
       `${name}: this is not the directory of a run`,

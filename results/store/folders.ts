@@ -1,4 +1,4 @@
-import { mkdirSync, renameSync, rmSync, symlinkSync } from "node:fs";
+import { mkdirSync, readlinkSync, renameSync, rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { OperationError, messageOf } from "../../model/index.ts";
 
@@ -21,7 +21,7 @@ export function makeNew(folder: string, name: string): string {
   throw new Error(`a thousand runs named ${name}`);
 }
 
-/** Replaces a link by renaming, so two runs that end at the same time leave one valid link. */
+/** Replaces a link by renaming, so two runs that begin at the same time leave one valid link. */
 export function pointTo(link: string, target: string): void {
   const draft = `${link}.${process.pid}.tmp`;
   try {
@@ -29,16 +29,26 @@ export function pointTo(link: string, target: string): void {
     renameSync(draft, link);
   } catch {
     rmSync(draft, { force: true });
+    // No link is better than one to an earlier run.
+    removeLinkTo(link);
+  }
+}
+
+/** Removes a link if it has this target, or any if none is given. */
+export function removeLinkTo(link: string, target?: string): void {
+  try {
+    const found = readlinkSync(link);
+    if (found === (target ?? found)) rmSync(link);
+  } catch {
+    // There is no such link.
   }
 }
 
 /** The error for a results folder that cannot be written. */
 export function unwritable(folder: string, error: unknown): OperationError {
-  // Node ends its message with the call and the path: ", mkdir '/results'".
-  const reason = error instanceof Error ? error.message.replace(/, \w+ '.*$/, "") : String(error);
   return new OperationError(
     "unwritable",
-    `${folder}: cannot be written: ${reason}`,
+    `${folder}: cannot be written: ${reasonOf(error)}`,
     "choose another folder with --results DIR",
     error,
   );
@@ -51,7 +61,11 @@ export function whileWriting<T>(path: string, hint: string, step: () => T): T {
   try {
     return step();
   } catch (error) {
-    const reason = messageOf(error);
-    throw new OperationError("unwritable", `${path}: ${reason}`, hint, error);
+    throw new OperationError("unwritable", `${path}: cannot be written: ${reasonOf(error)}`, hint, error);
   }
+}
+
+/** Node ends its message with the call and the path: ", mkdir '/results'". */
+function reasonOf(error: unknown): string {
+  return messageOf(error).replace(/, \w+(?: '.*)?$/, "");
 }

@@ -15,7 +15,6 @@ function resultsFolder(): string {
 test("the link 'latest' gives its present target, also with the slash that a shell's completion adds", () => {
   const root = resultsFolder();
   const run = RunDirectory.create(root, manifestFor());
-  run.link();
 
   expect(findRun("latest", root)).toBe(run.path);
   expect(findRun(`${root}/latest/`, root)).toBe(run.path);
@@ -25,7 +24,6 @@ test("a run is found by its name, also inside a nightly run, unless another run 
   const root = resultsFolder();
   const manifest = manifestFor();
   const job = RunDirectory.create(join(root, "nightly-docker/20260101T120000Z-1/runs/job"), manifest);
-  job.link();
   const name = basename(job.path);
   expect(findRun(name, root)).toBe(job.path);
 

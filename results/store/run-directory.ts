@@ -6,14 +6,13 @@ import {
   renameSync,
   rmdirSync,
   rmSync,
-  writeFileSync,
 } from "node:fs";
-import { basename, dirname, join, resolve } from "node:path";
-import { InputError, redactData } from "../../model/index.ts";
-import { makeNew, pointTo, stampOf, unwritable } from "./folders.ts";
+import { dirname, join, relative, resolve } from "node:path";
+import { InputError, type Json, redactData } from "../../model/index.ts";
+import { makeNew, pointTo, removeLinkTo, stampOf, unwritable } from "./folders.ts";
 import { manifestSchema } from "./manifest-schema.ts";
 import type { Manifest, RunManifest } from "./manifest.ts";
-import { readStoredFile } from "./stored-file.ts";
+import { writeAtomically } from "./write-file.ts";
 
 /** The files and folders in a run's directory. */
 export const runFiles = {
@@ -22,6 +21,8 @@ export const runFiles = {
   messages: "messages.log",
   disks: "disks.log",
   servers: "servers",
+  /** Exists unless the collection of `servers` has succeeded, if it has begun. */
+  serversMissing: "servers-missing.txt",
   restores: "restores",
   jars: "jars",
   crashStates: "crash-states.json",
@@ -49,19 +50,22 @@ export class RunDirectory<Kind extends Manifest = RunManifest> {
   }
 
   /**
-   * Creates `<root>/<scenario>/<time>-<seed>/` and writes the manifest. Throws OperationError if the folder
-   * cannot be created or written.
+   * Creates `<root>/<scenario>/<time>-<seed>/`, makes it the latest run, and writes the manifest. Throws
+   * OperationError if the folder cannot be created or written.
    */
   static create<Kind extends Manifest>(root: string, manifest: Kind): RunDirectory<Kind> {
     const folder = join(resolve(root), fileName(manifest.scenario));
+    let run: RunDirectory<Kind>;
     try {
       mkdirSync(folder, { recursive: true });
-      const run = new RunDirectory(makeNew(folder, nameOf(manifest)), manifest);
-      run.#write();
-      return run;
+      run = new RunDirectory(makeNew(folder, nameOf(manifest)), manifest);
     } catch (error) {
       throw unwritable(folder, error);
     }
+    // Whatever becomes of this run, `latest` must not pass an earlier one off as it.
+    run.#link();
+    run.#write();
+    return run;
   }
 
   get path(): string {
@@ -79,25 +83,25 @@ export class RunDirectory<Kind extends Manifest = RunManifest> {
   /** Replaces fields of the manifest atomically. */
   update(change: Partial<Kind>): void {
     this.#manifest = { ...this.#manifest, ...change };
-    try {
-      this.#write();
-    } catch (error) {
-      throw unwritable(this.path, error);
-    }
+    this.#write();
   }
 
-  /**
-   * Points `<root>/latest` and `<root>/<scenario>/latest` to this run. If a link cannot be created, the run
-   * is kept anyway.
-   */
-  link(): void {
+  /** `<root>/<scenario>/latest` and `<root>/latest`, each with its target for this run. */
+  get #links(): readonly (readonly [link: string, target: string])[] {
     const scenario = dirname(this.path);
-    pointTo(join(scenario, "latest"), basename(this.path));
-    pointTo(join(dirname(scenario), "latest"), join(basename(scenario), basename(this.path)));
+    return [scenario, dirname(scenario)].map((folder) => [
+      join(folder, "latest"),
+      relative(folder, this.path),
+    ]);
+  }
+
+  /** If a link cannot be created, the run is kept anyway. */
+  #link(): void {
+    for (const [link, target] of this.#links) pointTo(link, target);
   }
 
   /**
-   * Moves the run into another results folder on the same file system. Throws OperationError if that fails.
+   * Moves the run into another results folder on the same file system, as its latest. Throws OperationError if that fails.
    */
   moveTo(root: string): void {
     const folder = join(resolve(root), fileName(this.#manifest.scenario));
@@ -110,10 +114,12 @@ export class RunDirectory<Kind extends Manifest = RunManifest> {
     } catch (error) {
       throw unwritable(folder, error);
     }
+    this.#link();
   }
 
   /** Deletes the directory of a run that never began, and the scenario's folder if it is empty. */
   discard(): void {
+    for (const [link, target] of this.#links) removeLinkTo(link, target);
     rmSync(this.path, { recursive: true, force: true });
     try {
       // One call tests and deletes. With two, we could delete a run that another process began in between.
@@ -125,21 +131,6 @@ export class RunDirectory<Kind extends Manifest = RunManifest> {
 
   #write(): void {
     writeAtomically(this.file("manifest"), `${JSON.stringify(redactData(this.#manifest), null, 2)}\n`);
-  }
-}
-
-/** Writes a file atomically: a reader sees the old content or the new, whatever happens. */
-export function writeAtomically(path: string, content: string | Uint8Array): void {
-  const draft = `${path}.${process.pid}.tmp`;
-  try {
-    // A folder from somebody else may have a link with this name, and the write would follow it.
-    rmSync(draft, { force: true });
-    // The content must be on the disk before the rename. Otherwise a power cut could leave an empty file.
-    writeFileSync(draft, content, { flush: true });
-    renameSync(draft, path);
-  } catch (error) {
-    rmSync(draft, { force: true });
-    throw error;
   }
 }
 

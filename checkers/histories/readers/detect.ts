@@ -9,8 +9,6 @@ const binaries: readonly {
   readonly what: string;
   readonly hint: string;
 }[] = [
-  { bytes: [0xff, 0xfe], what: "text in UTF-16", hint: "convert it: iconv -f UTF-16 -t UTF-8" },
-  { bytes: [0xfe, 0xff], what: "text in UTF-16", hint: "convert it: iconv -f UTF-16 -t UTF-8" },
   { bytes: [0x1f, 0x8b], what: "compressed by gzip more than once", hint: "unpack it first: gunzip" },
   { bytes: [0x50, 0x4b, 3, 4], what: "a zip archive", hint: "unpack it first" },
   { bytes: [0x42, 0x5a, 0x68], what: "compressed by bzip2", hint: "unpack it first: bunzip2" },
@@ -29,6 +27,27 @@ const binaries: readonly {
   },
 ];
 
+/** A key that only the first JSON object of this format has. The first row that fits counts. */
+const formatsByKey: readonly (readonly [key: string, format: Format])[] = [
+  ["process", "jepsen-json"],
+  ["format", "zabcheck"],
+  ["ClientId", "etcd-report"],
+  ["@timestamp", "jepsen-log"],
+  ["message", "jepsen-log"],
+];
+
+/** The keys of the object with which a text begins. The text may end before the object does. */
+function firstKeysIn(text: string): readonly string[] {
+  const keys: string[] = [];
+  let depth = 0;
+  for (const [token, string, colon] of text.matchAll(/"((?:[^"\\]|\\.)*)"(\s*:)?|[{}]/g)) {
+    if (token === "{") depth++;
+    else if (token === "}" && --depth === 0) break;
+    else if (depth === 1 && colon !== undefined) keys.push(string!);
+  }
+  return keys;
+}
+
 /**
  * Detects a file's format from its beginning. Throws InputError for an empty or binary file, or an unknown
  * format.
@@ -40,11 +59,11 @@ export function detectFormat(beginning: Uint8Array, file: string): Format {
   const text = new TextDecoder().decode(beginning);
   if (text.trim() === "")
     throw new InputError(`${file}:1: the file is empty; expected a history`, "give a recorded history");
-  // Skip a byte order mark, white space and EDN comments.
-  const first = text.replace(/^\uFEFF/, "").replace(/^(\s|;[^\n]*\n)+/, "");
-  if (/^\{\s*"format"\s*:/.test(first)) return "zabcheck";
-  if (/^\{\s*"ClientId"\s*:/.test(first)) return "etcd-report";
-  if (/^\{\s*"(?:@timestamp|message)"/.test(first)) return "jepsen-log";
+  // Skip white space and EDN comments.
+  const first = text.replace(/^(\s|;[^\n]*\n)+/, "");
+  const keys = /^\{\s*"/.test(first) ? firstKeysIn(first) : [];
+  const known = formatsByKey.find(([key]) => keys.includes(key));
+  if (known !== undefined) return known[1];
   // One map for each event, or one list of them.
   if (/^(?:\[\s*)?\{\s*"/.test(first)) return "jepsen-json";
   // Perhaps in a list: `{:`, a tag such as `#jepsen.history.Op{`, `#_`, metadata, a comment, or the end.

@@ -47,11 +47,11 @@ export class EtcdReportReader implements HistoryReader {
 
   constructor(file: string) {
     this.#file = file;
-    this.#lines = new Lines(file);
+    this.#lines = new Lines(file, (line) => this.#readLine(line));
   }
 
   write(chunk: Uint8Array): void {
-    this.#lines.write(chunk, (line) => this.#readLine(line));
+    this.#lines.write(chunk);
   }
 
   /** Begins another client's file of the same report. */
@@ -59,7 +59,7 @@ export class EtcdReportReader implements HistoryReader {
     this.#endFile();
     this.#forms = new TopForms();
     this.#file = file;
-    this.#lines = new Lines(file);
+    this.#lines = new Lines(file, (line) => this.#readLine(line));
   }
 
   end(): ParsedHistory {
@@ -89,7 +89,7 @@ export class EtcdReportReader implements HistoryReader {
   }
 
   #endFile(): void {
-    this.#lines.end((line) => this.#readLine(line));
+    this.#lines.end();
     const open = this.#forms.unfinishedForm;
     if (open !== undefined) throw this.#inputError("this is not valid JSON: the file ends within it", open);
   }

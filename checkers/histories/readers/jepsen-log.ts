@@ -22,21 +22,16 @@ export class JepsenLogReader implements HistoryReader {
 
   constructor(file: string) {
     this.#file = file;
-    this.#lines = new Lines(file);
+    this.#lines = new Lines(file, (line) => this.#readLine(line));
     this.#list = new EventList(file);
   }
 
   write(chunk: Uint8Array): void {
-    this.#lines.write(chunk, (line) => this.#readLine(line));
+    this.#lines.write(chunk);
   }
 
   end(): ParsedHistory {
-    let unterminatedLine: number | undefined;
-    // The callback runs only if the file has text after its last line feed.
-    this.#lines.end((line) => {
-      unterminatedLine = this.#lines.line;
-      this.#readLine(line);
-    });
+    const unterminatedLine = this.#lines.end() ? this.#lines.line : undefined;
     if (this.#list.length === 0) {
       throw new InputError(
         `${this.#file}:1: no line shows an operation; expected Jepsen's log or history.txt, such as "0  :invoke  :read  nil"`,

@@ -38,16 +38,16 @@ export class JepsenMapsReader implements HistoryReader {
   constructor(file: string, format: keyof typeof notation) {
     this.#file = file;
     this.#format = format;
-    this.#lines = new Lines(file);
+    this.#lines = new Lines(file, (line) => this.#readLine(line));
     this.#list = new EventList(file);
   }
 
   write(chunk: Uint8Array): void {
-    this.#lines.write(chunk, (line) => this.#readLine(line));
+    this.#lines.write(chunk);
   }
 
   end(): ParsedHistory {
-    this.#lines.end((line) => this.#readLine(line));
+    this.#lines.end();
     const warnings = this.#checkEndOfFile();
     if (this.#list.length === 0) {
       const firstLine = 1;

@@ -1,24 +1,27 @@
-import { isAscii, isUtf8 } from "node:buffer";
+import { isUtf8 } from "node:buffer";
 import { InputError } from "../../../model/errors.ts";
+import { LineSplitter } from "../../../model/history/index.ts";
 import { textBytesMax } from "./history-reader.ts";
 
 const lineFeed = 10;
+const byteOrderMark = "\uFEFF";
 
 /**
- * Splits chunks of bytes into lines of text. Throws InputError for bytes that are not valid UTF-8, for NUL
- * bytes and for endless lines.
+ * Splits chunks of bytes into lines of text, and passes each to `take`. Throws InputError for bytes that are
+ * not valid UTF-8, for NUL bytes and for endless lines.
  */
 export class Lines {
   readonly #file: string;
-  readonly #decoder = new TextDecoder("utf-8", { fatal: true });
-  /** The beginning of the line that has not ended yet. */
-  #unfinishedLine: string = "";
+  readonly #take: (line: string) => void;
+  readonly #splitter = new LineSplitter(textBytesMax, {
+    lines: (bytes) => this.#read(bytes),
+    tooLong: () => this.#refuseEndless(),
+  });
   #line: number = 0;
-  /** If the previous chunk was ASCII, the decoder holds no part of a character. */
-  #wasAscii = false;
 
-  constructor(file: string) {
+  constructor(file: string, take: (line: string) => void) {
     this.#file = file;
+    this.#take = take;
   }
 
   /** The number of the last line emitted, from 1. */
@@ -26,60 +29,48 @@ export class Lines {
     return this.#line;
   }
 
-  /** Calls `take` for each whole line, without its line feed. */
-  write(chunk: Uint8Array, take: (line: string) => void): void {
-    this.#split(this.#decode(chunk, { stream: true }), take);
+  write(chunk: Uint8Array): void {
+    this.#splitter.write(chunk);
   }
 
-  /** Emits a last line that has no line feed. */
-  end(take: (line: string) => void): void {
-    this.#split(this.#decode(new Uint8Array(0), { stream: false }), take);
-    if (this.#unfinishedLine !== "") this.#endLine(take);
+  /** Emits a last line that has no line feed. Returns false if there is none. */
+  end(): boolean {
+    const rest = this.#splitter.takeRest();
+    if (rest.length > 0) this.#read(rest);
+    return rest.length > 0;
   }
 
-  #split(text: string, take: (line: string) => void): void {
-    for (const [position, piece] of text.split("\n").entries()) {
-      const followsLineFeed = position > 0;
-      if (followsLineFeed) this.#endLine(take);
-
-      this.#unfinishedLine += piece;
-      this.#refuseEndless(this.#unfinishedLine.length);
+  #read(bytes: Uint8Array): void {
+    if (!isText(bytes)) throw this.#notText(bytes);
+    const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString();
+    const start = this.#line === 0 && text.startsWith(byteOrderMark) ? 1 : 0;
+    for (const line of text.slice(start).split("\n")) {
+      if (line.length > textBytesMax) this.#refuseEndless();
+      this.#line++;
+      this.#take(line.endsWith("\r") ? line.slice(0, -1) : line);
     }
   }
 
-  #endLine(take: (line: string) => void): void {
-    const line = this.#unfinishedLine;
-    this.#unfinishedLine = "";
-    this.#line++;
-    take(line.endsWith("\r") ? line.slice(0, -1) : line);
-  }
-
-  #refuseEndless(length: number): void {
-    if (length <= textBytesMax) return;
+  #refuseEndless(): never {
     throw new InputError(
       `${this.#file}:${this.#line + 1}: the line is longer than ${textBytesMax} bytes; expected one event on each line`,
       "give a recorded history",
     );
   }
 
-  /** `stream` is true if further chunks follow, so that this one may end within a character. */
-  #decode(chunk: Uint8Array, { stream }: { stream: boolean }): string {
-    if (chunk.includes(0)) throw this.#notText(chunk, "a NUL byte");
-    const followsAscii = this.#wasAscii;
-    this.#wasAscii = chunk.length > 0 && isAscii(chunk);
-    // The decoder is much slower, and its texts take two bytes for each character.
-    if (followsAscii && this.#wasAscii)
-      return Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length).toString();
-    try {
-      return this.#decoder.decode(chunk, { stream });
-    } catch {
-      throw this.#notText(chunk, "bytes that are not UTF-8");
+  /** The error for lines that are not text. It names the first with a bad byte. */
+  #notText(bytes: Uint8Array): InputError {
+    let line = this.#line + 1;
+    let rest = bytes;
+    for (
+      let end = rest.indexOf(lineFeed);
+      end !== -1 && isText(rest.subarray(0, end));
+      end = rest.indexOf(lineFeed)
+    ) {
+      line++;
+      rest = rest.subarray(end + 1);
     }
-  }
-
-  /** The error for a chunk that is not text. It names the first line with a bad byte. */
-  #notText(chunk: Uint8Array, what: string): InputError {
-    const line = this.#line + 1 + countValidLines(chunk);
+    const what = rest.includes(0) ? "a NUL byte" : "bytes that are not UTF-8";
     return new InputError(
       `${this.#file}:${line}: the line holds ${what}; expected a history as text in UTF-8`,
       "is the file damaged, or text of another encoding? copy it again, or convert it with iconv",
@@ -87,15 +78,6 @@ export class Lines {
   }
 }
 
-/** The number of whole lines of text with which a chunk begins. */
-function countValidLines(chunk: Uint8Array): number {
-  let count = 0;
-  let rest = chunk;
-  while (rest.includes(lineFeed)) {
-    const line = rest.subarray(0, rest.indexOf(lineFeed));
-    if (line.includes(0) || !isUtf8(line)) break;
-    count++;
-    rest = rest.subarray(line.length + 1);
-  }
-  return count;
+function isText(bytes: Uint8Array): boolean {
+  return !bytes.includes(0) && isUtf8(bytes);
 }

@@ -93,7 +93,6 @@ describe("a directory", () => {
 
 describe("input that is not a history is refused with a readable message", () => {
   test.each([
-    ["UTF-16", Buffer.from("\uFEFF{:process 0}", "utf16le"), "text in UTF-16"],
     ["a zip archive", "PK\u0003\u0004", "a zip archive"],
     ["Jepsen's binary file", "JEPSEN\0\0\0\u0001", "Jepsen's binary format"],
     ["a tar archive", gzipSync(`${"a".padEnd(257, "\0")}ustar`), "a tar archive"],

@@ -2,6 +2,7 @@ import { existsSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { InputError } from "../../../model/errors.ts";
 import type { Json } from "../../../model/json.ts";
+import { inUtf8 } from "../../../model/text.ts";
 import { etcdClientsIn, historiesIn } from "./directory.ts";
 import type { Format, ParsedHistory, HistoryReader } from "./history-reader.ts";
 import { unpackedChunksOf } from "./file-chunks.ts";
@@ -51,8 +52,9 @@ export async function readEdnValue(text: string): Promise<Json> {
   return (await import("./edn.ts")).parseEdn(text);
 }
 
-/** The header and the first event: `{"format":...}`, then a line that begins with `{"index":0`. */
-const wholeBeginning = /^\uFEFF?\{\s*"format"[^\n]*\n\{\s*"index"\s*:\s*0\b/;
+/** The header, and then a line with the index 0. */
+const wholeBeginning =
+  /^\s*\{[^\n]*"format"\s*:\s*"zabcheck-history"[^\n]*\n(?=\s*\{[^\n]*"index"\s*:\s*0\b)/;
 
 /**
  * What the header says, if this is a file of this project's own JSON lines that begins with the first event.
@@ -66,9 +68,10 @@ export function headerOfWholeHistory(
   if (format !== "auto" && format !== "zabcheck") return undefined;
   if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true) return undefined;
   const beginning = bytesAt(path, 0, detectionBytes);
-  if (!wholeBeginning.test(beginning.toString())) return undefined;
+  const header = wholeBeginning.exec(beginning.toString())?.[0];
+  if (header === undefined) return undefined;
   const lines = new HistoryLines({ file: path }, { take: () => {} });
-  lines.write(beginning.subarray(0, beginning.indexOf("\n") + 1));
+  lines.write(Buffer.from(header));
   return lines.declared === undefined ? {} : { declared: lines.declared };
 }
 
@@ -131,7 +134,7 @@ async function readFirst(
 async function readFile(path: string, format: Format | "auto"): Promise<FileHistory> {
   const { detectFormat } = await import("./detect.ts");
   let reader: HistoryReader | undefined;
-  for await (const chunk of unpackedChunksOf(path)) {
+  for await (const chunk of inUtf8(unpackedChunksOf(path))) {
     // The format is detected from unpacked text, so the reader can be chosen only with the first chunk.
     if (reader === undefined) {
       const beginning = chunk.subarray(0, detectionBytes);
@@ -150,7 +153,7 @@ async function readReport(directory: string, clients: readonly string[]): Promis
   const reader = new EtcdReportReader(clients[0] as string);
   for (const [index, file] of clients.entries()) {
     if (index > 0) reader.nextFile(file);
-    for await (const chunk of unpackedChunksOf(file)) reader.write(chunk);
+    for await (const chunk of inUtf8(unpackedChunksOf(file))) reader.write(chunk);
   }
   return { ...reader.end(), file: directory };
 }

@@ -1,6 +1,8 @@
 import { readFileSync, statSync } from "node:fs";
 import { basename } from "node:path";
 import { gunzipSync } from "node:zlib";
+import { decodeText } from "../../../model/text.ts";
+import { parseZooCfg } from "../../../model/zoo-cfg.ts";
 import {
   type EpochFile,
   InputError,
@@ -158,7 +160,7 @@ function readConfigurations(
   if (configurations.length === 0) return {};
   // zoo.cfg has the path on the server's machine. The files may have been copied since, so only names are
   // compared.
-  const dynamicPath = /^\s*dynamicConfigFile\s*=\s*(\S+)/m.exec(configurations.join("\n"))?.[1];
+  const dynamicPath = parseZooCfg(configurations.join("\n")).get("dynamicConfigFile");
   if (dynamicPath === undefined) return { configurations };
   const [dynamicConfiguration] = readTexts(files.filter((path) => basename(path) === basename(dynamicPath)));
   return dynamicConfiguration === undefined ? { configurations } : { configurations, dynamicConfiguration };
@@ -403,7 +405,7 @@ function readNumberFile(
 function readTexts(paths: readonly string[]): readonly string[] {
   return paths.flatMap((path) => {
     try {
-      return [readFileSync(path, "utf8")];
+      return [decodeText(readFileSync(path))];
     } catch {
       return [];
     }

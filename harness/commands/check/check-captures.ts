@@ -1,5 +1,6 @@
 import { closeSync, openSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
+import { printNote } from "../../io/terminal/command-line.ts";
 import { isPipe } from "../../../checkers/histories/readers/index.ts";
 import { describeFinding } from "../../../checkers/verdicts/sentences/index.ts";
 import { disguisedPath, newDataDisguise, newDisguise } from "../../../clusters/index.ts";
@@ -91,9 +92,9 @@ function refuseOptions(files: readonly string[], flags: CheckFlags): void {
   if (flags.logs !== undefined && flags.hashPaths === true) throw hashedPathsError();
 }
 
-/** Replaces control characters, because the line may quote captured data. */
+/** The line may quote captured data, which must not begin a line of its own. */
 function printLine(line: string): void {
-  process.stderr.write(`${line.replaceAll(/\p{Cc}/gu, "?")}\n`);
+  printNote(line.replaceAll("\n", " "));
 }
 
 function announce(check: string, finding: Finding): void {

@@ -1,6 +1,4 @@
-import { writeFileSync } from "node:fs";
 import type { FileHistory, Verdict } from "../../../checkers/index.ts";
-import { OperationError } from "../../../model/errors.ts";
 import type { Event, Finding } from "../../../model/index.ts";
 import { plural } from "../../../model/plural.ts";
 import type { FileOutcome } from "./file-outcome.ts";
@@ -86,7 +84,7 @@ export async function writeHistoryPage(
   { observations, withoutEvidence = [] }: Pick<FileOutcome, "observations" | "withoutEvidence"> = {},
 ): Promise<void> {
   // The page's code is imported only now, so that a check without a report starts fast.
-  const { headlineOf, renderHistory } = await import("../../../results/index.ts");
+  const { headlineOf, renderHistory, writeNamedFile } = await import("../../../results/index.ts");
   const { events } = history;
   const facts = [`${plural(events.length, "event")}, ${history.format}`, ...notes];
   if (withoutEvidence.length > 0)
@@ -106,19 +104,5 @@ export async function writeHistoryPage(
     verdicts: verdicts.map((verdict) => placedVerdict(verdict, placement, events)),
     events: events.map((event) => placedEvent(event, placement)),
   });
-  writeReport(path, page);
-}
-
-/** Throws OperationError if the file cannot be written. */
-export function writeReport(path: string, page: string): void {
-  try {
-    writeFileSync(path, page);
-  } catch (error) {
-    throw new OperationError(
-      "unwritable",
-      `the report ${path} cannot be written`,
-      "choose a writable folder",
-      error,
-    );
-  }
+  writeNamedFile(path, page);
 }

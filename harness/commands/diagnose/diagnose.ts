@@ -26,7 +26,7 @@ import { decidingOutcomes, knownDefectsOption, type KnownDefects } from "../../i
 import { type Progress, makeProgress } from "../../io/terminal/progress.ts";
 import { addVerbosity, printSummary, type Verbosity } from "../../io/terminal/summary.ts";
 import { printVerdictsAsJson } from "../../io/terminal/verdicts.ts";
-import { writeReport } from "../check/history-page.ts";
+import { writeNamedFile } from "../../../results/store/index.ts";
 import { type GivenFiles, gather } from "./given-files.ts";
 import { restoreCopies } from "./restore.ts";
 import { briefDiagnosisLines, diagnosisLines } from "./text.ts";
@@ -132,7 +132,7 @@ async function diagnoseCommand(
     printDiagnosis(diagnosis, files, flags);
     if (flags.report !== undefined) {
       const { diagnosisPage } = await import("./page.ts");
-      writeReport(flags.report, diagnosisPage(diagnosis, files.servers, paths.join(" ")));
+      writeNamedFile(flags.report, diagnosisPage(diagnosis, files.servers, paths.join(" ")));
     }
     exitWith(worst(decidingOutcomes(outcomes, flags.knownDefects)));
   } finally {

@@ -6,7 +6,7 @@ import { type EventDraft, InputError } from "../../../model/index.ts";
 import type { HistoryRecorder } from "../../../results/index.ts";
 import { RequestedFaults } from "../../schedules/requested-faults.ts";
 import { SeenMessages } from "../../schedules/seen-messages.ts";
-import { integerBetween, parseSeed, printJson, print } from "../../io/terminal/command-line.ts";
+import { printNote, integerBetween, parseSeed, printJson, print } from "../../io/terminal/command-line.ts";
 import { withInterruption } from "../../io/terminal/interruption.ts";
 import { unusablePort } from "../../io/terminal/ports.ts";
 import { type ControlServer, serveControl } from "./control-server.ts";
@@ -142,10 +142,9 @@ async function prepareRandomFaults(
   requestedFaults: RequestedFaults,
 ): Promise<() => Promise<void>> {
   if (list === undefined) return () => new Promise(() => undefined);
-  const note = (line: string): void => void process.stderr.write(`${line}\n`);
-  note(`seed ${seed}`);
+  printNote(`seed ${seed}`);
   const { seededFaults } = await import("./seeded-faults.ts");
-  return seededFaults({ list, seed, cluster, isStopping: () => requestedFaults.stopping, log: note });
+  return seededFaults({ list, seed, cluster, isStopping: () => requestedFaults.stopping, log: printNote });
 }
 
 function printAddresses(

@@ -1,15 +1,13 @@
-import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { writeNamedFile } from "../../../results/store/index.ts";
 import type { Counterexample, ExplorationResult } from "../../../checkers/models/exploration/index.ts";
 import type { HistoryExample, HistoryExploration } from "../../../checkers/models/model-histories/index.ts";
 import {
-  OperationError,
   encodeEvent,
   encodeHeader,
   type DeclaredType,
   type Event,
   type Model,
-  messageOf,
 } from "../../../model/index.ts";
 import type { KeptExploration } from "../../../results/index.ts";
 
@@ -57,11 +55,7 @@ export function writeHistories(files: readonly HistoryFile[]): void {
 
 /** Writes a history that names its type, so that `zabcheck check` needs no option. Throws OperationError. */
 export function writeHistory(path: string, events: readonly Event[], type: DeclaredType): void {
-  try {
-    writeFileSync(path, encodeHeader(undefined, type) + events.map(encodeEvent).join(""));
-  } catch (error) {
-    throw new OperationError("unwritable", `${path}: ${messageOf(error)}`, "choose another file", error);
-  }
+  writeNamedFile(path, encodeHeader(undefined, type) + events.map(encodeEvent).join(""));
 }
 
 /**

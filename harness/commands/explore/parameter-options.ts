@@ -9,7 +9,7 @@ import {
   describeSubstitution,
   knownRelease,
 } from "../../../model/index.ts";
-import { integerBetween } from "../../io/terminal/command-line.ts";
+import { printNote, integerBetween } from "../../io/terminal/command-line.ts";
 import { hintOfNames } from "../../io/terminal/names.ts";
 
 /**
@@ -73,7 +73,7 @@ function withReleaseSubstitution(option: Option): Option {
   const parseChoice = option.parseArg!;
   return option.argParser((given) => {
     const note = describeSubstitution(given);
-    if (note !== undefined) process.stderr.write(`${note}\n`);
+    if (note !== undefined) printNote(note);
     return parseChoice(knownRelease(given) ?? given, undefined);
   });
 }

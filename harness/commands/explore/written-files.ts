@@ -1,4 +1,4 @@
-import { writeFileSync } from "node:fs";
+import { writeNamedFile } from "../../../results/store/index.ts";
 import {
   decodePath,
   dotOf,
@@ -7,7 +7,7 @@ import {
   type Counterexample,
   type ExplorationResult,
 } from "../../../checkers/models/exploration/index.ts";
-import { OperationError, type Model, eventsOf, messageOf, formatCount } from "../../../model/index.ts";
+import { type Model, eventsOf, formatCount } from "../../../model/index.ts";
 import { type Recipe, scriptOf } from "../../../model/recipes/index.ts";
 import { commandLines, commandOf } from "../../io/terminal/summary.ts";
 import type { Flags } from "./flags.ts";
@@ -123,10 +123,5 @@ function writeTrace(found: FoundModel, model: Model<unknown>, path: Counterexamp
 }
 
 function write(file: string, text: string): void {
-  try {
-    writeFileSync(file, `${text}\n`);
-  } catch (error) {
-    const reason = messageOf(error);
-    throw new OperationError("unwritable", `${file}: ${reason}`, "choose another file", error);
-  }
+  writeNamedFile(file, `${text}\n`);
 }

@@ -1,4 +1,4 @@
-import { redact } from "../../../model/secrets.ts";
+import { printable } from "../../../model/printable.ts";
 import type { JobResult } from "../../../results/nightly/index.ts";
 import { duration } from "../../io/terminal/progress.ts";
 import type { Verbosity } from "../../io/terminal/summary.ts";
@@ -24,7 +24,7 @@ export async function makeDisplay(
   const stream = process.stderr;
   if (quiet === true) return plainDisplay(total, endedEarlier, () => {});
   if (stream.isTTY && process.env["TERM"] !== "dumb") return barDisplay(total, endedEarlier, stream);
-  return plainDisplay(total, endedEarlier, (line) => stream.write(`${redact(line)}\n`));
+  return plainDisplay(total, endedEarlier, (line) => stream.write(`${printable(line)}\n`));
 }
 
 function plainDisplay(total: number, endedEarlier: number, write: (line: string) => void): Display {
@@ -106,7 +106,7 @@ async function barDisplay(total: number, endedEarlier: number, stream: NodeJS.Wr
   const timer = setInterval(draw, frameMs);
   timer.unref();
   const log = (line: string): void => {
-    bars.log(`${redact(line)}\n`);
+    bars.log(`${printable(line)}\n`);
     draw();
   };
 

@@ -1,6 +1,6 @@
 import { capacityOf, ensemblesAtOnce } from "../../nightly/scheduler/capacity.ts";
 import { fieldsOf, plural } from "../../../model/index.ts";
-import { print } from "../../io/terminal/command-line.ts";
+import { print, printNote } from "../../io/terminal/command-line.ts";
 import { exitCodeOf } from "../../io/terminal/exit-codes.ts";
 import { withInterruption } from "../../io/terminal/interruption.ts";
 import { ownCommand } from "../../io/terminal/own-command.ts";
@@ -46,14 +46,14 @@ export async function mutantsCommand(flags: MutantsFlags): Promise<void> {
   if (flags.print === true) return print(formatPlan(written));
 
   const { results, fresh = false } = flags;
-  const sheet = openScoreSheet({ results, name: "mutants", written, seed: flags.seed, fresh }, mutants);
+  const sheet = await openScoreSheet({ results, name: "mutants", written, seed: flags.seed, fresh }, mutants);
   const { directory, seed } = sheet;
   // Most mutants need no fault, and telling them apart takes a run for each. So the short jobs come first.
   const jobs = jobsOf(await parsePlan(written, "docker"), seed).toSorted(
     (a, b) => Number(isSmokeTest(b)) - Number(isSmokeTest(a)),
   );
-  note(`${sheet.scores.length === 0 ? "starting" : "resuming"} ${shortPath(directory)}`);
-  note(`seed ${seed}, ${plural(mutants.length, "mutant")}, at most ${duration(time)} each`);
+  printNote(`${sheet.scores.length === 0 ? "starting" : "resuming"} ${shortPath(directory)}`);
+  printNote(`seed ${seed}, ${plural(mutants.length, "mutant")}, at most ${duration(time)} each`);
   for (const score of sheet.scores) showScore(score, flags);
 
   const scored = new Set(sheet.scores.map(({ mutant }) => mutant));
@@ -70,7 +70,7 @@ export async function mutantsCommand(flags: MutantsFlags): Promise<void> {
         showScore(score, flags);
       },
     });
-  }, note);
+  }, printNote).finally(sheet.release);
 
   const { scores } = sheet;
   const withoutWitness = uncounted.map(mutantName);
@@ -95,10 +95,6 @@ async function planForOneMutant(timeMs: number): Promise<WrittenPlan> {
 function showScore(score: MutantScore, { quiet, json }: MutantsFlags): void {
   if (quiet === true) return;
   // With `--json`, standard output has only the JSON object.
-  const write = json === true ? note : print;
+  const write = json === true ? printNote : print;
   for (const line of linesOfScore(score)) write(line);
-}
-
-function note(line: string): void {
-  process.stderr.write(`${line}\n`);
 }

@@ -87,28 +87,37 @@ export async function nightlyCommand(
   if (build.distribution !== undefined && flags.queue === undefined && !existsSync(build.distribution))
     throw new InputError(`--distribution: ${build.distribution} does not exist`, "check the path");
   await requireEnvironment(parsed, flags);
-  const request = { name, written, results: flags.results, seed: flags.seed, fresh: flags.fresh === true };
-  // `state` exists if an unfinished nightly run of this plan is resumed.
-  const { nightlyRun, state } = await openNightlyRun({ ...request, note: printNote });
-  const capacity = await capacityFor(nightlyRun, flags);
-  const display = await makeDisplay(nightlyRun.jobs.length, state?.results.size ?? 0, flags);
-  display.note(
-    state === undefined
-      ? `nightly run ${nightlyRun.directory}, seed ${nightlyRun.seed}, ${plural(nightlyRun.jobs.length, "job")}`
-      : `resuming ${nightlyRun.directory}: ${state.results.size} of ${nightlyRun.jobs.length} jobs are done`,
-  );
-  if (flags.queue === undefined) display.note(describeCapacity(capacity));
+  const { results, seed, fresh } = flags;
+  const { nightlyRun, state, release } = await openNightlyRun({
+    results,
+    name,
+    written,
+    seed,
+    fresh: fresh === true,
+  });
+  try {
+    const capacity = await capacityFor(nightlyRun, flags);
+    const display = await makeDisplay(nightlyRun.jobs.length, state?.results.size ?? 0, flags);
+    display.note(
+      state === undefined
+        ? `nightly run ${nightlyRun.directory}, seed ${nightlyRun.seed}, ${plural(nightlyRun.jobs.length, "job")}`
+        : `resuming ${nightlyRun.directory}: ${state.results.size} of ${nightlyRun.jobs.length} jobs are done`,
+    );
+    if (flags.queue === undefined) display.note(describeCapacity(capacity));
 
-  const command = repeatCommand(planName, nightlyRun.seed, capacity, flags, given);
-  const summary = await executePlan(
-    nightlyRun,
-    state,
-    display,
-    { command, triage, sources, capacity },
-    flags,
-  );
-  printResult(summary, nightlyRun, flags);
-  process.exitCode = exitCodeOfNightlyRun(summary);
+    const command = repeatCommand(planName, nightlyRun.seed, capacity, flags, given);
+    const summary = await executePlan(
+      nightlyRun,
+      state,
+      display,
+      { command, triage, sources, capacity },
+      flags,
+    );
+    printResult(summary, nightlyRun, flags);
+    process.exitCode = exitCodeOfNightlyRun(summary);
+  } finally {
+    release();
+  }
 }
 
 /** Makes the images. Throws if the plan's jobs could not start, so that no nightly run is created in vain. */

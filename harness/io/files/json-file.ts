@@ -1,9 +1,10 @@
-import { readFileSync } from "node:fs";
+import { closeSync, openSync, readSync } from "node:fs";
 import { InvalidArgumentError } from "commander";
-import { parse, printParseErrorCode, type ParseError } from "jsonc-parser";
 import { z } from "zod";
 import { InputError, messageOf } from "../../../model/index.ts";
+import { decodeText } from "../../../model/text.ts";
 import { hintOfNames } from "../terminal/names.ts";
+import { parseJson } from "./parse-json.ts";
 
 /**
  * Reads a JSON file that a user named. Throws InputError with file, line and column if it cannot be read or
@@ -13,40 +14,25 @@ export function readJsonFile(path: string, hint: string): unknown {
   return parseJson(readTextFile(path, hint), path, hint);
 }
 
-/** Reads a file that a user named. Throws InputError if it cannot be read. */
+const fileMiBMax = 64;
+
+/** Reads a file that a user named. Throws InputError if it cannot be read, or is too large. */
 export function readTextFile(path: string, hint: string): string {
+  // A pipe or a device has no size, and may have no end. Untouched pages of this buffer cost nothing.
+  const buffer = Buffer.allocUnsafeSlow(fileMiBMax * 2 ** 20 + 1);
+  let length = 0;
   try {
-    return readFileSync(path, "utf8");
+    const descriptor = openSync(path, "r");
+    try {
+      for (let read = -1; read !== 0; length += read) read = readSync(descriptor, buffer.subarray(length));
+    } finally {
+      closeSync(descriptor);
+    }
   } catch (error) {
     throw new InputError(`${path}: cannot be read: ${messageOf(error)}`, hint, error);
   }
-}
-
-/** Parses JSON from a user. Throws InputError with line and column. `where` names the source. */
-function parseJson(text: string, where: string, hint: string): unknown {
-  try {
-    return JSON.parse(text) as unknown;
-  } catch (error) {
-    const { place, reason } = complaintAbout(text);
-    throw new InputError(`${where}:${place}: is not valid JSON: ${reason}`, hint, error);
-  }
-}
-
-/**
- * The position at which a text stops being valid JSON, as "line:column", and the reason. JSON.parse does not
- * always report the position.
- */
-function complaintAbout(text: string): { readonly place: string; readonly reason: string } {
-  const errors: ParseError[] = [];
-  parse(text, errors, { disallowComments: true });
-  const [first] = errors;
-  const before = text.slice(0, first?.offset ?? text.length);
-  const words = first === undefined ? "not JSON" : printParseErrorCode(first.error);
-  return {
-    place: `${before.split("\n").length}:${before.length - before.lastIndexOf("\n")}`,
-    // "CommaExpected" becomes "comma expected".
-    reason: words.replaceAll(/([a-z])([A-Z])/g, "$1 $2").toLowerCase(),
-  };
+  if (length === buffer.length) throw new InputError(`${path}: is larger than ${fileMiBMax} MiB`, hint);
+  return decodeText(buffer.subarray(0, length));
 }
 
 /** A schema for an object with these keys. Reports any other key by name. */

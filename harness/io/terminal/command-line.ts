@@ -1,6 +1,7 @@
 import { InvalidArgumentError, Option } from "commander";
+import { printable } from "../../../model/printable.ts";
 import type { Outcome } from "../../../checkers/index.ts";
-import { redact, redactData } from "../../../model/secrets.ts";
+import { redactData } from "../../../model/secrets.ts";
 import { coloured } from "./colour.ts";
 import { exitCodeOf } from "./exit-codes.ts";
 import { hintOfNames } from "./names.ts";
@@ -24,24 +25,41 @@ export function resultsOption(description = "folder with the results"): Option {
 
 // The parsers below are for commander's `.option(flags, text, parser)`. Their errors become wrong usage.
 
-const durationUnitsMs: { readonly [unit: string]: number } = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
+type Units = ReadonlyMap<string, number>;
 
-export const durationMsMax: number = 1000 * durationUnitsMs["h"]!;
-
-/** Converts a number with a unit, such as "1.5h", to a positive whole number of base units, if it is one. */
-function parseQuantity(text: string, units: { readonly [unit: string]: number }): number | undefined {
-  const [, number, unit = ""] = /^(\d+(?:\.\d+)?)([a-z]+)$/.exec(text) ?? [];
-  // Text that does not match has the unit "", and is rejected here.
-  if (!Object.hasOwn(units, unit)) return undefined;
-  const quantity = Math.round(Number(number) * units[unit]!);
-  return Number.isSafeInteger(quantity) && quantity > 0 ? quantity : undefined;
+function unitsOf(sizes: { readonly [names: string]: number }): Units {
+  return new Map(
+    Object.entries(sizes).flatMap(([names, size]) => names.split(" ").map((name) => [name, size])),
+  );
 }
 
-/** Converts "250ms", "60s", "5m" or "1.5h" to milliseconds. Must be more than 0. */
+const durationUnitsMs = unitsOf({
+  "ms millisecond milliseconds": 1,
+  "s sec secs second seconds": 1000,
+  "m min mins minute minutes": 60_000,
+  "h hr hrs hour hours": 3_600_000,
+});
+
+export const durationMsMax: number = 1000 * durationUnitsMs.get("h")!;
+
+/** Converts numbers with units, such as "1.5h" or "1 h 30 min", to a positive whole number of base units. */
+function parseQuantity(text: string, units: Units): number | undefined {
+  let sum = 0;
+  const rest = text
+    .toLowerCase()
+    .replaceAll(/(?<![\d.])(\d+(?:\.\d+)?)\s*([a-z]+)/g, (_, number: string, unit: string) => {
+      sum += Number(number) * (units.get(unit) ?? Number.NaN);
+      return "";
+    });
+  const quantity = Math.round(sum);
+  return rest.trim() === "" && Number.isSafeInteger(quantity) && quantity > 0 ? quantity : undefined;
+}
+
+/** Converts "250ms", "60s", "5 min" or "1h30m" to milliseconds. Must be more than 0. */
 export function parseDurationMs(text: string): number {
   const durationMs = parseQuantity(text, durationUnitsMs);
   if (durationMs === undefined || durationMs > durationMsMax) {
-    throw new InvalidArgumentError("expected a duration such as 500ms, 60s, 5m or 1h");
+    throw new InvalidArgumentError("expected a duration such as 500ms, 60s, 5m or 1h30m");
   }
   return durationMs;
 }
@@ -57,12 +75,11 @@ export function shellQuote(word: string): string {
   return /^[\w.,:/=@+-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 }
 
-const sizeUnitsBytes: { readonly [unit: string]: number } = { k: 2 ** 10, m: 2 ** 20, g: 2 ** 30 };
+const sizeUnitsBytes = unitsOf({ "k kb kib": 2 ** 10, "m mb mib": 2 ** 20, "g gb gib": 2 ** 30 });
 
 /** Converts "512m" or "4g" to bytes. Must be more than 0. */
 export function parseSizeBytes(text: string): number {
-  // "4GB" means "4g".
-  const sizeBytes = parseQuantity(text.toLowerCase().replace(/b$/, ""), sizeUnitsBytes);
+  const sizeBytes = parseQuantity(text, sizeUnitsBytes);
   if (sizeBytes === undefined) {
     throw new InvalidArgumentError("expected a size such as 512m or 4g");
   }
@@ -101,19 +118,19 @@ export function complain(message: string, hint: string): void {
   printNote(`zabcheck: ${line(message)}${hint === "" ? "" : ` (${line(hint)})`}`);
 }
 
-/** Writes a line to standard error. Like all output, it is redacted. */
+/** Writes a line to standard error. Like all output, it is made printable. */
 export function printNote(line: string): void {
-  process.stderr.write(`${redact(line)}\n`);
+  process.stderr.write(`${printable(line)}\n`);
 }
 
 /** Writes a line of results to standard output. */
 export function print(line: string): void {
-  process.stdout.write(`${coloured(redact(line), process.stdout)}\n`);
+  process.stdout.write(`${coloured(printable(line), process.stdout)}\n`);
 }
 
 /** Writes the object of `--json` to standard output. */
 export function printJson(output: object): void {
-  process.stdout.write(`${JSON.stringify(redactData(output))}\n`);
+  process.stdout.write(`${JSON.stringify(redactData(output)).replaceAll(/\p{Cc}/gu, printable)}\n`);
 }
 
 /** Sets the exit code. Each command calls it once, with its verdict. */

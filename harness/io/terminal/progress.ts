@@ -1,4 +1,4 @@
-import { redact } from "../../../model/secrets.ts";
+import { printable } from "../../../model/printable.ts";
 import { duration } from "../../../results/text/index.ts";
 
 /** Shows the current phase, its progress and the remaining time on standard error. */
@@ -28,7 +28,7 @@ export async function makeProgress({ quiet }: { readonly quiet?: boolean } = {})
   const stream = process.stderr;
   if (quiet === true) return noProgress;
   if (stream.isTTY && process.env["TERM"] !== "dumb") return barProgress(stream);
-  return plainProgress((line) => stream.write(`${redact(line)}\n`), Date.now);
+  return plainProgress((line) => stream.write(`${printable(line)}\n`), Date.now);
 }
 
 /** Exported for tests, which pass their own clock and output. */
@@ -102,20 +102,20 @@ export async function barProgress(stream: NodeJS.WriteStream): Promise<Progress>
     phase(text) {
       hide();
       phaseStartMs = Date.now();
-      show({ phase: redact(text), steps: 0, isKnown: false, rest: "", text: "" });
+      show({ phase: printable(text), steps: 0, isKnown: false, rest: "", text: "" });
     },
     update(fraction, text) {
       if (line === undefined) return;
       const steps = Math.round(barSteps * (fraction ?? 0));
       const rest = remaining(fraction ?? 0, Date.now() - phaseStartMs);
-      line = { phase: line.phase, steps, isKnown: fraction !== null, rest, text: redact(text) };
+      line = { phase: line.phase, steps, isKnown: fraction !== null, rest, text: printable(text) };
       bar.update(steps, line);
     },
     note(text) {
       // The note takes the bar's line, so the bar is drawn again below it.
       const interruptedLine = line;
       hide();
-      stream.write(`${redact(text)}\n`);
+      stream.write(`${printable(text)}\n`);
       if (interruptedLine !== undefined) show(interruptedLine);
     },
     done: hide,

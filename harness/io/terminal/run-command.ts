@@ -31,7 +31,8 @@ function report(error: unknown): number {
     return exitCodes.internal;
   }
   if (error instanceof Error && "syscall" in error) {
-    complain(error.message, "check that path or address, and its permissions");
+    const isFull = "code" in error && ["ENOSPC", "EDQUOT", "EFBIG"].includes(String(error.code));
+    complain(error.message, isFull ? "free disk space" : "check that path or address, and its permissions");
     return exitCodes.internal;
   }
   const stack = error instanceof Error ? (error.stack ?? error.message) : String(error);

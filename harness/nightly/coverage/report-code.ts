@@ -1,5 +1,6 @@
-import { cpSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { join, posix } from "node:path";
+import { writeAtomically } from "../../../results/store/index.ts";
 import { incidentsOf } from "../../../checkers/index.ts";
 import {
   type ChangedMethod,
@@ -87,7 +88,7 @@ async function reportBuild(
   const executionData = executionDataOf(runs);
   mkdirSync(file(""), { recursive: true });
   cpSync(jarsOf(runs[0]!), build.jars, { recursive: true });
-  writeFileSync(file(coverageFiles.executionData), executionData);
+  writeAtomically(file(coverageFiles.executionData), executionData);
 
   const engine = await connectEngine();
   await runReports(build.jars, [{ name: "all", executionData, sources }], file(""), note);
@@ -95,7 +96,7 @@ async function reportBuild(
   if (sources !== undefined) renameSync(file("out/html"), file(coverageFiles.html));
   rmSync(file("out"), { recursive: true });
   const report = parseReport(readFileSync(file(coverageFiles.xml), "utf8"));
-  writeFileSync(file(coverageFiles.reached), reachedIn(report).join("\n"));
+  writeAtomically(file(coverageFiles.reached), reachedIn(report).join("\n"));
 
   const differences = await differencesFrom(chooseBaseline(build, baseline, earlier), build, engine, note);
   const changed = differences.kind === "compared" ? differences.changed : [];

@@ -2,14 +2,14 @@ import { createHash, randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { z } from "zod";
-import { type Owner, ownerSchema, thisOwner } from "../../../clusters/index.ts";
 import { writeAtomically } from "../../../results/index.ts";
 import { makeNightlyDirectory, nightlyRunsOfPlan } from "../../../results/nightly/index.ts";
-import { type NightlyRequest, refuseIfAlive } from "../scheduler/nightly.ts";
+import { type Locked, lockDirectory, resumeLocked } from "../scheduler/lock-directory.ts";
+import type { NightlyRequest } from "../scheduler/nightly.ts";
 import type { MutantScore } from "./score.ts";
 
 /** The scores of one nightly run of the plan `mutants`, as far as it has come. */
-export interface ScoreSheet {
+export interface ScoreSheet extends Locked {
   readonly directory: string;
   readonly seed: number;
   readonly scores: readonly MutantScore[];
@@ -24,7 +24,6 @@ interface StoredSheet {
   readonly seed: number;
   /** A hash of the plan and the rules. */
   readonly inputs: string;
-  readonly owner: Owner;
   readonly scores: readonly MutantScore[];
 }
 
@@ -32,7 +31,6 @@ const names = z.array(z.string());
 const storedSchema: z.ZodType<StoredSheet> = z.object({
   seed: z.int().nonnegative(),
   inputs: z.string(),
-  owner: ownerSchema,
   scores: z.array(
     z.object({
       mutant: z.string(),
@@ -61,36 +59,31 @@ const storedSchema: z.ZodType<StoredSheet> = z.object({
  * Continues the last nightly run if it is unfinished and has the same plan and rules; otherwise begins a new
  * one. `rules` are files. Throws OperationError if another process works on that nightly run.
  */
-export function openScoreSheet(request: NightlyRequest, rules: readonly string[]): ScoreSheet {
+export async function openScoreSheet(request: NightlyRequest, rules: readonly string[]): Promise<ScoreSheet> {
   const { results, name, written, fresh } = request;
   const inputs = createHash("sha256")
     .update(JSON.stringify([written, rules, rules.map((path) => readFileSync(path, "utf8"))]))
     .digest("hex");
   const last = fresh ? undefined : nightlyRunsOfPlan(results, name).at(-1);
-  const begunSheet = last === undefined ? undefined : readStored(last);
-  const canContinue = (storedSheet: StoredSheet): boolean => {
-    const hasSameSeed = request.seed === undefined || request.seed === storedSheet.seed;
-    return storedSheet.inputs === inputs && hasSameSeed && storedSheet.scores.length < rules.length;
-  };
-  if (last !== undefined && begunSheet !== undefined && canContinue(begunSheet)) {
-    refuseIfAlive({ directory: last, name }, begunSheet);
-    return sheetIn(last, begunSheet);
-  }
-  const seed = request.seed ?? randomBytes(4).readUInt32BE();
-  return sheetIn(makeNightlyDirectory(results, name, new Date().toISOString(), seed), {
-    seed,
-    inputs,
-    scores: [],
+  const resumed = await resumeLocked(last, name, () => {
+    const sheet = readStored(last!);
+    if (sheet?.inputs !== inputs || (request.seed ?? sheet.seed) !== sheet.seed) return undefined;
+    return sheet.scores.length < rules.length ? sheet : undefined;
   });
+  if (resumed !== undefined) return sheetIn(last!, resumed);
+  const seed = request.seed ?? randomBytes(4).readUInt32BE();
+  const directory = makeNightlyDirectory(results, name, new Date().toISOString(), seed);
+  return sheetIn(directory, { seed, inputs, scores: [], ...(await lockDirectory(directory, name)) });
 }
 
-function sheetIn(directory: string, begun: Omit<StoredSheet, "owner">): ScoreSheet {
-  const stored = { ...begun, owner: thisOwner(), scores: [...begun.scores] };
+function sheetIn(directory: string, { release, ...begun }: StoredSheet & Locked): ScoreSheet {
+  const stored = { ...begun, scores: [...begun.scores] };
   const save = (): void =>
     writeAtomically(join(directory, scoresFile), `${JSON.stringify(stored, null, 1)}\n`);
   save();
   return {
     directory,
+    release,
     seed: stored.seed,
     scores: stored.scores,
     add(score) {

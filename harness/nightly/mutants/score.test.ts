@@ -45,37 +45,38 @@ const caught: MutantScore = {
 };
 
 /** A nightly run of two mutants that has scored the first. */
-function interrupted() {
+async function interrupted() {
   const results = mkdtempSync(join(tmpdir(), "zabcheck-scores-"));
   onTestFinished(() => rmSync(results, { recursive: true }));
   const rules = [join(results, "a.btm"), join(results, "b.btm")] as const;
   for (const path of rules) writeFileSync(path, "RULE");
   const request = { results, name: "mutants", written: { time: "15m" }, seed: undefined, fresh: false };
-  const sheet = openScoreSheet({ ...request, seed: 5 }, rules);
+  const sheet = await openScoreSheet({ ...request, seed: 5 }, rules);
   sheet.add(caught);
+  sheet.release();
   return { request, rules, sheet };
 }
 
-test("continues an interrupted nightly run with its seed, but not a finished one", () => {
-  const { request, rules, sheet } = interrupted();
-  const again = openScoreSheet(request, rules);
+test("continues an interrupted nightly run with its seed, but not a finished one", async () => {
+  const { request, rules, sheet } = await interrupted();
+  const again = await openScoreSheet(request, rules);
   expect(again).toMatchObject({ directory: sheet.directory, seed: 5, scores: [caught] });
   again.add({ ...caught, mutant: "b" });
-  expect(openScoreSheet(request, rules).scores).toEqual([]);
+  expect((await openScoreSheet(request, rules)).scores).toEqual([]);
 });
 
 test.each([{ fresh: true }, { seed: 6 }, { written: { time: "5m" } }])(
   "begins a new nightly run for %j",
-  (change) => {
-    const { request, rules } = interrupted();
-    expect(openScoreSheet({ ...request, ...change }, rules).scores).toEqual([]);
+  async (change) => {
+    const { request, rules } = await interrupted();
+    expect((await openScoreSheet({ ...request, ...change }, rules)).scores).toEqual([]);
   },
 );
 
-test("begins a new nightly run after a rule was edited", () => {
-  const { request, rules } = interrupted();
+test("begins a new nightly run after a rule was edited", async () => {
+  const { request, rules } = await interrupted();
   writeFileSync(rules[0], "RULE other");
-  expect(openScoreSheet(request, rules).scores).toEqual([]);
+  expect((await openScoreSheet(request, rules)).scores).toEqual([]);
 });
 
 test("a mutant that was not tried is neither caught nor missed", () => {
@@ -94,7 +95,7 @@ test("says if a known defect may have hidden a mutant", () => {
 });
 
 test("a slow job does not get more than the mutant's time", async () => {
-  const { sheet, rules } = interrupted();
+  const { sheet, rules } = await interrupted();
   const place = { directory: sheet.directory, ...standIn(sheet.directory) };
   const slow = job("slow", ["hangs"], { limitMs: 3_600_000 });
   const trial = trialsIn(place, new AbortController().signal)(slow, rules, 500);
@@ -110,7 +111,7 @@ test.each([
   ["a search with only delays", "delay", true, false],
   ["a replay", "kill", false, false],
 ])("which trial leaves a schedule for the smaller groups: %s", async (_, action, isSearch, isReplayed) => {
-  const { sheet, rules } = interrupted();
+  const { sheet, rules } = await interrupted();
   const place = { directory: sheet.directory, ...standIn(sheet.directory) };
   const schedule = [
     { startMs: 0, holdMs: 1, family: "failpoints", plan: { action, at: "Log.a before flush" } },

@@ -12,7 +12,9 @@ test("a nightly run stores no secret, and resumes with those of its plan", async
   const settings = { config, set: { "a.password": "planted" }, jvm: ["-Db.secret=planted-12"] };
   const written = { runs: [{ workload: "register", cluster: "docker", seeds: 2, ...settings }] };
   const request = { results, name: "resumed", written, seed: undefined, fresh: false };
-  const { directory, jobs } = (await openNightlyRun(request)).nightlyRun;
+  const { nightlyRun, release } = await openNightlyRun(request);
+  const { directory, jobs } = nightlyRun;
+  release();
   expect((await openNightlyRun(request)).nightlyRun).toMatchObject({ directory, jobs });
   expect(plantedIn(results)).toEqual([]);
 });

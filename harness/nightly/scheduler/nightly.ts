@@ -1,8 +1,10 @@
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { livenessOf } from "../../../clusters/index.ts";
-import { OperationError, redactData, redactionMark } from "../../../model/index.ts";
+import { z } from "zod";
+import { type Locked, lockDirectory, resumeLocked } from "./lock-directory.ts";
+import { redactData, redactionMark } from "../../../model/index.ts";
+import { writeAtomically } from "../../../results/index.ts";
 import {
   type JobResult,
   makeNightlyDirectory,
@@ -33,29 +35,30 @@ export interface NightlyRequest {
   readonly note?: (line: string) => void;
 }
 
+export interface OpenNightlyRun extends Locked {
+  readonly nightlyRun: NightlyRun;
+  /** Exists if an unfinished nightly run is resumed. */
+  readonly state: OwnedNightlyState | undefined;
+}
+
 /**
  * Opens the nightly run to work on: the last one of this plan if it was not finished, otherwise a new one.
  * The jobs are stored before any of them runs, so that a later version of zabcheck continues with the same
  * ones. Throws OperationError if another process works on the nightly run.
  */
-export async function openNightlyRun(
-  request: NightlyRequest,
-): Promise<{ readonly nightlyRun: NightlyRun; readonly state: OwnedNightlyState | undefined }> {
+export async function openNightlyRun(request: NightlyRequest): Promise<OpenNightlyRun> {
   const { results, name, written, fresh } = request;
   const last = nightlyRunsOfPlan(results, name).at(-1);
   const plan = await parsePlan(written, "the plan");
-  const begun = last === undefined || fresh ? undefined : readNightlyRun(last, request.note);
-  // Only the same plan is resumed. The stored one has no secrets, so ours is redacted for the comparison.
-  if (begun !== undefined && isDeepStrictEqual(begun.written, redactData(written))) {
-    const nightlyRun = { ...begun, plan, jobs: begun.jobs.map((job) => withSecrets(job, plan)) };
-    const state = readJournal(join(nightlyRun.directory, nightlyFiles.journal));
-    const sameSeed = request.seed === undefined || request.seed === nightlyRun.seed;
-    if (!state.finished && sameSeed) {
-      refuseIfAlive(nightlyRun, state);
-      return { nightlyRun, state };
-    }
-  }
-  return { nightlyRun: makeNightlyRun(request, plan), state: undefined };
+  const resumable = (): Omit<OpenNightlyRun, "release"> | undefined => {
+    const begun = last === undefined || fresh ? undefined : readNightlyRun(last);
+    // Only the same plan is resumed. The stored one has no secrets, so ours is redacted for the comparison.
+    if (begun === undefined || !isDeepStrictEqual(begun.written, redactData(written))) return undefined;
+    const state = readJournal(join(begun.directory, nightlyFiles.journal));
+    if (state.finished || (request.seed ?? begun.seed) !== begun.seed) return undefined;
+    return { nightlyRun: { ...begun, plan, jobs: begun.jobs.map((job) => withSecrets(job, plan)) }, state };
+  };
+  return (await resumeLocked(last, name, resumable)) ?? makeNightlyRun(request, plan);
 }
 
 /**
@@ -67,13 +70,14 @@ function withSecrets(job: Job, plan: NightlyPlan): Job {
   return spec === undefined ? job : { ...job, words: wordsOfRun(spec) };
 }
 
-function makeNightlyRun(
+async function makeNightlyRun(
   { results, name, written, seed: given }: NightlyRequest,
   plan: NightlyPlan,
-): NightlyRun {
+): Promise<OpenNightlyRun> {
   const seed = given ?? randomBytes(4).readUInt32BE();
   const startedAt = new Date().toISOString();
   const directory = makeNightlyDirectory(results, name, startedAt, seed);
+  const { release } = await lockDirectory(directory, name);
   // Warnings about unreadable summaries are dropped here, because the summaries are read again later.
   const earlier = earlierNightlyRuns(results, { name, directory, startedAt }, () => undefined).map(
     ({ summary }) => summary,
@@ -84,7 +88,7 @@ function makeNightlyRun(
   const jobs = jobsOf(plan, seed, exercisedIn(firstUse === -1 ? earlier : earlier.slice(0, firstUse)));
   const nightlyRun = { directory, name, written, plan, seed, startedAt, jobs, zabcheck: version() };
   writeNightlyRun(nightlyRun);
-  return nightlyRun;
+  return { nightlyRun, state: undefined, release };
 }
 
 /** Stores the retries that these results call for as further jobs, and returns them. Throws OperationError. */
@@ -94,15 +98,39 @@ export function addRetries(nightlyRun: NightlyRun, results: ReadonlyMap<string, 
   return retries;
 }
 
-/** Throws OperationError if another process still works on the nightly run. */
-export function refuseIfAlive(
-  { directory, name }: Pick<NightlyRun, "directory" | "name">,
-  { owner }: Pick<OwnedNightlyState, "owner">,
-): void {
-  if (owner === undefined || owner.pid === process.pid || livenessOf(owner) !== "alive") return;
-  throw new OperationError(
-    "nightly-in-use",
-    `process ${owner.pid} is running the plan '${name}' (${directory})`,
-    "wait for it, end it, or start another nightly run with --fresh",
+/** Throws OperationError. */
+function writeNightlyRun({ directory, zabcheck, name, seed, startedAt, written, jobs }: NightlyRun): void {
+  const content = {
+    format: "zabcheck-nightly",
+    formatVersion: nightlyRunVersion,
+    zabcheck,
+    name,
+    seed,
+    startedAt,
+    plan: written,
+    jobs,
+  };
+  writeAtomically(
+    join(directory, nightlyFiles.nightlyRun),
+    `${JSON.stringify(redactData(content), null, 1)}\n`,
   );
+}
+
+/**
+ * Reads a nightly run. Undefined if it was killed before it was stored, or is damaged or of an older format.
+ * Then a new one begins, because an error here would stop every later night as well.
+ */
+function readNightlyRun(directory: string): Omit<NightlyRun, "plan"> | undefined {
+  const path = join(directory, nightlyFiles.nightlyRun);
+  if (!existsSync(path)) return undefined;
+  let data: unknown;
+  try {
+    data = JSON.parse(readFileSync(path, "utf8"));
+  } catch {
+    return undefined;
+  }
+  const parsed = nightlySchema.safeParse(data);
+  if (!parsed.success) return undefined;
+  const { name, seed, startedAt, jobs, zabcheck, plan } = parsed.data;
+  return { directory, name, written: plan as WrittenPlan, seed, startedAt, jobs, zabcheck };
 }

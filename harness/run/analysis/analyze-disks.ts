@@ -24,6 +24,8 @@ import { faultSpans } from "./fault-spans.ts";
 export interface DiskInput {
   /** The folder that `Cluster.collect` filled, with one sub-folder for each server. */
   readonly folder: string;
+  /** True if the collection has not finished. */
+  readonly isPartial?: boolean;
   readonly events: readonly Event[];
   readonly voters: readonly ServerName[];
 }
@@ -32,9 +34,14 @@ export interface DiskInput {
  * Compares the transaction logs and snapshots of a run's servers with each other and with its history, like
  * `diagnose`.
  */
-export function compareDisks({ folder, events, voters }: DiskInput): ComparedDisks | Missing {
+export function compareDisks({
+  folder,
+  isPartial = false,
+  events,
+  voters,
+}: DiskInput): ComparedDisks | Missing {
   const directories = existsSync(folder) ? readdirSync(folder).map((name) => join(folder, name)) : [];
-  if (directories.length === 0) return new Missing("The servers' disks could not be collected.");
+  if (isPartial || directories.length === 0) return new Missing("The servers' disks could not be collected.");
   try {
     const initialZnodes = events.flatMap((event) => parseInitialZnode(event) ?? []);
     const disks = readServerDisks(directories).map((disk) => ({ ...disk, initialZnodes }));

@@ -88,7 +88,8 @@ export function evidenceInRun(
   const folder = join(directory, runFiles.servers);
   const restores = join(directory, runFiles.restores);
   const history = withSharedEnsemble(evidenceOfClients(historyInMemory(events), workload), manifest);
-  const disks = hasDisks ? compareDisks({ folder, events, voters: cluster.voters }) : undefined;
+  const isPartial = existsSync(join(directory, runFiles.serversMissing));
+  const disks = hasDisks ? compareDisks({ folder, isPartial, events, voters: cluster.voters }) : undefined;
   const hasWatches = events.some(({ process }) => process === watchesProcess);
   const unread = cluster.servers.filter((name) => !logs.some(({ server }) => server === name)).length;
   return {

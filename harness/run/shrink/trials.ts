@@ -135,7 +135,6 @@ export class Trials {
     const directory = RunDirectory.open(path);
     directory.moveTo(this.#options.results);
     directory.update({ command: `zabcheck replay ${shellQuote(directory.path)}` });
-    directory.link();
     const before = this.#smallestFailure;
     this.#smallestFailure = { candidate, directory };
     // The previous run is deleted last, so that the store has a failing run even if we are killed.

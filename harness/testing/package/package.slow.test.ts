@@ -72,7 +72,7 @@ test("a small check loads only what it needs", async () => {
   const loaded = await loadedBy("check", "history.jsonl", "--as", "register");
   expect(loaded).toContain("zabcheck/dist/checkers/histories/linearizability/linearizable.js");
   const packages = new Set(loaded.map((url) => url.split("/")[0]));
-  expect([...packages]).toEqual(["zabcheck", "commander"]);
+  expect([...packages]).toEqual(["zabcheck", "commander", "@exodus"]);
   const moduleNames = new Set(loaded.map((url) => /^zabcheck\/dist\/(.*)\/[^/]*$/.exec(url)?.[1]));
   for (const heavy of [
     "model/zab",
