@@ -161,13 +161,13 @@ function orderVerdicts({ servers, records, serversText, findings }: Totals): Ver
       coverage: { examined: records, skipped: 0 },
       tolerated: { "repeated records": findingsOf(findings, "zxid-order", "warning").length },
       counts: { records },
-      covered: Math.max(0, records - 1),
+      covered: sumBy(servers, ({ entries }) => Math.max(0, entries.length - 1)),
     }),
   ];
 }
 
 function agreementVerdicts(totals: Totals): Verdict[] {
-  const { servers, transactions, sharedCount, hasNothingToCompare, serversText, findings } = totals;
+  const { servers, transactions, sharedCount, serversText, findings } = totals;
   const coverage = { examined: sharedCount, skipped: transactions - sharedCount };
   const isSkimmed = servers.some(({ disk }) => disk.skimmed !== undefined);
   const caveat = isSkimmed ? "; of the older logs, only the headers of the transactions were compared" : "";
@@ -177,13 +177,13 @@ function agreementVerdicts(totals: Totals): Verdict[] {
       tolerated: { "replaced conflicts": findingsOf(findings, "same-transaction", "warning").length },
       coverage,
       counts: { transactions, shared: sharedCount },
-      covered: hasNothingToCompare ? 0 : transactions,
+      covered: sharedCount,
     }),
     buildVerdict("prefixes-agree", findings, {
       detailIfHolds: `the logs of ${serversText} agree up to what they share`,
       coverage,
       counts: { transactions, shared: sharedCount },
-      covered: hasNothingToCompare ? 0 : transactions,
+      covered: sharedCount,
     }),
   ];
 }

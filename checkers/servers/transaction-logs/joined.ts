@@ -262,7 +262,7 @@ function resolveUnanswered(joined: readonly JoinedWrite[], servers: readonly Ser
   return conclude({
     ...declared("unanswered-writes"),
     detail,
-    covered: unansweredWrites.length,
+    covered: unansweredWrites.length - counts.unresolved,
     coverage: { examined: unansweredWrites.length - counts.unresolved, skipped: counts.unresolved },
     counts,
     ...(resolutions.length > 0 && { evidence: { resolutions } }),

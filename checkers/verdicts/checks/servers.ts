@@ -28,7 +28,7 @@ export const serverChecks = {
     meaning: "Every server logs transactions in the order of their zxids.",
     source: "servers",
     evidence: "a server's data directory",
-    cover: "two logged transactions",
+    cover: "two transactions in one log",
   },
   starts: {
     meaning: "Every server can start from its disk.",
@@ -40,13 +40,13 @@ export const serverChecks = {
     meaning: "Servers that logged the same zxid logged the same transaction.",
     source: "zab",
     evidence: "the data directories of several servers",
-    cover: "the logs of two servers",
+    cover: "a zxid that two servers have logged",
   },
   "prefixes-agree": {
     meaning: "The logs of two servers are equal from their newest snapshots on, up to what both have.",
     source: "zab",
     evidence: "the data directories of several servers",
-    cover: "the logs of two servers",
+    cover: "a zxid that two servers have logged",
   },
   "nothing-missing": {
     meaning: "No server skips a committed transaction.",
@@ -95,7 +95,7 @@ export const serverChecks = {
     meaning: "Each write without a response either happened or did not.",
     source: "zab",
     evidence: "data directories, and a history",
-    cover: "a write without a response",
+    cover: "a write without a response that the logs can decide",
   },
   "nothing-forgotten": {
     meaning: "No leader has less than was committed before, and each epoch is established once.",
