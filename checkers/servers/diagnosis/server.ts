@@ -1,3 +1,4 @@
+import { parseZooCfg } from "../../../model/zoo-cfg.ts";
 import {
   type ServerDisk,
   type SnapshotFile,
@@ -228,8 +229,8 @@ function seemsToHaveNoLog(
 
   // Without a `dataLogDir`, the logs would be beside the snapshots, so they cannot have been left out. And an
   // empty folder among the given ones is taken to be the `dataLogDir`.
-  const settings = (disk.configurations ?? []).join("\n");
-  const configuresOneFolder = /^\s*dataDir\b/m.test(settings) && !/^\s*dataLogDir\b/m.test(settings);
+  const settings = parseZooCfg((disk.configurations ?? []).join("\n"));
+  const configuresOneFolder = settings.has("dataDir") && !settings.has("dataLogDir");
   return hasEmptyFolder === true || configuresOneFolder;
 }
 

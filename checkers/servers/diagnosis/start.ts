@@ -1,3 +1,4 @@
+import { membersIn, parseZooCfg } from "../../../model/zoo-cfg.ts";
 import {
   type ServerDisk,
   type SnapshotFile,
@@ -62,9 +63,8 @@ function checkIdentity(disk: ServerDisk, { needsId }: StartConditions): StartPro
  * folder, and the folders' last names. If the server serves, only the copy has mixed them.
  */
 function checkFolders(disk: ServerDisk, { release, isServing }: StartConditions): StartProblem | undefined {
-  const settings = (disk.configurations ?? []).join("\n");
-  const setting = (key: string): string | undefined =>
-    [...settings.matchAll(new RegExp(String.raw`^\s*${key}\s*=\s*(\S+?)/*\s*$`, "gm"))].at(-1)?.[1];
+  const settings = parseZooCfg((disk.configurations ?? []).join("\n"));
+  const setting = (key: string): string | undefined => settings.get(key)?.replace(/(?<=[^/])\/+$/, "");
   const dataDir = setting("dataDir");
   const dataLogDir = setting("dataLogDir") ?? dataDir;
   const snapshot = disk.snapshots.at(-1);
@@ -117,24 +117,18 @@ function checkMembership({
 }: ServerDisk): StartProblem | undefined {
   const allSettings = configurations.join("\n");
   // After a reconfig, only the current dynamic file counts. The other files may still list former members.
-  const members = memberIdsIn(dynamicConfiguration ?? allSettings);
+  const members = membersIn(parseZooCfg(dynamicConfiguration ?? allSettings));
   if (id === undefined || members.has(id)) return undefined;
 
   // With fewer members the server runs standalone, and its id does not matter.
-  const membersMin = /^\s*standaloneEnabled\s*=\s*false/m.test(allSettings) ? 1 : 2;
+  const membersMin = parseZooCfg(allSettings).get("standaloneEnabled")?.toLowerCase() === "false" ? 1 : 2;
   if (members.size < membersMin) return undefined;
 
-  const wasMember = memberIdsIn(allSettings).has(id);
+  const wasMember = membersIn(parseZooCfg(allSettings)).has(id);
   if (wasMember) return refuseStart("removed", { reason: "reconfig has removed it from the ensemble" });
   return refuseStart("not-member", {
     reason: `its myid is ${id}, and its configuration has no server.${id}`,
   });
-}
-
-/** The ids in lines such as "server.1=zk1:2888:3888". */
-function memberIdsIn(settings: string): ReadonlySet<number> {
-  const lines = [...settings.matchAll(/^\s*server\.(\d+)\s*[=:]/gm)];
-  return new Set(lines.map(([, id]) => Number(id)));
 }
 
 function chooseSnapshot({ snapshots }: ServerDisk, release: string): SnapshotFile | undefined {

@@ -1,3 +1,4 @@
+import { membersIn, parseZooCfg } from "../../../model/zoo-cfg.ts";
 import type { ServerDisk, Zxid } from "../../../model/index.ts";
 import { afterAllZxids, initialZxid, newestOf } from "../../support/zxids.ts";
 import type { LoggedRecord } from "./findings.ts";
@@ -147,12 +148,10 @@ function configurationInTree(disk: ServerDisk): string[] {
  * configuration. Observers and servers with the weight 0 have no vote.
  */
 export function parseConfiguration(text: string): MemberConfiguration {
+  const settings = parseZooCfg(text);
   const voters = new Set<number>();
-  for (const [, id, address] of text.matchAll(/^\s*server\.(\d+)\s*[=:]\s*([^;\n]*)/gm)) {
-    if (!/:observer\b/i.test(address ?? "")) voters.add(Number(id));
-  }
-  for (const [, id] of text.matchAll(/^\s*weight\.(\d+)\s*=\s*0\s*$/gm)) voters.delete(Number(id));
-
-  const [, version = "0"] = /^\s*version=([0-9a-f]+)\s*$/m.exec(text) ?? [];
-  return { voters, key: [...voters].sort().join(), version: Number.parseInt(version, 16) };
+  for (const [id, address] of membersIn(settings))
+    if (!/^[^;]*:observer\b/i.test(address) && settings.get(`weight.${id}`) !== "0") voters.add(id);
+  const version = settings.get("version") ?? "0";
+  return { voters, key: [...voters].sort().join(), version: Number.parseInt(version, 16) || 0 };
 }

@@ -13,6 +13,8 @@ import {
 } from "../../../checkers/index.ts";
 import { placeOfServer } from "../../../clusters/index.ts";
 import { messageOf } from "../../../model/index.ts";
+import { LineSplitter } from "../../../model/history/index.ts";
+import { inUtf8 } from "../../../model/text.ts";
 import type { Progress } from "../../io/terminal/progress.ts";
 import { type CollectedServers, placeOfText } from "./collected-servers.ts";
 import { type Block, blocksIn, linesOfServer } from "./pasted-servers.ts";
@@ -187,15 +189,17 @@ async function sourcesIn(path: string): Promise<ScannedText> {
 }
 
 async function* readLines(path: string): AsyncGenerator<string> {
-  let decoder: InstanceType<typeof TextDecoder> | undefined;
-  let rest = "";
-  for await (const chunk of unpackedChunksOf(path)) {
-    // Windows PowerShell redirects output as UTF-16, with a byte order mark.
-    decoder ??= new TextDecoder(chunk[0] === 0xff && chunk[1] === 0xfe ? "utf-16le" : "utf-8");
-    const lines = (rest + decoder.decode(chunk, { stream: true })).split(/\r?\n/);
-    // The last line is incomplete. It is cut short, so that a file without newlines cannot fill the memory.
-    rest = lines.pop()!.slice(0, beginningCharacters);
-    yield* lines;
+  const decoder = new TextDecoder();
+  const blocks: string[] = [];
+  // A long line is cut short, so that a file without newlines cannot fill the memory.
+  const splitter = new LineSplitter(beginningCharacters, {
+    lines: (bytes) => blocks.push(decoder.decode(bytes)),
+    tooLong() {},
+  });
+  for await (const chunk of inUtf8(unpackedChunksOf(path))) {
+    splitter.write(chunk);
+    for (const block of blocks.splice(0)) yield* block.replace(/\r$/, "").split(/\r?\n/);
   }
+  const rest = decoder.decode(splitter.takeRest());
   if (rest !== "") yield rest;
 }
