@@ -153,5 +153,5 @@ export function parseConfiguration(text: string): MemberConfiguration {
   for (const [id, address] of membersIn(settings))
     if (!/^[^;]*:observer\b/i.test(address) && settings.get(`weight.${id}`) !== "0") voters.add(id);
   const version = settings.get("version") ?? "0";
-  return { voters, key: [...voters].sort().join(), version: Number.parseInt(version, 16) || 0 };
+  return { voters, key: [...voters].sort().join(), version: Number(`0x${version}`) || 0 };
 }

@@ -60,8 +60,8 @@ test("each check counts what it examined and skipped", () => {
 const ofPairs = "same-transaction prefixes-agree nothing-kept";
 
 test.each<readonly [string, string, string, readonly ServerDisk[], TransactionLogOptions]>([
-  ["two trees", "", "", [s1([a], { ...withTree, currentEpoch: 1 }), s2([a], withTree)], {}],
-  ["one tree", "epochs digests", "", [s1([a], withTree), s2([a])], {}],
+  ["two trees", "zxid-order", "", [s1([a], { ...withTree, currentEpoch: 1 }), s2([a], withTree)], {}],
+  ["one tree", "epochs zxid-order digests", "", [s1([a], withTree), s2([a])], {}],
   [
     "one server with a digest",
     `epochs zxid-order ${ofPairs}`,
@@ -86,14 +86,14 @@ test.each<readonly [string, string, string, readonly ServerDisk[], TransactionLo
   ],
   [
     "a history",
-    "epochs digests failed-writes unanswered-writes",
+    "epochs zxid-order digests failed-writes unanswered-writes",
     "",
     [s1([11]), s2([11])],
     { history: request(11) },
   ],
   [
     "no response",
-    "epochs digests acknowledged-on-disk failed-writes",
+    "epochs zxid-order digests acknowledged-on-disk failed-writes",
     "",
     [s1([11]), s2([11])],
     { history: request(11, { type: "info" }) },

@@ -87,7 +87,7 @@ test("a release of ZooKeeper for another system", () =>
     "--release",
     "3.9.5",
   ));
-test("a report without a run", () => refuses(64, /no run is kept/, "serve", "--report", "latest"));
+test("a report without a run", () => refuses(64, /has no latest run/, "serve", "--report", "latest"));
 
 test("a machine without Docker", async () => {
   vi.stubEnv("DOCKER_HOST", `unix://${folder}/no-docker.sock`);
