@@ -252,17 +252,14 @@ test("a hole on one server does not explain a lost write on another one", async 
   }
 });
 
-test("without the trigger in the server's log, the same symptoms only resemble the defect", async () => {
+test("without the trigger in the server's log, the same symptoms are a new violation", async () => {
   const directory = unpack("torn-record");
   const log = join(directory, runFiles.servers, "s1", "server.log");
   writeFileSync(log, readFileSync(log, "utf8").replaceAll("No space left on device", "Broken pipe"));
   const { verdicts } = await analyzeRun(directory);
   expect(nightlyOutcome(verdicts)).toBe("violated");
   expect(verdicts.flatMap(({ issues = [] }) => issues)).toEqual([]);
-  expect(verdicts.find(({ name }) => name === "logs-readable")?.resembles).toMatchObject([
-    { issue: "padded-log" },
-    { issue: "torn-record" },
-  ]);
+  expect(verdicts.flatMap(({ resembles = [] }) => resembles)).toEqual([]);
 });
 
 test.each([

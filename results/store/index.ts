@@ -5,5 +5,6 @@ export * from "./manifest-schema.ts";
 export * from "./recorder.ts";
 export * from "./run-directory.ts";
 export * from "./write-file.ts";
+export * from "./stored-file.ts";
 export * from "../schemas/run-evidence.ts";
 export type * from "./log-pictures.ts";

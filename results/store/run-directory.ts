@@ -1,18 +1,11 @@
-import {
-  existsSync,
-  lstatSync,
-  mkdirSync,
-  readdirSync,
-  renameSync,
-  rmdirSync,
-  rmSync,
-} from "node:fs";
+import { existsSync, lstatSync, mkdirSync, readdirSync, renameSync, rmdirSync, rmSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
-import { InputError, type Json, redactData } from "../../model/index.ts";
+import { InputError, redactData } from "../../model/index.ts";
 import { makeNew, pointTo, removeLinkTo, stampOf, unwritable } from "./folders.ts";
 import { manifestSchema } from "./manifest-schema.ts";
 import type { Manifest, RunManifest } from "./manifest.ts";
 import { writeAtomically } from "./write-file.ts";
+import { readStoredFile } from "./stored-file.ts";
 
 /** The files and folders in a run's directory. */
 export const runFiles = {

@@ -87,37 +87,42 @@ export async function nightlyCommand(
   if (build.distribution !== undefined && flags.queue === undefined && !existsSync(build.distribution))
     throw new InputError(`--distribution: ${build.distribution} does not exist`, "check the path");
   await requireEnvironment(parsed, flags);
-  const { results, seed, fresh } = flags;
+  const { results, seed, fresh = false } = flags;
   const { nightlyRun, state, release } = await openNightlyRun({
-    results,
     name,
     written,
+    results,
     seed,
-    fresh: fresh === true,
+    fresh,
+    note: printNote,
   });
   try {
     const capacity = await capacityFor(nightlyRun, flags);
-    const display = await makeDisplay(nightlyRun.jobs.length, state?.results.size ?? 0, flags);
-    display.note(
-      state === undefined
-        ? `nightly run ${nightlyRun.directory}, seed ${nightlyRun.seed}, ${plural(nightlyRun.jobs.length, "job")}`
-        : `resuming ${nightlyRun.directory}: ${state.results.size} of ${nightlyRun.jobs.length} jobs are done`,
-    );
-    if (flags.queue === undefined) display.note(describeCapacity(capacity));
-
+    const display = await announce(nightlyRun, state, capacity, flags);
     const command = repeatCommand(planName, nightlyRun.seed, capacity, flags, given);
-    const summary = await executePlan(
-      nightlyRun,
-      state,
-      display,
-      { command, triage, sources, capacity },
-      flags,
-    );
+    const input = { command, triage, sources, capacity };
+    const summary = await executePlan(nightlyRun, state, display, input, flags);
     printResult(summary, nightlyRun, flags);
     process.exitCode = exitCodeOfNightlyRun(summary);
   } finally {
     release();
   }
+}
+
+async function announce(
+  { directory, seed, jobs }: NightlyRun,
+  state: OwnedNightlyState | undefined,
+  capacity: Capacity,
+  flags: NightlyFlags,
+): Promise<Display> {
+  const display = await makeDisplay(jobs.length, state?.results.size ?? 0, flags);
+  display.note(
+    state === undefined
+      ? `nightly run ${directory}, seed ${seed}, ${plural(jobs.length, "job")}`
+      : `resuming ${directory}: ${state.results.size} of ${jobs.length} jobs are done`,
+  );
+  if (flags.queue === undefined) display.note(describeCapacity(capacity));
+  return display;
 }
 
 /** Makes the images. Throws if the plan's jobs could not start, so that no nightly run is created in vain. */

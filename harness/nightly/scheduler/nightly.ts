@@ -1,10 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { z } from "zod";
-import { type Locked, lockDirectory, resumeLocked } from "./lock-directory.ts";
 import { redactData, redactionMark } from "../../../model/index.ts";
-import { writeAtomically } from "../../../results/index.ts";
 import {
   type JobResult,
   makeNightlyDirectory,
@@ -21,6 +18,7 @@ import { exercisedIn } from "../summary/coverage-gaps.ts";
 import { earlierNightlyRuns } from "../summary/earlier-runs.ts";
 import { readJournal, type OwnedNightlyState } from "./journal.ts";
 import { type NightlyRun, readNightlyRun, writeNightlyRun } from "./nightly-file.ts";
+import { type Locked, lockDirectory, resumeLocked } from "./lock-directory.ts";
 import { retriesOf } from "./retries.ts";
 
 export interface NightlyRequest {
@@ -51,7 +49,7 @@ export async function openNightlyRun(request: NightlyRequest): Promise<OpenNight
   const last = nightlyRunsOfPlan(results, name).at(-1);
   const plan = await parsePlan(written, "the plan");
   const resumable = (): Omit<OpenNightlyRun, "release"> | undefined => {
-    const begun = last === undefined || fresh ? undefined : readNightlyRun(last);
+    const begun = last === undefined || fresh ? undefined : readNightlyRun(last, request.note);
     // Only the same plan is resumed. The stored one has no secrets, so ours is redacted for the comparison.
     if (begun === undefined || !isDeepStrictEqual(begun.written, redactData(written))) return undefined;
     const state = readJournal(join(begun.directory, nightlyFiles.journal));
@@ -96,41 +94,4 @@ export function addRetries(nightlyRun: NightlyRun, results: ReadonlyMap<string, 
   const retries = retriesOf(nightlyRun.plan, nightlyRun.jobs, results);
   if (retries.length > 0) writeNightlyRun({ ...nightlyRun, jobs: [...nightlyRun.jobs, ...retries] });
   return retries;
-}
-
-/** Throws OperationError. */
-function writeNightlyRun({ directory, zabcheck, name, seed, startedAt, written, jobs }: NightlyRun): void {
-  const content = {
-    format: "zabcheck-nightly",
-    formatVersion: nightlyRunVersion,
-    zabcheck,
-    name,
-    seed,
-    startedAt,
-    plan: written,
-    jobs,
-  };
-  writeAtomically(
-    join(directory, nightlyFiles.nightlyRun),
-    `${JSON.stringify(redactData(content), null, 1)}\n`,
-  );
-}
-
-/**
- * Reads a nightly run. Undefined if it was killed before it was stored, or is damaged or of an older format.
- * Then a new one begins, because an error here would stop every later night as well.
- */
-function readNightlyRun(directory: string): Omit<NightlyRun, "plan"> | undefined {
-  const path = join(directory, nightlyFiles.nightlyRun);
-  if (!existsSync(path)) return undefined;
-  let data: unknown;
-  try {
-    data = JSON.parse(readFileSync(path, "utf8"));
-  } catch {
-    return undefined;
-  }
-  const parsed = nightlySchema.safeParse(data);
-  if (!parsed.success) return undefined;
-  const { name, seed, startedAt, jobs, zabcheck, plan } = parsed.data;
-  return { directory, name, written: plan as WrittenPlan, seed, startedAt, jobs, zabcheck };
 }

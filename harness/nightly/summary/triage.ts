@@ -52,14 +52,18 @@ export function readTriage(given: string | undefined): TriageFile {
     return parsed.data;
   };
   const patches: string[] = [];
-  for (const [at, entry] of parse(
-    z.array(z.looseObject({})),
-    [readJsonFile(file, hint)].flat(),
-    file,
-  ).entries()) {
-    const place = `${file}: entry ${at + 1}`;
-    if ("patch" in entry) patches.push(resolve(dirname(file), parse(patchSchema, entry, place).patch));
-    else accepted.push(parse(acceptedSchema, entry, place));
+  const notes: string[] = [];
+  const positions = new Map<AcceptedFailure, number>();
+  // A single entry needs no brackets.
+  const list = [readJsonFile(file, hint)].flat();
+  for (const [at, written] of parse(z.array(z.looseObject({})), list, file).entries()) {
+    const where = `${file}: entry ${at + 1}`;
+    const note = (sentence: string): void => void notes.push(`${where}: ${sentence}.`);
+    // Each is read by itself, so that an error has its number in the user's file.
+    for (const entry of readStored<readonly object[]>("triage file", [written], { where, note })) {
+      if ("patch" in entry) patches.push(resolve(dirname(file), parse(patchSchema, entry, where).patch));
+      else positions.set(parse(acceptedSchema, entry, where), at);
+    }
   }
   for (const path of patches) readTextFile(path, `${file} names it as a patch`);
   return { file, accepted: [...positions.keys()], patches, positions, notes };
