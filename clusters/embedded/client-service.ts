@@ -56,6 +56,8 @@ export class ClientService implements Clients {
   >();
   #serving = false;
   #sessionCounter = 0;
+  /** Syncs that the leader has answered while an earlier request waits, each with its error. */
+  readonly #earlySyncs = new WeakMap<PendingRequest, "SessionExpired" | "SessionMoved" | undefined>();
 
   constructor(server: ServingProcess) {
     this.#server = server;
@@ -130,6 +132,9 @@ export class ClientService implements Clients {
     // `beforeApply` may have answered this sync already. The leader's late response is then ignored.
     if (!pendingRequest.connection.pending.includes(pendingRequest) || pendingRequest.request.op !== "sync")
       return;
+    // A leader that commits without a quorum can answer before it has proposed the connection's earlier write.
+    if (pendingRequest.connection.pending[0] !== pendingRequest)
+      return void this.#earlySyncs.set(pendingRequest, error);
     const zxid = this.#server.tree.tree.lastProcessedZxid;
     const { path } = pendingRequest.request;
     this.#complete(
@@ -276,6 +281,7 @@ export class ClientService implements Clients {
     connection.toClient.send({ type: "reply", xid: done.xid, response });
     for (let next = pending[0]; next !== undefined; next = pending[0]) {
       const { request, xid } = next;
+      if (this.#earlySyncs.has(next)) return this.onSynced(next, this.#earlySyncs.get(next));
       // This request waits for the leader, and all later ones wait for it.
       if (request.op === "createSession" || request.op === "sync" || isWrite(request)) return;
       pending.shift();

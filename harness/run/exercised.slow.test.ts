@@ -50,3 +50,14 @@ test("a bug in the servers needs a fault", async () => {
     vacuous: true,
   });
 });
+
+test("a sync that overtakes a write under a seeded bug gives a verdict", async () => {
+  const options = {
+    variant: "commit-without-quorum",
+    faults: "partition",
+    time: "15s",
+    rate: 20,
+    clients: 4,
+  };
+  expect(outcomeOf((await trial("api", options)).verdicts)).toBe("violated");
+});
