@@ -19,6 +19,9 @@ const rows: { readonly [kind in keyof LineEvents]: readonly Pattern[] } = {
     "QuorumPeer main thread exited",
     // systemd. SIGTERM ends a JVM with the status 143.
     /^(zk|\S*zookeeper)\S*: Main process exited, .*status=(0|15|143)\b/,
+    /^(zk|\S*zookeeper)\S*: (Deactivated successfully|Succeeded)\.$/,
+    // Docker Compose.
+    /^\S*(zk|zoo)\S* exited with code (0|143)\b/,
     // zkServer.sh.
     /^Stopping zookeeper \.\.\. STOPPED/,
   ],
@@ -28,6 +31,7 @@ const rows: { readonly [kind in keyof LineEvents]: readonly Pattern[] } = {
     "Unable to load database on disk",
     "Severe unrecoverable error",
     /^(zk|\S*zookeeper)\S*: (Main process exited|.* killed by the OOM killer)/,
+    /^\S*(zk|zoo)\S* exited with code \d/,
     // The main thread has thrown. Other threads can keep the process alive, but it serves nobody.
     /^Thread Thread\[(#1,)?main,\d+,main\] died/,
     // zkServer.sh, and the shell that has started the JVM.
@@ -38,10 +42,14 @@ const rows: { readonly [kind in keyof LineEvents]: readonly Pattern[] } = {
     /^(Terminating|Aborting) due to java\.lang\./,
     /^Error(: Could not (create the Java|find or load main)| occurred during initialization of)/,
   ],
-  jvmKillsItself: [/^# +Executing .*\bkill /],
+  jvmKillsItself: [/# +Executing .*\bkill /],
   jvmError: [
     /^(?:# |Exception: |(?:Terminating|Aborting) due to )?(?:[a-z][\w$]*\.)+[\w$]*Error\b/,
     /^[\w$.]+(?:[: ].*)?; caused by (?:[a-z][\w$]*\.)+[\w$]*Error\b/,
+    // The kernel does not say whose JVM it was, so this is no certain end.
+    /\bKilled process \d+ \(java\)/,
+    // A collector may have put anything in front of it.
+    /\bjava\.lang\.\w*Error\b/,
   ],
   // The audit log also records each failed start, just before the exit.
   exits: ["Exiting JVM with code {:d}", /^user=\S+\s+operation=serverStart\s+result=failure$/],

@@ -90,8 +90,10 @@ interface UnwrappedLine {
   readonly lines: readonly string[];
 }
 
-/** "zoo1  | " of `docker compose logs`, and "[pod/zk-0/zookeeper] " of `kubectl logs --prefix`. */
-const sourcePrefix = /^(?:([\w.-]+) *\| ?|\[pod\/([^/\]]+)\/[^\]]*\] )/;
+/** "zoo1  | " of `docker compose logs` and `docker service logs`, and "[pod/zk-0/zookeeper] " of `kubectl logs --prefix`. */
+const sourcePrefix = /^(?:([\w.@-]+) *\| ?|\[pod\/([^/\]]+)\/[^\]]*\] )/;
+/** Compose's own line about a container. */
+const exitOfContainer = /^([\w.-]+) exited with code \d/;
 const collectorPrefixes: readonly RegExp[] = [
   // journalctl and syslog: "May  1 12:00:00 host java[42]: " or "2024-05-01T12:00:00+0200 host java[42]: ".
   /^(?:[A-Z][a-z]{2} +\d+ \d\d:\d\d:\d\d(?:\.\d+)?|\d{4}-\d\d-\d\dT[\d:.]+[+-]\d\d:?\d\d) \S+ [\w.@-]+(?:\[\d+\])?: /,
@@ -102,10 +104,10 @@ const collectorPrefixes: readonly RegExp[] = [
 
 /** Removes the prefixes of Docker, kubectl and journald, and turns a line of JSON into a plain one. */
 export function unwrap(raw: string): UnwrappedLine {
-  // Remove the escape sequences for colours.
-  const text = raw.includes("\u001B") ? raw.replaceAll(/\p{Cc}\[[\d;]*m/gu, "") : raw;
+  // Remove the escape sequences for colours, and for clearing the line.
+  const text = raw.includes("\u001B") ? raw.replaceAll(/\r?\p{Cc}\[[\d;]*[mK]/gu, "") : raw;
   const [prefix = "", container, pod] = sourcePrefix.exec(text) ?? [];
-  const source = pod ?? container;
+  const source = pod ?? container ?? exitOfContainer.exec(text)?.[1];
 
   let line = text.slice(prefix.length);
   for (const collector of collectorPrefixes) {
@@ -178,7 +180,7 @@ function stackTraceIn(fields: JsonObject): string {
   const names = ["stack_trace", "error.stack_trace", "exception", "thrown", "throwable", "stacktrace"];
   const thrown = firstField(fields, names);
   if (typeof thrown === "string") return thrown;
-  const { stacktrace, name, message } = fieldsOf(thrown);
+  const { stacktrace, className, name = className, message } = fieldsOf(thrown);
   if (stacktrace !== undefined && stacktrace !== null) return String(stacktrace);
   if (name === undefined) return "";
   return typeof message === "string" ? `${String(name)}: ${message}` : String(name);

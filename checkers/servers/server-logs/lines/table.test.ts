@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { eventsIn } from "./event-table.ts";
 import { type Fields, Table, piecesOf } from "./table.ts";
 
 test.for<readonly [string, string, Fields | undefined]>([
@@ -45,4 +46,15 @@ test("the index of a table finds what its rows find one by one", () => {
     }),
     { numRuns: 500 },
   );
+});
+
+test.each([
+  ["zookeeper.service: Deactivated successfully.", "stops"],
+  ["zk-2 exited with code 0", "stops"],
+  ["zk-2 exited with code 137", "fails"],
+  ["STDOUT: # java.lang.OutOfMemoryError: Java heap space", "jvmError"],
+  ['zk1: #   Executing /bin/sh -c "kill -9 41"...', "jvmKillsItself"],
+  ["Out of memory: Killed process 41 (java)", "jvmError"],
+])("a supervisor or collector that writes %s says %s", (line, event) => {
+  expect(eventsIn(line)).toHaveProperty(event);
 });
