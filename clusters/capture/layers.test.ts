@@ -50,6 +50,8 @@ const tunnelled: [string, number[]][] = [
   ["VXLAN on any port, over IPv6", ipv6(17, udp(6784, vxlan(frame)))],
   ["Geneve with options", ipv4(17, udp(6081, [2, 0, 0x65, 0x58, 0, 0, 1, 0, ...Buffer.alloc(8), ...frame]))],
   ["Geneve without Ethernet", ipv4(17, udp(6081, [0, 0, 8, 0, 0, 0, 1, 0, ...ip]))],
+  ["VXLAN-GPE", ipv4(17, udp(4790, [12, 0, 0, 1, 0, 0, 1, 0, ...ip]))],
+  ["IP in UDP", ipv4(17, udp(5555, ip))],
   ["IP-in-IP", ipv4(4, ip)],
   ["IPv4 in IPv6", ipv6(4, ip)],
   ["GRE with a key", ipv4(47, [0x20, 0, 0x65, 0x58, 0, 0, 0, 7, ...frame])],

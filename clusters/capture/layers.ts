@@ -181,9 +181,23 @@ function unwrapUdp(datagram: Buffer, depth: number): Unwrapped {
     const hasNetworkId = (bytes[0]! & 0x08) !== 0;
     if (hasNetworkId && carriesIp(overlayHeaderBytes))
       return unwrapLink(bytes.subarray(overlayHeaderBytes), ethernet, depth);
+    const ipAt = shimBytes.find((at) =>
+      isWholeIp(bytes.subarray(at), datagram.readUInt16BE(4) - udpHeaderBytes - at),
+    );
+    if (ipAt !== undefined) return unwrapIp(bytes.subarray(ipAt), depth);
     if (bytes.readUInt32BE(0) === wireGuardData) return "in unknown or encrypted tunnels";
   }
   return tunnelPorts.has(datagram.readUInt16BE(2)) ? "in unknown or encrypted tunnels" : "of other protocols";
+}
+
+/** Other tunnels put an IP packet after a header of these sizes: FOU, GUE, VXLAN-GPE, LISP and GTP. */
+const shimBytes = [0, 4, 8, 12, 16];
+
+/** True if an IP header begins here, and gives this length. */
+function isWholeIp(ip: Buffer, length: number): boolean {
+  if (ip.length < ipv4Field.end) return false;
+  if (ip[0]! >> 4 === 4) return ip.readUInt16BE(ipv4Field.totalLength) === length;
+  return ip[0]! >> 4 === 6 && ipv6Field.end + ip.readUInt16BE(ipv6Field.payloadLength) === length;
 }
 
 /** A checksum, a key and a sequence number each add a word to the header. */

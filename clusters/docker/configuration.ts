@@ -112,7 +112,7 @@ function forcedSettings(requested: Settings): Settings {
 /** A time is a positive Java int, or -1 for ZooKeeper's default. */
 function validateTimes(settings: Settings): void {
   for (const name of ["tickTime", "initLimit", "syncLimit", "minSessionTimeout", "maxSessionTimeout"]) {
-    if (name in settings && !/^([1-9]\d{0,8}|-1)$/.test(String(settings[name])))
+    if (name in settings && !/^(\+?[1-9]\d{0,8}|-1)$/.test(String(settings[name])))
       throw new InputError(`the setting ${name} is '${settings[name]}'`, "expected a whole number above 0");
   }
 }

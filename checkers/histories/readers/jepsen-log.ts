@@ -5,7 +5,7 @@ import type { EventType, Json } from "../../../model/index.ts";
 import { EdnError, parseFirstEdn } from "./edn.ts";
 import { EventList } from "./event-list.ts";
 import type { ParsedHistory, HistoryReader } from "./history-reader.ts";
-import { bracketedLine, operation, jsonLine, nameOfVector } from "./jepsen-log-lines.ts";
+import { bracketedLine, damagedOperation, operation, jsonLine, nameOfVector } from "./jepsen-log-lines.ts";
 import { Lines } from "./lines.ts";
 import { StringPool } from "./texts.ts";
 
@@ -51,6 +51,11 @@ export class JepsenLogReader implements HistoryReader {
     // A JSON log has the operation in a field, and Knossos's older files put it in brackets.
     const message = jsonLine.test(text) ? messageOf(text) : (bracketedLine.exec(text)?.[1] ?? text);
     const match = operation.exec(message);
+    if (match === null && damagedOperation.test(message))
+      throw new InputError(
+        `${this.#file}:${this.#lines.line}: expected the type :invoke, :ok, :fail or :info, and a function`,
+        "is the log damaged or edited? correct this line",
+      );
     if (match === null) return;
     const [, name = "", type = "", f = "", rest = ""] = match;
     const process = /^\d+$/.test(name) ? Number(name) : this.#texts.intern(name.replace(/^:/, ""));

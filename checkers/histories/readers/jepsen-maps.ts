@@ -145,6 +145,8 @@ export class JepsenMapsReader implements HistoryReader {
     const given = map["f"];
     // jepsen.role and nemesis/f-map name a function by a vector: [:zk :start-partition].
     const f = Array.isArray(given) ? nameOfVector(given as readonly Json[]) : this.#nameOf(given);
+    // No check reads what a nemesis does, so any value will do.
+    if (f === undefined && this.#nameOf(map["process"]) === "nemesis") return quoteValue(given);
     if (f === undefined) throw this.#fieldError(map, "f", line, "the operation's name");
     return f;
   }

@@ -44,10 +44,17 @@ export class Lines {
     if (!isText(bytes)) throw this.#notText(bytes);
     const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString();
     const start = this.#line === 0 && text.startsWith(byteOrderMark) ? 1 : 0;
-    for (const line of text.slice(start).split("\n")) {
+    // A lone CR ends a line too. Otherwise a comment, or a line of a log, would swallow all that follows.
+    const lines = text.includes("\r")
+      ? text
+          .slice(start)
+          .replace(/\r$/, "")
+          .split(/\r\n?|\n/)
+      : text.slice(start).split("\n");
+    for (const line of lines) {
       if (line.length > textBytesMax) this.#refuseEndless();
       this.#line++;
-      this.#take(line.endsWith("\r") ? line.slice(0, -1) : line);
+      this.#take(line);
     }
   }
 

@@ -76,3 +76,21 @@ test("a client of etcd continues after a read that has failed", async () => {
   const failure = /("Range": \{\s*"KVs"[^]*?"Error": )""/;
   expect(await etcdVerdict(failure, '$1"context deadline exceeded"')).toBe("holds");
 });
+
+test.each([
+  [
+    "a comment",
+    "; a comment\r{:process 0 :type :invoke :f :read}\r; another\r{:process 0 :type :ok :f :read :value 9}\r",
+  ],
+  ["a log", "0 :invoke :read nil\r0 :ok :read 9\r"],
+])("a lone CR ends %s", async (_, text) => {
+  writeFileSync(join(folder, "cr"), text);
+  expect(
+    (await readHistory(join(folder, "cr"), text.startsWith(";") ? "jepsen-edn" : "jepsen-log")).events,
+  ).toHaveLength(2);
+});
+
+test("a damaged operation in a log is refused, and not skipped", async () => {
+  writeFileSync(join(folder, "damaged.txt"), "0\t:invoke\t:read\tnil\n0\tok\t:read\t9\n");
+  await expect(readHistory(join(folder, "damaged.txt"))).rejects.toThrow(":2: expected the type");
+});

@@ -41,6 +41,10 @@ test.each([
   expect(await check(operations)).toEqual([code, type]);
 });
 
+test("the transactions of another system are not etcd's", async () => {
+  expect((await check("0 txn [[:append 1 1]]", "--as", "etcd"))[0]).toBe(64);
+});
+
 test("an option can rule types out", async () => {
   expect(await check("0 acquire nil; 1 acquire nil", "--initial", "2")).toEqual([0, "semaphore"]);
 });
@@ -48,6 +52,7 @@ test("an option can rule types out", async () => {
 test.each([
   ["0 write 1; 0 write 2; 1 read nil > 1", "cas-register (violated), zookeeper-register (holds)"],
   ["0 acquire nil; 0 acquire nil; 0 release nil; 0 release nil; 1 acquire nil", "reentrant-mutex (holds)"],
+  ["0 txn [[:append 1 1]]; 1 txn [[:r 1 nil]] > [[:r 1 []]]", '"txn"'],
   ["0 broadcast 1; 1 read nil > [1]", '"broadcast", "read"'],
 ])("%s is refused, and the message has %s", async (operations, words) => {
   expect(await check(operations)).toEqual([64, expect.stringContaining(words)]);

@@ -7,7 +7,7 @@ export interface HistoryType {
   readonly example: readonly [invoked: string, answered: string];
   /** What --initial must contain; absent if it is optional. */
   readonly initial?: string;
-  /** False if it needs `--as`: it demands more than its operations suggest, or repeats another type. */
+  /** False if it needs `--as`: it demands more than its operations suggest, repeats another type, or has its own format. */
   readonly isAssumed?: false;
   /** It holds wherever one of these earlier types does. */
   readonly weakerThan?: readonly string[];
@@ -109,6 +109,7 @@ export const historyTypes: readonly HistoryType[] = [
   },
   {
     name: "etcd",
+    isAssumed: false,
     operations: "requests and responses as etcd's robustness tests record them",
     example: events("range", '{:Start "a"}', "{:Range {:Count 0} :Revision 1}"),
   },

@@ -53,11 +53,24 @@ export function etcd(): SequentialSpecification<EtcdState> {
       return call.result === undefined || allows(asFields(call.result)) ? [next] : [];
     },
     readOnly: (call) => readOnlyTypes.includes(call.f) || isReadOnlyTxn(call),
-    refuse: (call) => refusal(call, requestTypes),
+    refuse: (call) => refusal(call, requestTypes) ?? refuseOtherForm(call),
     describeState: (state) =>
       `revision ${String(state.revision)}, ${String(Object.keys(state.keys).length)} keys`,
   };
 }
+
+/** Other systems have a `txn` too. Since a missing field counts as zero, their values would fit any state. */
+function refuseOtherForm({ f, argument, result }: Call): string | undefined {
+  const other = [argument, result].find(
+    (value) =>
+      value !== undefined && value !== null && !(isRecord(value) && Object.keys(value).every(isFieldOfGo)),
+  );
+  return other === undefined
+    ? undefined
+    : `${f} needs the fields of etcd's report, not ${JSON.stringify(other)}`;
+}
+
+const isFieldOfGo = (name: string): boolean => /^[A-Z]/.test(name) || name === "member-id";
 
 const byKey = (a: readonly [string, unknown], b: readonly [string, unknown]): number =>
   a[0] < b[0] ? -1 : 1;

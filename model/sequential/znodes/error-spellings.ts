@@ -118,7 +118,7 @@ const printedForms: readonly RegExp[] = [
   // Java's getMessage() and toString().
   /^(?:org\.apache\.zookeeper\.KeeperException\$\w+: )?KeeperErrorCode = (.+?)(?: for \/.*)?$/s,
   // The name of a class in Java, and repr() in Python.
-  /^(?:org\.apache\.zookeeper\.KeeperException\$|kazoo\.exceptions\.)?(\w+)(?:\(\))?$/,
+  /^(?:org\.apache\.zookeeper\.KeeperException\$|kazoo\.exceptions\.)?(\w+)(?:\(.*\))?$/,
   // Node's toString().
   /^Exception: (\w+)\[-\d+\](?:@\/.*)?$/s,
   // Go, for a code without a name.

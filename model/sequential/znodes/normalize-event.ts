@@ -73,7 +73,7 @@ function normalizeError(event: Fields, given: Json): void {
   const error = errorNamed(given);
   const isNone =
     given === null || (event["type"] === "ok" && partErrorSpellings.get(given as string) === "ok");
-  setOrDelete(event, "error", isNone ? null : (error ?? given));
+  setOrDelete(event, "error", isNone ? null : (error ?? (typeof given === "number" ? String(given) : given)));
 
   if (event["type"] !== "fail") return;
 
