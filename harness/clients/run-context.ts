@@ -67,6 +67,8 @@ export class RunContext {
   readonly startedAt: ClockReading;
   /** Whether a recipe's variant has made a client act differently. Undefined if no client can tell. */
   hasDeparted: boolean | undefined;
+  /** Called once, when an event cannot be written. Many who record are callbacks, with nobody to throw to. */
+  onWriteError: (error: unknown) => void = () => this.stop();
   #phase: Phase = { kind: "working" };
   /** Independent of the phase: the final reads are still recorded after the clients have stopped. */
   #isHistoryClosed = false;
@@ -230,14 +232,13 @@ export class RunContext {
     if (isCounted && event.type === "invoke") this.#operations++;
   }
 
-  /** Many callers are callbacks, which have nobody to throw to. So a failed write ends the workload instead. */
   #append(recorded: Recorded): Event {
     const index = this.#events++;
     try {
       if (this.#writeError === undefined) return this.recorder.append(recorded);
     } catch (error) {
       this.#writeError = { error };
-      this.stop();
+      this.onWriteError(error);
     }
     return { index, ...recorded };
   }

@@ -15,7 +15,7 @@ export interface RelayOptions {
 type Draft = Parameters<RunContext["record"]>[0];
 
 /** What a relay needs of a run. */
-export type RelayContext = Pick<RunContext, "record" | "now">;
+export type RelayContext = Pick<RunContext, "record" | "now"> & Partial<Pick<RunContext, "onWriteError">>;
 
 /**
  * Forwards an application's connections unchanged, and records them. The application comes first: if the
@@ -34,6 +34,7 @@ export class ApplicationRelay {
   constructor(context: RelayContext, options: RelayOptions) {
     this.#context = context;
     this.#options = options;
+    context.onWriteError = (error) => this.stopRecording(messageOf(error));
     this.#recording = new Recording({
       record: (event) => {
         this.#hasResponses ||= event.zxid !== undefined;
