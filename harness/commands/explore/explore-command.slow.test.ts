@@ -109,7 +109,11 @@ describe("zabcheck explore zab", () => {
     expect(text).toMatch(/unknown +VariantDeparts +not exercised/);
     expect(text).toMatch(/not exercised: .*StaleEpoch/);
     expect(text).toMatch(/explored +all \d+ states and all \d+ histories \(unreduced\)/);
-    expect((await zabcheck("check", history)).code).toBe(0);
+    // With one transaction, there is no order of writes to search for.
+    expect(await zabcheck("check", history)).toMatchObject({
+      code: 2,
+      text: expect.stringMatching(/holds +acknowledged-writes[^]*unknown +writes-by-search +not exercised/),
+    });
   });
 
   test("refuses several workers in one line", async () => {

@@ -149,7 +149,7 @@ test("refuses an invalid schedule with file, line and position", async () => {
     expect(await zabcheck("run", "register", "--time", "1s", "--schedule", path)).toBe(64);
     expect(stderr).toMatch(message);
   };
-  await refused('[\n  {"startMs": 1,}\n]', /bad\.json:2:\d+: is not valid JSON/);
+  await refused('[\n  {"startMs": 1 2}\n]', /bad\.json:2:\d+: is not valid JSON/);
   await refused(
     '[{"startMs": -1, "holdMs": 1, "family": "kill", "plan": {}}]',
     /bad\.json: schedule: \[0\]\.startMs: /,

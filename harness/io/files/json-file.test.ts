@@ -17,7 +17,9 @@ function read(content: string | Buffer): unknown {
 
 test("plain JSON is read as JSON.parse reads it", () => {
   fc.assert(
-    fc.property(fc.json(), (text) => void expect(parseJson(text, "a", "")).toEqual(JSON.parse(text))),
+    fc.property(fc.json(), (text) => {
+      expect(parseJson(text, "a", "")).toEqual(JSON.parse(text));
+    }),
   );
   expect(Object.keys(read('{"__proto__": {"a": 1}}') as object)).toEqual(["__proto__"]);
 });

@@ -88,7 +88,7 @@ test("a small check loads only what it needs", async () => {
 });
 
 test("a check of ZooKeeper's guarantees loads neither models nor other checkers", async () => {
-  const text = readFileSync(join(storedRun, "history.jsonl"), "utf8");
+  const text = readFileSync(join(folder, storedRun, "history.jsonl"), "utf8");
   writeFileSync(join(folder, "own.jsonl"), text.replace(/"as":"[^"]*"/, '"as":"zookeeper"'));
   const loaded = await loadedBy("check", "own.jsonl");
   expect(loaded).toContain("zabcheck/dist/checkers/histories/zookeeper/check.js");

@@ -114,9 +114,10 @@ const execute = promisify(execFile);
 const repository = fileURLToPath(new URL("../../..", import.meta.url));
 let project = "";
 beforeAll(async () => {
-  const { folder } = await installed();
+  // Whoever checks types installs `@types/node`, which is optional.
+  const { withOptional } = await installed();
   project = mkdtempSync(join(tmpdir(), "zabcheck-user-"));
-  symlinkSync(join(folder, "node_modules"), join(project, "node_modules"));
+  symlinkSync(join(withOptional, "..", ".."), join(project, "node_modules"));
   const options = {
     target: "es2023",
     module: "nodenext",

@@ -181,7 +181,7 @@ describe("a history that is read without its events", () => {
           zxid += zxids;
           if (ends === "ok") builder.ok(process, { ...value, ...response }, { ...connection, zxid });
           if (ends === "rejected") builder.fail(process, value, { ...connection, zxid, error: "BadVersion" });
-          if (ends === "unsent") builder.fail(process, value, { ...connection, error: "no connection" });
+          if (ends === "unsent") builder.fail(process, value, { ...connection, error: "not connected" });
           if (ends === "unknown") builder.info(process, value, { ...connection, error: "lost" });
         });
         writeFileSync(file, textOf(builder.events));
