@@ -69,7 +69,11 @@ test.each([
   ["ICMP", ipv4(1, ip), "of other protocols"],
   ["DNS", ipv4(17, udp(53, [8, 1, 1, 0, 0, 1, ...Buffer.alloc(30)])), "of other protocols"],
   ["IPsec", ipv4(50, ip), "in unknown or encrypted tunnels"],
-  ["WireGuard", ipv4(17, udp(51820, [4, 0, 0, 0, ...ip])), "in unknown or encrypted tunnels"],
+  [
+    "WireGuard",
+    ipv4(17, udp(51820, [4, 0, 0, 0, ...Buffer.alloc(60, 0xa7)])),
+    "in unknown or encrypted tunnels",
+  ],
   ["MPLS", ethernet(0x8847, ip), "in unknown or encrypted tunnels"],
   ["a fragment", ipv4(6, ip, 0x2000), "in IP fragments"],
   ["a fragment of IPv6", ipv6(44, ip), "in IP fragments"],

@@ -48,8 +48,8 @@ const rows: { readonly [kind in keyof LineEvents]: readonly Pattern[] } = {
     /^[\w$.]+(?:[: ].*)?; caused by (?:[a-z][\w$]*\.)+[\w$]*Error\b/,
     // The kernel does not say whose JVM it was, so this is no certain end.
     /\bKilled process \d+ \(java\)/,
-    // A collector may have put anything in front of it.
-    /\bjava\.lang\.\w*Error\b/,
+    // A collector may have put anything in front of it. After a path, it may be a client's text.
+    /\bjava\.lang\.(?<![ :='"]\/.*)\w*Error\b/,
   ],
   // The audit log also records each failed start, just before the exit.
   exits: ["Exiting JVM with code {:d}", /^user=\S+\s+operation=serverStart\s+result=failure$/],
