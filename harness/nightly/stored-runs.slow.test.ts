@@ -259,7 +259,9 @@ test("without the trigger in the server's log, the same symptoms are a new viola
   const { verdicts } = await analyzeRun(directory);
   expect(nightlyOutcome(verdicts)).toBe("violated");
   expect(verdicts.flatMap(({ issues = [] }) => issues)).toEqual([]);
-  expect(verdicts.flatMap(({ resembles = [] }) => resembles)).toEqual([]);
+  const readable = verdicts.find(({ name }) => name === "logs-readable");
+  expect(readable?.verdict).toBe("violated");
+  expect(readable?.resembles ?? []).toEqual([]);
 });
 
 test.each([
