@@ -55,7 +55,7 @@ test("hostile and damaged data appear as text, on a narrow screen, too", async (
       "seed 1",
       "1048276 more characters",
       "\ufffd\ufffd on embedded",
-      "manifest.json is not valid JSON. It may be damaged.",
+      "is not valid JSON, and may be damaged",
     ]) {
       expect(all).toContain(words);
     }
