@@ -10,6 +10,9 @@ import { jvmFlagsWith } from "./configuration.ts";
  *     trace containers   run strace, in the server's process-id namespace; they exist only on demand
  */
 
+/** Kernel parameters of one network namespace, by name. */
+export type Sysctls = Readonly<Record<string, string>>;
+
 /** Everything that is needed to create the containers of a member. */
 export interface MemberPlan {
   readonly name: ServerName;
@@ -41,6 +44,8 @@ export interface MemberPlan {
    * The block device with the data's own file system. Without it, the data is on the Engine's file system.
    */
   readonly disk?: string | undefined;
+  /** For its network namespace. */
+  readonly sysctls?: Sysctls;
   /** True if slow-links.pl runs in the side container. */
   readonly slowLinks: boolean;
   /** True if the interposer's relay runs there. */
@@ -112,6 +117,7 @@ export function sideOptions(plan: MemberPlan): ContainerCreateOptions {
     HostConfig: {
       ...sideHost(plan),
       NetworkMode: plan.network,
+      Sysctls: plan.sysctls,
       // The server's own disk must not stay mounted here when the server is dead.
       Mounts: [mountOf(plan, "logs")],
     },

@@ -18,6 +18,8 @@ export interface Deployment {
   readonly hasClientSasl?: boolean;
   /** The servers have a password for each other, in the same file. */
   readonly hasQuorumSasl?: boolean;
+  /** The size of each send and receive buffer of the servers' sockets. By default, they grow to megabytes. */
+  readonly socketBufferBytes?: number;
   /** Every server starts from a snapshot with these znodes. */
   readonly initialZnodes?: readonly InitialZnode[];
 }

@@ -29,6 +29,7 @@ import {
 } from "./faults/index.ts";
 import { serverTools } from "./images/tools-image.ts";
 import type { DockerClusterOptions } from "./options.ts";
+import { bufferSysctls } from "./socket-buffers.ts";
 
 const memoryBytesDefault = 768 * 2 ** 20;
 const noMemoryLimit = 0;
@@ -72,6 +73,7 @@ export async function planMembers(request: MembersRequest): Promise<PlannedMembe
   // A rootless Engine may have no memory controller. Podman then refuses a limit.
   const { MemoryLimit } = (await engine.info()) as { readonly MemoryLimit?: boolean };
   const memoryBytes = MemoryLimit === false ? noMemoryLimit : (options.memoryBytes ?? memoryBytesDefault);
+  const sysctls = await bufferSysctls(environment, options.progress);
 
   const sideTools = await packSideTools(request);
   const needsServerTools = preparations.has("false-clock") || loadsByteman(options);
@@ -81,7 +83,7 @@ export async function planMembers(request: MembersRequest): Promise<PlannedMembe
   const planned = names.map((_, index) => {
     // A system other than ZooKeeper, such as etcd, brings its own command and files.
     const systemServer = options.system?.server(index, peers);
-    const plan = { ...planMember(request, index), memoryBytes, command: systemServer?.command };
+    const plan = { ...planMember(request, index), memoryBytes, sysctls, command: systemServer?.command };
     return { member: new DockerServer(engine, plan), systemServer };
   });
 

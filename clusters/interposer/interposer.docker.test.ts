@@ -48,3 +48,31 @@ test.skipIf(docker.reason !== undefined)(
     }
   },
 );
+
+/** Sends zeros to a quorum port until nothing has been taken for two seconds, and prints how many it sent. */
+const sendUntilBlocked = (address: string): string =>
+  `perl -e 'use Socket; socket(S, AF_INET, SOCK_STREAM, 0);
+    until (connect(S, pack_sockaddr_in(2888, inet_aton("${address}")))) { sleep 1; socket(S, AF_INET, SOCK_STREAM, 0) }
+    $SIG{ALRM} = sub { print $sent; exit };
+    while (1) { alarm 2; $sent += syswrite(S, "\\0" x 1000) }'`;
+
+test.skipIf(docker.reason !== undefined)(
+  docker.title("with small buffers, a sender soon blocks if the server behind the interposer does not read"),
+  async () => {
+    const randomSetup = { settings: {}, jvmFlags: [], deployment: { socketBufferBytes: 4096 } };
+    const cluster = await createDockerCluster({ release: "3.9.5", servers: 2, randomSetup });
+    await cluster.prepare(["hold"]);
+    try {
+      await cluster.start();
+      const [leader] = [...(await cluster.roles())].find(([, role]) => role === "leader")!;
+      const follower = cluster.servers.find((server) => server !== leader)!;
+      const address = await inside(cluster, leader, "side", "hostname -i");
+      await cluster.apply({ kind: "pause", servers: [leader] });
+      const sentBytes = Number(await inside(cluster, follower, "side", sendUntilBlocked(address)));
+      expect(sentBytes).toBeGreaterThan(4096);
+      expect(sentBytes).toBeLessThan(50_000);
+    } finally {
+      await cluster.stop();
+    }
+  },
+);

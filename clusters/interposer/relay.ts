@@ -55,8 +55,13 @@ interface Flow extends Pick<MessageEvent, "from" | "to" | "port" | "link"> {
   hasEnded: boolean;
 }
 
-/** The relay stops reading from a connection that has this much waiting. */
-const waitingBytesMax = 4 * 2 ** 20;
+/**
+ * The relay stops reading once the receiver leaves this much unread, so that the sender blocks as on a wire.
+ * It is also how far Node reads ahead. A message is still read whole before it is forwarded.
+ */
+const unsentBytesMax = 4096;
+/** It reads much further behind a held message, because a schedule waits for the sender's close. */
+const heldBytesMax = 4 * 2 ** 20;
 const nothing: Buffer = Buffer.alloc(0);
 /** The number of a peer whose address is not that of any server. Servers are numbered from 1. */
 const unknownPeer = 0;
@@ -96,7 +101,7 @@ export class Relay {
    * `serverPort`.
    */
   listen(port: Port, ownPort: number, serverPort: number = port): Promise<Server> {
-    const options = { allowHalfOpen: true, noDelay: true };
+    const options = { allowHalfOpen: true, noDelay: true, highWaterMark: unsentBytesMax };
     const listening = createServer({ ...options, pauseOnConnect: true }, (peer) => {
       const from = this.#options.peers[peer.remoteAddress ?? ""] ?? unknownPeer;
       // This goes to the address that the peer has called. It is local, so iptables does not redirect it.
@@ -192,8 +197,8 @@ export class Relay {
     if (flow.hasEnded) return this.#closeWhenWritten(flow);
 
     // Backpressure: the sender has to wait while too much is held, or while the receiver is slow.
-    const heldBytes = flow.isHeld ? flow.buffer.length : 0;
-    if (Math.max(target.writableLength, heldBytes) >= waitingBytesMax) source.pause();
+    const holdsTooMuch = flow.isHeld && flow.buffer.length >= heldBytesMax;
+    if (holdsTooMuch || target.writableLength >= unsentBytesMax) source.pause();
     else if (source.isPaused()) source.resume();
   }
 

@@ -95,6 +95,20 @@ test("thousands of distinct ACLs are created, and nearly all of them are deleted
   expect(parts.filter(({ op }) => op === "delete")).toHaveLength(creates.length - 60);
 });
 
+test("bulk data goes through every server, and its ACLs stay", async () => {
+  const done = (await eventsWith("bulk-data", "register", "none"))
+    .filter(({ type }) => type === "ok")
+    .map((event) => ({ ...event, fields: fieldsOf(event.value) }))
+    .filter(({ fields }) => String(fields["path"]).startsWith("/zabcheck-bulk/"));
+  const values = done.filter(({ f }) => f === "setData").map(({ fields }) => fields["data"] as string);
+  expect(new Set(values.map((data) => `${data.slice(0, 2)} ${data.length}`))).toEqual(
+    new Set(["s1 10000", "s2 10000", "s3 10000"]),
+  );
+  const acls = done.flatMap(({ fields }) => (fields["acl"] ?? []) as unknown[]);
+  expect(acls.length).toBeGreaterThan(2000);
+  expect(done.filter(({ f }) => f === "delete")).toEqual([]);
+});
+
 test("text beyond ASCII reaches logins, ACLs, watches and their restoration", async () => {
   const { events, verdicts } = await trial("api", { faults: "kill", rate: 300, options: { unicode: 1 } });
   expect(verdicts.filter(({ verdict }) => verdict !== "holds")).toEqual([]);

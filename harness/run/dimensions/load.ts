@@ -1,4 +1,5 @@
 import { createIfAbsent } from "../../clients/create-if-absent.ts";
+import { bulkBytesMax, setUpBulkData, writeBulkData } from "../../workloads/loads/bulk-data.ts";
 import { flood, floodRequestsMax, setUpFloods } from "../../workloads/loads/floods.ts";
 import { idleInPhases } from "../../workloads/loads/idle.ts";
 import { createLargeTree, visitLargeTree } from "../../workloads/loads/large-tree.ts";
@@ -32,6 +33,8 @@ const copiesDisks = ["failpoints"];
 
 /** The history has a large value twice, and an ordinary operation takes about a kilobyte there. */
 const largeValuesWeight = Math.round((2 * roundsMax * requestBytesMax) / 1000);
+/** The same for five voters and an observer. */
+const bulkDataWeight = (2 * 6 * bulkBytesMax) / 1000;
 
 /** The checks take seconds for each snapshot of the largest tree, so it is the rarest. */
 const treeSizes = [5000, 5000, 5000, 5000, 10_000, 10_000, 10_000, 20_000, 20_000, 50_000];
@@ -124,6 +127,24 @@ export const loadDimensions: readonly Dimension[] = [
     summary: "thousands of distinct ACLs come and go, some with 500 entries",
     share: 0.15,
     draw: () => ({ loads: [{ setup: setUpAcls, work: churnAcls, weight: aclNodesMax }] }),
+  },
+  {
+    name: "small-buffers",
+    summary: "the servers' sockets buffer 4 kB, so a thread that sends to a silent peer soon blocks",
+    share: 0.8,
+    // A slow link would carry only 4 kB in each round trip, and so act as a partition.
+    notDrawnWith: ["delay", "loss"],
+    draw: () => ({ deployment: { socketBufferBytes: 4096 } }),
+  },
+  {
+    name: "bulk-data",
+    summary: "values of 10 kB through every server, and 120 kB of ACLs in every snapshot, fill those buffers",
+    share: 0.9,
+    needs: ["small-buffers"],
+    excludes: copiesDisks,
+    // Without a fault, no peer is silent.
+    notDrawnWith: ["none"],
+    draw: () => ({ loads: [{ setup: setUpBulkData, work: writeBulkData, weight: bulkDataWeight }] }),
   },
   {
     name: "unicode",

@@ -59,7 +59,7 @@ async function deleteOldBatches(session: Session, batches: (readonly string[])[]
 }
 
 /** Allows everything, and names this many users besides. */
-function aclOf(name: string, users: number): readonly Acl[] {
+export function aclOf(name: string, users: number): readonly Acl[] {
   const identities = Array.from({ length: users }, (_, user) => digestIdentity(`${name}.${user}:secret`));
   return [...openAcl, ...identities.map((identity) => ({ permissions: permission.read, ...identity }))];
 }
