@@ -1,5 +1,6 @@
 /// <reference types="node" preserve="true" />
 export * from "./cluster.ts";
+export * from "./cluster-parts.ts";
 export * from "./bytecode/index.ts";
 export * from "./capture/index.ts";
 export * from "./connected/index.ts";

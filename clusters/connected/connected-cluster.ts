@@ -20,11 +20,10 @@ import type {
   ClusterClient,
   ConnectOptions,
   ConnectResult,
-  Endpoint,
   ServerRole,
-  ServerStatus,
   Support,
 } from "../cluster.ts";
+import type { Endpoint, ServerStatus, ClusterParts, PartName } from "../cluster-parts.ts";
 import { askServer, connectToServer, parseServerStatus, type Dialect, dialectOf } from "../protocol/index.ts";
 import { realClock } from "../real-clock.ts";
 import { FaultCommand, inShell } from "./fault-command.ts";
@@ -97,6 +96,10 @@ export class ConnectedCluster implements Cluster {
       options.faultCommand === undefined ? undefined : new FaultCommand(inShell(options.faultCommand));
     this.servers = options.endpoints.map((_, i) => serverName(i + 1));
     this.voters = this.servers;
+  }
+
+  has<Name extends PartName>(part: Name): this is ClusterParts[Name] {
+    return part === "znodes" || part === "ports" || part === "status" || part === "folder";
   }
 
   get version(): string {

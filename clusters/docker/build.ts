@@ -4,7 +4,7 @@ import { prometheusArtifact } from "./images/class-path.ts";
 import { librariesMissingIn } from "./images/libraries.ts";
 import { InputError } from "../../model/errors.ts";
 import { learnSecrets } from "../../model/secrets.ts";
-import type { ServerBuild } from "../cluster.ts";
+import type { ServerBuild } from "../cluster-parts.ts";
 import { type Settings, ensembleSettings, jvmFlagsWith, ownStores } from "./configuration.ts";
 import type { Engine } from "./engine.ts";
 import { breakpointRules, bytemanBootFlag, bytemanFlag } from "./faults/index.ts";

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { parseZooCfg } from "../../model/zoo-cfg.ts";
 import { InputError } from "../../model/errors.ts";
 import type { EnsembleTimeouts } from "../../model/index.ts";
-import type { ServerBuild, ServerTiming } from "../cluster.ts";
+import type { ServerBuild, ServerTiming } from "../cluster-parts.ts";
 import type { Grouping } from "./deployment.ts";
 import { weightLines } from "./weights.ts";
 

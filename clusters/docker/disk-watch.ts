@@ -6,7 +6,7 @@ import { type MemberPlan, traceContainerOf, traceOptions } from "./containers.ts
 import { type Engine, engineFailure } from "./engine.ts";
 import { removeContainer } from "./removal.ts";
 import { diskCalls, type DiskEvent, DiskEventReader } from "../interposer/disk-events.ts";
-import type { ClockReading } from "../cluster.ts";
+import type { ClockReading } from "../cluster-parts.ts";
 import { readClocks } from "../tunnel/clocks.ts";
 
 /**

@@ -21,7 +21,8 @@ import {
 } from "./containers.ts";
 import { membersFile } from "./configuration.ts";
 import { type Engine, engineFailure, isConflict } from "./engine.ts";
-import { findPacketFilter, openFilter, type PacketFilter, tableOf } from "./packet-filter.ts";
+import type { PacketFilter } from "./packet-filter.ts";
+import { MachineProbes } from "./machine-probes.ts";
 import type { DiskWatch } from "./disk-watch.ts";
 import { ProcessWatch } from "./process-watch.ts";
 import { removeContainer, removeVolume } from "./removal.ts";
@@ -43,10 +44,6 @@ export interface ContainerState {
 
 const stopGraceMs = 5000;
 
-/** How much of a server's log is read for an error message, and how much of that is quoted. */
-const logTail = { linesRead: 20, linesQuoted: 5, charsMax: 1000 };
-const exceptionSearch = { linesRead: 400, charsMax: 500 };
-
 /**
  * One server. It has a side container, which owns the network namespace, and the server's container inside
  * it. So the address, the packet filter and the volumes survive when the server is killed, and the server's
@@ -58,6 +55,7 @@ const exceptionSearch = { linesRead: 400, charsMax: 500 };
 export class DockerServer {
   readonly plan: MemberPlan;
   readonly files: ContainerFiles;
+  readonly machine: MachineProbes = new MachineProbes(() => this.side);
   readonly #engine: Engine;
   /** Every image that the server has used, the current one last. */
   readonly images: string[];
@@ -288,19 +286,6 @@ export class DockerServer {
     return this.#filter.isFiltering();
   }
 
-  /** The share of a processor that a busy process gets beside the server; 1 if it cannot be measured. */
-  async processorShare(): Promise<number> {
-    const { code, output } = await this.side.run(`perl -e '${measureProcessor}'`);
-    return code === 0 ? Number(output) : 1;
-  }
-
-  /** Writes to the Engine's own disk, where the server's files are. Returns the reason if that fails. */
-  async tryDisk(): Promise<string | undefined> {
-    const file = "/logs/.zabcheck-trial";
-    const { code, output } = await this.side.run(`echo written >${file} && sync ${file} && rm ${file}`);
-    return code === 0 ? undefined : output.replaceAll(/\s+/g, " ").trim();
-  }
-
   /** See `Tracers.start`. */
   async trace(name: string, words: readonly string[]): Promise<void> {
     // The reservation comes first, so that `#watchDisk` does not begin again while this call waits.
@@ -367,30 +352,6 @@ export class DockerServer {
     }
   }
 
-  /** The end of the log without stack frames, as one line for an error message. */
-  async lastLogLines(): Promise<string> {
-    const log = await this.log(logTail.linesRead).catch(() => "");
-    const lines = log.split("\n").filter((line) => line.trim() !== "" && !/^\s+at /.test(line));
-    return lines.slice(-logTail.linesQuoted).join(" | ").slice(-logTail.charsMax);
-  }
-
-  /**
-   * Why the server does not start, in its own words: the root cause of its last exception, or else the end of
-   * its log.
-   */
-  async startFailure(): Promise<string> {
-    const lines = (await this.log(exceptionSearch.linesRead).catch(() => "")).split("\n");
-    // Exceptions of connections are no reason: every server fails to reach the others while they start.
-    const isReason = (line: string): boolean =>
-      /^(Caused by: )?[\w.$]+(Exception|Error)\b/.test(line) &&
-      !/\b(Connect|Socket|EOF|Interrupted)Exception\b/.test(line);
-    const reason = lines
-      .findLast(isReason)
-      ?.replace(/^Caused by: /, "")
-      .slice(0, exceptionSearch.charsMax);
-    return reason === undefined ? `its log ends: ${await this.lastLogLines()}` : `it logged: ${reason}`;
-  }
-
   /** Copies the log and the volumes into `folder`. Works for running, paused and dead servers. */
   async collect(folder: string): Promise<void> {
     mkdirSync(folder, { recursive: true });
@@ -426,15 +387,6 @@ export class DockerServer {
   }
 }
 
-/**
- * Keeps the processor busy until it has used a quarter of a second of processor time, or three seconds have
- * passed. This Perl program then prints the share of a processor that it got.
- */
-const measureProcessor = `sub now { open(my $f, "<", "/proc/uptime"); (split / /, <$f>)[0] }
-  my ($from, $used) = (now(), 0);
-  while ($used < 0.25 && now() - $from < 3) { my $i; $i++ for 1..10000; my @t = times; $used = $t[0] + $t[1] }
-  print $used / (now() - $from + 0.01)`;
-
 const processorPeriodUs = 100_000;
 
 /** For the Engine's `update` call. A quota of -1 means no limit. */
@@ -446,18 +398,4 @@ export function processorLimit(share: number | undefined): { CpuPeriod: number; 
 /** zoo.cfg and the files that it refers to. The configuration of loggers belongs to the release. */
 function isConfiguration(name: string): boolean {
   return /(^|\/)zoo\.cfg/.test(name);
-}
-
-/**
- * Lets every packet pass to and from a container whose shell is not open. Used to undo the faults of a killed
- * process.
- */
-export async function openNetwork(engine: Engine, container: string): Promise<void> {
-  const shell = await Shell.open(engine, container);
-  try {
-    const program = await findPacketFilter(shell);
-    if (program !== undefined) await shell.run(program, tableOf(openFilter));
-  } finally {
-    shell.close();
-  }
 }

@@ -1,5 +1,6 @@
 import { OperationError, type ServerName, assert } from "../../model/index.ts";
-import type { ClockReading, ClusterClient, ConnectOptions, ConnectResult, Endpoint } from "../cluster.ts";
+import type { ClusterClient, ConnectOptions, ConnectResult } from "../cluster.ts";
+import type { ClockReading, Endpoint } from "../cluster-parts.ts";
 import type { ConnectionOptions } from "../protocol/connection.ts";
 import { connectToServer, dialectOf, type ServerStatus } from "../protocol/index.ts";
 import type { Tunnel } from "../tunnel/tunnel.ts";

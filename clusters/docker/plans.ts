@@ -1,7 +1,5 @@
 import { initialTree } from "../../model/index.ts";
 import type { ServerName } from "../../model/server-names.ts";
-import { bundleProgram } from "../bundle-program.ts";
-import { relayPath } from "../interposer/interposer.ts";
 import { snapshotOf } from "../protocol/index.ts";
 import type { AddressBook } from "./address-book.ts";
 import { hostNameFiles, hostNameFlags } from "./addressing.ts";
@@ -10,12 +8,8 @@ import { archiveOf } from "./archive.ts";
 import { keyStoresOf } from "./build.ts";
 import { configurationOf, dynamicConfigurationOf, type Peer, type Settings } from "./configuration.ts";
 import type { MemberPlan } from "./containers.ts";
-import type { FilesByPath } from "./container-files.ts";
-import { recordedAgentFlag, recorderFile } from "./coverage/index.ts";
 import type { Credentials } from "./credentials.ts";
 import { toolText } from "./data-files.ts";
-import type { Disks } from "./disks.ts";
-import { copyScriptFile } from "./failpoints/index.ts";
 import { DockerServer } from "./docker-server.ts";
 import { firstCounterFiles, firstCounterIn } from "./first-counter.ts";
 import type { Engine } from "./engine.ts";
@@ -29,6 +23,7 @@ import {
 } from "./faults/index.ts";
 import { serverTools } from "./images/tools-image.ts";
 import type { DockerClusterOptions } from "./options.ts";
+import type { DockerPart, ServerAdditions } from "./parts/index.ts";
 import { bufferSysctls } from "./socket-buffers.ts";
 
 const memoryBytesDefault = 768 * 2 ** 20;
@@ -47,15 +42,9 @@ export interface MembersRequest {
   readonly voters: number;
   readonly spares: number;
   readonly addresses: AddressBook;
-  /** The Byteman rules that only this server has. */
-  ownRules(server: ServerName): string;
-  readonly disks: Disks | undefined;
   readonly credentials: Credentials;
   readonly preparations: ReadonlySet<Preparation>;
-  /** True if the messages between servers are watched. */
-  readonly messages: boolean;
-  /** JaCoCo's agent, if the servers load it. */
-  readonly jacocoFiles: FilesByPath | undefined;
+  readonly parts: readonly DockerPart[];
 }
 
 export interface PlannedMembers {
@@ -75,30 +64,57 @@ export async function planMembers(request: MembersRequest): Promise<PlannedMembe
   const memoryBytes = MemoryLimit === false ? noMemoryLimit : (options.memoryBytes ?? memoryBytesDefault);
   const sysctls = await bufferSysctls(environment, options.progress);
 
-  const sideTools = await packSideTools(request);
   const needsServerTools = preparations.has("false-clock") || loadsByteman(options);
   const toolFiles = needsServerTools ? await serverTools(engine, environment.toolsImage) : {};
 
   const peers = names.map((name) => ({ name, address: request.addresses.engineAddressOf(name) }));
-  const planned = names.map((_, index) => {
+  const additions = await Promise.all(names.map((name) => additionsTo(name, request.parts)));
+  const planned = additions.map((added, index) => {
     // A system other than ZooKeeper, such as etcd, brings its own command and files.
     const systemServer = options.system?.server(index, peers);
-    const plan = { ...planMember(request, index), memoryBytes, sysctls, command: systemServer?.command };
-    return { member: new DockerServer(engine, plan), systemServer };
+    const plan = {
+      ...planMember(request, index, added),
+      memoryBytes,
+      sysctls,
+      command: systemServer?.command,
+    };
+    return { member: new DockerServer(engine, plan), systemServer, added };
   });
 
   return {
     members: planned.map(({ member }) => member),
     create: async () => {
-      await inParallel(planned, ({ member, systemServer }) => {
+      await inParallel(planned, async ({ member, systemServer, added }) => {
+        const sideTools = await packSideTools(request, added);
         if (systemServer !== undefined) return member.create(systemServer.files ?? {}, sideTools);
-        return member.create({ ...serverFiles(request, member), ...toolFiles }, sideTools);
+        return member.create({ ...serverFiles(request, member, added), ...toolFiles }, sideTools);
       });
     },
   };
 }
 
-function planMember(request: MembersRequest, index: number): Omit<MemberPlan, "memoryBytes" | "command"> {
+async function additionsTo(
+  server: ServerName,
+  parts: readonly DockerPart[],
+): Promise<Required<ServerAdditions>> {
+  const all: readonly ServerAdditions[] = await Promise.all(
+    parts.map(async (part) => (await part.additionsTo?.(server)) ?? {}),
+  );
+  return {
+    jvmFlags: all.flatMap(({ jvmFlags = [] }) => jvmFlags),
+    bytemanRules: all.flatMap(({ bytemanRules = [] }) => bytemanRules).join("\n"),
+    files: Object.assign({}, ...all.map(({ files }) => files)),
+    sideFiles: Object.assign({}, ...all.map(({ sideFiles }) => sideFiles)),
+    messages: all.some(({ messages }) => messages),
+    disk: all.find(({ disk }) => disk !== undefined)?.disk,
+  };
+}
+
+function planMember(
+  request: MembersRequest,
+  index: number,
+  added: Required<ServerAdditions>,
+): Omit<MemberPlan, "memoryBytes" | "command"> {
   const { options, environment, preparations } = request;
   const name = request.names[index]!;
   const hasFalseClock = preparations.has("false-clock");
@@ -113,18 +129,13 @@ function planMember(request: MembersRequest, index: number): Omit<MemberPlan, "m
     // A spare has no image of its own. It gets that of the first server.
     image: environment.images[index] ?? environment.images[0]!,
     toolsImage: environment.toolsImage,
-    // JaCoCo knows a class by its checksum, so it must see the class before another agent changes it.
-    jvmFlags: [
-      ...(request.jacocoFiles === undefined ? [] : [recordedAgentFlag]),
-      ...addressFlags(request),
-      ...(options.jvmFlags ?? []),
-    ],
+    jvmFlags: [...added.jvmFlags, ...addressFlags(request), ...(options.jvmFlags ?? [])],
     firstCounter: firstCounterIn(request.settings, options.jvmFlags),
     environment: hasFalseClock ? falseClockEnvironment : [],
     user: hasFalseClock ? falseClockUser : undefined,
     slowLinks: preparations.has("slow-links"),
-    messages: request.messages,
-    disk: request.disks?.deviceOf(name),
+    messages: added.messages,
+    disk: added.disk,
   };
 }
 
@@ -145,16 +156,18 @@ function myidOf(index: number, { firstId = 1 }: DockerClusterOptions): number {
 }
 
 /** The archive of programs that run in a side container. */
-async function packSideTools({ preparations, messages, jacocoFiles }: MembersRequest): Promise<Buffer> {
-  const tools: Record<string, string> = {};
+async function packSideTools({ preparations }: MembersRequest, added: ServerAdditions): Promise<Buffer> {
+  const tools = { ...added.sideFiles };
   if (preparations.has("slow-links")) tools["zabcheck/slow-links.pl"] = toolText("slow-links.pl");
-  if (messages) tools[relayPath.slice(1)] = await bundleProgram("interposer/relay-main");
-  if (jacocoFiles !== undefined) tools[recorderFile] = await bundleProgram("docker/coverage/recorder-main");
   return archiveOf(tools);
 }
 
 /** The files of a ZooKeeper server's container, by path without a leading slash. */
-function serverFiles(request: MembersRequest, member: DockerServer): Record<string, string | Buffer> {
+function serverFiles(
+  request: MembersRequest,
+  member: DockerServer,
+  added: Required<ServerAdditions>,
+): Record<string, string | Buffer> {
   const { preparations, options } = request;
   const { id, disk } = member.plan;
   // Only /data is on the disk that faults hit, so the logs must go there too.
@@ -169,15 +182,8 @@ function serverFiles(request: MembersRequest, member: DockerServer): Record<stri
     : { "conf/zoo.cfg": configurationOf(peers, settings, type, grouping) };
   if (request.addresses.hasHostNames) Object.assign(files, hostNameFiles);
   if (preparations.has("false-clock")) Object.assign(files, falseClockFiles);
-  if (loadsByteman(options))
-    files[bytemanRulesFile] = `${options.bytemanRules}\n${request.ownRules(member.name)}`;
-  if (options.failpoints !== undefined) files[copyScriptFile] = toolText("copy-data.sh");
-  Object.assign(
-    files,
-    firstCounterFiles(member.plan.firstCounter),
-    initialData(options),
-    request.jacocoFiles,
-  );
+  if (loadsByteman(options)) files[bytemanRulesFile] = `${options.bytemanRules}\n${added.bytemanRules}`;
+  Object.assign(files, firstCounterFiles(member.plan.firstCounter), initialData(options), added.files);
   return { ...files, ...keyStoresOf(settings), ...request.credentials.files, "data/myid": `${id}\n` };
 }
 

@@ -3,6 +3,7 @@ import type { ServerName } from "../../model/server-names.ts";
 import { OperationError } from "../../model/index.ts";
 import { askServer, parseServerStatus, type ServerStatus } from "../protocol/index.ts";
 import type { DockerServer } from "./docker-server.ts";
+import { lastLogLines, startFailure } from "./log-excerpts.ts";
 
 /** Each poll opens connections, which takes processor time from the servers that start. */
 const pollMs = 200;
@@ -148,7 +149,7 @@ async function assertAlive(view: QuorumView, isFirstStart: boolean): Promise<voi
 }
 
 async function quoteLog(member: DockerServer, isFirstStart: boolean): Promise<string> {
-  return isFirstStart ? await member.startFailure() : `its log ends: ${await member.lastLogLines()}`;
+  return isFirstStart ? await startFailure(member) : `its log ends: ${await lastLogLines(member)}`;
 }
 
 async function noQuorum(

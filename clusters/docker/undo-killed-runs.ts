@@ -1,6 +1,8 @@
 import { type Engine, engineFailure } from "./engine.ts";
 import { openSteps, type UndoEntry } from "./undo-journal.ts";
-import { openNetwork, processorLimit } from "./docker-server.ts";
+import { processorLimit } from "./docker-server.ts";
+import { findPacketFilter, openFilter, tableOf } from "./packet-filter.ts";
+import { Shell } from "./shell.ts";
 import { type Owner, livenessOf, ownerOf, runLabel, thisOwner } from "./owner.ts";
 import { removeContainer, removeNetwork, removeVolume } from "./removal.ts";
 import { listScratch, removeScratch } from "./scratch.ts";
@@ -107,5 +109,16 @@ async function takeStep(engine: Engine, step: UndoEntry): Promise<void> {
     }
   } catch {
     // If the Engine cannot undo it, it can still remove the container, which undoes it for good.
+  }
+}
+
+/** Lets every packet pass to and from a container whose shell is not open. */
+async function openNetwork(engine: Engine, container: string): Promise<void> {
+  const shell = await Shell.open(engine, container);
+  try {
+    const program = await findPacketFilter(shell);
+    if (program !== undefined) await shell.run(program, tableOf(openFilter));
+  } finally {
+    shell.close();
   }
 }

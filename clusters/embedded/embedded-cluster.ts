@@ -19,6 +19,7 @@ import type {
   ServerRole,
   Support,
 } from "../cluster.ts";
+import type { ClusterParts, PartName } from "../cluster-parts.ts";
 import { connectEmbedded } from "./client.ts";
 import { collectServer } from "./collect.ts";
 import { EmbeddedEnsemble } from "./ensemble.ts";
@@ -57,6 +58,10 @@ export class EmbeddedCluster implements Cluster {
     this.voters = this.servers.slice(0, settings.voters);
     this.version =
       settings.variant === undefined ? "embedded" : `embedded with seeded bug ${settings.variant}`;
+  }
+
+  has<Name extends PartName>(part: Name): this is ClusterParts[Name] {
+    return part === "znodes" || part === "simulation" || part === "diskFaults";
   }
 
   get clock(): Clock {

@@ -1,7 +1,7 @@
 import { createConnection } from "node:net";
 
 import { servingRoles } from "../../model/index.ts";
-import type { Endpoint, ServerStatus } from "../cluster.ts";
+import type { Endpoint, ServerStatus } from "../cluster-parts.ts";
 import { withTls } from "./handshake.ts";
 
 export type FourLetterWord =

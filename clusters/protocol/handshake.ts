@@ -1,7 +1,8 @@
 import { createConnection, isIP } from "node:net";
 import type { Duplex } from "node:stream";
 import { type TLSSocket, connect as connectSecurely } from "node:tls";
-import type { ConnectFailure, ConnectResult, Endpoint } from "../cluster.ts";
+import type { ConnectFailure, ConnectResult } from "../cluster.ts";
+import type { Endpoint } from "../cluster-parts.ts";
 import { ServerConnection, type ConnectionOptions } from "./connection.ts";
 import { ProtocolError } from "./errors.ts";
 import { frameBytesMaxDefault, FrameReader } from "./frames.ts";

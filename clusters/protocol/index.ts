@@ -1,7 +1,7 @@
 export { type Dialect, dialectOf } from "./codes.ts";
 export { connectToServer, withTls } from "./handshake.ts";
 export { ProtocolError } from "./errors.ts";
-export type { ServerStatus } from "../cluster.ts";
+export type { ServerStatus } from "../cluster-parts.ts";
 export { askServer, parseServerStatus } from "./four-letter-words.ts";
 export * from "./disk/index.ts";
 

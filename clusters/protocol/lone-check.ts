@@ -1,4 +1,4 @@
-import type { Endpoint } from "../cluster.ts";
+import type { Endpoint } from "../cluster-parts.ts";
 import { askServer } from "./four-letter-words.ts";
 import { JuteWriter } from "./jute-writer.ts";
 import { opCode } from "./codes.ts";

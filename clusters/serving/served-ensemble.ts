@@ -2,7 +2,7 @@ import { createServer, type AddressInfo, type Server, type Socket } from "node:n
 import type { ServerName } from "../../model/server-names.ts";
 import { znodeCompletion, znodeInvocation, type EventDraft } from "../../model/sequential/znodes/index.ts";
 import { ConnectionDecoder, Recording } from "../capture/index.ts";
-import type { Endpoint } from "../cluster.ts";
+import type { Endpoint, ClusterParts, PartName } from "../cluster-parts.ts";
 import { EmbeddedCluster, type ServerVariant, type Timing } from "../embedded/index.ts";
 import type { EmbeddedServer } from "../embedded/server.ts";
 import type { VirtualClock } from "../embedded/virtual-clock.ts";
@@ -119,6 +119,10 @@ export class ServedCluster extends EmbeddedCluster {
   /** The clients that are connected now. */
   clients(): readonly ServedClient[] {
     return this.#acceptors.flatMap((acceptor) => acceptor.clients);
+  }
+
+  override has<Name extends PartName>(part: Name): this is ClusterParts[Name] {
+    return part === "ports" || super.has(part);
   }
 
   endpoints(): ReadonlyMap<ServerName, Endpoint> {

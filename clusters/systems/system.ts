@@ -1,4 +1,5 @@
-import type { Endpoint, ServerRole } from "../cluster.ts";
+import type { ServerRole } from "../cluster.ts";
+import type { Endpoint } from "../cluster-parts.ts";
 import type { ServerName } from "../../model/server-names.ts";
 
 /** A server of a system, as the others reach it. */

@@ -13,6 +13,9 @@ export function overTheWire(cluster: ServedCluster): Cluster {
     spares,
     clock,
     repairs,
+    has(part): this is never {
+      return part !== "ports" && cluster.has(part);
+    },
     supports: (fault) => cluster.supports(fault),
     prepare: (kinds) => cluster.prepare(kinds),
     watchMessages: (see) => cluster.watchMessages(see),

@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import type { Duplex } from "node:stream";
-import type { ClockReading } from "../cluster.ts";
+import type { ClockReading } from "../cluster-parts.ts";
 
 /** The far end of a tunnel answers each byte on this port with the time. */
 export const clockPort = 0;

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { type Server, connect, createServer } from "node:net";
 import type { Readable, Writable } from "node:stream";
-import type { Endpoint } from "../cluster.ts";
+import type { Endpoint } from "../cluster-parts.ts";
 import { Channel, type FrameType, frameBytesMax, frameTypes, splice } from "./channel.ts";
 
 /** A frame begins with its type (1 byte), its channel (4) and the length of the rest (4). */

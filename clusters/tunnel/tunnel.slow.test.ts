@@ -5,7 +5,7 @@ import { type AddressInfo, type Socket, connect, createServer } from "node:net";
 import { PassThrough } from "node:stream";
 import { buffer, text } from "node:stream/consumers";
 import { expect, onTestFinished, test } from "vitest";
-import type { Endpoint } from "../cluster.ts";
+import type { Endpoint } from "../cluster-parts.ts";
 import { Multiplexer, loopback } from "./multiplexer.ts";
 import { Tunnel } from "./tunnel.ts";
 

@@ -2,7 +2,7 @@ import type { AddressInfo, Server } from "node:net";
 import type { Duplex, Readable, Writable } from "node:stream";
 import { OperationError } from "../../model/index.ts";
 import { bundleProgram } from "../bundle-program.ts";
-import type { ClockReading, Endpoint } from "../cluster.ts";
+import type { ClockReading, Endpoint } from "../cluster-parts.ts";
 import { clockPort, measureClocks } from "./clocks.ts";
 import { Multiplexer, deliver, loopback } from "./multiplexer.ts";
 

@@ -1,6 +1,7 @@
 import type { Event } from "../../model/history/index.ts";
 import { readClocks, timeoutsOf } from "../../clusters/index.ts";
-import type { ClockReading, Cluster } from "../../clusters/cluster.ts";
+import type { Cluster } from "../../clusters/cluster.ts";
+import type { ClockReading } from "../../clusters/cluster-parts.ts";
 import {
   type ServerName,
   type ServerSettings,
@@ -97,7 +98,7 @@ export class RunContext {
   /** Writes the settings, first znodes and roles of real servers into the history. Clients follow them. */
   async recordServers(): Promise<void> {
     const { cluster } = this;
-    if (cluster.kind === "embedded" || cluster.kind === "system") return;
+    if (!cluster.has("status")) return;
     const { localSessions, checksAcls, optimizedWatches } = this.traits;
     const { identities = [] } = cluster;
     const logins = identities.length === 0 ? {} : { identities };

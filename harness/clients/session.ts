@@ -131,7 +131,7 @@ export class Session {
 
   /** True with `--connect`. The session then sees the run's folder as its root, which has no /zookeeper. */
   get isGuest(): boolean {
-    return this.#context.cluster.kind === "connected";
+    return this.#context.cluster.has("folder");
   }
 
   /** Changes after each operation that ended with `info`: as in Jepsen, that process has no more events. */
@@ -353,7 +353,7 @@ export class Session {
   }
 
   #drawRetryMs(attempt: number): number {
-    const backsOff = attempt >= backOff.afterAttempts && this.#context.cluster.kind === "docker";
+    const backsOff = attempt >= backOff.afterAttempts && this.#context.cluster.has("build");
     return this.#options.random.between(...retryMs) * (backsOff ? backOff.factor : 1);
   }
 
@@ -410,7 +410,7 @@ export class Session {
    * is true, a resuming client tests that: it says that it would accept a read-only server.
    */
   get #canProbeReadOnly(): boolean {
-    return this.#context.cluster.kind === "docker" && !this.#context.traits.localSessions;
+    return this.#context.cluster.has("build") && !this.#context.traits.localSessions;
   }
 
   /** Only a handshake that may have reached the server matters to the checks. */

@@ -21,8 +21,7 @@ export async function possibleChecks(
   const notChecked = Object.entries(effectOfRun(spec).prevents).map(([name, reason]) => ({ name, reason }));
   if (cluster.coverage?.supported === false)
     notChecked.push({ name: "code coverage", reason: cluster.coverage.reason });
-  const hasMessages = spec.messages && cluster.recordMessages !== undefined && cluster.kind !== "system";
-  if (!hasMessages) return { recordsMessages: false, notChecked };
+  if (!spec.messages || !cluster.has("messages")) return { recordsMessages: false, notChecked };
 
   // Recording and holding messages need the same support.
   const support = await cluster.supports("hold");

@@ -98,7 +98,7 @@ async function healAndRead(
 
   // The final reads use ZooKeeper's protocol, which other systems do not speak. And a recording of the user's
   // ensemble has only what the application did.
-  const readableServers = cluster.kind === "system" || onlyRecords(spec) ? [] : cluster.servers;
+  const readableServers = cluster.has("znodes") && !onlyRecords(spec) ? cluster.servers : [];
   const silent: ServerName[] = [];
   for (const server of readableServers) {
     if (!(await readThrough(server, request, context))) silent.push(server);
@@ -223,7 +223,7 @@ async function awaitSurvivors(
   const { voters, clock } = cluster;
   const untilNs = clock.now() + recoveryMs * nsPerMs;
   for (;;) {
-    const exited = (await cluster.exited?.()) ?? [];
+    const exited = cluster.has("processes") ? await cluster.exited() : [];
     const runs = (server: ServerName): boolean => !exited.includes(server);
     const isQuorum = 2 * voters.filter(runs).length > voters.length;
     const stuck = isQuorum ? (await withoutRole(cluster)).filter(runs) : [];

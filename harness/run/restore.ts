@@ -29,7 +29,7 @@ export async function restoreCollected(
   directory: RunDirectory,
   progress: Progress,
 ): Promise<void> {
-  if (cluster.restore === undefined) return;
+  if (!cluster.has("disks")) return;
   const servers = directory.file("servers");
   const folder = directory.file("restores");
   try {

@@ -85,7 +85,7 @@ export async function runWorkload(
     await Promise.race([sleepUntil(context, endNs, () => guardMemory(request, context, directory)), failure]);
     isTimeUp = true;
     // Real servers can take long to finish a restart or an upgrade. That tests nothing unless clients see it.
-    if (cluster.kind === "docker") await Promise.race([faulting, failure]);
+    if (cluster.has("build")) await Promise.race([faulting, failure]);
     if (isSteady) await Promise.race([workOvertime(context, spec.time), failure]);
 
     context.stop();
@@ -120,7 +120,7 @@ export function needsSteadyWrites(
   { options }: RunContext,
 ): boolean {
   const followsSteps = options.scripted !== undefined || clients.direct !== undefined;
-  return cluster.kind === "docker" && !followsSteps && workload.isScripted !== true;
+  return cluster.has("build") && !followsSteps && workload.isScripted !== true;
 }
 
 /** The run as its faults see it. It can end for them before it ends for the clients. */

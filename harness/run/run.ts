@@ -143,7 +143,7 @@ async function checkRun(
   const { events } = await readHistory(directory.file("history"), "zabcheck");
   const onDisks: CheckingOptions["onDisks"] = (disks, verdicts) => {
     // Embedded servers write a readable log themselves.
-    if (cluster.kind === "docker") writeReadableLogs(directory.file("servers"), disks);
+    if (cluster.has("disks")) writeReadableLogs(directory.file("servers"), disks);
     const servers = pictureOfLogs(disks, events, verdicts);
     const logs: LogPictures =
       model === undefined ? { servers } : { servers, model: withRealNames(model, cluster.servers, events) };
@@ -180,9 +180,9 @@ async function startCluster(
 ): Promise<RunContext> {
   const { cluster, spec } = request;
   const serverCount = plural(cluster.servers.length, "server");
-  progress.phase(cluster.kind === "connected" ? `connecting to ${serverCount}` : `starting ${serverCount}`);
-  if (request.recordsMessages) cluster.recordMessages?.(directory.file("messages"));
-  if (spec.diskEvents) cluster.recordDisks?.(directory.file("disks"));
+  progress.phase(cluster.has("folder") ? `connecting to ${serverCount}` : `starting ${serverCount}`);
+  if (request.recordsMessages && cluster.has("messages")) cluster.recordMessages(directory.file("messages"));
+  if (spec.diskEvents && cluster.has("disks")) cluster.recordDisks(directory.file("disks"));
   // The jars stay with the run, because its coverage means nothing without them, and builds are replaced.
   if (cluster.coverage?.supported) cpSync(cluster.coverage.jars, directory.file("jars"), { recursive: true });
   await cluster.start(directory.file("servers"));
@@ -191,7 +191,7 @@ async function startCluster(
 
   // Writing each event at once lets the history survive a kill of zabcheck. An embedded run saves that
   // cost, unless it records an application.
-  const writesAtOnce = cluster.kind !== "embedded" || spec.app !== undefined;
+  const writesAtOnce = !cluster.has("simulation") || spec.app !== undefined;
   // On the user's ensemble, the application shares its znodes with clients that nobody records.
   const header = onlyRecords(spec) ? { partial: { hasOneClock: true } } : { type: { as: spec.workload } };
   const recorder = new HistoryRecorder(directory.file("history"), writesAtOnce, header);
@@ -211,7 +211,7 @@ async function startCluster(
   // These place the history's time 0 on the clocks of the servers' logs and messages. They are written now,
   // so that a killed run can also be checked.
   directory.update({
-    logsZeroMs: cluster.kind === "embedded" ? context.startNs / 1e6 : Math.floor(context.startedAt.wallMs),
+    logsZeroMs: cluster.has("simulation") ? context.startNs / 1e6 : Math.floor(context.startedAt.wallMs),
     ...(existsSync(directory.file("messages")) ? { messagesZeroMs: context.startedAt.monotonicMs } : {}),
   });
   return context;
@@ -263,7 +263,7 @@ async function recordHistory(
     injectionCounts = worked.injectionCounts;
     progress.phase("undoing any faults, and reading from every server");
     const recovery = storedVerdict(await recover(request, context, faults, settles));
-    if (cluster.kind === "docker" && recovery.verdict === "holds")
+    if (cluster.has("build") && recovery.verdict === "holds")
       await saveWatchLists(context, directory.file("servers"));
     if (isTimed && recovery.verdict === "holds" && !interruption.aborted) {
       await tryCleanup(() => clients.end?.(), warningsTo(directory));

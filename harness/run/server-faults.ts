@@ -126,7 +126,7 @@ async function prepareSteps(cluster: Cluster, steps: readonly ScheduleStep[]): P
     await cluster.prepare([kind]);
   }
   for (const step of steps) {
-    if (needsInterposer(step) && cluster.letPass === undefined)
+    if (needsInterposer(step) && !cluster.has("messages"))
       throw new InputError(`the step '${formatStep(step)}' needs real servers`, "use --cluster docker");
     if ("session" in step && !(cluster instanceof ServedCluster))
       throw new InputError(

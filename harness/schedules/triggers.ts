@@ -78,7 +78,7 @@ function watchMessages(fault: FaultOf<"hold">, cluster: Cluster, seenMessages: S
       event.action === (fault.instead ?? "hold") &&
       isSentOn(fault.links, event) &&
       // One embedded message can stand for several real ones, and its event names only the last.
-      (cluster.kind === "embedded" || isSelected(fault, event));
+      (cluster.has("simulation") || isSelected(fault, event));
   });
   return {
     fault,

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { OperationError, messageOf } from "../../../model/index.ts";
-import type { CoverageSupport } from "../../cluster.ts";
+import type { CoverageSupport } from "../../cluster-parts.ts";
 import { cachedFolder } from "../../host-tools/cache.ts";
 import type { ProgressListener } from "../../host-tools/tool.ts";
 import { jarFiles, jarsOfImage, ownPackages } from "../classes.ts";

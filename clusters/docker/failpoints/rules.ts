@@ -1,5 +1,5 @@
 import { type DiskFailure, type ServerName, placeOf } from "../../../model/index.ts";
-import type { Endpoint } from "../../cluster.ts";
+import type { Endpoint } from "../../cluster-parts.ts";
 import { type FailpointOptions, type FailpointSite, breakpointAt, isInputOutput } from "../../failpoints.ts";
 import { toolText } from "../data-files.ts";
 import { formatRule } from "../faults/byteman.ts";

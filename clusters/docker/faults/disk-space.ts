@@ -19,7 +19,7 @@ export const diskSpace: Mechanism = {
     }
   },
   async findLeftover(member, { disks }) {
-    const reason = disks === undefined ? await member.tryDisk() : await disks.tryDisk(member.name);
+    const reason = disks === undefined ? await member.machine.tryDisk() : await disks.tryDisk(member.name);
     return reason === undefined ? undefined : `has a disk that cannot be written: ${reason}`;
   },
 };

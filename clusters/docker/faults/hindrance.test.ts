@@ -12,6 +12,11 @@ const well: ContainerState = {
   isLimited: false,
 };
 
+function machine(probes: object) {
+  const sound = { tryDisk: async () => undefined, processorShare: async () => 0.9 };
+  return { machine: { ...sound, ...probes } as DockerServer["machine"] };
+}
+
 /** The result for a server in this state, without faults in force. */
 async function found(
   state: Partial<ContainerState>,
@@ -23,8 +28,7 @@ async function found(
     state: () => Promise.resolve({ ...well, ...state }),
     isFiltered: () => Promise.resolve(false),
     isTraced: () => Promise.resolve(false),
-    tryDisk: () => Promise.resolve(undefined),
-    processorShare: () => Promise.resolve(0.9),
+    ...machine({}),
   };
   const ensemble = {
     unfinished: () => [],
@@ -58,7 +62,7 @@ test.each([
   ],
   [
     {},
-    { tryDisk: () => Promise.resolve("No space left") },
+    machine({ tryDisk: () => Promise.resolve("No space left") }),
     "has a disk that cannot be written: No space left",
   ],
 ])("%o, %o: %s", async (state, member, reason) => {
@@ -67,8 +71,8 @@ test.each([
 
 test("names a busy host if nothing else hinders a server", async () => {
   const processorShare = (): Promise<number> => Promise.resolve(0.08);
-  expect(await found({}, { processorShare })).toBe(
+  expect(await found({}, machine({ processorShare }))).toBe(
     "the Docker host is too busy: a process gets 8 % of a processor",
   );
-  expect(await found({ paused: true }, { processorShare })).toBe("s1 is still frozen");
+  expect(await found({ paused: true }, machine({ processorShare }))).toBe("s1 is still frozen");
 });

@@ -27,7 +27,7 @@ export async function hindranceIn(
   // All servers share the host, so one measurement is enough.
   const [server] = untouched;
   if (server === undefined) return undefined;
-  const share = await ensemble.member(server).processorShare();
+  const share = await ensemble.member(server).machine.processorShare();
   if (share >= processorShareMin) return undefined;
   return hindered(`the Docker host is too busy: a process gets ${Math.round(100 * share)} % of a processor`);
 }

@@ -34,7 +34,7 @@ import { type Progress, noProgress } from "../../io/terminal/progress.ts";
 import { loadWorkload } from "../../workloads/index.ts";
 import type { Workload } from "../../workloads/workload.ts";
 import { runOwnChecks } from "../../workloads/checks.ts";
-import { type StoredRun, causeEvidenceIn, evidenceInRun, readLogsOfRun } from "./evidence.ts";
+import { type StoredRun, causeEvidenceIn, evidenceInRun, isShared, readLogsOfRun } from "./evidence.ts";
 import { runEvidence } from "./run-evidence.ts";
 import { checkRunCoverage } from "./run-coverage.ts";
 import { totalIdleMs, totalOutageMs } from "../../clients/outages.ts";
@@ -154,7 +154,7 @@ function electionOf(
   return {
     election,
     guards: Array.isArray(guards) ? guards.map(String) : [],
-    hasAllRequests: cluster.kind !== "connected" && !hasGaps(events),
+    hasAllRequests: !isShared({ cluster }) && !hasGaps(events),
     clockErrorMs: 0,
   };
 }

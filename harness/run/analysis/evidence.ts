@@ -39,6 +39,8 @@ interface ClusterEvidence {
   readonly wire?: true;
   /** The servers are real ZooKeeper servers, and only we disturb them. */
   readonly isControlled?: true;
+  /** Other clients use the ensemble too, and nobody records them. */
+  readonly isShared?: true;
   /** The format of the servers' text logs. */
   readonly logs?: "embedded" | "zookeeper";
 }
@@ -46,9 +48,13 @@ interface ClusterEvidence {
 const evidenceByCluster: Readonly<Record<RunManifest["cluster"]["kind"], ClusterEvidence>> = {
   embedded: { disks: true, logs: "embedded" },
   docker: { disks: true, wire: true, isControlled: true, logs: "zookeeper" },
-  connected: { wire: true, logs: "zookeeper" },
+  connected: { wire: true, isShared: true, logs: "zookeeper" },
   system: {},
 };
+
+export function isShared({ cluster }: Pick<RunManifest, "cluster">): boolean {
+  return evidenceByCluster[cluster.kind].isShared === true;
+}
 
 /** A run's directory, and what has been read from it. */
 export interface StoredRun {
@@ -119,8 +125,8 @@ export function evidenceInRun(
 }
 
 /** An application on the user's ensemble is checked like a capture: its faults and logs are unknown too. */
-function withSharedEnsemble(history: Evidence, { cluster }: RunManifest): Evidence {
-  if (history.application === undefined || cluster.kind !== "connected") return history;
+function withSharedEnsemble(history: Evidence, manifest: RunManifest): Evidence {
+  if (history.application === undefined || !isShared(manifest)) return history;
   const partial = { hasOneClock: true, reportsSuspicions: true };
   return { ...history, requests: { partial, isInWireOrder: true } };
 }
@@ -209,10 +215,10 @@ export function causeEvidenceIn({
 }: RunManifest): Pick<CauseEvidence, "fixed" | "zeroMs" | "repairs" | "isEmbedded" | "release"> {
   return {
     // Other clusters have logs, which name the release of each server.
-    release: cluster.kind === "connected" ? /\d+\.\d+\.\d+/.exec(cluster.version)?.[0] : undefined,
+    release: isShared({ cluster }) ? /\d+\.\d+\.\d+/.exec(cluster.version)?.[0] : undefined,
     zeroMs: logsZeroMs,
     repairs,
     fixed: [...defectIdsIn(String(fixed ?? "")), ...(build?.patches?.loaded ?? [])],
-    isEmbedded: cluster.kind === "embedded",
+    isEmbedded: evidenceByCluster[cluster.kind].logs === "embedded",
   };
 }

@@ -1,6 +1,7 @@
 import { createServer, connect, isIPv6, type Server, type Socket } from "node:net";
 import type { ConnectionDecoder } from "../../../clusters/capture/index.ts";
-import type { Endpoint, SessionCredentials } from "../../../clusters/cluster.ts";
+import type { SessionCredentials } from "../../../clusters/cluster.ts";
+import type { Endpoint } from "../../../clusters/cluster-parts.ts";
 import {
   type ClientPacket,
   PacketSplitter,

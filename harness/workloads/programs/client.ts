@@ -138,7 +138,7 @@ export class ProgramClient {
       new ConnectionDecoder(recording, nameOfClient(number), server).expectHandshake();
     const network = await ClientNetwork.open(
       options.endpoints,
-      context.cluster.kind === "system" ? undefined : record,
+      context.cluster.has("znodes") ? record : undefined,
     );
     const client = new ProgramClient(worker, options, network);
     return client;

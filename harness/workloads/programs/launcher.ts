@@ -1,5 +1,5 @@
 import { dirname, join } from "node:path";
-import type { Endpoint } from "../../../clusters/cluster.ts";
+import type { Endpoint } from "../../../clusters/cluster-parts.ts";
 import { OperationError, type ServerName, nameOfClient } from "../../../model/index.ts";
 import type { Worker } from "../../clients/worker.ts";
 import { ClientNetwork } from "./client-network.ts";
