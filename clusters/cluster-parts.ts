@@ -10,7 +10,7 @@ import type {
   ServingRole,
   Zxid,
 } from "../model/index.ts";
-import type { CrashState, PlannedRestore } from "../model/server-disk.ts";
+import type { LoadedState, PlannedRestore } from "../model/server-disk.ts";
 import type { ServerName } from "../model/server-names.ts";
 import type { CopiedState, Failpoints } from "./failpoints.ts";
 
@@ -77,13 +77,13 @@ export interface ClusterParts {
     recordDisks(path: string): void;
     /**
      * Lets the servers' own classes restore collected snapshots, and stores the results in a folder. Returns
-     * the crash states with what those classes have loaded from them.
+     * the copies' states with what those classes have loaded from them.
      */
-    restore(
+    restore<State extends LoadedState>(
       plans: readonly PlannedRestore[],
       directory: string,
-      copies: readonly CopiedState[],
-    ): Promise<readonly CrashState[]>;
+      copies: readonly CopiedState<State>[],
+    ): Promise<readonly State[]>;
   };
   readonly diskFaults: {
     /** How many writes and syncs of its log `disk-error` and `slow-disk` have hit so far. */

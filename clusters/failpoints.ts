@@ -1,4 +1,4 @@
-import type { CrashState, DiskFailure, ServerName } from "../model/index.ts";
+import type { CrashState, DiskFailure, LoadedState, ServerName } from "../model/index.ts";
 
 /**
  * `file` creates, renames, truncates or deletes a file. `send` goes to a server, `reply` to a client.
@@ -52,8 +52,12 @@ export interface Failpoints {
   repair(): Promise<void>;
 }
 
-export interface CopiedState {
-  readonly state: CrashState;
+export interface CopiedState<State extends LoadedState = CrashState> {
+  readonly state: State;
+  /** True if old snapshots and logs are purged before the start. */
+  readonly isPurged?: boolean;
+  /** The system properties of this start. They also stay for later ones. */
+  readonly properties?: Readonly<Record<string, string>>;
   /** By name. States that share a version of a file share its Buffer. */
   readonly files: Readonly<Record<string, Buffer>>;
 }

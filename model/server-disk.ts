@@ -211,17 +211,35 @@ export interface PlannedRestore {
   readonly logs: readonly { readonly path: string; readonly start: number; readonly end: number }[];
 }
 
-/** A server's data as a kill at a failpoint would have left it. */
-export interface CrashState {
+/** A copy of a server's data, and what the build has loaded from it. */
+export interface LoadedState {
   readonly server: string;
+  /** The last zxid with which its classes start, or their exception. Absent if they gave no result. */
+  readonly loaded?: Zxid | string | undefined;
+  /** The size of the tree with which they start. */
+  readonly tree?: { readonly znodes: number; readonly bytes: number } | undefined;
+}
+
+/** A server's data with files that were damaged on purpose, or that come from two moments. */
+export interface DiskState extends LoadedState {
+  /** What was done: "the newest snapshot empty, after a purge". No other state of its run has this name. */
+  readonly name: string;
+  /** The last transaction in the logs that were not damaged, or 0. */
+  readonly logged: Zxid;
+  /** The name of the same state without its purge. */
+  readonly unpurged?: string | undefined;
+  /** The name of the state that lacks the snapshots which are broken in this one. */
+  readonly withoutBroken?: string | undefined;
+}
+
+/** A server's data as a kill at a failpoint would have left it. */
+export interface CrashState extends LoadedState {
   /** On the server's clock. */
   readonly timeMs: number;
   /** "FileTxnLog.commit before FileChannel.force". */
   readonly place: string;
   /** The last transaction that the server had acknowledged, or 0. */
   readonly acknowledged: Zxid;
-  /** The last zxid with which its classes start, or their exception. Absent if they gave no result. */
-  readonly loaded?: Zxid | string | undefined;
 }
 
 /** What a server's own classes have made of a `PlannedRestore`. */

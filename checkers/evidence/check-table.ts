@@ -143,6 +143,9 @@ export const checkTable: readonly Row[] = [
   row(["crash-states"], ["crashStates", "serverLogs"], restoring, (code, _, { crashStates, serverLogs }) =>
     code.checkCrashStates(crashStates, serverLogs.zeroMs),
   ),
+  row(["disk-states"], ["diskStates"], restoring, (code, _, { diskStates }) =>
+    code.checkDiskStates(diskStates),
+  ),
   row(["repairs"], ["repairs"], transactionLogs, (code, _, { repairs }) => code.checkRepairs(repairs)),
   row(["watch-leaks"], ["watchLists"], watchLeaks, (code, { events }, { watchLists: { lists, skipped } }) =>
     code.checkWatchLeaks(lists, skipped, events),

@@ -1,6 +1,7 @@
 import type {
   AutomaticRepair,
   CrashState,
+  DiskState,
   PlannedRestore,
   RestoreResult,
   ServerDisk,
@@ -46,6 +47,7 @@ export interface EvidenceKinds {
   /** The trees that the build has restored from the servers' snapshots. */
   readonly restores: (plan: PlannedRestore) => RestoreResult | undefined;
   readonly crashStates: readonly CrashState[];
+  readonly diskStates: readonly DiskState[];
   readonly watchLists: { readonly lists: readonly WatchLists[]; readonly skipped: readonly ServerName[] };
   readonly messages: RecordedMessages;
   /** The text logs of ZooKeeper's own servers, and the number of those that could not be read. */

@@ -3,8 +3,8 @@ import {
   type AuthId,
   type AutomaticRepair,
   type Breakpoint,
-  type CrashState,
   type InitialZnode,
+  type LoadedState,
   type MessageEvent,
   OperationError,
   type PlannedRestore,
@@ -277,14 +277,14 @@ export class DockerCluster implements Cluster {
     this.#ensemble.parts.disks.record(path);
   }
 
-  async restore(
+  async restore<State extends LoadedState>(
     plans: readonly PlannedRestore[],
     directory: string,
-    copies: readonly CopiedState[],
-  ): Promise<readonly CrashState[]> {
+    copies: readonly CopiedState<State>[],
+  ): Promise<readonly State[]> {
     const { engine, images, settings, options, jacoco } = this.#ensemble;
     const imageOf = ({ server }: { readonly server: string }): string => this.#ensemble.member(server).image;
-    const states: CrashState[] = [];
+    const states: State[] = [];
     for (const image of new Set([...plans, ...copies.map(({ state }) => state)].map(imageOf))) {
       const build = {
         image,

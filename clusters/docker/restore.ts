@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
-import { type CrashState, type PlannedRestore, redact } from "../../model/index.ts";
+import { type LoadedState, type PlannedRestore, redact } from "../../model/index.ts";
 import type { ProgressListener } from "../host-tools/tool.ts";
 import { logHeader, restoreFiles } from "../protocol/index.ts";
 import { filesOf } from "./archive.ts";
@@ -39,16 +39,16 @@ const restoreMsMax = 1000;
 /**
  * Restores copies of snapshots in one JVM (tools/restore.btm), and stores the results in `folder`
  * (`restoreFiles`). The image starts as it does for a server, so nothing has to know its class path. If that
- * fails, the folder has only the JVM's output. It also loads the crash states, and returns them with their
+ * fails, the folder has only the JVM's output. It also loads the copies, and returns their states with their
  * results.
  */
-export async function restoreSnapshots(
+export async function restoreSnapshots<State extends LoadedState>(
   engine: Engine,
   build: RestoringBuild,
   plans: readonly PlannedRestore[],
   folder: string,
-  copies: readonly CopiedState[] = [],
-): Promise<readonly CrashState[]> {
+  copies: readonly CopiedState<State>[] = [],
+): Promise<readonly State[]> {
   const count = plans.length + copies.length;
   const { image, toolsImage, settings, jvmFlags = [], rules = "", jacocoFiles } = build;
   const agent = jvmFlags.includes(bytemanFlag) ? [] : [bytemanFlag];
@@ -84,13 +84,13 @@ export async function restoreSnapshots(
   return storeResults(results, plans, copies, folder);
 }
 
-/** `results` has the files of `resultsFolder`. Returns the crash states with what was loaded from them. */
-function storeResults(
+/** `results` has the files of `resultsFolder`. Returns the copies' states with what was loaded from them. */
+function storeResults<State extends LoadedState>(
   results: Readonly<Record<string, Buffer>>,
   plans: readonly PlannedRestore[],
-  copies: readonly CopiedState[],
+  copies: readonly CopiedState<State>[],
   folder: string,
-): readonly CrashState[] {
+): readonly State[] {
   // restore.btm names each result by the number of its directory, from 1.
   const resultOf = (index: number, ending: string): Buffer | undefined => {
     const bytes = results[`${resultsFolder.slice(1)}/${index + 1}.${ending}`];
@@ -103,11 +103,13 @@ function storeResults(
     if (error !== undefined) writeFileSync(restoreFiles(folder, plan).error, redact(String(error)));
   }
   return copies.map(({ state }, index) => {
-    const zxid = resultOf(plans.length + index, "zxid");
+    const started = resultOf(plans.length + index, "started");
     const refusal = resultOf(plans.length + index, "refusal");
     // That says more about our container than about the copy.
     if (String(refusal).startsWith("java.lang.OutOfMemoryError")) return state;
-    return { ...state, loaded: zxid === undefined ? refusal && redact(String(refusal)) : Number(zxid) };
+    if (started === undefined) return { ...state, loaded: refusal && redact(String(refusal)) };
+    const [loaded, znodes, bytes] = String(started).split(" ").map(Number);
+    return { ...state, loaded, tree: { znodes, bytes } };
   });
 }
 
@@ -131,12 +133,12 @@ export async function restoreWithRelease(
 
 /**
  * A data directory for each plan, named by the plan's number from 1. It has the snapshot, and logs with the
- * original bytes of only the records to replay. The crash states follow. The keys are paths in the container,
+ * original bytes of only the records to replay. The copies follow. The keys are paths in the container,
  * as for `archiveOf`.
  */
 function dataDirectories(
   plans: readonly PlannedRestore[],
-  copies: readonly CopiedState[],
+  copies: readonly CopiedState<LoadedState>[],
 ): Record<string, string | Buffer> {
   const files: Record<string, string | Buffer> = {};
   for (const [index, { snapshot, logs }] of plans.entries()) {
@@ -151,6 +153,9 @@ function dataDirectories(
   for (const [index, copy] of copies.entries()) {
     const folder = `opt/zabcheck/restore/${plans.length + index + 1}/`;
     files[`${folder}myid`] = files[`${folder}version-2/`] = "";
+    if (copy.isPurged === true) files[`${folder}purge`] = "";
+    const properties = Object.entries(copy.properties ?? {}).map(([name, value]) => `${name}=${value}\n`);
+    files[`${folder}properties`] = properties.join("");
     for (const [name, bytes] of Object.entries(copy.files)) files[`${folder}version-2/${name}`] = bytes;
   }
   return files;

@@ -23,18 +23,33 @@ IF true
 DO $3.clear()
 ENDRULE`;
 
+const carelessPurge = `RULE a purge takes every snapshot for valid
+CLASS SnapStream
+METHOD isValidSnapshot
+IF callerEquals("purge", 1, 10)
+DO return true
+ENDRULE
+RULE an empty tree is trusted without its logs
+CLASS FileTxnSnapLog
+METHOD fastForwardFromEdits
+IF Boolean.getBoolean("zookeeper.snapshot.trust.empty") && $1.lastProcessedZxid == 0
+DO return 0
+ENDRULE`;
+
 describe.skipIf(docker.reason !== undefined)(docker.title("restoring the snapshots of a run"), () => {
   test("finds defects of recovery without a restart, and none with the stock release", async () => {
     const results = mkdtempSync(join(tmpdir(), "zabcheck-restores-"));
     onTestFinished(() => rmSync(results, { recursive: true }));
     const [rules, run] = [join(results, "mutant.btm"), join(results, "latest")];
-    writeFileSync(rules, mutant);
+    writeFileSync(rules, `${mutant}\n${carelessPurge}`);
     const words =
       "run register --cluster docker --servers 1 --faults none --time 2s --rate 200 --set snapCount=10 --no-messages";
     expect(await main([...words.split(" "), "--mutant", rules, "--results", results]), stderr).toBe(1);
     const { verdicts } = await analyzeRun(run);
     const kinds = verdicts.find(({ name }) => name === "restores")?.findings?.map(({ kind }) => kind);
     expect([...new Set(kinds)]).toEqual(["restore-failed", "restore-differs"]);
+    const ofDisks = verdicts.find(({ name }) => name === "disk-states")?.findings?.map(({ kind }) => kind);
+    expect(new Set(ofDisks)).toEqual(new Set(["start-loses-logged", "purge-changes-start"]));
 
     await main(["diagnose", run, "--restore", "--verbose"]);
     expect(stdout).toMatch(/The build restored [1-9]\d* snapshots correctly/);

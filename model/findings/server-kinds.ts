@@ -216,6 +216,12 @@ const restoreKinds = {
   "crash-prevents-start": "conduct",
   /** They start from it without a transaction that the server had acknowledged. */
   "crash-loses-acknowledged": "conduct",
+  /** They start from damaged files without a transaction that an intact log has. */
+  "start-loses-logged": "conduct",
+  /** They start with another tree than they do without the broken snapshots. */
+  "start-uses-broken-snapshot": "conduct",
+  /** After a purge, they start differently. */
+  "purge-changes-start": "conduct",
 } as const;
 
 export const serverKinds: typeof restoreKinds &

@@ -19,6 +19,7 @@ export const runFiles = {
   restores: "restores",
   jars: "jars",
   crashStates: "crash-states.json",
+  diskStates: "disk-states.json",
   logs: "logs.json",
   trace: "trace.json",
   report: "report.html",

@@ -116,6 +116,13 @@ export const serverChecks = {
     evidence: "a run with failpoints and patches",
     cover: "a kill at a failpoint",
   },
+  "disk-states": {
+    meaning:
+      "A server that starts on damaged files has all that its intact logs hold, and a purge changes nothing.",
+    source: "servers",
+    evidence: "a run on 3.6.0 or later with four small snapshots, or with crash states",
+    cover: "damaged or mixed files on which the build starts",
+  },
   "checked-to-end": {
     meaning: "No known defect harms the servers, so that every finding can be judged.",
     source: "servers",

@@ -77,6 +77,9 @@ export interface AgreementDetails {
     acknowledged: Zxid;
     loaded: Zxid;
   };
+  "start-loses-logged": { server: string; state: string; copy: string; logged: Zxid; loaded: Zxid };
+  "start-uses-broken-snapshot": { server: string; state: string; copy: string };
+  "purge-changes-start": { server: string; state: string; copy: string; refusal?: string | undefined };
   "trees-differ": { servers: readonly string[]; zxid: Zxid; difference?: TreeDifference | undefined };
   "digests-differ": { servers: Pair<string>; digests: Pair<string>; record: RecordReference; file: string };
   "snapshots-differ": { servers: Pair<string>; file: string; difference: TreeDifference };
@@ -117,6 +120,14 @@ export const agreementSentences: Sentences<AgreementDetails> = {
   "crash-loses-acknowledged": ({ server, place, copy, acknowledged, loaded }) =>
     `if ${server} dies in ${place}, it starts at ${formatZxid(loaded)}, though it has acknowledged ` +
     `${formatZxid(acknowledged)}; its files are in restores/${copy}`,
+  "start-loses-logged": ({ server, state, copy, logged, loaded }) =>
+    `with ${state}, ${server} starts at ${formatZxid(loaded)}, though an intact log has ` +
+    `${formatZxid(logged)}; its files are in restores/${copy}`,
+  "start-uses-broken-snapshot": ({ server, state, copy }) =>
+    `with ${state}, ${server} starts with another tree than without those files; its files are in restores/${copy}`,
+  "purge-changes-start": ({ server, state, copy, refusal }) =>
+    `with ${state}, ${server} ${refusal === undefined ? "starts differently than before it" : `can no longer start: ${refusal}`}; ` +
+    `its files before the purge are in restores/${copy}`,
   "snapshot-differs-from-log": ({ server, file, difference }) => {
     const on = difference.on.map((name) =>
       name === "log" ? "the tree built from the log" : `the tree of ${fileName(file)}`,

@@ -1,6 +1,5 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { z } from "zod";
 import {
   type ZookeeperOptions,
   type CauseEvidence,
@@ -23,10 +22,10 @@ import {
 } from "../../../model/index.ts";
 import { type RunManifest, runFiles } from "../../../results/index.ts";
 import type { Schedule } from "../../schedules/schedule.ts";
-import { firstIssue, readJsonFile } from "../../io/files/json-file.ts";
 import { evidenceOfClients } from "../../workloads/checks.ts";
 import type { Workload } from "../../workloads/workload.ts";
 import { compareDisks, commonLogOf } from "./analyze-disks.ts";
+import { readCrashStates, readDiskStates } from "./loaded-states.ts";
 import { compilePatterns, readLogPatterns } from "./log-patterns.ts";
 import { readServerLogs } from "./server-logs.ts";
 import { readMessages, readWatchLists } from "./server-records.ts";
@@ -111,9 +110,8 @@ export function evidenceInRun(
     restores: existsSync(restores)
       ? (plan) => readRestoreResult(restores, plan)
       : goneSince(manifest, "restores", runFiles.restores),
-    crashStates:
-      readCrashStates(join(directory, runFiles.crashStates)) ??
-      goneSince(manifest, "crash-states", runFiles.crashStates),
+    crashStates: readCrashStates(directory) ?? goneSince(manifest, "crash-states", runFiles.crashStates),
+    diskStates: readDiskStates(directory) ?? goneSince(manifest, "disk-states", runFiles.diskStates),
     requests: history.requests && {
       ...present(history.requests),
       ...(hasDisks && serversOf(manifest, present(disks))),
@@ -134,20 +132,6 @@ function withSharedEnsemble(history: Evidence, manifest: RunManifest): Evidence 
 /** For a file that not every run has. This one had it, if it has a verdict of its check. */
 function goneSince({ verdicts }: RunManifest, check: string, file: string): Missing | undefined {
   return verdicts.some(({ name }) => name === check) ? new Missing(`The run has lost ${file}.`) : undefined;
-}
-
-const crashStateSchema = z.object({
-  server: z.string(),
-  timeMs: z.number(),
-  place: z.string(),
-  acknowledged: z.number(),
-  loaded: z.union([z.number(), z.string()]).optional(),
-});
-
-function readCrashStates(path: string): Evidence["crashStates"] {
-  if (!existsSync(path)) return undefined;
-  const parsed = z.array(crashStateSchema).safeParse(readJsonFile(path, "only a run writes this file"));
-  return parsed.success ? parsed.data : new Missing(`${runFiles.crashStates}: ${firstIssue(parsed.error)}`);
 }
 
 /** How long a server on a busy machine may take to apply what it has received. */

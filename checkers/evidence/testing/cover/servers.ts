@@ -2,7 +2,7 @@ import { attribute } from "../../../servers/attribution/index.ts";
 import { evidenceOf, found, logs, verdictOn } from "../../../servers/attribution/testing/scene.ts";
 import { checkMessages } from "../../../servers/conformance/index.ts";
 import { oneIsOpen, recordOf } from "../../../servers/conformance/testing/records.ts";
-import { checkCrashStates, checkRestores } from "../../../servers/restores/index.ts";
+import { checkCrashStates, checkDiskStates, checkRestores } from "../../../servers/restores/index.ts";
 import { checkRepairs } from "../../../servers/transaction-logs/index.ts";
 import { disk, record, snapshot, zxidOf } from "../../../servers/transaction-logs/testing/server-disks.ts";
 import { openAcl } from "../../../../model/sequential/znodes/index.ts";
@@ -36,6 +36,8 @@ export const serverCases: CoverCases = {
       only(isCovered, { server: "s1", timeMs: 1, place: "sync", acknowledged: 7, loaded: 7 }),
       0,
     ),
+  "disk-states": (isCovered) =>
+    checkDiskStates([{ server: "s1", name: "no damage", logged: 7, loaded: isCovered ? 7 : "IOException" }]),
   repairs: {
     verdict: "violated",
     trial: (isCovered) =>
