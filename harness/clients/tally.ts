@@ -1,7 +1,9 @@
+import { isWrite, showsAvailability } from "../../checkers/index.ts";
 import { faultsProcess, workerOf } from "../../model/history/index.ts";
 import {
   type Event,
   type Fault,
+  type ServerName,
   isResponse,
   parseFaultEvent,
   traitsOf,
@@ -26,6 +28,8 @@ export class HistoryTally {
   readonly outages: OutageMeter = new OutageMeter();
   /** By id: the faults that have begun, and were not undone yet. */
   readonly activeFaults: Map<number, Fault> = new Map();
+  /** When each server last answered a write. */
+  readonly lastWritesNs: Map<ServerName, number> = new Map();
   /** The responses to all processes. */
   responses = 0;
   hasWatchEvents = false;
@@ -45,6 +49,8 @@ export class HistoryTally {
     const { process, f, type } = event;
     this.outages.add(event);
     if (isResponse(event)) this.responses++;
+    if (event.server !== undefined && isWrite(event) && showsAvailability(event))
+      this.lastWritesNs.set(event.server, event.time);
     this.hasWatchEvents ||= process === watchesProcess;
     if (process === faultsProcess) this.#addFaultEvent(event);
     if (!this.#isWorker(process)) return;

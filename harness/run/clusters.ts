@@ -13,14 +13,15 @@ import {
   packagePath,
   parseSettings,
 } from "../../clusters/index.ts";
-import { type Breakpoint, defectIdsIn, serverDefect, serverDefects } from "../../model/index.ts";
+import { defectIdsIn, serverDefect, serverDefects } from "../../model/index.ts";
 import { effectOfRun } from "./dimensions/choose.ts";
 import { drawActions } from "./dimensions/styles.ts";
+import type { ServerSetup } from "../schedules/faults/fault-family.ts";
 import { findMutant } from "../schedules/mutant-files.ts";
 import { readTextFile } from "../io/files/json-file.ts";
 import { lookUpByName } from "../io/terminal/named.ts";
 import { askBefore, parseServers, readCredentials } from "./connected.ts";
-import { type RunSpec, clusterKindOf, hasFailpoints, onlyRecords } from "./spec.ts";
+import { type RunSpec, clusterKindOf, hasFailpoints, kindsOfRun, onlyRecords } from "./spec.ts";
 
 /**
  * Creates an ensemble without starting it. Throws InputError, and OperationError if there is no Docker Engine
@@ -29,7 +30,7 @@ import { type RunSpec, clusterKindOf, hasFailpoints, onlyRecords } from "./spec.
 export async function makeCluster(
   spec: RunSpec,
   onProgress: (line: string) => void,
-  breakpoints: readonly Breakpoint[] = [],
+  { breakpoints, jvmFlags }: ServerSetup = { breakpoints: [], jvmFlags: [] },
   failpoints?: FailpointOptions,
 ): Promise<Cluster> {
   const {
@@ -71,7 +72,7 @@ export async function makeCluster(
     release: release?.split("+"),
     distribution,
     settings: spec.set,
-    jvmFlags: spec.jvm,
+    jvmFlags: jvmFlags.length === 0 ? spec.jvm : [...jvmFlags, ...(spec.jvm ?? [])],
     firstId: spec.firstId,
     configuration: config && parseSettings(config.join("\n"), "--config"),
     system: system === undefined ? undefined : lookUpByName("system", system, systems),
@@ -98,8 +99,16 @@ function patchRulesOf({ patches = "none", fixed = "", ownPatch = [] }: RunSpec):
 /** Failpoints must meet snapshots. Delays find races with them only if the servers take very many. */
 const snapCountOfSearch = { usual: 100, withDelays: 30 };
 
+/**
+ * Servers whose messages can be held usually wait 30 s for each other, and an outage may then last 94 s. A
+ * targeted fault holds a message for at most 6 s. With these limits, the bound is 24 s.
+ */
+const limitsOfTargetedFaults = { initLimit: 35, syncLimit: 30 };
+
 function randomSetupFor(spec: RunSpec): RandomSetup {
   const { settings, jvmFlags, deployment } = effectOfRun(spec);
+  if (spec.vary && spec.schedule === undefined && kindsOfRun(spec).includes("hold"))
+    return { settings: { ...limitsOfTargetedFaults, ...settings }, jvmFlags, deployment };
   if (!hasFailpoints(spec)) return { settings, jvmFlags, deployment };
   const hasDelays = drawActions(spec.seed, spec.servers).includes("delay");
   const snapCount = hasDelays

@@ -7,7 +7,8 @@ import { drawTargetedPace } from "../schedules/targeted-schedule.ts";
 import type { ChosenFaults } from "../schedules/choose-faults.ts";
 import { drawClientFaults } from "../schedules/client-faults.ts";
 import type { InjectionAction } from "../schedules/failpoints/injection.ts";
-import { type Schedule, scriptedClientsIn } from "../schedules/schedule.ts";
+import type { Family, ServerSetup } from "../schedules/faults/fault-family.ts";
+import { type Schedule, familiesIn, scriptedClientsIn } from "../schedules/schedule.ts";
 import { copiesIn } from "../schedules/program-steps.ts";
 import { tryCleanup } from "../io/terminal/cleanup.ts";
 import { type Progress, duration } from "../io/terminal/progress.ts";
@@ -98,8 +99,11 @@ export async function prepareRun(
   const choice = faultsOfRun(spec);
 
   if (spec.programImage !== undefined) await prepareProgramImage(spec.programImage, progress.note);
-  const breakpoints = fixedSchedule?.steps.flatMap((step) => (step.do === "break" ? [step.breakpoint] : []));
-  const cluster = await makeCluster(spec, progress.note, breakpoints, failpointsOf(spec, fixedSchedule));
+  const setup = setupFor(
+    fixedSchedule === undefined ? choice.families : familiesIn(fixedSchedule),
+    fixedSchedule,
+  );
+  const cluster = await makeCluster(spec, progress.note, setup, failpointsOf(spec, fixedSchedule));
   progress.note(`seed ${spec.seed}`);
   if (spec.dimensions !== undefined) progress.note(describeRandomSettings(spec));
 
@@ -117,6 +121,15 @@ export async function prepareRun(
     await tryCleanup(() => cluster.stop(), progress.note);
     throw error;
   }
+}
+
+function setupFor(families: readonly Family[], schedule: Schedule | undefined): ServerSetup {
+  const setups = families.flatMap(({ setup = [] }) => setup);
+  const ofSteps = schedule?.steps.flatMap((step) => (step.do === "break" ? [step.breakpoint] : [])) ?? [];
+  return {
+    breakpoints: [...ofSteps, ...setups.flatMap(({ breakpoints }) => breakpoints)],
+    jvmFlags: setups.flatMap(({ jvmFlags }) => jvmFlags),
+  };
 }
 
 function describeRandomSettings({ workload, faults, clients, dimensions }: RunSpec): string {

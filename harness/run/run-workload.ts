@@ -47,10 +47,12 @@ export async function runWorkload(
   const { cluster, spec, searchActions, clients } = request;
   let isTimeUp = false;
   const faultContext = endingWhen(context, () => isTimeUp);
+  const isSteady = needsSteadyWrites(request, context);
   const faults = new FaultRunner(faultContext, request.schedule, seenMessages, {
     scripted: context.options.scripted,
     inject: clients.inject,
     direct: clients.direct,
+    lastWriteNs: isSteady ? (server) => context.tally.lastWritesNs.get(server) ?? 0 : undefined,
   });
 
   progress.phase(phaseOf(request));
@@ -77,11 +79,11 @@ export async function runWorkload(
         ? searchFailpoints(request, faultContext, faults.failpointInjector!, directory)
         : undefined,
     ]);
-    const isSteady = needsSteadyWrites(request, context);
     const background = isSteady ? startBackground(request, context) : [];
 
     const failure = firstFailure([...workers, ...background, faulting]);
-    const endNs = runsUntilStopped(spec) ? Infinity : startNs + spec.time * 1e6;
+    const plannedEndNs = runsUntilStopped(spec) ? Infinity : startNs + spec.time * 1e6;
+    const endNs = (): number => faults.endNs(startNs, plannedEndNs);
     await Promise.race([sleepUntil(context, endNs, () => guardMemory(request, context, directory)), failure]);
     isTimeUp = true;
     // Real servers can take long to finish a restart or an upgrade. That tests nothing unless clients see it.
@@ -152,9 +154,9 @@ function guardMemory({ clients }: PreparedRun, context: RunContext, directory: R
 }
 
 /** `atNs` is on the cluster's clock, not the history's. Returns early if the run stops. */
-async function sleepUntil(context: RunContext, atNs: number, meanwhile?: () => void): Promise<void> {
+async function sleepUntil(context: RunContext, atNs: () => number, meanwhile?: () => void): Promise<void> {
   while (!context.stopping) {
-    const leftMs = (atNs - context.cluster.clock.now()) / 1e6;
+    const leftMs = (atNs() - context.cluster.clock.now()) / 1e6;
     if (leftMs <= 0) return;
     meanwhile?.();
     await context.sleep(Math.min(sliceMs, leftMs));

@@ -9,7 +9,8 @@ import { type InjectionAction, parseInjection } from "../schedules/failpoints/in
 import { failpointFamily } from "../schedules/faults/failpoints.ts";
 import { type Family, kindsOf } from "../schedules/faults/fault-family.ts";
 import { allFamilies } from "../schedules/faults/index.ts";
-import { type Schedule, kindsOfFaults } from "../schedules/schedule.ts";
+import { withLongFaults } from "../schedules/long-faults/draw.ts";
+import { type Schedule, familiesIn, kindsOfFaults } from "../schedules/schedule.ts";
 import { formatStep } from "../schedules/step-text.ts";
 import { type ScheduleStep, needsInterposer } from "../schedules/step.ts";
 import { drawTargetedSchedule } from "../schedules/targeted-schedule.ts";
@@ -63,12 +64,16 @@ export async function drawServerFaults(
   const draw = spec.faults === "targeted" ? drawTargetedSchedule : drawSchedule;
   // A search chooses its injections while the servers run.
   const timedFamilies = usableFamilies.filter((family) => family !== failpointFamily);
-  return { families, searchActions, schedule: draw(spec.seed, timedFamilies, bounds) };
+  const { servers, voters, spares } = cluster;
+  const share = effectOfRun(spec).longFaultShare;
+  const drawn = draw(spec.seed, timedFamilies, bounds).faults;
+  const faults = withLongFaults(drawn, spec.seed, { servers, voters, spares, durationMs: spec.time, share });
+  return { families, searchActions, schedule: { faults, steps: [] } };
 }
 
 /** Throws InputError unless the cluster supports every fault and step of the schedule. */
 export async function prepareSchedule(cluster: Cluster, schedule: Schedule): Promise<ServerFaults> {
-  const families = allFamilies.filter(({ name }) => schedule.faults.some(({ family }) => family === name));
+  const families = familiesIn(schedule);
   await prepareFaults(cluster, families, refuse);
   await prepareSteps(cluster, schedule.steps);
   const failpoints = schedule.faults.filter(({ family }) => family === failpointFamily.name);

@@ -70,7 +70,10 @@ test.each(plainFamilies.map((family) => [family.name, family] as const))(
       fc.nat(60),
       async (order, faults, stopsAfter) => {
         const servers = ["s1", "s2", "s3", "s4", "s5"];
-        const actions = faults.map((): string[] => []);
+        // A long fault applies further ones, whose ids follow those of any schedule.
+        const actions = new Map<number, string[]>();
+        const note = (id: number, action: string) => actions.set(id, [...(actions.get(id) ?? []), action]);
+        const fateOf = (id: number) => faults[id]?.fate ?? "works";
         const ids = new Map<Fault | undefined, number>();
         let turns = 0;
         let inForce = 0;
@@ -85,17 +88,21 @@ test.each(plainFamilies.map((family) => [family.name, family] as const))(
           spares: ["s6"],
           repairs: [],
           clock: { now: () => turns * 1e9 },
-          roles: () => turn().then(() => new Map([["s1", "leader"]])),
+          roles: () =>
+            turn().then(() => new Map(servers.map((server, i) => [server, i ? "follower" : "leader"]))),
+          has: () => true,
+          hasReached: async () => true,
+          supports: async () => ({ supported: true }),
           diskFaultHits: () => Promise.resolve(turns++),
           async apply(applied: Fault) {
             const id = ids.get(applied)!;
             if (traitsOf(applied.kind).isExclusive) expect(inForce).toBe(0);
             inForce++;
-            actions[id]!.push("(applying)");
+            note(id, "(applying)");
             const end = (fails: boolean): Promise<void> => turn(fails).finally(() => inForce--);
-            await (faults[id]!.fate === "cannot be applied" ? end(true) : turn());
+            await (fateOf(id) === "cannot be applied" ? end(true) : turn());
             return {
-              undo: () => (actions[id]!.push("(undoing)"), end(faults[id]!.fate === "cannot be undone")),
+              undo: () => (note(id, "(undoing)"), end(fateOf(id) === "cannot be undone")),
             };
           },
         };
@@ -105,9 +112,10 @@ test.each(plainFamilies.map((family) => [family.name, family] as const))(
             return turns > stopsAfter;
           },
           sleep: () => turn(),
+          now: cluster.clock.now,
           record({ value }: { value: FaultEvent }) {
             ids.set(value.fault, value.id);
-            actions[value.id]!.push(value.action);
+            note(value.id, value.action);
           },
         };
         await order.waitFor(new FaultRunner(context as never, { faults, steps: [] }).run());
@@ -116,9 +124,7 @@ test.each(plainFamilies.map((family) => [family.name, family] as const))(
           "cannot be applied": "apply (applying) failed",
           "cannot be undone": "apply (applying) applied undo (undoing) failed",
         };
-        // The run may end before a fault begins.
-        for (const [id, { fate }] of faults.entries())
-          expect(["", "skipped", expected[fate]]).toContain(actions[id]!.join(" "));
+        for (const [id, all] of actions) expect(["skipped", expected[fateOf(id)]]).toContain(all.join(" "));
       },
     );
     await fc.assert(property, { seed: 1, numRuns: 30 });

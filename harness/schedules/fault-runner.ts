@@ -4,25 +4,19 @@ import { type ClientFault, type InjectIntoClients, isClientFault } from "./clien
 import { isAwaited, parseInjection } from "./failpoints/injection.ts";
 import { failpointFamily } from "./faults/failpoints.ts";
 import { type Arrival, type InjectionRecorder, FailpointInjector } from "./failpoints/failpoint-injector.ts";
-import type { FaultFamily, TargetedFamily } from "./faults/fault-family.ts";
+import { type EnsembleView, type FaultFamily, type TargetedFamily, viewOf } from "./faults/fault-family.ts";
 import { plainFamilies } from "./faults/index.ts";
-import {
-  FaultInjector,
-  type NumberedPlan,
-  type ResolvedFault,
-  refusedMsMax,
-  sliceMs,
-} from "./fault-injector.ts";
+import { FaultInjector, type NumberedPlan, refusedMsMax, sliceMs } from "./fault-injector.ts";
+import { type LongFaultEnvironment, LongFaults } from "./long-faults/long-faults.ts";
+import { victimsOf } from "./long-faults/minority.ts";
+import { Timetable } from "./long-faults/timetable.ts";
 import { type Schedule, type TimedFault, faultsMax, targetedFamily } from "./schedule.ts";
 import type { SeenMessages } from "./seen-messages.ts";
 import { type StepClients, StepRunner } from "./step-runner.ts";
-import { type ScheduleStep, isFaultStep } from "./step.ts";
-import { type Trigger, watchTrigger } from "./triggers.ts";
-import type { AppliedFault } from "../../clusters/index.ts";
+import type { ScheduleStep } from "./step.ts";
+import { TargetedFaultRun } from "./targeted-fault-run.ts";
+import { watchTrigger } from "./triggers.ts";
 import { type Fault, type FaultKind, traitsOf } from "../../model/index.ts";
-import { withServerNames } from "../../results/index.ts";
-import { Script, type ScriptStop } from "./script.ts";
-import { formatStep } from "./step-text.ts";
 
 /** How long clients work undisturbed before a targeted fault that has had to wait for the previous one. */
 const workMs = 3000;
@@ -34,7 +28,7 @@ const leaderAttempts = refusedMsMax / sliceMs;
 type TimedEntry = TimedFault & NumberedPlan;
 
 /** What a schedule can do with the clients of a run. */
-interface FaultClients extends StepClients {
+interface FaultClients extends StepClients, Pick<LongFaultEnvironment, "lastWriteNs"> {
   /** Absent unless they are programs. */
   readonly inject?: InjectIntoClients | undefined;
 }
@@ -53,11 +47,15 @@ export class FaultRunner {
   readonly #steps: StepRunner;
   readonly #seenMessages: SeenMessages | undefined;
   readonly #clients: FaultClients;
+  readonly #timetable: Timetable;
+  readonly #longFaults: LongFaults;
+  /** The faults of the servers for whose end a long fault waits. */
+  readonly #running = new Set<Promise<void>>();
   /** Resolves when the last of the queued targeted faults has ended. */
   #targetedQueue: Promise<void> = Promise.resolve();
   /** For each exclusive kind: resolves when the last of its queued faults has ended. */
   readonly #exclusiveQueues = new Map<FaultKind, Promise<void>>();
-  /** The parts of targeted faults have ids above those of any schedule. */
+  /** The parts of targeted and long faults have ids above those of any schedule. */
   #nextPartId = faultsMax;
 
   /** `seenMessages` is needed for schedules with steps, or with targeted faults. */
@@ -73,9 +71,17 @@ export class FaultRunner {
     this.#schedule = schedule;
     this.#injector = new FaultInjector(context);
     this.#steps = new StepRunner(context, this.#injector, schedule);
+    this.#timetable = new Timetable(context);
+    this.#longFaults = new LongFaults({
+      context,
+      injector: this.#injector,
+      nextPartId: () => this.#nextPartId++,
+      lastWriteNs: clients.lastWriteNs,
+    });
     const { failpoints } = context.cluster;
     this.failpointInjector =
-      failpoints && new FailpointInjector(context, failpoints, this.#injectionRecorder);
+      failpoints &&
+      new FailpointInjector(context, failpoints, this.#injectionRecorder, this.#timetable, this.#longFaults);
   }
 
   /** The number of faults that took effect. */
@@ -98,6 +104,19 @@ export class FaultRunner {
     ]);
   }
 
+  /**
+   * When the faults let a run end that began at `startNs`, on the cluster's clock. Long faults can delay the
+   * last one beyond the planned end.
+   */
+  endNs(startNs: number, plannedEndNs: number): number {
+    const lastMs = this.#schedule.faults.reduce(
+      (ms, { startMs, holdMs }) => Math.max(ms, startMs + holdMs),
+      0,
+    );
+    const lastNs = Math.min(plannedEndNs, startNs + lastMs * nsPerMs);
+    return Math.max(plannedEndNs, this.#timetable.dueNs(lastNs));
+  }
+
   /** The first step of the schedule that was not taken; undefined if all were. */
   get stoppedAt(): ScheduleStep | undefined {
     return this.#steps.stoppedAt;
@@ -112,16 +131,28 @@ export class FaultRunner {
   }
 
   async #runTimedFault(entry: TimedEntry, startNs: number): Promise<void> {
-    if (!(await this.#sleepUntil(startNs + entry.startMs * nsPerMs))) return;
+    const plannedNs = startNs + entry.startMs * nsPerMs;
+    if (!(await this.#timetable.sleepUntil(() => this.#timetable.dueNs(plannedNs)))) return;
     if (isClientFault(entry.family)) return this.#runClientFault({ ...entry, family: entry.family });
     if (entry.family === failpointFamily.name) return this.#awaitFailpoint(entry);
     const targeted = targetedFamily(entry.family);
-    if (targeted !== undefined) return this.#queueTargetedFault(targeted, entry);
+    if (targeted !== undefined) return this.#track(this.#queueTargetedFault(targeted, entry));
 
     const family = plainFamilies.find(({ name }) => name === entry.family);
     if (family === undefined) return this.#injector.recordSkipped(entry, "no target");
-    if (traitsOf(family.needs).isExclusive) return this.#queueExclusiveFault(family, entry);
-    return this.#runPlainFault(family, entry);
+    if (traitsOf(family.needs).isExclusive) return this.#track(this.#queueExclusiveFault(family, entry));
+    const timed = { ...family.lasts, ...entry };
+    if (timed.until === undefined) return this.#track(this.#runPlainFault(family, timed));
+    return this.#timetable.holdFor(entry.holdMs, async () => {
+      await Promise.allSettled(this.#running);
+      if (this.#longFaults.arePossible) await this.#longFaults.awaitHealth();
+      await this.#runPlainFault(family, timed);
+    });
+  }
+
+  async #track(fault: Promise<void>): Promise<void> {
+    this.#running.add(fault);
+    await fault.finally(() => this.#running.delete(fault));
   }
 
   /** It begins when the previous fault of its kind is undone, however long that takes. */
@@ -139,29 +170,39 @@ export class FaultRunner {
   async #runPlainFault(family: FaultFamily, entry: TimedEntry): Promise<void> {
     const resolved = await this.#resolve(family, entry);
     if (resolved === undefined) return this.#injector.recordSkipped(entry, "no target");
+    const { fault, view } = resolved;
 
     // Some faults act only when something happens, such as a certain message. We watch for that from before
     // the fault is applied, and record the fault as "unfired" if it never happens.
-    const trigger = watchTrigger(resolved.fault, this.#context.cluster, this.#seenMessages);
-    const handle = await this.#injector.apply(entry, resolved);
+    const trigger = watchTrigger(fault, this.#context.cluster, this.#seenMessages);
+    const handle = await this.#injector.apply(entry, { fault, leader: view.leader });
     if (handle === undefined) return;
     this.#injector.countApplied();
+    await this.#longFaults.provoke(fault, family);
 
-    await this.#sleepUntil(this.#context.cluster.clock.now() + entry.holdMs * nsPerMs);
-    const whyUnfired = await trigger?.conclude();
-    if (whyUnfired !== undefined) this.#injector.retractUnfired(entry, whyUnfired);
-    await this.#injector.undo(entry, handle);
+    const undo = async (): Promise<void> => {
+      const whyUnfired = await trigger?.conclude();
+      if (whyUnfired !== undefined) this.#injector.retractUnfired(entry, whyUnfired);
+      await this.#injector.undo(entry, handle);
+    };
+    const victims = entry.until && this.#longFaults.arePossible ? victimsOf(fault, view) : undefined;
+    if (victims === undefined) {
+      await this.#sleep(entry.holdMs);
+      return undo();
+    }
+    await this.#longFaults.awaitOthers(victims, entry.holdMs);
+    await this.#longFaults.bringBack(fault, victims, entry.needed, undo);
   }
 
   /** If a plan needs a leader, it waits a little for one, because faults often cause elections. */
-  async #resolve(family: FaultFamily, entry: TimedFault): Promise<ResolvedFault | undefined> {
+  async #resolve(
+    family: FaultFamily,
+    entry: TimedFault,
+  ): Promise<{ readonly fault: Fault; readonly view: EnsembleView } | undefined> {
     for (let attempt = 0; attempt < leaderAttempts; attempt++) {
-      const { cluster } = this.#context;
-      const roles = await cluster.roles();
-      const leader = [...roles].find(([, role]) => role === "leader" || role === "standalone")?.[0];
-      const { servers, voters, spares } = cluster;
-      const fault = family.resolve(entry.plan, { servers, voters, spares, leader });
-      if (fault !== undefined) return { fault, leader };
+      const view = await viewOf(this.#context.cluster);
+      const fault = family.resolve(entry.plan, view);
+      if (fault !== undefined) return { fault, view };
       if (this.#context.stopping) return undefined;
       await this.#context.sleep(sliceMs);
     }
@@ -180,8 +221,7 @@ export class FaultRunner {
       return true;
     };
     const arrival = await this.failpointInjector?.next(injection.action, isWanted, isOver);
-    if (arrival !== undefined)
-      return this.failpointInjector?.inject(entry.id, arrival, injection, entry.holdMs);
+    if (arrival !== undefined) return this.failpointInjector?.inject(entry.id, arrival, injection, entry);
     this.#injector.recordSkipped(entry, `no thread reached ${injection.at}`);
   }
 
@@ -240,7 +280,7 @@ export class FaultRunner {
       if ([...(await cluster.roles()).values()].includes("leader")) break;
       await this.#context.sleep(sliceMs);
     }
-    await this.#sleepUntil(cluster.clock.now() + workMs * nsPerMs);
+    await this.#sleep(workMs);
   }
 
   async #runTargetedFault(targeted: TargetedFamily, entry: TimedEntry): Promise<void> {
@@ -254,119 +294,9 @@ export class FaultRunner {
     await new TargetedFaultRun(entry, targeted.steps(entry.plan), environment).perform();
   }
 
-  /** `atNs` is on the cluster's clock, not the history's. Returns false if the run ends first. */
-  async #sleepUntil(atNs: number): Promise<boolean> {
-    while (!this.#context.stopping) {
-      const leftMs = (atNs - this.#context.cluster.clock.now()) / nsPerMs;
-      if (leftMs <= 0) return true;
-      await this.#context.sleep(Math.min(sliceMs, leftMs));
-    }
-    return false;
-  }
-}
-
-/** On a busy machine, servers take this many times as long to start and to join. */
-const busyFactor = 3;
-
-/** One of the faults that a targeted fault consists of. */
-interface Part {
-  readonly entry: NumberedPlan;
-  readonly handle: AppliedFault;
-  readonly trigger: Trigger | undefined;
-}
-
-interface TargetedFaultEnvironment {
-  readonly context: FaultContext;
-  readonly injector: FaultInjector;
-  readonly seen: SeenMessages;
-  /** Returns an id that no other fault of the run has. */
-  readonly nextPartId: () => number;
-}
-
-/**
- * Performs one targeted fault: a short script that aims at one moment of the protocol. The history records
- * the whole, and also each part, which is a plain fault that one of its steps applies.
- */
-class TargetedFaultRun {
-  readonly #entry: TimedFault & NumberedPlan;
-  readonly #steps: readonly ScheduleStep[];
-  readonly #environment: TargetedFaultEnvironment;
-  /** The parts that were applied, by the position of their step. */
-  readonly #parts = new Map<number, Part>();
-  #hasTriggerFired = false;
-  /** The reason given by the first trigger that did not fire. */
-  #whyUnfired: string | undefined;
-
-  constructor(
-    entry: TimedFault & NumberedPlan,
-    steps: readonly ScheduleStep[],
-    environment: TargetedFaultEnvironment,
-  ) {
-    this.#entry = entry;
-    this.#steps = steps;
-    this.#environment = environment;
-  }
-
-  /** Takes the steps, and undoes what they leave. */
-  async perform(): Promise<void> {
-    const { context, injector, seen } = this.#environment;
-    const { family, id, plan, holdMs } = this.#entry;
-    const { clock } = context.cluster;
-    const untilNs = clock.now() + busyFactor * holdMs * nsPerMs;
-    const script: Script = new Script({
-      run: context,
-      seenMessages: seen,
-      apply: (step, fault) => this.#applyPart(step, fault, script),
-      undo: (step) => this.#undoPart(step),
-      isOver: () => clock.now() >= untilNs,
-    });
-
-    injector.record({ family, id, action: "apply", plan });
-    const stop = await script.run(this.#steps);
-    await script.heal();
-
-    if (this.#parts.size === 0)
-      return injector.recordSkipped(this.#entry, stop?.reason ?? "none of its faults could be applied");
-    const whyMissed = this.#whyMissed(stop);
-    if (whyMissed !== undefined) injector.retractUnfired(this.#entry, whyMissed);
-    injector.record({ family, id, action: "undone" });
-  }
-
-  /** Why the script has missed its moment, although some parts took place. Undefined if it has not. */
-  #whyMissed(stop: ScriptStop | undefined): string | undefined {
-    if (stop !== undefined && this.#steps.slice(stop.stoppedAt).some(isFaultStep)) return stop.reason;
-    // A part with a trigger waits for an event, such as a message to hold. One that fires is enough.
-    return this.#hasTriggerFired ? undefined : this.#whyUnfired;
-  }
-
-  /** Returns false if the fault could not be applied. */
-  async #applyPart(step: number, fault: Fault, { letters }: Script): Promise<boolean> {
-    const { context, injector, seen, nextPartId } = this.#environment;
-    // Each targeted fault gives the letters L, A, B a new meaning, so the history gets the servers' names.
-    const text = withServerNames(formatStep(this.#steps[step]!), letters);
-    const entry = { id: nextPartId(), family: fault.kind, plan: { step: text } };
-    const trigger = watchTrigger(fault, context.cluster, seen);
-    const handle = await injector.apply(entry, { fault });
-    if (handle === undefined) return false;
-
-    // The whole counts as applied with its first part.
-    if (this.#parts.size === 0) {
-      injector.countApplied();
-      injector.record({ family: this.#entry.family, id: this.#entry.id, action: "applied" });
-    }
-    this.#parts.set(step, { entry, handle, trigger });
-    return true;
-  }
-
-  async #undoPart(step: number): Promise<void> {
-    const part = this.#parts.get(step);
-    if (part === undefined) return;
-
-    if (part.trigger !== undefined) {
-      const whyUnfired = await part.trigger.conclude();
-      if (whyUnfired === undefined) this.#hasTriggerFired = true;
-      else this.#whyUnfired ??= whyUnfired;
-    }
-    await this.#environment.injector.undo(part.entry, part.handle);
+  /** Waits this long, or until the run ends. */
+  async #sleep(ms: number): Promise<void> {
+    const untilNs = this.#context.cluster.clock.now() + ms * nsPerMs;
+    await this.#timetable.sleepUntil(() => untilNs);
   }
 }

@@ -9,8 +9,15 @@ import { lookUpByName } from "../io/terminal/named.ts";
 import { isClientFault } from "./client-faults.ts";
 import { parseInjection } from "./failpoints/injection.ts";
 import { failpointFamily } from "./faults/failpoints.ts";
-import { type TargetedFamily, type FaultPlan, kindsOf } from "./faults/fault-family.ts";
-import { allFamilies, scriptedFamilies } from "./faults/index.ts";
+import {
+  type Family,
+  type FaultPlan,
+  type LongFault,
+  type TargetedFamily,
+  kindsOf,
+} from "./faults/fault-family.ts";
+import { allFamilies } from "./faults/index.ts";
+import { targetedFamilies } from "./faults/targeted.ts";
 import { formatStep, parseStep } from "./step-text.ts";
 import { type ScheduleStep, isFaultStep, kindOfStep } from "./step.ts";
 
@@ -22,7 +29,7 @@ export interface Schedule {
 }
 
 /** Times are in ms since the workload's start. */
-export interface TimedFault {
+export interface TimedFault extends LongFault {
   readonly startMs: number;
   readonly holdMs: number;
   /** The family's name. */
@@ -83,7 +90,7 @@ export function scriptedClientsIn({ steps }: Schedule): number {
 
 /** The family with this name, if its plans are scripts. */
 export function targetedFamily(name: string): TargetedFamily | undefined {
-  return scriptedFamilies.find((family) => family.name === name);
+  return targetedFamilies.find((family) => family.name === name);
 }
 
 const scheduleSchema = z
@@ -95,6 +102,8 @@ const scheduleSchema = z
         holdMs: z.number().nonnegative(),
         family: z.string(),
         plan: z.record(z.string(), z.json()),
+        until: z.literal("others-serve").exactOptional(),
+        needed: z.enum(["in-quorum", "as-leader"]).exactOptional(),
       }),
     ]),
   )
@@ -124,12 +133,15 @@ export function parseSchedule(written: unknown, where: string): Schedule {
   return { faults, steps };
 }
 
+/** The families of its timed faults. */
+export function familiesIn({ faults }: Schedule): readonly Family[] {
+  return allFamilies.filter(({ name }) => faults.some(({ family }) => family === name));
+}
+
 /** The kinds of faults that a cluster has to support for a schedule. */
-export function kindsOfFaults({ faults, steps }: Schedule): readonly FaultKind[] {
-  const timed = allFamilies
-    .filter(({ name }) => faults.some(({ family }) => family === name))
-    .flatMap(kindsOf);
-  return [...new Set([...timed, ...steps.flatMap((step) => kindOfStep(step) ?? [])])];
+export function kindsOfFaults(schedule: Schedule): readonly FaultKind[] {
+  const timed = familiesIn(schedule).flatMap(kindsOf);
+  return [...new Set([...timed, ...schedule.steps.flatMap((step) => kindOfStep(step) ?? [])])];
 }
 
 /** `send` and `close` do not connect, so the last `open` or `connect` before them must name their server. */
@@ -148,6 +160,13 @@ function validateFault(fault: TimedFault): TimedFault {
   if (!isClientFault(fault.family)) lookUpByName("fault", fault.family, allFamilies);
   targetedFamily(fault.family)?.steps(fault.plan);
   if (fault.family === failpointFamily.name) parseInjection(fault.plan);
+  if (fault.needed !== undefined && fault.until === undefined)
+    throw new InputError("only a long fault can have 'needed'", `add "until": "others-serve"`);
+  if (
+    fault.until !== undefined &&
+    (isClientFault(fault.family) || targetedFamily(fault.family) !== undefined)
+  )
+    throw new InputError(`the fault ${fault.family} cannot last until the others serve`, "leave 'until' out");
   return fault;
 }
 

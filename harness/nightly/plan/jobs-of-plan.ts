@@ -174,7 +174,7 @@ function withUnpatchedJobs(runs: readonly PossibleRun[]): readonly Job[] {
 /** Without patches, a run with these faults would seldom be checked to its end. */
 function provokesKnownDefects(faults: string): boolean {
   if (faults === "schedule") return true;
-  const plain = plainFamilies.map(({ name }) => name);
+  const plain = plainFamilies.filter(({ lasts }) => lasts === undefined).map(({ name }) => name);
   return chooseFaults(faults).families.some((family) => breaksDisks(family) || !plain.includes(family.name));
 }
 

@@ -100,6 +100,7 @@ export function effectOf(chosen: readonly Dimension[], seed: number): Required<E
     workloadOptions: merged(({ workloadOptions }) => workloadOptions),
     faults: effects.flatMap(({ faults = [] }) => faults),
     pace: { hold: 1, gap: 1, ...merged<Partial<Effect["pace"] & object>>(({ pace }) => pace) },
+    longFaultShare: Math.max(0, ...effects.map(({ longFaultShare = 0 }) => longFaultShare)),
     settings: merged(({ settings }) => settings),
     jvmFlags: [...new Set(effects.flatMap(({ jvmFlags = [] }) => jvmFlags))],
     deployment: merged(({ deployment }) => deployment),

@@ -48,6 +48,8 @@ export interface Effect {
   readonly faults?: readonly string[];
   /** Factors for the length of a fault, and for the time until the next. */
   readonly pace?: { readonly hold: number; readonly gap: number };
+  /** The share of the faults on a minority that last until the others serve. */
+  readonly longFaultShare?: number;
   /** For zoo.cfg. */
   readonly settings?: Settings;
   readonly jvmFlags?: readonly string[];

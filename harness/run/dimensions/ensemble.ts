@@ -2,7 +2,7 @@ import { endsProcess, mayLoseRecords } from "../../../model/index.ts";
 import { plainFamilies } from "../../schedules/faults/index.ts";
 import type { Dimension } from "./dimension.ts";
 
-/** Their steps need the ensemble to stay as they have found it. */
+/** They need the ensemble to stay as they have found it. */
 export const scripted: readonly string[] = ["targeted", "lost-minority"];
 /** A failpoint is a line in one build, so it means nothing in another. */
 const boundToOneBuild = [...scripted, "failpoints"];
@@ -72,10 +72,20 @@ export const ensembleDimensions: readonly Dimension[] = [
   },
   {
     name: "long-faults",
-    summary: "faults that outlast the servers' timeouts",
+    summary:
+      "most faults on a minority stay until the others serve; then a partition or pauses make the victim needed",
+    share: 0.8,
+    // A search makes some of its delays long by itself.
+    excludes: [...boundToOneBuild, "none"],
+    draw: () => ({ longFaultShare: 0.7 }),
+  },
+  {
+    name: "stalled-snap",
+    summary: "every learner is synchronized by SNAP, and some stop reading it until the others serve",
     share: 0.25,
-    excludes: [...boundToOneBuild, "none", "quick-faults"],
-    draw: () => ({ pace: { hold: 3, gap: 1 } }),
+    since: "3.5.0",
+    excludes: [...boundToOneBuild, "standalone"],
+    draw: () => ({ faults: ["stalled-snap"] }),
   },
   {
     name: "disk-events",

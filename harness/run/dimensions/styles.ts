@@ -69,6 +69,8 @@ export const faultStyles: { readonly [name in "quiet" | "failpoints" | "targeted
     rate: 500,
     apiShare: 0.25,
     workloads: workloadNames,
+    // Only these show a stall, and a short series has few timed runs.
+    firstRuns: [["long-faults", "stalled-snap", "bulk-data"]],
     drawFaults: drawTimedFaults,
   },
 };
@@ -79,7 +81,7 @@ const familyShare = { usual: 0.22, breaksDisks: 0.08, lostMinority: 0.1 };
 const addedByDimensions = effectOf(dimensions, 0).faults;
 
 function drawTimedFaults(random: Random): string {
-  // It comes alone, because any other fault would take the quorum away, and excuse the outage.
+  // It comes alone, because its hanging connects would excuse the outages after other faults.
   if (random.fork("alone").chance(familyShare.lostMinority)) return "lost-minority";
   const candidates = dockerFamilies.filter(({ name }) => !addedByDimensions.includes(name));
   const drawn = candidates.filter((family) =>

@@ -5,8 +5,13 @@ import {
   type ServerRole,
   breakpointAt,
 } from "../../../clusters/index.ts";
+import type { FaultOf } from "../../../model/fault.ts";
 import { type Fault, type ServerName, placeOf } from "../../../model/index.ts";
 import type { FaultContext } from "../../clients/run-context.ts";
+import type { LongFaults } from "../long-faults/long-faults.ts";
+import { victimsOf } from "../long-faults/minority.ts";
+import type { Timetable } from "../long-faults/timetable.ts";
+import type { TimedFault } from "../schedule.ts";
 import { faultOfStep } from "../step.ts";
 import {
   type InjectionAction,
@@ -32,6 +37,10 @@ export interface InjectionRecorder {
   recordApplied(id: number, injection: Injection, applied: AppliedFault): Promise<Undo>;
 }
 
+function stopAt({ server, site }: Arrival): FaultOf<"breakpoint"> {
+  return { kind: "breakpoint", servers: [server], ...breakpointAt(site) };
+}
+
 const pollMs = 100;
 const rolesEveryMs = 300;
 
@@ -48,6 +57,8 @@ export class FailpointInjector {
   readonly #context: FaultContext;
   readonly #failpoints: Failpoints;
   readonly #recorder: InjectionRecorder;
+  readonly #timetable: Timetable;
+  readonly #longFaults: LongFaults;
   /** One function for each pending call of `next`. It returns true if it has taken the arrival. */
   readonly #takers = new Set<(arrival: Arrival) => boolean>();
   /** A server that is cut off or dying still runs for a moment. A reset of its links would be wasted. */
@@ -56,10 +67,18 @@ export class FailpointInjector {
   /** ZAB does not tolerate that half of the disks fail, so only one of a run does. */
   #failedDisk: ServerName | undefined;
 
-  constructor(context: FaultContext, failpoints: Failpoints, recorder: InjectionRecorder) {
+  constructor(
+    context: FaultContext,
+    failpoints: Failpoints,
+    recorder: InjectionRecorder,
+    timetable: Timetable,
+    longFaults: LongFaults,
+  ) {
     this.#context = context;
     this.#failpoints = failpoints;
     this.#recorder = recorder;
+    this.#timetable = timetable;
+    this.#longFaults = longFaults;
   }
 
   /** True if every server served a moment ago. */
@@ -125,19 +144,40 @@ export class FailpointInjector {
     return takenArrival;
   }
 
+  /** True if the others must serve while this thread waits, and no other fault would excuse them. */
+  mayLast(arrival: Arrival): boolean {
+    const { servers, voters, spares } = this.#context.cluster;
+    const others = [...this.#roles].filter(([server]) => server !== arrival.server);
+    const leader = others.find(([, role]) => role === "leader")?.[0];
+    const areWell = others.every(([server, role]) => role !== "none" && !this.#disrupted.has(server));
+    if (!areWell || !this.#longFaults.arePossible || this.#timetable.isHeld) return false;
+    return victimsOf(stopAt(arrival), { servers, voters, spares, leader }) !== undefined;
+  }
+
   #mayInject(action: InjectionAction, { site, server }: Arrival): boolean {
+    if (this.#timetable.isHeld) return false;
     const hasOtherFailedDisk = this.#failedDisk !== undefined && this.#failedDisk !== server;
     if (breaksDisk(action) && hasOtherFailedDisk) return false;
     return isApplicable(action, site) && !(action === "reset" && this.#disrupted.has(server));
   }
 
-  /** Applies the fault while the thread waits, and undoes it after `holdMs`. */
-  async inject(id: number, arrival: Arrival, injection: Injection, holdMs: number): Promise<void> {
-    try {
+  /** Applies the fault while the thread waits, and undoes it when its time is over. */
+  async inject(
+    id: number,
+    arrival: Arrival,
+    injection: Injection,
+    { holdMs, until, needed }: Pick<TimedFault, "holdMs" | "until" | "needed">,
+  ): Promise<void> {
+    const isLong = until !== undefined && injection.action === "delay" && this.mayLast(arrival);
+    const perform = async (): Promise<void> => {
       const undo = await this.#begin(id, arrival, injection);
       if (undo === undefined) return;
-      await this.sleep(holdMs);
-      await undo();
+      if (!isLong) return this.sleep(holdMs).then(undo);
+      await this.#longFaults.awaitOthers([arrival.server], holdMs);
+      await this.#longFaults.bringBack(stopAt(arrival), [arrival.server], needed, undo);
+    };
+    try {
+      await (isLong ? this.#timetable.holdFor(holdMs, perform) : perform());
     } finally {
       // The thread must never stay stopped, even after an error. Releasing it twice does no harm.
       arrival.release();
@@ -153,8 +193,8 @@ export class FailpointInjector {
   /** Applies an injection's fault, and returns its undo. A delay only keeps the thread waiting until then. */
   async #begin(id: number, arrival: Arrival, injection: Injection): Promise<Undo | undefined> {
     const { action } = injection;
-    const { server, site } = arrival;
-    const stop = { kind: "breakpoint", servers: [server], ...breakpointAt(site) } as const;
+    const { server } = arrival;
+    const stop = stopAt(arrival);
     if (action === "delay")
       return this.#recorder.recordApplied(id, injection, {
         fault: stop,

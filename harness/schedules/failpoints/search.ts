@@ -46,6 +46,12 @@ const actionProfiles: {
  */
 const background = { share: 0.25, holdMs: [20, 2000], turnMs: 5000 } as const;
 
+/**
+ * The share of delays that last until the others serve. Nothing else is injected meanwhile, so they get only
+ * `timeShare` of a run. A server that joins has more to do with its leader than one that follows.
+ */
+const longDelays = { routine: 0.05, inRecovery: 0.7, timeShare: 0.2 };
+
 /** The most injections during the recovery from a first one. */
 const followUpsMax = 4;
 /** How long clients work after an episode: a time, and a share of its length. */
@@ -90,6 +96,8 @@ export class FailpointSearch {
   readonly #backgroundThreads = new BackgroundThreads();
   /** False from the first injection of an episode until the episode ends. */
   #isCalm = true;
+  #longDelaysMs = 0;
+  #postponedMs = 0;
 
   constructor(input: SearchInput) {
     this.#input = input;
@@ -232,7 +240,7 @@ export class FailpointSearch {
    * Counts an injection, adds it to the run's schedule, and applies it. A replay begins to wait for its
    * thread at `startMs`. Resolves when the injection is undone.
    */
-  #inject(
+  async #inject(
     action: InjectionAction,
     arrival: Arrival,
     startMs: number,
@@ -243,12 +251,31 @@ export class FailpointSearch {
     const holdMs = Math.round(min * (max / min) ** random.fraction());
     // In a recovery, roles change faster than they are polled, so a replay could wait in vain for the same
     // role. With "none", it accepts any.
-    const role = this.#points.isRoutine(arrival.point) ? arrival.point.role : "none";
+    const isRoutine = this.#points.isRoutine(arrival.point);
+    const role = isRoutine ? arrival.point.role : "none";
     const plan = { action, ...arrival.point, role, stalls: action === "reset" && random.chance(0.5) };
 
+    const fromMs = this.#nowMs();
+    const isLong =
+      action === "delay" &&
+      this.#longDelaysMs < longDelays.timeShare * fromMs &&
+      failpointInjector.mayLast(arrival) &&
+      random.chance(isRoutine ? longDelays.routine : longDelays.inRecovery);
+    const length = isLong ? { holdMs, until: "others-serve" as const } : { holdMs };
+
     counts.add(action, arrival.point, 1);
-    const id = this.#input.recordInjection({ startMs, holdMs, family: failpointFamily.name, plan });
-    return failpointInjector.inject(id, arrival, plan, holdMs);
+    // A replay's schedule stands still during a long delay, too.
+    const plannedMs = Math.max(0, startMs - this.#postponedMs);
+    const id = this.#input.recordInjection({
+      startMs: plannedMs,
+      ...length,
+      family: failpointFamily.name,
+      plan,
+    });
+    await failpointInjector.inject(id, arrival, plan, length);
+    if (!isLong) return;
+    this.#longDelaysMs += this.#nowMs() - fromMs;
+    this.#postponedMs += Math.max(0, this.#nowMs() - fromMs - holdMs);
   }
 
   #deadlineIn(ms: number): () => boolean {

@@ -1,5 +1,6 @@
 import type { Arbitrary } from "fast-check";
-import type { Json, Fault, FaultKind, ServerName } from "../../../model/index.ts";
+import type { Cluster } from "../../../clusters/index.ts";
+import type { Breakpoint, Json, Fault, FaultKind, ServerName } from "../../../model/index.ts";
 import type { ScheduleStep } from "../step.ts";
 
 /** The state of the ensemble when a plan is applied. */
@@ -13,11 +14,31 @@ export interface EnsembleView {
   readonly leader: ServerName | undefined;
 }
 
+export async function viewOf(cluster: Cluster): Promise<EnsembleView> {
+  const roles = await cluster.roles();
+  const leader = [...roles].find(([, role]) => role === "leader" || role === "standalone")?.[0];
+  return { servers: cluster.servers, voters: cluster.voters, spares: cluster.spares, leader };
+}
+
+/** Makes a fault on a minority last longer than its time (../long-faults). */
+export interface LongFault {
+  /** It stays until the other servers answer writes, or their outage has exceeded its bound. */
+  readonly until?: "others-serve";
+  /** Afterwards, other servers are taken away, so that a victim must complete the only quorum, or lead. */
+  readonly needed?: "in-quorum" | "as-leader";
+}
+
 /**
  * A plan for a fault, before it is known which server leads. It is plain JSON, so that a schedule can be
  * stored, replayed and shrunk. It names servers by role ("leader") or by position.
  */
 export type FaultPlan = { readonly [name: string]: Json };
+
+/** What real servers must have from their start. */
+export interface ServerSetup {
+  readonly breakpoints: readonly Breakpoint[];
+  readonly jvmFlags: readonly string[];
+}
 
 /** One kind of fault in `--faults`. To add one, create a file in this folder and list it in index.ts. */
 export interface Family {
@@ -28,6 +49,7 @@ export interface Family {
   /** The fault that a cluster must support. */
   readonly needs: FaultKind;
   readonly alsoNeeds?: readonly FaultKind[];
+  readonly setup?: ServerSetup;
   /** It appears only once in a schedule, because undoing it does not restore the earlier state. */
   readonly once?: true;
   /** The plans of this family for an ensemble of this size; undefined if it makes no sense for that size. */
@@ -36,6 +58,10 @@ export interface Family {
 
 /** Each of its plans is one fault. */
 export interface FaultFamily extends Family {
+  /** Present if all its faults are long. */
+  readonly lasts?: LongFault;
+  /** Its breakpoint is in the code with which a server joins, so the server's links are reset first. */
+  readonly isMetOnJoining?: true;
   /** The fault that a plan means now; undefined if it has no target, such as a leader. */
   resolve(plan: FaultPlan, view: EnsembleView): Fault | undefined;
 }

@@ -9,7 +9,7 @@ import { cutAddress } from "./cut-address.ts";
 import { delay } from "./delay.ts";
 import { diskError } from "./disk-error.ts";
 import { diskFull } from "./disk-full.ts";
-import type { Family, FaultFamily, TargetedFamily } from "./fault-family.ts";
+import type { Family, FaultFamily } from "./fault-family.ts";
 import { kill } from "./kill.ts";
 import { loss } from "./loss.ts";
 import { lostMinority } from "./lost-minority.ts";
@@ -22,6 +22,7 @@ import { reset } from "./reset.ts";
 import { rollingRestart } from "./rolling-restart.ts";
 import { slowDisk } from "./slow-disk.ts";
 import { cpuThrottle } from "./cpu-throttle.ts";
+import { stalledSnap } from "./stalled-snap.ts";
 import { stop } from "./stop.ts";
 import { rollback, upgrade } from "./upgrade.ts";
 
@@ -54,12 +55,17 @@ export const dockerFamilies: readonly FaultFamily[] = families.filter(
 
 /**
  * Also includes those that must be named: `rollback` repeats `upgrade`, `command` is the user's own, and the
- * others change how the servers are deployed.
+ * others need servers that are set up for them.
  */
-export const plainFamilies: readonly FaultFamily[] = [...families, rollback, command, move, cutAddress];
-
-/** Their plans are scripts. `lost-minority` needs the usual timeouts, so it is not `targeted`. */
-export const scriptedFamilies: readonly TargetedFamily[] = [...targetedFamilies, lostMinority];
+export const plainFamilies: readonly FaultFamily[] = [
+  ...families,
+  rollback,
+  command,
+  move,
+  cutAddress,
+  lostMinority,
+  stalledSnap,
+];
 
 /** Also includes the families that aim at a moment in the protocol, or in the code. */
-export const allFamilies: readonly Family[] = [...plainFamilies, ...scriptedFamilies, failpointFamily];
+export const allFamilies: readonly Family[] = [...plainFamilies, ...targetedFamilies, failpointFamily];

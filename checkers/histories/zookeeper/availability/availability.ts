@@ -44,7 +44,10 @@ const finalizeWaitMs = 200;
  * An observer sleeps before it joins, and may lose another initLimit to a silent observer master. cnxTimeout
  * is not here: since ZOOKEEPER-3756, an attempt to reach a silent peer holds up no other vote.
  */
-function recoveryBoundMs(timeouts: EnsembleTimeouts, isVoter: boolean): number {
+export function recoveryBoundMs(
+  timeouts: Omit<EnsembleTimeouts, "servers" | "voters">,
+  isVoter: boolean,
+): number {
   const { initLimitMs, syncLimitMs, maxNotificationIntervalMs, observerDelayMs } = timeouts;
   const electionMs = Math.min(maxNotificationIntervalMs, initLimitMs) + finalizeWaitMs;
   const votersMs = syncLimitMs + 2 * (electionMs + initLimitMs);
