@@ -69,8 +69,6 @@ export const faultStyles: { readonly [name in "quiet" | "failpoints" | "targeted
     rate: 500,
     apiShare: 0.25,
     workloads: workloadNames,
-    // Only these show a stall, and a short series has few timed runs.
-    firstRuns: [["long-faults", "stalled-snap", "bulk-data"]],
     drawFaults: drawTimedFaults,
   },
 };
