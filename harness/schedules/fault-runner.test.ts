@@ -91,6 +91,7 @@ test.each(plainFamilies.map((family) => [family.name, family] as const))(
           roles: () =>
             turn().then(() => new Map(servers.map((server, i) => [server, i ? "follower" : "leader"]))),
           has: () => true,
+          status: async () => ({}),
           hasReached: async () => true,
           supports: async () => ({ supported: true }),
           diskFaultHits: () => Promise.resolve(turns++),

@@ -27,6 +27,8 @@ const usualTimes = { detectionMs: 2000, boundMs: 15_000 };
 const detectionFactor = 1.5;
 /** A busy machine may add half to the bound of an outage. Only a longer outage is a violation. */
 const boundFactor = 2;
+/** On a busy machine, with patches and coverage. */
+const startMsMax = 60_000;
 /** A server notices a reset at its next ping. */
 const resetMs = 500;
 
@@ -74,7 +76,18 @@ export class LongFaults {
         !ofOthers.includes("none") && ofOthers.some((role) => role !== "follower" && role !== "observer")
       );
     };
-    if (!(await this.#poll(doServe, leastMs + this.#mostMs))) this.#hasStalled = true;
+    const isDone =
+      (await this.#awaitListening(others)) && (await this.#poll(doServe, leastMs + this.#mostMs));
+    if (!isDone) this.#hasStalled = true;
+  }
+
+  /** The bound of an outage does not count the start of a JVM. */
+  async #awaitListening(servers: readonly ServerName[]): Promise<boolean> {
+    const { cluster } = this.#environment.context;
+    if (!cluster.has("status")) return true;
+    const doListen = async (): Promise<boolean> =>
+      !(await Promise.all(servers.map((server) => cluster.status(server)))).includes(undefined);
+    return this.#poll(doListen, startMsMax);
   }
 
   async #poll(isDone: () => Promise<boolean>, limitMs: number): Promise<boolean> {
