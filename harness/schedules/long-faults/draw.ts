@@ -6,6 +6,9 @@ import { victimsOf } from "./minority.ts";
 /** What a healthy ensemble takes beyond `holdMs`, on two processors. */
 const expectedMs = { others: 2000, "in-quorum": 7000, "as-leader": 10_000 };
 
+/** On its way to the leadership, a victim also completes the only quorum, but needs no election for that. */
+const leaderShare = 2 / 3;
+
 export interface LongFaultBounds {
   readonly servers: readonly ServerName[];
   readonly voters: readonly ServerName[];
@@ -33,7 +36,11 @@ export function withLongFaults(
       return resolved !== undefined && victimsOf(resolved, { ...ensemble, leader }) !== undefined;
     });
     if (!hitsMinority || !random.chance(share)) return fault;
-    return { ...fault, until: "others-serve", needed: random.pick(["in-quorum", "as-leader"] as const) };
+    return {
+      ...fault,
+      until: "others-serve",
+      needed: random.chance(leaderShare) ? "as-leader" : "in-quorum",
+    };
   });
 
   const kept: TimedFault[] = [];
