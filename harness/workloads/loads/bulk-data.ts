@@ -40,10 +40,13 @@ export async function writeBulkData(context: RunContext, timeMs: number): Promis
   const writeThrough = async (server: ServerName, index: number): Promise<void> => {
     const session = ownSession(context, `bulk data/${server}`, { only: server, patience });
     const path = `${root}/${index % aclTable.lists}`;
+    const responses: Promise<unknown>[] = [];
     for await (const turn of turns(context, count, timeMs)) {
       const data = `${server}.${turn}`.padEnd(valueBytes, ".");
-      await session.perform({ op: "setData", path, data, version: -1 });
+      // It does not wait for the response, which a silent leader would never send.
+      if (await session.connect()) responses.push(session.post({ op: "setData", path, data, version: -1 }));
     }
+    await Promise.all(responses);
     await session.close();
   };
   await Promise.all(context.cluster.servers.map(writeThrough));
