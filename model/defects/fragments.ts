@@ -1,3 +1,4 @@
+import type { FindingKind } from "../findings/index.ts";
 import type { JsonObject } from "../json.ts";
 import type { DefectPatch, Reproduction, Sign } from "./defect.ts";
 
@@ -116,3 +117,9 @@ export const slowCreate: Required<Pick<Reproduction, "run" | "steps">> = {
   run: { clients: 2, cluster: "docker", sessionTimeout: "6s", time: "3m", set: { syncLimit: 200 } },
   steps: ["c1 joins", "slow-disk all by 14s", "c0 joins", "wait 4s", "heal", "end"],
 };
+
+/** A light workload, beside which `bulk-data` fills the sockets. The timeouts are those of any other run. */
+export const fullTlsSockets: JsonObject = { workload: "register", rate: 50, time: "60s" };
+
+/** What clients see while a server waits for a TLS socket. */
+export const tlsStallSymptoms: readonly FindingKind[] = ["unavailable", "not-serving"];

@@ -38,6 +38,14 @@ export const triggerKinds = [
   "open-proposals-truncated",
   /** The server was told to truncate a part of what it had only received as a snapshot. */
   "trunc-into-snap",
+  /** The server received a snapshot with an older zxid than its own, for a reason that stock leaders have. */
+  "snap-behind-log",
+  /** With TLS, the server timed out on its leader, and then spent seconds in a synchronous close of the socket. */
+  "learner-blocked-in-close",
+  /** With TLS and an asynchronous close, it then spent seconds waiting for its log thread. */
+  "learner-blocked-in-flush",
+  /** With TLS, the thread that pings spent seconds in a synchronous close of the socket to a silent learner. */
+  "leader-blocked-in-close",
   /** The server died in a truncation, and then found a hole right after the zxid of that TRUNC. */
   "hole-at-truncation",
   /** The server refuses its leader, because it has accepted a newer epoch. */
@@ -91,6 +99,8 @@ export const triggerKinds = [
   "restart",
   /** The server received a snapshot from its leader. */
   "snap",
+  /** The server sent a snapshot because of forceSnapshotSync. */
+  "snap-forced",
   /** The server runs with WatchManagerOptimized. */
   "optimized-watch-manager",
 ] as const;

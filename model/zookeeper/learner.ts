@@ -17,7 +17,7 @@ import {
   truncateLog,
   withoutNewestSnapshot,
 } from "./zk-database.ts";
-import { describeZxid, epochOf, makeZxid, type Transactions, type Zxid } from "./zxid.ts";
+import { describeZxid, epochOf, isStartOfEpoch, makeZxid, type Transactions, type Zxid } from "./zxid.ts";
 
 /*
  * How a *learner*, which is a follower or an observer, adopts its leader's history (Learner.syncWithLeader).
@@ -220,7 +220,10 @@ function syncWithLeader(serverConstants: Constants, learner: Learner, packet: Pa
     case "SNAP": {
       const { dataTree } = packet;
       const received = { ...database, dataTree, lastProcessedZxid: zxid, committedLog: [] };
-      return { disk, database: received, peer: { ...peer, syncMode: "SNAP" } };
+      // Only a learner at the start of an epoch gets SNAP although it is ahead. The fix truncates its log.
+      const truncates = code.fixed("snap-keeps-log") && isStartOfEpoch(database.lastProcessedZxid);
+      const log = truncates ? disk.log.filter((each) => each <= zxid) : disk.log;
+      return { disk: { ...disk, log }, database: received, peer: { ...peer, syncMode: "SNAP" } };
     }
     case "TRUNC": {
       const truncated = truncateLog(serverConstants, disk, zxid);

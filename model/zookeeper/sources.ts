@@ -81,6 +81,7 @@ export const breakpoints: { readonly [action: string]: Breakpoint } = {
   OrphanedCommitProcessor: { method: "CommitProcessor.processWrite" },
   FollowerRequestProcessor: { method: "FollowerRequestProcessor.run", at: "before request" },
   PrepRequestProcessor: { method: "PrepRequestProcessor.pRequest" },
-  StartSnapshotThread: { method: "FileTxnSnapLog.save", at: "before serialize" },
+  StartSnapshotThread: { method: "ZooKeeperServer.takeSnapshot" },
+  FinishSnapshotThread: { method: "FileTxnSnapLog.save", at: "before serialize" },
   DiskError: { method: "FileTxnLog.append", fails: "at once" },
 };

@@ -31,6 +31,21 @@ table("truncated-snapshot", [
   ["behind the snapshot", log(votes("1:2"), snap("1:4"), cut), exits],
 ]);
 
+const forces = { 2: "Forcing snapshot sync - should not see this in production" };
+const kept = (zxids: string): Finding => found("uncommitted-kept", "s3", { zxids });
+const atEpochStart = log(votes("2:0"), snap("1:7"));
+table("snap-keeps-log", [
+  ["a write beyond a SNAP to the start of an epoch", atEpochStart, kept("1:8")],
+  ["a write that the snapshot covers", atEpochStart, kept("1:7")],
+  ["a write of a later epoch", atEpochStart, kept("2:1")],
+  ["a finding that names no write", atEpochStart, found("uncommitted-kept", "s3")],
+  ["a SNAP that leads forward", log(votes("1:8"), snap("2:0")), kept("1:8")],
+]);
+table("snap-keeps-log", [
+  ["a write beyond a forced SNAP", { ...log(votes("1:8"), snap("1:7")), s1: forces }, kept("1:8")],
+  ["a SNAP where a stock leader sends TRUNC", log(votes("1:8"), snap("1:7")), kept("1:8")],
+]);
+
 const { starts } = logs;
 const skipsFrom = (zxid: string): string =>
   `Committed proposal cached out of order: 0x100000008 is not the next proposal of 0x${zxid}`;

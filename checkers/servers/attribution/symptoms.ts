@@ -11,6 +11,7 @@ import { type Finding, blamedServers } from "../../../model/findings/index.ts";
 import { includesChange } from "../../../model/index.ts";
 import { groupBy } from "../../support/collections.ts";
 import type { Facts } from "./facts.ts";
+import { stallKinds } from "./stalls.ts";
 import { type MetTrigger, isWithin } from "./triggers.ts";
 
 /*
@@ -122,6 +123,8 @@ function followsTrigger(finding: Finding, trigger: MetTrigger, facts: Facts): bo
   if (trigger.concerns?.(finding) === false) return false;
   // The history does not say which server has reported an expiry. The session is the link.
   if (trigger.kind === "newer-session-refused") return true;
+  // An outage blames no server. `concerns` has made the link.
+  if (stallKinds.has(trigger.kind)) return true;
   return trigger.kind === "sequence-overflow" || canHarmBlamedServers(trigger, finding, facts);
 }
 

@@ -4,6 +4,7 @@ import {
   type Json,
   type ServerName,
   type Zxid,
+  counterOf,
   fieldsOf,
   makeZxid,
   serversOf,
@@ -15,6 +16,7 @@ import { startOfTime } from "../../support/time-units.ts";
 import { afterAllZxids, initialZxid } from "../../support/zxids.ts";
 import { changesOf } from "../restores/replay.ts";
 import { Facts } from "./facts.ts";
+import { accountsFor, stallIn } from "./stalls.ts";
 import {
   countMax,
   parentPath,
@@ -151,6 +153,19 @@ function resolveTrigger(trigger: TriggerInLog, server: ServerName, facts: Facts)
       );
     case "newer-session-refused":
       return [refusedSession(met, trigger, facts)];
+    case "snap-behind-log":
+      return isStockSnap(zxids!, timeNs, facts)
+        ? [{ ...met, zxids, concerns: (finding) => keepsOnly(zxids!, finding) }]
+        : [];
+    case "learner-blocked-in-close":
+    case "learner-blocked-in-flush":
+    case "leader-blocked-in-close": {
+      // An outage is found when it ends, which is after the stall. So this trigger has no `untilNs`.
+      const stall = stallIn(server, trigger, facts);
+      return stall === undefined
+        ? []
+        : [{ ...met, concerns: (finding) => accountsFor(stall, finding, facts) }];
+    }
     default:
       return asLogged;
   }
@@ -194,6 +209,23 @@ function forgetsOnly({ after, to }: ZxidRange, { kind, details }: Finding): bool
   if (kind !== "history-changed") return false;
   const reported = makeZxid(...(details as DetailsOf<"history-changed">).zxid);
   return after <= reported && reported < to;
+}
+
+/** To a learner that is ahead, a stock leader sends TRUNC, unless SNAP is forced or the zxid begins an epoch. */
+function isStockSnap({ to: ownZxid }: ZxidRange, timeNs: number, { logs, clock }: Facts): boolean {
+  const isForcedBy = ({ server, triggers = [] }: ReadServerLog): boolean =>
+    triggers.some(
+      ({ kind, timeMs }) =>
+        kind === "snap-forced" && Math.abs((clock(server, timeMs) ?? Infinity) - timeNs) <= loggingLagNs,
+    );
+  return counterOf(ownZxid) === 0 || logs.some(isForcedBy);
+}
+
+/** True if the finding names a transaction, and that is in the range. Those about messages do so in their details. */
+function keepsOnly({ after, to }: ZxidRange, { zxid, details }: Finding): boolean {
+  const inDetails = fieldsOf(details as Json)["zxid"] as readonly [number, number] | undefined;
+  const kept = zxid ?? (Array.isArray(inDetails) ? makeZxid(inDetails[0], inDetails[1]) : undefined);
+  return kept !== undefined && after < kept && kept <= to;
 }
 
 /** How far a server's log and what its clients see may be apart. */

@@ -1,3 +1,4 @@
+import { BlockedLeaders, BlockedLearners } from "./blocked-sockets.ts";
 import { type LoggedTrigger, TermTriggers } from "./triggers.ts";
 import { type Zxid, counterOf, epochOf, makeZxid } from "../../../model/index.ts";
 import type { ParsedEntry, Said } from "./lines/index.ts";
@@ -21,6 +22,8 @@ export function createTriggerDetectors(firstCounter: number): readonly TriggerDe
     new RefusedSessions(),
     new DiffsFromFiles(),
     new UnfinishedSyncs(firstCounter),
+    new BlockedLearners(),
+    new BlockedLeaders(),
   ];
 }
 

@@ -58,6 +58,7 @@ export class TermTriggers {
     for (const exception of exceptions) this.#takeException(exception, entry);
 
     if (says.optimizesWatches) this.triggers.push({ kind: "optimized-watch-manager", timeMs });
+    if (says.forcesSnap) this.triggers.push({ kind: "snap-forced", timeMs });
     const hasJoined = says.upToDate !== undefined || says.peerState?.phase === "broadcast";
     if (hasJoined) this.#sync = undefined;
     if (hasJoined || says.setsEpoch) {
@@ -144,6 +145,8 @@ export class TermTriggers {
     if (kind === "SNAP") {
       this.#lastSnap = zxids;
       this.triggers.push({ kind: "snap", timeMs });
+      if (zxids !== undefined && zxids.to < zxids.after)
+        this.triggers.push({ kind: "snap-behind-log", timeMs, zxids: { after: zxids.to, to: zxids.after } });
     }
     // The range of a TRUNC runs backwards, from the end of the server's log to the leader's zxid.
     if (kind === "TRUNC" && zxids !== undefined && this.#lastSnap !== undefined) {

@@ -1,5 +1,7 @@
 // To explain a defect, create its file in this folder and add its row here.
 export * from "./accepted-epoch.ts";
+export * from "./blocked-close.ts";
+export * from "./blocked-flush.ts";
 export * from "./cleared-queue.ts";
 export * from "./crash-in-truncate.ts";
 export * from "./deleted-new-log.ts";
@@ -21,6 +23,7 @@ export * from "./padded-log.ts";
 export * from "./read-only.ts";
 export * from "./session-returns.ts";
 export * from "./skipped-answer.ts";
+export * from "./snap-keeps-log.ts";
 export * from "./snapshot-in-place.ts";
 export * from "./stale-children.ts";
 export * from "./start-zxid.ts";

@@ -72,11 +72,11 @@ export class SlowThreads {
 
   /**
    * Stops the thread that takes this action. If another thread of the server is stopped already, that thread
-   * no longer waits for its own action: both continue at this one.
+   * no longer waits for its own action: both continue at this one. It stops at the breakpoint of `place`.
    */
-  stopUntil(server: Server, action: DelayedAction): ScheduleStep {
+  stopUntil(server: Server, action: DelayedAction, place: PathTransition["action"] = action): ScheduleStep {
     this.#continuesAt.set(server, action);
-    return step.breakAt(breakpointOf(action), this.#letters.get(server)!);
+    return step.breakAt(breakpointOf(place), this.#letters.get(server)!);
   }
 
   /** Stops the processor that gets work in this transition, unless it does that work in the next one. */

@@ -123,7 +123,14 @@ function beginSchedule({ out, transitions, servers }: TranslationContext, parame
   // Nothing makes a server take a snapshot at a given moment, so its thread waits from the start.
   for (const transition of transitions.filter(({ action }) => action === "StartSnapshotThread")) {
     const server: Server = transition.servers[0]!;
-    out.emit(out.threads.stopUntil(server, "StartSnapshotThread"));
+    // A real thread may start before the write that caused it is applied, and so waits before it takes its
+    // zxid. Only if the path's snapshot holds more than its name says must it wait after that.
+    const grows = transitions.some(
+      ({ after: { snapshotThread, database } }) =>
+        snapshotThread[server] !== null && snapshotThread[server] !== database[server].lastProcessedZxid,
+    );
+    const place = grows ? "FinishSnapshotThread" : "StartSnapshotThread";
+    out.emit(out.threads.stopUntil(server, "StartSnapshotThread", place));
     // With the `snapCount` of `runOptionsFor`, two writes begin a snapshot.
     out.request("write", leader);
     out.request("write", leader);

@@ -1,6 +1,9 @@
 // To add a defect, create its file in this folder and add its row here.
 export * from "./accepted-epoch.ts";
 export * from "./blocked-acceptor.ts";
+export * from "./blocked-close.ts";
+export * from "./blocked-flush.ts";
+export * from "./blocked-ping.ts";
 export * from "./cleared-queue.ts";
 export * from "./consul-lock-delay.ts";
 export * from "./consul-stale-reads.ts";
@@ -36,6 +39,7 @@ export * from "./redis-lock.ts";
 export * from "./session-returns.ts";
 export * from "./shared-vote-buffer.ts";
 export * from "./skipped-answer.ts";
+export * from "./snap-keeps-log.ts";
 export * from "./snapshot-in-place.ts";
 export * from "./stale-acl.ts";
 export * from "./stale-children.ts";

@@ -81,7 +81,9 @@ export async function evidenceOf(scene: Scene): Promise<CauseEvidence> {
     const first = release === null ? "Hello" : `Server environment:zookeeper.version=${release}`;
     const lines = Object.entries({ 0: first, ...scene[server] }).flatMap(([second, text]) => {
       const time = new Date(zeroMs + 1000 * Number(second)).toISOString().slice(0, 19).replace("T", " ");
-      return `${time},000 [myid:${server[1]}] INFO X - ${text}`.split("\n");
+      // A line may bring its own "[thread:class@line] - ".
+      const head = text.startsWith("[") ? "- WARN " : "INFO X -";
+      return `${time},000 [myid:${server[1]}] ${head} ${text}`.split("\n");
     });
     return (await readServerLines(lines, { server }))!;
   });

@@ -14,6 +14,8 @@ const rows: { readonly [kind in keyof LineEvents]: readonly Pattern[] } = {
   // A few words may precede the number: "jute.maxbuffer value is 1048575".
   bufferLimit: [/\bjute\.maxbuffer\D{1,12}(?<bytes>\d+)/],
   optimizesWatches: ["Using ~{}.WatchManagerOptimized~ as watch manager"],
+  quorumTls: ["Using TLS encrypted quorum communication"],
+  learnerClose: ["{}learner.closeSocketAsync~ = {isAsync:w}$"],
   stops: [
     "Exiting normally",
     "QuorumPeer main thread exited",
@@ -94,10 +96,12 @@ const rows: { readonly [kind in keyof LineEvents]: readonly Pattern[] } = {
     "Synchronously closing socket to learner {id:d}",
     "Asynchronously closing socket to learner {id:d}",
   ],
+  closesLearnerInLine: ["Synchronously closing socket to learner {id:d}"],
   syncsLearner: [
     "Synchronizing with Learner sid: {id:d} {} peerLastZxid=0x{zxid:x}",
     "Synchronizing with Follower sid: {id:d} {} peerLastZxid=0x{zxid:x}",
   ],
+  forcesSnap: ["Forcing snapshot sync - "],
   syncsFromFiles: ["Use txnlog and committedLog for peer sid: {id:d}", "Use txnlog"],
   gapInFiles: ["Detected gap between"],
   gapAtEndOfFiles: ["Detected gap between end of txnlog"],
@@ -118,11 +122,14 @@ const rows: { readonly [kind in keyof LineEvents]: readonly Pattern[] } = {
   upToDate: ["Learner received UPTODATE"],
   proposalGap: ["Got zxid 0x{zxid:x} expected 0x{expected:x}$", "Got zxid 0x{zxid:x} expected"],
   losesLeader: ["Exception when following the leader", "Exception when observing the leader"],
+  hasLeftLeader: ["Disconnected from leader ", "shutdown called$"],
+  readTimesOut: [/^java\.net\.SocketTimeoutException: Read timed out/],
   refusesOlderLeader: ["{}Leaders epoch, {:s} is less than accepted epoch"],
 
   commitThreadStarts: ["Configuring CommitProcessor with {:w} worker"],
   commitThreadEnds: ["CommitProcessor exited loop!"],
   logThreadEnds: ["SyncRequestProcessor exited!"],
+  senderEnds: ["LearnerSender exited"],
   processorsEnd: ["shutdown of request processor complete"],
 
   readsSnapshot: ["Reading snapshot ~{}snapshot.{zxid:x}", "Reading snapshot "],

@@ -20,6 +20,9 @@ export interface LineEvents {
   release: { major: number; minor: number; patch: number };
   bufferLimit: { bytes: number };
   optimizesWatches: Plain;
+  quorumTls: Plain;
+  /** The setting learner.closeSocketAsync: "true" or "false". */
+  learnerClose: { isAsync: string };
   stops: Plain;
   fails: Plain;
   /** Printed by the JVM itself, bypassing the logger. */
@@ -55,7 +58,9 @@ export interface LineEvents {
   learnerJoins: { id: number };
   learnerLeaves: { address: string };
   closesLearner: { id: number };
+  closesLearnerInLine: { id: number };
   syncsLearner: { id: number; zxid: Zxid };
+  forcesSnap: Plain;
   syncsFromFiles: { id?: number };
   gapInFiles: Plain;
   gapAtEndOfFiles: Plain;
@@ -74,12 +79,16 @@ export interface LineEvents {
   upToDate: Plain;
   proposalGap: { zxid: Zxid; expected?: Zxid };
   losesLeader: Plain;
+  /** It has closed its socket, or has left that to another thread. */
+  hasLeftLeader: Plain;
+  readTimesOut: Plain;
   refusesOlderLeader: Plain;
 
   // The threads of a term.
   commitThreadStarts: Plain;
   commitThreadEnds: Plain;
   logThreadEnds: Plain;
+  senderEnds: Plain;
   processorsEnd: Plain;
 
   // The disk.

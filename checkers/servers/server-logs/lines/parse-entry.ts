@@ -38,6 +38,12 @@ export interface ParsedEntry {
   readonly id: number | undefined;
   /** Set if a leader's thread for one learner has logged it. */
   readonly learnerThread: { readonly address: string | undefined } | undefined;
+  /** The learner's address, if the leader's thread that writes to it has logged it. */
+  readonly senderAddress: string | undefined;
+  /** True if the server's main thread has logged it, which elects, leads and follows. */
+  readonly isOfPeerThread: boolean;
+  /** True if a server begins to wait for the end of its log thread. Other classes log the same words. */
+  readonly stopsLogThread: boolean;
   readonly message: Statement;
   /** The events of `message`. */
   readonly says: Said;
@@ -98,6 +104,9 @@ function parseEntry(
     learnerThread: text.includes("LearnerHandler")
       ? { address: /LearnerHandler-(\S+?:\d+)[:\]]/.exec(text)?.[1] }
       : undefined,
+    senderAddress: isWarning ? /\bSender-(\S+?:\d+)[:\]]/.exec(text)?.[1] : undefined,
+    isOfPeerThread: text.includes("QuorumPeer[myid="),
+    stopsLogThread: entry.message === "Shutting down" && text.includes("SyncRequestProcessor"),
     message,
     says: message.says,
     exceptions: thrown.map(({ statement }) => statement),
