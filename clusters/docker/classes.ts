@@ -69,10 +69,16 @@ export const unpackJars: string = `set -e
   cd /classes
   for jar in /jars/*; do java -m jdk.jartool/sun.tools.jar.Main xf "$jar" ${ownPackages.join(" ")}; done`;
 
-/** `grep` drops the constant pools, because javap repeats each constant where it is used. */
-const disassemble = `${unpackJars}
-  find org -name '*.class' | sort | xargs java -m jdk.jdeps/com.sun.tools.javap.Main -p -v >/javap.txt
-  grep -avE '^ {1,5}#[0-9]+ = ' /javap.txt | gzip >/out/javap.txt.gz`;
+/**
+ * A script that disassembles the classes below its folder. `grep` drops the constant pools, because javap
+ * repeats each constant where it is used.
+ */
+export function javapInto(gzipFile: string): string {
+  return `find . -name '*.class' | sort | xargs java -m jdk.jdeps/com.sun.tools.javap.Main -p -v >/javap.txt
+  grep -avE '^ {1,5}#[0-9]+ = ' /javap.txt | gzip >${gzipFile}`;
+}
+
+const disassemble = `${unpackJars}\n${javapInto("/out/javap.txt.gz")}`;
 
 /** ZooKeeper's classes in a folder of jars. Throws OperationError "classes". */
 export async function classesOfJars(engine: Engine, jars: string): Promise<readonly JavaClass[]> {

@@ -26,8 +26,10 @@ export {
   type Counter,
   ExecutionData,
   type MethodCoverage,
+  type ProbedMethod,
   executionDataFile,
   parseReport,
+  probesOfJars,
   runReports,
 } from "./coverage/index.ts";
 export { releaseOfJars } from "./images/class-path.ts";

@@ -18,6 +18,8 @@ export const nightlyFiles = {
   logs: "logs",
   /** What JaCoCo has measured, in one folder for each build. */
   coverage: "coverage",
+  /** The methods that each job has executed. It outlives the runs, and that folder. */
+  jobCoverage: "job-coverage.json.gz",
   summary: "summary.json",
   page: "summary.html",
   markdown: "summary.md",

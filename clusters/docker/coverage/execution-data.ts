@@ -75,6 +75,21 @@ export class ExecutionData {
     for (const block of splitBlocks(file).blocks) this.addBlock(block);
   }
 
+  /** Those of these methods that have set one of their probes. */
+  executed<Method extends { readonly classId: bigint; readonly probes: readonly number[] }>(
+    methods: readonly Method[],
+  ): readonly Method[] {
+    const probesById = new Map(
+      [...this.#blocksByClass].map(([head, block]) => [block.readBigInt64BE(1), block.subarray(head.length)]),
+    );
+    return methods.filter(({ classId, probes }) => {
+      const bits = probesById.get(classId);
+      return (
+        bits !== undefined && probes.some((probe) => ((bits[probe >> 3] ?? 0) & (1 << (probe % 8))) !== 0)
+      );
+    });
+  }
+
   /** As a file that JaCoCo reads. */
   toFile(): Buffer {
     return Buffer.concat([header, ...this.#blocksByClass.values()]);

@@ -9,4 +9,5 @@ export {
   recorderFile,
   startRecorder,
 } from "./jacoco.ts";
+export { type ProbedMethod, probesOfJars } from "./probes.ts";
 export { type ClassCoverage, type Counter, type MethodCoverage, parseReport, runReports } from "./report.ts";

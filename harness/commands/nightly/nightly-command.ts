@@ -20,9 +20,11 @@ import { localExecutor, type JobExecutor } from "../../nightly/scheduler/job-exe
 import { runJobs } from "../../nightly/scheduler/job-scheduler.ts";
 import type { OwnedNightlyState } from "../../nightly/scheduler/journal.ts";
 import { type Capacity, capacityOf, describeCapacity, requireFit } from "../../nightly/scheduler/capacity.ts";
-import type { NightlyRun } from "../../nightly/scheduler/nightly-file.ts";
-import { addRetries, openNightlyRun } from "../../nightly/scheduler/nightly.ts";
+import { type NightlyRun, writeNightlyRun } from "../../nightly/scheduler/nightly-file.ts";
+import { openNightlyRun } from "../../nightly/scheduler/nightly.ts";
 import { retain, retainCoverage } from "../../nightly/scheduler/retention.ts";
+import { retriesOf } from "../../nightly/scheduler/retries.ts";
+import { Steering } from "../../nightly/steering/steering.ts";
 import { earlierNightlyRuns } from "../../nightly/summary/earlier-runs.ts";
 import { nightlyTerminalSummary } from "../../nightly/summary/text.ts";
 import { type TriageFile, readTriage } from "../../nightly/summary/triage.ts";
@@ -264,32 +266,39 @@ async function executePlan(
     // Without a time limit, no time counts as left over, so the follow-up below shrinks nothing.
     const deadlineMs = performance.now() + (budgetMs ?? 0);
     const setup = { nightlyRun, state, makeRoom, executor, capacity, budgetMs, observer: display };
+    const steering = new Steering(nightlyRun, { baseline, earlier, note });
     const jobs = withInterruption(
       (interruption) =>
-        runJobs({ ...setup, interruption, addRetries: (ended) => addRetries(nightlyRun, ended) }),
+        runJobs({
+          ...setup,
+          interruption,
+          retries: (all, ended) => retriesOf(plan, all, ended),
+          steer: (all, ended) => steering.furtherJobs(all, ended),
+          storeJobs: (all) => writeNightlyRun({ ...nightlyRun, jobs: all }),
+        }),
       note,
     );
     // The queue's connection must not stay open while the follow-up checks runs.
     await Promise.allSettled([jobs]);
     await tryCleanup(close, note);
     const outcome = await jobs;
-    const withRetries = { ...nightlyRun, jobs: outcome.jobs };
+    const withAllJobs = { ...nightlyRun, jobs: outcome.jobs };
     const earlierSummaries = earlier.map(({ summary }) => summary);
     let summary = summarize(nightlyRun, outcome, earlierSummaries, command, flags.knownDefects, triage);
     // The summary is written before the follow-up too, because that takes long and may be killed.
     writeSummary(directory, summary);
 
-    if (outcome.ending === "finished" || outcome.ending === "out of time") {
-      summary = await withCodeCoverage(withRetries, summary, { baseline, sources, earlier, note });
-      if (summary.code !== undefined) writeSummary(directory, summary);
-      const options = { baseline, leftMs: deadlineMs - performance.now(), note };
-      const failures = await withInterruption(
-        (stop) => followUp(withRetries, summary.failures, { ...options, stop }),
-        note,
-      );
-      summary = { ...summary, failures };
+    const complete = async (stop: AbortSignal): Promise<void> => {
+      // An interrupt does not stop this, because the suspects are what a reader of a red night needs first.
+      summary = await withCodeCoverage(withAllJobs, summary, { baseline, sources, earlier, note });
       writeSummary(directory, summary);
-    }
+      if (outcome.ending === "ended early") return;
+      const options = { baseline, leftMs: deadlineMs - performance.now(), note, stop };
+      summary = { ...summary, failures: await followUp(withAllJobs, summary.failures, options) };
+      writeSummary(directory, summary);
+    };
+    if (outcome.ending !== "the disk is full")
+      await withInterruption(complete, note, "completing the summary");
     await tryCleanup(() => {
       retainCoverage(results, nightlyRun, plan.keep);
       const { runs } = retain(results, name, plan.keep, Date.now());

@@ -129,6 +129,7 @@ describe("the suspects", () => {
     onItsServers: all,
     failing: [all],
     passing: [],
+    earlier: [],
   };
   const ranked = (change: Partial<IncidentCoverage>): string =>
     suspectsOf(changed, { ...plain, ...change })
@@ -141,6 +142,18 @@ describe("the suspects", () => {
 
   test("begin with those whose changed lines ran in few passing jobs", () => {
     expect(ranked({ passing: [reportOf(11, 21, 30), reportOf(11, 30)] })).toBe("cba");
+  });
+
+  test("begin with those that ran in few passing jobs of earlier nights, unless tonight's lines decide", () => {
+    const recipe = { workload: "api", faults: "none", dimensions: "", schedule: "", seed: 1 };
+    const job = (holds: boolean, ...ran: readonly string[]) => ({
+      recipe,
+      holds,
+      reaches: (key: string) => ran.some((name) => key === `${server}Tree.${name}()V`),
+    });
+    const earlier = [job(true, "a", "b"), job(true, "a"), job(false, "c"), job(false, "c")];
+    expect(ranked({ earlier })).toBe("cba");
+    expect(ranked({ earlier, passing: [reportOf(10, 21, 31)] })).toBe("acb");
   });
 
   test("end with those that ran only on other servers", () => {

@@ -3,9 +3,12 @@ import { spawnSync } from "node:child_process";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
+import { parseReport } from "../../../clusters/index.ts";
 import { dockerForTests } from "../../../clusters/testing/index.ts";
 import { nightlyRunsOfPlan, readSummary } from "../../../results/nightly/index.ts";
 import { installedCommand } from "../../testing/index.ts";
+import { readJobCoverage } from "./job-coverage.ts";
+import { keyOf } from "./shares.ts";
 
 const docker = await dockerForTests();
 const results = mkdtempSync(join(tmpdir(), "zabcheck-coverage-"));
@@ -44,6 +47,14 @@ describe.skipIf(docker.reason !== undefined)(docker.title("code coverage"), { ti
     const page = join(first.directory, folder, "html/org.apache.zookeeper.server/DataTree.java.html");
     expect(readFileSync(page, "utf8")).toContain("the first line");
     expect(existsSync(join(first.directory, folder, "jacoco.xml"))).toBe(true);
+
+    // JaCoCo's own report is the slow twin of the table of probes.
+    const [known] = readJobCoverage([first], expect.unreachable).jobs;
+    const report = parseReport(readFileSync(join(first.directory, folder, "jacoco.xml"), "utf8"));
+    const wrong = report.flatMap(({ name: className, methods }) =>
+      methods.filter((method) => known!.reaches(keyOf({ ...method, className })) !== method.hasRun),
+    );
+    expect(wrong).toEqual([]);
 
     const second = await night("green", [{ faults: ["none"], time: "2s" }]);
     expect(second.stdout).toMatch(/No method has changed since the green night of .* Lines that ran: /);

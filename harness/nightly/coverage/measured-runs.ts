@@ -1,7 +1,13 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { groupBy } from "../../../checkers/support/collections.ts";
-import { ExecutionData, digestOfJars, executionDataFile, filesBelow } from "../../../clusters/index.ts";
+import {
+  ExecutionData,
+  type ProbedMethod,
+  digestOfJars,
+  executionDataFile,
+  filesBelow,
+} from "../../../clusters/index.ts";
 import { fieldsOf } from "../../../model/index.ts";
 import { type RunManifest, runFiles } from "../../../results/index.ts";
 import { parseInjection } from "../../schedules/failpoints/injection.ts";
@@ -9,6 +15,7 @@ import { failpointFamily } from "../../schedules/faults/failpoints.ts";
 import type { Job } from "../plan/job.ts";
 import { newestRun } from "../scheduler/job-files.ts";
 import type { NightlyRun } from "../scheduler/nightly-file.ts";
+import { keyOf } from "./shares.ts";
 
 /** A job whose servers had JaCoCo. Its directory has all that is needed, wherever and whenever it ran. */
 export interface MeasuredRun {
@@ -19,13 +26,21 @@ export interface MeasuredRun {
 
 /** The measured runs of a nightly run, grouped by the content of their jars. */
 export function runsByBuild({ directory, jobs }: NightlyRun): readonly (readonly MeasuredRun[])[] {
-  const runs = jobs.flatMap((job): readonly MeasuredRun[] => {
-    const run = job.topic.kind === "run" ? newestRun(directory, job) : undefined;
-    if (run?.manifest.kind !== "run") return [];
-    const isMeasured = existsSync(jarsOf(run)) && existsSync(join(run.directory, runFiles.servers));
-    return isMeasured ? [{ job, directory: run.directory, manifest: run.manifest }] : [];
-  });
+  const runs = jobs.flatMap((job) => measuredRunOf(directory, job) ?? []);
   return [...groupBy(runs, (run) => digestOfJars(jarsOf(run))).values()];
+}
+
+/** `nightlyRun` is the nightly run's directory. */
+export function measuredRunOf(nightlyRun: string, job: Job): MeasuredRun | undefined {
+  const run = job.topic.kind === "run" ? newestRun(nightlyRun, job) : undefined;
+  if (run?.manifest.kind !== "run") return undefined;
+  const isMeasured = existsSync(jarsOf(run)) && existsSync(join(run.directory, runFiles.servers));
+  return isMeasured ? { job, directory: run.directory, manifest: run.manifest } : undefined;
+}
+
+/** The keys of those of these methods that have run. */
+export function methodsReachedBy(run: MeasuredRun, methods: readonly ProbedMethod[]): readonly string[] {
+  return sumOf([run], []).executed(methods).map(keyOf);
 }
 
 export function jarsOf({ directory }: Pick<MeasuredRun, "directory">): string {
@@ -34,6 +49,10 @@ export function jarsOf({ directory }: Pick<MeasuredRun, "directory">): string {
 
 /** The sum over these runs' restores and servers. If `servers` names any, only those count. */
 export function executionDataOf(runs: readonly MeasuredRun[], servers: readonly string[] = []): Buffer {
+  return sumOf(runs, servers).toFile();
+}
+
+function sumOf(runs: readonly MeasuredRun[], servers: readonly string[]): ExecutionData {
   const sum = new ExecutionData();
   const ofServers =
     servers.length === 0 ? [runFiles.servers] : servers.map((name) => join(runFiles.servers, name));
@@ -42,7 +61,7 @@ export function executionDataOf(runs: readonly MeasuredRun[], servers: readonly 
   );
   for (const folder of folders.filter(existsSync))
     for (const path of filesBelow(folder)) if (path.endsWith(executionDataFile)) sum.add(readFileSync(path));
-  return sum.toFile();
+  return sum;
 }
 
 export interface AppliedFault {

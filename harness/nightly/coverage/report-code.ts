@@ -8,6 +8,7 @@ import {
   classesOfJars,
   connectEngine,
   parseReport,
+  probesOfJars,
   runReports,
 } from "../../../clusters/index.ts";
 import { messageOf } from "../../../model/index.ts";
@@ -20,14 +21,29 @@ import {
 } from "../../../results/nightly/index.ts";
 import { flagsOfRun } from "../../run/spec-flags.ts";
 import { shellQuote } from "../../io/terminal/command-line.ts";
+import { recipeOf } from "../plan/job.ts";
 import { specOfJob } from "../plan/jobs-of-plan.ts";
 import { jobId } from "../plan/make-job.ts";
 import { replayCommand } from "../scheduler/job-files.ts";
 import type { NightlyRun } from "../scheduler/nightly-file.ts";
 import type { EarlierNightlyRun } from "../summary/earlier-runs.ts";
 import { chooseBaseline, differencesFrom } from "./baseline.ts";
-import { type MeasuredRun, appliedFaults, executionDataOf, jarsOf, runsByBuild } from "./measured-runs.ts";
-import { reachedIn, sharesOf } from "./shares.ts";
+import {
+  type JobCoverage,
+  type ReachingJob,
+  methodsToTest,
+  readJobCoverage,
+  writeJobCoverage,
+} from "./job-coverage.ts";
+import {
+  type MeasuredRun,
+  appliedFaults,
+  executionDataOf,
+  jarsOf,
+  methodsReachedBy,
+  runsByBuild,
+} from "./measured-runs.ts";
+import { keyOf, reachedIn, sharesOf } from "./shares.ts";
 import type { Sources } from "./sources.ts";
 import { suspectsOf } from "./suspects.ts";
 import { frameOf, testedChanges } from "./tested-changes.ts";
@@ -59,9 +75,11 @@ export async function withCodeCoverage(
 ): Promise<NightlySummary> {
   const code: CodeCoverage[] = [];
   let { failures } = summary;
+  const changes = new Map<readonly MeasuredRun[], readonly ChangedMethod[]>();
   try {
     // A resumed nightly run may have reported before.
     rmSync(join(nightlyRun.directory, nightlyFiles.coverage), { recursive: true, force: true });
+    const remembered = readJobCoverage(options.earlier, options.note);
     for (const runs of runsByBuild(nightlyRun)) {
       const { where } = runs[0]!.job.topic;
       options.note(`summing the code coverage of ${where}`);
@@ -71,8 +89,10 @@ export async function withCodeCoverage(
       const build = { nightlyRun, runs, folder: posix.join(nightlyFiles.coverage, name) };
       const { coverage, changed } = await reportBuild(build, options);
       code.push(coverage);
-      if (changed.length > 0) failures = await withSuspects(failures, build, changed, options);
+      changes.set(runs, changed);
+      if (changed.length > 0) failures = await withSuspects(failures, build, changed, remembered, options);
     }
+    if (code.length > 0) await remember(nightlyRun, changes, remembered, options);
   } catch (error) {
     return { ...summary, failures, code, codeError: messageOf(error) };
   }
@@ -119,6 +139,29 @@ async function reportBuild(
   return { coverage, changed };
 }
 
+/** Stores what each job has reached, and the changes that are still untested. */
+async function remember(
+  { directory }: NightlyRun,
+  changesByRuns: ReadonlyMap<readonly MeasuredRun[], readonly ChangedMethod[]>,
+  remembered: JobCoverage,
+  { note }: CodeOptions,
+): Promise<void> {
+  const engine = await connectEngine();
+  const jobs: ReachingJob[] = [];
+  const untested: string[] = [];
+  for (const [runs, changed] of changesByRuns) {
+    const methods = await probesOfJars(engine, jarsOf(runs[0]!), note);
+    const missed = new Set(methodsToTest(methods, changed, remembered).map(keyOf));
+    for (const run of runs) {
+      const reached = methodsReachedBy(run, methods);
+      for (const key of reached) missed.delete(key);
+      jobs.push({ recipe: recipeOf(run.job), holds: run.manifest.outcome === "holds", reached });
+    }
+    untested.push(...missed);
+  }
+  writeJobCoverage(directory, jobs, untested);
+}
+
 function reachedBy({ directory, summary }: EarlierNightlyRun): readonly string[] {
   return (summary.code ?? [])
     .map(({ folder }) => join(directory, folder, coverageFiles.reached))
@@ -134,6 +177,7 @@ async function withSuspects(
   failures: readonly FailureGroup[],
   build: MeasuredBuild,
   changed: readonly ChangedMethod[],
+  { jobs: earlier }: JobCoverage,
   { note }: CodeOptions,
 ): Promise<readonly FailureGroup[]> {
   const { nightlyRun, runs } = build;
@@ -157,7 +201,7 @@ async function withSuspects(
       ...failed.slice(0, rankingJobsMax.failing).map((run) => executionDataOf([run])),
     ]);
     const faults = appliedFaults(first.manifest);
-    const suspects = suspectsOf(changed, { incident, faults, onItsServers, failing, passing });
+    const suspects = suspectsOf(changed, { incident, faults, onItsServers, failing, passing, earlier });
     result.push({ ...failure, suspects, ...bisectCommand(nightlyRun, first) });
   }
   return result;

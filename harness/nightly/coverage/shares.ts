@@ -1,10 +1,5 @@
 import { groupBy, sumBy } from "../../../checkers/support/collections.ts";
-import {
-  type ClassCoverage,
-  type JavaClass,
-  type MethodCoverage,
-  referenceOf,
-} from "../../../clusters/index.ts";
+import { type ClassCoverage, type JavaClass, type MethodId, referenceOf } from "../../../clusters/index.ts";
 import type { CodeCoverage, Share } from "../../../results/nightly/index.ts";
 
 /* What has run of a whole build. Only the servers' own packages count. */
@@ -22,14 +17,14 @@ function outermost(className: string): string {
 }
 
 /** Identifies a method in all nightly runs. */
-function keyOf(className: string, { name, descriptor }: MethodCoverage): string {
+export function keyOf({ className, name, descriptor }: MethodId): string {
   return `${className}.${name}${descriptor}`;
 }
 
 /** The methods that have run, for `sharesOf` in later nightly runs. */
 export function reachedIn(report: readonly ClassCoverage[]): readonly string[] {
   return report.flatMap(({ name, methods }) =>
-    methods.filter(({ hasRun }) => hasRun).map((method) => keyOf(name, method)),
+    methods.filter(({ hasRun }) => hasRun).map((method) => keyOf({ ...method, className: name })),
   );
 }
 
@@ -81,7 +76,7 @@ function largestUnreached(
   const parts = [...groupBy(report, ({ name }) => outermost(name))].flatMap(([outer, nest]) => {
     const missed = nest.flatMap(({ name, methods }) =>
       methods
-        .filter((method) => !reached.has(keyOf(name, method)))
+        .filter((method) => !reached.has(keyOf({ ...method, className: name })))
         .map((method) => ({ name: `${simpleName(name)}.${method.name}`, lines: method.lines.total })),
     );
     const isWhole = missed.length === sumBy(nest, ({ methods }) => methods.length);

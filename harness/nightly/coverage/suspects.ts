@@ -1,7 +1,9 @@
 import type { Incident } from "../../../checkers/index.ts";
 import type { ChangedMethod, ClassCoverage } from "../../../clusters/index.ts";
 import type { Suspect } from "../../../results/nightly/index.ts";
+import type { KnownJob } from "./job-coverage.ts";
 import type { AppliedFault } from "./measured-runs.ts";
+import { keyOf } from "./shares.ts";
 import { executionOf, frameOf, isOnStack, nameOf } from "./tested-changes.ts";
 
 type Report = readonly ClassCoverage[];
@@ -18,13 +20,16 @@ export interface IncidentCoverage {
   readonly failing: readonly Report[];
   /** What ran in each job that holds. */
   readonly passing: readonly Report[];
+  /** The jobs of earlier nightly runs. */
+  readonly earlier: readonly KnownJob[];
 }
 
 /**
  * The changed methods that ran in an incident's first job. Those on its stack come first. Then come those
  * that ran on its servers, because a follower can also suffer from its leader's code. Among equals, the
  * Ochiai coefficient of the changed lines decides (Abreu et al., TAIC PART 2007): it is high for a line that
- * ran in the failing jobs and in few others.
+ * ran in the failing jobs and in few others. Earlier nightly runs had other lines, so they only break the
+ * remaining ties, by the share of their passing jobs that ran the method.
  */
 export function suspectsOf(changed: readonly ChangedMethod[], known: IncidentCoverage): readonly Suspect[] {
   const { incident, faults, onItsServers, failing } = known;
@@ -38,11 +43,14 @@ export function suspectsOf(changed: readonly ChangedMethod[], known: IncidentCov
     const hasRunIn = (report: Report): boolean => isThere || executionOf(method, report)?.hasRun === true;
     if (!hasRunIn(failing[0]!)) return [];
     const suspect = { name: nameOf(method), isOnStack: isThere, isOnItsServers: hasRunIn(onItsServers) };
-    return { suspect, score: ochiai(method, known) };
+    const passes = known.earlier.filter((job) => job.holds && job.reaches(keyOf(method))).length;
+    return { suspect, score: ochiai(method, known), passes };
   });
   const rank = ({ suspect }: (typeof ranked)[number]): number =>
     Number(suspect.isOnStack) + Number(suspect.isOnItsServers);
-  return ranked.toSorted((a, b) => rank(b) - rank(a) || b.score - a.score).map(({ suspect }) => suspect);
+  return ranked
+    .toSorted((a, b) => rank(b) - rank(a) || b.score - a.score || a.passes - b.passes)
+    .map(({ suspect }) => suspect);
 }
 
 /** That of the method's most suspicious changed line. */

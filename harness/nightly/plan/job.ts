@@ -20,6 +20,31 @@ export interface Job extends PlannedJob {
   readonly overrides?: RunOverrides;
   /** The id of the job that has left undecided what this one tries again. */
   readonly retryOf?: string;
+  /** Why the nightly run has added it. Absent for the jobs of the plan, and for their retries. */
+  readonly purpose?: JobPurpose;
+}
+
+/**
+ * - `reach`: it has run a changed method in an earlier nightly run.
+ * - `observe build`, `observe baseline`: it records what the servers do, for the comparison of the two.
+ * - `hold`: it holds a blocking call that only the build makes.
+ */
+export const jobPurposes = ["reach", "observe build", "observe baseline", "hold"] as const;
+export type JobPurpose = (typeof jobPurposes)[number];
+
+/** What a later nightly run needs to find the same run in its own plan, on its own build. */
+export interface JobRecipe {
+  readonly workload: string;
+  readonly faults: string;
+  readonly dimensions: string;
+  readonly schedule: string;
+  readonly seed: number;
+}
+
+export function recipeOf(job: Job): JobRecipe {
+  const { name: workload, faults, seed } = job.topic;
+  const schedule = optionOfJob(job, "--schedule") ?? "";
+  return { workload, faults, dimensions: dimensionsOfJob(job).join(","), schedule, seed: seed ?? 0 };
 }
 
 /** The options in which a job's run differs from its combination in the plan. */

@@ -11,7 +11,7 @@ import { wordsOfRun } from "../../run/spec-flags.ts";
 import type { RunSpec } from "../../run/spec.ts";
 import { breaksDisks, chooseFaults } from "../../schedules/choose-faults.ts";
 import { plainFamilies } from "../../schedules/faults/index.ts";
-import type { Job, RunOverrides } from "./job.ts";
+import { type Job, type JobRecipe, type RunOverrides, recipeOf } from "./job.ts";
 import { dockerOverheadMs, explorationJob, reproductionJob, runJob } from "./make-job.ts";
 import { PairwiseSeeds, seedsThatFit } from "./pairwise.ts";
 import type { Combination, NightlyPlan, RunMatrix } from "./plan.ts";
@@ -208,6 +208,17 @@ export function redrawJob(plan: NightlyPlan, job: Job, overrides: RunOverrides):
     typeof matrix.seeds === "number" && (!combination.options.vary || "dimensions" in overrides);
   const seed = isSeedFree ? new Random(own).fork("retry").below(2 ** 31) : own;
   return unlessRefused(() => jobOf(combination, seed, matrix.limit, overrides));
+}
+
+/** That run on these servers. Undefined unless the plan allows it, so a stored recipe can add no option. */
+export function jobOfRecipe({ runs }: NightlyPlan, recipe: JobRecipe, where: string): Job | undefined {
+  return runs
+    .flatMap(({ combinations, limit }) =>
+      combinations.flatMap(
+        (combination) => unlessRefused(() => jobOf(combination, recipe.seed, limit)) ?? [],
+      ),
+    )
+    .find((job) => job.topic.where === where && isDeepStrictEqual(recipeOf(job), recipe));
 }
 
 function originOf(

@@ -57,7 +57,8 @@ function nightlyRun(
     interruption: new AbortController().signal,
     observer: { started() {}, postponed() {}, ended() {}, note() {} },
     makeRoom() {},
-    addRetries: () => [],
+    retries: () => [],
+    storeJobs: () => {},
     backoffMs: 10,
     ...more,
   });
@@ -329,11 +330,23 @@ test("retries come last, and may run over the time of a plan that fills it", asy
   const { jobs, results, ending } = await nightlyRun([], {
     nightlyRun: { ...nightlyRunOf([job("a", ["unknown"])]), plan: { ...plan, fillsTime: true } },
     budgetMs: startMsMax,
-    addRetries: (ended) => (ended.has("a") ? [retry] : []),
+    retries: (_, ended) => (ended.has("a") ? [retry] : []),
   });
   expect([ending, ...jobs.map(({ id }) => results.get(id)?.verdict)]).toEqual([
     "finished",
     "unknown",
     "holds",
   ]);
+});
+
+test("a job that is added on the way is stored, and goes before the waiting ones", async () => {
+  const added = job("b~reach1", ["holds"], { purpose: "reach" });
+  const log: string[] = [];
+  await nightlyRun([job("a", ["holds"]), job("b", ["holds"])], {
+    capacity: { memoryBytes: 100, processors: 1 },
+    steer: async (jobs) => (jobs.includes(added) ? [] : [added]),
+    storeJobs: (jobs) => log.push(`stored ${jobs.length}`),
+    observer: { started: ({ id }) => log.push(id), postponed() {}, ended() {}, note() {} },
+  });
+  expect(log).toEqual(["a", "stored 3", "b~reach1", "b"]);
 });

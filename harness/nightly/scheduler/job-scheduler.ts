@@ -42,8 +42,12 @@ export interface JobSchedulerOptions {
   readonly observer: JobListener;
   /** Deletes runs. Called when disk space runs out. */
   readonly makeRoom: () => void;
-  /** Called once, when no other job is left to start. Returns the jobs that it has added. */
-  readonly addRetries: (results: ReadonlyMap<string, JobResult>) => readonly Job[];
+  /** Called once, when no other job is left to start. Returns the jobs to add. */
+  readonly retries: (jobs: readonly Job[], results: ReadonlyMap<string, JobResult>) => readonly Job[];
+  /** Called when jobs have ended, one call at a time. Returns the jobs to add, which go first. */
+  readonly steer?: (jobs: readonly Job[], results: ReadonlyMap<string, JobResult>) => Promise<readonly Job[]>;
+  /** Stores the list of jobs, before an added one runs. */
+  readonly storeJobs: (jobs: readonly Job[]) => void;
   /** For tests: returns the free space. */
   readonly free?: (folder: string) => number;
   readonly freeBytesMin?: number;
@@ -52,7 +56,7 @@ export interface JobSchedulerOptions {
 
 export interface NightlyRunOutcome {
   readonly ending: NightlyEnding;
-  /** Those of the plan, and then the retries. */
+  /** Those of the plan, and then the added ones. */
   readonly jobs: readonly Job[];
   /** The result of every job, except those that a plan with `fillsTime` has dropped. */
   readonly results: ReadonlyMap<string, JobResult>;
@@ -96,8 +100,10 @@ class JobScheduler {
   readonly #failedStartCounts: Map<string, number>;
   readonly #running = new Map<Job, Promise<void>>();
   readonly #stop = new AbortController();
-  /** Undefined until this session has asked for them. */
-  #retries: readonly Job[] | undefined;
+  #jobs: readonly Job[];
+  #hasRetried = false;
+  /** The latest call of `steer`. */
+  #steering: Promise<void> = Promise.resolve();
   #waiting: { readonly job: Job; readonly notBeforeMs: number; readonly failedStart?: JobResult }[] = [];
   /** Why the run ends before all jobs are done. No job starts after this is set. */
   #ending: NightlyEnding | undefined;
@@ -105,6 +111,7 @@ class JobScheduler {
   constructor(options: JobSchedulerOptions) {
     const { nightlyRun, state } = options;
     this.#options = options;
+    this.#jobs = nightlyRun.jobs;
     this.#diskReserve = new Reserve(nightlyRun.directory);
     this.#journal = new Journal(join(nightlyRun.directory, nightlyFiles.journal));
     this.#results = new Map(state?.results);
@@ -128,7 +135,9 @@ class JobScheduler {
       await this.#adoptOrphans(state);
       this.#waiting = nightlyRun.jobs
         .filter(({ id }) => !this.#results.has(id))
+        .toSorted((a, b) => Number(b.purpose !== undefined) - Number(a.purpose !== undefined))
         .map((job) => ({ job, notBeforeMs: 0 }));
+      if (this.#results.size > 0) await this.#steer();
       await this.#runWaitingJobs(deadlineMs);
       return this.#finishSession();
     } catch (error) {
@@ -212,20 +221,34 @@ class JobScheduler {
 
   /** False if there are none, or if they have been queued before. */
   #queueRetries(): boolean {
-    if (this.#retries !== undefined) return false;
-    this.#retries = this.#options.addRetries(this.#results);
-    for (const job of this.#retries) {
-      this.#options.observer.note(`${job.retryOf!} has left something undecided, and is tried once more`);
-      this.#waiting.push({ job, notBeforeMs: 0 });
-    }
-    return this.#retries.length > 0;
+    if (this.#hasRetried) return false;
+    this.#hasRetried = true;
+    const retries = this.#options.retries(this.#jobs, this.#results);
+    for (const { retryOf } of retries)
+      this.#options.observer.note(`${retryOf!} has left something undecided, and is tried once more`);
+    this.#add(retries);
+    return retries.length > 0;
+  }
+
+  #steer(): Promise<void> {
+    this.#steering = this.#steering.then(async () => {
+      if (this.#ending === undefined)
+        this.#add((await this.#options.steer?.(this.#jobs, this.#results)) ?? []);
+    });
+    return this.#steering;
+  }
+
+  #add(jobs: readonly Job[]): void {
+    if (jobs.length === 0) return;
+    this.#jobs = [...this.#jobs, ...jobs];
+    this.#options.storeJobs(this.#jobs);
+    this.#waiting.unshift(...jobs.map((job) => ({ job, notBeforeMs: 0 })));
   }
 
   /** How many times longer than expected the jobs so far have taken; at least 1. */
   #slowness(): number {
-    const { jobs, plan } = this.#options.nightlyRun;
-    if (plan.fillsTime !== true) return 1;
-    const done = jobs.filter(({ id }) => this.#results.has(id));
+    if (this.#options.nightlyRun.plan.fillsTime !== true) return 1;
+    const done = this.#jobs.filter(({ id }) => this.#results.has(id));
     const tookMs = sumBy(done, ({ id }) => 1000 * this.#results.get(id)!.seconds);
     const plannedMs = sumBy(done, ({ expectedMs }) => expectedMs);
     return Math.max(1, tookMs / Math.max(1, plannedMs));
@@ -248,6 +271,7 @@ class JobScheduler {
       // Only now may a queue drop its copy of the outcome. If we die earlier, the next session finds it
       // there.
       await executor.forget(job);
+      await this.#steer();
     } finally {
       this.#running.delete(job);
     }
@@ -331,12 +355,14 @@ class JobScheduler {
       this.#writeJournal({ event: "finished", at: now() });
     }
     const results = new Map(this.#results);
-    const outcome = { jobs: [...nightlyRun.jobs, ...(this.#retries ?? [])], results, starts: this.#starts };
+    const outcome = { jobs: this.#jobs, results, starts: this.#starts };
 
     // A nightly run cannot drop most of its plan: it still owes what those jobs would have decided. Jobs count
     // by their expected time, because a few long ones can be most of the plan.
-    const doneMs = sumBy(nightlyRun.jobs, ({ id, expectedMs }) => (results.has(id) ? expectedMs : 0));
-    const plannedMs = sumBy(nightlyRun.jobs, ({ expectedMs }) => expectedMs);
+    // A job that `steer` has added takes the place of planned ones.
+    const owed = this.#jobs.filter(({ retryOf }) => retryOf === undefined);
+    const doneMs = sumBy(owed, ({ id, expectedMs }) => (results.has(id) ? expectedMs : 0));
+    const plannedMs = sumBy(owed, ({ purpose, expectedMs }) => (purpose === undefined ? expectedMs : 0));
     const mayDropRest = nightlyRun.plan.fillsTime === true && doneMs >= plannedMs / 2;
     if (ending === "out of time" && mayDropRest) return { ...outcome, ending: "finished" };
 

@@ -5,7 +5,7 @@ import { formatVersions } from "../../../model/formats/index.ts";
 import { InputError, redactData } from "../../../model/index.ts";
 import { readStoredFile, writeAtomically } from "../../../results/index.ts";
 import { nightlyFiles, topicSchema } from "../../../results/nightly/index.ts";
-import type { Job } from "../plan/job.ts";
+import { type Job, jobPurposes } from "../plan/job.ts";
 import type { NightlyPlan, WrittenPlan } from "../plan/plan.ts";
 
 /** A nightly run on disk: one execution of a plan. */
@@ -40,6 +40,7 @@ export const jobSchema: z.ZodType<Job> = z.object({
     })
     .exactOptional(),
   retryOf: z.string().exactOptional(),
+  purpose: z.enum(jobPurposes).exactOptional(),
 });
 
 const nightlySchema = z.object({

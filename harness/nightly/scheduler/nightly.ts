@@ -2,12 +2,7 @@ import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { redactData, redactionMark } from "../../../model/index.ts";
-import {
-  type JobResult,
-  makeNightlyDirectory,
-  nightlyFiles,
-  nightlyRunsOfPlan,
-} from "../../../results/nightly/index.ts";
+import { makeNightlyDirectory, nightlyFiles, nightlyRunsOfPlan } from "../../../results/nightly/index.ts";
 import { wordsOfRun } from "../../run/spec-flags.ts";
 import { version } from "../../io/terminal/version.ts";
 import type { Job } from "../plan/job.ts";
@@ -19,7 +14,6 @@ import { earlierNightlyRuns } from "../summary/earlier-runs.ts";
 import { readJournal, type OwnedNightlyState } from "./journal.ts";
 import { type NightlyRun, readNightlyRun, writeNightlyRun } from "./nightly-file.ts";
 import { type Locked, lockDirectory, resumeLocked } from "./lock-directory.ts";
-import { retriesOf } from "./retries.ts";
 
 export interface NightlyRequest {
   readonly results: string;
@@ -87,11 +81,4 @@ async function makeNightlyRun(
   const nightlyRun = { directory, name, written, plan, seed, startedAt, jobs, zabcheck: version() };
   writeNightlyRun(nightlyRun);
   return { nightlyRun, state: undefined, release };
-}
-
-/** Stores the retries that these results call for as further jobs, and returns them. Throws OperationError. */
-export function addRetries(nightlyRun: NightlyRun, results: ReadonlyMap<string, JobResult>): readonly Job[] {
-  const retries = retriesOf(nightlyRun.plan, nightlyRun.jobs, results);
-  if (retries.length > 0) writeNightlyRun({ ...nightlyRun, jobs: [...nightlyRun.jobs, ...retries] });
-  return retries;
 }

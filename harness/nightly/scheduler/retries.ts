@@ -25,7 +25,8 @@ export function retriesOf(
     const patches = goals.some(({ kind }) => kind === "no patches") ? ({ patches: "none" } as const) : {};
     const narrowed = redrawJob(plan, job, { ...patches, ...onlyGoals(job, result, goals) });
     const retry = narrowed ?? redrawJob(plan, job, patches) ?? job;
-    return { ...retry, id: `${job.id}~retry`, retryOf: job.id };
+    const { purpose: _, ...run } = retry;
+    return { ...run, id: `${job.id}~retry`, retryOf: job.id };
   });
 }
 
