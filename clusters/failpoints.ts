@@ -36,6 +36,8 @@ export interface FailpointHit {
 /** Which failpoints the servers get. Each one slows their start. */
 export interface FailpointOptions {
   isWanted(site: FailpointSite): boolean;
+  /** Further calls. One that is a failpoint of the build already is ignored. */
+  readonly namedSites?: readonly FailpointSite[];
   /** A server stops at most once in this time at each call stack of the site. */
   readonly periodMs: (site: FailpointSite) => number;
 }

@@ -66,7 +66,7 @@ async function withAvailableMetrics(
   return { ...settings, [metricsProvider]: "org.apache.zookeeper.metrics.impl.DefaultMetricsProvider" };
 }
 
-/** Undefined if the servers need no agent. The rules of failpoints differ by server, and are added later. */
+/** Undefined if the servers need no agent. The parts add their own rules later. */
 function bytemanAgent(
   options: DockerClusterOptions,
   ofSettings: string,
@@ -74,7 +74,8 @@ function bytemanAgent(
   const rules = [options.bytemanRules, ofSettings, breakpointRules(options.breakpoints ?? [])]
     .filter(Boolean)
     .join("\n");
-  if (options.failpoints !== undefined) return { rules, jvmFlags: [bytemanFlag, bytemanBootFlag] };
+  if (options.failpoints !== undefined || options.blockingCalls === true)
+    return { rules, jvmFlags: [bytemanFlag, bytemanBootFlag] };
   return rules === "" ? undefined : { rules, jvmFlags: [bytemanFlag] };
 }
 

@@ -32,6 +32,13 @@ export {
   probesOfJars,
   runReports,
 } from "./coverage/index.ts";
+export {
+  type BlockingCall,
+  blockingCallKinds,
+  blockingCallsFile,
+  formatFrame,
+  parseBlockingCalls,
+} from "./blocking-calls/index.ts";
 export { releaseOfJars } from "./images/class-path.ts";
 export type { Engine } from "./engine.ts";
 export { type EngineResources, engineResources } from "./engine.ts";

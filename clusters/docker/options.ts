@@ -65,6 +65,8 @@ export interface DockerClusterOptions {
   readonly failpoints?: FailpointOptions | undefined;
   /** True if JaCoCo records which code the servers execute. */
   readonly coverage?: boolean | undefined;
+  /** True if the servers record their blocking calls among their logs. */
+  readonly blockingCalls?: boolean | undefined;
   /** The memory limit of each server's container; 768 MiB by default. */
   readonly memoryBytes?: number | undefined;
   /** An IPv4 range for the run's network; by default, one that is not in use. */

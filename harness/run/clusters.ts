@@ -61,6 +61,7 @@ export async function makeCluster(
     breakpoints,
     failpoints,
     coverage: spec.coverage,
+    blockingCalls: spec.blockingCalls,
     patches: patchRulesOf(spec),
     bytemanRules: spec.mutant === undefined ? undefined : readRules(findMutant(spec.mutant)),
     // Only a connected ensemble has no number of servers.

@@ -1,5 +1,10 @@
-import { type FailpointOptions, breakpointAt, isInputOutput } from "../../clusters/index.ts";
-import { Random, placeOf } from "../../model/index.ts";
+import {
+  type FailpointOptions,
+  type FailpointSite,
+  breakpointAt,
+  isInputOutput,
+} from "../../clusters/index.ts";
+import { type Json, Random, placeOf } from "../../model/index.ts";
 import { drawActions } from "./dimensions/styles.ts";
 import type { InjectionAction } from "../schedules/failpoints/injection.ts";
 import { failpointFamily } from "../schedules/faults/failpoints.ts";
@@ -32,7 +37,17 @@ function failpointsOfSchedule({ faults }: Schedule): FailpointOptions | undefine
   const injections = faults.filter(({ family }) => family === failpointFamily.name);
   const places = new Set(injections.map(({ plan }) => plan["at"]));
   if (places.size === 0) return undefined;
-  return { isWanted: (site) => places.has(placeOf(breakpointAt(site))), periodMs: () => periodMs.schedule };
+  return {
+    isWanted: (site) => places.has(placeOf(breakpointAt(site))),
+    namedSites: [...places].flatMap(siteAt),
+    periodMs: () => periodMs.schedule,
+  };
+}
+
+/** A schedule can stop a thread before any call. Its kind makes the server report the first such call. */
+function siteAt(place: Json | undefined): readonly FailpointSite[] {
+  const match = typeof place === "string" ? /^([\w$]+)\.(\w+) before (\w+|<init>)$/.exec(place) : null;
+  return match === null ? [] : [{ className: match[1]!, method: match[2]!, call: match[3]!, kind: "send" }];
 }
 
 /** All input/output sites, and a random share of the thread sites. */

@@ -409,6 +409,14 @@ export class RunOptionTable {
     clusters: zookeeperInDocker,
     default: false,
   };
+  readonly blockingCalls: RunOption<boolean> = {
+    ...onOrOff,
+    group: "Evidence",
+    help: "record each blocking call of the servers, with its thread and monitors (slower; docs/coverage.md)",
+    isHarmless: true,
+    clusters: zookeeperInDocker,
+    default: false,
+  };
   readonly coverage: RunOption<boolean> = {
     ...onOrOff,
     group: "Evidence",

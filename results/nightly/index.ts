@@ -1,3 +1,4 @@
+export * from "./behaviour.ts";
 export * from "./code-coverage.ts";
 export { failuresOf, goneSince, nightlyRunBefore } from "./failures.ts";
 export * from "./journal.ts";

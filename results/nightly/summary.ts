@@ -8,6 +8,7 @@ import { type MachineLimit, machineLimitsSchema } from "../schemas/machine-limit
 import { outcomeSchema } from "../schemas/verdict.ts";
 import type { RunEvidence, RunManifest, SynchronizationCounts } from "../store/index.ts";
 import { runEvidenceSchema } from "../schemas/run-evidence.ts";
+import { type BehaviourComparison, behaviourComparisonSchema } from "./behaviour.ts";
 import { type CodeCoverage, type Suspect, codeCoverageSchema, suspectSchema } from "./code-coverage.ts";
 
 /**
@@ -49,6 +50,8 @@ export interface NightlySummary {
   readonly code?: readonly CodeCoverage[];
   /** Why `code` is incomplete although jobs were measured. */
   readonly codeError?: string;
+  /** What the user's build does differently from its baseline. Absent if they were not compared. */
+  readonly behaviour?: BehaviourComparison;
   /**
    * How long real servers took to recover: in this nightly run, and then in the latest earlier ones that
    * measured it. Absent if no server recovered in this one.
@@ -433,6 +436,9 @@ export const nightlySummarySchema: z.ZodType<NightlySummary> = z.object({
   }),
   code: z.array(codeCoverageSchema).exactOptional().describe("what the jobs have executed of each build"),
   codeError: z.string().exactOptional().describe("why code is incomplete"),
+  behaviour: behaviourComparisonSchema
+    .exactOptional()
+    .describe("what the build does differently from its baseline"),
   recoveries: z
     .array(
       z.object({

@@ -3,6 +3,7 @@ import { createInterface } from "node:readline";
 import type { Zxid } from "../../../model/zxid.ts";
 import type { Complaint } from "./complaint-table.ts";
 import { Complaints, type Explains, type IsQuiet } from "./complaints.ts";
+import { ExceptionCounts } from "./exception-counts.ts";
 import { EmbeddedEvents, type ServerEvent, ZookeeperEvents } from "./server-events.ts";
 import { type Incarnation, IncarnationReader, stateOf } from "./incarnations.ts";
 import { type Cause, LogEntries, type LogPattern, type Said, entryParser, withHead } from "./lines/index.ts";
@@ -22,6 +23,8 @@ export interface ReadServerLog {
   readonly complaints: readonly Complaint[];
   /** All warnings and errors, whatever their cause. Absent for embedded servers. */
   readonly warnings?: readonly WarningGroup[];
+  /** How often it has logged each class of exceptions. Absent for embedded servers. */
+  readonly exceptions?: ReadonlyMap<string, number>;
   /** The moments at which it met the trigger of a known defect. */
   readonly triggers?: readonly LoggedTrigger[];
   /** By a snapshot's zxid: when it first read that file, in ms. */
@@ -92,6 +95,7 @@ export async function readServerLines(
   const detectors = createTriggerDetectors(firstCounter);
   const complaints = new Complaints(explains, firstCounter, isQuiet);
   const warnings = new WarningGroups();
+  const exceptions = new ExceptionCounts();
   const parseEntry = entryParser(patterns);
   let hasClientLines = false;
   let hasServerLines = false;
@@ -104,6 +108,7 @@ export async function readServerLines(
     for (const detector of detectors) detector.read(entry, reported);
     lives.read(entry, reported);
     warnings.read(entry, stateOf(lives.current));
+    exceptions.read(entry);
     complaints.read(entry, stateOf(lives.current) === "serves");
   });
 
@@ -123,6 +128,7 @@ export async function readServerLines(
     maxBufferBytes: lives.maxBufferBytes,
     complaints: complaints.all,
     warnings: warnings.all,
+    exceptions: exceptions.all,
     isOfClient: hasClientLines && !hasServerLines,
     ordinary: complaints.ordinary,
     ...complaints.tolerated.field,

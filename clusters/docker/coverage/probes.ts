@@ -34,7 +34,7 @@ const script = `${unpackJars}
   cd /instrumented
   ${javapInto("/out/javap.txt.gz")}`;
 
-const instrumentingMsMax = 300_000;
+const instrumentingMsMax = 15 * 60_000;
 
 /** The methods in a folder of jars, with their probes. Throws OperationError. */
 export async function probesOfJars(

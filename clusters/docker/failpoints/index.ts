@@ -1,5 +1,10 @@
-import type { ServerName } from "../../../model/index.ts";
-import type { FailpointOptions, FailpointSite, Failpoints } from "../../failpoints.ts";
+import { type ServerName, placeOf } from "../../../model/index.ts";
+import {
+  type FailpointOptions,
+  type FailpointSite,
+  type Failpoints,
+  breakpointAt,
+} from "../../failpoints.ts";
 import type { DockerEnsemble } from "../faults/index.ts";
 import { repairAll, startDead } from "../faults/repair.ts";
 import { FailpointListener } from "./listener.ts";
@@ -24,7 +29,9 @@ export async function openFailpoints(
   servers: readonly ServerName[],
   ensemble: DockerEnsemble,
 ): Promise<DockerFailpoints> {
-  const wantedSites = sites.filter((site) => options.isWanted(site));
+  const places = new Set(sites.map((site) => placeOf(breakpointAt(site))));
+  const further = (options.namedSites ?? []).filter((site) => !places.has(placeOf(breakpointAt(site))));
+  const wantedSites = [...sites.filter((site) => options.isWanted(site)), ...further];
   const listener = new FailpointListener(wantedSites, servers);
   const port = await listener.open();
   return {

@@ -1,3 +1,4 @@
+import { BlockingCallsPart } from "./blocking-calls.ts";
 import { CoveragePart } from "./coverage.ts";
 import { DisksPart } from "./disks.ts";
 import { FailpointsPart } from "./failpoints.ts";
@@ -12,6 +13,7 @@ export type DockerParts = {
   readonly messages: MessagesPart;
   readonly disks: DisksPart;
   readonly failpoints: FailpointsPart;
+  readonly blockingCalls: BlockingCallsPart;
 };
 
 /** JaCoCo is first: it knows a class by its checksum, so it must see it before another agent changes it. */
@@ -21,5 +23,6 @@ export function partsOf(ensemble: EnsembleCore): DockerParts {
     messages: new MessagesPart(ensemble),
     disks: new DisksPart(ensemble),
     failpoints: new FailpointsPart(ensemble),
+    blockingCalls: new BlockingCallsPart(ensemble),
   };
 }

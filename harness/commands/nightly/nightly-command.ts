@@ -11,7 +11,6 @@ import type { KnownDefects } from "../../io/terminal/known-defects.ts";
 import { ownCommand } from "../../io/terminal/own-command.ts";
 import { commandOf, printSummary, type Verbosity } from "../../io/terminal/summary.ts";
 import { printVerdictsAsJson } from "../../io/terminal/verdicts.ts";
-import { withCodeCoverage } from "../../nightly/coverage/report-code.ts";
 import { type Sources, readSources } from "../../nightly/coverage/sources.ts";
 import { parsePlan } from "../../nightly/plan/parse-plan.ts";
 import { formatPlan } from "../../nightly/plan/plan-file.ts";
@@ -28,11 +27,10 @@ import { Steering } from "../../nightly/steering/steering.ts";
 import { earlierNightlyRuns } from "../../nightly/summary/earlier-runs.ts";
 import { nightlyTerminalSummary } from "../../nightly/summary/text.ts";
 import { type TriageFile, readTriage } from "../../nightly/summary/triage.ts";
-import { writeSummary } from "../../nightly/summary/write-summary.ts";
 import { checkExplorations } from "./check-explorations.ts";
 import { type PlanFlags, choosePlan } from "./choose-plan.ts";
+import { completeSummary } from "./complete-summary.ts";
 import { makeDisplay, type Display } from "./display.ts";
-import { followUp } from "./follow-up.ts";
 import { prepareImagesOf } from "./prepare-images.ts";
 import { requirePartitions } from "./require-partitions.ts";
 import { decidingOutcome, summarize } from "./summarize.ts";
@@ -255,7 +253,7 @@ async function executePlan(
   { command, triage, sources, capacity }: ExecutionInput,
   flags: NightlyFlags,
 ): Promise<NightlySummary> {
-  const { plan, directory, name } = nightlyRun;
+  const { plan, name } = nightlyRun;
   const { results, baseline } = flags;
   const { note } = display;
   const makeRoom = (): void => deleteEarlierRuns(nightlyRun, results, display);
@@ -284,21 +282,15 @@ async function executePlan(
     const outcome = await jobs;
     const withAllJobs = { ...nightlyRun, jobs: outcome.jobs };
     const earlierSummaries = earlier.map(({ summary }) => summary);
-    let summary = summarize(nightlyRun, outcome, earlierSummaries, command, flags.knownDefects, triage);
-    // The summary is written before the follow-up too, because that takes long and may be killed.
-    writeSummary(directory, summary);
-
-    const complete = async (stop: AbortSignal): Promise<void> => {
-      // An interrupt does not stop this, because the suspects are what a reader of a red night needs first.
-      summary = await withCodeCoverage(withAllJobs, summary, { baseline, sources, earlier, note });
-      writeSummary(directory, summary);
-      if (outcome.ending === "ended early") return;
-      const options = { baseline, leftMs: deadlineMs - performance.now(), note, stop };
-      summary = { ...summary, failures: await followUp(withAllJobs, summary.failures, options) };
-      writeSummary(directory, summary);
-    };
-    if (outcome.ending !== "the disk is full")
-      await withInterruption(complete, note, "completing the summary");
+    const behaviour = await steering.comparison(outcome.results);
+    const { knownDefects } = flags;
+    const first = summarize(nightlyRun, outcome, earlierSummaries, command, knownDefects, triage, behaviour);
+    const summary = await completeSummary(
+      withAllJobs,
+      first,
+      { baseline, sources, earlier, note },
+      deadlineMs,
+    );
     await tryCleanup(() => {
       retainCoverage(results, nightlyRun, plan.keep);
       const { runs } = retain(results, name, plan.keep, Date.now());

@@ -2,13 +2,14 @@ import { expect, test } from "vitest";
 import { type FaultEvidence, type RunEvidence } from "../../../results/index.ts";
 import {
   type AcceptedFailure,
+  type BehaviourComparison,
   headline,
   nightlySummarySchema,
   type NightlySummary,
   type JobResult,
 } from "../../../results/nightly/index.ts";
 import { job as jobNamed } from "../../nightly/testing/jobs.ts";
-import type { Job } from "../../nightly/plan/job.ts";
+import { type Job, type JobPurpose, jobPurposes } from "../../nightly/plan/job.ts";
 import { notRun } from "../../nightly/scheduler/job-result.ts";
 import type { NightlyRun } from "../../nightly/scheduler/nightly-file.ts";
 import { junitOf } from "../../nightly/summary/junit.ts";
@@ -52,6 +53,7 @@ function nightlyRun(
   ending: NightlySummary["ending"] = "finished",
   knownDefects: NightlySummary["knownDefects"] = "fail",
   accepted: readonly AcceptedFailure[] = [],
+  behaviour?: BehaviourComparison,
 ): NightlySummary {
   const startedAt = new Date(Date.UTC(2026, 0, 1 + nightlyRuns++)).toISOString();
   const of: NightlyRun = {
@@ -65,11 +67,19 @@ function nightlyRun(
     results: new Map(results.flatMap(([each, result]) => (result === undefined ? [] : [[each.id, result]]))),
     starts: new Map(results.map(([each]) => [each.id, 1])),
   };
-  const summary = summarize(of, outcome, earlier, "plan.json", knownDefects, {
-    file: "t.json",
-    accepted,
-    patches: [],
-  });
+  const summary = summarize(
+    of,
+    outcome,
+    earlier,
+    "plan.json",
+    knownDefects,
+    {
+      file: "t.json",
+      accepted,
+      patches: [],
+    },
+    behaviour,
+  );
   expect(nightlySummarySchema.safeParse(summary).error).toBeUndefined();
   return summary;
 }
@@ -450,4 +460,42 @@ test("the headline says how many jobs had patches", () => {
     [job("b"), patched],
   ]);
   expect(headline(summary)).toBe("2 of 2 jobs hold. 1 job had patches.");
+});
+
+const lockedSend = { change: "new", call: "send", by: "monitor", name: "Tree", stack: [] } as const;
+
+/** A night whose one planned job holds, and which has added a job for each purpose. */
+function comparedNight(
+  found: Partial<BehaviourComparison>,
+  results: Partial<Record<JobPurpose, Partial<JobResult>>> = {},
+) {
+  const added = jobPurposes.map(
+    (purpose) => [{ ...job(purpose, "api"), purpose }, done(results[purpose])] as const,
+  );
+  const nothing = { where: "mine", with: "release 3.9.5", jobs: [], seconds: 0, calls: [], exceptions: [] };
+  return nightlyRun([[job("a"), done()], ...added], [], "finished", "fail", [], { ...nothing, ...found });
+}
+
+test("a different call is shown, and changes no verdict", () => {
+  const summary = comparedNight({ calls: [lockedSend] });
+  expect(summary.verdict).toBe("holds");
+  for (const text of [markdownOf(summary), nightlyTerminalSummary(summary, "/night").next.join("\n")])
+    expect(text).toContain("now sends while it holds Tree");
+});
+
+test.each([
+  ["observe baseline", "holds"],
+  ["observe build", "violated"],
+  ["hold", "violated"],
+  ["reach", "violated"],
+] as const)("with a violation in a job added to %s, the verdict is %s", (purpose, verdict) => {
+  expect(comparedNight({}, { [purpose]: broken("order") }).verdict).toBe(verdict);
+  expect(comparedNight({}, { [purpose]: { verdict: "unknown", held: [] } }).verdict).toBe("holds");
+});
+
+test("an exception that only the build logs often keeps the night from passing, also in JUnit", () => {
+  const exception = { name: "NullPointerException", count: 314, baselineCount: 0, jobs: ["observe build"] };
+  const summary = comparedNight({ exceptions: [exception] });
+  expect(summary.verdict).toBe("unknown");
+  expect(junitOf(summary)).toMatch(/<error [^>]*NullPointerException/);
 });

@@ -8,6 +8,7 @@ import {
   goneSince,
   isInconclusive,
   nightlyRunBefore,
+  type BehaviourComparison,
   type JobResult,
   type JobSummary,
   type NightlySummary,
@@ -20,7 +21,7 @@ import type { NightlyRunOutcome } from "../../nightly/scheduler/job-scheduler.ts
 import type { NightlyRun } from "../../nightly/scheduler/nightly-file.ts";
 import { coverageOf } from "../../nightly/summary/coverage.ts";
 import { Triage, type TriageFile, noTriage } from "../../nightly/summary/triage.ts";
-import { asUndecided, openGoals } from "../../nightly/summary/undecided.ts";
+import { asUndecided, openGoals, undecidedExceptions } from "../../nightly/summary/undecided.ts";
 
 /** Summarises a nightly run and compares it with earlier ones. `command` repeats it. */
 export function summarize(
@@ -30,9 +31,11 @@ export function summarize(
   command: string,
   knownDefects: KnownDefects = "fail",
   triageFile: TriageFile = noTriage,
+  behaviour?: BehaviourComparison,
 ): NightlySummary {
   const { startedAt, name, seed } = nightlyRun;
-  const { jobs, starts, ending } = outcome;
+  const { starts, ending } = outcome;
+  const jobs = outcome.jobs.filter((job) => countsForVerdict(job, outcome.results.get(job.id), behaviour));
   const triage = new Triage(triageFile, startedAt);
   const results = new Map<string, JobResult>();
   for (const { id, topic } of jobs) {
@@ -49,7 +52,7 @@ export function summarize(
     if (result === undefined) dropped.push(summarizeJob(job, notRun(job, noTimeLeft), startCount));
     else summaries.push(summarizeJob(job, result, startCount));
   }
-  const undecided = openGoals(jobs, results).map(asUndecided);
+  const undecided = [...openGoals(jobs, results).map(asUndecided), ...undecidedExceptions(behaviour)];
   const deciding = decidingOutcome({ jobs: summaries, ending, undecided, knownDefects });
   return {
     format: "zabcheck-nightly-summary",
@@ -70,10 +73,23 @@ export function summarize(
     jobs: summaries,
     dropped,
     coverage: coverageOf(jobs, results, earlierSummaries),
+    ...(behaviour && { behaviour }),
     ...recoveriesOf(results, startedAt, earlierSummaries),
     triage: triage.report(),
     command,
   };
+}
+
+/** The jobs of the comparison only observe. One on the build counts if it has met a violation or a new exception. */
+function countsForVerdict(
+  { id, purpose }: Job,
+  result: JobResult | undefined,
+  behaviour: BehaviourComparison | undefined,
+): boolean {
+  if (purpose !== "observe build") return purpose !== "observe baseline";
+  return (
+    result?.verdict === "violated" || behaviour?.exceptions.some(({ jobs }) => jobs.includes(id)) === true
+  );
 }
 
 /** So many fit into one line of a terminal. */

@@ -1,3 +1,4 @@
+import { sumBy } from "../../../checkers/support/collections.ts";
 import { redact } from "../../../model/secrets.ts";
 import type { PlannedJob } from "../../../results/nightly/index.ts";
 import { shellQuote } from "../../io/terminal/command-line.ts";
@@ -31,6 +32,13 @@ export interface Job extends PlannedJob {
  */
 export const jobPurposes = ["reach", "observe build", "observe baseline", "hold"] as const;
 export type JobPurpose = (typeof jobPurposes)[number];
+
+/** The expected time of those of these jobs that the plan has asked for. */
+export function plannedMsOf(jobs: readonly Job[]): number {
+  return sumBy(jobs, ({ purpose, retryOf, expectedMs }) =>
+    (purpose ?? retryOf) === undefined ? expectedMs : 0,
+  );
+}
 
 /** What a later nightly run needs to find the same run in its own plan, on its own build. */
 export interface JobRecipe {

@@ -8,7 +8,7 @@ import { dimensionsIn } from "../../run/dimensions/choose.ts";
 import { type Turn, fitsTurn, isSmall, styleOf, turnOf, turnsOfRuns } from "../../run/dimensions/styles.ts";
 import { parseRunSpec } from "../../run/parse-spec.ts";
 import { wordsOfRun } from "../../run/spec-flags.ts";
-import type { RunSpec } from "../../run/spec.ts";
+import type { RunOptions, RunSpec } from "../../run/spec.ts";
 import { breaksDisks, chooseFaults } from "../../schedules/choose-faults.ts";
 import { plainFamilies } from "../../schedules/faults/index.ts";
 import { type Job, type JobRecipe, type RunOverrides, recipeOf } from "./job.ts";
@@ -210,6 +210,11 @@ export function redrawJob(plan: NightlyPlan, job: Job, overrides: RunOverrides):
   return unlessRefused(() => jobOf(combination, seed, matrix.limit, overrides));
 }
 
+/** The options that the plan gives to a job's run; undefined if it has no such run. */
+export function plannedOptionsOf(plan: NightlyPlan, job: Job): RunOptions | undefined {
+  return originOf(plan, job)?.combination.options;
+}
+
 /** That run on these servers. Undefined unless the plan allows it, so a stored recipe can add no option. */
 export function jobOfRecipe({ runs }: NightlyPlan, recipe: JobRecipe, where: string): Job | undefined {
   return runs
@@ -234,7 +239,8 @@ function originOf(
     });
 }
 
-function unlessRefused<Value>(parse: () => Value): Value | undefined {
+/** Undefined if `parse` throws InputError. */
+export function unlessRefused<Value>(parse: () => Value): Value | undefined {
   try {
     return parse();
   } catch (error) {

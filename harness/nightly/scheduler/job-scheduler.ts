@@ -4,7 +4,7 @@ import { sumBy } from "../../../checkers/support/collections.ts";
 import { livenessOf, thisOwner, type Owner } from "../../../clusters/index.ts";
 import { OperationError, messageOf } from "../../../model/index.ts";
 import { nightlyFiles, type NightlyEnding, type JobResult } from "../../../results/nightly/index.ts";
-import type { Job } from "../plan/job.ts";
+import { type Job, plannedMsOf } from "../plan/job.ts";
 import { killGroup } from "./child.ts";
 import { freeBytes, freeBytesMin, Reserve } from "./disk-space.ts";
 import type { JobExecutor } from "./job-executor.ts";
@@ -231,11 +231,13 @@ class JobScheduler {
   }
 
   #steer(): Promise<void> {
-    this.#steering = this.#steering.then(async () => {
-      if (this.#ending === undefined)
-        this.#add((await this.#options.steer?.(this.#jobs, this.#results)) ?? []);
-    });
-    return this.#steering;
+    const previous = this.#steering;
+    const next = async (): Promise<void> => {
+      await previous;
+      if (this.#ending !== undefined) return;
+      this.#add((await this.#options.steer?.(this.#jobs, this.#results)) ?? []);
+    };
+    return (this.#steering = next());
   }
 
   #add(jobs: readonly Job[]): void {
@@ -362,8 +364,7 @@ class JobScheduler {
     // A job that `steer` has added takes the place of planned ones.
     const owed = this.#jobs.filter(({ retryOf }) => retryOf === undefined);
     const doneMs = sumBy(owed, ({ id, expectedMs }) => (results.has(id) ? expectedMs : 0));
-    const plannedMs = sumBy(owed, ({ purpose, expectedMs }) => (purpose === undefined ? expectedMs : 0));
-    const mayDropRest = nightlyRun.plan.fillsTime === true && doneMs >= plannedMs / 2;
+    const mayDropRest = nightlyRun.plan.fillsTime === true && doneMs >= plannedMsOf(this.#jobs) / 2;
     if (ending === "out of time" && mayDropRest) return { ...outcome, ending: "finished" };
 
     const reason = ending === "out of time" ? noTimeLeft : ending;

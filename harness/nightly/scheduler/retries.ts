@@ -25,8 +25,7 @@ export function retriesOf(
     const patches = goals.some(({ kind }) => kind === "no patches") ? ({ patches: "none" } as const) : {};
     const narrowed = redrawJob(plan, job, { ...patches, ...onlyGoals(job, result, goals) });
     const retry = narrowed ?? redrawJob(plan, job, patches) ?? job;
-    const { purpose: _, ...run } = retry;
-    return { ...run, id: `${job.id}~retry`, retryOf: job.id };
+    return { ...retry, id: `${job.id}~retry`, retryOf: job.id };
   });
 }
 

@@ -1,6 +1,6 @@
 import { sumBy } from "../../../checkers/support/collections.ts";
 import type { KnownJob } from "../coverage/job-coverage.ts";
-import { type Job, recipeOf } from "../plan/job.ts";
+import { type Job, plannedMsOf, recipeOf } from "../plan/job.ts";
 import { jobOfRecipe } from "../plan/jobs-of-plan.ts";
 import type { NightlyPlan } from "../plan/plan.ts";
 
@@ -37,8 +37,7 @@ export function nextReachingJob({
 }: ReachRequest): Job | undefined {
   const added = jobs.filter(({ purpose }) => purpose === "reach");
   if (untested.length === 0 || !added.every(hasEnded)) return undefined;
-  const plannedMs = sumBy(jobs, ({ purpose, expectedMs }) => (purpose === undefined ? expectedMs : 0));
-  if (sumBy(added, ({ expectedMs }) => expectedMs) >= timeShareMax * plannedMs) return undefined;
+  if (sumBy(added, ({ expectedMs }) => expectedMs) >= timeShareMax * plannedMsOf(jobs)) return undefined;
 
   const recipesOf = (some: readonly Job[]): readonly string[] =>
     some.filter(({ topic }) => topic.where === where).map((job) => JSON.stringify(recipeOf(job)));

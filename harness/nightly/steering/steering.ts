@@ -1,13 +1,17 @@
+import { getOrCreate } from "../../../checkers/support/collections.ts";
 import { type ProbedMethod, connectEngine, probesOfJars } from "../../../clusters/index.ts";
 import { messageOf, plural } from "../../../model/index.ts";
-import type { JobResult } from "../../../results/nightly/index.ts";
-import { chooseBaseline, differencesFrom } from "../coverage/baseline.ts";
+import type { BehaviourComparison, JobResult } from "../../../results/nightly/index.ts";
+import { type Baseline, type Build, chooseBaseline, differencesFrom } from "../coverage/baseline.ts";
 import { type JobCoverage, methodsToTest, readJobCoverage } from "../coverage/job-coverage.ts";
 import { type MeasuredRun, jarsOf, measuredRunOf, methodsReachedBy } from "../coverage/measured-runs.ts";
 import type { CodeOptions } from "../coverage/report-code.ts";
 import { keyOf } from "../coverage/shares.ts";
-import type { Job } from "../plan/job.ts";
+import { frameOf } from "../coverage/tested-changes.ts";
+import { type Job, optionOfJob, plannedMsOf } from "../plan/job.ts";
+import { plannedOptionsOf } from "../plan/jobs-of-plan.ts";
 import type { NightlyRun } from "../scheduler/nightly-file.ts";
+import { type ComparedBuilds, type ObservedRun, compareBuilds, readObservation } from "./comparison.ts";
 import { nextReachingJob } from "./reaching-jobs.ts";
 
 type SteeringOptions = Omit<CodeOptions, "sources">;
@@ -24,6 +28,10 @@ export class Steering {
   /** For each build, as `JobTopic.where` names it: its changed methods that have not run yet. */
   readonly #untested = new Map<string, readonly ProbedMethod[]>();
   #remembered: JobCoverage | undefined;
+  /** The ids of the jobs that have named no build to compare. */
+  readonly #ruledOut = new Set<string>();
+  #builds: ComparedBuilds | undefined;
+  readonly #observations = new Map<string, Promise<ObservedRun | undefined>>();
   #hasFailed = false;
 
   constructor(nightlyRun: NightlyRun, options: SteeringOptions) {
@@ -36,12 +44,63 @@ export class Steering {
     // Any other plan needs its time for its own jobs.
     if (this.#nightlyRun.plan.fillsTime !== true || this.#hasFailed) return [];
     try {
-      return await this.#reachingJobs(jobs, new Set(results.keys()));
+      const needed = await this.#compare(jobs, results);
+      const comparing = needed.filter(({ id }) => !jobs.some((job) => job.id === id));
+      return [...comparing, ...(await this.#reachingJobs(jobs, new Set(results.keys())))];
     } catch (error) {
       this.#hasFailed = true;
       this.#options.note(`no more jobs are chosen by the changes of the build: ${messageOf(error)}`);
       return [];
     }
+  }
+
+  /** What the build does differently from its baseline. Undefined if the two are not compared. Never throws. */
+  async comparison(results: ReadonlyMap<string, JobResult>): Promise<BehaviourComparison | undefined> {
+    if (this.#builds === undefined) return undefined;
+    const { where, baseline } = this.#builds;
+    try {
+      return (await compareBuilds(this.#builds, results)).comparison;
+    } catch (error) {
+      const nothing = { jobs: [], seconds: 0, calls: [], exceptions: [] };
+      return { where, with: `release ${baseline}`, problem: messageOf(error), ...nothing };
+    }
+  }
+
+  async #compare(jobs: readonly Job[], results: ReadonlyMap<string, JobResult>): Promise<readonly Job[]> {
+    this.#builds ??= await this.#buildsToCompare(
+      jobs.filter(({ id }) => results.has(id) && !this.#ruledOut.has(id)),
+      jobs,
+    );
+    return this.#builds === undefined ? [] : (await compareBuilds(this.#builds, results)).needed;
+  }
+
+  /**
+   * The first of these jobs' builds that is the user's own, or has a given baseline. That is always a release,
+   * because a nightly run keeps too few of a build's jars to run it again.
+   */
+  async #buildsToCompare(ended: readonly Job[], all: readonly Job[]): Promise<ComparedBuilds | undefined> {
+    const { directory, plan } = this.#nightlyRun;
+    const { baseline: given, note } = this.#options;
+    for (const job of ended) {
+      this.#ruledOut.add(job.id);
+      const isOwn = ["--distribution", "--image"].some((flag) => optionOfJob(job, flag) !== undefined);
+      const run = isOwn || given !== undefined ? measuredRunOf(directory, job) : undefined;
+      const planned = run && plannedOptionsOf(plan, job);
+      if (run === undefined || planned === undefined) continue;
+      const build = { where: job.topic.where, jars: jarsOf(run) };
+      const baseline = chooseBaseline(build, given, []);
+      if (baseline === undefined || !("release" in baseline)) continue;
+      let changed: ReturnType<ComparedBuilds["changed"]> | undefined;
+      return {
+        where: build.where,
+        planned,
+        baseline: baseline.release,
+        changed: () => (changed ??= changedMethods(baseline, build, note)),
+        plannedMs: plannedMsOf(all),
+        observe: (each) => getOrCreate(this.#observations, each.id, () => readObservation(directory, each)),
+      };
+    }
+    return undefined;
   }
 
   async #reachingJobs(jobs: readonly Job[], ended: ReadonlySet<string>): Promise<readonly Job[]> {
@@ -80,4 +139,15 @@ export class Steering {
     if (changed.length + remembered.untested.size === 0) return [];
     return methodsToTest(await probesOfJars(engine, build.jars, note), changed, remembered);
   }
+}
+
+async function changedMethods(
+  baseline: Baseline,
+  build: Build,
+  note: CodeOptions["note"],
+): ReturnType<ComparedBuilds["changed"]> {
+  const differences = await differencesFrom(baseline, build, await connectEngine(), note);
+  return differences.kind === "compared"
+    ? new Set([...differences.changed, ...differences.removed].map(frameOf))
+    : undefined;
 }

@@ -2,6 +2,8 @@ import { plural } from "../../../model/plural.ts";
 import {
   countsOf,
   type CodeCoverage,
+  type BehaviourComparison,
+  describeBehaviour,
   describeCode,
   describeFailure,
   describeSuspects,
@@ -46,6 +48,7 @@ export function markdownOf(summary: NightlySummary): string {
     escapeMarkdown(headline(summary)),
   ];
   for (const build of code) blocks.push(codeSection(build, code.length > 1));
+  if (summary.behaviour !== undefined) blocks.push(behaviourSection(summary.behaviour));
   for (const group of failures) blocks.push(failureSection(group, summary));
   for (const sentence of remarksOn(summary)) blocks.push(`⚠️ ${escapeMarkdown(sentence)}`);
   const patches = describePatches(summary);
@@ -70,6 +73,11 @@ function codeSection(build: CodeCoverage, needsName: boolean): string {
     percentOf(branches),
   ]);
   return `${sentences.join("\n")}\n\n${folded("Code coverage", tableOf([["package", "lines", "branches"], ...rows]))}`;
+}
+
+function behaviourSection(comparison: BehaviourComparison): string {
+  const [heading, ...sentences] = describeBehaviour(comparison, namesShown).map(escapeMarkdown);
+  return [heading, "", ...sentences.map((sentence) => `- ${sentence}`)].join("\n").trim();
 }
 
 function goneList(gone: NightlySummary["gone"]): string {

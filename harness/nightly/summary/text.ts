@@ -2,6 +2,7 @@ import { dirname, join } from "node:path";
 import { plural } from "../../../model/index.ts";
 import {
   coverageFiles,
+  describeBehaviour,
   describeCode,
   describeFailure,
   describeSuspects,
@@ -35,6 +36,9 @@ const failuresMax = 3;
 /** The number of methods or packages that a sentence names without `--verbose`. */
 const namesMax = 5;
 
+/** The number of differences from the baseline that are spelled out without `--verbose`. */
+const differencesMax = 8;
+
 /** Aligns a line with the text after a mark such as "VIOLATED". */
 const indent = " ".repeat("VIOLATED  ".length);
 
@@ -51,6 +55,7 @@ export function nightlyTerminalSummary(
     about: `nightly ${summary.plan}: ${headline(summary)}`,
     next: [
       ...codeLines(summary, directory, verbose === true ? Infinity : namesMax),
+      ...behaviourLines(summary, verbose === true ? Infinity : differencesMax),
       fileLine("report", join(directory, nightlyFiles.page)),
       ...commandLines(nextCommand(summary, directory)),
     ],
@@ -74,6 +79,16 @@ function codeLines({ code = [] }: NightlySummary, directory: string, namesShown:
       ...(build.hasHtml ? [fileLine("jacoco", html)] : []),
     ];
   });
+}
+
+/**
+ *     calls:  1 difference from release 3.9.5 in blocking calls and exceptions (6 short jobs):
+ *             It now sends while it holds DataTree (changed: DataTree.serialize).
+ */
+function behaviourLines({ behaviour }: NightlySummary, differencesShown: number): readonly string[] {
+  const head = "calls:  ";
+  const sentences = behaviour === undefined ? [] : describeBehaviour(behaviour, differencesShown);
+  return sentences.flatMap((sentence, at) => wrap(at === 0 ? head : " ".repeat(head.length), sentence));
 }
 
 function adviceLines(summary: NightlySummary, failure: FailureGroup): readonly string[] {

@@ -1,5 +1,10 @@
 import { getOrCreate } from "../../../checkers/support/collections.ts";
-import { type JobResult, type Undecided, isChecked } from "../../../results/nightly/index.ts";
+import {
+  type BehaviourComparison,
+  type JobResult,
+  type Undecided,
+  isChecked,
+} from "../../../results/nightly/index.ts";
 import { dimensions } from "../../run/dimensions/index.ts";
 import { pathPrefix } from "../../run/spec-flags.ts";
 import { type Job, dimensionsOfJob, optionOfJob } from "../plan/job.ts";
@@ -42,7 +47,9 @@ export function openGoals(
 }
 
 function goalsOf(job: Job, result: JobResult): readonly Goal[] {
-  const { id, topic, overrides, retryOf } = job;
+  const { id, topic, overrides, retryOf, purpose } = job;
+  // The plan has not asked for such a job, so it owes nothing.
+  if (purpose !== undefined) return [];
   const named = (kind: Goal["kind"], ...names: readonly string[]): readonly Goal[] =>
     names.map((name) => ({ kind, name, where: topic.where }));
   if (topic.kind !== "run") return named("job", retryOf ?? id);
@@ -104,6 +111,14 @@ const words: { readonly [kind in Goal["kind"]]: (goal: OpenGoal) => string } = {
   "no patches": ({ where }) => `${where} without patches`,
   job: ({ name }) => `the job ${name}`,
 };
+
+/** The check `server-logs` may have tolerated it, for it cannot know what the baseline logs. */
+export function undecidedExceptions(comparison: BehaviourComparison | undefined): readonly Undecided[] {
+  return (comparison?.exceptions ?? []).map(({ name, jobs }) => ({
+    name: `why ${comparison!.where} often logs ${name}, unlike ${comparison!.with}`,
+    jobs,
+  }));
+}
 
 /** An open goal as the summary has it. */
 export function asUndecided(goal: OpenGoal): Undecided {

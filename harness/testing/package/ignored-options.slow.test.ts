@@ -101,6 +101,7 @@ test.each([
   ["nightly embedded", "--sources src"],
   ["nightly docker --no-coverage", "--sources src"],
   ["run register", "--coverage"],
+  ["run register", "--blocking-calls"],
   ["replay RUN", "--cluster docker"],
   ["replay TRACE --cluster embedded", "--changes"],
   ["replay TRACE", "--known-defects report"],

@@ -15,6 +15,7 @@ import { Show, useLoaded } from "../common/loading.tsx";
 import { Tabs } from "../common/tabs.tsx";
 import { Data } from "../common/text.tsx";
 import type { ViewProps } from "../common/view.ts";
+import { Behaviour } from "./behaviour.tsx";
 import { Code, CodeSentences } from "./code.tsx";
 import { Coverage } from "./coverage.tsx";
 import { Failures } from "./failures.tsx";
@@ -119,6 +120,7 @@ function Overview({ listing, parameters, nightlyRun }: TabProps): ComponentChild
         {summary?.code?.map((build) => (
           <CodeSentences key={build.folder} code={build} />
         ))}
+        {summary?.behaviour === undefined ? null : <Behaviour comparison={summary.behaviour} />}
       </div>
       <div class="matrices">
         <Matrices nightlyRun={nightlyRun} listing={listing} chosen={parameters.get("cell")} />

@@ -17,6 +17,8 @@ import { type Warning, warningOf } from "./warnings.ts";
 export interface ParsedException extends Statement {
   /** "ConnectException: Connection refused". */
   readonly briefQuote: string;
+  /** Without its package: "ConnectException". */
+  readonly className: string | undefined;
   /** Its first line, and that of the exception which it wraps. They are equal if one wraps the other. */
   readonly headline: string;
   readonly wrappedHeadline: string | undefined;
@@ -72,6 +74,7 @@ export function entryParser(patterns: readonly LogPattern[]): (entry: LogEntry) 
       ...statementOf(quote, patternOf(quote), true),
       briefQuote: briefRootCause(exception),
       endsMainThread: exception.endsMainThread,
+      className: /^(?:[\w$]+\.)*([\w$]{1,120})/.exec(exception.firstLine)?.[1],
       headline: exception.firstLine,
       wrappedHeadline: exception.causes[0],
       isConnectionRefused: rootCause(exception).includes("Connection refused"),

@@ -1,0 +1,2 @@
+export { type BlockingCall, formatFrame, parseBlockingCalls } from "./records.ts";
+export { blockingCallKinds, blockingCallRules, blockingCallsFile } from "./rules.ts";
