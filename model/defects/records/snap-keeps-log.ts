@@ -21,6 +21,8 @@ export const snapKeepsLog: ServerDefect = {
   mechanisms: [{ trigger: "snap-behind-log", symptoms: surplusTransactions }],
   explorations: [
     {
+      // Servers take both SNAPs of this path, but not its end: its schedule deposes a leader by restarting the
+      // followers, which then load the snapshot 2:0.
       release: "3.10.0",
       breaks: "SameHistory",
       states: 24,
