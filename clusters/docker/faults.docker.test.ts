@@ -11,6 +11,7 @@ import type { ServerName } from "../../model/server-names.ts";
 import type { ZnodeRequest } from "../../model/index.ts";
 import { askAnother } from "./administrator.ts";
 import { createDockerCluster, type DockerCluster } from "./docker-cluster.ts";
+import { Ensemble } from "./ensemble.ts";
 import { connectEngine } from "./engine.ts";
 import { dockerForTests } from "../testing/docker.ts";
 import {
@@ -219,10 +220,11 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults on real server
 
   test("reconfig: a request that was given up cannot commit after its fault is undone", async () => {
     const late: ZnodeRequest[] = [];
-    const connectReally = cluster.connect.bind(cluster);
+    // oxlint-disable-next-line typescript/unbound-method -- it is called with its ensemble
+    const connectReally = Ensemble.prototype.connect;
     // The spare joins. The request that removes s1 is held back, and the fault fails.
-    const spy = vi.spyOn(cluster, "connect").mockImplementation(async (options) => {
-      const result = await connectReally(options);
+    const spy = vi.spyOn(Ensemble.prototype, "connect").mockImplementation(async function (this: Ensemble, options) {
+      const result = await connectReally.call(this, options);
       if (!result.connected) return result;
       const { client } = result;
       const send = client.request.bind(client);

@@ -1,5 +1,5 @@
 import type { Arbitrary } from "fast-check";
-import type { Cluster } from "../../../clusters/index.ts";
+import type { Cluster } from "../../../clusters/cluster.ts";
 import type { Breakpoint, Json, Fault, FaultKind, ServerName } from "../../../model/index.ts";
 import type { ScheduleStep } from "../step.ts";
 
