@@ -74,6 +74,9 @@ test.each([
   let polls = 0;
   const verdict = await recoveryWith({
     awaitQuorum: failing("server-died"),
+    has(part): this is never {
+      return ["znodes", "simulation", "processes"].includes(part);
+    },
     async exited() {
       polls++;
       return exited;
