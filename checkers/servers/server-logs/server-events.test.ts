@@ -85,6 +85,8 @@ test("a server that reads a snapshot of what its leader had it truncate keeps it
   const kinds = (...texts: readonly string[]): Promise<unknown> => kindsIn(texts.map(line).join("\n"));
   const keeps = "keeps truncated transactions in its snapshot";
   expect(await kinds(order, read("1000018d4"))).toEqual(["TRUNC", keeps]);
+  expect(await kinds(order, read("200000001"))).toEqual(["TRUNC", keeps]);
+  expect(await kinds(order, read("200000000"))).toEqual(["TRUNC"]);
   expect(await kinds(order, read("1000018d0"))).toEqual(["TRUNC"]);
   expect(await kinds(order, read("100000000"), read("1000018d4"))).toEqual(["TRUNC"]);
   expect(await kinds(read("1000018d4"), order)).toEqual(["TRUNC"]);

@@ -144,7 +144,8 @@ export class ZookeeperEvents {
     if (snapshot === undefined) return;
     if (!this.loadedSnapshots.has(snapshot)) this.loadedSnapshots.set(snapshot, timeMs);
     if (this.#truncatedTo === undefined) return;
-    if (snapshot > this.#truncatedTo)
+    // One that is named for the start of an epoch has only what that epoch's quorum has committed.
+    if (snapshot > this.#truncatedTo && counterOf(snapshot) > 0)
       this.#events.add("keeps truncated transactions in its snapshot", timeMs);
     this.#truncatedTo = undefined;
   }
