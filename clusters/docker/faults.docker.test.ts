@@ -223,7 +223,10 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults on real server
     // oxlint-disable-next-line typescript/unbound-method -- it is called with its ensemble
     const connectReally = Ensemble.prototype.connect;
     // The spare joins. The request that removes s1 is held back, and the fault fails.
-    const spy = vi.spyOn(Ensemble.prototype, "connect").mockImplementation(async function (this: Ensemble, options) {
+    const spy = vi.spyOn(Ensemble.prototype, "connect").mockImplementation(async function (
+      this: Ensemble,
+      options,
+    ) {
       const result = await connectReally.call(this, options);
       if (!result.connected) return result;
       const { client } = result;
