@@ -124,7 +124,7 @@ export class LongFaults {
     const view = (): Promise<EnsembleView> => viewOf(this.#environment.context.cluster);
     if (needed === "in-quorum") {
       const away = awayForQuorum(victims, await view());
-      // A cut-off server does not even refuse a connection, so whoever waits for one is stalled.
+      // A cut-off server does not even refuse a connection, so a thread that connects to it hangs.
       return this.#takeAway(await this.#silencer(), [away], undo);
     }
     await undo();

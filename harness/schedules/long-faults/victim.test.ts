@@ -17,7 +17,7 @@ test.each([
   const length = { until: "others-serve", needed: "as-leader" } as const;
   const schedule = [
     { startMs: 1000, holdMs: 100, family: "kill", plan: { target: "one", first }, ...length },
-    // It names whoever leads then.
+    // The target of this fault shows which server leads afterwards.
     { startMs: 3000, holdMs: 100, family: "pause", plan: { target: "leader" } },
   ];
   const { manifest, history } = await performIn(results, "register", {
