@@ -12,7 +12,7 @@ import { type MutantScore, scoreMutants } from "../../nightly/mutants/score.ts";
 import { openScoreSheet } from "../../nightly/mutants/score-sheet.ts";
 import { linesOfScore, mutantsTerminalSummary } from "../../nightly/mutants/summary.ts";
 import { trialsIn, whyUnfit } from "../../nightly/mutants/trial.ts";
-import { isSmokeTest, jobsOf } from "../../nightly/plan/jobs-of-plan.ts";
+import { isSmokeTest, jobsOf, redrawJob } from "../../nightly/plan/jobs-of-plan.ts";
 import { parsePlan } from "../../nightly/plan/parse-plan.ts";
 import { formatPlan } from "../../nightly/plan/plan-file.ts";
 import type { WrittenPlan } from "../../nightly/plan/plan.ts";
@@ -48,10 +48,9 @@ export async function mutantsCommand(flags: MutantsFlags): Promise<void> {
   const { results, fresh = false } = flags;
   const sheet = await openScoreSheet({ results, name: "mutants", written, seed: flags.seed, fresh }, mutants);
   const { directory, seed } = sheet;
+  const plan = await parsePlan(written, "docker");
   // Most mutants need no fault, and telling them apart takes a run for each. So the short jobs come first.
-  const jobs = jobsOf(await parsePlan(written, "docker"), seed).toSorted(
-    (a, b) => Number(isSmokeTest(b)) - Number(isSmokeTest(a)),
-  );
+  const jobs = jobsOf(plan, seed).toSorted((a, b) => Number(isSmokeTest(b)) - Number(isSmokeTest(a)));
   printNote(`${sheet.scores.length === 0 ? "starting" : "resuming"} ${shortPath(directory)}`);
   printNote(`seed ${seed}, ${plural(mutants.length, "mutant")}, at most ${duration(time)} each`);
   for (const score of sheet.scores) showScore(score, flags);
@@ -64,6 +63,7 @@ export async function mutantsCommand(flags: MutantsFlags): Promise<void> {
       parallel: ensemblesAtOnce(await capacityOf(flags, true)),
       stop,
       tryMutants: trialsIn({ directory, command: ownCommand() }, stop),
+      withPatches: (job) => (job.overrides?.patches === "none" ? redrawJob(plan, job, {}) : undefined),
       whyUnfit,
       onScore(score) {
         sheet.add(score);

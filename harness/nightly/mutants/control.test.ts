@@ -26,6 +26,7 @@ async function night(mutants: readonly string[], servers: Servers, complaint?: s
       isComplete: hasStarted,
       fired: hasStarted ? group : [],
       threw: [],
+      hidesViolation: false,
       incidents,
       titles: incidents.map(({ title }) => title),
       knownDefects: [],
@@ -41,6 +42,7 @@ async function night(mutants: readonly string[], servers: Servers, complaint?: s
     parallel: 1,
     stop: signal,
     tryMutants: withControls(observe, signal),
+    withPatches: ({ id }) => (id === "a" ? job("patched", []) : undefined),
     whyUnfit: async () => complaint,
     onScore: (score) => scores.push(score),
   });
@@ -77,6 +79,14 @@ test("the exception of a broken rule catches nobody, and hides no other mutant",
     { mutant: "broken", caughtBy: [] },
   ]);
   expect(text[1]).toContain("a rule failed with an exception");
+});
+
+test("a violation behind a known defect gets the job again, with patches", async () => {
+  const { runs, scores } = await night(["x"], ({ id }, group) =>
+    id === "a" ? { hidesViolation: true } : { incidents: group.map((name) => incident(name)) },
+  );
+  expect(runs).toEqual(["a: x", "patched: x", "patched: stock"]);
+  expect(scores).toMatchObject([{ caughtBy: ["x check"], runs: 2 }]);
 });
 
 test("an exception is traced to the mutant whose rule has thrown it", () => {

@@ -19,7 +19,7 @@ export interface NewIncident {
 /** What one run of a job has shown. */
 export interface Observation extends Pick<
   MutantTrial,
-  "fired" | "replay" | "excusedBy" | "seconds" | "directory" | "imageIds"
+  "fired" | "hidesViolation" | "replay" | "excusedBy" | "seconds" | "directory" | "imageIds"
 > {
   /** Why the servers did not start. Undefined if they did, or if the time was up first. */
   readonly startFailure: string | undefined;
@@ -56,11 +56,12 @@ export function withControls(observe: Observe, stop: AbortSignal): TryMutants {
     const isCounted = ({ title }: NewIncident): boolean =>
       discounts.every(({ incident }) => incident !== title);
     const counted = isSuspect ? seen.incidents.filter(isCounted) : [];
-    const { threw, replay, excusedBy, seconds, directory, imageIds, startFailure } = seen;
+    const { threw, hidesViolation, replay, excusedBy, seconds, directory, imageIds, startFailure } = seen;
     // The others need the job again, without the mutant whose exception may have hidden them.
     const isSpoiled = threw.length > 0 && seen.incidents.length > 0;
     return {
       fired: mutants.filter((file) => seen.fired.includes(file) || threw.includes(file)),
+      hidesViolation,
       replay,
       excusedBy,
       seconds,

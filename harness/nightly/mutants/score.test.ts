@@ -146,6 +146,7 @@ async function scored(mutants: readonly string[], timeMs: number, replayed?: str
           imageIds: [],
           fired,
           hasFailed,
+          hidesViolation: false,
           replay,
           caughtBy: hasFailed ? [id] : [],
           seconds: 1,
@@ -192,6 +193,7 @@ test("says that a mutant took effect, even if it did so only in a group that fai
     tryMutants: async (_, group) => ({
       ...caught,
       imageIds: [],
+      hidesViolation: false,
       hasFailed: group.length > 1,
       fired: group.length > 1 ? group : [],
     }),

@@ -57,6 +57,8 @@ export interface MutantTrial extends Pick<
   readonly fired: readonly string[];
   /** True if the job was violated, or could not do its work. One mutant may then have hidden another. */
   readonly hasFailed: boolean;
+  /** True if it has a violation that is not checked, because it follows a known defect. */
+  readonly hidesViolation: boolean;
   /** The job that repeats this run's faults, if the seed does not. */
   readonly replay?: Job | undefined;
   /** Present if the servers did not start, in several attempts. */
@@ -83,6 +85,8 @@ export interface ScoringOptions {
   readonly parallel: number;
   readonly stop: AbortSignal;
   readonly tryMutants: TryMutants;
+  /** For a job without patches: the same with them. */
+  withPatches?(job: Job): Job | undefined;
   /** Why a mutant's rules fit none of these images; undefined if they fit one. */
   whyUnfit(mutant: string, imageIds: readonly string[]): Promise<string | undefined>;
   /** Gets each score when it is final. */
@@ -157,7 +161,16 @@ class Scoring {
     for (const file of countsFor) this.#count(file, trial);
     // A failure cuts a search for failpoints short. So once its cause is clear, the others get a whole one.
     const nextReplay = countsFor.length > 0 ? undefined : (trial.replay ?? replay);
-    return again.map((part) => ({ job, replay: nextReplay, group: part }));
+    const parts = again.map((part) => ({ job, replay: nextReplay, group: part }));
+    return trial.hidesViolation ? [...parts, ...this.#patchedAttempt(job, countsFor)] : parts;
+  }
+
+  /** With patches, the job shows whether the known defect has caused what followed it. */
+  #patchedAttempt(unpatched: Job, files: readonly string[]): readonly Attempt[] {
+    const job = this.#options.withPatches?.(unpatched);
+    if (job === undefined) return [];
+    const group = this.withTimeFor(job).filter((file) => files.includes(file));
+    return group.length === 0 ? [] : [{ job, group }];
   }
 
   /** A job that the machine could not start costs its mutants no time. */

@@ -47,6 +47,7 @@ function observerIn(environment: JobEnvironment, stop: AbortSignal): Observe {
       isComplete: run !== undefined && result.status === "done",
       fired: run === undefined ? [] : firedIn(run, mutants),
       threw: run === undefined ? [] : threwIn(run, mutants),
+      hidesViolation: verdicts.some(({ verdict, isUnchecked }) => verdict === "violated" && isUnchecked),
       replay: run && replayOf(ordinary, run),
       incidents: run === undefined ? [] : newIncidents(result.failed, verdicts),
       knownDefects: verdicts.flatMap(({ issues = [] }) => issues.map(({ issue }) => issue)),
