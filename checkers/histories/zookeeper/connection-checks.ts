@@ -5,6 +5,7 @@ import { beginCheck, declared } from "../../verdicts/checks/index.ts";
 import { conclude } from "../../verdicts/conclude.ts";
 import type { Event } from "../../../model/history/index.ts";
 import { parseSessionEvent } from "../../../model/sequential/znodes/index.ts";
+import { epochOf } from "../../../model/zxid.ts";
 import { plural } from "../../../model/plural.ts";
 
 /**
@@ -61,13 +62,17 @@ export function checkSessionPasswords(events: readonly Event[]): readonly Verdic
   return attempts.length === 0 ? [] : [guarantee.verdict("servers refuse wrong passwords", "handshakes")];
 }
 
+/** A connection to a server without a leader, and the last epoch that its client had seen. */
+type Acceptance = { readonly observation: BrokenGuarantee; readonly epoch: number };
+
 /**
  * Finds global sessions that a server in read-only mode has accepted. Such a server has no leader. So the
  * leader does not hear of these sessions, and expires them while their clients are connected.
  *
  * Even 3.9.6 accepts a session that it does not know (the defect `expired-session`). So a connection counts
  * only if the server must have known its session: the client had seen a zxid, and a server with a leader
- * resumed the session later, which shows that it had not ended.
+ * resumed the session later, which shows that it had not ended. Even then, the server may have logged an end
+ * that the next leader dropped. Only a later response of the same epoch rules that out.
  *
  * A refusal leaves no trace in a history, so no case can show that the guarantee was kept. Without a
  * violation, the check is not exercised.
@@ -76,23 +81,35 @@ export function checkReadOnlyMode(events: readonly Event[]): readonly Verdict[] 
   let acceptedCount = 0;
   const observations: BrokenGuarantee[] = [];
   // By session: the connections that count once a server with a leader resumes that session.
-  const awaitingResume = new Map<string, BrokenGuarantee[]>();
+  const awaitingResume = new Map<string, Acceptance[]>();
+  // By session: those that await its first response from that server.
+  const awaitingResponse = new Map<string, Acceptance[]>();
+  const observe = (session: string, epochNow?: number): void => {
+    for (const { observation, epoch } of awaitingResponse.get(session) ?? [])
+      observations.push(epoch === epochNow ? observation : { ...observation, doubt: "dropped-end" });
+    awaitingResponse.delete(session);
+  };
   for (const event of events) {
+    if (event.type === "ok" && event.session !== undefined && (event.zxid ?? 0) > 0)
+      observe(event.session, epochOf(event.zxid!));
     const sessionEvent = parseSessionEvent(event);
     if (sessionEvent?.f !== "connect") continue;
     const { session, server, withoutLeader, lastZxidSeen } = sessionEvent;
     if (withoutLeader === true) {
       acceptedCount++;
+      observe(session);
       const observation = { kind: "leaderless-session", details: { server, session }, at: event } as const;
-      if (lastZxidSeen > 0) appendTo(awaitingResume, session, observation);
+      if (lastZxidSeen > 0) appendTo(awaitingResume, session, { observation, epoch: epochOf(lastZxidSeen) });
     } else {
-      observations.push(...(awaitingResume.get(session) ?? []));
+      for (const each of awaitingResume.get(session) ?? []) appendTo(awaitingResponse, session, each);
       awaitingResume.delete(session);
     }
   }
+  for (const session of awaitingResponse.keys()) observe(session);
   if (acceptedCount === 0) return [];
 
-  observations.sort((a, b) => a.at!.index - b.at!.index);
+  const isDoubtful = ({ doubt }: BrokenGuarantee): number => Number(doubt !== undefined);
+  observations.sort((a, b) => isDoubtful(a) - isDoubtful(b) || a.at!.index - b.at!.index);
   return [
     conclude({
       name: "read-only-mode",
@@ -102,7 +119,11 @@ export function checkReadOnlyMode(events: readonly Event[]): readonly Verdict[] 
       covered: observations.length,
       findings: observations.map(toFinding),
       coverage: { examined: observations.length, skipped: acceptedCount - observations.length },
-      counts: { checked: 0, violations: observations.length, "accepted without a leader": acceptedCount },
+      counts: {
+        checked: 0,
+        violations: observations.filter((each) => !isDoubtful(each)).length,
+        "accepted without a leader": acceptedCount,
+      },
     }),
   ];
 }

@@ -20,7 +20,16 @@ test("only a server without a leader must refuse a global session", () => {
     { verdict: "holds", vacuous: true, coverage: { examined: 0, skipped: 1 } },
   ]);
   history.add(sessionEventDraft({ ...connect, server: "s1" }));
-  expect(checkReadOnlyMode(history.events)).toMatchObject([
+  const answered = (zxid: number) => [
+    ...history.events,
+    { index: 3, time: 9, process: 0, type: "ok" as const, f: "exists", value: {}, session: "0x1", zxid },
+  ];
+  // Seen on 3.10.0: s2 had led, and had expired the session alone.
+  for (const events of [history.events, answered(2 ** 32 + 1)])
+    expect(checkReadOnlyMode(events)).toMatchObject([
+      { verdict: "unknown", detail: expect.stringContaining("which the next leader dropped") },
+    ]);
+  expect(checkReadOnlyMode(answered(8))).toMatchObject([
     {
       verdict: "violated",
       findings: [{ kind: "leaderless-session", blame: { all: ["s2"] }, session: "0x1", events: [1] }],

@@ -101,7 +101,9 @@ export const zookeeperCases: CoverCases = {
   ),
   "read-only-mode": {
     verdict: "violated",
-    trial: script("c1 create /a x; c1 connects s2 leaderless; +c1 connects s1", { allFaults: true }),
+    trial: script("c1 create /a x; c1 connects s2 leaderless; +c1 connects s1; +c1 exists /a", {
+      allFaults: true,
+    }),
   },
   "one-epoch": script("c1 create /a x; +elect; c2 setData /a y"),
   "wire-protocol": connection({ wire: true }),
