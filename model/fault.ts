@@ -138,6 +138,8 @@ export interface FaultTraits {
   readonly awaitsLogWrite?: true;
   /** The times in the server's log and transactions are false. */
   readonly setsWallClock?: true;
+  /** It hits some of a server's messages, threads or timers. So writes can flow while pings do not. */
+  readonly isSelective?: true;
   /** Only the embedded ensemble can inject it. */
   readonly isSimulated?: true;
   /**
@@ -220,9 +222,30 @@ const traits: { readonly [K in FaultKind]: TraitsOf<K> } = {
     step: "plain",
     seversLinks: true,
   },
-  hold: { hits: "links", process: "runs", disk: "intact", needs: "zookeeper", step: "own" },
-  "hold-thread": { hits: "servers", process: "runs", disk: "intact", needs: "threads", step: "own" },
-  breakpoint: { hits: "servers", process: "runs", disk: "intact", needs: "threads", step: "own" },
+  hold: {
+    hits: "links",
+    process: "runs",
+    disk: "intact",
+    needs: "zookeeper",
+    step: "own",
+    isSelective: true,
+  },
+  "hold-thread": {
+    hits: "servers",
+    process: "runs",
+    disk: "intact",
+    needs: "threads",
+    step: "own",
+    isSelective: true,
+  },
+  breakpoint: {
+    hits: "servers",
+    process: "runs",
+    disk: "intact",
+    needs: "threads",
+    step: "own",
+    isSelective: true,
+  },
   kill: { hits: "servers", process: "killed", disk: "intact", needs: "nothing", step: "plain" },
   stop: { hits: "servers", process: "stopped", disk: "intact", needs: "nothing", step: "plain" },
   move: {
@@ -291,6 +314,7 @@ const traits: { readonly [K in FaultKind]: TraitsOf<K> } = {
     disk: "intact",
     needs: "zookeeper",
     step: { is: "percentage", word: "to", usual: 150, range: [10, 1000], fields: (rate) => ({ rate }) },
+    isSelective: true,
     isSimulated: true,
   },
   "rolling-restart": {

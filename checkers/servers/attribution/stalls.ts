@@ -41,7 +41,8 @@ export function stallIn(
 export function accountsFor(stall: Stall, finding: Finding, facts: Facts): boolean {
   const { timeNs = endOfTime, events } = finding;
   // Followers report their sessions only in answer to a ping. A client hears of an expiry a little later.
-  if (finding.kind === "early-expiry") return timeNs <= stall.untilNs + stallNsMin;
+  if (finding.kind === "early-expiry" || finding.kind === "live-session-expired")
+    return timeNs <= stall.untilNs + stallNsMin;
   if (finding.kind !== "unavailable") {
     // Beside a leader that cannot resign, all servers have a role, and the finding blames none of them.
     const blamed = blamedServers(finding.blame);

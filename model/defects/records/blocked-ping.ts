@@ -9,7 +9,7 @@ export const blockedPing: ServerDefect = {
   needs: "sslQuorum, a silent learner that owes an ACK, and more proposals than the socket's buffer holds",
   seenOn: ["3.10.0"],
   tried:
-    "With `quorum-tls,small-buffers,bulk-data`, a leader stopped pinging for as long as one follower was cut off, and the sessions of the other one expired. `session-lease` tolerates expiries near a fault, so no check failed. With the patch, one such run kept those sessions.",
+    "With `quorum-tls,small-buffers,bulk-data`, a leader stopped pinging for as long as one follower was cut off, and the sessions of the other one expired. With the patch, one such run kept those sessions.",
   method: "LearnerHandler.closeSocket",
   since: ["3.5.5"],
   fixedIn: [],
@@ -17,5 +17,10 @@ export const blockedPing: ServerDefect = {
   reportedAs:
     "ZOOKEEPER-3774 describes pings that wait for a slow close. It added `leader.closeSocketAsync` in 3.7.0, which is off by default.",
   patch: { rules: "blocked-ping", does: "a leader closes the TCP connection before the TLS on it" },
-  mechanisms: [{ trigger: "leader-blocked-in-close", symptoms: [...tlsStallSymptoms, "early-expiry"] }],
+  mechanisms: [
+    {
+      trigger: "leader-blocked-in-close",
+      symptoms: [...tlsStallSymptoms, "early-expiry", "live-session-expired"],
+    },
+  ],
 };

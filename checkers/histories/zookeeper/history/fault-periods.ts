@@ -1,15 +1,18 @@
+import { type FaultKind, traitsOf } from "../../../../model/fault.ts";
 import { type Event, faultEvents } from "../../../../model/history/index.ts";
+
+type Period = { readonly kind: FaultKind; readonly beginNs: number; readonly endNs: number };
 
 /** When the faults of a history were in force. */
 export class FaultPeriods {
-  readonly #periods: readonly { readonly beginNs: number; readonly endNs: number }[];
+  readonly #periods: readonly Period[];
 
   constructor(events: readonly Event[]) {
     const all = faultEvents(events);
     this.#periods = all.flatMap(({ id, fault, time }) => {
       if (fault === undefined) return [];
       const end = all.find((event) => event.id === id && ["undone", "skipped"].includes(event.action));
-      return [{ beginNs: time, endNs: end?.time ?? Infinity }];
+      return [{ kind: fault.kind, beginNs: time, endNs: end?.time ?? Infinity }];
     });
   }
 
@@ -23,7 +26,12 @@ export class FaultPeriods {
   }
 
   overlap(fromNs: number, toNs: number): boolean {
-    return this.#periods.some(({ beginNs, endNs }) => beginNs <= toNs && endNs >= fromNs);
+    return this.#periods.some((period) => overlaps(period, fromNs, toNs));
+  }
+
+  /** The same for the faults that hit only some of a server's messages, threads or timers. */
+  selectiveOverlap(fromNs: number, toNs: number): boolean {
+    return this.#periods.some((each) => traitsOf(each.kind).isSelective && overlaps(each, fromNs, toNs));
   }
 
   /** When this much time without a fault has passed since `fromNs`; Infinity if a fault never ends. */
@@ -39,4 +47,8 @@ export class FaultPeriods {
     }
     return nowNs + leftNs;
   }
+}
+
+function overlaps({ beginNs, endNs }: Period, fromNs: number, toNs: number): boolean {
+  return beginNs <= toNs && endNs >= fromNs;
 }

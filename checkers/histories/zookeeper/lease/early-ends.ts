@@ -23,7 +23,8 @@ import { Closes, expirySlackMsDefault } from "./closes.ts";
  *   have been cut off from its leader.
  *
  * A recorded fault explains the last two. A follower reports its sessions only with its next ping, which a
- * fault can prevent. And a deposed leader extends a session that the new one expires (seen on 3.9.5).
+ * fault can prevent. And a deposed leader extends a session that the new one expires (seen on 3.9.5). But a
+ * fault explains nothing if writes flowed through the session's server all along, and pings with them.
  */
 
 /** A session that has ended without being closed. */
@@ -159,11 +160,15 @@ export class EarlyEnds {
     const [first, last] = [recent[0], recent.at(-1)];
     if (first === undefined || last === undefined) return undefined;
     // The timeout before the first request must be free of faults, too.
-    if (this.#history.faults.overlap(seenNs - 2 * timeoutMs * nsPerMs, seenNs))
-      return this.#leaveUnjudged(end, "expiries near faults");
+    const { faults } = this.#history;
+    const fromNs = seenNs - 2 * timeoutMs * nsPerMs;
+    const isNearFault = faults.overlap(fromNs, seenNs);
+    const mayHaveStalled = isNearFault || this.#options.hasAllFaults !== true;
+    const write = faults.selectiveOverlap(fromNs, seenNs)
+      ? undefined
+      : this.#findContact(end, mayHaveStalled);
 
     const at = this.#refer(seenAt);
-    const write = this.#findContact(end);
     if (write !== undefined) {
       const afterNs = this.#msBetween(first.invokedAt, seenAt) * nsPerMs;
       return {
@@ -178,6 +183,8 @@ export class EarlyEnds {
         with: [this.#refer(first.index), write.reply, this.#refer(last.index)],
       };
     }
+
+    if (isNearFault) return this.#leaveUnjudged(end, "expiries near faults");
 
     // The server served the request some time after it was sent, so this can only overstate the silence.
     const afterMs = this.#msBetween(last.invokedAt, seenAt);
@@ -197,11 +204,12 @@ export class EarlyEnds {
    * ticks. So the write must have gone through the session's server a quarter of the timeout later, or more.
    * And the session must have been served after it, all in one epoch.
    *
-   * If faults may be missing from the history, the leader or the link may have stood still until that write.
-   * Then it must come half a timeout later, and the server must have applied transactions all that time.
+   * Near a fault, or if faults may be missing from the history, the leader or the link may have stood still
+   * until that write. Then it must come half a timeout later and be quick, and the server must have applied
+   * transactions all that time.
    */
-  #findContact({ session, recent, timeoutMs }: SessionEnd): ZnodeCall | undefined {
-    const { isWhole, hasAllFaults = false } = this.#options;
+  #findContact({ session, recent, timeoutMs }: SessionEnd, mayHaveStalled: boolean): ZnodeCall | undefined {
+    const { isWhole } = this.#options;
     const [first, last] = [recent[0]!, recent.at(-1)!];
     const isThere = ({ server, zxid }: ZnodeCall | OtherResponse): boolean =>
       server === first.server && epochOf(zxid) === epochOf(first.zxid);
@@ -213,10 +221,18 @@ export class EarlyEnds {
     const pingMs = timeoutMs / 4;
     let newest = first;
     for (const call of answered.slice(after(first.index), after(last.invokedAt)).filter(isThere)) {
-      if (!hasAllFaults && this.#msBetween(newest.index, call.completedAt) > pingMs) return undefined;
+      if (mayHaveStalled && this.#msBetween(newest.index, call.completedAt) > pingMs) return undefined;
       if (call.zxid > newest.zxid) newest = responseOf(call);
-      const isLateEnough = this.#msBetween(first.index, call.invokedAt) >= (hasAllFaults ? 1 : 2) * pingMs;
-      if (isLateEnough && call.hasOwnZxid && call.outcome === "ok" && call.op !== "closeSession") return call;
+      const isLateEnough = this.#msBetween(first.index, call.invokedAt) >= (mayHaveStalled ? 2 : 1) * pingMs;
+      const isQuickEnough = !mayHaveStalled || this.#msBetween(call.invokedAt, call.completedAt) <= pingMs;
+      if (
+        isLateEnough &&
+        isQuickEnough &&
+        call.hasOwnZxid &&
+        call.outcome === "ok" &&
+        call.op !== "closeSession"
+      )
+        return call;
     }
     return undefined;
   }

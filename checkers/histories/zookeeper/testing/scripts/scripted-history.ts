@@ -61,6 +61,10 @@ export class ScriptedHistory {
     else if (first === "collect") this.ensemble.commit("0x0", { type: "deleteContainer", path: rest[0]! });
     else if (first === "pause")
       this.#record(faultEventDraft({ ...fault, action: "apply", fault: { kind: "pause", servers: rest } }));
+    else if (first === "hold-thread")
+      this.#record(
+        faultEventDraft({ ...fault, action: "apply", fault: { kind: first, servers: rest, thread: "main" } }),
+      );
     else if (first === "resume") this.#record(faultEventDraft({ ...fault, action: "undone" }));
     else if (/^s\d$/.test(first)) this.#recordFact(first, rest);
     else

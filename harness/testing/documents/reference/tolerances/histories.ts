@@ -55,7 +55,8 @@ export const historyTolerances: Record<HistoryTolerance, ToleranceRow> = {
   "expiries near faults": {
     checks: "session-lease",
     reason: "A fault can keep the leader from hearing of a session.",
-    bound: "two session timeouts after the fault was undone",
+    bound:
+      "two session timeouts after the fault was undone; not if writes flowed through the session's server all along",
     tests: rules("leases-in-runs", "a fault within two timeouts is an excuse, and a later one is not"),
     inPieces: "instant",
   },
