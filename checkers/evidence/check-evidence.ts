@@ -128,7 +128,7 @@ export function failedCheck(name: string, error: unknown): Verdict {
 
 /** Known defects are blamed only now, because a finding of one check can explain those of another. */
 function concludeAll(
-  evidence: Evidence,
+  evidence: CompleteEvidence,
   found: Found,
   attributing: typeof attribution | undefined,
 ): Conclusion {
@@ -144,8 +144,14 @@ function concludeAll(
   return { ...found, outcome: outcomeOf(verdicts), verdicts };
 }
 
-/** Nobody gives a variant or names an election for any other reason than to have it tested. */
-function impliedPurposes({ election }: Evidence): readonly Purpose[] {
-  const ofElection = { checks: ["OneLeader"], advice: "run a second copy of the application" };
-  return [{ checks: ["VariantDeparts"] }, ...(election === undefined ? [] : [ofElection])];
+/** Nobody gives a variant, a probe or an election for any other reason than to have it tested. */
+function impliedPurposes({ leaders, probes }: CompleteEvidence): readonly Purpose[] {
+  const advice =
+    probes === undefined
+      ? "run a second copy of the application"
+      : "use faults that depose the leader, or a longer --fault-length";
+  return [
+    { checks: ["VariantDeparts"] },
+    ...(leaders === undefined ? [] : [{ checks: ["OneLeader"], advice }]),
+  ];
 }

@@ -3,11 +3,13 @@ import {
   parseServiceFact,
   parseSessionEvent,
 } from "../../model/sequential/znodes/index.ts";
+import { applicationPlanOf } from "../../model/recipes/index.ts";
 import { type CheckName, declared } from "../verdicts/checks/index.ts";
 import { conclude } from "../verdicts/conclude.ts";
 import type { Verdict } from "../verdicts/verdict.ts";
 import type { Evidence, EvidenceKinds } from "./evidence.ts";
 import type { HistorySource } from "./history-source.ts";
+import { present } from "./missing.ts";
 
 /** With the evidence that a history has in its own events, by whichever route it comes. */
 export interface AllEvidenceKinds extends EvidenceKinds {
@@ -15,17 +17,30 @@ export interface AllEvidenceKinds extends EvidenceKinds {
   readonly timeouts: EnsembleTimeouts;
   /** A client has called the admin server. */
   readonly adminCommands: true;
+  /** What shows who leads in an application: its probes, its traffic, or both. */
+  readonly leaders: { readonly isProbed: boolean; readonly election: EvidenceKinds["election"] | undefined };
+  /** The user has given a probe. */
+  readonly probes: true;
+  readonly verifyCommand: true;
 }
 
 export type Kind = keyof AllEvidenceKinds;
 
 /** The kinds of evidence that a history's reports supply. */
-export function evidenceInReports({ history: { reports }, wire }: Evidence): Partial<AllEvidenceKinds> {
+export function evidenceInReports(evidence: Evidence): Partial<AllEvidenceKinds> {
+  const { wire } = evidence;
+  const { reports } = evidence.history;
+  const plan = applicationPlanOf(reports);
+  const leaders = { isProbed: plan?.hasProbe === true, election: present(evidence.election) };
   const timeouts = reports.map(parseServiceFact).find((fact) => fact?.f === "timeouts");
   const hasBreach = (): boolean =>
     reports.map(parseSessionEvent).some((event) => event?.f === "disconnect" && event.breach !== undefined);
   return {
     ...(timeouts && { timeouts }),
+    ...(plan && { startedApplication: true }),
+    ...((leaders.isProbed || leaders.election !== undefined) && { leaders }),
+    ...(leaders.isProbed && { probes: true }),
+    ...(plan?.hasVerify === true && { verifyCommand: true }),
     ...(wire === undefined && hasBreach() && { wire: true }),
     ...(reports.some(({ f }) => f === "admin-command") && { adminCommands: true }),
   };
@@ -106,14 +121,27 @@ export const checkTable: readonly Row[] = [
       covered: Number(hasDeparted),
     }),
   ),
-  row(["OneLeader"], ["election"], applications, (code, { calls }, { election }) =>
-    code.checkElection(calls, election),
+  row(["OneLeader"], ["leaders"], applications, (code, history, { leaders: { isProbed, election } }) => {
+    const inferred = election === undefined ? [] : [code.checkElection(history.calls, election)].flat();
+    if (!isProbed) return inferred;
+    // The traffic may show two owners where the probes show none.
+    const failed = inferred.find(({ name, verdict }) => name === "OneLeader" && verdict === "violated");
+    const probed = code.checkProbedLeaders(history.reports);
+    const leaders = probed.verdict === "violated" ? probed : (failed ?? probed);
+    return [leaders, ...inferred.filter(({ name }) => name !== "OneLeader")];
+  }),
+  row(["SomebodyWillLead"], ["probes"], applications, (code, { reports }) =>
+    code.checkLeaderReturns(reports),
   ),
+  row(["verify"], ["verifyCommand"], applications, (code, { reports }) => code.checkVerification(reports)),
   row(zookeeperGuarantees, ["requests"], zookeeper, (code, { calls }, { requests }) =>
     code.analyzeZookeeper(calls, requests),
   ),
   row(["application"], ["startedApplication"], applications, (code, { reports }) =>
-    code.checkApplication(reports),
+    code.checkNodeExits(reports),
+  ),
+  row(["nodes-return"], ["startedApplication"], applications, (code, { reports }) =>
+    code.checkNodesReturn(reports),
   ),
   row(["relay"], ["application"], applications, (code, { reports }) => code.checkRelay(reports)),
   row(["session-lease"], ["programs", "allFaults"], zookeeper, (code, { calls }) =>
@@ -166,7 +194,10 @@ export const checkTable: readonly Row[] = [
 export const occasionalChecks: ReadonlySet<CheckName> = new Set([
   "VariantDeparts",
   "OneLeader",
+  "SomebodyWillLead",
+  "verify",
   "application",
+  "nodes-return",
   "relay",
   "repairs",
 ]);

@@ -12,7 +12,13 @@ export { imageOfSystem } from "./images/system-image.ts";
 export { livenessOf, type Owner, ownerSchema, thisOwner } from "./owner.ts";
 export { copyJars } from "./images/maven.ts";
 export { lastErrors, type ProgressListener, runTool } from "../host-tools/tool.ts";
-export { prepareProgramImage, startProgramContainer } from "./program-container.ts";
+export {
+  type ProgramContainer,
+  type ProgramNetwork,
+  createProgramContainer,
+  createProgramNetwork,
+  prepareProgramImage,
+} from "./program-container.ts";
 export { sweep, type Swept } from "./undo-killed-runs.ts";
 
 export { ownStores, parseSettings } from "./configuration.ts";

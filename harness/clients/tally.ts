@@ -34,6 +34,8 @@ export class HistoryTally {
   responses = 0;
   hasWatchEvents = false;
   hasClockFaults = false;
+  /** Infinity until a fault begins. */
+  firstFaultNs: number = Infinity;
   readonly #clients: number;
   readonly #hasPrograms: boolean;
   /** "client-0" and so on: the processes under which the history records what programs were asked to do. */
@@ -65,6 +67,7 @@ export class HistoryTally {
   #addFaultEvent(event: Event): void {
     const change = parseFaultEvent(event);
     if (change === undefined) return;
+    if (change.action === "apply") this.firstFaultNs = Math.min(this.firstFaultNs, event.time);
     this.hasClockFaults ||= change.fault !== undefined && traitsOf(change.fault.kind).setsWallClock === true;
     if (change.action === "undone" || change.action === "skipped") this.activeFaults.delete(change.id);
     else if (change.fault !== undefined) this.activeFaults.set(change.id, change.fault);

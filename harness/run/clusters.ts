@@ -1,3 +1,4 @@
+import { hasApplication } from "../../results/index.ts";
 import {
   type Cluster,
   ConnectedCluster,
@@ -51,7 +52,7 @@ export async function makeCluster(
     // A variant can also be a bug of the workload's clients, which does not concern the servers.
     const options = { seed, servers, observers, ...(isServerVariant(variant) ? { variant } : {}) };
     // Other processes can reach the embedded ensemble only through real ports. Port 0 takes free ones.
-    const needsPorts = spec.program !== undefined || spec.app !== undefined;
+    const needsPorts = spec.program !== undefined || hasApplication(spec);
     return needsPorts ? new ServedCluster({ ...options, port: 0 }) : new EmbeddedCluster(options);
   }
 

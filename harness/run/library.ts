@@ -14,6 +14,7 @@ import type { RunOptions } from "./spec.ts";
 
 /** A run as a program asks for it: the options of `zabcheck run`, with a workload or its name. */
 export interface RunRequest extends RunOptions {
+  /** "app" if the clients are `nodes` or `app`. Any other workload of yours then only adds its checks. */
   readonly workload: string | Workload;
   /** The parent folder of all runs; "zabcheck-results" by default. */
   readonly results?: string;

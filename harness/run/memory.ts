@@ -1,4 +1,5 @@
 import { statSync } from "node:fs";
+import { hasApplication, nodeNamesOf } from "../../results/index.ts";
 import { sumBy } from "../../checkers/support/collections.ts";
 import { InputError, formatCount } from "../../model/index.ts";
 import type { RunDirectory } from "../../results/index.ts";
@@ -46,8 +47,8 @@ function availableHeapBytes(): number {
 /** The most heap that a run may need; 0 if the user has chosen its size. */
 export function heapBytesMax(spec: RunSpec): number {
   if (chosenHeapBytes() !== undefined) return 0;
-  const { workload, rate, time, app, servers = 0, observers = 0 } = spec;
-  const hasOwnRate = hasPrograms(spec) || app !== undefined || rate === 0;
+  const { workload, rate, time, servers = 0, observers = 0 } = spec;
+  const hasOwnRate = hasPrograms(spec) || nodeNamesOf(spec).length > 0 || rate === 0;
   const requestsPerSecond = hasOwnRate ? ownRateMax : rate * factorOf(workload);
   const fileBytes = ((requestsPerSecond * time) / 1000 + weightOfLoads(spec)) * fileBytesPerOperation;
   return baseBytes + fileBytes * heapPerByte(servers + observers);
@@ -64,10 +65,10 @@ function factorOf(workload: string): number {
 
 /** Throws InputError, with a rate and a time that fit, if the check of this run would not fit into memory. */
 export function requireMemory(spec: RunSpec, schedule: Schedule | undefined): void {
-  const { rate, time, workload, servers = 0, observers = 0 } = spec;
+  const { rate, time, servers = 0, observers = 0 } = spec;
   // The number of operations is unknown if programs choose their own rate, or if the step `end` decides how
   // long the run takes. `isMemoryFull` guards such runs while they work.
-  const hasOwnRate = hasPrograms(spec) || workload === "app";
+  const hasOwnRate = hasPrograms(spec) || hasApplication(spec);
   const hasOwnEnd = schedule?.steps.some((step) => step.do === "end") === true;
   if (hasOwnRate || hasOwnEnd) return;
 

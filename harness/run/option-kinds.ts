@@ -12,7 +12,7 @@ import { formatDuration, oneOf, parseZnodePath, parseDurationMs } from "../io/te
  */
 export interface RunOption<Value, Written = NonNullable<Value>> {
   /** The heading in `--help`. */
-  readonly group: "Faults" | "Clients" | "Servers" | "Your own ensemble" | "Evidence";
+  readonly group: "Faults" | "Clients" | "Your system" | "Servers" | "Your own ensemble" | "Evidence";
   /** The name of its value in `--help`; absent for a switch. */
   readonly placeholder?: string;
   readonly help: string;
@@ -112,6 +112,34 @@ export const assignments: Kind<Assignments<string>, Assignments<string | number 
     return { ...before, [given.slice(0, index)]: given.slice(index + 1) };
   },
 };
+
+/** These name something else in schedules, or in a run's directory. */
+const reservedNames = ["leader", "all", "app", "verify"];
+
+/** A text for each of some nodes: `n1,n2=text`. */
+export function byNode(placeholder: string): Kind<Assignments<string>> {
+  const isName = (name: string): boolean => /^[a-z][\w-]{0,31}$/i.test(name) && !reservedNames.includes(name);
+  return {
+    placeholder: `names=${placeholder}`,
+    schema: z
+      .record(z.string(), z.string().regex(/\S/, `expected names=${placeholder}`))
+      .refine((texts) => Object.keys(texts).length > 0, "expected at least one node")
+      .refine(
+        (texts) => Object.keys(texts).every(isName),
+        `expected names of up to 32 letters, digits and hyphens, such as n1, but not ${reservedNames.join(", ")}`,
+      ),
+    write: identity,
+    fromText(given, before = {}) {
+      const [, list, value] = /^([^=]+)=(.*)$/s.exec(given) ?? [];
+      if (list === undefined) throw new InvalidArgumentError(`expected names=${placeholder}`);
+      const entries = [...Object.entries(before), ...list.split(",").map((name) => [name.trim(), value])];
+      const texts: unknown = Object.fromEntries(entries);
+      if (Object.keys(texts as object).length < entries.length)
+        throw new InvalidArgumentError("a node is named twice");
+      return texts;
+    },
+  };
+}
 
 /**
  * A list, or a file with it. It is written as the list, because the file may change before the run is

@@ -37,7 +37,7 @@ const clusterWords: { readonly [kind in Cluster["kind"]]: string } = {
 export function parseRunSpec(
   workload: string | undefined,
   options: unknown,
-  spell: (name: string) => string = flagOf,
+  spell: (name: string) => string = flagOfOption,
 ): RunSpec {
   const parsed = givenSchema.safeParse(options);
   if (!parsed.success)
@@ -121,7 +121,10 @@ export function refuseRedacted(options: { readonly [name: string]: unknown }): v
     );
 }
 
-/** The flag of an option. `options` is a plural as a key, but each flag sets one. */
-export function flagOfOption(name: RunOptionName): string {
-  return name === "options" ? "--option" : flagOf(name);
+/** These are plurals as keys, but each flag sets one. */
+const plurals: readonly string[] = ["options", "nodes", "nodeImages"];
+
+/** The flag of an option. */
+export function flagOfOption(name: string): string {
+  return flagOf(plurals.includes(name) ? name.slice(0, -1) : name);
 }

@@ -1,5 +1,6 @@
 import { serverVariants, systems } from "../../clusters/index.ts";
 import { InputError, addVariant } from "../../model/index.ts";
+import { hasApplication } from "../../results/index.ts";
 import { lookUpByName } from "../io/terminal/named.ts";
 import { hintOfNames, isModule } from "../io/terminal/names.ts";
 import { api, harmfulApiOptions } from "../workloads/api.ts";
@@ -8,6 +9,7 @@ import { withApplication } from "../workloads/with-application.ts";
 import { withPrograms } from "../workloads/with-programs.ts";
 import type { Workload } from "../workloads/workload.ts";
 import { isServerVariant } from "./clusters.ts";
+import { nodesOf } from "./prepare-nodes.ts";
 import { parseListen } from "./connected.ts";
 import { type RunSpec, clusterKindOf, hasPrograms, onlyRecords } from "./spec.ts";
 
@@ -20,18 +22,24 @@ export function prepareClients(
   workload: Workload,
   {
     isDirected = false,
+    splitsPackets = false,
     note = () => {},
-  }: { readonly isDirected?: boolean; readonly note?: (line: string) => void } = {},
+  }: {
+    readonly isDirected?: boolean;
+    readonly splitsPackets?: boolean;
+    readonly note?: (line: string) => void;
+  } = {},
 ): PreparedWorkload {
   const { variant, options } = spec;
   const clientVariants = hasPrograms(spec) ? [] : (workload.variants ?? []);
   requireKnownVariant(spec, clientVariants);
   if (spec.connect !== undefined) requireHarmless(spec, workload);
 
-  if (spec.workload === "app") {
-    const program = spec.app === undefined ? undefined : { command: spec.app, image: spec.programImage };
+  if (hasApplication(spec)) {
+    const { probe, verify, election } = spec;
     const listen = spec.listen === undefined ? undefined : parseListen(spec.listen, spec.connect!);
-    return withApplication({ program, listen, isOnOwnEnsemble: onlyRecords(spec), note }, options);
+    const relay = { listen, isOnOwnEnsemble: onlyRecords(spec), splitsPackets, note };
+    return withApplication({ nodes: nodesOf(spec), probe, verify, election, ...relay }, options);
   }
   if (!hasPrograms(spec))
     return {

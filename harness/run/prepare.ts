@@ -2,16 +2,17 @@ import type { Trace } from "../../checkers/models/exploration/index.ts";
 import type { Cluster } from "../../clusters/cluster.ts";
 import { prepareProgramImage } from "../../clusters/index.ts";
 import { InputError, plural } from "../../model/index.ts";
-import type { MachineLimit, RunManifest } from "../../results/index.ts";
+import { type MachineLimit, type RunManifest, hasApplication, nodeNamesOf } from "../../results/index.ts";
 import { drawTargetedPace } from "../schedules/targeted-schedule.ts";
 import type { ChosenFaults } from "../schedules/choose-faults.ts";
-import { drawClientFaults } from "../schedules/client-faults.ts";
+import { type ClientFault, drawClientFaults, protocolFaults } from "../schedules/client-faults.ts";
 import type { InjectionAction } from "../schedules/failpoints/injection.ts";
 import type { Family, ServerSetup } from "../schedules/faults/fault-family.ts";
-import { type Schedule, familiesIn, scriptedClientsIn } from "../schedules/schedule.ts";
+import { type Schedule, type TimedFault, familiesIn, scriptedClientsIn } from "../schedules/schedule.ts";
 import { copiesIn } from "../schedules/program-steps.ts";
 import { tryCleanup } from "../io/terminal/cleanup.ts";
 import { type Progress, duration } from "../io/terminal/progress.ts";
+import { asApplication } from "../workloads/application.ts";
 import { loadWorkload } from "../workloads/index.ts";
 import type { PreparedWorkload } from "../workloads/prepare.ts";
 import type { Workload } from "../workloads/workload.ts";
@@ -20,6 +21,7 @@ import { failpointsOf } from "./failpoints.ts";
 import { fitToRelease } from "./fit-to-release.ts";
 import { requireMemory } from "./memory.ts";
 import { prepareClients, withVariantOf } from "./prepare-clients.ts";
+import { familiesOfNodes, faultsOfNodes, losesReplies, requireNodes } from "./prepare-nodes.ts";
 import { type PossibleChecks, possibleChecks } from "./prevented-checks.ts";
 import {
   type LeaveOut,
@@ -37,6 +39,8 @@ export interface PreparedRun extends PossibleChecks {
   readonly clients: PreparedWorkload;
   readonly cluster: Cluster;
   readonly schedule: Schedule;
+  /** For an application: the schedule that replaces it, once the nodes have shown their session timeout. */
+  readonly redraw?: (sessionMs: number) => Schedule;
   /** What a search for failpoints may do. Empty if the run has no such search. */
   readonly searchActions: readonly InjectionAction[];
   readonly requestedFaults: RunManifest["requestedFaults"];
@@ -80,10 +84,8 @@ export async function prepareRun(
   progress: Progress,
   overrides: Overrides = {},
 ): Promise<PreparedRun> {
-  const workload = await withVariantOf(
-    requested,
-    overrides.workload ?? (await loadWorkload(requested.workload)),
-  );
+  const loaded = overrides.workload ?? (await loadWorkload(requested.workload));
+  const workload = await withVariantOf(requested, hasApplication(requested) ? asApplication(loaded) : loaded);
   const fixedSchedule = overrides.schedule ?? requested.schedule;
   const machineLimits: MachineLimit[] = [];
   const leaveOut: LeaveOut = (name, { reason, isMachineLimit }) => {
@@ -93,12 +95,19 @@ export async function prepareRun(
   const completed = completeSpec(requested, workload, fixedSchedule);
   const spec = await fitToRelease(completed, fixedSchedule, leaveOut, progress.note);
   const hasProgramSteps = programCopiesIn(fixedSchedule) > 0;
-  const clients = prepareClients(spec, workload, { isDirected: hasProgramSteps, note: progress.note });
+  if (fixedSchedule !== undefined) requireNodes(spec, fixedSchedule);
+  const splitsPackets = losesReplies(spec, fixedSchedule);
+  const clients = prepareClients(spec, workload, {
+    isDirected: hasProgramSteps,
+    splitsPackets,
+    note: progress.note,
+  });
   if (hasProgramSteps || spec.faults === "systematic") requireScenarios(spec, workload);
   requireMemory(spec, fixedSchedule);
   const choice = faultsOfRun(spec);
 
-  if (spec.programImage !== undefined) await prepareProgramImage(spec.programImage, progress.note);
+  for (const image of new Set([spec.programImage, ...Object.values(spec.nodeImages ?? {})]))
+    if (image !== undefined) await prepareProgramImage(image, progress.note);
   const setup = setupFor(
     fixedSchedule === undefined ? choice.families : familiesIn(fixedSchedule),
     fixedSchedule,
@@ -113,7 +122,7 @@ export async function prepareRun(
       : prepareSchedule(cluster, fixedSchedule));
     const granted = withGrantedSessionTimeout(spec, cluster, progress);
     // A repeated run already has the clients' faults in its schedule, so they are not drawn again.
-    const clientFaults = hasPrograms(spec) && overrides.schedule === undefined ? choice.clientFaults : [];
+    const clientFaults = overrides.schedule === undefined ? clientFaultsOf(spec, choice) : [];
     const faults = withClientFaults(serverFaults, { ...choice, clientFaults }, granted);
     const checks = await possibleChecks(cluster, spec, leaveOut);
     return { ...faults, ...checks, spec: granted, workload, clients, cluster, machineLimits };
@@ -154,24 +163,36 @@ function programCopiesIn(schedule: Schedule | undefined): number {
   return copiesIn(schedule?.steps.filter((step) => step.do === "program") ?? []);
 }
 
-/** Draws the faults of a program's copies, adds them to the schedule, and says which must take effect. */
+/** An open choice, such as "all", leaves out the faults that the clients cannot have. */
+function clientFaultsOf(spec: RunSpec, { clientFaults }: ChosenFaults): readonly ClientFault[] {
+  if (!hasPrograms(spec)) return nodeNamesOf(spec).length === 0 ? [] : familiesOfNodes(spec);
+  return clientFaults.filter((name) => spec.system === undefined || !protocolFaults.includes(name));
+}
+
+/** Draws the faults of the clients, adds them to the schedule, and says which must take effect. */
 function withClientFaults(
   { families, schedule, searchActions }: ServerFaults,
   { clientFaults, isOpen }: ChosenFaults,
   spec: RunSpec,
-): Pick<PreparedRun, "schedule" | "searchActions" | "requestedFaults"> {
-  // `lose-reply` is never required, because a program may never send a write. For other systems it is not
-  // even drawn, because it needs ZooKeeper's protocol.
+): Pick<PreparedRun, "schedule" | "redraw" | "searchActions" | "requestedFaults"> {
+  // `lose-reply` is never required, because a program may never send a write.
   const required = clientFaults.filter((name) => name !== "lose-reply");
-  const drawnFaults = drawClientFaults(spec.system === undefined ? clientFaults : required, spec);
-  const faults = [...schedule.faults, ...drawnFaults].toSorted((a, b) => a.startMs - b.startMs);
+  const withFaults = (drawn: readonly TimedFault[]): Schedule => ({
+    ...schedule,
+    faults: [...schedule.faults, ...drawn].toSorted((a, b) => a.startMs - b.startMs),
+  });
+  const areOfNodes = hasApplication(spec) && clientFaults.length > 0;
+  const redraw = (sessionMs: number): Schedule => withFaults(faultsOfNodes(spec, sessionMs));
   const names = [...families.map(({ name }) => name), ...required];
   // For a group such as "all", one fault that takes effect is enough. Named faults must each take effect.
   // So must an upgrade to the build under test, because the run would otherwise test only another release.
   const upgrades = families.filter(({ needs }) => needs === "upgrade").map(({ name }) => name);
   const ofGroup = spec.upgradeFrom === undefined ? "any" : upgrades;
   const requestedFaults = isOpen && families.length > 0 ? ofGroup : names;
-  return { schedule: { ...schedule, faults }, searchActions, requestedFaults };
+  const drawn = areOfNodes
+    ? { schedule: redraw(spec.sessionTimeout), redraw }
+    : { schedule: withFaults(drawClientFaults(clientFaults, spec)) };
+  return { ...drawn, searchActions, requestedFaults };
 }
 
 /** Throws InputError unless the run can play scenarios, which say when each copy joins and leaves. */

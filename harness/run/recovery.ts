@@ -8,7 +8,6 @@ import type { RunContext } from "../clients/run-context.ts";
 import { Session } from "../clients/session.ts";
 import { writeOnceMore } from "../clients/steady-writes.ts";
 import type { FaultRunner } from "../schedules/fault-runner.ts";
-import { faultsIn } from "../schedules/schedule.ts";
 import { duration } from "../io/terminal/progress.ts";
 import type { Settle } from "../workloads/workload.ts";
 import type { PreparedRun } from "./prepare.ts";
@@ -62,7 +61,7 @@ export async function recover(
   const recovery = await healAndRead(request, context, settles);
   const { applied, failed } = faults;
   // A search for failpoints chooses its faults while it runs, so its prepared schedule does not have them.
-  const planned = request.searchActions.length > 0 ? applied + failed : faultsIn(request.schedule).length;
+  const planned = request.searchActions.length > 0 ? applied + failed : faults.planned;
   return conclude({
     ...declared("recovery"),
     ...recovery,

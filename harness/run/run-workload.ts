@@ -1,5 +1,5 @@
 import { plural } from "../../model/index.ts";
-import { RunDirectory } from "../../results/index.ts";
+import { type RunDirectory, hasNamedNodes } from "../../results/index.ts";
 import { monitor } from "../clients/monitor.ts";
 import { RunContext, type FaultContext } from "../clients/run-context.ts";
 import { writeSteadily } from "../clients/steady-writes.ts";
@@ -7,6 +7,8 @@ import { makeWorker } from "../clients/worker.ts";
 import { effectOfRun } from "./dimensions/choose.ts";
 import type { InjectionCounts } from "../schedules/failpoints/counts.ts";
 import { FaultRunner } from "../schedules/fault-runner.ts";
+import { isClientFault } from "../schedules/client-faults.ts";
+import { type Schedule, formatSchedule } from "../schedules/schedule.ts";
 import { SeenMessages } from "../schedules/seen-messages.ts";
 import { wholeRun } from "./analysis/run-coverage.ts";
 import { duration, type Progress } from "../io/terminal/progress.ts";
@@ -15,9 +17,11 @@ import { searchFailpoints } from "./failpoint-search.ts";
 import { isMemoryFull } from "./memory.ts";
 import { workOvertime } from "./overtime.ts";
 import type { PreparedRun } from "./prepare.ts";
-import { runsUntilStopped } from "./spec.ts";
+import { type RunSpec, runsUntilStopped } from "./spec.ts";
 
 const progressIntervalMs = 250;
+/** A fault that takes a moment must begin before the run ends. */
+const afterFaultMs = 1000;
 
 interface WorkloadEnvironment {
   readonly directory: RunDirectory;
@@ -48,30 +52,28 @@ export async function runWorkload(
   let isTimeUp = false;
   const faultContext = endingWhen(context, () => isTimeUp);
   const isSteady = needsSteadyWrites(request, context);
-  const faults = new FaultRunner(faultContext, request.schedule, seenMessages, {
+  progress.phase(request.redraw === undefined ? phaseOf(request, spec.time) : "starting the nodes");
+  const workers = Array.from({ length: spec.clients }, (_, i) =>
+    clients.work(makeWorker(context, i, clients)),
+  );
+  // The time that clients need to start does not count.
+  if (clients.begun !== undefined) await Promise.race([clients.begun(context), firstFailure(workers)]);
+  const startNs = cluster.clock.now();
+
+  const { schedule, timeMs } = finalSchedule(request, directory, progress);
+  const faults = new FaultRunner(faultContext, schedule, seenMessages, {
     scripted: context.options.scripted,
     inject: clients.inject,
+    awaitHealth: clients.awaitHealth,
     direct: clients.direct,
     lastWriteNs: isSteady ? (server) => context.tally.lastWritesNs.get(server) ?? 0 : undefined,
   });
-
-  progress.phase(phaseOf(request));
-  let startNs = cluster.clock.now();
   const progressTimer = setInterval(() => {
     const elapsedMs = (cluster.clock.now() - startNs) / 1e6;
     const counts = `${plural(context.operations, "operation")}, ${plural(faults.applied, "fault")}`;
-    progress.update(runsUntilStopped(spec) ? null : elapsedMs / spec.time, counts);
+    progress.update(runsUntilStopped(spec) ? null : elapsedMs / timeMs, counts);
   }, progressIntervalMs);
   try {
-    const workers = Array.from({ length: spec.clients }, (_, i) =>
-      clients.work(makeWorker(context, i, clients)),
-    );
-    if (clients.begun !== undefined) {
-      // The time that clients need to start does not count.
-      await Promise.race([clients.begun(context), firstFailure(workers)]);
-      startNs = cluster.clock.now();
-    }
-
     const faulting = Promise.all([
       faults.run(),
       // A run with a search has servers with failpoints, and so it has an injector.
@@ -82,7 +84,7 @@ export async function runWorkload(
     const background = isSteady ? startBackground(request, context) : [];
 
     const failure = firstFailure([...workers, ...background, faulting]);
-    const plannedEndNs = runsUntilStopped(spec) ? Infinity : startNs + spec.time * 1e6;
+    const plannedEndNs = runsUntilStopped(spec) ? Infinity : startNs + timeMs * 1e6;
     const endNs = (): number => faults.endNs(startNs, plannedEndNs);
     await Promise.race([sleepUntil(context, endNs, () => guardMemory(request, context, directory)), failure]);
     isTimeUp = true;
@@ -100,6 +102,32 @@ export async function runWorkload(
   }
 }
 
+/** The faults of an application are drawn again, now that its session timeout is known. */
+function finalSchedule(
+  request: PreparedRun,
+  directory: RunDirectory,
+  progress: Progress,
+): { readonly schedule: Schedule; readonly timeMs: number } {
+  const { spec, clients, redraw } = request;
+  if (redraw === undefined) return { schedule: request.schedule, timeMs: timeOf(spec, request.schedule) };
+  const sessionMs = clients.sessionMs!();
+  const schedule = redraw(sessionMs);
+  const timeMs = timeOf(spec, schedule);
+  directory.update({ schedule: formatSchedule(schedule), durationMs: timeMs });
+  progress.note(`the nodes have a session timeout of ${duration(sessionMs)}`);
+  progress.phase(phaseOf(request, timeMs));
+  return { schedule, timeMs };
+}
+
+/** The faults of named nodes follow their session timeout, which the user need not know. So all get their time. */
+function timeOf(spec: RunSpec, { faults }: Schedule): number {
+  const ofNodes = hasNamedNodes(spec) ? faults.filter(({ family }) => isClientFault(family)) : [];
+  return ofNodes.reduce(
+    (ms, { startMs, holdMs }) => Math.max(ms, startMs + holdMs + afterFaultMs),
+    spec.time,
+  );
+}
+
 /** The clients that work beside those of the workload. */
 function startBackground({ spec }: PreparedRun, context: RunContext): readonly Promise<void>[] {
   const loads = effectOfRun(spec).loads.flatMap((load) => load.work?.(context, spec.time) ?? []);
@@ -107,9 +135,9 @@ function startBackground({ spec }: PreparedRun, context: RunContext): readonly P
 }
 
 /** A trace ends with its last step, whatever the time limit is. */
-function phaseOf({ clients, spec, trace }: PreparedRun): string {
+function phaseOf({ clients, spec, trace }: PreparedRun, timeMs: number): string {
   if (runsUntilStopped(spec)) return "recording until Ctrl-C";
-  return `running ${clients.name}${trace === undefined ? ` for ${duration(spec.time)}` : ""}`;
+  return `running ${clients.name}${trace === undefined ? ` for ${duration(timeMs)}` : ""}`;
 }
 
 /**

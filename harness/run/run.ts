@@ -9,6 +9,7 @@ import {
   HistoryRecorder,
   RunDirectory,
   type RunManifest,
+  hasApplication,
   renderRun,
   type LogPictures,
   type ModelPicture,
@@ -191,9 +192,10 @@ async function startCluster(
 
   // Writing each event at once lets the history survive a kill of zabcheck. An embedded run saves that
   // cost, unless it records an application.
-  const writesAtOnce = !cluster.has("simulation") || spec.app !== undefined;
+  const writesAtOnce = !cluster.has("simulation") || hasApplication(spec);
   // On the user's ensemble, the application shares its znodes with clients that nobody records.
-  const header = onlyRecords(spec) ? { partial: { hasOneClock: true } } : { type: { as: spec.workload } };
+  const as = hasApplication(spec) ? "app" : spec.workload;
+  const header = onlyRecords(spec) ? { partial: { hasOneClock: true } } : { type: { as } };
   const recorder = new HistoryRecorder(directory.file("history"), writesAtOnce, header);
   const scriptedClients = scriptedClientsIn(request.schedule);
   const context = new RunContext({

@@ -54,18 +54,20 @@ export async function drawServerFaults(
     isSearch ? drawActions(spec.seed, spec.servers) : [],
     leaveOut,
   );
+  const { faultLength } = spec;
   const bounds = {
     durationMs: spec.time,
     servers: cluster.voters.length,
     observers: cluster.servers.length - cluster.voters.length,
     wholeRound: !chooseFaults(spec.faults).isOpen,
     ...paceOf(cluster, isSearch ? paceBesideSearch : effectOfRun(spec).pace),
+    ...(faultLength !== undefined && { holdMs: [faultLength, faultLength] as const }),
   };
   const draw = spec.faults === "targeted" ? drawTargetedSchedule : drawSchedule;
   // A search chooses its injections while the servers run.
   const timedFamilies = usableFamilies.filter((family) => family !== failpointFamily);
   const { servers, voters, spares } = cluster;
-  const share = effectOfRun(spec).longFaultShare;
+  const share = faultLength === undefined ? effectOfRun(spec).longFaultShare : 0;
   const drawn = draw(spec.seed, timedFamilies, bounds).faults;
   const faults = withLongFaults(drawn, spec.seed, { servers, voters, spares, durationMs: spec.time, share });
   return { families, searchActions, schedule: { faults, steps: [] } };

@@ -1,5 +1,8 @@
 import { InputError } from "../../model/index.ts";
+import { hasNamedNodes, nodeNamesOf } from "../../results/index.ts";
 import { chooseFaults } from "../schedules/choose-faults.ts";
+import { protocolFaults } from "../schedules/client-faults.ts";
+import { workloadNames } from "../workloads/index.ts";
 import { type RunSpec, hasFailpoints, hasPrograms } from "./spec.ts";
 
 /** An option's name as the user wrote it: as a flag, or as a key of a plan. */
@@ -18,7 +21,7 @@ export function refuseConflicts(spec: RunSpec, spell: Spell): void {
       `${spell("system")} does not apply to the embedded ensemble`,
       `leave ${spell("cluster")} out`,
     );
-  if (spec.programImage !== undefined && (spec.program ?? spec.app) === undefined)
+  if (spec.programImage !== undefined && spec.program === undefined && nodeNamesOf(spec).length === 0)
     throw new InputError(
       `${spell("programImage")} is for programs`,
       `add ${spell("program")}, or leave it out`,
@@ -53,10 +56,15 @@ function refusePathConflicts(spec: RunSpec, spell: Spell): void {
 }
 
 function refuseAppConflicts(spec: RunSpec, spell: Spell): void {
-  const recording = (["app", "listen"] as const).find((name) => spec[name] !== undefined);
+  const recording = (["nodes", "nodeImages", "app", "listen"] as const).find(
+    (name) => spec[name] !== undefined,
+  );
   if (spec.workload === "app" && recording === undefined)
-    throw new InputError("the workload app needs a command", `give it with ${spell("app")}`);
-  if (spec.workload !== "app" && recording !== undefined)
+    throw new InputError(
+      "the workload app needs a command",
+      `give it with ${spell("nodes")} or ${spell("app")}`,
+    );
+  if (workloadNames.includes(spec.workload) && recording !== undefined)
     throw new InputError(
       `${spell(recording)} replaces the workload ${spec.workload}`,
       "leave the workload out, or name it app",
@@ -64,7 +72,13 @@ function refuseAppConflicts(spec: RunSpec, spell: Spell): void {
 
   if (recording !== undefined && spec.program !== undefined)
     throw exclusionError(recording, "program", spell);
-  if (recording !== undefined && spec.clients !== 1) throw exclusionError(recording, "clients", spell);
+  if (recording !== undefined && spec.clients !== Math.max(1, nodeNamesOf(spec).length))
+    throw exclusionError(recording, "clients", spell);
+  if (hasNamedNodes(spec) && spec.listen !== undefined) throw exclusionError("nodes", "listen", spell);
+  if (spec.verify !== undefined && nodeNamesOf(spec).length === 0)
+    throw dependencyError("verify", "nodes", spell);
+  if (spec.probe !== undefined && nodeNamesOf({ ...spec, app: undefined }).length < 2)
+    throw new InputError(`${spell("probe")} needs two nodes`, `give them with ${spell("nodes")}`);
 
   if (spec.pairs !== undefined && spec.faults !== "systematic")
     throw new InputError(
@@ -86,15 +100,23 @@ function refuseFaultConflicts(
   const drawsFaults = families.length > 0 && !hasFailpoints(spec);
   if (spec.schedule !== undefined && drawsFaults) throw exclusionError("schedule", "faults", spell);
 
+  const isDrawn = families.length + clientFaults.length > 0;
+  if (spec.faultLength !== undefined && !isDrawn)
+    throw new InputError(
+      `${spell("faultLength")} does not apply to a run that draws no faults`,
+      `add ${spell("faults")}, or leave it out`,
+    );
+
   // An open choice, such as "all", leaves out the faults that do not fit.
   if (isOpen) return;
-  if (clientFaults.length > 0 && !hasPrograms(spec))
+  if (clientFaults.length > 0 && !hasPrograms(spec) && nodeNamesOf(spec).length === 0)
     throw new InputError(
-      `${spell("faults")}: ${clientFaults[0]} is a fault of programs`,
-      `add ${spell("program")}, or leave it out`,
+      `${spell("faults")}: ${clientFaults[0]} is a fault of nodes and programs`,
+      `add ${spell("nodes")} or ${spell("program")}, or leave it out`,
     );
-  if (clientFaults.includes("lose-reply") && spec.system !== undefined)
-    throw new InputError(`${spell("faults")}: lose-reply needs ZooKeeper's protocol`, "leave it out");
+  const ofProtocol = clientFaults.find((name) => protocolFaults.includes(name));
+  if (ofProtocol !== undefined && spec.system !== undefined)
+    throw new InputError(`${spell("faults")}: ${ofProtocol} needs ZooKeeper's protocol`, "leave it out");
 }
 
 function exclusionError(one: string, other: string, spell: Spell): InputError {

@@ -9,11 +9,13 @@ import { kindsOf } from "../schedules/faults/fault-family.ts";
 import { type Schedule, type WrittenSchedule, formatSchedule, kindsOfFaults } from "../schedules/schedule.ts";
 import { type WrittenLogPattern, readLogPatterns } from "./analysis/log-patterns.ts";
 import { durationMsMax, formatDuration } from "../io/terminal/command-line.ts";
+import { hasApplication, hasNamedNodes, nodeNamesOf } from "../../results/index.ts";
 import { readConfiguration, readSchedule } from "./option-files.ts";
 import {
   type Assignments,
   type RunOption,
   assignments,
+  byNode,
   listOrFile,
   onOrOff,
   text,
@@ -52,10 +54,13 @@ export class RunOptionTable {
     help: "such as partition,kill,pause, or all; see zabcheck faults",
     isHarmless: true,
     default: {
-      described: "none, except with --program or --fault-command",
-      derive({ faultCommand, program, schedule, workload, clients }, kind) {
+      described: "none, except with --node, --program or --fault-command",
+      derive(spec, kind) {
+        const { faultCommand, program, schedule, workload, clients } = spec;
         if (schedule !== undefined) return "none";
         if (faultCommand !== undefined) return "command";
+        // Not `expire-client`: no lease protects a leader whose session somebody else ends.
+        if (hasNamedNodes(spec)) return "freeze-client,cut-client,kill-client";
         if (program === undefined || kind === "system") return "none";
         // A program gets the systematic search if it can. That needs a workload with scenarios, an ensemble
         // that we start ourselves, and at least two clients.
@@ -95,6 +100,12 @@ export class RunOptionTable {
       },
     },
   };
+  readonly faultLength: RunOption<number | undefined, string> = {
+    ...timeSpan,
+    group: "Faults",
+    help: "how long each fault lasts, also that of --fault-command (default: drawn)",
+    isHarmless: true,
+  };
   readonly pairs: RunOption<"recovery" | "all" | undefined> = {
     ...word("pairs", ["recovery", "all"]),
     group: "Faults",
@@ -124,8 +135,9 @@ export class RunOptionTable {
     // Each copy of a program needs memory.
     default: {
       described: "10; 3 programs",
-      derive({ workload, program, system }) {
-        if (workload === "app") return 1;
+      derive(spec) {
+        const { program, system } = spec;
+        if (hasApplication(spec)) return Math.max(1, nodeNamesOf(spec).length);
         return program === undefined && system === undefined ? 10 : 3;
       },
     },
@@ -173,10 +185,35 @@ export class RunOptionTable {
     mayHoldSecret: true,
     clusters: ["embedded", "docker", "connected"],
   };
+  readonly nodes: RunOption<Assignments<string> | undefined> = {
+    ...byNode("command"),
+    group: "Your system",
+    help: "a node of your system, or several with one command: n1,n2=./start.sh (docs/guides/system.md)",
+    mayHoldSecret: true,
+    clusters: ["embedded", "docker", "connected"],
+  };
+  readonly nodeImages: RunOption<Assignments<string> | undefined> = {
+    ...byNode("image"),
+    group: "Your system",
+    help: "run these nodes in containers of this image; without --node, with its own command",
+    clusters: ["embedded", "docker", "connected"],
+  };
+  readonly probe: RunOption<string | undefined> = {
+    ...text("command"),
+    group: "Your system",
+    help: "exits with 0 if the node $ZABCHECK_NODE leads; it runs all the time, for each node",
+    mayHoldSecret: true,
+  };
+  readonly verify: RunOption<string | undefined> = {
+    ...text("command"),
+    group: "Your system",
+    help: "runs once after the faults, and its exit code decides",
+    mayHoldSecret: true,
+  };
   readonly election: RunOption<string | undefined> = {
     ...text("path", znodePath),
     group: "Clients",
-    help: "with --app or --listen: check the election or lock at this znode",
+    help: "with --node, --app or --listen: check the election or lock at this znode",
     isHarmless: true,
   };
   readonly guards: RunOption<readonly string[] | undefined> = {
@@ -459,8 +496,8 @@ export function clusterKindOf({
 }
 
 /** True if the run records an application on the user's ensemble, and adds no requests of its own. */
-export function onlyRecords({ workload, connect }: RunSpec): boolean {
-  return workload === "app" && connect !== undefined;
+export function onlyRecords(spec: RunSpec): boolean {
+  return hasApplication(spec) && spec.connect !== undefined;
 }
 
 /** True if only the user ends the run. The longest `time` stands for that. */

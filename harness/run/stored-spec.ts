@@ -64,10 +64,10 @@ export async function specOfRun(
 /** Options that `parseRunSpec` has not validated yet. */
 type UnparsedOptions = { [name: string]: unknown };
 
-/** A given option replaces the stored one. `set` and `options` are maps, and are merged key by key. */
+/** A given option replaces the stored one. Maps are merged key by key. */
 function mergeOptions(stored: JsonObject, given: RunOptions): UnparsedOptions {
   const options: UnparsedOptions = { ...stored, ...omitUndefined(given) };
-  for (const name of ["set", "options"] as const)
+  for (const name of ["set", "options", "nodes"] as const)
     if (given[name] !== undefined) options[name] = { ...fieldsOf(stored[name]), ...given[name] };
   return options;
 }

@@ -11,7 +11,7 @@ import { type Schedule, type TimedFault, targetedFamily, faultsMax } from "./sch
 /** The meaning of a list in the form of `--faults`. */
 export interface ChosenFaults {
   readonly families: readonly Family[];
-  /** They apply only to programs. */
+  /** They apply only to nodes and programs. */
   readonly clientFaults: readonly ClientFault[];
   /** True if the families were not chosen by name, so those that do not work here may be left out. */
   readonly isOpen: boolean;

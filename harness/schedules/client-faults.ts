@@ -7,11 +7,18 @@ export const clientFaults = [
   "freeze-client",
   "kill-client",
   "cut-client",
+  "expire-client",
   "freeze-clients",
   "lose-reply",
 ] as const;
 
 export type ClientFault = (typeof clientFaults)[number];
+
+/** These need ZooKeeper's protocol, which other systems do not speak. */
+export const protocolFaults: readonly ClientFault[] = ["expire-client", "lose-reply"];
+
+/** As a fault's target: the node of an application that leads when the fault begins. */
+export const leaderTarget = "leader";
 
 /** How long a client is frozen or cut off, in session timeouts: often too short to lose the session. */
 const lengths: readonly [min: number, max: number] = [0.2, 3];
@@ -22,11 +29,11 @@ const pauses: readonly [min: number, max: number] = [1, 5];
 
 /** Each stream of faults is drawn independently for each client. A lost reply may overlap with the others. */
 const streams: readonly (readonly ClientFault[])[] = [
-  ["freeze-client", "kill-client", "cut-client"],
+  ["freeze-client", "kill-client", "cut-client", "expire-client"],
   ["lose-reply"],
 ];
 
-/** A fault of a schedule that affects programs. Its plan names one client, or none for all. */
+/** A fault of a schedule that affects nodes. Its plan names one, or none for all. */
 export interface TimedClientFault {
   readonly startMs: number;
   readonly holdMs: number;
@@ -34,10 +41,16 @@ export interface TimedClientFault {
   readonly plan: { readonly target?: string; readonly request?: "create" | "read" | "other" };
 }
 
-/** Applies such a fault for `holdMs`, and calls `begun` if and when it takes effect. */
+/**
+ * Applies such a fault for `holdMs`, or until it `isOver`. Calls `begun` if and when it takes effect, with the
+ * name of an application's node.
+ */
 export type InjectIntoClients = (
-  fault: Pick<TimedClientFault, "family" | "holdMs"> & { readonly plan: JsonObject },
-  begun: () => void,
+  fault: Pick<TimedClientFault, "family" | "holdMs"> & {
+    readonly plan: JsonObject;
+    isOver?(this: void): boolean;
+  },
+  begun: (node?: string) => void,
 ) => Promise<void>;
 
 export function isClientFault(name: string): name is ClientFault {
@@ -50,18 +63,19 @@ interface ClientFaultBounds {
   readonly clients: number;
   readonly time: number;
   readonly sessionTimeout: number;
+  readonly faultLength?: number | undefined;
 }
 
 /** The faults of a run's clients, for a seed. */
 export function drawClientFaults(
   among: readonly ClientFault[],
-  { seed, clients, time, sessionTimeout }: ClientFaultBounds,
+  { seed, clients, ...times }: ClientFaultBounds,
 ): readonly TimedClientFault[] {
   const draw = (stream: readonly ClientFault[], target: string | undefined): readonly TimedClientFault[] => {
     const chosen = stream.filter((name) => among.includes(name));
     // This name decides what a seed draws. For all clients, it must stay "freeze-clients/undefined".
     const random = new Random(seed).fork(`${stream[0]}/${target}`);
-    return chosen.length === 0 ? [] : drawStream(random, chosen, target, { time, sessionTimeout });
+    return chosen.length === 0 ? [] : drawStream(random, chosen, target, times);
   };
   const targets = Array.from({ length: clients }, (_, i) => clientProcess(i));
   return [
@@ -74,14 +88,14 @@ export function drawClientFaults(
  * The kinds of request whose reply is lost. Without this choice it would rarely be a create, because a client
  * mostly waits for something that it holds or will hold.
  */
-const lostRequests = ["create", "create", "read", "other"] as const;
+export const lostRequests: readonly ("create" | "read" | "other")[] = ["create", "create", "read", "other"];
 
 /** Draws consecutive faults for one client, or for all clients if there is no target. */
 function drawStream(
   random: Random,
   families: readonly ClientFault[],
   target: string | undefined,
-  { time, sessionTimeout }: { readonly time: number; readonly sessionTimeout: number },
+  { time, sessionTimeout, faultLength }: Omit<ClientFaultBounds, "seed" | "clients">,
 ): readonly TimedClientFault[] {
   const drawMs = ([min, max]: readonly [number, number]): number =>
     Math.round(sessionTimeout * (min + random.fraction() * (max - min)));
@@ -99,7 +113,8 @@ function drawStream(
       startMs += holdMs + 1;
     } else {
       const range = family === "freeze-clients" ? allFrozen : lengths;
-      const holdMs = family === "kill-client" ? 0 : drawMs(range);
+      const holdMs =
+        family === "kill-client" || family === "expire-client" ? 0 : (faultLength ?? drawMs(range));
       faults.push({ startMs, holdMs, family, plan });
       startMs += holdMs + drawMs(pauses);
     }

@@ -100,6 +100,13 @@ export class FaultInjector {
     if (isUndone === true) this.record({ family, id, action: "undone" });
   }
 
+  /** Records the beginning of a fault of clients, which the cluster knows nothing of. */
+  recordClientFault({ id, family, plan }: NumberedPlan, node?: string): void {
+    this.countApplied();
+    this.record({ family, id, action: "apply", plan: node === undefined ? plan : { ...plan, node } });
+    this.record({ family, id, action: "applied" });
+  }
+
   recordSkipped({ family, id, plan }: NumberedPlan, reason: string): void {
     this.record({ family, id, action: "skipped", plan, error: reason });
   }

@@ -1,6 +1,6 @@
 import { nsPerMs } from "../../checkers/support/time-units.ts";
 import type { FaultContext } from "../clients/run-context.ts";
-import { type ClientFault, type InjectIntoClients, isClientFault } from "./client-faults.ts";
+import { type ClientFault, isClientFault } from "./client-faults.ts";
 import { isAwaited, parseInjection } from "./failpoints/injection.ts";
 import { failpointFamily } from "./faults/failpoints.ts";
 import { type Arrival, type InjectionRecorder, FailpointInjector } from "./failpoints/failpoint-injector.ts";
@@ -10,7 +10,7 @@ import { FaultInjector, type NumberedPlan, refusedMsMax, sliceMs } from "./fault
 import { type LongFaultEnvironment, LongFaults } from "./long-faults/long-faults.ts";
 import { victimsOf } from "./long-faults/minority.ts";
 import { Timetable } from "./long-faults/timetable.ts";
-import { type Schedule, type TimedFault, faultsMax, targetedFamily } from "./schedule.ts";
+import { type Schedule, type TimedFault, faultsIn, faultsMax, targetedFamily } from "./schedule.ts";
 import type { SeenMessages } from "./seen-messages.ts";
 import { type StepClients, StepRunner } from "./step-runner.ts";
 import type { ScheduleStep } from "./step.ts";
@@ -28,10 +28,7 @@ const leaderAttempts = refusedMsMax / sliceMs;
 type TimedEntry = TimedFault & NumberedPlan;
 
 /** What a schedule can do with the clients of a run. */
-interface FaultClients extends StepClients, Pick<LongFaultEnvironment, "lastWriteNs"> {
-  /** Absent unless they are programs. */
-  readonly inject?: InjectIntoClients | undefined;
-}
+type FaultClients = StepClients & Pick<LongFaultEnvironment, "lastWriteNs">;
 
 /**
  * Performs a schedule. Its timed faults run concurrently, each at its own time, and may overlap. A timed
@@ -82,6 +79,11 @@ export class FaultRunner {
     this.failpointInjector =
       failpoints &&
       new FailpointInjector(context, failpoints, this.#injectionRecorder, this.#timetable, this.#longFaults);
+  }
+
+  /** The number of faults in the schedule. */
+  get planned(): number {
+    return faultsIn(this.#schedule).length;
   }
 
   /** The number of faults that took effect. */
@@ -244,17 +246,17 @@ export class FaultRunner {
 
   async #runClientFault(entry: TimedEntry & { readonly family: ClientFault }): Promise<void> {
     const { family, id, plan } = entry;
+    const { awaitHealth, inject } = this.#clients;
+    if (awaitHealth !== undefined) await this.#timetable.holdFor(0, () => awaitHealth(plan["target"]));
+    if (this.#context.stopping) return;
     // The callback says that the fault has really hit a client. That may happen several times, or never.
     let hasBegun = false;
-    await this.#clients.inject?.(entry, () => {
-      if (hasBegun) return;
+    await inject?.(entry, (node) => {
+      if (!hasBegun) this.#injector.recordClientFault(entry, node);
       hasBegun = true;
-      this.#injector.countApplied();
-      this.#injector.record({ family, id, action: "apply", plan });
-      this.#injector.record({ family, id, action: "applied" });
     });
     if (hasBegun) return this.#injector.record({ family, id, action: "undone" });
-    const error = family === "lose-reply" ? "the client sent no such request" : "no such program was running";
+    const error = family === "lose-reply" ? "the client sent no such request" : "no such node was running";
     this.#injector.recordSkipped(entry, error);
   }
 

@@ -2,12 +2,19 @@ import { ServedCluster } from "../../clusters/index.ts";
 import { OperationError, type Fault, type Link, type ServerName, assert } from "../../model/index.ts";
 import type { FaultContext } from "../clients/run-context.ts";
 import type { ScriptedOperations } from "../clients/scripted-operations.ts";
+import type { NodeSteps } from "./node-steps.ts";
 import type { ProgramStep } from "./program-steps.ts";
 import { Poller, stepError } from "./script-poller.ts";
 import { ScriptServers, namesLetter } from "./script-servers.ts";
 import { type ActiveFault, ScriptWaits } from "./script-waits.ts";
 import type { SeenMessages } from "./seen-messages.ts";
-import { faultOfStep, isFaultStep, type MessageSelection, type ScheduleStep } from "./step.ts";
+import {
+  faultOfStep,
+  isFaultStep,
+  type FaultStep,
+  type MessageSelection,
+  type ScheduleStep,
+} from "./step.ts";
 
 /** The parts of a run that a script uses. */
 export interface ScriptContext {
@@ -19,6 +26,10 @@ export interface ScriptContext {
   apply(id: number, fault: Fault, leader?: ServerName): Promise<boolean>;
   /** Takes a step for copies of a program, and records it if it is a fault. */
   direct?(id: number, step: ProgramStep): Promise<void>;
+  /** Absent unless the clients are the nodes of an application. */
+  readonly nodes?: NodeSteps;
+  /** Records a step that has hit connected clients, and the sessions that it is about to end. */
+  onClientsHit?(id: number, endedSessions: readonly string[]): void;
   /** Records what the servers have on their disks. */
   readLogs?(letters: ReadonlyMap<string, ServerName>): Promise<void>;
   /** Undoes the fault of the step with this id. */
@@ -87,6 +98,7 @@ export class Script {
   /** Undoes what the steps have done, the latest first. */
   async heal(): Promise<void> {
     await this.#undo(() => true);
+    await this.#context.nodes?.heal();
   }
 
   /** The server that each letter stands for, once the script has begun. */
@@ -98,10 +110,8 @@ export class Script {
   async #takeStep(id: number, step: ScheduleStep, waits: ScriptWaits): Promise<void> {
     const { run } = this.#context;
     switch (step.do) {
-      case "fault": {
-        const targets = await this.#servers.resolve(step.server);
-        return this.#apply(id, faultOfStep(step, targets, run.cluster), targets);
-      }
+      case "fault":
+        return this.#applyToServers(id, step);
       case "hold": {
         // The fault has links in place of `from` and `to`, and keeps the step's other fields.
         const { do: kind, from: _from, to: _to, ...which } = step;
@@ -117,12 +127,14 @@ export class Script {
       }
       case "program":
         return this.#context.direct?.(id, step);
+      case "node":
+        return this.#nodes.take(id, step);
       case "pass":
         return waits.pass(step);
       case "expire":
       case "disconnect":
       case "lose-reply":
-        return this.#hitClients(step);
+        return this.#hitClients(id, step);
       case "write":
       case "overwrite":
       case "connect":
@@ -155,6 +167,11 @@ export class Script {
     }
   }
 
+  get #nodes(): NodeSteps {
+    if (this.#context.nodes === undefined) throw stepError("it needs a run with --node or --app");
+    return this.#context.nodes;
+  }
+
   /** Takes the steps that end faults. Each selects the active faults that it describes. */
   async #endFaults(step: ScheduleStep): Promise<void> {
     switch (step.do) {
@@ -185,6 +202,11 @@ export class Script {
     }
   }
 
+  async #applyToServers(id: number, step: FaultStep): Promise<void> {
+    const targets = await this.#servers.resolve(step.server);
+    return this.#apply(id, faultOfStep(step, targets, this.#context.run.cluster), targets);
+  }
+
   /** `targets` matters only for faults that `undo`, `continue` or `wait for break` look up by server. */
   async #apply(id: number, fault: Fault, targets: readonly ServerName[] = []): Promise<void> {
     if (await this.#context.apply(id, fault, this.#servers.letters.get("L")))
@@ -198,13 +220,15 @@ export class Script {
   }
 
   /** These steps act at once on the connected programs, and leave no fault to undo. */
-  #hitClients({ do: what, session: wanted }: Extract<ScheduleStep, { session: string }>): void {
+  #hitClients(id: number, { do: what, session: wanted }: Extract<ScheduleStep, { session: string }>): void {
     const { cluster } = this.#context.run;
     assert(cluster instanceof ServedCluster, "an ensemble that serves programs");
     const targets = cluster.clients().filter(({ session }) => wanted === "all" || session === wanted);
     const whose = wanted === "all" ? "" : ` with session ${wanted}`;
     if (targets.length === 0) throw stepError(`no client${whose} is connected`);
 
+    const sessions = targets.map(({ session }) => session).filter((session) => session !== "");
+    this.#context.onClientsHit?.(id, what === "expire" ? sessions : []);
     for (const client of targets) {
       if (what === "disconnect") client.disconnect();
       else if (what === "lose-reply") client.loseNextReply();

@@ -1,9 +1,10 @@
 import { isDeepStrictEqual } from "node:util";
 import type { AppliedFault } from "../../clusters/index.ts";
-import type { Fault, ServerName } from "../../model/index.ts";
+import { type Fault, type ServerName, sessionsProcess } from "../../model/index.ts";
 import type { FaultContext } from "../clients/run-context.ts";
 import type { ScriptedOperations } from "../clients/scripted-operations.ts";
 import type { NumberedPlan, FaultInjector } from "./fault-injector.ts";
+import { type NodeControl, type NodeStepRecorder, NodeSteps } from "./node-steps.ts";
 import type { TakeProgramStep } from "./program-steps.ts";
 import { recordLogs } from "./read-logs.ts";
 import { type Schedule, stepFamily } from "./schedule.ts";
@@ -14,7 +15,7 @@ import type { ScheduleStep } from "./step.ts";
 import { type Trigger, watchTrigger } from "./triggers.ts";
 
 /** What steps can do with the clients of a run. */
-export interface StepClients {
+export interface StepClients extends NodeControl {
   readonly scripted?: ScriptedOperations | undefined;
   /** Absent unless they are programs. */
   readonly direct?: TakeProgramStep | undefined;
@@ -55,10 +56,26 @@ export class StepRunner {
    * Takes the steps of the schedule one after the other. A step that throws, such as a wait that times out,
    * stops the script. After a fault that could not be applied, the script continues.
    */
-  async run(seenMessages: SeenMessages | undefined, { scripted, direct }: StepClients): Promise<void> {
+  async run(seenMessages: SeenMessages | undefined, clients: StepClients): Promise<void> {
     if (this.#steps.length === 0 || seenMessages === undefined) return;
     const injector = this.#injector;
+    const { scripted, direct } = clients;
+    const recorder: NodeStepRecorder = {
+      begun: (id, node) => injector.recordClientFault(this.#entryOf(id), node),
+      ended: (id, hasBegun) => {
+        if (hasBegun) return this.#record(id, "undone");
+        this.#markMissed(id);
+        injector.recordSkipped(this.#entryOf(id), "no such node was running, or it sent no request");
+      },
+    };
+    const nodes = new NodeSteps(clients, recorder, () => this.#context.stopping);
     const script = new Script({
+      nodes,
+      onClientsHit: (id, endedSessions) => {
+        this.#recordProgramFault(id);
+        for (const value of endedSessions)
+          this.#context.record({ process: sessionsProcess, type: "info", f: "session-ended", value });
+      },
       run: this.#context,
       seenMessages,
       scripted,
@@ -73,9 +90,11 @@ export class StepRunner {
     });
 
     const stop = await script.run(this.#steps, this.#firstId);
-    if (stop === undefined) return;
-    this.#markMissed(stop.stoppedAt);
-    injector.failStep(this.#entryOf(stop.stoppedAt), stop.reason);
+    if (stop !== undefined) {
+      this.#markMissed(stop.stoppedAt);
+      injector.failStep(this.#entryOf(stop.stoppedAt), stop.reason);
+    }
+    await nodes.ended();
   }
 
   /** Records which of the steps that are still in force have never fired. */
@@ -115,11 +134,11 @@ export class StepRunner {
 
   /** A fault of a program is recorded as a single moment. */
   #recordProgramFault(id: number): void {
-    this.#injector.countApplied();
-    for (const action of ["apply", "applied", "undone"] as const) this.#record(id, action);
+    this.#injector.recordClientFault(this.#entryOf(id));
+    this.#record(id, "undone");
   }
 
-  #record(id: number, action: "apply" | "applied" | "undone"): void {
+  #record(id: number, action: "applied" | "undone"): void {
     const { family, plan } = this.#entryOf(id);
     this.#injector.record({ id, action, family, plan });
   }

@@ -9,6 +9,7 @@ import {
 import { clientOperations } from "../clients/scripted-operations.ts";
 import { formatDuration } from "../io/terminal/command-line.ts";
 import { nearest } from "../io/terminal/names.ts";
+import { nodeActs } from "./node-steps.ts";
 import { formatProgramStep, parseProgramStep } from "./program-steps.ts";
 import {
   formatBreakpoint,
@@ -141,6 +142,9 @@ const stepForms: readonly StepForm[] = [
   form("expire all", "expire (all|0x[0-9a-f]{1,16})", ([session]) => ({ do: "expire", session })),
   form("disconnect all", "disconnect (all|0x[0-9a-f]{1,16})", ([session]) => ({ do: "disconnect", session })),
   form("lose-reply all", "lose-reply (all|0x[0-9a-f]{1,16})", ([session]) => ({ do: "lose-reply", session })),
+  ...nodeActs.map((act) =>
+    form(`${act} node n1`, String.raw`${act} node ([\w-]+)`, ([node]) => ({ do: "node", act, node })),
+  ),
 
   form("read logs", "read logs", () => ({ do: "read logs" })),
   form("heal", "heal", () => ({ do: "heal" })),
@@ -257,6 +261,8 @@ export function formatStep(step: ScheduleStep): string {
     case "disconnect":
     case "lose-reply":
       return `${step.do} ${step.session}`;
+    case "node":
+      return `${step.act} node ${step.node}`;
     case "sleep":
       return `wait ${formatDuration(step.ms)}`;
     default:

@@ -11,6 +11,7 @@ import {
   traitsOf,
 } from "../../model/index.ts";
 import { linksAcross, linksBetween } from "./links.ts";
+import type { NodeStep } from "./node-steps.ts";
 import { type ProgramStep, isProgramFault } from "./program-steps.ts";
 
 /**
@@ -23,6 +24,7 @@ import { type ProgramStep, isProgramFault } from "./program-steps.ts";
 export type ScheduleStep =
   | FaultStep
   | ProgramStep
+  | NodeStep
   | { readonly do: "undo"; readonly kinds: readonly StepFault[]; readonly server: string }
   | ({ readonly do: "hold"; readonly instead?: "drop" | "cut" } & MessageSelection)
   | ({ readonly do: "release" | "pass" } & MessageSelection)
@@ -90,9 +92,11 @@ export function kindOfStep(step: ScheduleStep): FaultKind | undefined {
   return step.do === "hold" ? "hold" : undefined;
 }
 
-/** True if the step injects a fault into servers or programs. */
+/** True if the step injects a fault into servers or clients. */
 export function isFaultStep(step: ScheduleStep): boolean {
-  return step.do === "program" ? isProgramFault(step) : kindOfStep(step) !== undefined;
+  if (step.do === "program") return isProgramFault(step);
+  if (step.do === "node") return step.act !== "resume";
+  return "session" in step || kindOfStep(step) !== undefined;
 }
 
 /** The fault that a step means, once the servers that it hits are known. */

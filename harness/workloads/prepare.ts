@@ -22,8 +22,12 @@ export interface PreparedWorkload {
   read(session: Session, server: ServerName): Promise<void>;
   /** True if the clients are third-party programs. */
   readonly hasPrograms?: true;
-  /** Applies the faults of such programs. */
+  /** Applies the faults of such programs, or of an application's nodes. */
   readonly inject?: InjectIntoClients;
+  /** Waits until an application is ready for a fault with this target. */
+  readonly awaitHealth?: (target: unknown) => Promise<void>;
+  /** The session timeout that an application really has, once it has begun. */
+  readonly sessionMs?: () => number;
   /** Present if such programs do only what the steps of the schedule say. */
   readonly direct?: TakeProgramStep;
   /** Resolves when all workers have begun, if that takes time. Faults wait for it. */

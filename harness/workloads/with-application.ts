@@ -1,59 +1,52 @@
-import { ApplicationRelay, type RelayOptions } from "./programs/application-relay.ts";
-import { Application, type ApplicationCommand } from "./programs/application.ts";
-import { isLoopback } from "../io/terminal/ports.ts";
 import { application } from "./application.ts";
+import { ApplicationRelay, type RelayOptions } from "./nodes/application-relay.ts";
+import { Application, type ApplicationDefinition } from "./nodes/application.ts";
+import { inject } from "./nodes/inject.ts";
 import { type PreparedWorkload, prepareWorkload } from "./prepare.ts";
 
 const pollMs = 100;
 
-export interface ApplicationOptions extends RelayOptions {
-  /** Absent if the user starts the application. */
-  readonly program: ApplicationCommand | undefined;
-}
+/** Without nodes, the user starts the application. */
+export interface ApplicationOptions extends RelayOptions, ApplicationDefinition {}
 
-/** A workload whose only client is an application behind a relay. Throws InputError for any option. */
+/** A workload whose clients are the nodes of an application. Throws InputError for any option. */
 export function withApplication(
   given: ApplicationOptions,
   options: Readonly<Record<string, string>>,
 ): PreparedWorkload {
-  const { program, isOnOwnEnsemble } = given;
   let relay: ApplicationRelay | undefined;
   let running: Application | undefined;
+  let starting: Promise<unknown> | undefined;
   const end = async (): Promise<void> => {
+    await starting?.catch(() => {});
     await running?.stop();
     await relay?.close();
   };
-  // `begun` is called while `work` still opens the relay.
-  let starting: Promise<void> | undefined;
   return {
     ...prepareWorkload(application, options),
-    async work({ context }) {
-      const opened = new ApplicationRelay(context, given);
-      relay = opened;
-      running = program && new Application(program, opened, context);
-      starting = opened.open(context.cluster.endpoints?.() ?? new Map());
+    async work({ context, number }) {
+      // Each node has a worker's numbers in the history, but one worker looks after all.
+      if (number > 0) return undefined;
+      const endpoints = context.cluster.endpoints?.() ?? new Map();
+      relay = new ApplicationRelay(context, endpoints, { ...given, nodes: context.options.workers });
+      running = given.nodes.length === 0 ? undefined : new Application(given, relay, context);
+      starting = running?.start() ?? relay.open(0);
       await starting;
-      announce(opened, given);
-      await running?.start();
       while (!context.stopping) await context.sleep(pollMs);
       return async () => {
-        // Its clients reconnect in this time, and show what the servers have kept.
-        await context.sleep(context.options.sessionTimeoutMs);
+        await (running?.settle() ?? context.sleep(context.options.sessionTimeoutMs));
         await end();
       };
     },
-    async begun() {
-      await starting;
-      await running?.begun();
+    begun: async () => void (await starting),
+    async inject(fault, begun) {
+      const targets = (await running?.targetsOf(fault.plan["target"])) ?? [];
+      const name = targets.length === 1 ? targets[0]!.name : undefined;
+      await Promise.all(targets.map((node) => inject(node, fault, () => begun(name))));
     },
-    ...(isOnOwnEnsemble && { stopRecording: (reason: string) => relay?.stopRecording(reason) }),
+    awaitHealth: async (target) => running?.awaitHealth(target),
+    sessionMs: () => running!.sessionMs,
+    ...(given.isOnOwnEnsemble && { stopRecording: (reason: string) => relay?.stopRecording(reason) }),
     end,
   };
-}
-
-function announce({ addresses }: ApplicationRelay, { listen, note }: RelayOptions): void {
-  if (listen === undefined) return;
-  note(`the relay listens on ${addresses}; connect your application there, without TLS`);
-  if (!listen.every(({ host }) => isLoopback(host)))
-    note("warning: anyone who connects to these ports acts with your address and your TLS keys");
 }

@@ -10,7 +10,7 @@ import type { TakeProgramStep } from "../schedules/program-steps.ts";
 import type { TimedFault } from "../schedules/schedule.ts";
 import { Director } from "./programs/systematic/director.ts";
 import { ProgramClient } from "./programs/client.ts";
-import { inject } from "./programs/inject.ts";
+import { inject } from "./nodes/inject.ts";
 import type { ProgramTask, Turns } from "./programs/task.ts";
 import { milliseconds, choice } from "./options.ts";
 import { type PreparedWorkload, prepareWorkload } from "./prepare.ts";

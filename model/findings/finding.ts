@@ -1,7 +1,7 @@
 import type { ServerName } from "../server-names.ts";
 import type { Zxid } from "../zxid.ts";
 import { type HistoryFindingKind, type Nature, historyKinds } from "./history-kinds.ts";
-import { recipeKinds } from "./recipe-kinds.ts";
+import { nodeKinds, recipeKinds } from "./recipe-kinds.ts";
 import {
   type ServerFindingKind,
   ensembleKinds,
@@ -31,7 +31,7 @@ export function sourceOf(kind: FindingKind): EvidenceSource {
   if (kind === "cannot-start") return "disks";
   if (kind in logKinds || kind in ensembleKinds) return "logs";
   if (kind in serverKinds) return "disks";
-  return kind in recipeKinds || kind === "other" ? "recipes" : "responses";
+  return kind in recipeKinds || kind in nodeKinds || kind === "other" ? "recipes" : "responses";
 }
 
 /** From the worst to the mildest. */

@@ -1,4 +1,4 @@
-import { type RecipeKind, recipeKinds } from "./recipe-kinds.ts";
+import { type NodeKind, type RecipeKind, nodeKinds, recipeKinds } from "./recipe-kinds.ts";
 
 /**
  * The possible cause of a finding.
@@ -180,10 +180,11 @@ export const guaranteeKinds = {
 
 export type GuaranteeKind = keyof typeof guaranteeKinds;
 
-export type HistoryFindingKind = GuaranteeKind | RecipeKind;
+export type HistoryFindingKind = GuaranteeKind | RecipeKind | NodeKind;
 
 /** The rules that a history of clients can break. */
 export const historyKinds: { readonly [kind in HistoryFindingKind]: Nature } = {
   ...guaranteeKinds,
   ...recipeKinds,
+  ...nodeKinds,
 };

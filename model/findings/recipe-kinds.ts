@@ -89,3 +89,19 @@ export const recipeKinds = {
 } as const;
 
 export type RecipeKind = keyof typeof recipeKinds;
+
+/** The rules for the nodes of a user's system. */
+export const nodeKinds = {
+  /** The probes showed two leaders at the same time. */
+  "two-leaders": "data",
+  /** The probes showed no leader after all faults were undone. */
+  "no-leader": "data",
+  /** A node exited with an error. */
+  "node-failed": "data",
+  /** A node did not connect again after all faults were undone. */
+  "node-missing": "data",
+  /** The verify command exited with an error. */
+  "verify-failed": "data",
+} as const;
+
+export type NodeKind = keyof typeof nodeKinds;

@@ -78,6 +78,24 @@ export const bystanders: ReadonlySet<number | string> = new Set([
 /** The process of the events about an application and its relay. */
 export const applicationProcess = "application";
 
+/** The name of the node that `--app` starts. */
+export const applicationName = "app";
+
+const nodePrefix = "node:";
+
+/** The process of the events about a node of an application. */
+export function nodeProcess(name: string): string {
+  return name === applicationName ? applicationProcess : nodePrefix + name;
+}
+
+/** The inverse of `nodeProcess`; undefined for any other process. */
+export function nameOfNode(process: number | string): string | undefined {
+  if (process === applicationProcess) return applicationName;
+  return typeof process === "string" && process.startsWith(nodePrefix)
+    ? process.slice(nodePrefix.length)
+    : undefined;
+}
+
 /** Its events for traffic that the history lacks: that of one connection, or all from some moment on. */
 export type RecordingGap = "undecoded" | "unrecorded";
 

@@ -7,6 +7,7 @@ export * from "./operations.ts";
 export * from "./processes.ts";
 
 export * from "./fault-events.ts";
+export * from "./fault-label.ts";
 
 export * from "./captures.ts";
 export { LineSplitter } from "./line-splitter.ts";

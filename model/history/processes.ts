@@ -1,3 +1,5 @@
+import { nameOfNode } from "./events.ts";
+
 /*
  * How a run numbers its processes. A *worker* is one of the run's clients, and `clients` is their count.
  * Worker w begins as process w. An unanswered request ends a process, so the worker then continues as a new
@@ -36,5 +38,6 @@ export function nameOfClient(worker: number | string): string {
 export function nameOfProcess(process: number | string): string {
   return typeof process === "number"
     ? `process ${process}`
-    : process.replace(/^(?:client|program)-(\d+)/, (_, worker: string) => nameOfClient(worker));
+    : (nameOfNode(process) ??
+        process.replace(/^(?:client|program)-(\d+)/, (_, worker: string) => nameOfClient(worker)));
 }

@@ -71,6 +71,15 @@ export interface Tenure extends Claim {
 }
 
 /**
+ * When the last probe began that confirmed a tenure. The end of that tenure is recorded later, once a probe has
+ * denied it.
+ */
+export function lastSeenNs({ begin, end }: Tenure): number {
+  const seenNs = fieldsOf(end?.value)["lastSeenNs"];
+  return typeof seenNs === "number" ? seenNs : begin.time;
+}
+
+/**
  * All tenures, in the order in which they begin. A tenure begins with `believes`, and ends when its client
  * withdraws the claim or is killed. A repeated claim within it changes nothing.
  *

@@ -17,6 +17,11 @@ import type { Json } from "../json.ts";
  *   exited            it has ended its process itself, and `killed` follows; value: {how, hasLostContact}
  *   killed            its process has ended, and it believes nothing
  *   unanswered        the run is over, and it has not answered a request; value: that line
+ *
+ * A node of an application has the process "node:NAME". Its probe makes its claims, and it also has these:
+ *
+ *   ended, stopped     its command has exited by itself, or after SIGTERM; value: how; error: its last line
+ *   returned, missing  whether it has connected again after the faults; value: how long we waited, in ms
  */
 export type ProgramEvent =
   | "program"
@@ -34,7 +39,11 @@ export type ProgramEvent =
   | "session-ended"
   | "exited"
   | "killed"
-  | "unanswered";
+  | "unanswered"
+  | "ended"
+  | "stopped"
+  | "returned"
+  | "missing";
 
 /** What the event `program` says. */
 export interface ProgramStart {

@@ -1,5 +1,6 @@
 import { existsSync, lstatSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
+import { hasNamedNodes, nodeNamesOf } from "../store/application.ts";
 import { messageOf } from "../../model/errors.ts";
 import { fieldsOf } from "../../model/json.ts";
 import { progressFile } from "../exploration/exploration-log.ts";
@@ -7,7 +8,7 @@ import { nightlyFiles } from "../nightly/nightly-directory.ts";
 import type { Entry, EntryState } from "../page/common/data.ts";
 import { type Manifest, titleOf } from "../store/manifest.ts";
 import { readManifest, runFiles, refuseSpecialFiles } from "../store/run-directory.ts";
-import { explorationHeadline, headlineOf } from "../text/first-sentence.ts";
+import { explorationHeadline, runHeadline } from "../text/first-sentence.ts";
 import { describeNightlyRun, type IsAlive } from "./nightly-entry.ts";
 
 /*
@@ -99,7 +100,8 @@ function setupOf(manifest: Manifest): string {
 
   if (origin !== undefined) parts.push(`${origin.kind} of ${basename(origin.of)}`);
   addOption("program", "program");
-  addOption("app", "application");
+  if (hasNamedNodes(spec)) parts.push(`nodes ${nodeNamesOf(spec).join(",")}`);
+  else addOption("app", "application");
   if (spec["schedule"] === undefined) addOption("faults", "faults:");
   else parts.push("a fixed schedule");
   for (const [name, value] of Object.entries(fieldsOf(spec["options"])))
@@ -150,7 +152,8 @@ function describeState(manifest: Manifest, state: RunState): string {
       if (manifest.kind === "exploration" && manifest.finding !== undefined) return manifest.finding;
       if (kind === "reproduction")
         return manifest.report?.headline ?? verdicts.map(({ detail }) => detail).join(" ");
-      return kind === "run" ? headlineOf(verdicts) : explorationHeadline(verdicts, showsWitness(manifest));
+      if (manifest.kind !== "run") return explorationHeadline(verdicts, showsWitness(manifest));
+      return runHeadline(manifest);
   }
 }
 

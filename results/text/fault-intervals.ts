@@ -1,5 +1,4 @@
-import { linksOf, serversOf } from "../../model/fault.ts";
-import { type Event, type FaultEvent, faultEvents, nameOfProcess } from "../../model/history/index.ts";
+import { type Event, faultEvents, faultLabel } from "../../model/history/index.ts";
 
 export interface FaultInterval {
   /** The position in the schedule. */
@@ -34,42 +33,6 @@ export function faultIntervals(
     }
   }
   return [...intervalsById.values()];
-}
-
-/**
- * A short description of a fault. `plan` is what the schedule asked for, and `fault` is what that meant when
- * it was applied. The label has the family, its variant, and the servers that were hit, if they are known:
- *
- *     kill s2                       the variant "one" is left out
- *     kill majority: s1, s2         a colon follows any other variant
- *     partition leader-alone: s3    a fault of links names only the leader, if that was its target
- *     kill L                        a step of a written schedule is already a text
- */
-export function faultLabel({
-  family,
-  plan = {},
-  fault,
-  leader,
-}: Pick<FaultEvent, "family" | "plan" | "fault" | "leader">): string {
-  if (typeof plan["step"] === "string") return plan["step"];
-  if (family === "failpoints") {
-    const server = fault === undefined ? [] : serversOf(fault).slice(0, 1);
-    return [plan["action"], ...server, "at", plan["at"]].map(String).join(" ");
-  }
-
-  // Each family has its own key for the variant.
-  const variant = plan["shape"] ?? plan["around"] ?? plan["change"] ?? plan["target"];
-  const hasVariant = typeof variant === "string" && variant !== "one";
-  // A target such as "client-1" is shown as "c1". Any other text stays.
-  const name = hasVariant ? `${family} ${nameOfProcess(variant)}` : family;
-
-  const servers = fault === undefined || linksOf(fault).length > 0 ? [] : serversOf(fault);
-  const targets = servers.length > 0 ? [servers.join(", ")] : [];
-  const targetsLeader = variant === "leader-alone" || plan["around"] === "leader";
-  if (targetsLeader && typeof leader === "string") targets.push(leader);
-  if (targets.length === 0) return name;
-  const separator = hasVariant ? ": " : " ";
-  return name + separator + targets.join(": ");
 }
 
 /**

@@ -1,5 +1,7 @@
 import { describeIncident, incidentsOf, isBareVerdict } from "../../checkers/verdicts/incidents/index.ts";
 import { type Verdict, fromTheWorst } from "../../checkers/verdicts/verdict.ts";
+import type { RunManifest } from "../store/manifest.ts";
+import { describeScope } from "./run-words.ts";
 
 /** One sentence that says what happened, for the head of a page or a ticket. It names the first incident. */
 export function headlineOf(verdicts: readonly Verdict[]): string {
@@ -24,6 +26,13 @@ export function headlineOf(verdicts: readonly Verdict[]): string {
       return `All ${tested} properties that this run exercised hold.`;
     }
   }
+}
+
+/** The same for a run, whose pass may say less than it seems to. */
+export function runHeadline(manifest: RunManifest): string {
+  const scope = manifest.outcome === "holds" ? describeScope(manifest) : undefined;
+  const headline = headlineOf(manifest.verdicts);
+  return scope === undefined ? headline : `${headline} But ${scope}.`;
 }
 
 /**

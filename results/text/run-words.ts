@@ -1,4 +1,5 @@
-import { plural, formatCount } from "../../model/plural.ts";
+import { plural, formatCount, inWords } from "../../model/plural.ts";
+import { hasApplication, hasNamedNodes, nodeNamesOf } from "../store/application.ts";
 import type { RunManifest } from "../store/manifest.ts";
 
 /** "42 ms", "3.2 s", "30 s", "5 min 7 s", "2 h 5 min". */
@@ -24,13 +25,27 @@ export function workSentence({
   durationMs,
   spec,
   evidence,
+  verdicts,
 }: RunManifest): string {
-  const who = (spec["app"] ?? spec["listen"]) === undefined ? plural(clients, "client") : "The application";
+  const who = sendersOf(spec, clients);
+  // Our own clients work beside an application, and only this verdict counts without them.
+  const theirs = verdicts.find(({ name }) => name === "run-coverage")?.counts?.["operations"];
+  const sent = hasApplication(spec) ? (theirs ?? operations) : operations;
   const servers = plural(cluster.servers.length, cluster.kind === "embedded" ? "simulated server" : "server");
   const time = duration(stoppedNs === undefined ? durationMs : stoppedNs / 1e6);
-  const isVirtual =
-    cluster.kind === "embedded" && spec["app"] === undefined && evidence?.hasPrograms !== true;
-  return `${who} sent ${plural(operations, "operation")} to ${servers} in ${time}${isVirtual ? " of virtual time" : ""}.`;
+  const isVirtual = cluster.kind === "embedded" && !hasApplication(spec) && evidence?.hasPrograms !== true;
+  return `${who} sent ${plural(sent, "operation")} to ${servers} in ${time}${isVirtual ? " of virtual time" : ""}.`;
+}
+
+function sendersOf(spec: RunManifest["spec"], clients: number): string {
+  if (hasNamedNodes(spec)) return `The nodes ${inWords(nodeNamesOf(spec))}`;
+  return hasApplication(spec) ? "The application" : plural(clients, "client");
+}
+
+/** What a pass does not say, if the user has not said what must hold in an application. */
+export function describeScope({ spec }: RunManifest): string | undefined {
+  const hasOwnCheck = (spec["probe"] ?? spec["verify"]) !== undefined || spec.workload !== "app";
+  return hasApplication(spec) && !hasOwnCheck ? "only ZooKeeper's side was checked" : undefined;
 }
 
 /** "10 of 10 scenarios, 180 of 180 single faults, 95 of 400 pairs" */

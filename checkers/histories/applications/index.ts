@@ -3,4 +3,6 @@ export { withImpliedClaims } from "./implied-claims.ts";
 export type { ElectionOptions } from "./ownership.ts";
 
 export { type Observation, observe } from "./likely-elections.ts";
-export { bypassWarnings, checkApplication, checkRelay, hasGaps } from "./recording.ts";
+export { bypassWarnings, checkRelay, hasGaps } from "./recording.ts";
+export { checkNodeExits, checkNodesReturn, checkVerification } from "./nodes.ts";
+export { checkLeaderReturns, checkProbedLeaders, leadershipIn, observeLeaders } from "./probes.ts";

@@ -28,7 +28,7 @@ interface Candidacy {
 
 interface LikelyElection {
   readonly path: string;
-  /** The most often updated znode beside it, which it may guard; empty if there is none. */
+  /** The most often updated znode beside it that its owners write; empty if there is none. */
   readonly sibling: string;
   readonly candidates: number;
   /** The updates of the sibling by sessions that are not candidates. */
@@ -39,7 +39,10 @@ interface LikelyElection {
  * Paths that look like elections or locks, except the one that was `checked`. Each row begins with the path.
  */
 export function observe({ answered }: ZookeeperHistory, checked?: string): readonly Observation[] {
-  const found = byBusiestPath(answered.flatMap(candidaciesIn)).filter(
+  const all = byBusiestPath(answered.flatMap(candidaciesIn));
+  // Such a znode belongs to its own session, as that of a member does. No election guards it.
+  const ephemeralPaths = new Set(all.map(([path]) => path));
+  const found = all.filter(
     ([path, candidacies]) => path !== checked && candidacies.some(({ suggestsElection }) => suggestsElection),
   );
   const updatesByPath = byBusiestPath(answered.flatMap(updatesIn));
@@ -48,7 +51,13 @@ export function observe({ answered }: ZookeeperHistory, checked?: string): reado
     const sessions = new Set(candidacies.map(({ session }) => session));
     // The groups are sorted by size, so the first sibling is the one with the most updates.
     const [sibling = "", updates = []] =
-      updatesByPath.find(([other]) => other !== path && parentPath(other) === parentPath(path)) ?? [];
+      updatesByPath.find(
+        ([other, writes]) =>
+          other !== path &&
+          parentPath(other) === parentPath(path) &&
+          !ephemeralPaths.has(other) &&
+          writes.some(({ session }) => sessions.has(session)),
+      ) ?? [];
     // A connection whose session id is unknown may belong to a candidate, so its writes do not count.
     const foreign = updates.filter(({ session }) => isSessionId(session) && !sessions.has(session));
     return { path, sibling, candidates: sessions.size, foreignWrites: foreign.length };

@@ -3,25 +3,6 @@ import type { Verdict } from "../../verdicts/verdict.ts";
 import { declared } from "../../verdicts/checks/index.ts";
 import { conclude, undecided } from "../../verdicts/conclude.ts";
 
-/**
- * An application that fails under faults has not shown a defect of the servers, but the rest of the run lacks
- * it.
- */
-export function checkApplication(events: readonly Event[]): Verdict {
-  const end = events.find(
-    ({ process, f, value }) => process === applicationProcess && f === "ended" && value !== "exit code 0",
-  );
-  return conclude({
-    ...declared("application"),
-    failure:
-      end &&
-      undecided(`It ended with ${String(end.value)} at ${(end.time / 1e9).toFixed(1)} s; see app.log.`),
-    detail: "It did not fail.",
-    covered: 1,
-    coverage: { examined: 1, skipped: 0 },
-  });
-}
-
 function gapsOf(events: readonly Event[], kind: RecordingGap): readonly Event[] {
   return events.filter(({ process, f }) => process === applicationProcess && f === kind);
 }

@@ -81,7 +81,7 @@ function durationMsOf({ newer, end }: Overlap, events: readonly Event[]): number
 }
 
 /** The tenures come in the order of their beginnings. */
-function* findOverlaps(tenures: readonly Tenure[]): Generator<Overlap> {
+export function* findOverlaps(tenures: readonly Tenure[]): Generator<Overlap> {
   let openTenures: Tenure[] = [];
   for (const newer of tenures) {
     openTenures = openTenures.filter((olderTenure) => endIndex(olderTenure) > newer.begin.index);

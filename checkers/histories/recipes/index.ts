@@ -9,7 +9,7 @@ export { checkExits } from "./exits.ts";
 export { checkFinalMembers } from "./final-members.ts";
 export { checkGuardReaders, checkGuardWriters } from "./guarded-locks.ts";
 export { checkHerd } from "./herd.ts";
-export { stepDownTimeoutsMax, checkHolders } from "./holders.ts";
+export { type Overlap, stepDownTimeoutsMax, checkHolders, findOverlaps } from "./holders.ts";
 export { checkLeadership } from "./leadership.ts";
 export { checkLocks } from "./locks.ts";
 export { checkMembership } from "./membership.ts";

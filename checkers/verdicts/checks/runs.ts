@@ -18,15 +18,27 @@ export const runChecks = {
     cover: "a server's settings",
   },
   application: {
-    meaning: "The application does not fail during the run.",
+    meaning: "No node of the application fails by itself, or reports a failure when it is asked to end.",
     source: "zabcheck",
-    evidence: "a run with `--app`",
+    evidence: "a run with `--node` or `--app`",
     cover: "an application that the run has started",
+  },
+  "nodes-return": {
+    meaning: "A node that has lost its connection connects again once the faults have ended.",
+    source: "zabcheck",
+    evidence: "a run with `--node` or `--app`",
+    cover: "a node that has lost a connection in a fault",
+  },
+  verify: {
+    meaning: "The user's verify command succeeds after the faults.",
+    source: "zabcheck",
+    evidence: "a run with `--verify`",
+    cover: "a verify command that has ended",
   },
   relay: {
     meaning: "The history has all the traffic that passed the relay.",
     source: "zabcheck",
-    evidence: "a run with `--app` or `--listen`",
+    evidence: "a run with `--node`, `--app` or `--listen`",
     cover: "a session through the relay",
   },
   coverage: {

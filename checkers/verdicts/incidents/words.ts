@@ -1,4 +1,4 @@
-import { blamedServers, sourceOf } from "../../../model/findings/index.ts";
+import { blamedServers, nodeKinds, sourceOf } from "../../../model/findings/index.ts";
 import { inWords } from "../../../model/plural.ts";
 import { formatZxid } from "../../../model/zxid.ts";
 import { shortSeconds, when } from "../sentences/index.ts";
@@ -24,9 +24,13 @@ export function describeGuess({ mayFollow }: Pick<Incident, "mayFollow">): strin
   return mayFollow === undefined ? undefined : `it may be a consequence of the incident '${mayFollow}'`;
 }
 
-/** True if a check has given only its verdict. Its sentence then says more than the incident's title. */
+/**
+ * True if a check has given only its verdict, or speaks of the user's nodes. Its sentence then says more than
+ * the incident's title.
+ */
 export function isBareVerdict({ evidence }: Incident): boolean {
-  return evidence[0]!.kind === "other";
+  const { kind } = evidence[0]!;
+  return kind === "other" || kind in nodeKinds;
 }
 
 /** The kind of evidence, in the plural: "snapshots". */

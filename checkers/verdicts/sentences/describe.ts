@@ -3,6 +3,7 @@ import { agreementSentences } from "./agreement.ts";
 import { responseSentences } from "./responses.ts";
 import { collectionSentences } from "./collections.ts";
 import { coordinationSentences } from "./coordination.ts";
+import { nodeSentences } from "./nodes.ts";
 import { diskSentences } from "./disks.ts";
 import { messageSentences } from "./messages.ts";
 import { readSentences } from "./reads.ts";
@@ -22,6 +23,7 @@ const sentences: Sentences<AllDetails> = {
   ...watchSentences,
   ...responseSentences,
   ...coordinationSentences,
+  ...nodeSentences,
   ...collectionSentences,
   ...diskSentences,
   ...agreementSentences,

@@ -18,6 +18,7 @@ export {
   type RuleReport,
   withRemarks,
 } from "./report.ts";
+export type { LastFault } from "./nodes.ts";
 export { type BrokenLink } from "./links.ts";
 export { complaintsMax, describeWarning, when, reasonOf } from "./servers.ts";
 export {

@@ -3,6 +3,7 @@ import type { AgreementDetails } from "./agreement.ts";
 import type { ResponseDetails } from "./responses.ts";
 import type { CollectionDetails } from "./collections.ts";
 import type { CoordinationDetails } from "./coordination.ts";
+import type { NodeDetails } from "./nodes.ts";
 import type { DiskDetails } from "./disks.ts";
 import type { MessageDetails } from "./messages.ts";
 import type { ReadDetails } from "./reads.ts";
@@ -30,6 +31,7 @@ export type AllDetails = WriteDetails &
   WatchDetails &
   ResponseDetails &
   CoordinationDetails &
+  NodeDetails &
   CollectionDetails &
   DiskDetails &
   AgreementDetails &

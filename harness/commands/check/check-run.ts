@@ -1,7 +1,7 @@
 import { readHistory } from "../../../checkers/index.ts";
 import { livenessOf, ownerSchema } from "../../../clusters/index.ts";
 import { InputError } from "../../../model/index.ts";
-import { RunDirectory, renderRun } from "../../../results/index.ts";
+import { RunDirectory, hasApplication, renderRun } from "../../../results/index.ts";
 import { analyzeRun, saveAnalysis } from "../../run/analysis/analyze-run.ts";
 import { loadWorkload, workloadNames } from "../../workloads/index.ts";
 import type { Workload } from "../../workloads/workload.ts";
@@ -13,7 +13,7 @@ import { writeHistoryPage } from "./history-page.ts";
 export async function checkRun(directory: string, flags: CheckFlags): Promise<FileOutcome> {
   flags.given.refuse([...searchOptions, "--format", "--logs", "--clock-error"], "a stored run");
   const run = RunDirectory.open(directory);
-  if (run.manifest.spec.workload !== "app") flags.given.refuse(electionOptions, "a run without --app");
+  if (!hasApplication(run.manifest.spec)) flags.given.refuse(electionOptions, "a run without --app");
   if (flags.save === true) flags.given.refuse(electionOptions, "--save, which keeps the run's own options");
   if (flags.save === true && isInProgress(run))
     throw new InputError(

@@ -44,7 +44,7 @@ const previewTimeShare = 0.2;
 /** A preview of this many events takes about a second. Nothing is read meanwhile. */
 const previewEventsMax = 100_000;
 
-const checkWindow = await loadEvidenceChecker(["requests", "election"]);
+const checkWindow = await loadEvidenceChecker(["requests", "leaders"]);
 
 const isViolated = ({ verdict }: Verdict): boolean => verdict === "violated";
 

@@ -1,15 +1,15 @@
 import type { Command } from "commander";
 import { defaultRelease, previousRelease, InputError } from "../../../model/index.ts";
-import { findRun } from "../../../results/index.ts";
+import { findRun, hasApplication } from "../../../results/index.ts";
 import { formatSchedule } from "../../schedules/schedule.ts";
 import { runOutputOf } from "../../run/library.ts";
 import { heapBytesMax } from "../../run/memory.ts";
-import { parseRunSpec } from "../../run/parse-spec.ts";
+import { flagOfOption, parseRunSpec } from "../../run/parse-spec.ts";
 import { prepareRun } from "../../run/prepare.ts";
 import { runOrSearch } from "../../run/search.ts";
 import { type RunOptions, type RunSpec, kindsOfRun, runsUntilStopped } from "../../run/spec.ts";
 import { pathPrefix } from "../../run/spec-flags.ts";
-import { exitWith, flagOf, printJson, resultsOption, print } from "../../io/terminal/command-line.ts";
+import { exitWith, printJson, resultsOption, print } from "../../io/terminal/command-line.ts";
 import { GivenOptions } from "../../io/terminal/given-options.ts";
 import { withInterruption } from "../../io/terminal/interruption.ts";
 import { type KnownDefects, knownDefectsOption, exitOutcome } from "../../io/terminal/known-defects.ts";
@@ -48,12 +48,12 @@ export async function defineRun(command: Command, isHelp: boolean): Promise<void
     full: () => fullHelp(workloads),
   });
   command.action((workload: string | undefined, flags: RunFlags) => {
-    const { app, listen, vary } = readRunOptions();
-    const isApp = (app ?? listen) !== undefined;
+    const { vary } = readRunOptions();
+    const isApp = hasApplication(readRunOptions());
     if (workload === undefined && !isApp && vary !== true)
       throw new InputError(
         "missing required argument 'workload'",
-        "name one, such as register, or give --app; see zabcheck run --help",
+        "name one, such as register, or give --node or --app; see zabcheck run --help",
       );
     const givenOptions = new GivenOptions(command);
     if (flags.printSchedule === true) givenOptions.refuse(["--known-defects"], "--print-schedule");
@@ -61,7 +61,7 @@ export async function defineRun(command: Command, isHelp: boolean): Promise<void
     const isSchedule = workload?.endsWith(".json") === true;
     if (isSchedule) givenOptions.refuse(["--schedule"], `${workload}, which is a schedule itself`);
     return isSchedule
-      ? runCommand("register", { ...readRunOptions(), schedule: workload }, flags)
+      ? runCommand(isApp ? "app" : "register", { ...readRunOptions(), schedule: workload }, flags)
       : runCommand(workload ?? (isApp ? "app" : undefined), readRunOptions(), flags);
   });
 }
@@ -72,6 +72,7 @@ const commonFlags = [
   "--seed",
   "--clients",
   "--program",
+  "--node",
   "--cluster",
   "--servers",
   "--release",
@@ -98,7 +99,7 @@ Groups for --faults (zabcheck faults lists the single ones):
   failpoints    faults at calls in the servers' code
   systematic    a fault at each request of a --program; the default for elections and locks,
                 while other programs get lose-reply
-With --fault-command, the default is the fault command.
+With --node, the default is freeze-client,cut-client,kill-client. With --fault-command, it is that.
 
 Examples:
   zabcheck run register --faults partition,kill,pause --time 60s --seed 7
@@ -107,6 +108,7 @@ Examples:
   zabcheck run --cluster docker --vary
   zabcheck run register --variant commit-without-quorum --faults partition
   zabcheck run leader-election --program 'python my_election.py'
+  zabcheck run --node n1,n2,n3=./start-node.sh --probe ./is-primary.sh
   zabcheck run --app './start-my-cluster.sh' --cluster docker --faults kill,partition
   zabcheck run --connect zk1:2281,zk2:2281 --credentials keys.json --listen 12181,12182
   zabcheck run ./my-workload.ts --faults all`;
@@ -119,7 +121,8 @@ function scheduleIn({ schedule }: RunOptions, results: string): RunOptions {
   return isPath ? { schedule: undefined, path: schedule.slice(pathPrefix.length) } : {};
 }
 
-const spell = (name: string): string => (name === "path" ? `--schedule ${pathPrefix}NAME` : flagOf(name));
+const spell = (name: string): string =>
+  name === "path" ? `--schedule ${pathPrefix}NAME` : flagOfOption(name);
 
 async function runCommand(workload: string | undefined, options: RunOptions, flags: RunFlags): Promise<void> {
   const { results } = flags;

@@ -1,6 +1,7 @@
 import { maxBy } from "../../../checkers/support/collections.ts";
-import { type Incident, type Outcome, type Verdict, worst } from "../../../checkers/index.ts";
+import { type Incident, type Outcome, type Verdict, incidentsOf, worst } from "../../../checkers/index.ts";
 import { nsPerMs } from "../../../checkers/support/time-units.ts";
+import { nodeKinds } from "../../../model/findings/index.ts";
 import { type RunEvidence, type RunManifest, titleOf, workSentence } from "../../../results/index.ts";
 import type { RunResult } from "../../run/run.ts";
 import {
@@ -25,7 +26,9 @@ import { allVerdictLines, observationLines } from "../../io/terminal/verdicts.ts
 import {
   describeMachineLimits,
   describeNotChecked,
+  describeScope,
   describeSearch,
+  headlineOf,
   describeTrials,
   describeUnchecked,
 } from "../../../results/text/index.ts";
@@ -41,11 +44,13 @@ export function runTerminalSummary(result: RunResult): TerminalSummary {
   const warningLines = warnings.flatMap((warning) => marked("warning", warning, { linesMax: Infinity }));
   const outcome = worst(verdicts.map(({ verdict }) => verdict));
   const scope = search === undefined ? `seed ${seed}` : describeSearch(search);
+  const limit = outcome === "holds" ? describeScope(manifest) : undefined;
+  const remarks = [status === "interrupted" ? "ended early" : undefined, limit].filter(Boolean);
   return {
     brief: () => [...briefLines(manifest, outcome), ...warningLines],
     full: () => [...fullLines(manifest), ...warningLines],
     outcome,
-    about: `${titleOf(manifest)}, ${scope}${status === "interrupted" ? "; ended early" : ""}`,
+    about: [`${titleOf(manifest)}, ${scope}`, ...remarks].join("; "),
     next: nextLines(result, outcome),
   };
 }
@@ -58,15 +63,25 @@ function briefLines(manifest: RunManifest, outcome: Outcome): readonly string[] 
   const { verdicts, observations, evidence } = manifest;
   const sentences = [workSentence(manifest), ...faultSentences(evidence), ...effectSentences(evidence)];
   const ordered = outcome === "holds" ? workloadFirst(verdicts) : verdicts;
+  // Somebody who tests a system looks for its nodes first, and for ZooKeeper's figures later.
+  const isAboutNodes = isAboutNode(incidentsOf(verdicts)[0]);
   return [
+    ...(isAboutNodes ? [...paragraph(`${headlineOf(verdicts)}.`), ""] : []),
     ...(searchLines(manifest) ?? paragraph(sentences.join(" "))),
     "",
     ...describeMachineLimits([manifest]).flatMap((sentence) => marked("skipped", sentence)),
     ...describeNotChecked(manifest.notChecked).flatMap((sentence) => marked("skipped", sentence)),
     ...briefObservationLines(observations),
-    ...briefVerdictLines(ordered, (incident) => faultBefore(incident, evidence)),
+    ...briefVerdictLines(ordered, (incident) =>
+      isAboutNode(incident) ? [] : faultBefore(incident, evidence),
+    ),
     ...(outcome === "holds" ? withoutEvidenceLines(manifest.withoutEvidence) : []),
   ];
+}
+
+/** The sentence of such an incident names its fault itself. */
+function isAboutNode(incident: Incident | undefined): boolean {
+  return incident !== undefined && incident.evidence[0]!.kind in nodeKinds;
 }
 
 /** Moves the verdicts about the run itself to the end. */

@@ -1,5 +1,6 @@
 /* Makes the job for a run, an exploration or a reproduction: its command, and its time and memory. */
 import { basename } from "node:path";
+import { hasApplication, hasNamedNodes } from "../../../results/index.ts";
 import { redact } from "../../../model/secrets.ts";
 import { nameOfBuild } from "../../defects/reproductions.ts";
 import { weightOfLoads } from "../../run/memory.ts";
@@ -21,6 +22,8 @@ const fullRate = 5000;
 
 /** The time from the start to a quorum, and from the last operation to the report. */
 export const dockerOverheadMs = 25_000;
+/** A round of the faults of nodes, with a session timeout of 30 s. */
+const nodeFaultsMs = 300_000;
 /** One run of a reproduction. */
 const reproductionMs = 45_000;
 /**
@@ -54,9 +57,10 @@ export function runJob(name: string, spec: RunSpec, limitMs?: number): Job {
 
   const kind = clusterKindOf(spec);
   const hasContainers = kind === "docker" || kind === "system";
-  // Programs run in real time, even against the embedded ensemble.
-  const isVirtual = kind === "embedded" && !hasPrograms(spec);
-  const expectedMs = isVirtual ? embeddedShare * time + embeddedOverheadMs : time + dockerOverheadMs;
+  // Programs and applications run in real time, even against the embedded ensemble.
+  const isVirtual = kind === "embedded" && !hasPrograms(spec) && !hasApplication(spec);
+  const realMs = hasNamedNodes(spec) ? Math.max(time, nodeFaultsMs) : time;
+  const expectedMs = isVirtual ? embeddedShare * time + embeddedOverheadMs : realMs + dockerOverheadMs;
   const processBytes = processBytesFor(spec);
   const containerBytes = hasContainers ? (servers + observers) * serverBytes : 0;
   return {
@@ -70,7 +74,7 @@ export function runJob(name: string, spec: RunSpec, limitMs?: number): Job {
     memoryBytes: processBytes + containerBytes,
     processBytes,
     processors: isVirtual ? 1 : 2,
-    usesDocker: hasContainers || spec.programImage !== undefined,
+    usesDocker: hasContainers || (spec.programImage ?? spec.nodeImages) !== undefined,
   };
 }
 

@@ -6,6 +6,7 @@ import {
   type ReadServerLog,
   type Verdict,
   observe,
+  observeLeaders,
   readHistory,
   storedVerdict,
   worst,
@@ -25,12 +26,14 @@ import {
   type RunDirectory,
   type RunEvidence,
   type RunManifest,
+  hasApplication,
   readRunManifest,
   runFiles,
 } from "../../../results/index.ts";
 import { scheduleOfRun, scriptedClientsIn } from "../../schedules/schedule.ts";
 import { isModule } from "../../io/terminal/names.ts";
 import { type Progress, noProgress } from "../../io/terminal/progress.ts";
+import { asApplication } from "../../workloads/application.ts";
 import { loadWorkload } from "../../workloads/index.ts";
 import type { Workload } from "../../workloads/workload.ts";
 import { runOwnChecks } from "../../workloads/checks.ts";
@@ -83,7 +86,8 @@ export async function analyzeRun(directory: string, options: CheckingOptions = {
   const run = await readRun(directory, options.events);
   const { manifest, events } = run;
   const lookup = await findWorkload(run, options.workload);
-  const workload = lookup.kind === "found" ? lookup.workload : undefined;
+  const found = lookup.kind === "found" ? lookup.workload : undefined;
+  const workload = found && hasApplication(manifest.spec) ? asApplication(found) : found;
   const operations = countOperations(events);
 
   progress.phase("reading the evidence");
@@ -115,7 +119,9 @@ export async function analyzeRun(directory: string, options: CheckingOptions = {
   if (disks !== undefined) options.onDisks?.(disks.disks, verdicts);
 
   const isOfApplication = evidence.application !== undefined;
-  const observations = isOfApplication ? observe(evidence.history.calls, election?.election) : undefined;
+  const observations = isOfApplication
+    ? [...observeLeaders(evidence.history.reports), ...observe(evidence.history.calls, election?.election)]
+    : undefined;
   // The manifest calls these figures `evidence`. They are unrelated to the evidence that checks need.
   const exercised = logs === undefined ? undefined : countExercised(run, logs, verdicts);
   const warnings = isOfApplication ? [...bypassWarnings(events)] : [];

@@ -20,8 +20,9 @@ import {
   defectIdsIn,
   watchesProcess,
 } from "../../../model/index.ts";
-import { type RunManifest, runFiles } from "../../../results/index.ts";
+import { type RunManifest, hasApplication, runFiles } from "../../../results/index.ts";
 import type { Schedule } from "../../schedules/schedule.ts";
+import { application } from "../../workloads/application.ts";
 import { evidenceOfClients } from "../../workloads/checks.ts";
 import type { Workload } from "../../workloads/workload.ts";
 import { compareDisks, commonLogOf } from "./analyze-disks.ts";
@@ -92,7 +93,9 @@ export function evidenceInRun(
   const { disks: hasDisks, wire, isControlled } = evidenceByCluster[cluster.kind];
   const folder = join(directory, runFiles.servers);
   const restores = join(directory, runFiles.restores);
-  const history = withSharedEnsemble(evidenceOfClients(historyInMemory(events), workload), manifest);
+  // The workload is unknown if it is a module that the user has not named again.
+  const clients = hasApplication(manifest.spec) ? application : workload;
+  const history = withSharedEnsemble(evidenceOfClients(historyInMemory(events), clients), manifest);
   const isPartial = existsSync(join(directory, runFiles.serversMissing));
   const disks = hasDisks ? compareDisks({ folder, isPartial, events, voters: cluster.voters }) : undefined;
   const hasWatches = events.some(({ process }) => process === watchesProcess);

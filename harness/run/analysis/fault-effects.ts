@@ -1,10 +1,10 @@
+import { faultLabel } from "../../../model/history/index.ts";
 import type { ServerEventKind } from "../../../checkers/index.ts";
 import { omitUndefined } from "../../../checkers/support/collections.ts";
 import { nsPerMs } from "../../../checkers/support/time-units.ts";
 import { pairOperations, parseSessionEvent, type Event, faultEvents } from "../../../model/index.ts";
 import {
   faultIntervals,
-  faultLabel,
   type EffectName,
   type FaultEvidence,
   type FaultInterval,

@@ -1,27 +1,26 @@
 import { omitUndefined } from "../../../checkers/support/collections.ts";
 import { ConnectionDecoder, Recording } from "../../../clusters/capture/index.ts";
 import { type EventDraft, type Json, type ServerName, nameOfClient } from "../../../model/index.ts";
-import { type ProgramEvent, programProcess } from "../../../model/recipes/index.ts";
+import { programProcess } from "../../../model/recipes/index.ts";
 import { ClientOperations } from "../../clients/client-operations.ts";
 import type { Worker } from "../../clients/worker.ts";
-import { ClientNetwork } from "./client-network.ts";
+import { ClientNetwork } from "../nodes/client-network.ts";
+import { NamedNode } from "../nodes/node.ts";
+import { Claim } from "./claim.ts";
 import { Contact } from "./contact.ts";
 import { type ProgramClientOptions, ProgramLauncher } from "./launcher.ts";
 import { type ResponseShape, type ProgramResponse, parseResponseValue } from "./lines.ts";
-import { ProgramProcess } from "./program.ts";
+import type { ProgramProcess } from "./program.ts";
+import { watchStarvation } from "./starvation.ts";
 
 /** How often to check whether the run is over. */
 const pollMs = 20;
-/** The longest sleep within a pause. */
-const sleepMsMax = 100;
 /** How long a client may have stale data after changes have stopped, in session timeouts. */
 const catchUpTimeouts = 5;
 /** The pause before a failed start or a stale read is repeated. */
 const retryPauseMs = 100;
 /** How long we wait for a leader to step down after it has answered `leave`, in session timeouts. */
 const stepDownTimeouts = 2;
-/** If a timer with this period is late by more than `lateMin`, the machine has starved its processes. */
-const heartbeatMs = { period: 100, lateMin: 50 };
 
 /** The result of an operation that has succeeded. */
 export interface Done {
@@ -58,7 +57,7 @@ const alreadyJoined: ProgramResponse = { id: 0, ok: true };
 const gaveUpWaiting: ProgramResponse = { id: 0, ok: false, error: "did not wait any longer" };
 
 /**
- * One client of a run, played by a copy of the program under test. After its program has died, another one
+ * A node that speaks the contract: a client of a run, played by a copy of the program under test. After its program has died, another one
  * takes its place.
  *
  * The client has at most one open operation. `perform` begins it, and `finish` records its end. If the run
@@ -71,11 +70,10 @@ const gaveUpWaiting: ProgramResponse = { id: 0, ok: false, error: "did not wait 
  * its name and its network across copies. The *claim* is what the copy says: that it leads, or holds the
  * lock.
  */
-export class ProgramClient {
+export class ProgramClient extends NamedNode {
   readonly #worker: Worker;
   readonly #options: ProgramClientOptions;
   readonly #operations: ClientOperations;
-  readonly network: ClientNetwork;
   #program: ProgramProcess | undefined;
   readonly #launcher: ProgramLauncher;
   /** The operation that waits for its response. */
@@ -83,12 +81,8 @@ export class ProgramClient {
   /** Gets each request, reply and watch event of its copies. */
   onTraffic: ((event: EventDraft) => void) | undefined;
   readonly #contact: Contact;
-  readonly #heartbeat: NodeJS.Timeout;
-  #claimsRole = false;
-  /** True once any copy has reported the end of a claim. */
-  #hasSteppedDown = false;
-  #reliesOnFencing = false;
-  #isFrozen = false;
+  readonly #stopWatching: () => void;
+  readonly #claim: Claim = new Claim(this);
   /** True between `lead` and `leave`, even while another client leads. */
   #isCandidate = false;
   /** True between `acquire` and `release`, even if the program has said that it lost the lock. */
@@ -100,28 +94,17 @@ export class ProgramClient {
   #inventedSessions = 0;
 
   private constructor(worker: Worker, options: ProgramClientOptions, network: ClientNetwork) {
+    super(programProcess(worker.number), network, worker.context);
     this.#worker = worker;
     this.#options = options;
-    this.network = network;
-    network.onSession = (session) => this.recordEvent("session", session);
     this.#operations = new ClientOperations(worker);
     this.#launcher = new ProgramLauncher(worker, options, network);
     this.#contact = new Contact(worker.context.options.sessionTimeoutMs);
     network.onHeard = () => this.#contact.noteHeard();
     network.onBroken = () => this.#contact.noteBroken();
-    this.#heartbeat = this.#recordStarvation();
-  }
-
-  /** While our own timers are late, the copy may not run, and we may not read what it says. */
-  #recordStarvation(): NodeJS.Timeout {
-    const { context } = this.#worker;
-    let lastNs = context.now();
-    return setInterval(() => {
-      const lateMs = Math.round((context.now() - lastNs) / 1e6 - heartbeatMs.period);
-      if (lateMs > heartbeatMs.lateMin && this.isReady && !this.#isFrozen)
-        this.recordEvent("starved", lateMs);
-      lastNs = context.now();
-    }, heartbeatMs.period).unref();
+    this.#stopWatching = watchStarvation(worker.context, (lateMs) => {
+      if (this.isReady && !this.isFrozen) this.recordEvent("starved", lateMs);
+    });
   }
 
   static async open(worker: Worker, options: ProgramClientOptions): Promise<ProgramClient> {
@@ -159,8 +142,8 @@ export class ProgramClient {
     return this.#launcher.hasStarted;
   }
 
-  get isRunning(): boolean {
-    return this.#program !== undefined;
+  protected get running(): ProgramProcess | undefined {
+    return this.#program;
   }
 
   get isReady(): boolean {
@@ -174,17 +157,12 @@ export class ProgramClient {
 
   /** True while the copy says that it leads, or holds the lock. */
   get claimsRole(): boolean {
-    return this.#claimsRole;
+    return this.#claim.isHeld;
   }
 
   /** True if it must step down soon once another copy has the role. */
   get canStepDown(): boolean {
-    return this.#claimsRole && !this.#isFrozen && !this.#reliesOnFencing;
-  }
-
-  /** True until `resume` ends a fault of its process or its network. */
-  get hasActiveFault(): boolean {
-    return this.#isFrozen || this.network.hasActiveFault;
+    return this.claimsRole && !this.isFrozen && !this.#claim.reliesOnFencing;
   }
 
   get isCandidate(): boolean {
@@ -302,10 +280,7 @@ export class ProgramClient {
     // To give something up, a copy needs no session. The first contact comes during `start`.
     if (op !== "release" && op !== "leave")
       this.#contact.noteSuccess(op === "start" ? performance.now() : askedMs);
-    if (op === "start" && response.fencing === true) {
-      this.#reliesOnFencing = true;
-      this.recordEvent("fences");
-    }
+    if (op === "start" && response.fencing === true) this.#claim.relyOnFencing();
 
     this.#operations.ok(this.#inventSession(), value);
     return { value: value ?? null };
@@ -340,17 +315,6 @@ export class ProgramClient {
     }
   }
 
-  /** Sleeps, but wakes up when the run stops or `isOver` returns true. */
-  async pause(ms: number, isOver: () => boolean = () => false): Promise<void> {
-    const { context } = this.#worker;
-    const untilNs = context.cluster.clock.now() + ms * 1e6;
-    let leftMs = ms;
-    while (leftMs > 0 && !context.stopping && !isOver()) {
-      await context.sleep(Math.min(leftMs, sleepMsMax));
-      leftMs = (untilNs - context.cluster.clock.now()) / 1e6;
-    }
-  }
-
   /** Releases the lock, or leaves the election, if this copy takes part. Returns what `perform` does. */
   async giveUp(op: "release" | "leave"): Promise<Done | undefined> {
     if (!this.#hasAcquired && !this.#isCandidate) return undefined;
@@ -365,8 +329,8 @@ export class ProgramClient {
     const response = await program.request("leave");
     if (response?.ok !== true) return response;
     const { context } = this.#worker;
-    await this.pause(stepDownTimeouts * context.options.sessionTimeoutMs, () => !this.#claimsRole);
-    if (this.#claimsRole && !this.#hasSteppedDown && !this.#isFrozen && !context.stopping)
+    await this.pause(stepDownTimeouts * context.options.sessionTimeoutMs, () => !this.claimsRole);
+    if (this.claimsRole && !this.#claim.hasSteppedDown && !this.isFrozen && !context.stopping)
       program.fail(
         "it answered 'leave', and did not say that it has stopped leading",
         'send {"event": "leader", "value": false} before you give up the lead',
@@ -374,19 +338,13 @@ export class ProgramClient {
     return response;
   }
 
-  /** Changes the claim, and records it if that is news. */
   #setClaim(isHeld: boolean, token?: number): void {
-    if (isHeld && token === undefined && this.#reliesOnFencing)
+    if (isHeld && token === undefined && this.#claim.reliesOnFencing)
       return this.#program?.fail(
         "it relies on fencing, and made a claim without a token",
         'add a number such as "token": 17 to that line',
       );
-    // A lock may be announced first, and get its token with the response.
-    const hasToken = isHeld && token !== undefined;
-    if (isHeld === this.#claimsRole && !hasToken) return;
-    this.#claimsRole = isHeld;
-    this.#hasSteppedDown ||= !isHeld;
-    this.recordEvent(isHeld ? "believes" : "believes-no-more", hasToken ? { token } : null);
+    this.#claim.set(isHeld, token);
   }
 
   /** Kills the copy. The next operation starts another one. */
@@ -394,32 +352,6 @@ export class ProgramClient {
     const program = this.#program;
     this.#dropCopy();
     await program?.kill();
-  }
-
-  /** Stops its process until `resume`. */
-  freeze(): void {
-    this.#program?.freeze();
-    this.#isFrozen = true;
-    this.recordEvent("frozen");
-  }
-
-  /** Lets no byte pass until `resume`. Its connections stay open. */
-  silence(): void {
-    this.network.cut();
-    this.recordEvent("cut");
-  }
-
-  /** Ends all faults of its process and its network. */
-  resume(): void {
-    if (this.network.isCut) {
-      this.network.heal();
-      this.recordEvent("mended");
-    }
-    this.network.resume();
-    if (!this.#isFrozen) return;
-    this.#isFrozen = false;
-    this.recordEvent("awake");
-    this.#program?.thaw();
   }
 
   /** Records the request that the program has not answered, if there is one. */
@@ -430,7 +362,7 @@ export class ProgramClient {
 
   /** Ends the program and its network. Idempotent. */
   async close(): Promise<void> {
-    clearInterval(this.#heartbeat);
+    this.#stopWatching();
     const program = this.#program;
     this.#program = undefined;
     await program?.close();
@@ -442,8 +374,8 @@ export class ProgramClient {
     if (this.#program === undefined) return;
     this.#program = undefined;
     this.#copy++;
-    this.#claimsRole = false;
-    this.#isFrozen = false;
+    this.#claim.forget();
+    this.isFrozen = false;
     this.#isCandidate = false;
     this.#hasAcquired = false;
     this.#isReleasing = false;
@@ -515,12 +447,6 @@ export class ProgramClient {
     // If `leave` has failed, the program is taken to be still in the election, so `lead` will not join again.
     this.#isCandidate = !hasDied && !hasLeft;
     return hasLeft ? gaveUpWaiting : response;
-  }
-
-  /** Adds an event about the program itself to the history, such as "killed". It is not an operation. */
-  recordEvent(f: ProgramEvent, value: Json = null): void {
-    const { number, context } = this.#worker;
-    context.record({ process: programProcess(number), type: "info", f, value });
   }
 
   /** Waits until the copy responds or dies, or the run stops. Throws if the program broke its contract. */

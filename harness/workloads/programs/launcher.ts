@@ -2,7 +2,7 @@ import { dirname, join } from "node:path";
 import type { Endpoint } from "../../../clusters/cluster-parts.ts";
 import { OperationError, type ServerName, nameOfClient } from "../../../model/index.ts";
 import type { Worker } from "../../clients/worker.ts";
-import { ClientNetwork } from "./client-network.ts";
+import { ClientNetwork } from "../nodes/client-network.ts";
 import type { ProgramResponse } from "./lines.ts";
 import { ProgramProcess, type ProgramProcessOptions } from "./program.ts";
 

@@ -1,4 +1,3 @@
-import { spawn } from "node:child_process";
 import { mkdtempSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -7,7 +6,6 @@ import { connectEngine, imageOfRelease } from "../../../clusters/index.ts";
 import { dockerForTests } from "../../../clusters/testing/index.ts";
 import type { OperationError } from "../../../model/index.ts";
 import type { ProgramNotification } from "./lines.ts";
-import { startWatchdog } from "./launch.ts";
 import { ProgramProcess } from "./program.ts";
 
 interface Started {
@@ -74,15 +72,6 @@ test("nothing that it has started outlives it", async () => {
   const child = Number(/^ +0\.000 (\d+)$/m.exec(readFileSync(transcript, "utf8"))?.[1]);
   expect(child).toBeGreaterThan(1);
   await expect.poll(() => isRunning(child)).toBe(false);
-});
-
-test("a program is killed when zabcheck is, even if it is frozen", async () => {
-  const frozen = spawn("sleep", ["1234"], { detached: true });
-  const group = frozen.pid ?? 0;
-  process.kill(-group, "SIGSTOP");
-  // What the kernel does when a process dies.
-  startWatchdog(group).stdin?.destroy();
-  await expect.poll(() => isRunning(group)).toBe(false);
 });
 
 const docker = await dockerForTests();

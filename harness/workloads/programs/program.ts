@@ -1,6 +1,6 @@
-import { appendFileSync } from "node:fs";
-import { OperationError, type Json, redact } from "../../../model/index.ts";
-import { type ProcessHandle, type LaunchOptions, launchProgram } from "./launch.ts";
+import { OperationError, type Json } from "../../../model/index.ts";
+import { type ProcessHandle, type LaunchOptions, launchOnce, shutDown } from "../nodes/launch.ts";
+import { OutputLog } from "../nodes/output-log.ts";
 import {
   expectedLine,
   isProgramNotification,
@@ -9,7 +9,7 @@ import {
   type ProgramNotification,
   type ProgramRequest,
 } from "./lines.ts";
-import { readWholeLines } from "./whole-lines.ts";
+import { readWholeLines } from "../nodes/whole-lines.ts";
 
 /** The longest line that a program may write, in characters. */
 const lineMax = 1_000_000;
@@ -26,6 +26,7 @@ const shownMax = 120;
 const transcriptMebibytesMax = 64;
 
 export interface ProgramProcessOptions extends LaunchOptions {
+  readonly command: string;
   /** A file that records everything the program writes and everything it was sent. */
   readonly transcript: string;
   /** The time of the history in ns, with which each line of the transcript begins. */
@@ -48,6 +49,7 @@ export class ProgramProcess {
   readonly #options: ProgramProcessOptions;
   readonly #process: ProcessHandle;
   readonly #exited: Promise<void>;
+  readonly #transcript: OutputLog;
   /** The requests without a response, by id. */
   readonly #waiting = new Map<
     number,
@@ -56,8 +58,7 @@ export class ProgramProcess {
   #requests = 0;
   #partialLine = "";
   #stderrCharacters = 0;
-  /** The end of its standard error. */
-  #stderrTail = "";
+  #lastError: string | undefined;
   #rateWindow = { begunMs: 0, lines: 0 };
   /** "ending" after `close`, `kill` or a failure. The process may still exist. */
   #phase: "running" | "ending" = "running";
@@ -65,6 +66,7 @@ export class ProgramProcess {
   private constructor(options: ProgramProcessOptions, child: ProcessHandle) {
     this.#options = options;
     this.#process = child;
+    this.#transcript = new OutputLog(options.transcript, options.now);
     // A write to a program that has exited fails. The exit itself is reported below.
     child.stdin.on("error", () => {});
     child.stdout.setEncoding("utf8").on("data", (text: string) => this.#readStdout(text));
@@ -76,7 +78,7 @@ export class ProgramProcess {
   }
 
   static async start(options: ProgramProcessOptions): Promise<ProgramProcess> {
-    return new ProgramProcess(options, await launchProgram(options));
+    return new ProgramProcess(options, await launchOnce(options));
   }
 
   /**
@@ -120,28 +122,24 @@ export class ProgramProcess {
   /** As if its machine died. */
   async kill(): Promise<void> {
     this.#beginEnding();
-    this.#process.kill();
+    await this.#process.kill();
     await this.#exited;
   }
 
   /** Closes its standard input, and kills it if it does not end. */
   async close(): Promise<void> {
     this.#beginEnding();
-    // A frozen process could not notice that its input has ended.
-    this.thaw();
-    this.#process.stdin.end();
-    const timer = setTimeout(() => this.#process.kill(), shutdownGraceMs);
+    await shutDown(this.#process, () => this.#process.stdin.end(), shutdownGraceMs);
     await this.#exited;
-    clearTimeout(timer);
-    // Processes that the program started may keep running without it.
-    this.#process.kill();
   }
 
   #readStderr(lines: string): void {
-    const text = redact(lines);
-    this.#stderrTail = (this.#stderrTail + text).slice(-shownMax);
-    this.#stderrCharacters += text.length;
-    if (this.#stderrCharacters <= transcriptMebibytesMax * 2 ** 20) return this.#appendToTranscript(text);
+    this.#stderrCharacters += lines.length;
+    if (this.#stderrCharacters <= transcriptMebibytesMax * 2 ** 20) {
+      this.#appendToTranscript(lines);
+      if (lines.trim() !== "") this.#lastError = this.#transcript.lastLines.at(-1)?.slice(-shownMax);
+      return;
+    }
     this.fail(
       `it logged more than ${transcriptMebibytesMax} MiB${this.#describeLastError()}`,
       "let it log less",
@@ -149,16 +147,12 @@ export class ProgramProcess {
   }
 
   #describeLastError(): string {
-    const line = this.#stderrTail.trim().split("\n").at(-1);
-    return line === "" ? "" : `, and its last error was ${JSON.stringify(line)}`;
+    return this.#lastError === undefined ? "" : `, and its last error was ${JSON.stringify(this.#lastError)}`;
   }
 
   #appendToTranscript(text: string): void {
-    if (text === "") return;
-    const time = (this.#options.now() / 1e9).toFixed(3).padStart(8);
-    const lines = redact(text).replace(/\n$/, "").split("\n").join(`\n${time} `);
     try {
-      appendFileSync(this.#options.transcript, `${time} ${lines}\n`);
+      this.#transcript.append(text);
     } catch (error) {
       this.fail(`its output cannot be stored: ${String(error)}`, "free some disk space");
     }
@@ -214,7 +208,7 @@ export class ProgramProcess {
   fail(what: string, hint: string, exit?: string): void {
     if (this.#phase === "ending") return;
     this.#beginEnding();
-    this.#process.kill();
+    void this.#process.kill();
     const { command, transcript, onFailure } = this.#options;
     const error = new OperationError(
       "program",

@@ -9,6 +9,7 @@ import type { Verdict } from "../../../checkers/verdicts/verdict.ts";
 import { diskKinds } from "../../../model/findings/index.ts";
 import { readStored } from "../../../model/formats/index.ts";
 import type { Json } from "../../../model/json.ts";
+import { nodeNamesOf } from "../../store/application.ts";
 import type { LogPictures } from "../../store/log-pictures.ts";
 import type { Manifest } from "../../store/manifest.ts";
 import type { CheckedFile, Listing } from "../common/data.ts";
@@ -30,6 +31,7 @@ import { Diagnosis } from "./facts/diagnosis.tsx";
 import { Exercised } from "./facts/exercised.tsx";
 import { Figures } from "./facts/figures.tsx";
 import { Logs } from "./facts/logs.tsx";
+import { NodeOutput } from "./facts/node-output.tsx";
 import { Observations } from "./facts/observations.tsx";
 import { OtherRuns } from "./facts/other-runs.tsx";
 import { Tested } from "./facts/tested.tsx";
@@ -108,6 +110,7 @@ function RunWithHistoryFile(props: ContentProps): ComponentChild {
   const opened = useRunHistory(listing);
   const logs = useLogPictures(listing);
   const observations = "observations" in facts ? (facts.observations ?? []) : [];
+  const nodes = manifest === undefined ? [] : nodeNamesOf(manifest.spec);
   const timeline = (): ComponentChild => <TimelineTab {...props} files={files} opened={opened} logs={logs} />;
   // `Tabs` skips each entry that is false.
   return (
@@ -129,10 +132,19 @@ function RunWithHistoryFile(props: ContentProps): ComponentChild {
             />
           ),
         },
-        observations.length > 0 && {
+        (observations.length > 0 || nodes.length > 0) && {
           name: "application",
           title: "Application",
-          content: () => <Observations observations={observations} />,
+          content: () => (
+            <>
+              {observations.length === 0 ? null : <Observations observations={observations} />}
+              {nodes.length === 0 ? null : (
+                <WithHistory opened={opened}>
+                  {(history) => <NodeOutput listing={listing} names={nodes} history={history} />}
+                </WithHistory>
+              )}
+            </>
+          ),
         },
         logs !== undefined && { name: "logs", title: "Disks", content: () => <Logs logs={logs} /> },
         exercisedTab(opened, files),

@@ -17,7 +17,7 @@ import { OperationDetails } from "./operation/details.tsx";
 import { ServerLogs } from "./servers/server-logs.tsx";
 import { serverLogFiles } from "./servers/use-servers.ts";
 import { BandList } from "./timeline/band-list.tsx";
-import { countWorkers } from "./timeline/groups.ts";
+import { namesOfWorkers } from "./timeline/groups.ts";
 import { Legend } from "./timeline/legend.tsx";
 import { timeText } from "./timeline/time-window.ts";
 import { Timeline, type TimelineView } from "./timeline/timeline.tsx";
@@ -57,7 +57,7 @@ interface RunHistoryProps extends Omit<RunProps, "proof" | "keepsPeriod"> {
 /** A run's operations on a time axis. Beside them are the incidents, the selected operation, and `tested`. */
 export function RunHistory({ incident, ...props }: RunHistoryProps): ComponentChild {
   const { history, files, parameters } = props;
-  const clients = countWorkers(files.manifest);
+  const clients = namesOfWorkers(files.manifest);
   // The old proof stays until the new one is read, so that the whole page changes at once.
   const loaded = useLoaded(
     async () => ({

@@ -7,8 +7,8 @@ import { periodAround, type Proof } from "./evidence/proof.ts";
 import type { History } from "./history/history.ts";
 import { type Moment, readMoment, selectedRow } from "./history/moment.ts";
 import { type RunFiles, type Servers, useServers } from "./servers/use-servers.ts";
-import { type Band, faultBands, roleBands } from "./timeline/bands.ts";
-import { clientOfEvent, countWorkers, type Grouping, groupings } from "./timeline/groups.ts";
+import { type Band, faultBands, leadershipBands, roleBands } from "./timeline/bands.ts";
+import { clientOfEvent, namesOfWorkers, type Grouping, groupings } from "./timeline/groups.ts";
 import { arrangeLanes, type Filter, outcomes } from "./timeline/lanes.ts";
 import { type Search, useSearch } from "./timeline/search.tsx";
 import { type Period, TimeWindow } from "./timeline/time-window.ts";
@@ -29,7 +29,7 @@ export interface RunProps {
 
 interface RunView extends TimelineView {
   /** Undefined if the clients were not workers of zabcheck. */
-  readonly clients: number | undefined;
+  readonly clients: readonly string[] | undefined;
   readonly grouping: Grouping;
   readonly filter: Filter;
   readonly search: Search;
@@ -53,7 +53,7 @@ export function useTimelineView(run: RunProps): RunView {
 
   const grouping = groupings.find((name) => name === parameters.get("by")) ?? "process";
   const filter = readFilter(parameters);
-  const clients = countWorkers(files.manifest);
+  const clients = namesOfWorkers(files.manifest);
   const lanes = useMemo(
     () => arrangeLanes(history, grouping, filter, clients, rowsInView),
     // `filter` is a new object in each render, so its fields are listed instead.
@@ -96,7 +96,7 @@ const rolesAboveMax = 3;
 function useBands(
   { history, verdicts, files, proof }: RunProps,
   servers: Servers,
-  clients: number | undefined,
+  clients: readonly string[] | undefined,
 ): Pick<TimelineView, "bands" | "bandsBelow"> {
   const { read } = history;
   // An application does not record when it leads, so the worker infers these claims from its requests.
@@ -112,7 +112,7 @@ function useBands(
       involved.size === 0 || roles.length <= rolesAboveMax || involved.has(client);
     const faults = faultBands(read.others, read.originNs, read.spanNs, files.manifest?.cluster.servers);
     return {
-      bands: [...faults, ...roles.filter(isAbove), ...servers.bands],
+      bands: [...faults, ...leadershipBands(history), ...roles.filter(isAbove), ...servers.bands],
       bandsBelow: roles.filter((band) => !isAbove(band)),
     };
   }, [history, servers, claims, proof]);

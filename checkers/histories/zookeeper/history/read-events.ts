@@ -1,5 +1,5 @@
 import {
-  applicationProcess,
+  nameOfNode,
   byIndex,
   bystanders,
   type EventHead,
@@ -49,7 +49,9 @@ export function readEvents(events: readonly Event[]): ZookeeperHistory {
 /** True for faults, changes of connections and facts. They are few, so they always stay in memory. */
 export function isReport({ process, type, f }: Event): boolean {
   if (typeof process === "number" || process === watchesProcess) return false;
-  return bystanders.has(process) || (type === "info" && (process === applicationProcess || f === "program"));
+  return (
+    bystanders.has(process) || (type === "info" && (nameOfNode(process) !== undefined || f === "program"))
+  );
 }
 
 export class CallReader {

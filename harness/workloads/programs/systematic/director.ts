@@ -7,11 +7,11 @@ import {
   isCopyFault,
   isProgramFault,
 } from "../../../schedules/program-steps.ts";
-import type { PacketAction } from "../client-network.ts";
+import type { PacketAction } from "../../nodes/client-network.ts";
 import type { ProgramClient } from "../client.ts";
 import type { Turns } from "../task.ts";
 import { DirectedCopy } from "./directed-copy.ts";
-import { expireSession, keepSession } from "./sessions.ts";
+import { expireSession, keepSession } from "../../nodes/sessions.ts";
 
 /**
  * The director looks often at first. Many directors that wait for seconds would otherwise keep a processor

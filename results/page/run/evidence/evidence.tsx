@@ -15,7 +15,7 @@ import "./evidence.css";
 interface EvidenceProps {
   readonly proof: Proof;
   readonly history: History;
-  readonly clients: number | undefined;
+  readonly clients: readonly string[] | undefined;
   readonly faults: readonly Span[];
   /** All messages between the servers. */
   readonly arrows: readonly Arrow[];

@@ -17,7 +17,7 @@ import type { Proof, ProofStep } from "./proof.ts";
 interface ProofListProps {
   readonly proof: Proof;
   readonly history: History;
-  readonly clients: number | undefined;
+  readonly clients: readonly string[] | undefined;
   readonly arrows: readonly Arrow[];
 }
 

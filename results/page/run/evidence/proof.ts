@@ -43,7 +43,7 @@ export interface Proof extends OpenedIncident {
 export async function readProof(
   opened: OpenedIncident,
   history: History,
-  clients: number | undefined,
+  clients: readonly string[] | undefined,
 ): Promise<Proof> {
   const { violation, evidence } = opened;
   try {
@@ -69,7 +69,7 @@ function proofOf(
   opened: OpenedIncident,
   events: readonly Event[],
   history: History,
-  clients: number | undefined,
+  clients: readonly string[] | undefined,
 ): Proof {
   const steps = stepsOf(events, history);
   const rows = steps.map(({ row }) => row).filter((row) => row !== noRow);
@@ -112,7 +112,7 @@ function unexplainedEvent(
 }
 
 /** An event that is no operation has no lane. So this finds the latest operation of its session or client. */
-function lastRowOfClient(event: Event, history: History, clients: number | undefined): Row {
+function lastRowOfClient(event: Event, history: History, clients: readonly string[] | undefined): Row {
   const { operations, sessions, processes, read } = history;
   const session = event.session === undefined ? -1 : sessions.indexOf(event.session);
   const client = clientOfEvent(event, clients);

@@ -23,8 +23,8 @@ const characterWidth = 7;
 
 interface ZnodePictureProps {
   readonly history: History;
-  /** How many clients the run had; undefined for a history that somebody else recorded. */
-  readonly clients: number | undefined;
+  /** The names of the run's clients; undefined for a history that somebody else recorded. */
+  readonly clients: readonly string[] | undefined;
   /** For the row of each operation in the proof, the number that the reader sees. */
   readonly numbers: ReadonlyMap<number, number>;
 }

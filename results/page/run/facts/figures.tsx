@@ -7,7 +7,7 @@ import type { RunManifest } from "../../../store/manifest.ts";
 import { formatCount, duration } from "../../common/format.ts";
 import { Data } from "../../common/text.tsx";
 import type { History } from "../history/history.ts";
-import { countSessions, countWorkers } from "../timeline/groups.ts";
+import { countSessions, namesOfWorkers } from "../timeline/groups.ts";
 import { outcomeOf } from "../timeline/lanes.ts";
 import { lengthText } from "../timeline/time-window.ts";
 import { type LossCounts, lossesIn } from "./losses.ts";
@@ -29,7 +29,7 @@ export function Figures({
   const evidence = manifest?.evidence;
   const outage = evidence?.longestOutage;
   // If the clients were not zabcheck's own workers, their sessions are the only way to count them.
-  const isTraffic = history !== undefined && countWorkers(manifest) === undefined;
+  const isTraffic = history !== undefined && namesOfWorkers(manifest) === undefined;
   const sessions = useMemo(() => (isTraffic ? countSessions(history) : 0), [history, isTraffic]);
 
   return (

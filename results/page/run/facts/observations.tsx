@@ -11,7 +11,8 @@ export function Observations({
   return (
     <section id="observations">
       <h2>
-        What the application did <span class="note">inferred from its requests; these are not verdicts</span>
+        What the application did{" "}
+        <span class="note">from its requests and probes; these are not verdicts</span>
       </h2>
       {observations.map((table, index) => {
         const title = (

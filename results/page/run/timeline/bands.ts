@@ -1,5 +1,6 @@
+import { leadershipIn } from "../../../../checkers/histories/applications/index.ts";
 import { type Event, nameOfProcess } from "../../../../model/history/index.ts";
-import { isWaiting, tenuresIn } from "../../../../model/recipes/index.ts";
+import { applicationPlanOf, isWaiting, lastSeenNs, tenuresIn } from "../../../../model/recipes/index.ts";
 import { faultIntervals, lettersIn, withServerNames } from "../../../text/fault-intervals.ts";
 import type { History } from "../history/history.ts";
 
@@ -108,9 +109,12 @@ export function roleBands(history: History, implied: readonly Event[] = []): rea
     const client = nameOfProcess(process);
     return { client, from, to, label: `${client} waits`, colour: "--looks" };
   });
-  for (const { process, begin, end } of tenures) {
+  const isProbed = applicationPlanOf(others)?.hasProbe === true;
+  for (const tenure of tenures) {
+    const { process, begin, end } = tenure;
     const client = nameOfProcess(process);
-    const to = end === undefined ? spanNs : end.time - originNs;
+    const endNs = isProbed ? Math.max(begin.time, lastSeenNs(tenure)) : end?.time;
+    const to = endNs === undefined ? spanNs : endNs - originNs;
     spans.push({ client, from: begin.time - originNs, to, label: `${client} ${role}`, colour: "--leads" });
   }
   spans.sort((a, b) => a.client.localeCompare(b.client, "en", { numeric: true }) || a.from - b.from);
@@ -120,6 +124,22 @@ export function roleBands(history: History, implied: readonly Event[] = []): rea
     spans: own,
     moments: [],
   }));
+}
+
+/** A row for the times in which the probes showed two leaders, or none. */
+export function leadershipBands({ read: { others, originNs } }: History): readonly Band[] {
+  if (applicationPlanOf(others)?.hasProbe !== true) return [];
+  const { overlaps, gaps } = leadershipIn(others);
+  const spans = [...overlaps, ...gaps].map(({ fromNs, toNs, nodes }): Span => ({
+    from: fromNs - originNs,
+    to: toNs - originNs,
+    label: nodes.length === 0 ? "no leader" : `${nodes.join(" and ")} both lead`,
+    colour: nodes.length === 0 ? "--looks" : "--violated",
+  }));
+  return inRows(
+    "two leaders, or none",
+    spans.sort((a, b) => a.from - b.from),
+  );
 }
 
 /**

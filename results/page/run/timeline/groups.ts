@@ -7,6 +7,7 @@
  */
 import { type Event, nameOfProcess, nameOfClient, workerOf } from "../../../../model/history/index.ts";
 import { fieldsOf } from "../../../../model/index.ts";
+import { hasApplication, hasNamedNodes, nodeNamesOf } from "../../../store/application.ts";
 import type { RunManifest } from "../../../store/manifest.ts";
 import type { History } from "../history/history.ts";
 import { noName } from "../../../columns/operation-table.ts";
@@ -24,17 +25,26 @@ interface Groups {
 
 const { compare } = new Intl.Collator("en", { numeric: true });
 
-/** `clients`: how many the run had; undefined for a history that somebody else recorded. */
-export function groupOperations(history: History, grouping: Grouping, clients: number | undefined): Groups {
+/** `clients`: the names of those of the run; undefined for a history that somebody else recorded. */
+export function groupOperations(
+  history: History,
+  grouping: Grouping,
+  clients: readonly string[] | undefined,
+): Groups {
   if (grouping !== "process") return groupByName(history, grouping);
   return clients === undefined && countSessions(history) > 0
     ? groupBySession(history)
     : groupByWorker(history, clients);
 }
 
-/** The number of zabcheck's own clients; undefined for a checked file, and for an application's traffic. */
-export function countWorkers(manifest: RunManifest | undefined): number | undefined {
-  return (manifest?.spec["app"] ?? manifest?.spec["listen"]) === undefined ? manifest?.clients : undefined;
+/** Our own clients, or the user's nodes; undefined for a checked file, and for the traffic of a whole application. */
+export function namesOfWorkers(manifest: RunManifest | undefined): readonly string[] | undefined {
+  if (manifest === undefined) return undefined;
+  const { spec, clients } = manifest;
+  if (hasNamedNodes(spec)) return nodeNamesOf(spec);
+  return hasApplication(spec)
+    ? undefined
+    : Array.from({ length: clients }, (_, worker) => nameOfClient(worker));
 }
 
 /** The number of sessions that invoked an operation. */
@@ -45,15 +55,22 @@ export function countSessions({ operations }: History): number {
 }
 
 /** The label of the row that shows a process: "c3". `clients` is undefined for a history without a run. */
-export function clientName(process: number | string, clients: number | undefined, session = ""): string {
+export function clientName(
+  process: number | string,
+  clients: readonly string[] | undefined,
+  session = "",
+): string {
   if (!isNumber(String(process))) return nameOfProcess(process);
   if (clients === undefined) return session === "" ? nameOfProcess(Number(process)) : shortenSession(session);
-  const worker = workerOf(Number(process), clients);
-  return worker === undefined ? "harness" : nameOfClient(worker);
+  const worker = workerOf(Number(process), clients.length);
+  return worker === undefined ? "harness" : clients[worker]!;
 }
 
 /** The client that an event is about. An event of a watch or a session names its process in its value. */
-export function clientOfEvent({ process, session, value }: Event, clients: number | undefined): string {
+export function clientOfEvent(
+  { process, session, value }: Event,
+  clients: readonly string[] | undefined,
+): string {
   const named = process === "watches" || process === "sessions" ? fieldsOf(value)["process"] : undefined;
   return clientName(typeof named === "number" ? named : process, clients, session);
 }
@@ -107,13 +124,13 @@ interface Worker {
 }
 
 /** One group for each worker. The operations of a recipe, such as acquiring a lock, come before requests. */
-function groupByWorker(history: History, clients: number | undefined): Groups {
+function groupByWorker(history: History, clients: readonly string[] | undefined): Groups {
   const isOfRecipe = ({ name }: Worker): boolean => /^(client|program)-/.test(name);
   const rank = (worker: Worker): number => {
     if (isOfRecipe(worker)) return 0;
     return isNumber(worker.name) ? 1 : 2;
   };
-  const workers = clients === undefined ? guessWorkers(history) : findWorkersOfRun(history, clients);
+  const workers = clients === undefined ? guessWorkers(history) : findWorkersOfRun(history, clients.length);
   workers.sort((a, b) => rank(a) - rank(b) || compare(a.name, b.name));
   const groupOfProcess = new Int32Array(history.processes.length);
   for (const [group, { processes }] of workers.entries())
@@ -121,7 +138,9 @@ function groupByWorker(history: History, clients: number | undefined): Groups {
   // With a recipe, each client has two groups: "c1" for the recipe's operations, and "c1 requests".
   const suffix = workers.some(isOfRecipe) ? " requests" : "";
   return {
-    labels: workers.map(({ name }) => (isNumber(name) ? nameOfClient(name) + suffix : nameOfProcess(name))),
+    labels: workers.map(({ name }) =>
+      isNumber(name) ? (clients?.[Number(name)] ?? nameOfClient(name)) + suffix : nameOfProcess(name),
+    ),
     groupOf: (operation) => groupOfProcess[history.operations.process[operation]!]!,
   };
 }

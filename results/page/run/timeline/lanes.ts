@@ -58,14 +58,14 @@ const lanesOfGroupMax = 24;
 export const fewLanesMax = 8;
 
 /**
- * `clients`: how many the run had; undefined for a history that somebody else recorded. If there are many
+ * `clients`: the names of those of the run; undefined for a history that somebody else recorded. If there are many
  * lanes, those with the operations `inView` come first.
  */
 export function arrangeLanes(
   history: History,
   grouping: Grouping,
   filter: Filter = {},
-  clients?: number,
+  clients?: readonly string[],
   inView: readonly number[] = [],
 ): Lanes {
   const { count, start, end } = history.operations;

@@ -25,11 +25,12 @@ async function relayTo(server: Endpoint) {
         events.push({ index: events.length, time: 0, ...event });
       },
     },
-    { isOnOwnEnsemble: true, note: (line) => notes.push(line) },
+    new Map([["s1", server]]),
+    { nodes: 1, isOnOwnEnsemble: true, note: (line) => notes.push(line) },
   );
-  await relay.open(new Map([["s1", server]]));
+  const network = await relay.open(0);
   onTestFinished(() => relay.close());
-  return { relay, port: relay.ports[0]!, events, notes, disk };
+  return { relay, port: network.ports[0]!, events, notes, disk };
 }
 
 async function rawServer(serve: (socket: Socket) => void): Promise<Endpoint> {

@@ -1,6 +1,13 @@
 import { ConnectionDecoder, type Endpoint, Recording, newDataDisguise } from "../../../clusters/index.ts";
-import { type ServerName, messageOf, type RecordingGap, applicationProcess } from "../../../model/index.ts";
+import {
+  type EventDraft,
+  type ServerName,
+  messageOf,
+  type RecordingGap,
+  applicationProcess,
+} from "../../../model/index.ts";
 import type { RunContext } from "../../clients/run-context.ts";
+import { isLoopback } from "../../io/terminal/ports.ts";
 import { ClientNetwork, type ConnectionRecorder } from "./client-network.ts";
 
 export interface RelayOptions {
@@ -8,6 +15,8 @@ export interface RelayOptions {
   readonly listen?: readonly Endpoint[] | undefined;
   /** True if the ensemble is the user's, whose data must not get into the history. */
   readonly isOnOwnEnsemble: boolean;
+  /** True if a fault may hit a single packet. */
+  readonly splitsPackets?: boolean;
   /** Tells the user something at once. */
   readonly note: (line: string) => void;
 }
@@ -23,47 +32,51 @@ export type RelayContext = Pick<RunContext, "record" | "now"> & Partial<Pick<Run
  */
 export class ApplicationRelay {
   readonly #context: RelayContext;
-  readonly #options: RelayOptions;
-  readonly #recording: Recording;
-  #network: ClientNetwork | undefined;
+  readonly #options: RelayOptions & { readonly nodes: number };
+  readonly #servers: ReadonlyMap<ServerName, Endpoint>;
+  readonly #disguise: Recording["options"]["disguise"];
+  readonly #networks: ClientNetwork[] = [];
   #connections = 0;
-  #hasResponses = false;
   /** When and why the recording has stopped. */
   #failure: string | undefined;
 
-  constructor(context: RelayContext, options: RelayOptions) {
+  constructor(
+    context: RelayContext,
+    servers: ReadonlyMap<ServerName, Endpoint>,
+    options: RelayOptions & { readonly nodes: number },
+  ) {
     this.#context = context;
+    this.#servers = servers;
     this.#options = options;
+    this.#disguise = options.isOnOwnEnsemble ? newDataDisguise() : undefined;
     context.onWriteError = (error) => this.stopRecording(messageOf(error));
-    this.#recording = new Recording({
+  }
+
+  /** Opens the ports of the node with this number. Throws OperationError if it cannot listen. */
+  async open(node: number, onEvent?: (event: EventDraft) => void): Promise<ClientNetwork> {
+    const { listen, splitsPackets, nodes, note } = this.#options;
+    const recording = new Recording({
       record: (event) => {
-        this.#hasResponses ||= event.zxid !== undefined;
+        onEvent?.(event);
         this.record(event);
       },
-      disguise: options.isOnOwnEnsemble ? newDataDisguise() : undefined,
-      // The application is the run's only worker. The numbers in between belong to the setup.
-      processes: { first: 0, step: 2 },
+      disguise: this.#disguise,
+      // The same process numbers as for our own workers (`RunContext.successor`).
+      processes: { first: node, step: nodes + 1 },
     });
+    const options = { listen, isTransparent: splitsPackets !== true };
+    const record = (server: ServerName): ConnectionRecorder => this.#recorderFor(server, recording);
+    const network = await ClientNetwork.open(this.#servers, record, options);
+    this.#networks.push(network);
+    if (listen !== undefined)
+      note(`the relay listens on ${network.addresses}; connect your application there, without TLS`);
+    if (listen?.every(({ host }) => isLoopback(host)) === false)
+      note("warning: anyone who connects to these ports acts with your address and your TLS keys");
+    return network;
   }
 
-  /** Throws OperationError if it cannot listen. */
-  async open(servers: ReadonlyMap<ServerName, Endpoint>): Promise<void> {
-    const options = { listen: this.#options.listen, isTransparent: true };
-    this.#network = await ClientNetwork.open(servers, (server) => this.#recorderFor(server), options);
-  }
-
-  /** What clients connect to: "127.0.0.1:40001,127.0.0.1:40002". */
-  get addresses(): string {
-    return this.#network?.addresses ?? "";
-  }
-
-  get ports(): readonly number[] {
-    return this.#network?.ports ?? [];
-  }
-
-  /** True once a client has got a response, or once we can no longer tell. */
-  get hasResponses(): boolean {
-    return this.#hasResponses || this.#failure !== undefined;
+  get hasStoppedRecording(): boolean {
+    return this.#failure !== undefined;
   }
 
   /** Appends an event to the history, unless the recording has stopped. Never throws. */
@@ -83,10 +96,9 @@ export class ApplicationRelay {
    * so, because such a run must not hold.
    */
   async close(): Promise<void> {
-    const network = this.#network;
-    if (network === undefined) return;
-    this.#network = undefined;
-    await network.close();
+    const networks = this.#networks.splice(0);
+    if (networks.length === 0) return;
+    await Promise.all(networks.map((network) => network.close()));
     if (this.#failure !== undefined) this.#context.record(gapEvent("unrecorded", this.#failure));
   }
 
@@ -99,9 +111,9 @@ export class ApplicationRelay {
     }
   }
 
-  #recorderFor(server: ServerName): ConnectionRecorder {
+  #recorderFor(server: ServerName, recording: Recording): ConnectionRecorder {
     const client = `connection ${++this.#connections}`;
-    const decoder = new ConnectionDecoder(this.#recording, client, server).expectHandshake();
+    const decoder = new ConnectionDecoder(recording, client, server).expectHandshake();
     let firstBytes = "";
     let isAnswered = false;
     return {

@@ -26,7 +26,7 @@ export interface NetworkOptions {
   /** Where to listen, for each server in turn. By default, on free ports of the loopback. */
   readonly listen?: readonly Endpoint[] | undefined;
   /**
-   * True if no fault will be injected. Bytes then pass as they come, and so does the end of a client's
+   * True if no fault will hit a single packet. Bytes then pass as they come, and so does the end of a client's
    * stream.
    */
   readonly isTransparent?: boolean;
@@ -44,6 +44,7 @@ interface Link {
   readonly heldPackets: { readonly [from in Side]: Piece[] };
   /** "new" until the server has answered the handshake. */
   state: "new" | "in session" | "without session";
+  credentials?: SessionCredentials;
   /** The requests that its server has not answered yet. Our own are those of `catchUp`. */
   readonly sent: { readonly xid: number; readonly isOwn: boolean }[];
 }
@@ -123,6 +124,12 @@ export class ClientNetwork {
 
   get isConnected(): boolean {
     return [...this.#links].some(({ state }) => state === "in session");
+  }
+
+  /** The sessions of its open connections, and the one that was granted last. */
+  get sessions(): readonly SessionCredentials[] {
+    const all = [...this.#links, this].flatMap(({ credentials }) => credentials ?? []);
+    return [...new Map(all.map((each) => [each.session, each])).values()];
   }
 
   /** True if the client has lost its connection, or waits for a reply. */
@@ -296,6 +303,7 @@ export class ClientNetwork {
     if (granted === undefined) return;
     if (granted.session !== this.credentials?.session) this.#laggingWrite = undefined;
     this.credentials = granted;
+    link.credentials = granted;
     this.onSession?.(granted.session);
   }
 

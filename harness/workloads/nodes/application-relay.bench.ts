@@ -21,10 +21,11 @@ async function serveRelay(server: Endpoint): Promise<void> {
   const now = (): number => Math.round(performance.now() * 1e6);
   const relay = new ApplicationRelay(
     { now, record: (event) => void recorder.append({ time: now(), ...event }) },
-    { isOnOwnEnsemble: true, note: console.error },
+    new Map([["s1", server]]),
+    { nodes: 1, isOnOwnEnsemble: true, note: console.error },
   );
-  await relay.open(new Map([["s1", server]]));
-  parentPort!.postMessage(relay.ports[0], []);
+  const network = await relay.open(0);
+  parentPort!.postMessage(network.ports[0], []);
   await once(parentPort!, "message");
   await relay.close();
   rmSync(folder, { recursive: true });

@@ -10,7 +10,7 @@ beforeEach(forgetPrinted);
 const results = mkdtempSync(join(tmpdir(), "zabcheck-app-"));
 afterAll(() => rmSync(results, { recursive: true }));
 
-const counter = `node ${join(import.meta.dirname, "testing/counter.mjs")}`;
+const counter = `node ${join(import.meta.dirname, "../programs/testing/counter.mjs")}`;
 const run = (...words: readonly string[]): Promise<number> =>
   main(["run", ...words, "--results", results, "--verbose"]);
 

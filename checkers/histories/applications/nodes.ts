@@ -1,0 +1,58 @@
+import { type Event, fieldsOf, nameOfNode, nameOfProcess } from "../../../model/index.ts";
+import { type Verification, cannotExecute, succeeded } from "../../../model/recipes/index.ts";
+import { unknownBlame } from "../../verdicts/blame.ts";
+import { beginCheck, declared } from "../../verdicts/checks/index.ts";
+import { conclude, undecided } from "../../verdicts/conclude.ts";
+import type { Verdict } from "../../verdicts/verdict.ts";
+import { lastFaultBefore } from "./last-fault.ts";
+
+/** A command that has no handler for SIGTERM ends in one of these ways. */
+const terminated: ReadonlySet<unknown> = new Set(["SIGTERM", "exit code 143"]);
+
+function eventsOfNodes(events: readonly Event[], ...names: readonly string[]): readonly Event[] {
+  return events.filter(({ process, f }) => names.includes(f) && nameOfNode(process) !== undefined);
+}
+
+/** No node fails by itself, or reports a failure when it is asked to end. */
+export function checkNodeExits(events: readonly Event[]): Verdict {
+  const guarantee = beginCheck("application");
+  guarantee.checked(Math.max(1, new Set(eventsOfNodes(events, "session").map((each) => each.process)).size));
+  for (const event of eventsOfNodes(events, "ended", "stopped")) {
+    const { process, f, value, error } = event;
+    const isAsked = f === "stopped";
+    if (value === succeeded || (isAsked && terminated.has(value))) continue;
+    const fault = isAsked ? undefined : lastFaultBefore(events, event);
+    const details = { node: nameOfNode(process)!, how: String(value), isAsked, lastLine: error, fault };
+    guarantee.broken({ kind: "node-failed", details, at: event, blame: unknownBlame });
+  }
+  return guarantee.verdict("none has failed", "nodes");
+}
+
+/** Each node that has lost a connection in the faults connects again. */
+export function checkNodesReturn(events: readonly Event[]): Verdict {
+  const guarantee = beginCheck("nodes-return");
+  for (const event of eventsOfNodes(events, "returned", "missing")) {
+    guarantee.checked();
+    if (event.f === "returned") continue;
+    const details = { node: nameOfProcess(event.process), waitedMs: Number(event.value) };
+    guarantee.broken({ kind: "node-missing", details, at: event, blame: unknownBlame });
+  }
+  return guarantee.verdict("each has connected again after the faults", "nodes");
+}
+
+/** The exit code of the user's verify command. */
+export function checkVerification(events: readonly Event[]): Verdict {
+  const [event] = eventsOfNodes(events, "verified");
+  const { how, lastLines = [] } = fieldsOf(event?.value) as Partial<Verification>;
+  const words = lastLines.length === 0 ? "" : `: ${lastLines.at(-1)}`;
+  if (typeof how !== "string" || cannotExecute(how)) {
+    const unfinished = event === undefined ? "The run did not get to it" : "It did not end in time";
+    const detail = `${cannotExecute(how) ? "It cannot be executed" : unfinished}${words}`;
+    return conclude({ ...declared("verify"), failure: undecided(detail), detail, covered: 0 });
+  }
+  const guarantee = beginCheck("verify");
+  guarantee.checked();
+  if (how !== succeeded)
+    guarantee.broken({ kind: "verify-failed", details: { how, lastLines }, at: event, blame: unknownBlame });
+  return guarantee.verdict("the system passed after the faults", "command", undefined, words);
+}

@@ -1,0 +1,147 @@
+import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
+import type { Readable } from "node:stream";
+import { setTimeout as delay } from "node:timers/promises";
+import { type ProgramContainer, createProgramContainer } from "../../../clusters/index.ts";
+import { ProcessTree, newMark } from "./process-tree.ts";
+
+export type Environment = Readonly<Record<string, string>>;
+
+/** A command that runs. */
+export interface RunningCommand {
+  readonly stdout: Readable;
+  readonly stderr: Readable;
+  /** Resolves to the reason, such as "exit code 1". What it has started may still run. */
+  readonly exited: Promise<string>;
+  /** Ends it, and every process that it has started. Resolves when they are gone. */
+  kill(): Promise<void>;
+}
+
+/** The running command of a node: processes of this machine, or a container. */
+export interface ProcessHandle extends RunningCommand {
+  readonly stdin: NodeJS.WritableStream;
+  /** Like `exited`, but only once all output has been read. */
+  readonly ended: Promise<string>;
+  /** Suspends it until `thaw`. Neither method waits until it has taken effect. */
+  freeze(): void;
+  thaw(): void;
+  /** Sends SIGTERM. */
+  terminate(): void;
+}
+
+export interface LaunchOptions {
+  /** A command line for the shell: "python my_election.py". By default, the image's own. */
+  readonly command: string | undefined;
+  readonly environment: Environment;
+  /** Runs it in a container of this image. */
+  readonly image?: string | undefined;
+  /** The ports of this machine's loopback that such a container must reach. */
+  readonly ports?: readonly number[];
+  /** The network on which such a container meets others, and its name there. */
+  readonly network?: { readonly id: string; readonly alias: string } | undefined;
+}
+
+/** Where a node runs. Its files outlast each start. */
+export interface NodeHost {
+  start(): Promise<ProcessHandle>;
+  /** Runs another command there, with the same environment except for `changes`. No fault stops it. */
+  execute(command: string, changes: Environment): Promise<RunningCommand>;
+  remove(): Promise<void>;
+}
+
+/** Throws OperationError if there is no container of this image. */
+export async function createHost(options: LaunchOptions): Promise<NodeHost> {
+  const { command, environment, image, ports = [], network } = options;
+  if (image === undefined) return localHost(command!, environment);
+  return containerHost(await createProgramContainer({ image, command, environment, ports, network }));
+}
+
+/** Starts a command whose host is not needed afterwards. */
+export async function launchOnce(options: LaunchOptions): Promise<ProcessHandle> {
+  const host = await createHost(options);
+  const handle = await host.start().catch(async (error: unknown) => {
+    await host.remove();
+    throw error;
+  });
+  return { ...handle, ended: handle.ended.then((how) => host.remove().then(() => how)) };
+}
+
+/** Asks a command to end, and kills what is left of it afterwards, or after `graceMs`. */
+export async function shutDown(handle: ProcessHandle, ask: () => void, graceMs: number): Promise<void> {
+  // A frozen process could not notice the request.
+  handle.thaw();
+  ask();
+  await Promise.race([handle.ended, delay(graceMs, undefined, { ref: false })]);
+  await handle.kill();
+}
+
+function containerHost(container: ProgramContainer): NodeHost {
+  // It may have ended in the meantime.
+  const ignore = (): void => {};
+  // The Engine may take requests in another order than they were sent.
+  let last = Promise.resolve();
+  const inTurn = (request: () => Promise<void>): Promise<void> => (last = last.then(request).catch(ignore));
+  return {
+    async start() {
+      const running = await container.start();
+      return {
+        ...running,
+        exited: running.ended,
+        freeze: () => void inTurn(container.pause),
+        thaw: () => void inTurn(container.unpause),
+        terminate: () => void inTurn(() => container.kill("SIGTERM")),
+        kill: () => inTurn(() => container.kill("SIGKILL")).then(() => running.ended.then(ignore)),
+      };
+    },
+    execute: container.execute,
+    remove: container.remove,
+  };
+}
+
+function localHost(command: string, environment: Environment): NodeHost {
+  const mark = newMark();
+  // Its own process group, so that everything the shell starts can be signalled with it.
+  const spawnMarked = (line: string, changes: Environment = {}): ChildProcessWithoutNullStreams =>
+    spawn("sh", ["-c", line], {
+      detached: true,
+      env: { ...process.env, ...environment, ...changes, [mark]: "1" },
+    });
+  return {
+    async start() {
+      const child = spawnMarked(command);
+      const { stdin, stdout, stderr, pid } = child;
+      const tree = pid === undefined ? undefined : new ProcessTree(pid, mark);
+      return {
+        stdin,
+        stdout,
+        stderr,
+        exited: endOf(child, "exit"),
+        ended: endOf(child, "close"),
+        freeze: () => tree?.freeze(),
+        thaw: () => tree?.thaw(),
+        terminate: () => tree?.terminate(),
+        kill: async () => tree?.kill(),
+      };
+    },
+    async execute(line, changes) {
+      const child = spawnMarked(line, changes);
+      child.stdin.end();
+      // What leaves the group has the node's mark, and ends with the node.
+      const kill = async (): Promise<void> => {
+        try {
+          process.kill(-child.pid!, "SIGKILL");
+        } catch {
+          // It has ended.
+        }
+      };
+      return { stdout: child.stdout, stderr: child.stderr, exited: endOf(child, "exit"), kill };
+    },
+    remove: async () => {},
+  };
+}
+
+function endOf(child: ChildProcessWithoutNullStreams, event: "exit" | "close"): Promise<string> {
+  return new Promise((resolve) => {
+    child.once("error", ({ message }) => resolve(message));
+    child.once(event, (code: number | null, signal: string | null) => resolve(signal ?? `exit code ${code}`));
+  });
+}

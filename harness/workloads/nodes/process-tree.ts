@@ -1,0 +1,114 @@
+import { spawn } from "node:child_process";
+import { randomBytes } from "node:crypto";
+import { existsSync, readFileSync, readdirSync } from "node:fs";
+import { setTimeout as delay } from "node:timers/promises";
+
+/** A process that hangs in the kernel ignores SIGKILL. */
+const killRoundsMax = 100;
+const killPauseMs = 10;
+
+/**
+ * A variable for the environment of a command. A daemon leaves its group and its parent, but keeps that
+ * variable, as Jenkins assumes too. Its name is unique, so that a run within a run keeps both marks.
+ */
+export function newMark(): string {
+  return `ZABCHECK_PROCESS_${randomBytes(8).toString("hex")}`;
+}
+
+/**
+ * All processes that a command has started. Without /proc, as on macOS, these are only those of its group.
+ * They are killed if zabcheck dies.
+ */
+export class ProcessTree {
+  readonly #group: number;
+  readonly #mark: string;
+  readonly #watchdog: NodeJS.WritableStream;
+  #frozen: readonly number[] = [];
+  #killed: Promise<void> | undefined;
+
+  /** `group` leads a process group, and has the variable `mark`. */
+  constructor(group: number, mark: string) {
+    this.#group = group;
+    this.#mark = mark;
+    // The input ends when this process dies, for any reason. Its last line has the frozen processes.
+    const script = `while read line; do frozen=$line; done; [ "$frozen" = none ] ||
+      kill -9 -${group} $frozen $(grep -ls ${mark} /proc/[0-9]*/environ | cut -d/ -f3)`;
+    const watchdog = spawn("sh", ["-c", script], { detached: true, stdio: ["pipe", "ignore", "ignore"] });
+    watchdog.on("error", () => {});
+    this.#watchdog = watchdog.stdin.on("error", () => {});
+  }
+
+  /** Stops the command and its descendants. A daemon keeps running, as it does when its starter pauses. */
+  freeze(): void {
+    this.#frozen = this.#members(() => false);
+    this.#watchdog.write(`${this.#frozen.join(" ")}\n`);
+    this.#signal("SIGSTOP", this.#frozen);
+  }
+
+  thaw(): void {
+    this.#signal("SIGCONT", this.#frozen);
+    if (this.#frozen.length > 0) this.#watchdog.write("\n");
+    this.#frozen = [];
+  }
+
+  /** Asks the group to end. Its members know best how to end the others. */
+  terminate(): void {
+    this.#signal("SIGTERM");
+  }
+
+  /** Resolves when all are gone, daemons included. */
+  kill(): Promise<void> {
+    return (this.#killed ??= this.#killAll());
+  }
+
+  async #killAll(): Promise<void> {
+    for (let round = 0; round < killRoundsMax; round++) {
+      const left = this.#members((id) => readOfProcess(id, "environ").includes(this.#mark));
+      this.#signal("SIGKILL", left);
+      if (left.length === 0) break;
+      await delay(killPauseMs);
+    }
+    this.#frozen = [];
+    this.#watchdog.end("none\n");
+  }
+
+  /** The living processes of the group, those that `isMarked` accepts, and the descendants of both. */
+  #members(isMarked: (id: number) => boolean): readonly number[] {
+    const all = livingProcesses();
+    const members = new Set(
+      all.filter(({ id, group }) => group === this.#group || isMarked(id)).map(({ id }) => id),
+    );
+    // The loop also visits the ids that it adds.
+    for (const member of members) for (const { id, parent } of all) if (parent === member) members.add(id);
+    return [...members];
+  }
+
+  #signal(name: NodeJS.Signals, others: readonly number[] = []): void {
+    for (const id of [-this.#group, ...others]) {
+      try {
+        process.kill(id, name);
+      } catch {
+        // It has ended.
+      }
+    }
+  }
+}
+
+function livingProcesses(): readonly { id: number; parent: number; group: number }[] {
+  const ids = existsSync("/proc") ? readdirSync("/proc").map(Number).filter(Number.isInteger) : [];
+  return ids.flatMap((id) => {
+    // The name comes before these fields. It is in parentheses, and may contain some itself (proc(5)).
+    const stat = readOfProcess(id, "stat");
+    const [state, parent, group] = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
+    return stat === "" || state === "Z" ? [] : { id, parent: Number(parent), group: Number(group) };
+  });
+}
+
+/** Empty if the process has ended, or belongs to somebody else. */
+function readOfProcess(id: number, file: "stat" | "environ"): string {
+  try {
+    return readFileSync(`/proc/${id}/${file}`, "latin1");
+  } catch {
+    return "";
+  }
+}

@@ -1,0 +1,42 @@
+import { type Event, applicationProcess } from "../history/events.ts";
+import { fieldsOf } from "../json.ts";
+
+/*
+ * What a run records about an application as a whole: events of the process "application". Each of its nodes
+ * has events of its own (program-events.ts).
+ *
+ *   planned          value: an ApplicationPlan
+ *   led, leaderless  whether the probes show a leader after the faults; value: how long we waited, in ms
+ *   verified         the verify command has run; value: a Verification
+ */
+export type ApplicationEvent = "planned" | "led" | "leaderless" | "verified";
+
+/** What the user has given to a run. */
+export type ApplicationPlan = {
+  /** In the order of their workers. */
+  readonly names: readonly string[];
+  readonly hasProbe: boolean;
+  readonly hasVerify: boolean;
+};
+
+export type Verification = {
+  /** Such as "exit code 1"; null if it did not end in time. */
+  readonly how: string | null;
+  readonly lastLines: readonly string[];
+};
+
+/** Undefined unless a run has started the application. */
+export function applicationPlanOf(events: readonly Event[]): ApplicationPlan | undefined {
+  const planned = events.find(({ process, f }) => process === applicationProcess && f === "planned");
+  const { names, hasProbe, hasVerify } = fieldsOf(planned?.value);
+  if (!Array.isArray(names)) return undefined;
+  return { names: names.map(String), hasProbe: hasProbe === true, hasVerify: hasVerify === true };
+}
+
+/** How a command ends that has nothing to complain of. */
+export const succeeded = "exit code 0";
+
+/** True for the exit codes with which a shell says that it cannot find or execute a command. */
+export function cannotExecute(how: string | null | undefined): boolean {
+  return how === "exit code 126" || how === "exit code 127";
+}
