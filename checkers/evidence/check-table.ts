@@ -147,7 +147,7 @@ export const checkTable: readonly Row[] = [
   row(["session-lease"], ["programs", "allFaults"], zookeeper, (code, { calls }) =>
     code.checkLeases(calls, { isWhole: false, hasOneClock: true, hasAllFaults: true }),
   ),
-  row(["read-only-mode"], ["allFaults"], zookeeper, (code, { reports }) => code.checkReadOnlyMode(reports)),
+  row(["read-only-mode"], ["allFaults"], zookeeper, (code, { events }) => code.checkReadOnlyMode(events)),
   row(["session-passwords"], ["requests"], zookeeper, (code, { reports }) =>
     code.checkSessionPasswords(reports),
   ),

@@ -36,6 +36,8 @@ export class HistoryTally {
   hasClockFaults = false;
   /** Infinity until a fault begins. */
   firstFaultNs: number = Infinity;
+  /** When a fault last began or ended. */
+  lastFaultNs = 0;
   readonly #clients: number;
   readonly #hasPrograms: boolean;
   /** "client-0" and so on: the processes under which the history records what programs were asked to do. */
@@ -67,6 +69,7 @@ export class HistoryTally {
   #addFaultEvent(event: Event): void {
     const change = parseFaultEvent(event);
     if (change === undefined) return;
+    this.lastFaultNs = event.time;
     if (change.action === "apply") this.firstFaultNs = Math.min(this.firstFaultNs, event.time);
     this.hasClockFaults ||= change.fault !== undefined && traitsOf(change.fault.kind).setsWallClock === true;
     if (change.action === "undone" || change.action === "skipped") this.activeFaults.delete(change.id);

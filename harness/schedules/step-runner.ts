@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { AppliedFault } from "../../clusters/index.ts";
-import { type Fault, type ServerName, sessionsProcess } from "../../model/index.ts";
+import { faultsProcess } from "../../model/history/index.ts";
+import type { Fault, ServerName } from "../../model/index.ts";
 import type { FaultContext } from "../clients/run-context.ts";
 import type { ScriptedOperations } from "../clients/scripted-operations.ts";
 import type { NumberedPlan, FaultInjector } from "./fault-injector.ts";
@@ -74,7 +75,7 @@ export class StepRunner {
       onClientsHit: (id, endedSessions) => {
         this.#recordProgramFault(id);
         for (const value of endedSessions)
-          this.#context.record({ process: sessionsProcess, type: "info", f: "session-ended", value });
+          this.#context.record({ process: faultsProcess, type: "info", f: "session-ended", value });
       },
       run: this.#context,
       seenMessages,

@@ -26,6 +26,8 @@ export const triggerKinds = [
    * that does not name the session's znodes.
    */
   "session-end-in-replay",
+  /** The server's log ends at a record whose only wrong byte is a zero at the end of a preallocated block. */
+  "record-padded",
   /** The server could not append to a log that it had just created. */
   "disk-error-in-new-log",
   /** After a disk error in a new log, the server deleted that log as empty, while it still held it open. */

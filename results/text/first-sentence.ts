@@ -1,4 +1,4 @@
-import { describeIncident, incidentsOf, isBareVerdict } from "../../checkers/verdicts/incidents/index.ts";
+import { describeIncident, incidentsOf, isAboutNodes, isBareVerdict } from "../../checkers/verdicts/incidents/index.ts";
 import { type Verdict, fromTheWorst } from "../../checkers/verdicts/verdict.ts";
 import type { RunManifest } from "../store/manifest.ts";
 import { describeScope } from "./run-words.ts";
@@ -7,6 +7,8 @@ import { describeScope } from "./run-words.ts";
 export function headlineOf(verdicts: readonly Verdict[]): string {
   const [incident] = incidentsOf(verdicts);
   if (incident !== undefined) {
+    // The name of a node keeps its case.
+    if (isAboutNodes(incident)) return `${incident.summary.replace(/^(?:the|no) /, capitalized)}.`;
     const seen = isBareVerdict(incident) ? incident.summary : `${describeIncident(incident)}.`;
     if (incident.verdict === "violated") return isBareVerdict(incident) ? seen : capitalized(seen);
     return `The servers showed ${isBareVerdict(incident) ? "a known defect:" : "the known defect"} ${seen}`;

@@ -38,7 +38,7 @@ export function workSentence({
 }
 
 function sendersOf(spec: RunManifest["spec"], clients: number): string {
-  if (hasNamedNodes(spec)) return `The nodes ${inWords(nodeNamesOf(spec))}`;
+  if (hasNamedNodes(spec)) return `The nodes ${inWords(nodeNamesOf({ ...spec, app: undefined }))}`;
   return hasApplication(spec) ? "The application" : plural(clients, "client");
 }
 

@@ -57,4 +57,14 @@ test("suggests a lock and what it may guard", () => {
   const found = new Map(observe(readEvents(history.events)).map((each) => [each.name, each]));
   expect(found.get("elections")?.rows).toEqual([["/lock", "/ledger", 2, 1]]);
   expect(observe(readEvents(history.events), "/lock").map(({ name }) => name)).not.toContain("elections");
+
+  // Nobody guards a member's own znode, nor one that no candidate writes.
+  for (const session of ["0x1", "0x2"]) {
+    const path = `/group/leader-${session}`;
+    done(session, { op: "create", path, data: "", mode: "ephemeral" }, { path });
+    done(session, { op: "setData", path, data: "", version: -1 }, { stat });
+  }
+  done("0x4", { op: "setData", path: "/group/notes", data: "", version: -1 }, { stat });
+  const [members] = observe(readEvents(history.events), "/lock");
+  expect(members!.rows.map((row) => row[1])).toEqual(["", ""]);
 });

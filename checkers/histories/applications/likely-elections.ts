@@ -45,6 +45,8 @@ export function observe({ answered }: ZookeeperHistory, checked?: string): reado
   const found = all.filter(
     ([path, candidacies]) => path !== checked && candidacies.some(({ suggestsElection }) => suggestsElection),
   );
+  // A member that returns also finds its znode in use, so a name is the better sign.
+  found.sort(([a], [b]) => Number(hasElectionName(b)) - Number(hasElectionName(a)));
   const updatesByPath = byBusiestPath(answered.flatMap(updatesIn));
 
   const elections = found.slice(0, rowsMax).map(([path, candidacies]): LikelyElection => {
@@ -116,6 +118,9 @@ function candidacyOf(znode: string, candidate: string, call: ZnodeCall): Candida
   const isQueued = sequenceNumber(znode) !== undefined;
   const path = isQueued ? parentPath(znode) : znode;
   const waits = isQueued ? call.setsWatches && candidate !== call.session : call.error === "NodeExists";
-  const hasElectionName = electionNames.test(nodeName(path)) || electionNames.test(nodeName(znode));
-  return { path, session: candidate, suggestsElection: waits || hasElectionName };
+  return { path, session: candidate, suggestsElection: waits || [path, znode].some(hasElectionName) };
+}
+
+function hasElectionName(path: string): boolean {
+  return electionNames.test(nodeName(path));
 }

@@ -2,7 +2,7 @@ import { type Event, applicationProcess, nameOfProcess } from "../../../model/in
 import { type Tenure, lastSeenNs, oneLeader, tenuresIn } from "../../../model/recipes/index.ts";
 import { nsPerMs } from "../../support/time-units.ts";
 import { unknownBlame } from "../../verdicts/blame.ts";
-import { beginCheck, declared } from "../../verdicts/checks/index.ts";
+import { beginCheck } from "../../verdicts/checks/index.ts";
 import { GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
 import { seconds } from "../../verdicts/sentences/index.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
@@ -54,9 +54,11 @@ export function leadershipIn(events: readonly Event[]): {
   return { terms, overlaps, gaps };
 }
 
+const meaning = "No two nodes lead at the same time.";
+
 /** One node at a time leads. A probe sees real effects, so neither a freeze nor an expiry is an excuse. */
 export function checkProbedLeaders(events: readonly Event[]): Verdict {
-  const guarantee = new GuaranteeCheck(oneLeader.name, declared("OneLeader").meaning, "a second leader");
+  const guarantee = new GuaranteeCheck(oneLeader.name, meaning, "a second leader");
   const tenures = tenuresIn(events);
   guarantee.checked(tenures.length);
   guarantee.covered(new Set(tenures.map(({ process }) => process)).size - 1);

@@ -4,7 +4,7 @@ import { appendTo } from "../../support/collections.ts";
 import { beginCheck, declared } from "../../verdicts/checks/index.ts";
 import { conclude } from "../../verdicts/conclude.ts";
 import type { Event } from "../../../model/history/index.ts";
-import { parseSessionEvent } from "../../../model/sequential/znodes/index.ts";
+import { parseServerFact, parseSessionEvent } from "../../../model/sequential/znodes/index.ts";
 import { epochOf } from "../../../model/zxid.ts";
 import { plural } from "../../../model/plural.ts";
 
@@ -63,7 +63,7 @@ export function checkSessionPasswords(events: readonly Event[]): readonly Verdic
 }
 
 /** A connection to a server without a leader, and the last epoch that its client had seen. */
-type Acceptance = { readonly observation: BrokenGuarantee; readonly epoch: number };
+type Acceptance = { readonly observation: BrokenGuarantee; readonly epoch: number; readonly hasLed: boolean };
 
 /**
  * Finds global sessions that a server in read-only mode has accepted. Such a server has no leader. So the
@@ -72,7 +72,8 @@ type Acceptance = { readonly observation: BrokenGuarantee; readonly epoch: numbe
  * Even 3.9.6 accepts a session that it does not know (the defect `expired-session`). So a connection counts
  * only if the server must have known its session: the client had seen a zxid, and a server with a leader
  * resumed the session later, which shows that it had not ended. Even then, the server may have logged an end
- * that the next leader dropped. Only a later response of the same epoch rules that out.
+ * that the next leader dropped, as a deposed leader usually has. Only a later response of the same epoch rules
+ * that out.
  *
  * A refusal leaves no trace in a history, so no case can show that the guarantee was kept. Without a
  * violation, the check is not exercised.
@@ -85,11 +86,15 @@ export function checkReadOnlyMode(events: readonly Event[]): readonly Verdict[] 
   // By session: those that await its first response from that server.
   const awaitingResponse = new Map<string, Acceptance[]>();
   const observe = (session: string, epochNow?: number): void => {
-    for (const { observation, epoch } of awaitingResponse.get(session) ?? [])
-      observations.push(epoch === epochNow ? observation : { ...observation, doubt: "dropped-end" });
+    for (const { observation, epoch, hasLed } of awaitingResponse.get(session) ?? [])
+      if (epoch === epochNow) observations.push(observation);
+      else if (!hasLed) observations.push({ ...observation, doubt: "dropped-end" });
     awaitingResponse.delete(session);
   };
+  const roles = new Map<string, string>();
   for (const event of events) {
+    const fact = parseServerFact(event);
+    if (fact?.f === "role") roles.set(fact.server, fact.role);
     if (event.type === "ok" && event.session !== undefined && (event.zxid ?? 0) > 0)
       observe(event.session, epochOf(event.zxid!));
     const sessionEvent = parseSessionEvent(event);
@@ -99,7 +104,9 @@ export function checkReadOnlyMode(events: readonly Event[]): readonly Verdict[] 
       acceptedCount++;
       observe(session);
       const observation = { kind: "leaderless-session", details: { server, session }, at: event } as const;
-      if (lastZxidSeen > 0) appendTo(awaitingResume, session, { observation, epoch: epochOf(lastZxidSeen) });
+      const hasLed = roles.get(server) === "leader";
+      if (lastZxidSeen > 0)
+        appendTo(awaitingResume, session, { observation, epoch: epochOf(lastZxidSeen), hasLed });
     } else {
       for (const each of awaitingResume.get(session) ?? []) appendTo(awaitingResponse, session, each);
       awaitingResume.delete(session);

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { HistoryBuilder, sessionEventDraft } from "../../../model/index.ts";
+import { HistoryBuilder, serverFactDraft, sessionEventDraft } from "../../../model/index.ts";
 import { checkReadOnlyMode } from "./connection-checks.ts";
 
 test("only a server without a leader must refuse a global session", () => {
@@ -25,6 +25,15 @@ test("only a server without a leader must refuse a global session", () => {
     { index: 3, time: 9, process: 0, type: "ok" as const, f: "exists", value: {}, session: "0x1", zxid },
   ];
   // Seen on 3.10.0: s2 had led, and had expired the session alone.
+  const led = {
+    ...serverFactDraft({ f: "role", server: "s2", role: "leader", lastZxid: 7 }),
+    index: 0,
+    time: 0,
+  };
+  expect(checkReadOnlyMode([led, ...answered(2 ** 32 + 1)])).toMatchObject([
+    { verdict: "holds", vacuous: true },
+  ]);
+  // A follower of such a leader may have logged that end, too.
   for (const events of [history.events, answered(2 ** 32 + 1)])
     expect(checkReadOnlyMode(events)).toMatchObject([
       { verdict: "unknown", detail: expect.stringContaining("which the next leader dropped") },

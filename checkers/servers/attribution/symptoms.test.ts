@@ -408,6 +408,17 @@ test("a given release counts only if the logs name none", async () => {
   expect(await causeWith("3.8.6", "3.9.6")).toBe("ZOOKEEPER-4712");
 });
 
+const damaged = (isPadded: boolean): Scene => {
+  const end = { kind: "damaged", offset: 9, reason: "", ...(isPadded && { isPadded }) };
+  return { disks: [{ name: "s1", logs: [{ path: "log.1", records: [], end }], snapshots: [] }] as never };
+};
+
+table("a record that preallocation has overwritten", [
+  ["that log", "padded-log", damaged(true), found("damaged-log", "s1", { file: "log.1" })],
+  ["another log", "new", damaged(true), found("damaged-log", "s1", { file: "log.7" })],
+  ["other damage", "new", damaged(false), found("damaged-log", "s1", { file: "log.1" })],
+]);
+
 const numbered = (number: string): Scene => ({
   history: { 1: { process: 0, type: "ok", f: "create", value: { path: `/q/n-${number}` } } },
 });

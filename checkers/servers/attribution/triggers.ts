@@ -73,6 +73,7 @@ export function findTriggers(findings: readonly Finding[], facts: Facts): readon
     ...movedSessions(facts),
     ...optimizedWatchManagers(facts),
     ...sequenceOverflows(facts),
+    ...paddedRecords(facts),
     ...triggersInFindings(findings, facts),
   ];
 }
@@ -84,6 +85,17 @@ function optimizedWatchManagers({ events }: Facts): readonly MetTrigger[] {
     if (fact?.f !== "settings" || fact.optimizedWatches !== true) return [];
     return { kind: "optimized-watch-manager", server: fact.server, timeNs: startOfTime } as const;
   });
+}
+
+/** It explains only what is wrong with that file, or with no particular one. */
+function paddedRecords({ disks }: Facts): readonly MetTrigger[] {
+  return disks.flatMap(({ name: server, logs }) =>
+    logs.flatMap(({ path, end }): readonly MetTrigger[] => {
+      if (end.kind !== "damaged" || end.isPadded !== true) return [];
+      const concerns = ({ file = path }: Finding): boolean => file === path;
+      return [{ kind: "record-padded", server, timeNs: startOfTime, concerns }];
+    }),
+  );
 }
 
 const digestKinds: readonly FindingKind[] = ["digests-differ", "digest-unexplained", "digest-mismatch"];

@@ -277,6 +277,11 @@ test.each<readonly [Cause, string, boolean]>([
   ["connections", `${npe}: "this.zkServer" is null at NettyServerCnxnFactory$CertificateVerifier.run`, true],
   ["connections", "Unsuccessful handshake with session 0x0", true],
   ["connections", "org.eclipse.jetty.io.EofException", true],
+  [
+    "shutdown",
+    "java.lang.RuntimeException: java.net.SocketException: Socket closed at ExecutionDataWriter.visitClassExecution",
+    true,
+  ],
   ["connections", "io.netty.DecoderException", true],
   ["connections", "java.io.InterruptedIOException", true],
   ["connections", "java.io.IOException: Broken pipe", true],

@@ -28,9 +28,13 @@ export function describeGuess({ mayFollow }: Pick<Incident, "mayFollow">): strin
  * True if a check has given only its verdict, or speaks of the user's nodes. Its sentence then says more than
  * the incident's title.
  */
-export function isBareVerdict({ evidence }: Incident): boolean {
-  const { kind } = evidence[0]!;
-  return kind === "other" || kind in nodeKinds;
+export function isBareVerdict(incident: Incident): boolean {
+  return incident.evidence[0]!.kind === "other" || isAboutNodes(incident);
+}
+
+/** The sentence of such an incident names its nodes and its fault. */
+export function isAboutNodes({ evidence }: Incident): boolean {
+  return evidence[0]!.kind in nodeKinds;
 }
 
 /** The kind of evidence, in the plural: "snapshots". */

@@ -1,8 +1,8 @@
 import { maxBy } from "../../../checkers/support/collections.ts";
 import { type Incident, type Outcome, type Verdict, incidentsOf, worst } from "../../../checkers/index.ts";
 import { nsPerMs } from "../../../checkers/support/time-units.ts";
-import { nodeKinds } from "../../../model/findings/index.ts";
-import { type RunEvidence, type RunManifest, titleOf, workSentence } from "../../../results/index.ts";
+import { isAboutNodes } from "../../../checkers/verdicts/incidents/index.ts";
+import { type RunEvidence, type RunManifest, hasNamedNodes, titleOf, workSentence } from "../../../results/index.ts";
 import type { RunResult } from "../../run/run.ts";
 import {
   briefObservationLines,
@@ -61,27 +61,25 @@ export function runTerminalSummary(result: RunResult): TerminalSummary {
  */
 function briefLines(manifest: RunManifest, outcome: Outcome): readonly string[] {
   const { verdicts, observations, evidence } = manifest;
-  const sentences = [workSentence(manifest), ...faultSentences(evidence), ...effectSentences(evidence)];
+  // A node that is cut off waits for its write too, which says nothing about the servers.
+  const effects = hasNamedNodes(manifest.spec) ? [] : effectSentences(evidence);
+  const sentences = [workSentence(manifest), ...faultSentences(evidence), ...effects];
   const ordered = outcome === "holds" ? workloadFirst(verdicts) : verdicts;
   // Somebody who tests a system looks for its nodes first, and for ZooKeeper's figures later.
-  const isAboutNodes = isAboutNode(incidentsOf(verdicts)[0]);
+  const [first] = incidentsOf(verdicts);
+  const headline = first !== undefined && isAboutNodes(first) ? [...paragraph(headlineOf(verdicts)), ""] : [];
   return [
-    ...(isAboutNodes ? [...paragraph(`${headlineOf(verdicts)}.`), ""] : []),
+    ...headline,
     ...(searchLines(manifest) ?? paragraph(sentences.join(" "))),
     "",
     ...describeMachineLimits([manifest]).flatMap((sentence) => marked("skipped", sentence)),
     ...describeNotChecked(manifest.notChecked).flatMap((sentence) => marked("skipped", sentence)),
     ...briefObservationLines(observations),
     ...briefVerdictLines(ordered, (incident) =>
-      isAboutNode(incident) ? [] : faultBefore(incident, evidence),
+      isAboutNodes(incident) ? [] : faultBefore(incident, evidence),
     ),
     ...(outcome === "holds" ? withoutEvidenceLines(manifest.withoutEvidence) : []),
   ];
-}
-
-/** The sentence of such an incident names its fault itself. */
-function isAboutNode(incident: Incident | undefined): boolean {
-  return incident !== undefined && incident.evidence[0]!.kind in nodeKinds;
 }
 
 /** Moves the verdicts about the run itself to the end. */
@@ -122,10 +120,10 @@ function nextCommand(
   outcome: Outcome,
 ): string {
   const hasFailed = outcome === "violated" || outcome === "known-defect";
-  // A search has already tried to shrink its failing trial.
+  // A search has already tried to shrink its failing trial, and each trial of a whole system takes minutes.
   if (hasFailed && cluster.kind !== "connected")
     return commandOf(
-      search === undefined ? "shrink" : "replay",
+      search === undefined && !hasNamedNodes(spec) ? "shrink" : "replay",
       folder,
       ...variantFileWords(spec["variant"]),
     );

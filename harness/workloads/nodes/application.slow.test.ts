@@ -26,6 +26,7 @@ test("an application is recorded and checked under faults, and check checks its 
     ),
   ).toBe(0);
   expect(stdout).toMatch(/holds +transactions +the znode model prepares the same transactions: [\d,]{2}/);
+  expect(stdout).toMatch(/holds: app on embedded, seed \d+; only ZooKeeper's side was checked/);
   expect(await main(["check", join(results, "app/latest")])).toBe(0);
   expect(await main(["check", join(results, "app/latest"), "--election", "/nowhere"])).toBe(2);
 });
@@ -35,9 +36,9 @@ test("an application that fails at its start gets one line with its last words",
   expect(stderr).toMatch(/ended with exit code 3 before it got a response; it last wrote "no such topic"/);
 });
 
-test("one that fails later leaves the run unknown", async () => {
-  expect(await run("--app", `timeout 5 ${counter}`, "--time", "6s")).toBe(2);
-  expect(stdout).toMatch(/unknown +application +It ended with exit code 124/);
+test("one that fails later is a violation", async () => {
+  expect(await run("--app", `timeout 5 ${counter}`, "--time", "6s")).toBe(1);
+  expect(stdout).toMatch(/VIOLATED +application +the application ended with exit code 124/);
 });
 
 test.each([[["app"]], [["register", "--app", "true"]], [["--app", "true", "--clients", "3"]], [[]]])(

@@ -26,8 +26,8 @@ export interface ApplicationDefinition {
   readonly election: string | undefined;
 }
 
-/** After a fault, nodes get this time to return and elect a leader, and three times their first start. */
-const returnTime = { ms: 30_000, sessionTimeouts: 3, starts: 3 };
+/** After a fault, nodes get the sum of these times to return and elect a leader. `starts` counts their first. */
+const returnTime = { ms: 20_000, sessionTimeouts: 2, starts: 3 };
 const verifyMsMax = 600_000;
 const pollMs = 50;
 /** Each look at an election costs a session. */
@@ -194,9 +194,10 @@ export class Application {
       !this.#members.some((node) => this.#isMissing(node, sinceNs)) &&
       (this.#probes.length === 0 || this.#leaders.length > 0);
     // The run's own time for settling does not know the nodes' timeouts.
-    await this.#waitUntil(isWhole, this.#returnMs, () => false);
+    const quietMs = (): number => Math.round((context.now() - context.tally.lastFaultNs) / 1e6);
+    await this.#waitUntil(isWhole, Math.max(returnTime.ms, this.#returnMs - quietMs()), () => false);
 
-    const waitedMs = Math.round((context.now() - sinceNs) / 1e6);
+    const waitedMs = quietMs();
     const disturbed = this.#members.filter((node) => node.hasLostConnection(context.tally.firstFaultNs));
     for (const node of disturbed.filter(({ hasFailed }) => !hasFailed))
       node.recordEvent(this.#isMissing(node, sinceNs) ? "missing" : "returned", waitedMs);

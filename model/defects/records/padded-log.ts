@@ -10,7 +10,7 @@ export const paddedLog: ServerDefect = {
   since: ["3.9.0"],
   fixedIn: [],
   patch: { rules: "padded-log", does: "a server does not pad a log that is long enough" },
-  mechanisms: [{ symptoms: ["damaged-log", "records-behind-end", "hole-in-log"] }],
+  mechanisms: [{ trigger: "record-padded", symptoms: ["damaged-log", "records-behind-end", "hole-in-log"] }],
   reproductions: [
     {
       affected: ["3.9.6"],

@@ -47,6 +47,10 @@ function reports(draftsOf: (isCovered: boolean) => readonly Omit<Event, "index" 
   };
 }
 
+function ofApplication(f: string, value: Event["value"]): Omit<Event, "index" | "time"> {
+  return { process: "application", type: "info", f, value };
+}
+
 /** The other history has a handshake without a response. */
 function connection(more: More): Trial {
   return (isCovered) => {
@@ -142,6 +146,14 @@ export const zookeeperCases: CoverCases = {
   relay: connection({ application: true }),
   application: (isCovered) =>
     script("c1 create /a x", { application: true, startedApplication: isCovered || undefined })(isCovered),
+  "nodes-return": reports((isCovered) => [
+    ofApplication("planned", { names: ["app"] }),
+    ...only(isCovered, ofApplication("returned", 5)),
+  ]),
+  verify: reports((isCovered) => [
+    ofApplication("planned", { names: ["app"], hasVerify: true }),
+    ...only(isCovered, ofApplication("verified", { how: "exit code 0", lastLines: [] })),
+  ]),
 
   "writes-by-search": own("c1 create /a x; c1 setData /a y; +c2 setData /a z", (events) =>
     checkWritesBySearch(events, () => true),

@@ -104,6 +104,8 @@ const rows: readonly (readonly [Cause, ...Pattern[]])[] = [
     "shutdown",
     /^java\.lang\.NullPointerException: .*zkServer" is null at NettyServerCnxnFactory\$CnxnChannelHandler\.channelActive\b/,
   ],
+  // A server stops while JaCoCo's agent sends its coverage.
+  ["shutdown", /^java\.lang\.RuntimeException: java\.net\.SocketException: .* at ExecutionDataWriter\./],
   // A client of the admin server has hung up.
   ["connections", /^org\.eclipse\.jetty\.io\.EofException\b/],
   [

@@ -1,0 +1,95 @@
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import type { Event } from "../../../model/index.ts";
+import { checkProbedLeaders, leadershipIn, observeLeaders } from "./probes.ts";
+
+/** One probe of a node: when it began and ended, in ms, and its answer. */
+type Answer = readonly [node: string, from: number, to: number, leads: boolean];
+
+/** What a run records for these probes. */
+function historyOf(answers: readonly Answer[]): readonly Event[] {
+  const events: Event[] = [];
+  const lastSeen = new Map<string, number>();
+  const add = (node: string, ms: number, f: string, value: Event["value"]) =>
+    events.push({ index: events.length, time: ms * 1e6, process: `node:${node}`, type: "info", f, value });
+  const withdraw = (node: string, ms: number) => {
+    if (lastSeen.has(node)) add(node, ms, "believes-no-more", { lastSeenNs: lastSeen.get(node)! * 1e6 });
+    lastSeen.delete(node);
+  };
+  for (const [node, from, to, leads] of answers.toSorted((a, b) => a[2] - b[2])) {
+    if (leads && !lastSeen.has(node)) add(node, to, "believes", null);
+    if (leads) lastSeen.set(node, from);
+    else withdraw(node, to);
+  }
+  for (const node of lastSeen.keys()) withdraw(node, 1e6);
+  return events;
+}
+
+/** The slow twin: some answers of one node in a row enclose an answer of the other, or cross two of them. */
+function provesTwoLeaders(answers: readonly Answer[]): boolean {
+  const spans = (node: string) => {
+    const own = answers.filter(([name]) => name === node);
+    return own.flatMap((first, i) =>
+      own.flatMap((last, j) =>
+        i <= j && own.slice(i, j + 1).every((each) => each[3]) ? [[first[2], last[1]]] : [],
+      ),
+    );
+  };
+  return spans("a").some(([aFrom, aTo]) => spans("b").some(([bFrom, bTo]) => aFrom! < bTo! && bFrom! < aTo!));
+}
+
+/** The probes of a node follow each other. Those of `b` begin half a millisecond later, so no times are equal. */
+const probesOf = (node: string, startMs: number) =>
+  fc.array(fc.tuple(fc.integer({ min: 1, max: 30 }), fc.boolean()), { maxLength: 8 }).map((drawn) => {
+    let nowMs = startMs;
+    return drawn.map(([ms, leads]): Answer => [node, (nowMs += 1), (nowMs += ms), leads]);
+  });
+const bothProbes = fc.tuple(probesOf("a", 0), probesOf("b", 0.5)).map((each) => each.flat());
+
+test("finds two leaders exactly where the answers prove them", () => {
+  fc.assert(
+    fc.property(bothProbes, (answers) => {
+      expect(checkProbedLeaders(historyOf(answers)).verdict === "violated").toBe(provesTwoLeaders(answers));
+    }),
+    { seed: 1, numRuns: 1000 },
+  );
+});
+
+test("accepts a hand-over at any moment, however slow the probes are", () => {
+  fc.assert(
+    fc.property(bothProbes, fc.nat(100), fc.func(fc.boolean()), (probes, handOverMs, looksLate) => {
+      const answers = probes.map(([node, from, to]): Answer => {
+        const isBefore = (looksLate(from) ? to : from) < handOverMs;
+        return [node, from, to, isBefore === (node === "a")];
+      });
+      expect(checkProbedLeaders(historyOf(answers)).verdict).toBe("holds");
+    }),
+    { seed: 1, numRuns: 1000 },
+  );
+});
+
+test("says who led when, and the longest time without a leader", () => {
+  const events = historyOf([
+    ["a", 0, 100, true],
+    ["a", 1000, 1100, true],
+    ["a", 1200, 1300, false],
+    ["b", 3400, 3500, true],
+    ["a", 4000, 4100, true],
+    ["a", 5000, 5100, true],
+    ["b", 6000, 6100, true],
+  ]);
+  expect(checkProbedLeaders(events).detail).toBe("b and a both led for 0.9 s from 4.1 s");
+  expect(leadershipIn(events).gaps).toEqual([{ fromNs: 1e9, toNs: 3.5e9, nodes: [] }]);
+  expect(observeLeaders(events)).toMatchObject([
+    {
+      summary: "a, then b, then a led. The longest time without a leader was 2.5 s, from 1.0 s on.",
+      rows: [
+        ["a", 0.1, 1],
+        ["nobody", 1, 3.5],
+        ["b", 3.5, 6],
+        ["a", 4.1, 5],
+        ["b and a", 4.1, 5],
+      ],
+    },
+  ]);
+});

@@ -1,0 +1,156 @@
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, describe, expect, test } from "vitest";
+import { readRunManifest } from "../../../results/index.ts";
+import { analyzeRun } from "../../run/analysis/analyze-run.ts";
+import { type RunReport, type RunRequest, run } from "../../run/library.ts";
+
+const results = mkdtempSync(join(tmpdir(), "zabcheck-nodes-test-"));
+afterAll(() => rmSync(results, { recursive: true }));
+
+const candidate = (...mistakes: string[]) =>
+  `ZABCHECK_SESSION_MS=3000 node ${join(import.meta.dirname, "testing/candidate.mjs")} ${mistakes.join(" ")}`;
+const probe = 'kill -0 "$(cat "$ZABCHECK_DATA/$ZABCHECK_NODE")"';
+
+function runTwo(command: string, options: Partial<RunRequest>): Promise<RunReport> {
+  return run({ workload: "app", nodes: { a: command, b: command }, seed: 1, results, ...options });
+}
+const verdictOf = ({ checks }: RunReport, name: string) => checks.find((each) => each.name === name)!;
+const deposing = (act: string) => [`${act} node leader`, "wait 6s", "heal", "wait 500ms", "end"];
+
+describe.concurrent("a probe", () => {
+  test("passes a leader that steps down in time, under faults on both sides of its real timeout", async () => {
+    const report = await runTwo(candidate(), { probe, faults: "cut-client", time: "1s" });
+    expect(report.verdict).toBe("holds");
+    expect(verdictOf(report, "OneLeader").vacuous).toBeUndefined();
+    expect(verdictOf(report, "nodes-return").vacuous).toBeUndefined();
+    const { schedule, observations } = readRunManifest(report.directory);
+    expect(schedule).toMatchObject([
+      { plan: { target: "leader" }, holdMs: expect.toSatisfy((ms: number) => ms <= 1500) },
+      { plan: { target: "leader" }, holdMs: expect.toSatisfy((ms: number) => ms >= 7500) },
+    ]);
+    expect(observations![0]!.summary).toMatch(/^[ab], then [ab] led\. The longest time without a leader/);
+  });
+
+  test.for([
+    ["cut", ["stays"]],
+    ["freeze", []],
+  ] as const)(
+    "shows two leaders after the step %s, and names both and the fault",
+    async ([act, mistakes]) => {
+      const report = await runTwo(candidate(...mistakes), { probe, schedule: deposing(act) });
+      const { verdict, detail } = verdictOf(report, "OneLeader");
+      expect(verdict).toBe("violated");
+      expect(detail).toMatch(
+        new RegExp(`^([ab]) and [ab] both led for .*, after the fault '${act} node \\1'`),
+      );
+      expect((await analyzeRun(report.directory)).verdicts).toEqual(report.checks);
+    },
+  );
+
+  test("earns no pass while the leader never changes", async () => {
+    const report = await runTwo(candidate("stays"), { probe, faults: "none", time: "1s" });
+    expect(report.verdict).toBe("unknown");
+    expect(verdictOf(report, "OneLeader").detail).toMatch(/^not exercised: .*a second leader/);
+  });
+
+  test("that cannot be executed is an error at once", async () => {
+    await expect(runTwo(candidate(), { probe: "./no-such-probe" })).rejects.toThrow(
+      /--probe cannot be executed: .*exit code 127.*no-such-probe/,
+    );
+  });
+});
+
+describe.concurrent("a node", () => {
+  test("that was killed starts again, and the owner of --election counts as the leader", async () => {
+    const report = await runTwo(candidate(), { election: "/leader", schedule: ["wait 500ms", ...deposing("kill")] });
+    expect(report.verdict).toBe("holds");
+    const [, killed] = /^kill node ([ab])$/.exec(report.evidence!.faults[0]!.label)!;
+    const log = readFileSync(join(report.directory, `${killed}.log`), "utf8");
+    expect(log).toMatch(/^ +\d+\.\d{3} I lead\n[^]* I follow\n/);
+  });
+
+  test("whose session we end, or whose reply we lose, accuses no server", async () => {
+    const schedule = [
+      "lose-reply node a",
+      "expire node a",
+      "expire node b",
+      "wait 1s",
+      "expire all",
+      "wait 1s",
+      "end",
+    ];
+    const report = await runTwo(candidate(), { schedule });
+    expect(report.verdict).toBe("holds");
+    expect(report.evidence!.faults.map(({ outcome }) => outcome)).toEqual(Array(4).fill("applied"));
+  });
+
+  test("that fails by itself is a violation", async () => {
+    const report = await runTwo(candidate("crashes"), { schedule: ["expire node b", "wait 3s", "end"] });
+    expect(verdictOf(report, "application")).toMatchObject({
+      verdict: "violated",
+      detail: expect.stringMatching(/^b ended with exit code 1, after the fault 'expire node b'/),
+    });
+  });
+
+  test("can give its own verdict when it is asked to end, also behind another command", async () => {
+    const judge = `true; sh -c 'trap "echo broken; exit 3" TERM; ${candidate()} & wait'`;
+    const report = await runTwo(judge, { faults: "none", time: "500ms" });
+    expect(verdictOf(report, "application").detail).toMatch(
+      /^[ab] ended with exit code 3 when it was asked to end; it last wrote "broken"/,
+    );
+  });
+
+  test("that never returns is a violation, and so is a system without a leader", async () => {
+    const once = `mkdir "$ZABCHECK_DATA/$ZABCHECK_NODE.ran" || exec sleep 600; ${candidate("resigns")}`;
+    const schedule = ["cut node a", "kill node b", "wait 5s", "end"];
+    const report = await runTwo(once, { probe, schedule });
+    expect(verdictOf(report, "nodes-return").detail).toMatch(
+      /^b has not connected again, [\d.]+ s after all/,
+    );
+    expect(verdictOf(report, "SomebodyWillLead").verdict).toBe("violated");
+  });
+});
+
+describe.concurrent("the verify command", () => {
+  const quick = { faults: "none", time: "1s" };
+
+  test.for([
+    ['test "$(cat "$ZABCHECK_DATA/load")" = a,b && echo complete', "holds", /complete$/],
+    ["echo 1 of 9 is lost; echo giving up; exit 1", "violated", /exit code 1: 1 of 9 is lost \/ giving up/],
+    ["./no-such-command", "unknown", /^It cannot be executed/],
+  ] as const)("%s gives %s", async ([verify, verdict, detail]) => {
+    const app = 'echo "$ZABCHECK_NODES" > "$ZABCHECK_DATA/load"';
+    const report = await runTwo(candidate(), { ...quick, app, verify });
+    expect(report.verdict).toBe(verdict);
+    expect(verdictOf(report, "verify").detail).toMatch(detail);
+  });
+
+  test("has a user's own checks beside it", async () => {
+    const leaders = {
+      name: "Claims",
+      run: (events: readonly { f: string }[]) => ({
+        name: "Claims",
+        verdict: "violated" as const,
+        detail: `${events.filter(({ f }) => f === "believes").length} claim`,
+      }),
+    };
+    const workload = { name: "mine", work: () => Promise.reject(new Error("unused")), checks: [leaders] };
+    const report = await runTwo(candidate(), { ...quick, workload, probe });
+    expect(report.checks.filter(({ verdict }) => verdict === "violated")).toMatchObject([
+      { detail: "1 claim" },
+    ]);
+  });
+});
+
+test.for([
+  [{ schedule: ["cut node c"] }, "unknown node 'c'"],
+  [{ schedule: ["cut node leader"] }, "names the node that leads"],
+  [{ nodes: { leader: "true" } }, "expected names"],
+  [{ nodes: { a: "true" }, probe }, "needs two nodes"],
+  [{ workload: "register" }, "replaces the workload"],
+  [{ faults: "none", faultLength: "3s" }, "draws no faults"],
+] as const)("%j is refused", async ([options, message]) => {
+  await expect(runTwo("true", options)).rejects.toThrow(message);
+});

@@ -1,0 +1,53 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { createInterface } from "node:readline";
+import { describe, expect, test } from "vitest";
+import { packagePath } from "../../../clusters/index.ts";
+import { launchOnce } from "./launch.ts";
+
+/** A member of the group, a child in a session of its own and without our variables, and a daemon. */
+const family = `sleep 600 & a=$!; env -i setsid sleep 600 & b=$!; c=$(setsid sh -c 'sleep 600 >&- & echo $!'); echo $a $b $c; wait`;
+
+function statesOf(ids: readonly string[]): string {
+  const stateOf = (id: string) => {
+    try {
+      return /\) ([ST])/.exec(readFileSync(`/proc/${id}/stat`, "utf8"))?.[1] ?? "-";
+    } catch {
+      return "-";
+    }
+  };
+  return ids.map(stateOf).join("");
+}
+
+async function idsIn(output: NodeJS.ReadableStream): Promise<readonly string[]> {
+  const [line] = await once(createInterface(output), "line");
+  return String(line).split(" ");
+}
+
+describe.skipIf(!existsSync("/proc/self/stat"))("the processes of a node", () => {
+  test("a freeze spares its daemons, and a kill does not", async () => {
+    const handle = await launchOnce({ command: family, environment: {} });
+    const ids = await idsIn(handle.stdout);
+    handle.freeze();
+    await expect.poll(() => statesOf(ids)).toBe("TTS");
+    handle.thaw();
+    await expect.poll(() => statesOf(ids)).toBe("SSS");
+    handle.freeze();
+    await handle.kill();
+    expect(statesOf(ids)).toBe("---");
+  });
+
+  test("none survives a kill -9 of zabcheck, even if it is frozen", async () => {
+    const script = `
+      const { launchOnce } = await import(${JSON.stringify(join(packagePath("dist"), "harness/workloads/nodes/launch.js"))});
+      const handle = await launchOnce({ command: ${JSON.stringify(family)}, environment: {} });
+      handle.stdout.once("data", (ids) => (handle.freeze(), process.stdout.write(ids)));`;
+    const zabcheck = spawn(process.execPath, ["--input-type=module", "-e", script]);
+    const ids = await idsIn(zabcheck.stdout);
+    await expect.poll(() => statesOf(ids)).toBe("TTS");
+    zabcheck.kill("SIGKILL");
+    await expect.poll(() => statesOf(ids), { timeout: 10_000 }).toBe("---");
+  });
+});
