@@ -59,6 +59,27 @@ test("two leaders in a run open as a counterexample", async () => {
   });
 });
 
+test("the page of a system names its nodes, who led when, and what they wrote", async () => {
+  const candidate = join(import.meta.dirname, "../workloads/nodes/testing/candidate.mjs");
+  const words = [
+    ["--node", `left,right=echo '<b>up</b>'; ZABCHECK_SESSION_MS=3000 node ${candidate}`],
+    ["--probe", 'test -e "$ZABCHECK_DATA/$ZABCHECK_NODE"'],
+    ["--schedule", '["freeze node leader", "wait 6s", "heal", "wait 1s", "end"]'],
+  ];
+  expect(await main(["run", ...words.flat(), "--json", "--results", store])).toBe(1);
+  const { directory } = JSON.parse(stdout) as { readonly directory: string };
+  await served({ hash: `#/run/${relative(store, directory)}` }, async ({ page, text, flaws }) => {
+    expect(await text("both led")).toMatch(/(left|right) and (left|right) both led .* 'freeze node \1'/);
+    await page.getByRole("tab", { name: "Application" }).click();
+    await text("What the nodes wrote");
+    expect(await page.innerText("#observations")).toMatch(/(left|right) and (left|right)\s+[\d.]+\s+[\d.]+/);
+    await expect
+      .poll(() => page.innerText("#node-output"))
+      .toMatch(/<b>up<\/b>.*freeze node \w+.*I lead.*freeze node \w+ ends.*I follow/s);
+    expect(await flaws("#observations")).toEqual([]);
+  });
+});
+
 test("a diagnosis shows the broken server and the next step on its first screen", async () => {
   const disks = ["zk1", "zk2", "zk3"].map((name) => `examples/broken-ensemble/${name}.tar.gz`);
   const diagnose = (file: string): Promise<number> => main(["diagnose", ...disks, "--report", file]);

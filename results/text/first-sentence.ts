@@ -1,4 +1,9 @@
-import { describeIncident, incidentsOf, isAboutNodes, isBareVerdict } from "../../checkers/verdicts/incidents/index.ts";
+import {
+  describeIncident,
+  incidentsOf,
+  isAboutNodes,
+  isBareVerdict,
+} from "../../checkers/verdicts/incidents/index.ts";
 import { type Verdict, fromTheWorst } from "../../checkers/verdicts/verdict.ts";
 import type { RunManifest } from "../store/manifest.ts";
 import { describeScope } from "./run-words.ts";

@@ -2,7 +2,13 @@ import { maxBy } from "../../../checkers/support/collections.ts";
 import { type Incident, type Outcome, type Verdict, incidentsOf, worst } from "../../../checkers/index.ts";
 import { nsPerMs } from "../../../checkers/support/time-units.ts";
 import { isAboutNodes } from "../../../checkers/verdicts/incidents/index.ts";
-import { type RunEvidence, type RunManifest, hasNamedNodes, titleOf, workSentence } from "../../../results/index.ts";
+import {
+  type RunEvidence,
+  type RunManifest,
+  hasNamedNodes,
+  titleOf,
+  workSentence,
+} from "../../../results/index.ts";
 import type { RunResult } from "../../run/run.ts";
 import {
   briefObservationLines,

@@ -1,3 +1,4 @@
+import { spawnSync } from "node:child_process";
 import { test } from "vitest";
 import { dockerForTests } from "../../../clusters/testing/index.ts";
 import { follow } from "./sessions.ts";
@@ -8,6 +9,14 @@ test("the guide to locks finds the mistake that it describes", () => follow("doc
 
 test("the guide to ensembles records an application over TLS", () =>
   follow("docs/guides/ensemble.md", "large"));
+
+// PostgreSQL refuses to run as root.
+const hasPatroni = process.getuid?.() !== 0 && spawnSync("patroni", ["--version"]).status === 0;
+
+test.skipIf(!hasPatroni)(
+  "the guide to systems finds two primaries (needs Patroni, and an ordinary user)",
+  () => follow("docs/guides/system.md", "large"),
+);
 
 test.skipIf(docker.reason !== undefined)(docker.title("the guide to nightly runs runs on real servers"), () =>
   follow("docs/guides/nightly.md", "large"),

@@ -27,7 +27,7 @@ export const repository: string = resolve(import.meta.dirname, "../../..");
 /** The documents that have sessions. */
 export const guides: readonly string[] = [
   "docs/reports.md",
-  ...["nightly", "ensemble", "election", "lock", "zab"].map((name) => `docs/guides/${name}.md`),
+  ...["nightly", "ensemble", "election", "lock", "system", "zab"].map((name) => `docs/guides/${name}.md`),
 ];
 
 const parts = /^```console ?(\w*)\n([^]*?)^```$|^!\[.*\]\(((?:\.\.\/)?pictures\/.*)\)$/gm;

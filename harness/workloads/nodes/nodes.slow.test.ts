@@ -64,7 +64,10 @@ describe.concurrent("a probe", () => {
 
 describe.concurrent("a node", () => {
   test("that was killed starts again, and the owner of --election counts as the leader", async () => {
-    const report = await runTwo(candidate(), { election: "/leader", schedule: ["wait 500ms", ...deposing("kill")] });
+    const report = await runTwo(candidate(), {
+      election: "/leader",
+      schedule: ["wait 500ms", ...deposing("kill")],
+    });
     expect(report.verdict).toBe("holds");
     const [, killed] = /^kill node ([ab])$/.exec(report.evidence!.faults[0]!.label)!;
     const log = readFileSync(join(report.directory, `${killed}.log`), "utf8");

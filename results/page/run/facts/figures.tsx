@@ -1,5 +1,6 @@
 import type { ComponentChild } from "preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
+import { hasNamedNodes } from "../../../store/application.ts";
 import type { Verdict } from "../../../../checkers/verdicts/verdict.ts";
 import { kinds } from "../../../columns/operation-table.ts";
 import { type RunEvidence, withoutEffect } from "../../../schemas/run-evidence.ts";
@@ -27,7 +28,8 @@ export function Figures({
   useEffect(() => setLatencies(history && latenciesOf(history)), [history]);
   const losses = lossesIn(verdicts);
   const evidence = manifest?.evidence;
-  const outage = evidence?.longestOutage;
+  // A node that is cut off waits for its write too, which says nothing about the servers.
+  const outage = manifest !== undefined && hasNamedNodes(manifest.spec) ? undefined : evidence?.longestOutage;
   // If the clients were not zabcheck's own workers, their sessions are the only way to count them.
   const isTraffic = history !== undefined && namesOfWorkers(manifest) === undefined;
   const sessions = useMemo(() => (isTraffic ? countSessions(history) : 0), [history, isTraffic]);

@@ -1,4 +1,5 @@
-import { type Event, nameOfNode } from "../../../../model/history/index.ts";
+import { type Event, nameOfNode, nameOfProcess } from "../../../../model/history/index.ts";
+import { lastSeenNs, tenuresIn } from "../../../../model/recipes/index.ts";
 import { faultIntervals } from "../../../text/fault-intervals.ts";
 
 /** A line that a node has written, or something that has happened to it. */
@@ -13,7 +14,6 @@ export interface NodeLine {
 
 const eventTexts: ReadonlyMap<string, string> = new Map([
   ["believes", "leads"],
-  ["believes-no-more", "leads no more"],
   ["ended", "has exited"],
   ["missing", "has not connected again"],
 ]);
@@ -42,6 +42,13 @@ export function nodeLines(logs: ReadonlyMap<string, string>, events: readonly Ev
     const [who, text] = [nameOfNode(process), eventTexts.get(f)];
     return who === undefined || text === undefined ? [] : eventAt(time, who, text);
   });
+  const lastSeen = tenuresIn(events).map((tenure) =>
+    eventAt(
+      Math.max(tenure.begin.time, lastSeenNs(tenure)),
+      nameOfProcess(tenure.process),
+      "is last seen to lead",
+    ),
+  );
   const order = ({ seconds = Number.MAX_VALUE }: NodeLine): number => seconds;
-  return [...written, ...faults, ...ofNodes].sort((a, b) => order(a) - order(b));
+  return [...written, ...faults, ...ofNodes, ...lastSeen].sort((a, b) => order(a) - order(b));
 }

@@ -17,7 +17,7 @@ test("a process that replaces another one gets its row, and what clients do abov
 test("in a run, a process gets the row of its own client, whichever row is free", () => {
   const builder = new HistoryBuilder().invoke(2, "create").ok(2);
   builder.invoke(0, "getData").invoke(1, "getData").info(0).info(1).invoke(4, "getData").ok(4);
-  const { labels, laneOf } = arrangeLanes(historyOf(builder.events), "process", {}, 2);
+  const { labels, laneOf } = arrangeLanes(historyOf(builder.events), "process", {}, ["c0", "c1"]);
   expect([...laneOf].map((lane) => labels[lane])).toEqual(["harness", "c0", "c1", "c1"]);
 });
 
