@@ -137,7 +137,7 @@ export function leadershipBands({ read: { others, originNs } }: History): readon
     colour: nodes.length === 0 ? "--looks" : "--violated",
   }));
   return inRows(
-    "two leaders, or none",
+    "leaders",
     spans.sort((a, b) => a.from - b.from),
   );
 }
