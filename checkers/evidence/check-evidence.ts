@@ -149,7 +149,7 @@ function impliedPurposes({ leaders, probes }: CompleteEvidence): readonly Purpos
   const advice =
     probes === undefined
       ? "run a second copy of the application"
-      : "use faults that depose the leader, or a longer --fault-length";
+      : "cut off or freeze the leader until another node takes over, as with a longer --fault-length";
   return [
     { checks: ["VariantDeparts"] },
     ...(leaders === undefined ? [] : [{ checks: ["OneLeader"], advice }]),

@@ -39,7 +39,7 @@ export interface RunContextOptions {
 export type FaultContext = Pick<
   RunContext,
   "cluster" | "startNs" | "stopping" | "stop" | "sleep" | "now" | "record"
->;
+> & { readonly isInterrupted?: boolean };
 
 /**
  * What the clients of a run may do. All times are in ns since the run's start, like those of events.
@@ -70,6 +70,8 @@ export class RunContext {
   hasDeparted: boolean | undefined;
   /** Called once, when an event cannot be written. Many who record are callbacks, with nobody to throw to. */
   onWriteError: (error: unknown) => void = () => this.stop();
+  /** Aborted when the user wants the run to end early. Waits that outlast `stop` end then, too. */
+  interruption: AbortSignal | undefined;
   #phase: Phase = { kind: "working" };
   /** Independent of the phase: the final reads are still recorded after the clients have stopped. */
   #isHistoryClosed = false;
@@ -132,6 +134,10 @@ export class RunContext {
     const phase = this.#phase;
     if (phase.kind === "settling") return this.now() >= phase.deadlineNs;
     return phase.kind === "stopped";
+  }
+
+  get isInterrupted(): boolean {
+    return this.interruption?.aborted === true;
   }
 
   /** True while our clients send no request. Their operations wait, and their sessions only ping. */

@@ -126,7 +126,7 @@ export function byNode(placeholder: string): Kind<Assignments<string>> {
       .refine((texts) => Object.keys(texts).length > 0, "expected at least one node")
       .refine(
         (texts) => Object.keys(texts).every(isName),
-        `expected names of up to 32 letters, digits and hyphens, such as n1, but not ${reservedNames.join(", ")}`,
+        `expected names such as n1, of a letter and up to 31 letters, digits or hyphens, but not ${reservedNames.join(", ")}`,
       ),
     write: identity,
     fromText(given, before = {}) {

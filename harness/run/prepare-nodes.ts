@@ -58,10 +58,18 @@ export function losesReplies(spec: RunSpec, schedule: Schedule | undefined): boo
   );
 }
 
+const planKeys = ["target", "request"];
+
 /** Throws InputError if a schedule names a node that the run lacks. */
 export function requireNodes(spec: RunSpec, { faults, steps }: Schedule): void {
   const names = nodeNamesOf(spec);
   const timed = names.length === 0 ? [] : faults.filter(({ family }) => isClientFault(family));
+  const unknownKey = timed.flatMap(({ plan }) => Object.keys(plan)).find((key) => !planKeys.includes(key));
+  if (unknownKey !== undefined)
+    throw new InputError(
+      `a fault's plan has the unknown key '${unknownKey}'`,
+      hintOfNames(unknownKey, planKeys),
+    );
   const targets = [
     ...timed.flatMap(({ plan }) => plan["target"] ?? []).map(String),
     ...steps.flatMap((step) => (step.do === "node" ? step.node : [])),

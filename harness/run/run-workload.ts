@@ -161,6 +161,9 @@ function endingWhen(context: RunContext, isOver: () => boolean): FaultContext {
     get stopping() {
       return context.stopping || isOver();
     },
+    get isInterrupted() {
+      return context.isInterrupted;
+    },
     stop: () => context.stop(),
     sleep: (ms) => context.sleep(ms),
     now: () => context.now(),

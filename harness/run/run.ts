@@ -253,6 +253,7 @@ async function recordHistory(
   const interrupted = (): void => context.stop();
   interruption.addEventListener("abort", interrupted);
   if (interruption.aborted) context.stop();
+  if (!runsUntilStopped(request.spec)) context.interruption = interruption;
   const isTimed = needsSteadyWrites(request, context);
   let stopWatching: (() => Promise<void>) | undefined;
   try {

@@ -1,6 +1,6 @@
 import { nsPerMs } from "../../checkers/support/time-units.ts";
 import type { FaultContext } from "../clients/run-context.ts";
-import { type ClientFault, isClientFault } from "./client-faults.ts";
+import { type ClientFault, isClientFault, leaderTarget } from "./client-faults.ts";
 import { isAwaited, parseInjection } from "./failpoints/injection.ts";
 import { failpointFamily } from "./faults/failpoints.ts";
 import { type Arrival, type InjectionRecorder, FailpointInjector } from "./failpoints/failpoint-injector.ts";
@@ -256,7 +256,8 @@ export class FaultRunner {
       hasBegun = true;
     });
     if (hasBegun) return this.#injector.record({ family, id, action: "undone" });
-    const error = family === "lose-reply" ? "the client sent no such request" : "no such node was running";
+    const absent = plan["target"] === leaderTarget ? "no node led" : "no such node was running";
+    const error = family === "lose-reply" ? "the client sent no such request" : absent;
     this.#injector.recordSkipped(entry, error);
   }
 

@@ -16,9 +16,12 @@ import {
   type ScheduleStep,
 } from "./step.ts";
 
+/** Ctrl-C is noticed after this time. */
+const sleepMsMax = 2000;
+
 /** The parts of a run that a script uses. */
 export interface ScriptContext {
-  readonly run: Pick<FaultContext, "cluster" | "stopping" | "stop" | "sleep">;
+  readonly run: Pick<FaultContext, "cluster" | "stopping" | "stop" | "sleep" | "isInterrupted">;
   readonly seenMessages: SeenMessages;
   /** What steps ask clients to do; absent if there are no clients for that. */
   readonly scripted?: ScriptedOperations | undefined;
@@ -149,7 +152,7 @@ export class Script {
       case "heal":
         return this.heal();
       case "sleep":
-        return run.sleep(step.ms);
+        return sleepUnlessInterrupted(run, step.ms);
       case "end":
         return run.stop();
       case "await break":
@@ -257,4 +260,10 @@ function holdsThread(fault: Fault, thread: string, servers: readonly ServerName[
 /** False for a breakpoint that makes the thread fail instead of wait. */
 function stopsAtBreakpoint(fault: Fault): boolean {
   return fault.kind === "breakpoint" && fault.fails === undefined;
+}
+
+async function sleepUnlessInterrupted(run: ScriptContext["run"], ms: number): Promise<void> {
+  let leftMs = ms;
+  for (; leftMs > sleepMsMax && run.isInterrupted !== true; leftMs -= sleepMsMax) await run.sleep(sleepMsMax);
+  if (run.isInterrupted !== true) await run.sleep(leftMs);
 }

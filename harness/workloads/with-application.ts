@@ -32,7 +32,11 @@ export function withApplication(
       running = given.nodes.length === 0 ? undefined : new Application(given, relay, context);
       starting = running?.start() ?? relay.open(0);
       await starting;
-      while (!context.stopping) await context.sleep(pollMs);
+      while (!context.stopping) {
+        await context.sleep(pollMs);
+        running?.requireLoad();
+        if (running?.isDead === true) context.stop();
+      }
       return async () => {
         await (running?.settle() ?? context.sleep(context.options.sessionTimeoutMs));
         await end();

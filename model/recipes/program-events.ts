@@ -22,6 +22,7 @@ import type { Json } from "../json.ts";
  *
  *   ended, stopped     its command has exited by itself, or after SIGTERM; value: how; error: its last line
  *   returned, missing  whether it has connected again after the faults; value: how long we waited, in ms
+ *   unprobed           its probe has never said yes or no; value: how the last one ended
  */
 export type ProgramEvent =
   | "program"
@@ -43,7 +44,8 @@ export type ProgramEvent =
   | "ended"
   | "stopped"
   | "returned"
-  | "missing";
+  | "missing"
+  | "unprobed";
 
 /** What the event `program` says. */
 export interface ProgramStart {

@@ -38,7 +38,8 @@ export function workSentence({
 }
 
 function sendersOf(spec: RunManifest["spec"], clients: number): string {
-  if (hasNamedNodes(spec)) return `The nodes ${inWords(nodeNamesOf({ ...spec, app: undefined }))}`;
+  const names = nodeNamesOf({ ...spec, app: undefined });
+  if (hasNamedNodes(spec)) return `The node${names.length === 1 ? "" : "s"} ${inWords(names)}`;
   return hasApplication(spec) ? "The application" : plural(clients, "client");
 }
 

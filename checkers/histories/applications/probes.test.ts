@@ -93,3 +93,18 @@ test("says who led when, and the longest time without a leader", () => {
     },
   ]);
 });
+
+test.each([
+  [["killed"], false],
+  [["cut"], false],
+  [["cut", "killed"], true],
+])("a change of the leader after %j is vacuous: %s", (faults, isVacuous) => {
+  const events = historyOf([
+    ["a", 0, 100, true],
+    ["a", 200, 300, false],
+    ["b", 3400, 3500, true],
+  ]);
+  const hits = faults.map((f): Event => ({ ...events[1]!, f, value: null }));
+  const { vacuous = false } = checkProbedLeaders([...events.slice(0, 2), ...hits, ...events.slice(2)]);
+  expect(Boolean(vacuous)).toBe(isVacuous);
+});

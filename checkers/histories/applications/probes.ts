@@ -3,6 +3,7 @@ import { type Tenure, lastSeenNs, oneLeader, tenuresIn } from "../../../model/re
 import { nsPerMs } from "../../support/time-units.ts";
 import { unknownBlame } from "../../verdicts/blame.ts";
 import { beginCheck } from "../../verdicts/checks/index.ts";
+import { conclude, undecided } from "../../verdicts/conclude.ts";
 import { GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
 import { seconds } from "../../verdicts/sentences/index.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
@@ -55,13 +56,14 @@ export function leadershipIn(events: readonly Event[]): {
 }
 
 const meaning = "No two nodes lead at the same time.";
+const cover = "a second leader";
 
 /** One node at a time leads. A probe sees real effects, so neither a freeze nor an expiry is an excuse. */
 export function checkProbedLeaders(events: readonly Event[]): Verdict {
-  const guarantee = new GuaranteeCheck(oneLeader.name, meaning, "a second leader");
+  const guarantee = new GuaranteeCheck(oneLeader.name, meaning, cover);
   const tenures = tenuresIn(events);
   guarantee.checked(tenures.length);
-  guarantee.covered(new Set(tenures.map(({ process }) => process)).size - 1);
+  guarantee.covered(handOvers(events, tenures));
   for (const { older, newer } of provenOverlaps(tenures)) {
     const { fromNs, toNs, nodes } = periodOf([older, newer]);
     const details = {
@@ -73,7 +75,27 @@ export function checkProbedLeaders(events: readonly Event[]): Verdict {
     const proof = { at: newer.begin, with: [older.begin, older.end, newer.end] };
     guarantee.broken({ kind: "two-leaders", details, ...proof, blame: unknownBlame });
   }
-  return guarantee.verdict("the probes showed one node at a time", "terms");
+  const verdict = guarantee.verdict("the probes showed one node at a time", "terms");
+  const unprobed = events.find(({ type, f }) => type === "info" && f === "unprobed");
+  if (unprobed === undefined || verdict.verdict === "violated") return verdict;
+  const detail = `The probe of ${nameOfProcess(unprobed.process)} never said yes or no. The last one ${String(unprobed.value)}`;
+  return conclude({ name: oneLeader.name, meaning, cover, failure: undecided(detail), detail, covered: 0 });
+}
+
+/**
+ * How often another node took over. A dead leader cannot be a second one. So where cuts or freezes were meant
+ * to depose a leader, a change after a kill does not show that they were long enough.
+ */
+function handOvers(events: readonly Event[], tenures: readonly Tenure[]): number {
+  const kills = events.filter(({ f }) => f === "killed");
+  const needsLivingLeader = events.some(({ f }) => f === "cut" || f === "frozen");
+  return tenures.slice(1).filter(({ process, begin }, at) => {
+    const old = tenures[at]!;
+    const wasKilled = kills.some(
+      (kill) => kill.process === old.process && kill.time >= lastSeenNs(old) && kill.time <= begin.time,
+    );
+    return process !== old.process && !(wasKilled && needsLivingLeader);
+  }).length;
 }
 
 /** The probes show a leader after the last fault. */

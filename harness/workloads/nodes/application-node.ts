@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { type EventDraft, OperationError, applicationName, nodeProcess } from "../../../model/index.ts";
-import { succeeded } from "../../../model/recipes/index.ts";
+import { cannotExecute, succeeded } from "../../../model/recipes/index.ts";
 import type { RunContext } from "../../clients/run-context.ts";
 import type { ClientNetwork } from "./client-network.ts";
 import { type NodeHost, type ProcessHandle, shutDown } from "./launch.ts";
@@ -84,11 +84,15 @@ export class ApplicationNode extends NamedNode {
     return this.#disconnectedNs >= sinceNs;
   }
 
-  /** True if it is connected, has been since this time, or wants no connection. */
+  /** True if it is connected, or has been since this time. `--app` may be a script that has done its work. */
   isBack(sinceNs: number): boolean {
-    const isDone = this.name === applicationName && this.#hasEnded;
-    const isConnected = this.network.isConnected || this.#connectedNs >= sinceNs;
-    return isConnected || (this.#hasClosedSession && !this.#hasEnded) || isDone;
+    const isDone = this.name === applicationName && (this.#hasEnded || this.#hasClosedSession);
+    return this.network.isConnected || this.#connectedNs >= sinceNs || isDone;
+  }
+
+  /** Throws OperationError if the shell cannot run its command. */
+  requireExecutable(): void {
+    if (cannotExecute(this.#exit)) throw this.#startError();
   }
 
   async start(host: NodeHost): Promise<void> {

@@ -1,5 +1,3 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { type ProgramNetwork, createProgramNetwork } from "../../../clusters/index.ts";
 import { applicationName, applicationProcess } from "../../../model/index.ts";
@@ -15,6 +13,7 @@ import { electionOwner } from "./election-owner.ts";
 import { type Environment, type NodeHost, createHost } from "./launch.ts";
 import { OutputLog } from "./output-log.ts";
 import { Probe } from "./probe.ts";
+import { createScratchFolder } from "./scratch-folder.ts";
 
 /** A user's system: its nodes, and what says whether it works (docs/guides/system.md). */
 export interface ApplicationDefinition {
@@ -42,7 +41,7 @@ export class Application {
   readonly #relay: ApplicationRelay;
   readonly #context: RunContext;
   readonly #folder: string;
-  readonly #data = mkdtempSync(join(tmpdir(), "zabcheck-nodes-"));
+  readonly #data = createScratchFolder("zabcheck-nodes-");
   readonly #nodes: ApplicationNode[] = [];
   readonly #hosts: NodeHost[] = [];
   readonly #probes: Probe[] = [];
@@ -62,6 +61,20 @@ export class Application {
   /** The nodes without their load. */
   get #members(): readonly ApplicationNode[] {
     return this.#nodes.filter(({ name }) => name !== applicationName || this.#nodes.length === 1);
+  }
+
+  get #load(): ApplicationNode | undefined {
+    return this.#nodes.find((node) => !this.#members.includes(node));
+  }
+
+  /** True if all named nodes have failed. Nothing is left to test then. */
+  get isDead(): boolean {
+    return this.#members.every(({ name, hasFailed }) => hasFailed && name !== applicationName);
+  }
+
+  /** Throws OperationError if the load cannot be executed. */
+  requireLoad(): void {
+    this.#load?.requireExecutable();
   }
 
   /** The longest session timeout that the servers have granted to a node. */
@@ -84,7 +97,7 @@ export class Application {
     await Promise.all(this.#members.map((node) => node.begun(() => this.#relay.hasStoppedRecording)));
     if (probe !== undefined) await this.#startProbes(probe);
     this.#firstStartMs = (context.now() - startNs) / 1e6;
-    for (const node of this.#nodes) if (!this.#members.includes(node)) await this.#launch(node);
+    if (this.#load !== undefined) await this.#launch(this.#load);
   }
 
   async #openNetworks(): Promise<void> {
@@ -112,7 +125,7 @@ export class Application {
         ZABCHECK_NODE: name,
         ZABCHECK_NUMBER: String(number + 1),
         ZABCHECK_NODES: this.#members.map((each) => each.name).join(","),
-        ZABCHECK_DATA: image === undefined ? this.#data : "/tmp",
+        ZABCHECK_DATA: image === undefined ? this.#data.path : "/tmp",
         ZABCHECK_FOLDER: this.#folder,
       },
       ports: [...node.network.ports, ...this.#directNetwork!.ports],
@@ -179,37 +192,49 @@ export class Application {
   }
 
   #isMissing(node: ApplicationNode, sinceNs: number): boolean {
-    return (
-      node.hasLostConnection(this.#context.tally.firstFaultNs) && !node.isBack(sinceNs) && !node.hasFailed
-    );
+    // A script of `--app` may connect and leave as it likes, until a fault hits it.
+    const lostSinceNs = node.name === applicationName ? this.#context.tally.firstFaultNs : 0;
+    return node.hasLostConnection(lostSinceNs) && !node.isBack(sinceNs) && !node.hasFailed;
   }
 
   /** After all faults: waits for the nodes and a leader, and then runs the verify command. */
   async settle(): Promise<void> {
     const context = this.#context;
     const sinceNs = context.now();
+    const isOver = (): boolean => context.isInterrupted || this.isDead;
     // Clients notice an ended session in this time, and show what the servers have kept.
     await context.sleep(context.options.sessionTimeoutMs);
+    // A probe that hangs must not keep an old answer alive.
+    const hasLeader = (): boolean => this.#probes.some((probe) => probe.leadsSince(sinceNs));
     const isWhole = (): boolean =>
       !this.#members.some((node) => this.#isMissing(node, sinceNs)) &&
-      (this.#probes.length === 0 || this.#leaders.length > 0);
+      (this.#probes.length === 0 || hasLeader());
     // The run's own time for settling does not know the nodes' timeouts.
     const quietMs = (): number => Math.round((context.now() - context.tally.lastFaultNs) / 1e6);
-    await this.#waitUntil(isWhole, Math.max(returnTime.ms, this.#returnMs - quietMs()), () => false);
+    await this.#waitUntil(isWhole, Math.max(returnTime.ms, this.#returnMs - quietMs()), isOver);
+    for (const { node, hasAnswered, ending } of this.#probes)
+      if (!hasAnswered) node.recordEvent("unprobed", ending);
+    if (isOver()) return;
 
     const waitedMs = quietMs();
-    const disturbed = this.#members.filter((node) => node.hasLostConnection(context.tally.firstFaultNs));
-    for (const node of disturbed.filter(({ hasFailed }) => !hasFailed))
-      node.recordEvent(this.#isMissing(node, sinceNs) ? "missing" : "returned", waitedMs);
-    if (this.#probes.length > 0) this.#record(this.#leaders.length > 0 ? "led" : "leaderless", waitedMs);
+    for (const node of this.#members) {
+      const wasHit = node.hasLostConnection(context.tally.firstFaultNs) && !node.hasFailed;
+      if (this.#isMissing(node, sinceNs)) node.recordEvent("missing", waitedMs);
+      else if (wasHit) node.recordEvent("returned", waitedMs);
+    }
+    if (this.#probes.length > 0) this.#record(hasLeader() ? "led" : "leaderless", waitedMs);
     if (this.#definition.verify !== undefined) await this.#verify(this.#definition.verify);
   }
 
   async #verify(command: string): Promise<void> {
+    // The command must find data that no longer changes.
+    await this.#load?.stop();
     const log = new OutputLog(join(this.#folder, "verify.log"), () => this.#context.now());
     const onLines = (lines: string): void => log.append(lines);
-    const request = { command, environment: this.#direct, limitMs: verifyMsMax, onLines };
+    const signal = this.#context.interruption;
+    const request = { command, environment: this.#direct, limitMs: verifyMsMax, onLines, signal };
     const how = (await runBeside(this.#nodes[0]!.host, request)) ?? null;
+    if (how === null && this.#context.isInterrupted) return;
     const verification: Verification = { how, lastLines: log.lastLines };
     this.#record("verified", verification);
   }
@@ -224,12 +249,12 @@ export class Application {
       await Promise.all(this.#probes.map((probe) => probe.stop()));
     } finally {
       // The load would otherwise fail for lack of its system.
-      for (const node of this.#nodes) if (!this.#members.includes(node)) await node.stop();
+      await this.#load?.stop();
       await Promise.all(this.#members.map((node) => node.stop()));
       await Promise.all(this.#hosts.map((host) => host.remove()));
       await this.#containerNetwork?.remove();
       await this.#directNetwork?.close();
-      rmSync(this.#data, { recursive: true, force: true });
+      this.#data.remove();
     }
   }
 

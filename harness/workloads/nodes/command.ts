@@ -13,7 +13,7 @@ export interface CommandRequest {
   readonly limitMs: number;
   readonly onLines: (lines: string) => void;
   /** Ends it early. */
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** Runs a command beside a node. Returns how it has ended, such as "exit code 1"; undefined if it has not. */

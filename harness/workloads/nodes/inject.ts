@@ -30,13 +30,9 @@ export async function inject(
       });
     case "freeze-client":
     case "freeze-clients":
-      node.freeze();
-      await hold();
-      return node.thaw();
+      return node.suffer("freeze", hold);
     case "cut-client":
-      node.silence();
-      await hold();
-      return node.mend();
+      return node.suffer("silence", hold);
   }
 }
 

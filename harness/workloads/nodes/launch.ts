@@ -1,8 +1,8 @@
-import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
+import type { ChildProcessWithoutNullStreams } from "node:child_process";
 import type { Readable } from "node:stream";
 import { setTimeout as delay } from "node:timers/promises";
 import { type ProgramContainer, createProgramContainer } from "../../../clusters/index.ts";
-import { ProcessTree, newMark } from "./process-tree.ts";
+import { ProcessTree, newMark, spawnMarked } from "./process-tree.ts";
 
 export type Environment = Readonly<Record<string, string>>;
 
@@ -99,15 +99,9 @@ function containerHost(container: ProgramContainer): NodeHost {
 
 function localHost(command: string, environment: Environment): NodeHost {
   const mark = newMark();
-  // Its own process group, so that everything the shell starts can be signalled with it.
-  const spawnMarked = (line: string, changes: Environment = {}): ChildProcessWithoutNullStreams =>
-    spawn("sh", ["-c", line], {
-      detached: true,
-      env: { ...process.env, ...environment, ...changes, [mark]: "1" },
-    });
   return {
     async start() {
-      const child = spawnMarked(command);
+      const child = spawnMarked(command, mark, environment);
       const { stdin, stdout, stderr, pid } = child;
       const tree = pid === undefined ? undefined : new ProcessTree(pid, mark);
       return {
@@ -123,7 +117,7 @@ function localHost(command: string, environment: Environment): NodeHost {
       };
     },
     async execute(line, changes) {
-      const child = spawnMarked(line, changes);
+      const child = spawnMarked(line, mark, { ...environment, ...changes });
       child.stdin.end();
       // What leaves the group has the node's mark, and ends with the node.
       const kill = async (): Promise<void> => {

@@ -17,6 +17,8 @@ export abstract class NamedNode {
   /** The process of its events in the history. */
   readonly #process: string;
   protected isFrozen = false;
+  /** How many faults of each kind are in force. */
+  readonly #holds = { freeze: 0, silence: 0 };
 
   protected constructor(process: string, network: ClientNetwork, context: RunContext) {
     this.#process = process;
@@ -54,6 +56,14 @@ export abstract class NamedNode {
   silence(): void {
     this.network.cut();
     this.recordEvent("cut");
+  }
+
+  /** Keeps a fault until `hold` has ended, and so has every fault of that kind that overlaps with it. */
+  async suffer(kind: "freeze" | "silence", hold: () => Promise<void>): Promise<void> {
+    this.#holds[kind]++;
+    this[kind]();
+    await hold();
+    if (--this.#holds[kind] === 0) this[kind === "freeze" ? "thaw" : "mend"]();
   }
 
   /** Ends all faults of its process and its network. */

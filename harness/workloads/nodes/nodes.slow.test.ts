@@ -1,7 +1,7 @@
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, describe, expect, test } from "vitest";
+import { afterAll, describe, expect, test, vi } from "vitest";
 import { readRunManifest } from "../../../results/index.ts";
 import { analyzeRun } from "../../run/analysis/analyze-run.ts";
 import { type RunReport, type RunRequest, run } from "../../run/library.ts";
@@ -22,7 +22,7 @@ const deposing = (act: string) => [`${act} node leader`, "wait 6s", "heal", "wai
 describe.concurrent("a probe", () => {
   test("passes a leader that steps down in time, under faults on both sides of its real timeout", async () => {
     const report = await runTwo(candidate(), { probe, faults: "cut-client", time: "1s" });
-    expect(report.verdict).toBe("holds");
+    expect(report.checks.filter(({ verdict }) => verdict !== "holds")).toEqual([]);
     expect(verdictOf(report, "OneLeader").vacuous).toBeUndefined();
     expect(verdictOf(report, "nodes-return").vacuous).toBeUndefined();
     const { schedule, observations } = readRunManifest(report.directory);
@@ -53,6 +53,30 @@ describe.concurrent("a probe", () => {
     const report = await runTwo(candidate("stays"), { probe, faults: "none", time: "1s" });
     expect(report.verdict).toBe("unknown");
     expect(verdictOf(report, "OneLeader").detail).toMatch(/^not exercised: .*a second leader/);
+  });
+
+  test("that never answers for one node earns no pass", async () => {
+    const nodes = { a: candidate(), b: candidate(), c: `sleep 2; ${candidate()}` };
+    const hanging = `test $ZABCHECK_NODE = c && sleep 600; ${probe}`;
+    const report = await runTwo("", { nodes, probe: hanging, faults: "none", time: "1s" });
+    expect(verdictOf(report, "OneLeader")).toMatchObject({
+      verdict: "unknown",
+      detail: expect.stringMatching(/^The probe of c never said yes or no/),
+    });
+  });
+
+  test("that hangs shows no leader", async () => {
+    const hanging = `test -e "$ZABCHECK_DATA/hang" && sleep 600; ${probe}`;
+    const app = 'touch "$ZABCHECK_DATA/hang"';
+    const report = await runTwo(candidate(), { probe: hanging, app, faults: "none", time: "1s" });
+    expect(verdictOf(report, "SomebodyWillLead").verdict).toBe("violated");
+  });
+
+  test("shows two leaders in a long cut that overlaps with a short one", async () => {
+    const cut = { family: "cut-client", startMs: 0, plan: { target: "leader" } } as const;
+    const schedule = [500, 9000].map((holdMs) => ({ ...cut, holdMs }));
+    const report = await runTwo(candidate("stays"), { probe, schedule, time: "1s" });
+    expect(verdictOf(report, "OneLeader").verdict).toBe("violated");
   });
 
   test("that cannot be executed is an error at once", async () => {
@@ -105,6 +129,18 @@ describe.concurrent("a node", () => {
     );
   });
 
+  test("that dies in the background is missing, also without a fault", async () => {
+    const dying = `${candidate()} & (sleep 8; kill -9 $!) &`;
+    const report = await runTwo("", { nodes: { a: candidate(), b: dying }, faults: "none", time: "9s" });
+    expect(verdictOf(report, "nodes-return").detail).toMatch(/^b has not connected again/);
+  });
+
+  test("ends the run if it was the last, and fails", async () => {
+    const nodes = { a: candidate("crashes") };
+    const report = await runTwo("", { nodes, schedule: ["expire node a", "wait 1s"], time: "1h" });
+    expect(verdictOf(report, "application").verdict).toBe("violated");
+  });
+
   test("that never returns is a violation, and so is a system without a leader", async () => {
     const once = `mkdir "$ZABCHECK_DATA/$ZABCHECK_NODE.ran" || exec sleep 600; ${candidate("resigns")}`;
     const schedule = ["cut node a", "kill node b", "wait 5s", "end"];
@@ -130,6 +166,27 @@ describe.concurrent("the verify command", () => {
     expect(verdictOf(report, "verify").detail).toMatch(detail);
   });
 
+  test("runs after the load has stopped", async () => {
+    const app = 'while :; do echo >> "$ZABCHECK_DATA/load"; sleep 0.05; done';
+    const verify = 'cd "$ZABCHECK_DATA"; cp load old; sleep 1; cmp load old';
+    expect((await runTwo(candidate(), { ...quick, app, verify })).verdict).toBe("holds");
+  });
+
+  test("is not reached if the load cannot be executed", async () => {
+    await expect(runTwo(candidate(), { faults: "none", app: "./no-such-load" })).rejects.toThrow(
+      /exit code 127/,
+    );
+  });
+
+  test("ends with an interruption, which is no violation", async () => {
+    const [interruption, begun] = [new AbortController(), join(results, "begun")];
+    const { signal } = interruption;
+    const running = runTwo(candidate(), { ...quick, verify: `touch ${begun}; sleep 600`, signal });
+    await vi.waitUntil(() => existsSync(begun), { timeout: 100_000 });
+    interruption.abort();
+    expect(verdictOf(await running, "verify").detail).toMatch(/^The run did not get to it/);
+  });
+
   test("has a user's own checks beside it", async () => {
     const leaders = {
       name: "Claims",
@@ -150,6 +207,10 @@ describe.concurrent("the verify command", () => {
 test.for([
   [{ schedule: ["cut node c"] }, "unknown node 'c'"],
   [{ schedule: ["cut node leader"] }, "names the node that leads"],
+  [
+    { schedule: [{ family: "cut-client", startMs: 0, holdMs: 1, plan: { targt: "a" } }] },
+    "unknown key 'targt'",
+  ],
   [{ nodes: { leader: "true" } }, "expected names"],
   [{ nodes: { a: "true" }, probe }, "needs two nodes"],
   [{ workload: "register" }, "replaces the workload"],

@@ -19,6 +19,7 @@ export class Probe {
   readonly #environment: Environment;
   readonly #stop = new AbortController();
   #running: Promise<void> | undefined;
+  #hasAnswered = false;
   /** When the last probe began, while the node leads. */
   #lastSeenNs: number | undefined;
   #last: { readonly how: string | undefined; readonly lines: readonly string[] } | undefined;
@@ -32,6 +33,22 @@ export class Probe {
 
   get leads(): boolean {
     return this.#lastSeenNs !== undefined;
+  }
+
+  /** True if a probe that began at this time or later has shown that it leads, and none has denied it. */
+  leadsSince(sinceNs: number): boolean {
+    return this.#lastSeenNs !== undefined && this.#lastSeenNs >= sinceNs;
+  }
+
+  /** True once a probe has said yes or no. */
+  get hasAnswered(): boolean {
+    return this.#hasAnswered;
+  }
+
+  /** "ended with exit code 127", for the last probe. */
+  get ending(): string {
+    const { how = `no exit within ${limitMs / 1000} s`, lines = [] } = this.#last ?? {};
+    return `ended with ${how}${lines.length === 0 ? "" : `, and last wrote ${JSON.stringify(lines.at(-1))}`}`;
   }
 
   /** True if the shell cannot run the command. */
@@ -51,11 +68,9 @@ export class Probe {
 
   /** For a run whose probes show no leader. */
   error(problem: string): OperationError {
-    const { how = `no exit within ${limitMs / 1000} s`, lines = [] } = this.#last ?? {};
-    const words = lines.length === 0 ? "" : `, and last wrote ${JSON.stringify(lines.at(-1))}`;
     return new OperationError(
       "program",
-      `${problem}: the probe of ${this.node.name} ended with ${how}${words}`,
+      `${problem}: the probe of ${this.node.name} ${this.ending}`,
       "let --probe exit with 0 if the node $ZABCHECK_NODE leads, and with 1 otherwise",
     );
   }
@@ -79,10 +94,10 @@ export class Probe {
       onLines: (text) => (lines = lastLinesOf([...lines, ...redact(text).split("\n")])),
     });
     this.#last = { how, lines };
-    if (how !== succeeded) return this.#withdraw();
+    this.#hasAnswered ||= how !== undefined && !this.isBroken;
+    if (how !== succeeded || !this.node.isRunning) return this.#withdraw();
     if (!this.leads) this.node.recordEvent("believes");
     this.#lastSeenNs = askedNs;
-    if (!this.node.isRunning) this.#withdraw();
   }
 
   #withdraw(): void {

@@ -39,6 +39,17 @@ describe.skipIf(!existsSync("/proc/self/stat"))("the processes of a node", () =>
     expect(statesOf(ids)).toBe("---");
   });
 
+  test("a daemon without our variables is frozen if it is alone, and killed", async () => {
+    const handle = await launchOnce({ command: "env -i setsid sleep 600 & echo $!", environment: {} });
+    const ids = await idsIn(handle.stdout);
+    await handle.exited;
+    await expect.poll(() => readFileSync(`/proc/${ids[0]}/comm`, "utf8")).toBe("sleep\n");
+    handle.freeze();
+    await expect.poll(() => statesOf(ids)).toBe("T");
+    await handle.kill();
+    expect(statesOf(ids)).toBe("-");
+  });
+
   test("none survives a kill -9 of zabcheck, even if it is frozen", async () => {
     const script = `
       const { launchOnce } = await import(${JSON.stringify(join(packagePath("dist"), "harness/workloads/nodes/launch.js"))});

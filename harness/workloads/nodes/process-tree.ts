@@ -1,5 +1,5 @@
-import { spawn } from "node:child_process";
-import { randomBytes } from "node:crypto";
+import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
+import { randomInt } from "node:crypto";
 import { existsSync, readFileSync, readdirSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 
@@ -8,11 +8,34 @@ const killRoundsMax = 100;
 const killPauseMs = 10;
 
 /**
- * A variable for the environment of a command. A daemon leaves its group and its parent, but keeps that
- * variable, as Jenkins assumes too. Its name is unique, so that a run within a run keeps both marks.
+ * A daemon leaves its group and its parent, so it is recognised by a number that it inherits. That is in the
+ * name of a variable, as in Jenkins. Servers such as nginx overwrite their variables with a title, so it is
+ * also their limit on file locks, which Linux shows and does not enforce (getrlimit(2)).
  */
 export function newMark(): string {
-  return `ZABCHECK_PROCESS_${randomBytes(8).toString("hex")}`;
+  return String(randomInt(1e13, 1e14));
+}
+
+/** Runs a command line in a process group of its own, with a mark. */
+export function spawnMarked(
+  line: string,
+  mark: string,
+  environment: NodeJS.ProcessEnv,
+): ChildProcessWithoutNullStreams {
+  // The option is -w in dash, and -x in bash.
+  const script = `{ ulimit -S -w ${mark} || ulimit -S -x ${mark}; } 2>/dev/null; exec sh -c "$1"`;
+  const env = { ...process.env, ...environment, [`ZABCHECK_PROCESS_${mark}`]: "1" };
+  return spawn("sh", ["-c", script, "sh", line], { detached: true, env });
+}
+
+/** Starts a script whose input ends when this process dies, for any reason. Returns that input. */
+export function startWatchdog(script: string, ...words: readonly string[]): NodeJS.WritableStream {
+  const watchdog = spawn("sh", ["-c", script, "sh", ...words], {
+    detached: true,
+    stdio: ["pipe", "ignore", "ignore"],
+  });
+  watchdog.on("error", () => {});
+  return watchdog.stdin.on("error", () => {});
 }
 
 /**
@@ -26,21 +49,22 @@ export class ProcessTree {
   #frozen: readonly number[] = [];
   #killed: Promise<void> | undefined;
 
-  /** `group` leads a process group, and has the variable `mark`. */
+  /** `group` leads a process group, and has `mark`. */
   constructor(group: number, mark: string) {
     this.#group = group;
     this.#mark = mark;
-    // The input ends when this process dies, for any reason. Its last line has the frozen processes.
-    const script = `while read line; do frozen=$line; done; [ "$frozen" = none ] ||
-      kill -9 -${group} $frozen $(grep -ls ${mark} /proc/[0-9]*/environ | cut -d/ -f3)`;
-    const watchdog = spawn("sh", ["-c", script], { detached: true, stdio: ["pipe", "ignore", "ignore"] });
-    watchdog.on("error", () => {});
-    this.#watchdog = watchdog.stdin.on("error", () => {});
+    // The last line of its input has the frozen processes.
+    this.#watchdog = startWatchdog(`while read line; do frozen=$line; done; [ "$frozen" = none ] ||
+      kill -9 -${group} $frozen $(grep -ls ${mark} /proc/[0-9]*/environ /proc/[0-9]*/limits | cut -d/ -f3)`);
   }
 
-  /** Stops the command and its descendants. A daemon keeps running, as it does when its starter pauses. */
+  /**
+   * Stops the command and its descendants. A daemon keeps running, as it does when its starter pauses, unless
+   * only daemons are left.
+   */
   freeze(): void {
-    this.#frozen = this.#members(() => false);
+    const family = this.#members(() => false);
+    this.#frozen = family.length > 0 ? family : this.#withDaemons();
     this.#watchdog.write(`${this.#frozen.join(" ")}\n`);
     this.#signal("SIGSTOP", this.#frozen);
   }
@@ -63,13 +87,19 @@ export class ProcessTree {
 
   async #killAll(): Promise<void> {
     for (let round = 0; round < killRoundsMax; round++) {
-      const left = this.#members((id) => readOfProcess(id, "environ").includes(this.#mark));
+      const left = this.#withDaemons();
       this.#signal("SIGKILL", left);
       if (left.length === 0) break;
       await delay(killPauseMs);
     }
     this.#frozen = [];
     this.#watchdog.end("none\n");
+  }
+
+  #withDaemons(): readonly number[] {
+    return this.#members((id) =>
+      (readOfProcess(id, "environ") + readOfProcess(id, "limits")).includes(this.#mark),
+    );
   }
 
   /** The living processes of the group, those that `isMarked` accepts, and the descendants of both. */
@@ -105,7 +135,7 @@ function livingProcesses(): readonly { id: number; parent: number; group: number
 }
 
 /** Empty if the process has ended, or belongs to somebody else. */
-function readOfProcess(id: number, file: "stat" | "environ"): string {
+function readOfProcess(id: number, file: "stat" | "environ" | "limits"): string {
   try {
     return readFileSync(`/proc/${id}/${file}`, "latin1");
   } catch {
