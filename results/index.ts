@@ -6,3 +6,4 @@ export { renderHistory, renderRun } from "./site/index.ts";
 export * from "./schemas/verdict.ts";
 export * from "./store/index.ts";
 export type { MachineLimit } from "./schemas/machine-limits.ts";
+export type { SearchFailure, SearchRecord } from "./schemas/search.ts";

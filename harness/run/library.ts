@@ -1,6 +1,6 @@
 import { type Incident, type Outcome, type Verdict, incidentsOf } from "../../checkers/index.ts";
 import { InputError } from "../../model/index.ts";
-import type { RunEvidence } from "../../results/index.ts";
+import type { RunEvidence, SearchRecord } from "../../results/index.ts";
 import { defaultResults } from "../io/terminal/command-line.ts";
 import { noProgress } from "../io/terminal/progress.ts";
 import { validWorkload } from "../workloads/from-module.ts";
@@ -34,6 +34,8 @@ export interface RunReport {
   readonly directory: string;
   readonly seed: number;
   readonly evidence?: RunEvidence;
+  /** What systematic faults have tried, and with `continue`, one failure of each kind. */
+  readonly search?: SearchRecord;
   /** Problems that change no verdict, such as a failed cleanup. Absent if there are none. */
   readonly warnings?: readonly string[];
 }
@@ -67,7 +69,7 @@ export async function run({
 
 /** Also the object that `zabcheck run --json` prints. */
 export function runOutputOf({ manifest, directory, history }: RunResult): RunReport {
-  const { outcome, verdicts, operations, seed, evidence, warnings } = manifest;
+  const { outcome, verdicts, operations, seed, evidence, search, warnings } = manifest;
   return {
     verdict: outcome ?? "unknown",
     checks: verdicts,
@@ -77,6 +79,7 @@ export function runOutputOf({ manifest, directory, history }: RunResult): RunRep
     directory,
     seed,
     ...(evidence === undefined ? {} : { evidence }),
+    ...(search === undefined ? {} : { search }),
     ...(warnings === undefined ? {} : { warnings }),
   };
 }

@@ -9,12 +9,13 @@ import { type ClientFault, drawClientFaults, protocolFaults } from "../schedules
 import type { InjectionAction } from "../schedules/failpoints/injection.ts";
 import type { Family, ServerSetup } from "../schedules/faults/fault-family.ts";
 import { type Schedule, type TimedFault, familiesIn, scriptedClientsIn } from "../schedules/schedule.ts";
-import { copiesIn } from "../schedules/program-steps.ts";
+import { copiesIn, formatProgramStep } from "../schedules/program-steps.ts";
 import { tryCleanup } from "../io/terminal/cleanup.ts";
 import { type Progress, duration } from "../io/terminal/progress.ts";
 import { asApplication } from "../workloads/application.ts";
 import { loadWorkload } from "../workloads/index.ts";
 import type { PreparedWorkload } from "../workloads/prepare.ts";
+import { hasStep, plans } from "../workloads/programs/systematic/plans.ts";
 import type { Workload } from "../workloads/workload.ts";
 import { makeCluster } from "./clusters.ts";
 import { failpointsOf } from "./failpoints.ts";
@@ -102,7 +103,7 @@ export async function prepareRun(
     splitsPackets,
     note: progress.note,
   });
-  if (hasProgramSteps || spec.faults === "systematic") requireScenarios(spec, workload);
+  if (hasProgramSteps || spec.faults === "systematic") requireScenarios(spec, workload, fixedSchedule);
   requireMemory(spec, fixedSchedule);
   const choice = faultsOfRun(spec);
 
@@ -196,13 +197,21 @@ function withClientFaults(
 }
 
 /** Throws InputError unless the run can play scenarios, which say when each copy joins and leaves. */
-function requireScenarios(spec: RunSpec, { programs }: Workload): void {
-  const hasTurns = spec.program !== undefined && programs?.task.turns !== undefined;
+function requireScenarios(spec: RunSpec, { name, programs }: Workload, schedule: Schedule | undefined): void {
+  const plan = spec.program === undefined ? undefined : programs?.task.plan;
   const usesOwnZookeeper = spec.system === undefined && spec.connect === undefined;
-  if (!hasTurns || !usesOwnZookeeper)
+  if (plan === undefined || !usesOwnZookeeper)
     throw new InputError(
-      "systematic faults, and steps such as 'c0 joins', are for programs in an election or at a lock",
-      "run leader-election or lock with --program, and without --system and --connect",
+      "systematic faults, and steps such as 'c0 joins', are for programs in a workload with scenarios",
+      `run one of ${Object.keys(plans).join(", ")} with --program, and without --system and --connect`,
+    );
+  const foreign = schedule?.steps
+    .filter((step) => step.do === "program")
+    .find((step) => !hasStep(plans[plan], step));
+  if (foreign !== undefined)
+    throw new InputError(
+      `the workload ${name} has no step '${formatProgramStep(foreign)}'`,
+      "see docs/programs.md",
     );
   if (spec.faults === "systematic" && spec.clients < 2)
     throw new InputError("systematic faults need at least two clients", "leave --clients out");

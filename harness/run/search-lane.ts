@@ -1,14 +1,15 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { checkExits } from "../../checkers/index.ts";
+import { type Verdict, checkExits } from "../../checkers/index.ts";
 import { omitUndefined } from "../../checkers/support/collections.ts";
 import { nsPerMs } from "../../checkers/support/time-units.ts";
 import { type Event, OperationError, fieldsOf } from "../../model/index.ts";
-import { HistoryRecorder, type Recorded, type RunManifest, runFiles } from "../../results/index.ts";
+import { HistoryRecorder, type Recorded, type SearchRecord, runFiles } from "../../results/index.ts";
 import { RunContext } from "../clients/run-context.ts";
 import { makeWorker } from "../clients/worker.ts";
 import type { ProgramStep } from "../schedules/program-steps.ts";
-import { Director } from "../workloads/programs/systematic/director.ts";
+import type { Director } from "../workloads/programs/systematic/director.ts";
+import { type Plan, plans } from "../workloads/programs/systematic/plans.ts";
 import type { FaultPlace, FaultTrial } from "../workloads/programs/systematic/trials.ts";
 import { ProgramClient } from "../workloads/programs/client.ts";
 import { runCheck } from "../workloads/checks.ts";
@@ -17,11 +18,17 @@ import { Session } from "../clients/session.ts";
 import { root } from "../workloads/workload.ts";
 import type { PreparedRun } from "./prepare.ts";
 import { recoveryMs } from "./recovery.ts";
+import { wasDisturbed } from "./search-disturbance.ts";
+
+/** The symptom of a trial whose history holds, but in which a copy has not finished. */
+export const stuck = "stuck";
 
 /** What a trial has shown. */
 export interface TrialOutcome {
-  /** "stuck" means that its history holds, but a copy has not finished. */
-  readonly failure: "stuck" | "violated" | undefined;
+  /** What went wrong: the kinds of its findings, or `stuck`. Undefined if it has passed. */
+  readonly symptom: string | undefined;
+  /** See `wasDisturbed`. */
+  readonly isDisturbed: boolean;
   /** True if the packet at which a fault should be injected never came. */
   readonly isMissed: boolean;
   /** The places after its last fault. Later trials add one more fault at each of them. */
@@ -29,9 +36,25 @@ export interface TrialOutcome {
 }
 
 /** What the copies have done in some trials. */
-export type TrialSums = NonNullable<RunManifest["search"]>["sums"];
+export type TrialSums = SearchRecord["sums"];
 
 export const noSums: TrialSums = { claims: 0, tokens: 0, overlaps: 0, longestOverlapMs: 0, exits: 0 };
+
+export function addSums(one: TrialSums, other: TrialSums): TrialSums {
+  return {
+    claims: one.claims + other.claims,
+    tokens: one.tokens + other.tokens,
+    overlaps: one.overlaps + other.overlaps,
+    longestOverlapMs: Math.max(one.longestOverlapMs, other.longestOverlapMs),
+    exits: one.exits + other.exits,
+    ...(other.catchUps !== undefined && { catchUps: (one.catchUps ?? 0) + other.catchUps }),
+  };
+}
+
+/** `prepareRun` allows a systematic search only for a workload that has a plan. */
+export function planOf({ workload }: PreparedRun): Plan {
+  return plans[workload.programs!.task.plan!];
+}
 
 /** How many trials a lane remembers, because they may have prepared a failure. */
 const recentMax = 3;
@@ -55,12 +78,12 @@ class TrialRecorder extends HistoryRecorder {
     return super.append(recorded);
   }
 
-  /** Forgets the earlier trials, except for their sessions and the requests that are still open. */
-  beginTrial(): void {
+  /** Forgets the earlier trials, except for their sessions, their open requests, and these other events. */
+  beginTrial(lasting: readonly string[]): void {
     const last = new Map(this.events.map((event) => [event.process, event]));
     const isOpen = (event: Event): boolean => event.type === "invoke" && last.get(event.process) === event;
     this.events = this.events
-      .filter((event) => lastingFunctions.has(event.f) || isOpen(event))
+      .filter((event) => lastingFunctions.has(event.f) || lasting.includes(event.f) || isOpen(event))
       .map((event, index) => ({ ...event, index }));
   }
 }
@@ -103,9 +126,9 @@ export class Lane {
   async start(copies: number): Promise<void> {
     await this.#createZnode();
 
-    const { spec, cluster, workload } = this.#run;
+    const { spec, cluster } = this.#run;
     const context = this.#context;
-    // `prepareRun` allows a systematic search only for a program, and a workload that has `turns`.
+    // `prepareRun` allows a systematic search only for a program.
     const options = {
       command: spec.program!,
       ...omitUndefined({ image: spec.programImage }),
@@ -115,7 +138,7 @@ export class Lane {
     };
     for (let i = 0; i < copies; i++)
       this.#clients.push(await ProgramClient.open(makeWorker(context, i), options));
-    this.#director = new Director(this.#clients, workload.programs!.task.turns!, context);
+    this.#director = planOf(this.#run).direct(this.#clients, context);
     await Promise.all(this.#clients.map((client) => client.start()));
   }
 
@@ -137,7 +160,8 @@ export class Lane {
 
   /** Takes the trial's steps, and checks the history that they produce. */
   async play({ steps, faults }: FaultTrial): Promise<TrialOutcome> {
-    this.#recorder.beginTrial();
+    this.#recorder.beginTrial(planOf(this.#run).lastingEvents);
+    const fromIndex = this.#recorder.events.length;
     this.#director.beginTrial();
     this.recentSteps = [...this.recentSteps, steps].slice(-recentMax);
 
@@ -161,7 +185,9 @@ export class Lane {
     }
 
     this.#requireSessionTimeout();
-    return { failure: await this.#findFailure(), isMissed: pendingFaults.size > 0, places };
+    const sessionMs = this.#run.spec.sessionTimeout;
+    const isDisturbed = wasDisturbed(this.#recorder.events, steps, { sessionMs, fromIndex });
+    return { symptom: await this.#findSymptom(), isDisturbed, isMissed: pendingFaults.size > 0, places };
   }
 
   /** No fault would outlast a longer session, so the plan would pass without a test. */
@@ -179,23 +205,22 @@ export class Lane {
   /** Gives the copies more time, and returns true if the last trial has then ended well. */
   async awaitRecovery(patienceMs: number): Promise<boolean> {
     await this.#director.drain(patienceMs);
-    return (await this.#findFailure()) === undefined;
+    return (await this.#findSymptom()) === undefined;
   }
 
   /** Checks the current trial's history. */
-  async #findFailure(): Promise<TrialOutcome["failure"]> {
+  async #findSymptom(): Promise<string | undefined> {
     const events = [...this.#recorder.events];
-    const verdicts = await runCheck(this.#run.workload.programs!.check, events);
-    const [holders, tokens] = verdicts;
-    this.sums = {
-      claims: holders?.coverage?.examined ?? 0,
-      tokens: tokens?.coverage?.examined ?? 0,
-      overlaps: holders?.tolerated?.["overlaps with a zombie"] ?? 0,
-      longestOverlapMs: Number(fieldsOf(holders?.evidence)["longestOverlapMs"] ?? 0),
-      exits: events.filter(({ f }) => f === "exited").length,
-    };
-    if ([...verdicts, checkExits(events)].some(({ verdict }) => verdict !== "holds")) return "violated";
-    return this.#director.isEmpty ? undefined : "stuck";
+    const own = await runCheck(this.#run.workload.programs!.check, events);
+    this.sums = sumsOf(events, own);
+    const verdicts = [...own, checkExits(events)];
+    const kinds = verdicts
+      .filter(({ verdict }) => verdict === "violated")
+      .flatMap(({ findings = [] }) => findings.map(({ kind }) => kind));
+    if (kinds.length > 0) return [...new Set(kinds)].sort().join();
+    if (!this.#director.isDone) return stuck;
+    // A trial passes only if it has exercised its checks.
+    return verdicts.find(({ verdict }) => verdict !== "holds")?.name;
   }
 
   /** Makes the other methods return soon. Their results then mean nothing. */
@@ -208,4 +233,18 @@ export class Lane {
     this.#context.close();
     await Promise.all(this.#clients.map((client) => client.restart().then(() => client.close())));
   }
+}
+
+/** In an election or at a lock, the first two verdicts are about the holders and their tokens. */
+function sumsOf(events: readonly Event[], [holders, tokens]: readonly Verdict[]): TrialSums {
+  const exits = events.filter(({ f }) => f === "exited").length;
+  const catchUps = events.filter(({ type, f }) => f === "catch-up" && type === "ok").length;
+  if (catchUps > 0) return { ...noSums, exits, catchUps };
+  return {
+    claims: holders?.coverage?.examined ?? 0,
+    tokens: tokens?.coverage?.examined ?? 0,
+    overlaps: holders?.tolerated?.["overlaps with a zombie"] ?? 0,
+    longestOverlapMs: Number(fieldsOf(holders?.evidence)["longestOverlapMs"] ?? 0),
+    exits,
+  };
 }

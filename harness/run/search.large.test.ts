@@ -49,3 +49,33 @@ test.each([
   const wrong = `${process.execPath} ${packagePath("harness/workloads/programs/testing/turns.mjs")} ${mistake}`;
   expect((await run({ workload, program: wrong, results })).verdict).toBe("violated");
 });
+
+const views = `${process.execPath} ${packagePath("harness/workloads/programs/testing/views.mjs")} gives-up`;
+
+test.each(["membership", "configuration"])(
+  "a correct program passes the whole plan of %s",
+  async (workload) => {
+    const { verdict, search } = await run({ workload, program: views, results });
+    expect(verdict).toBe("holds");
+    expect(search?.sums.catchUps).toBeGreaterThan(search!.singles.tried);
+  },
+);
+
+test("with continue, one mistake does not hide another, and each has a run that fails again", async () => {
+  const request = {
+    workload: "membership",
+    program: `${views} forgets stays`,
+    results,
+    sessionTimeout: "1s",
+  };
+  const { verdict, search, directory } = await run({ ...request, continue: true });
+  expect(verdict).toBe("violated");
+  expect(readRunManifest(directory).search).toEqual(search);
+  const { singles, failures = [] } = search!;
+  expect(singles.tried + singles.missed).toBe(singles.of);
+  expect(failures.map(({ scenario }) => scenario)).toContain("a member's session expires");
+  const lostDelete = failures.find(({ faults }) => faults.join() === "lose delete request 1 of c1");
+  const schedule = join(directory, "..", lostDelete!.run);
+  expect((await run({ ...request, schedule })).verdict).toBe("violated");
+  expect((await run({ ...request, program: `${views} forgets`, schedule })).verdict).toBe("holds");
+});

@@ -109,6 +109,6 @@ test.concurrent.for([
 
 test("other workloads have no scenarios", async () => {
   await expect(run({ ...lock, workload: "queue", faults: "systematic" })).rejects.toThrow(
-    "an election or at a lock",
+    "a workload with scenarios",
   );
 });

@@ -80,9 +80,10 @@ function refuseAppConflicts(spec: RunSpec, spell: Spell): void {
   if (spec.probe !== undefined && nodeNamesOf({ ...spec, app: undefined }).length < 2)
     throw new InputError(`${spell("probe")} needs two nodes`, `give them with ${spell("nodes")}`);
 
-  if (spec.pairs !== undefined && spec.faults !== "systematic")
+  const ofSearch = (["pairs", "continue"] as const).find((name) => spec[name]);
+  if (ofSearch !== undefined && spec.faults !== "systematic")
     throw new InputError(
-      `${spell("pairs")} does not apply to faults that are not systematic`,
+      `${spell(ofSearch)} does not apply to faults that are not systematic`,
       "leave it out",
     );
   if (spec.election !== undefined && recording === undefined) throw dependencyError("election", "app", spell);

@@ -10,6 +10,7 @@ import { type Schedule, type WrittenSchedule, formatSchedule, kindsOfFaults } fr
 import { type WrittenLogPattern, readLogPatterns } from "./analysis/log-patterns.ts";
 import { durationMsMax, formatDuration } from "../io/terminal/command-line.ts";
 import { hasApplication, hasNamedNodes, nodeNamesOf } from "../../results/index.ts";
+import { plannedWorkloads } from "../workloads/programs/task.ts";
 import { readConfiguration, readSchedule } from "./option-files.ts";
 import {
   type Assignments,
@@ -64,7 +65,7 @@ export class RunOptionTable {
         if (program === undefined || kind === "system") return "none";
         // A program gets the systematic search if it can. That needs a workload with scenarios, an ensemble
         // that we start ourselves, and at least two clients.
-        const hasScenarios = workload === "leader-election" || workload === "lock";
+        const hasScenarios = plannedWorkloads.some((name) => name === workload);
         const canSearch = kind !== "connected" && clients !== 1;
         return hasScenarios && canSearch ? "systematic" : "lose-reply";
       },
@@ -111,6 +112,13 @@ export class RunOptionTable {
     group: "Faults",
     help: "systematic faults: a second fault in each kind of recovery (the default), or all pairs",
     isHarmless: true,
+  };
+  readonly continue: RunOption<boolean> = {
+    ...onOrOff,
+    group: "Faults",
+    help: "systematic faults: finish the plan, and report one failure of each kind",
+    isHarmless: true,
+    default: false,
   };
   readonly seed: RunOption<number> = {
     ...wholeNumber(0, 2 ** 32 - 1),

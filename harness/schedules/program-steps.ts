@@ -1,12 +1,15 @@
 import { omitUndefined } from "../../checkers/support/collections.ts";
 import { isWriteRequest, requestNames } from "../../clusters/protocol/index.ts";
 
-/** The steps of a schedule that direct copies of a program in an election or at a lock (docs/programs.md). */
+/** The steps of a schedule that direct copies of a program (docs/programs.md). */
 export type ProgramStep = { readonly do: "program" } & (
-  | { readonly act: "joins" | "leaves" | "dies" | "resume"; readonly client: number }
-  | { readonly act: "time passes" | "outage" | "all take turns" }
+  | { readonly act: (typeof copyActs)[number] | "resume"; readonly client: number }
+  | { readonly act: (typeof commonActs)[number] }
   | CopyFault
 );
+
+const copyActs = ["joins", "leaves", "reads", "writes", "dies"] as const;
+const commonActs = ["time passes", "outage", "all take turns", "all catch up"] as const;
 
 /** A fault of one copy, with its place and its length. */
 export interface CopyFault {
@@ -48,9 +51,9 @@ const place = (names: string): string => String.raw`(?<packet>${names}) (?<nth>[
 const length = `(?<length>${Object.keys(faultLengths).join("|")})`;
 // Such as "c1 joins", "lose create reply 2 of c1" and "freeze at watch event 1 of c0 beyond the session".
 const forms = [
-  `${copy} (?<act>joins|leaves|dies)`,
+  `${copy} (?<act>${copyActs.join("|")})`,
   `(?<act>resume) ${copy}`,
-  "(?<act>time passes|outage|all take turns)",
+  `(?<act>${commonActs.join("|")})`,
   `(?<act>lose|delay) ${place(packets)}${copy}`,
   `(?<act>lag) at ${place(writes)}${copy}`,
   `(?<act>expire) (?:at ${place(packets)})?${copy}`,
@@ -77,7 +80,7 @@ export function formatProgramStep(step: ProgramStep): string {
 }
 
 export function isCopyFault(step: ProgramStep): step is ProgramStep & CopyFault {
-  return "client" in step && !["joins", "leaves", "dies", "resume"].includes(step.act);
+  return "client" in step && ![...copyActs, "resume"].includes(step.act);
 }
 
 export function isProgramFault(step: ProgramStep): boolean {

@@ -12,9 +12,7 @@ import { ClientOperations } from "../clients/client-operations.ts";
 import { createIfAbsent } from "../clients/create-if-absent.ts";
 import { RecipeClient } from "../clients/recipe-client.ts";
 import type { Worker } from "../clients/worker.ts";
-import type { ProgramClient } from "./programs/client.ts";
-import type { ResponseShape } from "./programs/lines.ts";
-import { type ProgramTask, turnRestMs } from "./programs/task.ts";
+import { configurationTask, unwritten, writerNumber } from "./programs/configuration-task.ts";
 import { progress } from "./checks.ts";
 import { dataBytes, milliseconds } from "./options.ts";
 import { type Settle, type Workload, padToBytes, root, type Check } from "./workload.ts";
@@ -26,7 +24,7 @@ import { type Settle, type Workload, padToBytes, root, type Check } from "./work
  * - Normally, zabcheck's own clients take part (`runWriter`, `runReader`). A state machine from model/recipes
  *   chooses their requests, and a `RecipeClient` sends them. A reader is in the phase "settled" when it has
  *   read a value and waits for its watch.
- * - If a third-party program is tested, its copies are the clients (`programTask`).
+ * - If a third-party program is tested, its copies are the clients (`configurationTask`).
  */
 
 const configurationParent = `${root}/configuration`;
@@ -45,73 +43,8 @@ const configurationSeen: Check = {
   run: (history) => checkConfiguration(history),
 };
 
-const pollMs = 50;
 /** The pause between two looks of a reader in the final phase. */
 const catchUpPauseMs = 100;
-/** The number of the one client that writes. */
-const writerNumber = 0;
-/** The version and the number of a configuration that was never written. */
-const unwritten = -1;
-
-/**
- * The value that was written, in the form that `checkConfiguration` expects. Programs need not show the
- * znode's version.
- */
-const readResponse: ResponseShape = {
-  expected: 'the number that was written last, such as {"value": 7}, or null if there is none',
-  accepts: (value) => value === null || typeof value === "number",
-  read: (value) => ({ version: Number(value ?? unwritten), number: Number(value ?? unwritten) }),
-};
-
-/** What somebody else's programs do: the first writes increasing numbers, and all others read them. */
-const programTask: ProgramTask = {
-  async turn(client, { number, random, context }) {
-    await context.sleep(random.between(0, turnRestMs));
-    if (number === writerNumber) await client.perform("write", client.nextNumber());
-    else await client.perform("read", null, readResponse);
-  },
-  async settle(client, worker) {
-    const lastWrite = worker.context.shared<LastWrite>("last write", () => ({
-      acknowledgedNumber: undefined,
-    }));
-    await client.finish();
-    if (worker.number === writerNumber) await makeLastWrite(client, worker, lastWrite);
-    else await catchUpWithLastWrite(client, worker, lastWrite);
-  },
-};
-
-/** Tells the programs that read which number they must catch up with. */
-interface LastWrite {
-  /** Undefined until the writer has got an acknowledgement in its final phase. */
-  acknowledgedNumber: number | undefined;
-}
-
-async function makeLastWrite(
-  client: ProgramClient,
-  { context }: Worker,
-  lastWrite: LastWrite,
-): Promise<void> {
-  while (lastWrite.acknowledgedNumber === undefined && !context.stopping) {
-    // An unacknowledged write may or may not have happened, so each attempt uses a new number.
-    const next = client.nextNumber();
-    const isAcknowledged = (await client.perform("write", next)) !== undefined;
-    if (isAcknowledged) lastWrite.acknowledgedNumber = next;
-  }
-}
-
-async function catchUpWithLastWrite(
-  client: ProgramClient,
-  { context }: Worker,
-  lastWrite: LastWrite,
-): Promise<void> {
-  while (lastWrite.acknowledgedNumber === undefined && !context.stopping) await context.sleep(pollMs);
-  // `readResponse.read` has given the value this form.
-  await client.catchUp(
-    "read",
-    readResponse,
-    (value) => (value as { number: number }).number === lastWrite.acknowledgedNumber,
-  );
-}
 
 /**
  * A configuration in a znode. The first client updates it, and all others follow it with a watch. At the end,
@@ -143,7 +76,7 @@ export const configuration: Workload<ConfigurationOptions> = {
   functions: ["write", "read", "catch-up"],
   checks: [configurationSeen, progress],
   programs: {
-    task: programTask,
+    task: configurationTask,
     functions: ["write", "read", "catch-up"],
     check: { name: "configuration", run: checkConfiguration },
   },

@@ -68,6 +68,29 @@ describe("membership", () => {
     expect(await violated("membership", caughtUp(joined()))).toEqual(["final-members"]);
   });
 
+  test("a member that has returned under its name must be listed, also before the end", async () => {
+    const returned = (...members: readonly string[]): HistoryBuilder =>
+      joined()
+        .add(killed)
+        .invoke("client-0", "join", "0.0")
+        .ok("client-0")
+        .invoke("client-1", "catch-up")
+        .ok("client-1", members);
+    expect(await violated("membership", returned("0.0"))).toEqual([]);
+    expect(await violated("membership", returned())).toEqual(["final-members"]);
+  });
+
+  test.each([
+    [2, "holds"],
+    [3, "violated"],
+  ])("if %i new copies in a row refuse to join, progress is: %s", (refusals, verdict) => {
+    const history = builder().add(settlingDraft("settling"));
+    for (let i = 0; i < refusals; i++)
+      history.invoke("client-0", "start").ok("client-0").invoke("client-0", "join", "0.0").fail("client-0");
+    history.invoke("client-1", "members").ok("client-1", []).at(30e9).add(settlingDraft("settled"));
+    expect(checkProgress(history.events).verdict).toBe(verdict);
+  });
+
   test("a member whose program was killed, and that is listed in the end, is found", async () => {
     expect(await violated("membership", caughtUp(joined().add(killed)))).toEqual([]);
     expect(await violated("membership", caughtUp(joined().add(killed), "0.0"))).toEqual(["final-members"]);

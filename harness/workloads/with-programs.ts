@@ -8,10 +8,11 @@ import type { Session } from "../clients/session.ts";
 import type { Worker } from "../clients/worker.ts";
 import type { TakeProgramStep } from "../schedules/program-steps.ts";
 import type { TimedFault } from "../schedules/schedule.ts";
-import { Director } from "./programs/systematic/director.ts";
+import type { Director } from "./programs/systematic/director.ts";
+import { type Plan, plans } from "./programs/systematic/plans.ts";
 import { ProgramClient } from "./programs/client.ts";
 import { inject } from "./nodes/inject.ts";
-import type { ProgramTask, Turns } from "./programs/task.ts";
+import type { ProgramTask } from "./programs/task.ts";
 import { milliseconds, choice } from "./options.ts";
 import { type PreparedWorkload, prepareWorkload } from "./prepare.ts";
 import { root, type Settle, type Workload } from "./workload.ts";
@@ -22,7 +23,7 @@ import { root, type Settle, type Workload } from "./workload.ts";
  *
  * - Normally, each copy repeats the workload's *task*, such as to acquire a lock and release it.
  * - *Directed* copies do only what the steps of the schedule say, and a `Director` takes those steps. That
- *   needs a task with `turns`, which are the operations that take and give up a lock or the leadership.
+ *   needs a task with a `plan`.
  */
 
 interface ProgramOptions {
@@ -74,8 +75,8 @@ export function withPrograms({ name, programs }: Workload, givenClients: Program
   const command = builtIn === undefined ? (givenClients.command ?? "") : clientCommand(builtIn);
   const clients: ProgramClient[] = [];
   const driver =
-    givenClients.isDirected === true && task.turns !== undefined
-      ? directedDriver(task.turns)
+    givenClients.isDirected === true && task.plan !== undefined
+      ? directedDriver(plans[task.plan])
       : taskDriver(task);
 
   const workload: Workload<ProgramOptions> = {
@@ -139,7 +140,7 @@ function taskDriver(task: ProgramTask): CopyDriver {
 }
 
 /** A worker only starts its copy. One `Director` then drives all copies. */
-function directedDriver(turns: Turns): CopyDriver {
+function directedDriver(plan: Plan): CopyDriver {
   /** The director needs all copies, so it exists only after `onAllBegun`. */
   let director: Director | undefined;
   /** The director's final phase. The first worker begins it, and all wait for it. */
@@ -148,13 +149,13 @@ function directedDriver(turns: Turns): CopyDriver {
     async work(client) {
       await client.start();
       return async () => {
-        draining ??= director?.takeTurns(Infinity);
+        draining ??= director?.finish(Infinity);
         await draining;
       };
     },
     hasBegun: (client) => client.isReady,
     onAllBegun(clients, context) {
-      director = new Director(clients, turns, context);
+      director = plan.direct(clients, context);
     },
     takeStep: async (step, injected) => director?.performStep(step, injected),
   };

@@ -11,6 +11,7 @@ import {
 } from "../schemas/verdict.ts";
 import type { Manifest } from "./manifest.ts";
 import { loadedPatchesSchema } from "../schemas/loaded-patches.ts";
+import { searchSchema } from "../schemas/search.ts";
 import { machineLimitsSchema } from "../schemas/machine-limits.ts";
 
 const base = {
@@ -37,7 +38,6 @@ const base = {
 };
 
 const count = z.int().nonnegative();
-const share = z.object({ tried: count, missed: count, of: count });
 const names = z.array(z.string());
 /** A server's name is also that of its folder. */
 const servers = z.array(
@@ -87,26 +87,7 @@ export const manifestSchema: z.ZodType<Manifest> = z.discriminatedUnion("kind", 
     messagesZeroMs: z.number().exactOptional(),
     stoppedNs: z.number().exactOptional(),
     warnings: z.array(z.string()).exactOptional(),
-    search: z
-      .object({
-        scenarios: share,
-        singles: share,
-        pairs: share,
-        estimatedMs: count.nullable(),
-        hasAllPairs: z.boolean(),
-        copies: count,
-        sums: z.object({
-          claims: count,
-          tokens: count,
-          overlaps: count,
-          longestOverlapMs: count,
-          exits: count,
-        }),
-        unconfirmed: count,
-        scenario: z.string(),
-        faults: z.array(z.string()),
-      })
-      .exactOptional(),
+    search: searchSchema.exactOptional(),
     stoppedAt: z.string().exactOptional(),
     recovery: verdictSchema.exactOptional(),
     hasDeparted: z.boolean().exactOptional(),

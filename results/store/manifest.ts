@@ -4,6 +4,7 @@ import type { formatVersions } from "../../model/formats/index.ts";
 import type { Json, JsonObject, AutomaticRepair } from "../../model/index.ts";
 import { plural } from "../../model/plural.ts";
 import type { DefectReport } from "../defects/report.ts";
+import type { SearchRecord } from "../schemas/search.ts";
 import type { FailpointCoverage, RunEvidence } from "../schemas/run-evidence.ts";
 import type { MachineLimit } from "../schemas/machine-limits.ts";
 
@@ -107,24 +108,7 @@ export interface RunManifest extends ManifestBase {
   /** The first step of the schedule that was not taken. */
   readonly stoppedAt?: string;
   /** What `--faults systematic` has tried. This run is one of its trials. */
-  readonly search?: {
-    /** A trial is `missed` if its fault waited for a packet that did not come again. */
-    readonly [trials in "scenarios" | "singles" | "pairs"]: Readonly<
-      Record<"tried" | "missed" | "of", number>
-    >;
-  } & {
-    /** The time that the whole plan needs; null if too little was tried to tell. */
-    readonly estimatedMs: number | null;
-    readonly hasAllPairs: boolean;
-    readonly copies: number;
-    /** Over all trials that passed, so the contract allows these overlaps and exits. */
-    readonly sums: Readonly<Record<"claims" | "tokens" | "overlaps" | "longestOverlapMs" | "exits", number>>;
-    /** Trials that failed, but not with fresh processes of the program. */
-    readonly unconfirmed: number;
-    /** The scenario of this run, and the faults that were added to it. */
-    readonly scenario: string;
-    readonly faults: readonly string[];
-  };
+  readonly search?: SearchRecord;
   /** Whether the servers served again at the end; or `startup`, if they never served. */
   readonly recovery?: Verdict;
   /** With a variant of a recipe: whether it has made a client act differently from the original. */

@@ -57,7 +57,7 @@ export class RunDirectory<Kind extends Manifest = RunManifest> {
       throw unwritable(folder, error);
     }
     // Whatever becomes of this run, `latest` must not pass an earlier one off as it.
-    run.#link();
+    run.makeLatest();
     run.#write();
     return run;
   }
@@ -90,7 +90,7 @@ export class RunDirectory<Kind extends Manifest = RunManifest> {
   }
 
   /** If a link cannot be created, the run is kept anyway. */
-  #link(): void {
+  makeLatest(): void {
     for (const [link, target] of this.#links) pointTo(link, target);
   }
 
@@ -108,7 +108,7 @@ export class RunDirectory<Kind extends Manifest = RunManifest> {
     } catch (error) {
       throw unwritable(folder, error);
     }
-    this.#link();
+    this.makeLatest();
   }
 
   /** Deletes the directory of a run that never began, and the scenario's folder if it is empty. */

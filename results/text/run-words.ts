@@ -61,14 +61,20 @@ export function describeSearch({
 }
 
 /** What the copies did in all trials of a search, in sentences. */
-export function describeTrials({ sums }: NonNullable<RunManifest["search"]>): string {
-  const { claims, tokens, overlaps, longestOverlapMs, exits } = sums;
+export function describeTrials({ sums, disturbed }: NonNullable<RunManifest["search"]>): string {
+  const { claims, tokens, overlaps, longestOverlapMs, exits, catchUps } = sums;
   const fenced = tokens === 0 ? "" : ` with ${plural(tokens, "token")}`;
   const overlapped =
     overlaps === 0
       ? "None overlapped."
       : `${formatCount(overlaps)} overlapped after the end of a session, for up to ${duration(longestOverlapMs)}: only a fencing token prevents harm then.`;
-  return `It made ${plural(claims, "claim")}${fenced}. ${overlapped} It exited ${plural(exits, "time")} after a loss of contact.`;
+  const work =
+    catchUps === undefined
+      ? `It made ${plural(claims, "claim")}${fenced}. ${overlapped}`
+      : `Its copies caught up ${plural(catchUps, "time")}.`;
+  const repeated =
+    disturbed === undefined ? "" : ` The machine disturbed ${plural(disturbed, "trial")}, which ran again.`;
+  return `${work} It exited ${plural(exits, "time")} after a loss of contact.${repeated}`;
 }
 
 /** What even a finished search has left out. */
@@ -76,6 +82,7 @@ export function describeUnchecked(search: NonNullable<RunManifest["search"]>): s
   const missed = search.singles.missed + search.pairs.missed;
   return [
     missed > 0 && `${plural(missed, "trial")} whose packet did not come again`,
+    (search.failures?.length ?? 0) > 0 && "further faults in the trials that failed",
     search.copies < 3 && "scenarios with three copies",
     !search.hasAllPairs && "other pairs (--pairs all)",
     "herd effects",

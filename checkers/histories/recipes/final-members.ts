@@ -11,39 +11,36 @@ interface MemberState {
 }
 
 /**
- * Checks the final members of a group. Once clients have settled, a consumer's `catch-up` -> list must show
- * every member that had joined and stayed. It must not show a member that had left or was `gone`, and did not
- * come back. `gone` is an info event: the member crashed or learned that its session had expired. Consumers
- * catch up when the sessions of dead members have expired, or when time is up. In that case, something that
- * hindered the servers may have delayed the expiry. O(n).
+ * Checks the final members of a group. A consumer *catches up* while there is no fault and the group does not
+ * change. Its `catch-up` -> list must show every member that had joined and stayed. It must not show a member
+ * that had left or was `gone`, and did not come back. `gone` is an info event: the member crashed or learned
+ * that its session had expired. Consumers catch up when the sessions of dead members have expired, or when
+ * time is up. In that case, something that hindered the servers may have delayed the expiry. O(n + cm) for c
+ * catch-ups and m members.
  */
 export function checkFinalMembers(events: readonly Event[]): Verdict {
   const guarantee = beginCheck("final-members");
-  const settling = events.find((event) => isSettling(event, "settling"));
+  const settlingAt = events.find((event) => isSettling(event, "settling"))?.index ?? Infinity;
   const doubt = doubtFromHindrance(hindranceOf(events));
   const { catchUps, invocations, completions } = classifyEvents(events);
-  const summary = "the final lists contain exactly the members";
-  if (settling === undefined) return guarantee.verdict(summary, "lists");
 
-  // The members whose state was certain when settling began, and has not been touched since.
+  // The members whose state is certain.
   const certain = new Map<string, MemberState>();
   for (const event of events) {
     const { f, value } = event;
-    const isBeforeSettling = event.index < settling.index;
-    const decidesState = f === "gone" || completions.has(event);
-    if (decidesState && isBeforeSettling) {
+    // If a member goes while clients settle, they do not wait for the end of its session.
+    const isUncertain = invocations.has(event) || (f === "gone" && event.index > settlingAt);
+    if (isUncertain) certain.delete(String(value));
+    else if (f === "gone" || completions.has(event))
       certain.set(String(value), { belongs: f === "join", event });
-    } else if (decidesState || invocations.has(event)) {
-      // A list may or may not show a change that is in progress, or that comes this late.
-      certain.delete(String(value));
-    }
 
     const invocation = catchUps.get(event);
-    if (invocation === undefined || isBeforeSettling) continue;
+    if (invocation === undefined) continue;
     guarantee.checked();
     const listed = new Set((value as readonly Json[]).map(String));
     for (const [member, { belongs, event: since }] of certain) {
-      if (belongs === listed.has(member)) continue;
+      // A list may or may not show a change that comes this late.
+      if (belongs === listed.has(member) || since.index > invocation.index) continue;
       guarantee.broken({
         kind: belongs ? "missing-final-member" : "surviving-member",
         details: { member },
@@ -53,7 +50,7 @@ export function checkFinalMembers(events: readonly Event[]): Verdict {
       });
     }
   }
-  return guarantee.verdict(summary, "lists");
+  return guarantee.verdict("the final lists contain exactly the members", "lists");
 }
 
 interface GroupEvents {

@@ -138,12 +138,17 @@ function operationsOfClients(
   // requests.
   const operations = pairOperations(events).filter(({ process }) => typeof process === "string");
   const takesTurns = operations.some(({ f }) => isWaiting(f));
-  const attempts = operations.filter(
-    ({ f }) => !takesTurns || isWaiting(f) || ["release", "leave"].includes(f),
+  // A program that only starts again and again gets nowhere.
+  const attempts = operations.filter(({ f, completion }) =>
+    takesTurns
+      ? isWaiting(f) || ["release", "leave"].includes(f)
+      : f !== "start" || completion?.type !== "ok",
   );
-  // A refusal, such as that of a dequeue from an empty queue, is progress. The refusal of a turn is not.
-  const isProgress = ({ completion }: Operation): boolean =>
-    completion?.type === "ok" || (!takesTurns && completion?.type === "fail");
+  // A refusal, such as that of a dequeue from an empty queue, is progress. That of a turn, or of a change of
+  // a group, is not.
+  const isProgress = ({ f, completion }: Operation): boolean =>
+    completion?.type === "ok" ||
+    (!takesTurns && completion?.type === "fail" && f !== "join" && f !== "leave");
   const endsAfterFaults = ({ completion }: Operation): boolean =>
     completion !== undefined && completion.index > settling.index;
 

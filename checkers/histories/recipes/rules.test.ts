@@ -404,8 +404,10 @@ const rules: Record<RecipeKind, RecipeRule> = {
     ["it may never have joined", "ok 1", ending("info", joins), settling, caughtUp()],
     ["it begins to leave later", "ok 1", joins, settling, during(leaves, caughtUp())],
     ["it is gone later", "ok 1", joins, settling, gone, caughtUp(), ending("info", caughtUp())],
-    ["before the end", "ok 0", joins, caughtUp(), settling],
-    ["without an end", "ok 0", joins, caughtUp()],
+    ["before the end", "final-members: missing-final-member 1,2,3", joins, caughtUp(), settling],
+    ["it joins at the end", "final-members: missing-final-member 2,3,4", settling, joins, caughtUp()],
+    ["it joins meanwhile", "ok 1", settling, during(caughtUp(), joins)],
+    ["it has returned", "final-members: missing-final-member 4,5,6", joins, gone, joins, caughtUp()],
   ],
   "surviving-member": [
     checkFinalMembers,

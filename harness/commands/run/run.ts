@@ -97,8 +97,8 @@ Groups for --faults (zabcheck faults lists the single ones):
   all-but-disk  all except those three
   targeted      faults at chosen moments of the protocol
   failpoints    faults at calls in the servers' code
-  systematic    a fault at each request of a --program; the default for elections and locks,
-                while other programs get lose-reply
+  systematic    a fault at each request of a --program; the default for leader-election, lock,
+                membership and configuration, while other programs get lose-reply
 With --node, the default is freeze-client,cut-client,kill-client. With --fault-command, it is that.
 
 Examples:

@@ -39,6 +39,7 @@ import {
   describeUnchecked,
 } from "../../../results/text/index.ts";
 import { effectSentences, evidenceLines, faultSentences } from "./evidence-text.ts";
+import { failureLines } from "./failures-text.ts";
 
 const missedBugHint =
   "hint:   this run did not expose the seeded bug; try other seeds, more --time or other --faults";
@@ -53,8 +54,8 @@ export function runTerminalSummary(result: RunResult): TerminalSummary {
   const limit = outcome === "holds" ? describeScope(manifest) : undefined;
   const remarks = [status === "interrupted" ? "ended early" : undefined, limit].filter(Boolean);
   return {
-    brief: () => [...briefLines(manifest, outcome), ...warningLines],
-    full: () => [...fullLines(manifest), ...warningLines],
+    brief: () => [...briefLines(manifest, outcome), ...failureLines(result), ...warningLines],
+    full: () => [...fullLines(manifest), ...failureLines(result), ...warningLines],
     outcome,
     about: [`${titleOf(manifest)}, ${scope}`, ...remarks].join("; "),
     next: nextLines(result, outcome),

@@ -28,7 +28,7 @@ export interface RunCoverageInput extends FaultRequest {
    * scenarios, and then *singles*, which add one fault to a scenario.
    */
   readonly search?: RunManifest["search"];
-  /** True if some check has found a violation. This matters only for a search, which ends there. */
+  /** True if some check has found a violation. This matters only for a search, which need not finish then. */
   readonly isViolated?: boolean;
   /** How long the clients really worked, if that is known. */
   readonly workedMs?: number;
@@ -74,7 +74,7 @@ export function checkRunCoverage(run: RunCoverageInput): Verdict {
   };
   const counts = { operations: invoked, answered, faults: planned.length, applied };
   const limits = [...describeMachineLimits([run]), ...describeNotChecked(run.notChecked)];
-  // A search stops at its first violation, so what it has left untried is not a shortcoming.
+  // A search may stop at its first violation, so what it has left untried is not a shortcoming.
   const hasSearchFoundViolation = run.search !== undefined && run.isViolated === true;
   if (reasons.length > 0 && !hasSearchFoundViolation) {
     const detail = [...reasons, ...limits].join(" ");

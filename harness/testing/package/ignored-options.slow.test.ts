@@ -50,6 +50,7 @@ test.each([
   ["run register --connect 127.0.0.1:1 --faults none", "--fault-command true"],
   ["run register --cluster embedded", "--system etcd"],
   ["run register", "--pairs all"],
+  ["run register", "--continue"],
   ["nightly embedded", "--fixed 4882"],
   ["check HISTORY", "--hash-paths"],
   ["check HISTORY", "--window 100"],

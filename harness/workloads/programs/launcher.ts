@@ -23,11 +23,16 @@ export interface ProgramClientOptions {
 /** How long a program may take to connect for the first time. A JVM on a busy machine needs a while. */
 const startMs = 60_000;
 const pollMs = 20;
+/**
+ * How many copies in a row may exit during `start`, and are simply replaced. On a busy machine, a first
+ * connection can time out.
+ */
+const badStartsMax = 2;
 
 interface CopyListener {
   /** The copy says that it has gained or lost its role. */
   readonly onEvent: ProgramProcessOptions["onEvent"];
-  /** The copy has ended by itself in this way, or without `exit`, has broken its contract. */
+  /** The copy has ended by itself in this way. Without `exit`, it did not start, or broke its contract. */
   readonly onExit: (exit?: string) => void;
 }
 
@@ -40,6 +45,10 @@ export class ProgramLauncher {
   readonly #options: ProgramClientOptions;
   readonly #network: ClientNetwork;
   #hasStarted = false;
+  /** True until the latest copy has answered `start`. */
+  #isStarting = false;
+  /** How many copies have exited during `start`, since one has answered it. */
+  #badStarts = 0;
   /** When the first start must have succeeded, in ns of the run. */
   #startDueNs: number | undefined;
   /** The first breach of the contract. */
@@ -64,6 +73,7 @@ export class ProgramLauncher {
     const { context, number } = this.#worker;
     const { command, image } = this.#options;
     const container = image === undefined ? {} : { image, ports: this.#network.ports };
+    this.#isStarting = true;
     return ProgramProcess.start({
       command,
       ...container,
@@ -72,6 +82,7 @@ export class ProgramLauncher {
       now: () => context.now(),
       onEvent,
       onFailure: (error, exit) => {
+        if (exit !== undefined && this.#isStarting && ++this.#badStarts <= badStartsMax) return onExit();
         // `checkExits` judges an exit. The program is started again, as a supervisor would.
         if (exit === undefined || !this.#hasStarted) this.#failure ??= error;
         onExit(exit);
@@ -96,13 +107,17 @@ export class ProgramLauncher {
 
   /** Sends `start` to a new copy. Resolves to undefined if that dies first, or misses the deadline. */
   requestStart(program: ProgramProcess): Promise<ProgramResponse | undefined> {
-    return this.#hasStarted ? program.request("start") : this.#firstResponse(program);
+    const request = program.request("start", undefined, () => {
+      this.#isStarting = false;
+      this.#badStarts = 0;
+    });
+    return this.#hasStarted ? request : this.#firstResponse(request);
   }
 
   /** A program that has never started within `startMs` does not keep its contract. */
-  async #firstResponse(program: ProgramProcess): Promise<ProgramResponse | undefined> {
+  async #firstResponse(pending: Promise<ProgramResponse | undefined>): Promise<ProgramResponse | undefined> {
     let isSettled = false;
-    const request = program.request("start").finally(() => (isSettled = true));
+    const request = pending.finally(() => (isSettled = true));
     const { context } = this.#worker;
     // All copies share one deadline, so that failed starts do not extend it.
     this.#startDueNs ??= context.now() + startMs * 1e6;

@@ -8,8 +8,12 @@ import { type ProgramTask, turnRestMs } from "./task.ts";
 /** The longest stay of a program in the group, and how often it checks on the others, in ms. */
 const stayMs = 500;
 const pollMs = 50;
+/** How long a session can outlive its client's last contact, in session timeouts. */
+export const oldSessionTimeouts: number = 1.5;
+/** The share of members that stay through a loss of contact. The others may leave in the middle of it. */
+const patientShare = 0.7;
 
-const names: ResponseShape = {
+export const names: ResponseShape = {
   expected: 'a list of names, such as {"value": ["1.0", "2.0"]}',
   accepts: (value) => Array.isArray(value) && value.every((each) => typeof each === "string"),
 };
@@ -26,11 +30,17 @@ function groupOf(context: RunContext): Map<ProgramClient, ProgramMember> {
   return context.shared("group", () => new Map());
 }
 
-function matchesGroup(listed: Json, group: ReadonlyMap<ProgramClient, ProgramMember>): boolean {
-  const members = [...group.values()]
+/** The members whose copies still live. */
+function membersOf(context: RunContext): readonly string[] {
+  return [...groupOf(context).values()]
     .filter(({ client, copy }) => client.copy === copy)
     .map(({ name }) => name);
-  return members.toSorted().join() === (listed as readonly string[]).toSorted().join();
+}
+
+/** A name may be listed twice, because a member can have a second znode from an earlier session. */
+export function listsExactly(listed: Json, members: readonly string[]): boolean {
+  const distinct = new Set(listed as readonly string[]);
+  return distinct.size === members.length && members.every((name) => distinct.has(name));
 }
 
 /**
@@ -38,39 +48,63 @@ function matchesGroup(listed: Json, group: ReadonlyMap<ProgramClient, ProgramMem
  * is restarted if it is unknown whether it is a member.
  */
 export const membershipTask: ProgramTask = {
+  plan: "membership",
   async turn(client, worker) {
     const { random, context } = worker;
-    const group = groupOf(context);
     await context.sleep(random.between(0, turnRestMs));
     await client.perform("members", null, names);
     if (context.stopping) return;
 
-    // The entry comes first, because the join may end only in `settle`. If it fails, the restart voids it.
-    const name = client.uniqueName();
-    const { copy } = client;
-    group.set(client, { name, client, copy });
-    const joining = await awaitChange(client, client.perform("join", name));
-    if (joining !== "done") return;
-
-    await stay(client, worker);
+    const member = await join(client, context);
+    if (member === undefined) return;
+    await stay(member, worker);
     // A client that is a member when the run stops remains one, so that the last lists are not all empty.
-    if (context.stopping) return;
-    group.delete(client);
-    // A new copy knows nothing of the member that its predecessor was.
-    if (client.copy === copy) await awaitChange(client, client.perform("leave", name));
+    if (!context.stopping) await leave(member, context);
   },
   // While clients settle, `stopping` is false again. It becomes true when the time for that is up.
   async settle(client, { context }) {
     const isChanging = client.operation === "join" || client.operation === "leave";
     await (isChanging ? awaitChange(client, client.finish()) : client.finish());
+    const outcome = context.shared("last lists", () => ({ areRight: true }));
+    const catchUp = async (round: string): Promise<void> => {
+      await awaitAll(client, context, `${round} changes`);
+      let isRight = false;
+      await client.catchUp(
+        "members",
+        names,
+        (listed) => (isRight = listsExactly(listed, membersOf(context))),
+      );
+      outcome.areRight &&= isRight;
+      await awaitAll(client, context, `${round} lists`);
+    };
 
-    // Wait until every client has finished its last join or leave. Only then does the group stop changing.
-    const settled = context.shared("settled members", () => new Set<ProgramClient>());
-    settled.add(client);
-    while (settled.size < context.options.workers && !context.stopping) await context.sleep(pollMs);
-    await client.catchUp("members", names, (listed) => matchesGroup(listed, groupOf(context)));
+    await catchUp("first");
+    // A copy that has lost its watch has the right list until the group changes.
+    if (!outcome.areRight || !context.cluster.has("znodes") || context.stopping) return;
+    const member = groupOf(context).get(client);
+    await (member?.copy === client.copy ? leave(member, context) : join(client, context));
+    await catchUp("second");
   },
 };
+
+/** Waits until every client has reached the same point. */
+async function awaitAll(client: ProgramClient, context: RunContext, point: string): Promise<void> {
+  const arrived = context.shared(point, () => new Set<ProgramClient>()).add(client);
+  while (arrived.size < context.options.workers && !context.stopping) await context.sleep(pollMs);
+}
+
+async function join(client: ProgramClient, context: RunContext): Promise<ProgramMember | undefined> {
+  // The entry comes first, because the join may end only in `settle`. If it fails, the restart voids it.
+  const member = { name: client.uniqueName(), client, copy: client.copy };
+  groupOf(context).set(client, member);
+  return (await awaitChange(client, client.perform("join", member.name))) === "done" ? member : undefined;
+}
+
+async function leave({ name, client, copy }: ProgramMember, context: RunContext): Promise<void> {
+  groupOf(context).delete(client);
+  // A new copy knows nothing of the member that its predecessor was.
+  if (client.copy === copy) await awaitChange(client, client.perform("leave", name));
+}
 
 /**
  * Waits for a join or a leave. If it fails or its outcome is unknown, a restart makes sure that the client
@@ -86,15 +120,34 @@ async function awaitChange(
   return "restarted";
 }
 
-/** Asks for the members now and then: at least once, and for at least `keepMs`. */
-async function stay(client: ProgramClient, { random, context }: Worker): Promise<void> {
+/**
+ * Asks for the members now and then: at least once, and for at least `keepMs`. To leave would hide a lost
+ * registration. So after a loss of contact, a patient member stays until its old session must have ended and
+ * it is listed again, or else until the last lists are checked.
+ */
+async function stay({ name, client, copy }: ProgramMember, { random, context }: Worker): Promise<void> {
+  const { network } = client;
+  const isPatient = context.cluster.has("znodes") && random.chance(patientShare);
+  let session = network.credentials?.session;
   let leftMs = client.keepMs;
+  let mustBeListed = false;
+  let isListed = false;
   do {
     const pauseMs = random.between(1, stayMs);
     await client.pause(pauseMs);
     if (context.stopping) return;
-    await client.perform("members", null, names);
+    // A frozen copy answers only when its fault is over.
+    const hadFault = client.hasActiveFault;
+    const listed = await client.perform("members", null, names);
     if (context.stopping) return;
     leftMs -= pauseMs;
-  } while (leftMs > 0);
+    isListed = Array.isArray(listed?.value) && listed.value.includes(name);
+
+    const hasLostContact = hadFault || !network.isConnected || network.credentials?.session !== session;
+    session = network.credentials?.session;
+    if (isPatient && hasLostContact) {
+      mustBeListed = true;
+      leftMs = Math.max(leftMs, oldSessionTimeouts * context.options.sessionTimeoutMs);
+    }
+  } while (client.copy === copy && (leftMs > 0 || (mustBeListed && !isListed)));
 }

@@ -67,7 +67,7 @@ function leadWithin(
 /** Acquires an exclusive resource, holds it for a while, and releases it. */
 export function oneAtATime(take: "acquire" | "lead", give: "release" | "leave"): ProgramTask {
   return {
-    turns: { take, give },
+    plan: take === "lead" ? "leader-election" : "lock",
     async turn(client, worker) {
       const { random, context } = worker;
       const phase = phaseOf(context);

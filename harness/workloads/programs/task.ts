@@ -1,16 +1,15 @@
 import type { Worker } from "../../clients/worker.ts";
 import type { ProgramClient } from "./client.ts";
 
-/** The operations that take and give up a role which only one client may have. */
-export interface Turns {
-  readonly take: "acquire" | "lead";
-  readonly give: "release" | "leave";
-}
+/** The workloads that have a plan of scenarios (systematic/plans.ts). */
+export const plannedWorkloads = ["leader-election", "lock", "membership", "configuration"] as const;
+
+export type PlanName = (typeof plannedWorkloads)[number];
 
 /** What each client does in one workload. */
 export interface ProgramTask {
-  /** Present for elections and locks, which have scenarios. */
-  readonly turns?: Turns;
+  /** Present if the workload has scenarios. */
+  readonly plan?: PlanName;
   /** Does something once. Returns early if the run ends. */
   turn(client: ProgramClient, worker: Worker): Promise<void>;
   /**

@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { nightlySummarySchema } from "../../nightly/summary.ts";
 import { runEvidenceSchema } from "../run-evidence.ts";
+import { searchSchema } from "../search.ts";
 import {
   incidentsSchema,
   outcomeSchema,
@@ -133,6 +134,7 @@ const runFields = {
   directory: z.string(),
   seed: z.int(),
   evidence: runEvidenceSchema.optional().describe("what the run has exercised"),
+  search: searchSchema.optional(),
   warnings: z
     .array(z.string())
     .optional()

@@ -10,6 +10,7 @@ export class Holdings {
   #hasPersistentWatch = false;
   /** Watches end with their connection, until the client sets them again. */
   #areWatchesSet = false;
+  #hasEverWatched = false;
   readonly #requestCounts = new Map<string, number>();
 
   get ownsZnode(): boolean {
@@ -18,8 +19,16 @@ export class Holdings {
 
   /** True if it will notice a change: it has a watch, or it polls. */
   get isListening(): boolean {
-    const hasWatch = this.#areWatchesSet && (this.#hasPersistentWatch || this.#watchedPaths.size > 0);
-    return hasWatch || [...this.#requestCounts.values()].some((count) => count >= pollsMin);
+    return this.#hasWatch || [...this.#requestCounts.values()].some((count) => count >= pollsMin);
+  }
+
+  /** True if it works with watches, and has none now. */
+  get lacksWatch(): boolean {
+    return this.#hasEverWatched && !this.#hasWatch;
+  }
+
+  get #hasWatch(): boolean {
+    return this.#areWatchesSet && (this.#hasPersistentWatch || this.#watchedPaths.size > 0);
   }
 
   /** A watch from an earlier turn is not what the copy waits for now. */
@@ -32,7 +41,7 @@ export class Holdings {
     this.#requestCounts.clear();
   }
 
-  observe({ process, type, f, value }: EventDraft): void {
+  observe({ process, type, f, value, error }: EventDraft): void {
     const { path, watch, resumed } = fieldsOf(value);
     // Curator always watches the ensemble's configuration. That watch never wakes a waiter.
     if (path === "/zookeeper/config") return;
@@ -48,12 +57,14 @@ export class Holdings {
     const request = `${f} ${String(path)}`;
     this.#requestCounts.set(request, (this.#requestCounts.get(request) ?? 0) + 1);
     if (type !== "fail") this.#ephemerals += ephemeralsIn(value);
-    if (type !== "ok") return;
+    // `exists` sets its watch on a missing znode too.
+    if (type !== "ok" && (f !== "exists" || error !== "NoNode")) return;
     if (f === "delete" && this.ownsZnode) this.#ephemerals--;
     if (f === "addWatch") this.#hasPersistentWatch = true;
     if (watch === true && !this.#areWatchesSet) this.forgetWatches();
     if (watch === true) this.#watchedPaths.add(path);
     this.#areWatchesSet ||= watch === true || f === "setWatches" || f === "addWatch";
+    this.#hasEverWatched ||= this.#areWatchesSet;
   }
 }
 

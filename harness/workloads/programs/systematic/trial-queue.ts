@@ -35,6 +35,11 @@ export class TrialQueue {
     this.#waiting.sort((one, other) => phaseOf(one.trial) - phaseOf(other.trial) || one.rank - other.rank);
   }
 
+  /** Returns a trial that `next` gave out, and that must be played again. */
+  putBack(trial: FaultTrial): void {
+    this.#waiting.unshift({ trial, rank: 0 });
+  }
+
   noteDone(trial: FaultTrial): void {
     this.#work.done += workOf(trial);
     this.#work.added -= expectedPairs(trial);

@@ -5,9 +5,10 @@ import { drawClientFaults } from "../../../schedules/client-faults.ts";
 import { faultLengths } from "../../../schedules/program-steps.ts";
 import { formatStep, parseStep } from "../../../schedules/step-text.ts";
 import { TrialQueue } from "./trial-queue.ts";
-import { type FaultTrial, scenariosFor, withOneMoreFault } from "./trials.ts";
+import { plans, scenariosFor } from "./plans.ts";
+import { type FaultTrial, withOneMoreFault } from "./trials.ts";
 
-const election = { take: "lead", give: "leave" } as const;
+const election = plans["leader-election"];
 const scenarios = scenariosFor(election, 3);
 const moment = { at: 1, client: 0, situation: "holds, alone" };
 const packets = ["create request", "create reply", "watch event"].map((packet) => ({

@@ -1,11 +1,5 @@
 import { isWriteRequest } from "../../../../clusters/protocol/index.ts";
-import {
-  type CopyFault,
-  type ProgramStep,
-  copiesIn,
-  parseProgramStep,
-} from "../../../schedules/program-steps.ts";
-import type { Turns } from "../task.ts";
+import { type CopyFault, type ProgramStep, copiesIn } from "../../../schedules/program-steps.ts";
 
 /*
  * Which faults to try where. As in CHESS (Musuvathi and Qadeer, PLDI 2007), all executions with fewer
@@ -47,7 +41,7 @@ export const noMoreFaults: number = Infinity;
 
 /** True for a trial that takes seconds. */
 export function isSlow({ steps }: FaultTrial): boolean {
-  return steps.some((step) => step.act === "time passes" || "length" in step);
+  return steps.some((step) => ["time passes", "outage", "dies"].includes(step.act) || "length" in step);
 }
 
 /** A packet during the step `at`, or without one, the moment before that step. */
@@ -59,38 +53,6 @@ export interface FaultPlace extends Pick<CopyFault, "client" | "packet" | "nth">
 
 /** Which second faults to try: one of each kind in the recovery from the first, or all. */
 export type PairChoice = "recovery" | "all";
-
-/** The last step of every trial. */
-export const takeTurns: ProgramStep = { do: "program", act: "all take turns" };
-
-/** The scenarios for at most this many copies, without faults. */
-export function scenariosFor({ take }: Turns, copies: number): readonly FaultTrial[] {
-  const two = "c0 joins, c1 joins";
-  const three = "c0 joins, c1 joins, c2 joins";
-  // Nobody can be asked to stop waiting for a lock.
-  const middleGoes = take === "lead" ? "c1 leaves" : "expire c1";
-  const allExpire = "disconnect c0, disconnect c1, expire c1, expire c0, time passes, resume c0, resume c1";
-  return [
-    scenario("hand-over and rejoin", `${two}, c0 leaves, c0 joins, c1 leaves`, 0),
-    scenario("a waiter in the middle goes", `${three}, ${middleGoes}, c0 leaves`, 2),
-    scenario("the holder's session expires", `${two}, expire c0, c1 leaves`, 1),
-    { ...scenario("a first turn", two, 0), isFirstTurn: true },
-    // Each of these takes seconds, so they get no faults.
-    scenario("the holder hears nothing", `${two}, silence c0, time passes, resume c0`),
-    scenario("all servers are down", `${two}, outage, time passes`),
-    scenario("a long hold", `${two}, time passes, time passes, time passes`),
-    scenario("the holder is cut off", `${two}, disconnect c0, expire c0, time passes, resume c0`),
-    scenario("the holder dies", `${two}, c0 dies, time passes`),
-    scenario("a waiter in the middle dies", `${three}, c1 dies, time passes`),
-    scenario("all sessions expire", `${two}, ${allExpire}`),
-    scenario("all servers are down, with two waiters", `${three}, outage, time passes`),
-  ].filter(({ steps }) => copiesIn(steps) <= copies);
-}
-
-function scenario(name: string, script: string, firstFaultStep = noMoreFaults): FaultTrial {
-  const steps = script.split(", ").map((text) => parseProgramStep(text)!);
-  return { scenario: name, steps: [...steps, takeTurns], faults: [], firstFaultStep, kind: "" };
-}
 
 /** A fault without its place. With `span`, it is undone after that many steps. */
 interface FaultForm extends Pick<CopyFault, "act" | "length"> {

@@ -89,6 +89,11 @@ export function open(report, { silenceMs = (2 * sessionMs) / 3, abandonMs = Infi
         4,
       ),
     remove: (path) => call(2, path, int(-1)),
+    write: (path, data) => call(5, path, text(data), int(-1)),
+    async read(path) {
+      const body = await call(4, path, Buffer.of(0));
+      return body?.toString("utf8", 4, 4 + body.readInt32BE());
+    },
     sync: (path) => call(9, path),
     async watch(path) {
       const stat = await call(3, path, Buffer.of(1));

@@ -1,0 +1,97 @@
+// A program for the workloads membership and configuration. Its arguments choose mistakes:
+//   forgets        after an expiry, it does not register again
+//   deaf           after an expiry, it does not watch again
+//   takes-any      it takes a znode of an earlier session for its own
+//   gives-up       with it, a client abandons a session that it cannot reach; that is no mistake
+//   no-reread      after a lost reply, it does not read again
+//   stays          it does not repeat a delete that was lost
+//   bad-start=N    the Nth copy of a run exits during `start`; needs COUNTER, the path of a file
+import { appendFileSync, statSync } from "node:fs";
+import { createInterface } from "node:readline";
+import { setTimeout as sleep } from "node:timers/promises";
+import { has, lost, open, root, say, sessionMs } from "./session.mjs";
+
+if (process.env.COUNTER !== undefined) {
+  appendFileSync(process.env.COUNTER, "x");
+  if (has(`bad-start=${statSync(process.env.COUNTER).size}`)) process.exit(1);
+}
+
+const setting = `${root}/setting`;
+let zk, name, look, view;
+let hasExpired = false;
+let hasLostRead = false;
+let queue = Promise.resolve();
+const inTurn = (work) => (queue = queue.then(work));
+
+async function persist(work) {
+  for (;;) {
+    try {
+      return await work();
+    } catch (error) {
+      if (error !== lost) throw error;
+      await sleep(20);
+    }
+  }
+}
+
+async function register() {
+  const path = `${root}/${name}`;
+  await zk.sync(root);
+  while ((await zk.create(path, 1)) === undefined && !has("takes-any")) {
+    if ((await zk.watch(path))?.isMine) return;
+    await zk.remove(path);
+  }
+}
+
+const members = async () => (await zk.children(root, true)).map((path) => path.slice(root.length + 1));
+const number = async () => {
+  const data = (await zk.watch(setting)) && (await zk.read(setting));
+  return data ? Number(data) : null;
+};
+
+async function refresh() {
+  if (look === undefined || (has("deaf") && hasExpired) || hasLostRead) return;
+  if (!has("no-reread")) return void (view = await persist(look));
+  await persist(() => zk.sync(root));
+  view = await look().catch(() => ((hasLostRead = true), view));
+}
+
+function onEvent(event) {
+  if (event === "expired") {
+    hasExpired = true;
+    if (!has("forgets")) void inTurn(() => name && persist(register));
+  }
+  if (event === "connected" || event === "watch") void inTurn(refresh);
+}
+
+async function follow(how) {
+  if (look === undefined) {
+    look = how;
+    await inTurn(async () => (view = await persist(look)));
+  }
+  return view;
+}
+
+const requests = {
+  async start() {
+    zk = open(onEvent, has("gives-up") ? { abandonMs: sessionMs } : {});
+    while (!zk.connected) await sleep(10);
+  },
+  join: (value) => inTurn(() => ((name = value), persist(register))),
+  leave: (value) =>
+    inTurn(async () => {
+      name = undefined;
+      const remove = () => zk.remove(`${root}/${value}`);
+      await (has("stays") ? remove().catch(() => {}) : persist(remove));
+    }),
+  members: () => follow(members),
+  write: (value) =>
+    persist(async () => void (await zk.create(setting, 0), await zk.write(setting, `${value}`))),
+  read: () => follow(number),
+};
+
+for await (const line of createInterface(process.stdin)) {
+  const { id, op, value } = JSON.parse(line);
+  say({ id, ok: true, value: (await requests[op](value)) ?? null });
+}
+process.exit();
