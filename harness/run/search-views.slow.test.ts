@@ -91,3 +91,11 @@ test("the search is the default, and survives a bad start", async () => {
   expect(search?.scenarios.of).toBe(13);
   expect(search?.failures).toBeUndefined();
 });
+
+test("a trial in which a copy lost its session without a fault is repeated, and blames nobody", async () => {
+  const program = `COUNTER=${join(results, "stalls")} ${views} stalls=3`;
+  const { verdict, search } = await run({ ...common, workload: "membership", program, time: "3s" });
+  expect(verdict).toBe("unknown");
+  expect(search?.unconfirmed).toBe(0);
+  expect(search?.disturbed).toBeGreaterThan(0);
+});

@@ -41,7 +41,7 @@ export class Holdings {
     this.#requestCounts.clear();
   }
 
-  observe({ process, type, f, value, error }: EventDraft): void {
+  observe({ process, type, f, value }: EventDraft): void {
     const { path, watch, resumed } = fieldsOf(value);
     // Curator always watches the ensemble's configuration. That watch never wakes a waiter.
     if (path === "/zookeeper/config") return;
@@ -57,8 +57,7 @@ export class Holdings {
     const request = `${f} ${String(path)}`;
     this.#requestCounts.set(request, (this.#requestCounts.get(request) ?? 0) + 1);
     if (type !== "fail") this.#ephemerals += ephemeralsIn(value);
-    // `exists` sets its watch on a missing znode too.
-    if (type !== "ok" && (f !== "exists" || error !== "NoNode")) return;
+    if (type !== "ok") return;
     if (f === "delete" && this.ownsZnode) this.#ephemerals--;
     if (f === "addWatch") this.#hasPersistentWatch = true;
     if (watch === true && !this.#areWatchesSet) this.forgetWatches();

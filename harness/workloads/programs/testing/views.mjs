@@ -2,19 +2,22 @@
 //   forgets        after an expiry, it does not register again
 //   deaf           after an expiry, it does not watch again
 //   takes-any      it takes a znode of an earlier session for its own
-//   gives-up       with it, a client abandons a session that it cannot reach; that is no mistake
+//   gives-up       it abandons a session that it cannot reach; that is no mistake
 //   no-reread      after a lost reply, it does not read again
 //   stays          it does not repeat a delete that was lost
-//   bad-start=N    the Nth copy of a run exits during `start`; needs COUNTER, the path of a file
-import { appendFileSync, statSync } from "node:fs";
+// If COUNTER names a file, it numbers the copies of a run, so that one of them can have bad luck:
+//   bad-start=N    that copy exits during `start`
+//   stalls=N       that copy gets no processor for two session timeouts when it joins, and then `forgets`
+import { appendFileSync, readFileSync } from "node:fs";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { has, lost, open, root, say, sessionMs } from "./session.mjs";
 
-if (process.env.COUNTER !== undefined) {
-  appendFileSync(process.env.COUNTER, "x");
-  if (has(`bad-start=${statSync(process.env.COUNTER).size}`)) process.exit(1);
-}
+const { COUNTER } = process.env;
+if (COUNTER !== undefined) appendFileSync(COUNTER, `${process.pid}\n`);
+const copy = COUNTER && readFileSync(COUNTER, "utf8").split("\n").indexOf(`${process.pid}`) + 1;
+if (has(`bad-start=${copy}`)) process.exit(1);
+const stalls = has(`stalls=${copy}`);
 
 const setting = `${root}/setting`;
 let zk, name, look, view;
@@ -59,7 +62,7 @@ async function refresh() {
 function onEvent(event) {
   if (event === "expired") {
     hasExpired = true;
-    if (!has("forgets")) void inTurn(() => name && persist(register));
+    if (!has("forgets") && !stalls) void inTurn(() => name && persist(register));
   }
   if (event === "connected" || event === "watch") void inTurn(refresh);
 }
@@ -77,7 +80,10 @@ const requests = {
     zk = open(onEvent, has("gives-up") ? { abandonMs: sessionMs } : {});
     while (!zk.connected) await sleep(10);
   },
-  join: (value) => inTurn(() => ((name = value), persist(register))),
+  async join(value) {
+    await inTurn(() => ((name = value), persist(register)));
+    if (stalls) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2 * sessionMs);
+  },
   leave: (value) =>
     inTurn(async () => {
       name = undefined;
