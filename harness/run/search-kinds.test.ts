@@ -25,8 +25,9 @@ test("the symptom separates kinds, and without a fault so does the scenario", ()
   expect(kindsOf([], "another")).not.toEqual(kindsOf([]));
 });
 
-test("a pair is nothing new if one of its faults fails alone", () => {
+test("a pair counts by its second fault, and is nothing new if one of its faults fails alone", () => {
   const [own, ...simpler] = kindsOf(["disconnect c0", "expire c0"]);
   expect(simpler).toEqual([...kindsOf(["disconnect c0"]), ...kindsOf(["expire c0"])]);
   expect(simpler).not.toContain(own);
+  expect(kindsOf(["lose create reply 1 of c0", "expire c0"])[0]).toBe(own);
 });

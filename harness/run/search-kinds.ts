@@ -5,8 +5,8 @@ import type { FaultTrial } from "../workloads/programs/systematic/trials.ts";
  * The *kind* of a failure: what went wrong, after which faults. `--continue` confirms one failure of each.
  * Kinds are only compared, never parsed.
  *
- * The first result is the failure's own kind. For a pair, the kinds of its single faults follow: if one of
- * them fails in the same way alone, the pair shows nothing new.
+ * The first result is the failure's own kind. A pair counts by its second fault, because the first was
+ * survived. The kinds of its single faults follow: if one fails in the same way alone, the pair is nothing new.
  */
 export function kindsOfFailure(
   { scenario, faults }: Pick<FaultTrial, "scenario" | "faults">,
@@ -15,7 +15,8 @@ export function kindsOfFailure(
   const causes = faults.map(causeOf);
   const kindOf = (cause: string): string => `${symptom} after ${cause}`;
   if (causes.length === 0) return [kindOf(scenario)];
-  return [kindOf(causes.join()), ...(causes.length > 1 ? causes.map(kindOf) : [])];
+  if (causes.length === 1) return [kindOf(causes[0]!)];
+  return [kindOf(`a fault and ${causes[1]}`), ...causes.map(kindOf)];
 }
 
 /**
