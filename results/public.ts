@@ -5,3 +5,4 @@
  */
 export { findRun, readManifest, type Manifest, type RunManifest } from "./store/index.ts";
 export { renderRun } from "./site/index.ts";
+export type { SearchFailure, SearchRecord } from "./schemas/search.ts";
