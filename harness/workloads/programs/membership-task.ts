@@ -53,11 +53,13 @@ export const membershipTask: ProgramTask = {
     const { random, context } = worker;
     await context.sleep(random.between(0, turnRestMs));
     await client.perform("members", null, names);
+    await awaitEndOfCalm(client, context);
     if (context.stopping) return;
 
     const member = await join(client, context);
     if (member === undefined) return;
     await stay(member, worker);
+    await awaitEndOfCalm(client, context);
     // A client that is a member when the run stops remains one, so that the last lists are not all empty.
     if (!context.stopping) await leave(member, context);
   },
@@ -86,6 +88,27 @@ export const membershipTask: ProgramTask = {
     await catchUp("second");
   },
 };
+
+/**
+ * During every other stretch of clients' faults, nobody joins or leaves. A change would send the victim a
+ * watch event, and its reaction to that could set a watch that it would otherwise have lost.
+ */
+async function awaitEndOfCalm(client: ProgramClient, context: RunContext): Promise<void> {
+  if (!context.cluster.has("znodes")) return;
+  const faults = context.shared("stretches of faults", () => ({
+    clients: new Set<ProgramClient>(),
+    areActive: false,
+    stretches: 0,
+  }));
+  faults.clients.add(client);
+  while (!context.stopping) {
+    const areActive = [...faults.clients].some(({ hasActiveFault }) => hasActiveFault);
+    if (areActive && !faults.areActive) faults.stretches++;
+    faults.areActive = areActive;
+    if (!areActive || faults.stretches % 2 === 0) return;
+    await context.sleep(pollMs);
+  }
+}
 
 /** Waits until every client has reached the same point. */
 async function awaitAll(client: ProgramClient, context: RunContext, point: string): Promise<void> {
