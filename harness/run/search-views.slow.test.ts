@@ -19,6 +19,8 @@ function play(workload: string, program: string, steps: string): Promise<RunRepo
     workload,
     program,
     clients: 2,
+    // These runs share a processor, and an old session must not end before its successor has registered.
+    sessionTimeout: "2s",
     schedule: [...steps.split(", "), "all catch up", "end"],
   });
 }
@@ -41,7 +43,7 @@ test.concurrent.for([
 });
 
 test.concurrent("a dead copy's session waits for a successor that is slow to start", async ({ expect }) => {
-  const report = await play("membership", `sleep 2; exec ${views} takes-any`, `${group}, c0 dies`);
+  const report = await play("membership", `sleep 4; exec ${views} takes-any`, `${group}, c0 dies`);
   expect(kindsIn(report)).toContain("missing-final-member");
 });
 
