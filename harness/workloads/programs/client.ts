@@ -295,6 +295,8 @@ export class ProgramClient extends NamedNode {
     const { context } = this.#worker;
     const untilNs = context.cluster.clock.now() + catchUpTimeouts * context.options.sessionTimeoutMs * 1e6;
     while (!context.stopping) {
+      // It may have died in the pause. Its start is an operation of its own.
+      if (!this.isRunning && this.#operations.open === "catch-up") this.#operations.info("the program died");
       const program = await this.#ensureRunning();
       if (program === undefined) {
         await this.pause(retryPauseMs);
