@@ -15,6 +15,8 @@ export {
   type Now,
   type Parameters,
 } from "./specification/model.ts";
+export type { Adding, AddingTo, Additions } from "./specification/additions.ts";
+export type { Fle } from "./fast-leader-election/state.ts";
 export { vocabulary } from "./specification/vocabulary.ts";
 export {
   clients,

@@ -72,8 +72,9 @@ export async function withVariantOf({ variant }: RunSpec, workload: Workload): P
       `the workload ${workload.name} takes no variant from a file`,
       "choose the workload of a recipe, such as leader-election or lock",
     );
-  const { importVariant, withLocatedErrors } = await import("../io/files/variant-file.ts");
+  const { importVariant, refuseAdditions, withLocatedErrors } = await import("../io/files/variant-file.ts");
   const changes = withLocatedErrors((await importVariant(workload.recipe, variant)).variant, variant);
+  refuseAdditions(changes, variant);
   const recipe = addVariant(workload.recipe, variant, changes);
   return { ...workload, recipe, variants: [...(workload.variants ?? []), variant] };
 }

@@ -1,3 +1,5 @@
+export { showValue as showPlainly } from "./added-presentation.ts";
+export type { Adding, AddingTo, Additions } from "./additions.ts";
 export * from "./collections.ts";
 export * from "./freeze.ts";
 export { hashInPlace, hashOfSet, hashPlace, hashText, type Hash } from "./hash.ts";

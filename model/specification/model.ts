@@ -195,10 +195,12 @@ export interface Presentation<State> {
 /**
  * Something between two lanes of a diagram. `receive` and `lose` take the oldest message that is under way.
  */
-export type Traffic = { readonly from: string; readonly to: string } & (
-  | { readonly kind: "send"; readonly text: string }
-  | { readonly kind: "receive" | "lose" | "cut" }
-);
+export type Traffic = {
+  readonly from: string;
+  readonly to: string;
+  /** Messages overtake those of another channel. */
+  readonly channel?: string;
+} & ({ readonly kind: "send"; readonly text: string } | { readonly kind: "receive" | "lose" | "cut" });
 
 /** A place to read on, in a publication or in the source of the modelled system. */
 export interface Source {
@@ -226,6 +228,15 @@ export interface Model<State> {
    * adds it.
    */
   readonly original?: () => Model<unknown>;
+  /** What the model does around each of its actions, such as recording a history. A variant's get it, too. */
+  readonly adapt?: (action: Action<State>) => Action<State>;
+  /** What a variant has added (additions.ts). A pass must exercise these properties and reach these witnesses. */
+  readonly added?: {
+    readonly properties: readonly string[];
+    readonly witnesses: readonly string[];
+    /** False if the variant only asks a new question of the original. */
+    readonly changesSteps: boolean;
+  };
   /** What the model does to save states, if that can hide a violation: "reduced". Verdicts name it. */
   readonly reduction?: string | undefined;
   /** Every set of identities that occurs in states. */
@@ -295,6 +306,8 @@ export interface VariantDeclaration {
   readonly property?: string;
   /** Check only this property, because others fail earlier. */
   readonly alone?: boolean;
+  /** The model's properties that this variant gives up on purpose. They count as skipped. */
+  readonly leavesOut?: readonly string[];
   /** Where the defect is described. */
   readonly source?: string;
   /** The parameters with which the defect shows, if they differ from the defaults. */
@@ -306,7 +319,7 @@ export type Variant = Partial<VariantDeclaration>;
 
 /** What a variant of type `V` can replace. A user's file is checked against it. */
 export type VariantShape<V = { readonly [part: string]: unknown }> = {
-  readonly [Part in Exclude<keyof V, keyof Variant>]-?: PartShape;
+  readonly [Part in Exclude<keyof V, keyof Variant | "adds">]-?: PartShape;
 };
 
 export type PartShape =
@@ -342,7 +355,7 @@ export interface ModelDefinition {
   readonly source?: string;
   readonly parameters: { readonly [name: string]: ParameterDeclaration };
   readonly variants?: { readonly [name: string]: VariantDeclaration };
-  /** Present if a user's file can add a variant (variants.ts). */
+  /** Present if a user's variant can also replace parts of the model (variants.ts). */
   readonly variability?: {
     readonly shape: VariantShape;
     build(parameters: Parameters, variant: Variant): Model<unknown>;

@@ -1,3 +1,4 @@
+import { type AnyVariant, additionsTo, needsSingleSteps, withAdditions, withVariables } from "./additions.ts";
 import {
   withProperties,
   type Model,
@@ -10,7 +11,7 @@ import {
 
 /*
  * A *variant* is a model with a deliberate change: a mistake, an optimisation or a fix. It is an object with
- * the parts that it replaces. A built-in variant and one in a user's file have the same type.
+ * the parts that it replaces, and with what it adds (additions.ts). A built-in variant and one in a user's file have the same type.
  */
 
 /** A model's built-in variants, by name. */
@@ -25,31 +26,61 @@ export function withVariants<V extends Variant>(
   shape: VariantShape<V>,
   build: (parameters: Parameters, variant: V) => Model<unknown>,
 ): Pick<ModelDefinition, "variants" | "variability" | "build"> {
-  const buildVariant = (parameters: Parameters, variant: Variant): Model<unknown> =>
-    withProperties(
-      build(parameters, variant as V),
-      (name) => variant.alone !== true || name === variant.property,
-    );
+  const replacing = (parameters: Parameters, variant: Variant): Model<unknown> =>
+    build(parameters, variant as V);
   return {
     variants,
-    variability: { shape, build: buildVariant },
+    variability: { shape, build: replacing },
     build(parameters, name) {
       const variant = name === undefined ? {} : variants[name];
       if (variant === undefined) throw new RangeError(`there is no variant ${name}`);
-      return buildVariant(parameters, variant);
+      return withKeptProperties(replacing(parameters, variant), variant);
     },
   };
 }
 
-/** The definition with one more variant. It must have a `variability`, and the variant must fit its shape. */
+function withKeptProperties(
+  model: Model<unknown>,
+  { alone, property, leavesOut = [] }: Variant,
+): Model<unknown> {
+  return withProperties(model, (name) => (alone === true ? name === property : !leavesOut.includes(name)));
+}
+
+/** The model with a user's variant, which must fit the definition's shape. */
+export function buildVariant(
+  definition: ModelDefinition,
+  given: Parameters,
+  variant: Variant,
+): Model<unknown> {
+  const replaced = (parameters: Parameters): Model<unknown> =>
+    definition.variability?.build(parameters, variant) ?? definition.build(parameters);
+  const { adds } = variant as AnyVariant;
+  if (adds === undefined) return withKeptProperties(replaced(given), variant);
+
+  const asGiven = replaced(given);
+  const turnsOff = given["unreduced"] === false && needsSingleSteps(additionsTo(asGiven, adds));
+  const parameters = turnsOff ? { ...given, unreduced: true } : given;
+  const base = turnsOff ? replaced(parameters) : asGiven;
+  const additions = additionsTo(base, adds);
+  const model = withAdditions(base, additions);
+  const replaces = Object.keys(definition.variability?.shape ?? {}).some((part) => part in variant);
+  const isSingle = parameters["unreduced"] === true && needsSingleSteps(additions);
+  return {
+    ...withKeptProperties(model, variant),
+    ...(isSingle && { reduction: "unreduced, because the variant adds to the model" }),
+    added: { ...model.added!, changesSteps: replaces || model.added!.changesSteps },
+    // With the same variables, so that their steps can be compared.
+    original: () => withVariables(definition.build(parameters), additions),
+  };
+}
+
+/** The definition with one more variant. */
 export function addVariant(definition: ModelDefinition, name: string, variant: Variant): ModelDefinition {
   return {
     ...definition,
     variants: { ...definition.variants, [name]: { summary: "", ...variant } },
     build: (parameters, chosen) =>
-      chosen === name
-        ? definition.variability!.build(parameters, variant)
-        : definition.build(parameters, chosen),
+      chosen === name ? buildVariant(definition, parameters, variant) : definition.build(parameters, chosen),
   };
 }
 

@@ -41,7 +41,11 @@ export interface WithClient extends Zab {
 }
 
 /** What a server may answer to the client; undefined if it must not answer now. A variant replaces this. */
-export type ReadRule = (zab: WithClient, rules: Rules, server: Server) => Log | undefined;
+export type ReadRule<Added = object> = (
+  zab: WithClient & Added,
+  rules: Rules,
+  server: Server,
+) => Log | undefined;
 
 type ReadOperation = "getData" | "sync+getData";
 
@@ -93,19 +97,34 @@ export function withClient(
   const allPairs = rules.servers.flatMap((leader) =>
     rules.servers.map((server) => [leader, server] as const),
   );
-  const recordingActions = actions.map((each): Action<WithClient> => ({
-    ...each,
-    parameters: each.name === "Propose" ? allPairs : each.parameters,
+  const recordingActions = actions.map((each) =>
+    recording(
+      { ...each, parameters: each.name === "Propose" ? allPairs : each.parameters },
+      transactionsMax,
+      readsMax,
+    ),
+  );
+  return [...recordingActions, readAction("Read", "getData"), readAction("SyncAndRead", "sync+getData")];
+}
+
+/** The action, which now records the writes that it begins and ends. */
+export function recording(
+  action: Action<Zab>,
+  transactionsMax: number,
+  readsMax: number,
+): Action<WithClient> {
+  return {
+    ...action,
     effect(now, next, ...parameters) {
       // A finished history stays as it is, and the servers reach all their states without the reads, too.
       const isFinished =
         now.reads === readsMax && now.waiting.length === 0 && now.everProposed.length === transactionsMax;
-      if (isFinished || each.effect(now, next, ...parameters) === disabled) return disabled;
-      if (each.name === "Propose" && !mayForward(next, ...(parameters as [Server, Server]))) return disabled;
-      recordWrites(next, { action: each.name, parameters });
+      if (isFinished || action.effect(now, next, ...parameters) === disabled) return disabled;
+      if (action.name === "Propose" && !mayForward(next, ...(parameters as [Server, Server])))
+        return disabled;
+      recordWrites(next, { action: action.name, parameters });
     },
-  }));
-  return [...recordingActions, readAction("Read", "getData"), readAction("SyncAndRead", "sync+getData")];
+  };
 }
 
 /** Whether the write that the leader has just proposed can have come through this server. */

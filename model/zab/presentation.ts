@@ -24,7 +24,10 @@ export function presentationOf(setting: Setting): Presentation<Zab> {
     explanation: describeStep,
     finding: describeHarm,
     picture: (now, earlier) => serversOf(now).map((server) => serverPicture(now, earlier, server)),
-    traffic: (before, _, taken) => trafficOf(setting, before, taken),
+    traffic: (before, after, taken) =>
+      taken.action in setting.steps
+        ? trafficOf(setting, before, taken)
+        : trafficBetween(before, after, taken.action),
     sources,
   };
 }
@@ -88,8 +91,6 @@ function itemsOf(zab: Zab, earlier: readonly Zab[], server: Server): readonly Pi
  * So the step is taken once more, and the queues are compared after each part.
  */
 function trafficOf(setting: Setting, start: Zab, taken: Taken): readonly Traffic[] {
-  // A client's read and StayDown are not steps of the protocol, and send nothing between servers.
-  if (!(taken.action in setting.steps)) return [];
   const traffic: Traffic[] = [];
   if (taken.action === "DropFollower") {
     const [leader, follower] = taken.parameters as StepParameters["DropFollower"];
@@ -98,7 +99,7 @@ function trafficOf(setting: Setting, start: Zab, taken: Taken): readonly Traffic
   const zab = draft(start);
   let before = start;
   perform(setting, zab, taken, ({ action }) => {
-    traffic.push(...trafficBetween(before, zab, action as StepName));
+    traffic.push(...trafficBetween(before, zab, action));
     // `perform` changes `zab` in place, so the next part is compared with a copy.
     before = draft(zab);
   });
@@ -108,9 +109,9 @@ function trafficOf(setting: Setting, start: Zab, taken: Taken): readonly Traffic
 /**
  * The traffic of one step of the protocol, found by comparing the lengths of each queue before and after it.
  */
-function trafficBetween(before: Zab, after: Zab, step: StepName): readonly Traffic[] {
+function trafficBetween(before: Zab, after: Zab, step: string): readonly Traffic[] {
   const traffic: Traffic[] = [];
-  const removal = closingSteps.includes(step) ? "lose" : "receive";
+  const removal = closingSteps.some((name) => name === step) ? "lose" : "receive";
   for (const from of serversOf(after)) {
     for (const to of serversOf(after).filter((each) => each !== from)) {
       const ends = { from: nameOf(from), to: nameOf(to) };

@@ -10,6 +10,7 @@ import { inWords } from "../plural.ts";
 import {
   eventsOf,
   nameOf,
+  showPlainly,
   type Breach,
   type BreachDescription,
   type Server,
@@ -238,6 +239,8 @@ function describeLoss(
       !contains(before.everDelivered, write) && later.some((each) => contains(deliveredBy(zab, each), write)),
   );
   const writes = showTransactions(zab, missing);
+  if (missing.every((write) => contains(zab.log[leader], write)))
+    return `serves in epoch ${epoch} before it has delivered ${writes}, which clients have seen`;
   return hasComeBack
     ? `has begun epoch ${epoch} without ${writes}, but a later epoch delivers it: a dropped write has come back`
     : `leads without ${writes}, which clients have seen: a lost write`;
@@ -258,8 +261,12 @@ export function describeMessage(message: ToFollower | ToLeader): string {
       return message.type;
     case "PROPOSE":
       return `PROPOSE ${showZxid(message.transaction.zxid)}`;
-    default:
+    case "ACK":
+    case "COMMIT":
       return `${message.type} ${showZxid(message.zxid)}`;
+    default:
+      // A variant may send messages of its own.
+      return showPlainly(message);
   }
 }
 

@@ -4,6 +4,7 @@
  */
 import {
   disabled,
+  isIdentity,
   table,
   vocabulary,
   type Action,
@@ -47,14 +48,19 @@ export function withStayDown(
     },
     { fault: true },
   );
-  const whileUp = actions.map((each): Action<Zab> => ({
-    ...each,
+  return [...actions.map((each) => whileUp(each, servers)), stayDown as Action<Zab>];
+}
+
+/** The action, which a server that is down cannot take. */
+export function whileUp(original: Action<Zab>, servers: readonly Server[]): Action<Zab> {
+  return {
+    ...original,
     effect(now, next, ...parameters) {
-      if (isDown(now, parameters[0] as Server)) return disabled;
-      if (each.effect(now, next, ...parameters) === disabled) return disabled;
+      const actor = original.actor?.(...parameters) ?? parameters.find(isIdentity);
+      if (actor !== undefined && isDown(now, actor as Server)) return disabled;
+      if (original.effect(now, next, ...parameters) === disabled) return disabled;
       // Follow makes its target lead, but a server that is down answers nobody.
       if (servers.some((server) => isDown(now, server) && next.leader[server] !== null)) return disabled;
     },
-  }));
-  return [...whileUp, stayDown as Action<Zab>];
+  };
 }

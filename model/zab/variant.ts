@@ -1,5 +1,7 @@
 import {
   disabled,
+  type Action,
+  type Adding,
   type HistoryGuarantee,
   type Server,
   type Variant,
@@ -12,7 +14,7 @@ import { deliveredBy, type Outcome, type Zab } from "./protocol/state.ts";
 import { steps, type Protocol, type StepName, type StepParameters, type Steps } from "./protocol/steps.ts";
 
 /**
- * ZAB with a change: `zabcheck explore zab --variant ./my-variant.ts`.
+ * ZAB with a change: `zabcheck explore zab --variant ./my-variant.ts`. `Added` has the variables that it adds.
  *
  * @example
  * import type { ZabVariant } from "zabcheck/model/zab";
@@ -22,15 +24,15 @@ import { steps, type Protocol, type StepName, type StepParameters, type Steps } 
  *   rules: { isMoreRecent: (one, other) => one.log.length > other.log.length },
  * } satisfies ZabVariant;
  */
-export interface ZabVariant extends Variant {
+export interface ZabVariant<Added = object> extends Variant, Adding<Zab, Added> {
   /** Replaces some of the five decisions in protocol/rules.ts. `quorum` gets the number of servers. */
   readonly rules?: Partial<Pick<Rules, "newEpoch" | "isStale" | "isPromise" | "isMoreRecent">> & {
     readonly quorum?: (servers: number) => number;
   };
   /** Replaces some of the steps in protocol/steps.ts. */
-  readonly steps?: Partial<Steps>;
+  readonly steps?: Partial<Steps<Zab & Added>>;
   /** Replaces what a server answers to a read. */
-  readonly read?: ReadRule;
+  readonly read?: ReadRule<Added>;
   /** What clients may hope for, although ZooKeeper does not guarantee it. */
   readonly expects?: readonly HistoryGuarantee[];
 }
@@ -64,6 +66,19 @@ export function protocolOf(servers: readonly Server[], variant: ZabVariant = {})
 
 type AnyStep = (zab: Zab, rules: Rules, actor: Server, ...more: unknown[]) => Outcome;
 
+/** The same as `observed`, for an action that a variant adds. Any server may deliver in it. */
+export function withDeliveries(action: Action<Zab>, servers: readonly Server[]): Action<Zab> {
+  return {
+    ...action,
+    wrapped: action.effect,
+    effect(now, next, ...parameters) {
+      if (action.effect(now, next, ...parameters) === disabled) return disabled;
+      for (const server of servers)
+        next.everDelivered = extended(next.everDelivered, deliveredBy(next, server));
+    },
+  };
+}
+
 /** The properties read `everDelivered`, so it must also have what is delivered without `deliverUpTo`. */
 function observed(step: AnyStep): AnyStep {
   return (zab, rules, actor, ...more) => {
@@ -74,11 +89,14 @@ function observed(step: AnyStep): AnyStep {
 }
 
 /** For a variant's `steps`: takes ZAB's own step, and then `addition` if that step was possible. */
-export function after<Name extends StepName>(name: Name, addition: Steps[Name]): Partial<Steps> {
+export function after<Name extends StepName, State extends Zab = Zab>(
+  name: Name,
+  addition: Steps<State>[Name],
+): Partial<Steps<State>> {
   if (!Object.hasOwn(steps, name))
     throw new RangeError(`unknown step '${name}'; there are: ${Object.keys(steps).join(", ")}`);
   return {
-    [name]: (zab: Zab, rules: Rules, ...parameters: StepParameters[Name]) => {
+    [name]: (zab: State, rules: Rules, ...parameters: StepParameters[Name]) => {
       if (steps[name](zab, rules, ...parameters) === disabled) return disabled;
       return addition(zab, rules, ...parameters);
     },

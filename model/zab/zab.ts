@@ -2,6 +2,7 @@ import {
   atMost,
   each,
   unreduced,
+  type Action,
   type FurtherSearch,
   opaque,
   servers as serverSet,
@@ -16,6 +17,7 @@ import {
   clientGuarantees,
   localRead,
   observedHistory,
+  recording,
   withIdleClient,
   withClient,
   workload,
@@ -25,8 +27,8 @@ import { liveness } from "./liveness.ts";
 import { presentationOf } from "./presentation.ts";
 import { durability, guarantees, isDurable } from "./properties.ts";
 import { initialState, type Zab } from "./protocol/state.ts";
-import { withAllUp, withStayDown } from "./stay-down.ts";
-import { protocolOf, variantShape, type ZabVariant } from "./variant.ts";
+import { whileUp, withAllUp, withStayDown } from "./stay-down.ts";
+import { protocolOf, variantShape, withDeliveries, type ZabVariant } from "./variant.ts";
 import { variants } from "./variants.ts";
 import { witnesses } from "./witnesses.ts";
 
@@ -78,6 +80,10 @@ function build(parameters: Parameters, variant: ZabVariant): Model<unknown> {
   const mayStayDown = parameters["stay-down"] === true;
   const actions = mayStayDown ? withStayDown(actionsOf(setting), servers.members) : actionsOf(setting);
   const initial = mayStayDown ? withAllUp(initialState(servers), servers) : initialState(servers);
+  const adapt = (added: Action<Zab>): Action<Zab> => {
+    const action = withDeliveries(added, servers.members);
+    return mayStayDown ? whileUp(action, servers.members) : action;
+  };
   const common = {
     name: "zab",
     parameters,
@@ -107,6 +113,7 @@ function build(parameters: Parameters, variant: ZabVariant): Model<unknown> {
       ...liveness(setting.rules, actions),
       initial: [initial],
       actions,
+      adapt,
       pathHistory: { as: workload, of: observedHistory },
     });
   }
@@ -115,6 +122,7 @@ function build(parameters: Parameters, variant: ZabVariant): Model<unknown> {
     ...common,
     initial: [withIdleClient(initial)],
     actions: withClient(actions, setting, reads, variant.read ?? localRead),
+    adapt: (added) => recording(adapt(added as Action<Zab>), setting.transactionsMax, reads),
     ghosts: ["history"],
     history: { variable: "history", guarantees: [...clientGuarantees, ...(variant.expects ?? [])] },
     pathHistory: { as: workload, of: (states) => states.at(-1)!.history },

@@ -401,7 +401,7 @@ export function buildModel(
     );
     const completed = { ...model, parameters: { ...model.parameters, ...Object.fromEntries(missing) } };
     if (options.variant === undefined) return completed;
-    return { ...completed, variant: options.variant, original: () => definition.build(parameters) };
+    return { original: () => definition.build(parameters), ...completed, variant: options.variant };
   } catch (error) {
     if (error instanceof InputError) throw error;
     const reason = messageOf(error);

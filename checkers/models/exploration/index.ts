@@ -41,3 +41,4 @@ export { seekDeparture } from "./seek-departure.ts";
 export { itfOf } from "./findings/itf.ts";
 export { OutdatedCheckpoint } from "./storage/exploration-identity.ts";
 export { decide, undecided } from "./findings/decide.ts";
+export { describeGrowth, findGrowth } from "./growth.ts";

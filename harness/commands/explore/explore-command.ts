@@ -1,4 +1,5 @@
 import { Command } from "commander";
+import { GrowthNote } from "./growth-note.ts";
 import {
   blameModel,
   buildModel,
@@ -147,20 +148,26 @@ async function exploreWithProgress(
   progress.phase(`exploring ${definition.name}`);
   const show = progressOf(progress, flags.time);
   const startMs = performance.now();
+  // The built-in models are finite, and random walks need no end.
+  const mayGrow = (foundModel.module ?? foundModel.variantFile ?? null) !== null && flags.simulate !== true;
+  const growth = mayGrow ? new GrowthNote(request.model, progress.note) : undefined;
   const options: ExplorationOptions = {
     ...engineOptions(request),
     onProgress(now) {
       show(now);
+      growth?.update(performance.now() - startMs);
       log?.add(now, performance.now() - startMs);
     },
   };
 
   try {
-    return await withInterruption(
+    const explored = await withInterruption(
       (signal) => resumeOrStartOver(request, { ...options, signal }, progress.note),
       progress.note,
       "showing what was found so far",
     );
+    if (["time", "memory"].includes(explored.result.ending)) growth?.update(Infinity);
+    return explored;
   } catch (error) {
     log?.discard();
     throw error;

@@ -118,12 +118,11 @@ export function hasKnownDefects({ name, defects }: ModelDefinition): boolean {
   return name === "zookeeper" && defects !== undefined;
 }
 
-function variantHelp({ variants = {}, variability }: ModelDefinition): string {
-  if (variability !== undefined)
-    return "one of the variants below, or your own: ./my-variant.ts (docs/variants.md)";
+function variantHelp({ variants = {} }: ModelDefinition): string {
+  const own = "./my-variant.ts (docs/variants.md)";
   return Object.keys(variants).length === 0
-    ? "a seeded defect; this model has none"
-    : "one of the variants below";
+    ? `a change of yours: ${own}`
+    : `one of the variants below, or your own: ${own}`;
 }
 
 function addModelOptions(command: Command, definition: ModelDefinition): void {

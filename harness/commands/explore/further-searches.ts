@@ -31,7 +31,11 @@ export function searchesOf(definition: ModelDefinition, main: Model<unknown>): r
     const model = buildModel(definition, omitUndefined({ parameters, variant: main.variant }));
     return { ...search, parameters, model };
   });
-  return [{ model: main }, ...further];
+  // Some bounds need a reduction, which a variant's additions may have turned off.
+  const affordable = further.filter(
+    ({ model, parameters }) => model.parameters["unreduced"] === parameters["unreduced"],
+  );
+  return [{ model: main }, ...affordable];
 }
 
 /** Guarantees are properties of the histories that the model's clients see, not of single states. */

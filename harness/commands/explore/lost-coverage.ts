@@ -72,3 +72,24 @@ function lost({ name, meaning }: Property, what: string, isCertain: boolean): Ve
   const detail = `${what} with the variant${isCertain ? ", although it is without it" : ""}`;
   return { name, ...omitUndefined({ meaning }), ...undecided(detail) };
 }
+
+/** Nobody adds a property or a witness for any other reason than to have it tested. */
+export function withAdditionsExercised(
+  { added }: Model<unknown>,
+  result: ExplorationResult,
+  needsWitnesses: boolean,
+): ExplorationResult {
+  if (added === undefined) return result;
+  const verdicts = result.verdicts.map((verdict) =>
+    added.properties.includes(verdict.name) && isUntested(verdict)
+      ? lost(verdict, "not exercised", false)
+      : verdict,
+  );
+  const unseen = result.witnesses.filter(
+    ({ name, seen }) => needsWitnesses && !seen && added.witnesses.includes(name),
+  );
+  return {
+    ...result,
+    verdicts: [...verdicts, ...unseen.map((witness) => lost(witness, "never reached", false))],
+  };
+}

@@ -11,6 +11,7 @@ import {
 } from "../../../checkers/models/exploration/index.ts";
 import {
   InputError,
+  buildVariant,
   type HistoryGuarantee,
   type Model,
   type ModelDefinition,
@@ -21,7 +22,7 @@ import { withDeparture } from "./departure.ts";
 import type { Flags } from "./flags.ts";
 import { namesIn, searchAll, searchesOf } from "./further-searches.ts";
 import { withoutHistories, type ShownExploration } from "./histories.ts";
-import { missedWitnesses, withLostCoverage } from "./lost-coverage.ts";
+import { missedWitnesses, withAdditionsExercised, withLostCoverage } from "./lost-coverage.ts";
 import { withAllProperties } from "./property-list.ts";
 
 /**
@@ -42,9 +43,11 @@ export async function exploreSelected(
   }
 
   if (options.variantModule !== undefined) requireKnownProperty(definition, model);
-  const all = searchesOf(definition, model);
-  requireKnownNames("property", property ?? [], [...new Set(all.flatMap((each) => namesIn(each.model)))]);
-  const searches = all.filter(
+  const possible = searchesOf(definition, model);
+  requireKnownNames("property", property ?? [], [
+    ...new Set(possible.flatMap((each) => namesIn(each.model))),
+  ]);
+  const searches = possible.filter(
     (search) => property === undefined || namesIn(search.model).some((name) => property.includes(name)),
   );
   const startMs = performance.now();
@@ -53,9 +56,11 @@ export async function exploreSelected(
   );
   if (searched.result.counterexample !== null) return searched;
 
-  const explored = { ...searched, result: withAllProperties(definition, model, searched.result, property) };
+  const all = withAllProperties(definition, model, searched.result, property);
+  const explored = { ...searched, result: withAdditionsExercised(model, all, property === undefined) };
   const hasPassed = explored.result.verdicts.every(({ verdict }) => verdict === "holds");
-  if (model.variant === undefined || !hasPassed) return explored;
+  const onlyAsks = model.added?.changesSteps === false && model.added.properties.length > 0;
+  if (model.variant === undefined || !hasPassed || onlyAsks) return explored;
   const left = (phase: string): ExplorationOptions =>
     inPhase(phase, afterSpending(options, performance.now() - startMs));
   const models = searches.map((search) => search.model);
@@ -73,16 +78,17 @@ export async function exploreSelected(
   return { ...departed, result };
 }
 
-/** Throws InputError if a variant from a file expects a property to fail that no search has. */
+/** Throws InputError if a variant from a file names a property that no search has. */
 function requireKnownProperty(definition: ModelDefinition, { variant, parameters }: Model<unknown>): void {
   const declared = definition.variants?.[variant ?? ""];
-  if (declared?.property === undefined || definition.variability === undefined) return;
-  const { build } = definition.variability;
+  const named = [declared?.property ?? [], declared?.leavesOut ?? []].flat();
+  if (named.length === 0) return;
+  const whole = { ...declared, alone: false, leavesOut: [] };
   const searches = [{ parameters: {} }, ...(definition.furtherSearches?.(parameters) ?? [])];
   const known = searches.flatMap((search) =>
-    namesIn(build({ ...parameters, ...search.parameters }, { ...declared, alone: false })),
+    namesIn(buildVariant(definition, { ...parameters, ...search.parameters }, whole)),
   );
-  requireKnownNames("property", [declared.property], [...new Set(known)]);
+  requireKnownNames("property", named, [...new Set(known)]);
 }
 
 async function exploreProperties(

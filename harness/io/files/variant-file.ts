@@ -14,7 +14,6 @@ import {
   type Variant,
   type VariantShape,
 } from "../../../model/index.ts";
-import { models } from "../../../model/registry.ts";
 import { hintOfNames } from "../terminal/names.ts";
 import { importModule } from "./import-module.ts";
 import { fields, firstIssue } from "./json-file.ts";
@@ -32,7 +31,7 @@ export interface VariantFile {
 
 /**
  * Executes a user's file, and adds the variant that it exports to a definition, under `name`. Throws
- * InputError if the model takes no such files, or if the variant does not fit.
+ * InputError if the variant does not fit.
  */
 export async function importVariant(
   definition: ModelDefinition,
@@ -40,18 +39,20 @@ export async function importVariant(
   name: string = file,
 ): Promise<VariantFile> {
   const path = shownPath(resolve(file));
-  if (definition.variability === undefined) {
-    const names = models.filter(({ variability }) => variability !== undefined).map((model) => model.name);
-    throw new InputError(
-      `${path}: the model ${definition.name} takes no variant from a file`,
-      `these do: ${names.join(", ")}`,
-    );
-  }
   const { exported, code, sourceText } = await importModule(resolve(file), "a variant");
-  const variant = validVariant(variantIn(exported), definition.variability.shape, path);
+  const variant = validVariant(variantIn(exported), definition.variability?.shape ?? {}, path);
   locatingErrors(path, () => completeParameters(definition, variant.parameters ?? {}));
   const hash = createHash("sha256").update(sourceText).digest("hex");
   return { variant, definition: addVariant(definition, name, variant), code, hash };
+}
+
+/** Throws InputError for a variant that only a model can follow. */
+export function refuseAdditions(variant: Variant, file: string): void {
+  if ("adds" in variant)
+    throw new InputError(
+      `${file}: clients and servers cannot perform what a variant adds`,
+      "use zabcheck explore",
+    );
 }
 
 /**
@@ -83,10 +84,12 @@ const declaration = {
   holds: z.boolean().exactOptional(),
   property: z.string().exactOptional(),
   alone: z.boolean().exactOptional(),
+  leavesOut: z.array(z.string()).exactOptional(),
+  adds: schemaOf("function").exactOptional(),
 };
 
 function validVariant(value: unknown, shape: VariantShape, path: string): Variant {
-  const hint = `expected export default { summary, ${Object.keys(shape).join(", ")} }, or some of these; see docs/variants.md`;
+  const hint = `expected export default { ${["summary", ...Object.keys(shape), "adds"].join(", ")} }, or some of these; see docs/variants.md`;
   if (!isRecord(value)) throw new InputError(`${path}: exports no variant`, hint);
   const parsed = fields({ ...schemasOf(shape), ...declaration }).safeParse(value);
   if (!parsed.success) throw new InputError(`${path}: ${firstIssue(parsed.error)}`, hint);

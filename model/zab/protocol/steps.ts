@@ -29,8 +29,8 @@ export interface StepParameters {
 
 export type StepName = keyof StepParameters;
 
-export type Steps = {
-  readonly [Name in StepName]: (zab: Zab, rules: Rules, ...parameters: StepParameters[Name]) => Outcome;
+export type Steps<State extends Zab = Zab> = {
+  readonly [Name in StepName]: (zab: State, rules: Rules, ...parameters: StepParameters[Name]) => Outcome;
 };
 
 /** Everything that can happen. */

@@ -109,6 +109,7 @@ function trafficOf(
   { initial, steps }: Counterexample,
 ): { arrows: MessageArrow[]; cuts: Cut[] } {
   const arrows: MessageArrow[] = [];
+  const channels: (string | undefined)[] = [];
   const cuts: Cut[] = [];
   const states = [initial, ...steps.map(({ state }) => state)];
   const stateAt = (step: number): Now<unknown> => decodeValue(states[step]!) as Now<unknown>;
@@ -117,15 +118,17 @@ function trafficOf(
     const taken = { action, parameters: parameters.map(decodeValue) };
     const traffic = presentation?.traffic?.(stateAt(step - 1), stateAt(step), taken) ?? [];
     for (const event of traffic) {
-      const { from, to, kind } = event;
+      const { from, to, kind, channel } = event;
       if (kind === "cut") {
         cuts.push({ step, from, to });
       } else if (kind === "send") {
         arrows.push({ from, to, sent: step, taken: null, lost: false, text: event.text });
+        channels.push(channel);
       } else {
         // The oldest message in flight between the two is received or lost.
         const oldest = arrows.findIndex(
-          (arrow) => arrow.from === from && arrow.to === to && arrow.taken === null,
+          (arrow, at) =>
+            arrow.from === from && arrow.to === to && arrow.taken === null && channels[at] === channel,
         );
         if (oldest >= 0) arrows[oldest] = { ...arrows[oldest]!, taken: step, lost: kind === "lose" };
       }

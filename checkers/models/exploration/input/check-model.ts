@@ -89,6 +89,7 @@ const fields = {
     holds: "flag?",
     property: "text?",
     alone: "flag?",
+    leavesOut: "list?",
     source: "text?",
     parameters: "record?",
   } satisfies Fields<VariantDeclaration>,
@@ -99,6 +100,8 @@ const fields = {
     parameters: "record?",
     variant: "text?",
     original: "function?",
+    adapt: "function?",
+    added: "record?",
     reduction: "text?",
     identities: "list?",
     initial: "list?",
@@ -176,7 +179,7 @@ export function checkDefinition(definition: ModelDefinition): void {
     // With a `variability`, a variant also has the parts that it replaces.
     const declarations = definition.variability === undefined ? (definition.variants ?? {}) : {};
     for (const [name, variant] of Object.entries(declarations))
-      checkFields(`its variant ${name}`, variant, fields.variant);
+      checkFields(`its variant ${name}`, variant, { ...fields.variant, adds: "function?" });
     for (const [name, declared] of Object.entries(definition.parameters)) {
       const known = isRecord(declared) && Object.hasOwn(parameterFields, declared.kind);
       if (!known) refuse(`its parameter ${name} needs a kind: ${Object.keys(parameterFields).join(", ")}`);

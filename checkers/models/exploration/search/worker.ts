@@ -2,6 +2,7 @@ import { parentPort, workerData } from "node:worker_threads";
 import { OperationError, messageOf } from "../../../../model/errors.ts";
 import {
   ModelError,
+  buildVariant,
   variantIn,
   type Model,
   type ModelDefinition,
@@ -85,6 +86,6 @@ async function buildReferencedModel({
   const model =
     variantModule === null
       ? definition.build(parameters, variant ?? undefined)
-      : definition.variability!.build(parameters, variantIn(await import(variantModule)) as Variant);
+      : buildVariant(definition, parameters, variantIn(await import(variantModule)) as Variant);
   return selectProperties(model, properties);
 }

@@ -1,0 +1,157 @@
+import { isRecord } from "../json.ts";
+import { isIdentity, nameOf, type Identity } from "./identity.ts";
+import { isTable } from "./interpret.ts";
+import type { Presentation, Taken, Traffic } from "./model.ts";
+import type { Picture, PicturePart } from "./picture.ts";
+import { FiniteSet, equal, type Value } from "./value.ts";
+
+/* Gives a variant's additions sentences, arrows and a place in the picture, from their values alone. */
+
+type State = { readonly [variable: string]: Value };
+
+/** A variable, or one entry of a table: `lease[s1]`. */
+interface Entry {
+  readonly variable: string;
+  readonly keys: readonly Identity[];
+  readonly value: Value;
+}
+
+interface Change extends Entry {
+  readonly old: Value;
+}
+
+interface Added {
+  readonly variables?: object;
+  readonly actions?: readonly { readonly name: string }[];
+  readonly sentences?: { readonly [name: string]: (now: never, ...parameters: readonly Value[]) => string };
+}
+
+const changesMax = 4;
+
+/** The model's own presentation sees only its own actions and properties. */
+export function withAddedPresentation(base: Presentation<object>, additions: Added): Presentation<object> {
+  const { actions = [], sentences = {} } = additions;
+  const variables = (additions.variables ?? {}) as State;
+  const names = Object.keys(variables);
+  const channels = names.filter((name) => entriesOf(variables, [name]).every(isEmptyQueue));
+  const plain = names.filter((name) => !channels.includes(name));
+  const isAdded = ({ action }: Taken): boolean => actions.some(({ name }) => name === action);
+
+  const explanation = (before: State, after: State, taken: Taken): string | undefined => {
+    const own = sentences[taken.action]?.(after as never, ...taken.parameters);
+    if (own !== undefined) return `${own}.`;
+    const call = `${taken.action}(${taken.parameters.map(showValue).join(", ")})`;
+    const changed = isAdded(taken) ? Object.keys(after).filter((name) => !channels.includes(name)) : plain;
+    const clauses = [
+      ...trafficIn(channels, before, after).map(describeTraffic),
+      ...changesIn(changed, before, after),
+    ];
+    const details = clauses.slice(0, changesMax).join("; ") + (clauses.length > changesMax ? "; …" : "");
+    const ofModel = isAdded(taken) ? undefined : base.explanation?.(before as never, after as never, taken);
+    if (clauses.length === 0) return isAdded(taken) ? `${call} changes nothing.` : ofModel;
+    return ofModel === undefined ? `${call}: ${details}.` : `${ofModel} Also, ${details}.`;
+  };
+  return {
+    ...base,
+    explanation: explanation as never,
+    step: (before, after, taken) => (isAdded(taken) ? undefined : base.step?.(before, after, taken)),
+    traffic: (before, after, taken) => [
+      ...(base.traffic?.(before, after, taken) ?? []),
+      ...trafficIn(channels, before as State, after as State),
+    ],
+    ...(base.picture && {
+      picture: (now, earlier) => withFacts(base.picture!(now, earlier), entriesOf(now as State, plain)),
+    }),
+    finding(breach) {
+      const sentence = sentences[breach.property]?.(breach.now as never, ...breach.parameters);
+      const marked = breach.parameters.filter(isIdentity).map(nameOf);
+      return sentence === undefined ? base.finding?.(breach) : { sentence, marked };
+    },
+  };
+}
+
+function entriesOf(state: State, variables: readonly string[]): readonly Entry[] {
+  const split = (entry: Entry): readonly Entry[] =>
+    isTable(entry.value)
+      ? Object.entries(entry.value).flatMap(([key, value]) =>
+          split({ ...entry, keys: [...entry.keys, key as unknown as Identity], value }),
+        )
+      : [entry];
+  return variables.flatMap((variable) => split({ variable, keys: [], value: state[variable]! }));
+}
+
+function isEmptyQueue({ keys, value }: Entry): boolean {
+  return keys.length === 2 && Array.isArray(value) && value.length === 0;
+}
+
+function differences(variables: readonly string[], before: State, after: State): readonly Change[] {
+  const old = entriesOf(before, variables);
+  return entriesOf(after, variables)
+    .map((entry, at): Change => ({ ...entry, old: (old[at] ?? entry).value }))
+    .filter((entry) => !equal(entry.old, entry.value));
+}
+
+function changesIn(variables: readonly string[], before: State, after: State): readonly string[] {
+  return differences(variables, before, after).map(
+    ({ variable, keys, value }) => `${variable}${subscripts(keys)} becomes ${showValue(value)}`,
+  );
+}
+
+function subscripts(keys: readonly Identity[]): string {
+  return keys.map((key) => `[${nameOf(key)}]`).join("");
+}
+
+type ChannelTraffic = Traffic & { readonly text: string };
+
+/** A step takes messages from the head of a queue, and appends others. */
+function trafficIn(channels: readonly string[], before: State, after: State): readonly ChannelTraffic[] {
+  return differences(channels, before, after).flatMap(({ variable: channel, keys, ...queues }) => {
+    const [old, queue] = [queues.old, queues.value] as unknown as readonly [Value[], Value[]];
+    let taken = 0;
+    while (!equal(old.slice(taken), queue.slice(0, old.length - taken))) taken++;
+    const ends = { from: nameOf(keys[0]!), to: nameOf(keys[1]!), channel };
+    const traffic = (kind: "send" | "receive") => (message: Value) => ({
+      ...ends,
+      kind,
+      text: showValue(message),
+    });
+    return [
+      ...old.slice(0, taken).map(traffic("receive")),
+      ...queue.slice(old.length - taken).map(traffic("send")),
+    ];
+  });
+}
+
+function describeTraffic({ kind, from, to, text }: ChannelTraffic): string {
+  return kind === "send" ? `${from} sends ${text} to ${to}` : `${to} takes ${text} from ${from}`;
+}
+
+/** An entry goes into the box of its identity. The others get a box of their own. */
+function withFacts(picture: Picture, entries: readonly Entry[]): Picture {
+  const isOf = ({ name }: PicturePart, { keys: [owner] }: Entry): boolean =>
+    owner !== undefined && nameOf(owner) === name;
+  const factOf = ({ variable, value }: Entry, keys: readonly Identity[]): string =>
+    `${variable}${subscripts(keys)}: ${showValue(value)}`;
+  const parts = picture.map((part) => {
+    const own = entries
+      .filter((entry) => isOf(part, entry))
+      .map((entry) => factOf(entry, entry.keys.slice(1)));
+    return { ...part, facts: [...(part.facts ?? []), ...own] };
+  });
+  const rest = entries.filter((entry) => !picture.some((part) => isOf(part, entry)));
+  return rest.length === 0
+    ? parts
+    : [...parts, { name: "variant", facts: rest.map((entry) => factOf(entry, entry.keys)) }];
+}
+
+/** "{s1, s2}", "[1, 2]", or for a message "PING(epoch 1)". */
+export function showValue(value: Value): string {
+  if (isIdentity(value)) return nameOf(value);
+  if (typeof value !== "object" || value === null) return value === null ? "none" : String(value);
+  if (value instanceof FiniteSet) return `{${Array.from(value, showValue).join(", ")}}`;
+  if (!isRecord(value) || Symbol.iterator in value)
+    return `[${Array.from(value as Iterable<Value>, showValue).join(", ")}]`;
+  const { type, ...rest } = value as State;
+  const others = Object.entries(rest).map(([name, part]) => `${showValue(name)} ${showValue(part)}`);
+  return (type === undefined ? "" : showValue(type)) + (others.length === 0 ? "" : `(${others.join(", ")})`);
+}
