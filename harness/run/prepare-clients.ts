@@ -1,6 +1,7 @@
 import { serverVariants, systems } from "../../clusters/index.ts";
 import { InputError, addVariant } from "../../model/index.ts";
 import { hasApplication } from "../../results/index.ts";
+import { cannotPerformAdditions } from "../io/terminal/consent.ts";
 import { lookUpByName } from "../io/terminal/named.ts";
 import { hintOfNames, isModule } from "../io/terminal/names.ts";
 import { api, harmfulApiOptions } from "../workloads/api.ts";
@@ -72,9 +73,9 @@ export async function withVariantOf({ variant }: RunSpec, workload: Workload): P
       `the workload ${workload.name} takes no variant from a file`,
       "choose the workload of a recipe, such as leader-election or lock",
     );
-  const { importVariant, refuseAdditions, withLocatedErrors } = await import("../io/files/variant-file.ts");
+  const { importVariant, withLocatedErrors } = await import("../io/files/variant-file.ts");
   const changes = withLocatedErrors((await importVariant(workload.recipe, variant)).variant, variant);
-  refuseAdditions(changes, variant);
+  if ("adds" in changes) throw cannotPerformAdditions(variant);
   const recipe = addVariant(workload.recipe, variant, changes);
   return { ...workload, recipe, variants: [...(workload.variants ?? []), variant] };
 }

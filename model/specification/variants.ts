@@ -67,7 +67,7 @@ export function buildVariant(
   const isSingle = parameters["unreduced"] === true && needsSingleSteps(additions);
   return {
     ...withKeptProperties(model, variant),
-    ...(isSingle && { reduction: "unreduced, because the variant adds to the model" }),
+    ...(isSingle && { reduction: "unreduced for the variant's additions" }),
     added: { ...model.added!, changesSteps: replaces || model.added!.changesSteps },
     // With the same variables, so that their steps can be compared.
     original: () => withVariables(definition.build(parameters), additions),

@@ -67,8 +67,8 @@ export function syncFollower(
 
   // The learner is older than committedLog, so the log files must supply what lies in between.
   const fromLogFiles = getProposalsFromTxnLog(log, peerLastZxid, minCommittedLog, bounds.logSync);
-  // There must be no gap between the end of the log files and the start of committedLog.
-  if (!fromLogFiles.some((zxid) => zxid >= minCommittedLog)) return snap;
+  const endsEarly = fromLogFiles.every((zxid) => zxid < minCommittedLog);
+  if (fromLogFiles.length === 0 || (endsEarly && code.fixed("ZOOKEEPER-2418"))) return snap;
   return queueCommittedProposals([...fromLogFiles, ...committedLog], peerLastZxid, maxCommittedLog) ?? snap;
 }
 

@@ -46,15 +46,6 @@ export async function importVariant(
   return { variant, definition: addVariant(definition, name, variant), code, hash };
 }
 
-/** Throws InputError for a variant that only a model can follow. */
-export function refuseAdditions(variant: Variant, file: string): void {
-  if ("adds" in variant)
-    throw new InputError(
-      `${file}: clients and servers cannot perform what a variant adds`,
-      "use zabcheck explore",
-    );
-}
-
 /**
  * For a run: makes an error in one of the variant's functions name the user's file and line. In an
  * exploration, the engine does that.

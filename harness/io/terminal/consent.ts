@@ -55,3 +55,10 @@ export function missingVariant(where: string, variant: string): InputError {
 function printable(text: string): string {
   return text.replaceAll(/\p{C}/gu, "\uFFFD");
 }
+
+export function cannotPerformAdditions(variant: string): InputError {
+  return new InputError(
+    `${variant}: real clients and servers cannot perform what a variant adds`,
+    "explore it, or replay its trace without --cluster",
+  );
+}

@@ -22,7 +22,7 @@ import { models } from "../../../model/registry.ts";
 import { zookeeperModel } from "../../../model/zookeeper/index.ts";
 import { formatStep } from "../../schedules/step-text.ts";
 import { readJsonFile } from "../../io/files/json-file.ts";
-import { missingVariant, refuseVariantFile } from "../../io/terminal/consent.ts";
+import { cannotPerformAdditions, missingVariant, refuseVariantFile } from "../../io/terminal/consent.ts";
 import { lookUpByName } from "../../io/terminal/named.ts";
 import { isModule } from "../../io/terminal/names.ts";
 import { runCheck } from "../../workloads/checks.ts";
@@ -96,6 +96,7 @@ type TraceWorkload = Workload & { readonly runOptions: JsonObject };
 export async function traceWorkload(loaded: LoadedTrace): Promise<TraceWorkload> {
   const { trace } = loaded;
   const { model, isBroken } = validated(loaded);
+  if (model.added !== undefined) throw cannotPerformAdditions(trace.variant!);
   return model.recipe === undefined
     ? serverWorkload(trace)
     : recipeWorkload(trace, scriptOfPath(model, trace.counterexample), isBroken);

@@ -68,6 +68,7 @@ export * from "./zookeeper-2307.ts";
 export * from "./zookeeper-2310.ts";
 export * from "./zookeeper-2332.ts";
 export * from "./zookeeper-2355.ts";
+export * from "./zookeeper-2418.ts";
 export * from "./zookeeper-2590.ts";
 export * from "./zookeeper-2623.ts";
 export * from "./zookeeper-2725.ts";

@@ -48,6 +48,8 @@ export const rollingBy = (
 
 export default rollingBy((zab, leader, followers) => {
   zab.term[leader] = { awaits: "ACK-E", answered: setOf(leader), best: candidateOf(zab, leader) };
+  // It must propose nothing until it has entered the new epoch.
+  zab.delivered[leader] = null;
   zab.progress[leader][leader] = "ACK-E";
   for (const follower of followers) zab.progress[leader][follower] = "CEPOCH";
   send(zab, leader, followers, { type: "NEWEPOCH", epoch: zab.acceptedEpoch[leader] });
