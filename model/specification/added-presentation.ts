@@ -26,10 +26,14 @@ interface Added {
   readonly sentences?: { readonly [name: string]: (now: never, ...parameters: readonly Value[]) => string };
 }
 
-const changesMax = 4;
+const clausesMax = 4;
 
 /** The model's own presentation sees only its own actions and properties. */
-export function withAddedPresentation(base: Presentation<object>, additions: Added): Presentation<object> {
+export function withAddedPresentation(
+  base: Presentation<object>,
+  additions: Added,
+  addedProperties: readonly string[],
+): Presentation<object> {
   const { actions = [], sentences = {} } = additions;
   const variables = (additions.variables ?? {}) as State;
   const names = Object.keys(variables);
@@ -40,13 +44,13 @@ export function withAddedPresentation(base: Presentation<object>, additions: Add
   const explanation = (before: State, after: State, taken: Taken): string | undefined => {
     const own = sentences[taken.action]?.(after as never, ...taken.parameters);
     if (own !== undefined) return `${own}.`;
-    const call = `${taken.action}(${taken.parameters.map(showValue).join(", ")})`;
+    const call = showCall(taken.action, taken.parameters);
     const changed = isAdded(taken) ? Object.keys(after).filter((name) => !channels.includes(name)) : plain;
     const clauses = [
       ...trafficIn(channels, before, after).map(describeTraffic),
       ...changesIn(changed, before, after),
     ];
-    const details = clauses.slice(0, changesMax).join("; ") + (clauses.length > changesMax ? "; …" : "");
+    const details = listed(clauses);
     const ofModel = isAdded(taken) ? undefined : base.explanation?.(before as never, after as never, taken);
     if (clauses.length === 0) return isAdded(taken) ? `${call} changes nothing.` : ofModel;
     return ofModel === undefined ? `${call}: ${details}.` : `${ofModel} Also, ${details}.`;
@@ -63,11 +67,24 @@ export function withAddedPresentation(base: Presentation<object>, additions: Add
       picture: (now, earlier) => withFacts(base.picture!(now, earlier), entriesOf(now as State, plain)),
     }),
     finding(breach) {
-      const sentence = sentences[breach.property]?.(breach.now as never, ...breach.parameters);
-      const marked = breach.parameters.filter(isIdentity).map(nameOf);
-      return sentence === undefined ? base.finding?.(breach) : { sentence, marked };
+      const { property, now, parameters } = breach;
+      if (!addedProperties.includes(property)) return base.finding?.(breach);
+      const own = sentences[property]?.(now as never, ...parameters);
+      const facts = entriesOf(now as State, plain).map(
+        ({ variable, keys, value }) => `${variable}${subscripts(keys)} is ${showValue(value)}`,
+      );
+      const sentence = [`${showCall(property, parameters)} does not hold`, ...facts];
+      return { sentence: own ?? listed(sentence), marked: parameters.filter(isIdentity).map(nameOf) };
     },
   };
+}
+
+function showCall(name: string, parameters: readonly Value[]): string {
+  return parameters.length === 0 ? name : `${name}(${parameters.map(showValue).join(", ")})`;
+}
+
+function listed(clauses: readonly string[]): string {
+  return clauses.slice(0, clausesMax).join("; ") + (clauses.length > clausesMax ? "; …" : "");
 }
 
 function entriesOf(state: State, variables: readonly string[]): readonly Entry[] {

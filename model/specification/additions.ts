@@ -127,7 +127,7 @@ export function withAdditions(base: Model<unknown>, additions: AnyAdditions): Mo
       ),
     }),
     ...(constraint && { constraint: (now) => model.constraint?.(now) !== false && constraint(now) }),
-    presentation: withAddedPresentation(model.presentation ?? {}, additions),
+    presentation: withAddedPresentation(model.presentation ?? {}, additions, addedProperties),
     added: {
       properties: addedProperties,
       witnesses: namesOf(additions.witnesses),

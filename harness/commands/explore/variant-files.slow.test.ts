@@ -251,7 +251,10 @@ const refusals: readonly (readonly [string, string, RegExp])[] = [
     /wrong\.js: .*unknown field 'wacth'.*path, watch, sync/,
   ],
   ["lock", "{ async decide() {} }", /must not be async/],
-  ["raft", "{}", /takes no variant from a file.*zab, leader-election/],
+  ["raft", "{ rules: {} }", /unknown.*'rules'.*summary, adds/],
+  ["zab", "{ adds: () => ({ invariant: [] }) }", /unknown 'invariant'; there are: invariants/],
+  ["zab", "{ adds: () => ({ variables: { log: 0 } }) }", /has a variable 'log' already/],
+  ["zab", "{ adds: () => ({ after: { Crush() {} } }) }", /unknown 'Crush'.*Crash/],
 ];
 test.each(sampled(refusals, ([, variant]) => /isMoreRecnt|held/.test(variant)))(
   "%s refuses %s",
