@@ -58,8 +58,10 @@ test.each(sampled(ideas, ([right, , , options]) => right === "pre-vote" && optio
 test("an unused variable adds no state", async () => {
   const words = "zab --transactions 1 --failures 1 --property Agreement";
   const original = await explore(words);
-  expect(original.states).toBeGreaterThan(500);
-  expect((await explore(`${words} ${adding("{ variables: { unused: 0 } }")}`)).states).toBe(original.states);
+  expect(original.distinct).toBeGreaterThan(500);
+  expect((await explore(`${words} ${adding("{ variables: { unused: 0 } }")}`)).distinct).toBe(
+    original.distinct,
+  );
 });
 
 test.each([
