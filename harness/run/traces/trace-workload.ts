@@ -170,7 +170,8 @@ function validated({ trace, definition }: LoadedTrace): {
     if (model.recipe === undefined && definition !== zookeeperModel) throw cannotPerform(trace);
     const { outcome, detail } = replay(definition, trace);
     if (outcome === "changed") throw new InputError(detail, "write the trace again with explore --trace");
-    return { model, isBroken: outcome === "broken" };
+    // A walk names no property that a history could break.
+    return { model, isBroken: outcome === "broken" && trace.counterexample.kind !== "walk" };
   } catch (error) {
     throw blameModel(trace.model, error);
   }

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { expect } from "vitest";
 import { largeTest } from "../../../model/testing/index.ts";
 import { asTrace, replay } from "../../../checkers/models/exploration/index.ts";
+import { models } from "../../../model/registry.ts";
 import { zabModel } from "../../../model/zab/index.ts";
 import { pageTests } from "../testing/index.ts";
 
@@ -30,6 +31,10 @@ test("a model is explored by hand: steps, back, branches, and the address is the
     await text("Step 2 of 2");
     await page.getByRole("button", { name: "10 random steps" }).click();
     await text("12 of 12");
+    await page.keyboard.press("Home");
+    await text("0 of 12");
+    await page.getByRole("button", { name: "10 random steps" }).click();
+    await text("10 of 10");
   });
 });
 
@@ -50,7 +55,56 @@ largeTest("properties are checked, and a path to a violation is found and saved 
     const file = join(store, "..", "trace.json");
     writeFileSync(file, readFileSync(await (await download).path()));
     const replayed = replay(zabModel, asTrace(JSON.parse(readFileSync(file, "utf8")), file));
-    expect(replayed).toMatchObject({ outcome: "holds", differs: false });
+    expect(replayed).toMatchObject({ outcome: "broken", differs: false });
+  });
+});
+
+test("a path keeps its violation when it goes on, and its trace replays as one", async () => {
+  await served({ hash: "#/explore/leader-election?variant=lead-when-notified" }, async ({ page, text }) => {
+    await page.getByLabel("what to look for").selectOption("OneLeader");
+    await page.getByRole("button", { name: "Find" }).click();
+    await page.locator(".badge.violated").first().waitFor();
+    const headline = await page.locator("h1").innerText();
+    await page.locator('.next a[title*="resign"]').first().click();
+    await text("At step");
+    expect(await page.locator("h1").innerText()).toBe(headline);
+    await page.getByRole("tab", { name: "Save" }).click();
+    const download = page.waitForEvent("download");
+    await page.getByRole("button", { name: "trace" }).click();
+    const trace = asTrace(JSON.parse(readFileSync(await (await download).path(), "utf8")), "the page");
+    expect(
+      replay(
+        models.find(({ name }) => name === trace.model)!,
+        trace,
+      ),
+    ).toMatchObject({
+      outcome: "broken",
+      detail: expect.stringMatching(/^OneLeader is broken after/),
+    });
+  });
+});
+
+test("the histories of clients are checked by hand, too", async () => {
+  const hash = "#/explore/zab?variant=stale-read";
+  await served({ hash }, async ({ page }) => {
+    await page.getByLabel("what to look for").selectOption("ReadsLinearizable");
+    await page.getByRole("button", { name: "Find" }).click();
+    await page.locator(".badge.violated").first().waitFor();
+    expect(await page.locator("h1").innerText()).toMatch(/read/i);
+  });
+});
+
+test("a search blocks no step, can be cancelled, and ends with its path", async () => {
+  await served({ hash: "#/explore/zab?p.servers=5" }, async ({ page, text }) => {
+    const [find, cancel] = ["Find", "Cancel"].map((name) => page.getByRole("button", { name }));
+    await page.getByLabel("what to look for").selectOption("Agreement");
+    await find!.click();
+    await cancel!.click();
+    await cancel!.waitFor({ state: "detached" });
+    await find!.click();
+    await page.locator('.next a[title="Follow(s2, s1)"]').click();
+    await text("1 of 1");
+    await cancel!.waitFor({ state: "detached" });
   });
 });
 

@@ -1,11 +1,9 @@
 import type { ComponentChild } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
-import { messageOf } from "../../../model/errors.ts";
 import { CommandLine } from "../common/command.tsx";
 import { Badge, Head } from "../common/entry.tsx";
 import { Show, useLoaded } from "../common/loading.tsx";
 import { Problem } from "../common/problem.tsx";
-import { setParameters } from "../common/route.ts";
 import { Tabs } from "../common/tabs.tsx";
 import { Data } from "../common/text.tsx";
 import type { ViewProps } from "../common/view.ts";
@@ -14,6 +12,7 @@ import { Workspace } from "../workspace/workspace.tsx";
 import { commandOf, hrefOfPath, chosenPathIn } from "../stepping/address.ts";
 import { askModel } from "../stepping/ask-model.ts";
 import { Choice, ModelList } from "./choice.tsx";
+import { PathTools } from "./path-tools.tsx";
 import { NextSteps } from "../stepping/next.tsx";
 import type { ModelOption, ChosenPath, FollowedPath } from "../stepping/chosen-path.ts";
 import "./explore.css";
@@ -134,7 +133,7 @@ function PathView({
         parameters={parameters}
         choices={(step) => (
           <div class="next by-hand">
-            <PathTools chosen={chosen} result={result} settings={settings} />
+            <PathTools chosen={chosen} result={result} settings={settings} at={step} />
             <div class="choices">
               <NextSteps chosen={chosen} at={step} next={result.next} settings={settings} />
             </div>
@@ -163,127 +162,6 @@ function SaveTab({
         <Save shown={result.described} name={chosen.model} trace={result.trace} />
       )}
     </section>
-  );
-}
-
-const randomSteps = 10;
-
-function randomSeed(): number {
-  return Math.floor(Math.random() * 2 ** 31);
-}
-
-/** Undoes steps, continues at random, and searches for a witness or a violation. */
-function PathTools({ chosen, result: { described, initials }, settings }: PathProps): ComponentChild {
-  const [status, setStatus] = useState("");
-  const showPath = (steps: readonly string[]): void => {
-    setStatus("");
-    location.hash = hrefOfPath({ ...chosen, steps }, settings);
-  };
-  // `extended` gives all steps of the longer path, or undefined if a search has found nothing.
-  const extendPath = async (
-    activity: string,
-    extended: Promise<readonly string[] | undefined>,
-  ): Promise<void> => {
-    setStatus(`${activity} …`);
-    try {
-      const steps = await extended;
-      if (steps === undefined)
-        setStatus("Not found in the nearby states. zabcheck explore searches all states.");
-      else if (steps.length === chosen.steps.length) setStatus("No action is enabled here.");
-      else showPath(steps);
-    } catch (error) {
-      setStatus(messageOf(error));
-    }
-  };
-  return (
-    <div class="path-tools">
-      <h2>What can happen next</h2>
-      <button
-        type="button"
-        disabled={chosen.steps.length === 0}
-        onClick={() => showPath(chosen.steps.slice(0, -1))}
-      >
-        Undo
-      </button>
-      <button type="button" disabled={chosen.steps.length === 0} onClick={() => showPath([])}>
-        Start again
-      </button>
-      <button
-        type="button"
-        onClick={() => void extendPath("Walking", askModel("wander", chosen, randomSeed(), randomSteps))}
-      >
-        {randomSteps} random steps
-      </button>
-      <PropertySearch
-        properties={described.details.properties}
-        search={(name) => void extendPath("Searching", askModel("seek", chosen, name))}
-      />
-      {initials < 2 ? null : <InitialStateChoice chosen={chosen} initials={initials} />}
-      <span role="status" class="note">
-        {status}
-      </span>
-    </div>
-  );
-}
-
-function PropertySearch({
-  properties,
-  search,
-}: {
-  readonly properties: FollowedPath["described"]["details"]["properties"];
-  readonly search: (property: string) => void;
-}): ComponentChild {
-  const [sought, setSought] = useState("");
-
-  return (
-    <span>
-      <select
-        aria-label="what to look for"
-        value={sought}
-        onChange={(event) => setSought(event.currentTarget.value)}
-      >
-        <option value="">Show a path to …</option>
-        {properties.map(({ name, kind }) => (
-          <option key={name} value={name}>
-            {kind === "witness" || kind === "goal" ? name : `a violation of ${name}`}
-          </option>
-        ))}
-      </select>{" "}
-      <button type="button" disabled={sought === ""} onClick={() => search(sought)}>
-        Find
-      </button>
-    </span>
-  );
-}
-
-function InitialStateChoice({
-  chosen,
-  initials,
-}: {
-  readonly chosen: ChosenPath;
-  readonly initials: number;
-}): ComponentChild {
-  return (
-    <label>
-      initial state{" "}
-      <input
-        type="number"
-        min="1"
-        max={initials}
-        value={chosen.initial + 1}
-        // The reader counts initial states from 1, and the address from 0. The old steps need not be possible
-        // from another initial state, so they are dropped.
-        onChange={(event) => {
-          const initial = Number(event.currentTarget.value) - 1;
-          setParameters({
-            initial: initial === 0 ? undefined : initial,
-            steps: undefined,
-            step: undefined,
-          });
-        }}
-      />{" "}
-      of {initials}
-    </label>
   );
 }
 

@@ -10,6 +10,7 @@ import {
   type PathStep,
   type Trace,
 } from "../../../checkers/models/exploration/index.ts";
+import { withGuarantees } from "../../../checkers/models/model-histories/index.ts";
 import {
   InputError,
   evaluateInvariant,
@@ -141,7 +142,9 @@ function modelOf({ model: name, variant, parameters }: ChosenModel): Model<unkno
       "Use zabcheck explore and its option --trace.",
     );
   const typed = typedParameters(definition, parameters);
-  return buildModel(definition, { parameters: typed, ...(variant === undefined ? {} : { variant }) });
+  return withGuarantees(
+    buildModel(definition, { parameters: typed, ...(variant === undefined ? {} : { variant }) }),
+  );
 }
 
 /** Parameters come from the page's URL as strings. This gives them the types that the model declares. */
@@ -254,6 +257,9 @@ function targetPredicate(
   if (witness !== undefined) return (_, { state }) => witness.seen(state as Now<unknown>);
   const goal = model.recoverable?.find(({ name }) => name === property);
   if (goal !== undefined) return (_, { state }) => goal.to(state as Now<unknown>);
+  const temporal = model.temporalProperties?.find(({ name }) => name === property);
+  if (temporal !== undefined)
+    return (_, { state }) => temporal.parameters.some((list) => temporal.to(state as Now<unknown>, ...list));
   const restricted = withProperties(model, (name) => name === property);
   return (before, step) => violatedBy(restricted, before, step).length > 0;
 }

@@ -25,7 +25,11 @@ export function NextSteps({
       {next.map(({ call, words, fault, breaks }) => (
         <li key={call}>
           <a
-            href={hrefOfPath({ ...chosen, steps: [...before, call] }, settings)}
+            href={
+              call === taken
+                ? hrefOfPath(chosen, { ...settings, step: at + 1 })
+                : hrefOfPath({ ...chosen, steps: [...before, call] }, settings)
+            }
             class={fault ? "fault" : ""}
             title={call}
             aria-current={call === taken ? "step" : undefined}

@@ -49,7 +49,8 @@ function closingRemark({ path, details }: DescribedPath): DiagramRow | undefined
   if (loop !== undefined) return { remark: `${capital(describeReturn(loop, steps.length))}.`, tone: "loop" };
   if (kind === "walk" && details.finding === undefined) return undefined;
   const sentence = details.finding?.sentence ?? describeKind(path);
-  return { remark: `${sentence}.`, tone: kind === "witness" ? "end" : "bad" };
+  const earlier = path.length <= steps.length ? `At step ${path.length - 1}: ` : "";
+  return { remark: `${earlier}${sentence}.`, tone: kind === "witness" ? "end" : "bad" };
 }
 
 const trapEndings: { readonly [end in NonNullable<Counterexample["trap"]>]: string } = {

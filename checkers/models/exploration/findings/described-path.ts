@@ -2,6 +2,7 @@ import type { Model, Now } from "../../../../model/index.ts";
 import { layoutOf } from "../states/layout.ts";
 import { decodeValue } from "../states/value-codec.ts";
 import { buildCounterexample, type Counterexample, type PathStep } from "./counterexample.ts";
+import { firstViolationOn } from "./finding.ts";
 import { detailsOf, type PathDetails } from "./path-details.ts";
 import { spaceTimeOf, type SpaceTime } from "./space-time.ts";
 
@@ -31,7 +32,8 @@ export function describePath(model: Model<unknown>, path: Counterexample): Descr
 
 /** A path that somebody chose, in the form of a counterexample. */
 export function pathOf(model: Model<unknown>, initial: unknown, steps: readonly PathStep[]): Counterexample {
-  return buildCounterexample(layoutOf(model), "a path made by hand", "walk", initial, steps);
+  const path = buildCounterexample(layoutOf(model), "a path made by hand", "walk", initial, steps);
+  return { ...path, length: firstViolationOn(model, path)?.length ?? path.length };
 }
 
 /**

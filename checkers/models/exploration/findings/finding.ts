@@ -18,12 +18,16 @@ interface Violation {
 
 /**
  * What happened on a path, in one sentence without a full stop: "s1 and s4 both lead epoch 1". If the model
- * has no sentence, a generic one names the property. Undefined for a walk whose last step breaks nothing.
+ * has no sentence, a generic one names the property. For a walk, it is about its first violation, if any.
  */
 export function findingOf(
   model: Model<unknown>,
   path: Counterexample,
 ): (BreachDescription & { readonly isGeneric?: true }) | undefined {
+  if (path.kind === "walk") {
+    const first = firstViolationOn(model, path);
+    return first && findingOf(model, first);
+  }
   const { kind, initial, steps } = path;
   if (kind === "deadlock") return { sentence: "Nothing can happen any more" };
   if (kind === "witness") {
@@ -34,16 +38,23 @@ export function findingOf(
   const before = decodeValue(steps.at(-2)?.state ?? initial) as Now<unknown>;
   const now = decodeValue(steps.at(-1)?.state ?? initial) as Now<unknown>;
   const violation = chooseViolation(path, brokenAtEnd(model, path, before, now));
-  if (violation === undefined) return undefined;
   return model.presentation?.finding?.({ ...violation, before, now }) ?? genericFinding(violation, kind);
 }
 
-function chooseViolation(
-  { kind, property, loop }: Counterexample,
-  violations: readonly Violation[],
-): Violation | undefined {
-  // A user has chosen the steps of a walk, so it is not about a particular property.
-  if (kind === "walk") return violations[0];
+/** The counterexample with which a walk begins, as a search would report it. Undefined if it breaks nothing. */
+export function firstViolationOn(model: Model<unknown>, walk: Counterexample): Counterexample | undefined {
+  const states = [walk.initial, ...walk.steps.map(({ state }) => state)].map(decodeValue) as Now<unknown>[];
+  for (const [at, now] of states.entries()) {
+    const beginning = { ...walk, steps: walk.steps.slice(0, at), length: at + 1 };
+    const property = brokenAtEnd(model, beginning, states[at - 1] ?? now, now)[0]?.property;
+    if (property === undefined) continue;
+    const isInvariant = model.invariants?.some(({ name }) => name === property) === true;
+    return { ...beginning, property, kind: isInvariant ? "invariant" : "step" };
+  }
+  return undefined;
+}
+
+function chooseViolation({ property, loop }: Counterexample, violations: readonly Violation[]): Violation {
   const found = violations.find((violation) => violation.property === property);
   // Temporal and recoverable properties are not among the violations, because no single step breaks them.
   return found ?? { property, parameters: loop?.parameters.map(decodeValue) ?? [] };

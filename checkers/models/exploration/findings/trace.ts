@@ -18,6 +18,7 @@ import {
 import { propertiesOf } from "../input/select-properties.ts";
 import { signatureOf } from "../storage/exploration-identity.ts";
 import { decodeValue, type EncodedValue } from "../states/value-codec.ts";
+import { firstViolationOn } from "./finding.ts";
 import { isBrokenBy } from "./liveness-violation.ts";
 import {
   changesBetween,
@@ -157,12 +158,12 @@ function checkOutcome(
   after: unknown,
 ): Pick<TraceReplay, "outcome" | "detail"> {
   const { kind, steps } = counterexample;
-  // A user has chosen the steps of a walk. It claims no violation, so there is none to confirm.
-  if (kind === "walk")
-    return {
-      outcome: "holds",
-      detail: `all ${steps.length} steps are possible, and lead to the same states`,
-    };
+  if (kind === "walk") {
+    const first = firstViolationOn(model, counterexample);
+    return first === undefined
+      ? { outcome: "holds", detail: `all ${steps.length} steps are possible, and lead to the same states` }
+      : { outcome: "broken", detail: `${describeKind(first)} after ${first.steps.length} steps` };
+  }
 
   const claim = describeKind(counterexample);
   return isBroken(model, counterexample, before, after)
