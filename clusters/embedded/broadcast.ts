@@ -219,6 +219,8 @@ export class Broadcast {
     if (now < this.#nodesCheckedNs + timing.containerCheckMs * 1e6) return;
     this.#nodesCheckedNs = now;
     for (const path of expiredNodes(tree.tree, this.#server.wallMs())) {
+      // A real leader overlooks that such a write renews the znode: the defect late-collection.
+      if (this.#preparation.isChanging(path)) continue;
       this.submit({ kind: "deleteContainer", session: "0x0", xid: 0, server: id, origin: undefined, path });
     }
   }

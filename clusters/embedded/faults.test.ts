@@ -54,6 +54,18 @@ describe("faults of the embedded ensemble", () => {
     expect(await writeMs(cluster, client)).toBeLessThan(20);
   });
 
+  it("delay: a TTL znode is not collected while the write that renews it is under way", async () => {
+    const cluster = await started();
+    const leader = await leaderOf(cluster);
+    const client = await connect(cluster, leader);
+    await client.request({ op: "create", path: "/t", data: "", mode: "persistent-ttl", ttlMs: 2000 });
+    await cluster.apply({ kind: "delay", links: around(cluster, leader), delayMs: [550, 550] });
+    await cluster.clock.sleep(1950);
+    await client.request({ op: "setData", path: "/t", data: "", version: -1 });
+    await cluster.clock.sleep(1500);
+    expect(await client.request({ op: "getData", path: "/t" })).toMatchObject({ response: { error: null } });
+  });
+
   it("reset: a leader loses its followers at once, long before a timeout", async () => {
     for (const kind of ["reset", "partition"] as const) {
       const cluster = await started();

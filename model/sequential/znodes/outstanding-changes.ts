@@ -60,6 +60,10 @@ export class OutstandingChanges {
     this.#tree = tree;
   }
 
+  has(path: string): boolean {
+    return this.#latest.has(path);
+  }
+
   exists(path: string): boolean {
     const record = this.#latest.get(path);
     return record === undefined ? this.#tree.node(path) !== undefined : record.exists;

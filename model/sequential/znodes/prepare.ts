@@ -151,6 +151,11 @@ export class RequestPreparation {
     return asTransaction(this.#deleteContainer(header.zxid, path));
   }
 
+  /** True if a prepared transaction changes this node, and is not applied yet. */
+  isChanging(path: string): boolean {
+    return this.#outstanding.has(path);
+  }
+
   /** The transaction with this zxid, and all before it, are applied to the tree. */
   onApplied(zxid: Zxid): void {
     this.#outstanding.forgetUpTo(zxid);
