@@ -16,7 +16,7 @@ import { describeTally, readTrackRecord, patchedTalliesOf, talliesOf } from "./t
 
 /*
  * Builds the report about a defect from three sources: its record in model/defects, its *finding* (an
- * analysis written by hand, in ./findings), and the runs of a reproduction. The *track record* has the stored
+ * analysis in prose, in ./findings), and the runs of a reproduction. The *track record* has the stored
  * results of earlier runs. The *decisive* steps are those that the defect needs; a control run leaves them
  * out.
  */

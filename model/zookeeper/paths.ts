@@ -2,7 +2,7 @@
  * A few paths that together take most actions of the model. Real servers take them, too, and must then agree
  * with the model (Wang et al., "Model Checking Guided Testing for Distributed Systems", EuroSys 2023).
  *
- * They are written by hand and not drawn, because they must avoid the known defects, which random paths with
+ * They are fixed and not drawn, because they must avoid the known defects, which random paths with
  * such faults soon meet. s1 leads at first. "..." lets the servers finish all that they can do by themselves.
  */
 import {

@@ -153,7 +153,7 @@ describe("a copy of a built-in variant, from the package's sources,", () => {
   );
 });
 
-/** A newcomer wrote these, and each of them passed. */
+/** Harmful variants that are easy to pass by mistake. */
 const harmful: readonly (readonly [words: string, variant: string, expected: RegExp])[] = [
   [
     "configuration",

@@ -15,7 +15,7 @@ export function client(process: number, server = "s1"): Caller {
   return { process, session: `0x${process + 1}`, server };
 }
 
-/** A history written by hand, with one operation on each line. Events are 1 ms apart. */
+/** A history as a test writes it, with one operation on each line. Events are 1 ms apart. */
 export class SmallHistory {
   readonly #builder = new HistoryBuilder();
   #ms = 0;

@@ -15,7 +15,7 @@ import { type CauseEvidence, attribute } from "../index.ts";
 /** What happens, by the second. */
 type Timeline<What> = { readonly [second: number]: What };
 
-/** The evidence of a run with three servers, written by hand. */
+/** The evidence of a run with three servers, as a test writes it. */
 export interface Scene {
   /** 3.9.6 by default; null if the logs do not name it. */
   readonly release?: string | null;
