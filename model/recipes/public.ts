@@ -18,6 +18,7 @@ export type { ConsumerState, QueueVariant } from "./queue/decisions.ts";
 export type { TakerState, UniqueIdsVariant } from "./unique-ids/decisions.ts";
 
 export { inSequence, rest, send, type Decision, type RecipeEvent } from "./decisions.ts";
+export type { ServiceState } from "./service/service.ts";
 export type { RecipeRequest, RecipeResponse } from "./service/requests.ts";
 export { childPath, nodeName } from "../sequential/index.ts";
 export type { Variants } from "../specification/index.ts";

@@ -52,8 +52,11 @@ const fields: readonly string[] = [...lists, "variables", "after", "constraint",
 
 /** Calls `adds`. Throws ModelError for what it cannot return, because no compiler may have checked it. */
 export function additionsTo(model: Model<unknown>, adds: NonNullable<AnyVariant["adds"]>): AnyAdditions {
+  // Where one client of a recipe has a role of its own, the model's identities have only the others.
+  const { participants } = (model.recipe ?? {}) as { participants?: { all: IdentitySet<Identity> } };
+  const sets = participants === undefined ? model.identities : [participants.all];
   const setOf = <I extends Identity>(prefix: string): IdentitySet<I> =>
-    (model.identities.find(({ members }) => members.some((each) => nameOf(each).startsWith(prefix))) ?? {
+    (sets.find(({ members }) => members.some((each) => nameOf(each).startsWith(prefix))) ?? {
       kind: "identities",
       members: [],
       symmetric: false,

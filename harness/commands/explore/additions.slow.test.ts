@@ -95,6 +95,12 @@ test.each([
   expect(code).toBe(exitCode);
 });
 
+test("the clients of a recipe include the one with a role of its own", async () => {
+  const variant = adding(`{ invariants: [invariant("Mine", () => clients.members.length !== 2)] }`);
+  const { counterexample } = await explore(`membership --clients 2 ${variant}`);
+  expect(counterexample.property).toBe("Mine");
+});
+
 test("an added invariant sees the states that a reduction would skip", async () => {
   const isQuiet =
     "servers.members.every((a) => servers.members.every((b) => now.toLeader[a][b][0]?.type !== 'CEPOCH'))";
