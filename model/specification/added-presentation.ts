@@ -1,3 +1,4 @@
+import { messageOf } from "../errors.ts";
 import { isRecord } from "../json.ts";
 import { isIdentity, nameOf, type Identity } from "./identity.ts";
 import { isTable } from "./interpret.ts";
@@ -41,8 +42,17 @@ export function withAddedPresentation(
   const plain = names.filter((name) => !channels.includes(name));
   const isAdded = ({ action }: Taken): boolean => actions.some(({ name }) => name === action);
 
+  // A mistake in a sentence must not cost the counterexample.
+  const ownSentence = (name: string, now: object, parameters: readonly Value[]): string | undefined => {
+    try {
+      return sentences[name]?.(now as never, ...parameters);
+    } catch (error) {
+      return `${showCall(name, parameters)}, whose entry in 'sentences' has failed: ${messageOf(error)}`;
+    }
+  };
+
   const explanation = (before: State, after: State, taken: Taken): string | undefined => {
-    const own = sentences[taken.action]?.(after as never, ...taken.parameters);
+    const own = ownSentence(taken.action, after, taken.parameters);
     if (own !== undefined) return `${own}.`;
     const call = showCall(taken.action, taken.parameters);
     const changed = isAdded(taken) ? Object.keys(after).filter((name) => !channels.includes(name)) : plain;
@@ -69,10 +79,11 @@ export function withAddedPresentation(
     finding(breach) {
       const { property, now, parameters } = breach;
       if (!addedProperties.includes(property)) return base.finding?.(breach);
-      const own = sentences[property]?.(now as never, ...parameters);
-      const facts = entriesOf(now as State, plain).map(
-        ({ variable, keys, value }) => `${variable}${subscripts(keys)} is ${showValue(value)}`,
-      );
+      const own = ownSentence(property, now, parameters);
+      const isOfOthers = ({ keys }: Entry): number => Number(keys.some((key) => !parameters.includes(key)));
+      const facts = entriesOf(now as State, plain)
+        .toSorted((a, b) => isOfOthers(a) - isOfOthers(b))
+        .map(({ variable, keys, value }) => `${variable}${subscripts(keys)} is ${showValue(value)}`);
       const sentence = [`${showCall(property, parameters)} does not hold`, ...facts];
       return { sentence: own ?? listed(sentence), marked: parameters.filter(isIdentity).map(nameOf) };
     },

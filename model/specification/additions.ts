@@ -133,6 +133,7 @@ export function withAdditions(base: Model<unknown>, additions: AnyAdditions): Mo
     presentation: withAddedPresentation(model.presentation ?? {}, additions, addedProperties),
     added: {
       properties: addedProperties,
+      actions: namesOf(actions),
       witnesses: namesOf(additions.witnesses),
       changesSteps: changesSteps(additions),
     },

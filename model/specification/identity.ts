@@ -126,5 +126,7 @@ export function pairs<I extends Identity>(set: IdentitySet<I>): readonly (readon
 
 /** Each member alone, as a parameter list. */
 export function each<I extends Identity>(set: IdentitySet<I>): readonly (readonly [I])[] {
+  if (typeof arguments[1] === "object")
+    throw new TypeError("each takes one set; use pairs or product for two");
   return set.members.map((member) => [member] as const);
 }

@@ -233,6 +233,7 @@ export interface Model<State> {
   /** What a variant has added (additions.ts). A pass must exercise these properties and reach these witnesses. */
   readonly added?: {
     readonly properties: readonly string[];
+    readonly actions: readonly string[];
     readonly witnesses: readonly string[];
     /** False if the variant only asks a new question of the original. */
     readonly changesSteps: boolean;
@@ -368,6 +369,8 @@ export interface ModelDefinition {
   };
   /** `zabcheck explore` says `holds` for these parameters only after these searches have passed, too. */
   readonly furtherSearches?: (parameters: Parameters) => readonly FurtherSearch[];
+  /** Why a pass with these parameters would not show that the modelled system has the properties. */
+  readonly doubt?: (parameters: Parameters) => string | undefined;
   /**
    * The known defects that the model has with these parameters. A violation names those without which it does
    * not happen.

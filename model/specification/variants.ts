@@ -65,9 +65,13 @@ export function buildVariant(
   const model = withAdditions(base, additions);
   const replaces = Object.keys(definition.variability?.shape ?? {}).some((part) => part in variant);
   const isSingle = parameters["unreduced"] === true && needsSingleSteps(additions);
+  const limits = [
+    isSingle ? "unreduced for the variant's additions" : (model.reduction ?? []),
+    additions.constraint === undefined ? [] : "within the variant's constraint",
+  ].flat();
   return {
     ...withKeptProperties(model, variant),
-    ...(isSingle && { reduction: "unreduced for the variant's additions" }),
+    ...(limits.length > 0 && { reduction: limits.join(", ") }),
     added: { ...model.added!, changesSteps: replaces || model.added!.changesSteps },
     // With the same variables, so that their steps can be compared.
     original: () => withVariables(definition.build(parameters), additions),

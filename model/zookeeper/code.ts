@@ -14,6 +14,9 @@ export const modelledDefects: readonly ServerDefect[] = serverDefects.filter(
   ({ explorations }) => explorations !== undefined,
 );
 
+/** Older releases differ from their models in ways that have no switch (testing/changes.ts). */
+export const oldestVouchedFor = "3.6.3";
+
 /** The code that a server runs. */
 export interface Code {
   /** Whether it has the fix of the defect with this id. */

@@ -88,6 +88,7 @@ test.each([
 test.each([
   ["an invariant that is always vacuous", `{ invariants: [invariant("Mine", () => vacuous)] }`, 2],
   ["a witness that is never reached", `{ witnesses: [witness("Mine", () => false)] }`, 2],
+  ["a step that is never enabled", `{ actions: [action("Mine", [[]], () => disabled)] }`, 2],
   ["a false temporal property", `{ temporalProperties: [eventually("Mine", () => false)] }`, 1],
 ])("%s does not pass", async (_, additions, exitCode) => {
   const { code, checks } = await explore(`${small} ${adding(additions)}`);
@@ -99,6 +100,28 @@ test("the clients of a recipe include the one with a role of its own", async () 
   const variant = adding(`{ invariants: [invariant("Mine", () => clients.members.length !== 2)] }`);
   const { counterexample } = await explore(`membership --clients 2 ${variant}`);
   expect(counterexample.property).toBe("Mine");
+});
+
+test("a pass names the variant's constraint, and the added property that it leaves out", async () => {
+  const variant = adding(
+    `{ constraint: () => true, invariants: [invariant("Kept", () => true), invariant("Mine", () => false)] }`,
+  );
+  const file = join(folder, "mine.js");
+  writeFileSync(file, readFileSync(file, "utf8").replace("{ adds", `{ leavesOut: ["Mine"], adds`));
+  const { code, stdout } = await zabcheck(`explore ${small} ${variant} --no-keep`);
+  expect(stdout.replaceAll(/\s+/g, " ")).toMatch(
+    /within the variant's constraint.*left out by the variant: Mine/,
+  );
+  expect(code).toBe(0);
+});
+
+test("a sentence that throws leaves the counterexample", async () => {
+  const variant = adding(
+    `{ invariants: [invariant("Mine", () => false)], sentences: { Mine: (now) => now.a.b } }`,
+  );
+  const { code, stdout } = await zabcheck(`explore ${small} ${variant} --no-keep`);
+  expect(stdout).toContain("whose entry in 'sentences' has failed");
+  expect(code).toBe(1);
 });
 
 test("an added invariant sees the states that a reduction would skip", async () => {

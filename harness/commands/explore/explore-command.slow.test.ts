@@ -222,3 +222,11 @@ largeTest("the terminal shows every step of a long path", async () => {
   );
   expect(stepsIn((await zabcheck(...words, "--verbose")).text)).toHaveLength(18);
 });
+
+test.each([
+  ["3.6.2", 2],
+  ["3.6.3", 0],
+])("a search of the model of %s that finds nothing exits with %i", async (release, exitCode) => {
+  const bounds = "--transactions 1 --crashes 0 --departures 0 --epochs 1 --with all --no-keep".split(" ");
+  expect((await zabcheck("explore", "zookeeper", "--release", release, ...bounds)).code).toBe(exitCode);
+});

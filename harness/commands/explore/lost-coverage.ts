@@ -58,22 +58,28 @@ export async function withLostCoverage(
   const verdicts = result.verdicts.map((verdict): Verdict => {
     const other = original.verdicts.find(({ name }) => name === verdict.name);
     if (!untested.includes(verdict.name) || other === undefined || isUntested(other)) return verdict;
-    return lost(verdict, "not exercised", other.verdict !== "unknown");
+    return lost(verdict, "not exercised", comparison(other.verdict !== "unknown"));
   });
   const lostWitnesses = witnesses.flatMap((witness) => {
     const isSeen = original.witnesses.some(({ name, seen }) => name === witness.name && seen);
-    return isSeen || !isComplete ? [lost(witness, "never reached", isSeen)] : [];
+    return isSeen || !isComplete ? [lost(witness, "never reached", comparison(isSeen))] : [];
   });
   return { ...result, verdicts: [...verdicts, ...lostWitnesses] };
 }
 
 /** `isCertain` is false if the search of the original has ended too early to tell. */
-function lost({ name, meaning }: Property, what: string, isCertain: boolean): Verdict {
-  const detail = `${what} with the variant${isCertain ? ", although it is without it" : ""}`;
+function comparison(isCertain: boolean): string {
+  return isCertain
+    ? ", although it is without it"
+    : "; the search without it has not finished, so raise --time";
+}
+
+function lost({ name, meaning }: Property, what: string, remark = ""): Verdict {
+  const detail = `${what} with the variant${remark}`;
   return { name, ...omitUndefined({ meaning }), ...undecided(detail) };
 }
 
-/** Nobody adds a property or a witness for any other reason than to have it tested. */
+/** Nobody adds a property, a step or a witness for any other reason than to have it tested. */
 export function withAdditionsExercised(
   { added }: Model<unknown>,
   result: ExplorationResult,
@@ -81,15 +87,20 @@ export function withAdditionsExercised(
 ): ExplorationResult {
   if (added === undefined) return result;
   const verdicts = result.verdicts.map((verdict) =>
-    added.properties.includes(verdict.name) && isUntested(verdict)
-      ? lost(verdict, "not exercised", false)
-      : verdict,
+    added.properties.includes(verdict.name) && isUntested(verdict) ? lost(verdict, "not exercised") : verdict,
   );
   const unseen = result.witnesses.filter(
     ({ name, seen }) => needsWitnesses && !seen && added.witnesses.includes(name),
   );
+  const isTaken = (name: string): boolean =>
+    result.actions.some((action) => action.name === name && action.generated > 0);
+  const idle = needsWitnesses ? added.actions.filter((name) => !isTaken(name)) : [];
   return {
     ...result,
-    verdicts: [...verdicts, ...unseen.map((witness) => lost(witness, "never reached", false))],
+    verdicts: [
+      ...verdicts,
+      ...unseen.map((witness) => lost(witness, "never reached")),
+      ...idle.map((name) => lost({ name }, "this step is never enabled")),
+    ],
   };
 }

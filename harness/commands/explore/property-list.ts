@@ -38,7 +38,9 @@ function whyLeftOut(definition: ModelDefinition, model: Model<unknown>, name: st
       return `switched off by ${flag}`;
   const isInSearch = searchesOf(definition, model).some((search) => namesIn(search.model).includes(name));
   const isInOriginal = model.variant !== undefined && namesWith(definition, model.parameters).includes(name);
-  return isInOriginal && !isInSearch ? "left out by the variant" : undefined;
+  const isAdded = model.added?.properties.includes(name) === true;
+  const isLeftOut = definition.variants?.[model.variant ?? ""]?.leavesOut?.includes(name) === true;
+  return (isInOriginal || (isAdded && isLeftOut)) && !isInSearch ? "left out by the variant" : undefined;
 }
 
 /**
@@ -57,6 +59,7 @@ export function withAllProperties(
   );
   const all = new Set([
     ...own,
+    ...(model.added?.properties ?? []),
     ...(isDefault && model.variant === undefined ? [] : namesByDefault(definition)),
   ]);
   for (const { name } of [...result.verdicts, ...result.notChecked]) all.delete(name);

@@ -9,6 +9,7 @@ import {
   type ExplorationOptions,
   type ExplorationResult,
 } from "../../../checkers/models/exploration/index.ts";
+import { undecided } from "../../../checkers/verdicts/conclude.ts";
 import {
   InputError,
   buildVariant,
@@ -32,7 +33,7 @@ import { withAllProperties } from "./property-list.ts";
 export async function exploreSelected(
   definition: ModelDefinition,
   model: Model<unknown>,
-  flags: Pick<Flags, "property" | "show" | "continue">,
+  flags: Pick<Flags, "property" | "show" | "continue" | "defect">,
   options: ExplorationOptions,
 ): Promise<ShownExploration> {
   const { property, show } = flags;
@@ -56,7 +57,9 @@ export async function exploreSelected(
   );
   if (searched.result.counterexample !== null) return searched;
 
-  const all = withAllProperties(definition, model, searched.result, property);
+  // With --defect, the question is only whether that defect's switch removes it.
+  const doubt = flags.defect === undefined ? definition.doubt?.(model.parameters) : undefined;
+  const all = withDoubt(withAllProperties(definition, model, searched.result, property), doubt);
   const explored = { ...searched, result: withAdditionsExercised(model, all, property === undefined) };
   const hasPassed = explored.result.verdicts.every(({ verdict }) => verdict === "holds");
   const onlyAsks = model.added?.changesSteps === false && model.added.properties.length > 0;
@@ -76,6 +79,12 @@ export async function exploreSelected(
     (each, names, own) => exploreProperties(definition, each, { property: names }, own),
   );
   return { ...departed, result };
+}
+
+function withDoubt(result: ExplorationResult, doubt: string | undefined): ExplorationResult {
+  if (doubt === undefined) return result;
+  const meaning = "The model behaves as the system does.";
+  return { ...result, verdicts: [...result.verdicts, { name: "Conformance", meaning, ...undecided(doubt) }] };
 }
 
 /** Throws InputError if a variant from a file names a property that no search has. */

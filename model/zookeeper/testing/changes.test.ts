@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { releaseBefore, releases } from "../../releases.ts";
-import { codeOf, modelledDefects } from "../code.ts";
+import { compareReleases, includesChange, releaseBefore, releases } from "../../releases.ts";
+import { codeOf, modelledDefects, oldestVouchedFor } from "../code.ts";
 import { sources } from "../sources.ts";
 import { auditedMethods, auditedReleases, fixChanges, flagChanges, gaps, otherChanges } from "./changes.ts";
 
@@ -36,6 +36,16 @@ test("a flag changes in the release that the audit names", () => {
 test("a gap is not a defect that the model has", () => {
   const ids = new Set(modelledDefects.map(({ id }) => id));
   expect(gaps.filter(({ issue }) => ids.has(`ZOOKEEPER-${issue}`))).toEqual([]);
+});
+
+test("no release that is vouched for comes before the change of a gap in its line", () => {
+  const vouched = releases.filter((release) => compareReleases(release, oldestVouchedFor) >= 0);
+  // Only the release 3.5.10 has the change of ZOOKEEPER-3459.
+  for (const { issue, firsts } of gaps.filter((gap) => gap.issue !== 3459))
+    expect(
+      vouched.filter((release) => !includesChange(release, firsts)),
+      String(issue),
+    ).toEqual([]);
 });
 
 test("a change begins in an audited release, or with the line 3.5", () => {

@@ -78,6 +78,7 @@ const fields = {
     variability: "record?",
     exploration: "record?",
     furtherSearches: "function?",
+    doubt: "function?",
     defects: "function?",
     build: "function",
   } satisfies Fields<ModelDefinition>,
