@@ -3,7 +3,7 @@ import {
   parseServiceFact,
   parseSessionEvent,
 } from "../../model/sequential/znodes/index.ts";
-import { applicationPlanOf } from "../../model/recipes/index.ts";
+import { applicationPlanOf } from "../../model/history/index.ts";
 import { type CheckName, declared } from "../verdicts/checks/index.ts";
 import { conclude } from "../verdicts/conclude.ts";
 import type { Verdict } from "../verdicts/verdict.ts";

@@ -11,3 +11,4 @@ export * from "./fault-label.ts";
 
 export * from "./captures.ts";
 export { LineSplitter } from "./line-splitter.ts";
+export * from "./node-events.ts";

@@ -7,7 +7,6 @@ export * from "../recipe-guarantees.ts";
 export * from "./leader-election/index.ts";
 export * from "./lock/index.ts";
 export * from "./membership/index.ts";
-export * from "./node-events.ts";
 export * from "./program-events.ts";
 export * from "./queue/index.ts";
 export * from "./script.ts";

@@ -1,5 +1,5 @@
 import { type Event, fieldsOf, nameOfNode, nameOfProcess } from "../../../model/index.ts";
-import { type Verification, cannotExecute, succeeded } from "../../../model/recipes/index.ts";
+import { type Verification, cannotExecute, succeeded } from "../../../model/history/index.ts";
 import { unknownBlame } from "../../verdicts/blame.ts";
 import { beginCheck, declared } from "../../verdicts/checks/index.ts";
 import { conclude, undecided } from "../../verdicts/conclude.ts";

@@ -17,7 +17,8 @@ const publicNames: { readonly [entry: string]: { readonly values: string; readon
       disabled each encodeEvent encodeHeader equal fifoQueue forAll invoke keyValue models mutex nameOf opaque ownedMutex pairs
       priorityQueue product readWriteLock refinement register semaphore servers setOf setOfValues stack table uniqueIds
       update vacuous vocabulary`,
-    types: `Action Call Client Event FiniteSet IdentitySet Json PropertyResult Model ModelDefinition Now Parameters PerClient
+    types: `Action Adding AddingTo Additions Fle
+      Call Client Event FiniteSet IdentitySet Json PropertyResult Model ModelDefinition Now Parameters PerClient
       PerPair PerServer RecordedHistory SequentialSpecification Server Value`,
   },
   "model/zab": {
@@ -30,7 +31,7 @@ const publicNames: { readonly [entry: string]: { readonly values: string; readon
     values: `childPath inSequence modeOf nodeName outOfElection recipeBlockers rest send`,
     types: `BarrierVariant CandidateDecision CandidateDecisions CandidateState ConfigurationVariant
       ConsumerState Decision ElectionVariant LockState LockVariant MemberListState MemberState
-      MembershipVariant ParticipantState QueueVariant ReaderState RecipeEvent RecipeRequest RecipeResponse
+      MembershipVariant ParticipantState QueueVariant ReaderState RecipeEvent RecipeRequest RecipeResponse ServiceState
       TakerState UniqueIdsVariant Variants WriterState`,
   },
   checkers: {
@@ -45,7 +46,10 @@ const publicNames: { readonly [entry: string]: { readonly values: string; readon
     types: `Cluster ClusterClient ConnectOptions ConnectResult DockerCluster DockerClusterOptions EmbeddedOptions Fault FaultKind
       RequestOutcome ServerName`,
   },
-  results: { values: "findRun readManifest renderRun", types: "Manifest RunManifest" },
+  results: {
+    values: "findRun readManifest renderRun",
+    types: "Manifest RunManifest SearchFailure SearchRecord",
+  },
   harness: {
     values:
       "ClientOperations GuaranteeCheck createIfAbsent analyzeRun option pairOperations run startEnsemble",

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { type EventDraft, OperationError, applicationName, nodeProcess } from "../../../model/index.ts";
-import { cannotExecute, succeeded } from "../../../model/recipes/index.ts";
+import { cannotExecute, succeeded } from "../../../model/history/index.ts";
 import type { RunContext } from "../../clients/run-context.ts";
 import type { ClientNetwork } from "./client-network.ts";
 import { type NodeHost, type ProcessHandle, shutDown } from "./launch.ts";

@@ -1,7 +1,7 @@
 import { dirname, join, resolve } from "node:path";
 import { type ProgramNetwork, createProgramNetwork } from "../../../clusters/index.ts";
 import { applicationName, applicationProcess } from "../../../model/index.ts";
-import type { ApplicationEvent, ApplicationPlan, Verification } from "../../../model/recipes/index.ts";
+import type { ApplicationEvent, ApplicationPlan, Verification } from "../../../model/history/index.ts";
 import type { Json } from "../../../model/json.ts";
 import type { RunContext } from "../../clients/run-context.ts";
 import { leaderTarget } from "../../schedules/client-faults.ts";

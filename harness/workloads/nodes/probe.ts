@@ -1,5 +1,5 @@
 import { OperationError, redact } from "../../../model/index.ts";
-import { cannotExecute, succeeded } from "../../../model/recipes/index.ts";
+import { cannotExecute, succeeded } from "../../../model/history/index.ts";
 import type { ApplicationNode } from "./application-node.ts";
 import { runBeside } from "./command.ts";
 import type { Environment } from "./launch.ts";

@@ -1,6 +1,7 @@
 import { leadershipIn } from "../../../../checkers/histories/applications/index.ts";
 import { type Event, nameOfProcess } from "../../../../model/history/index.ts";
-import { applicationPlanOf, isWaiting, lastSeenNs, tenuresIn } from "../../../../model/recipes/index.ts";
+import { applicationPlanOf } from "../../../../model/history/index.ts";
+import { isWaiting, lastSeenNs, tenuresIn } from "../../../../model/recipes/index.ts";
 import { faultIntervals, lettersIn, withServerNames } from "../../../text/fault-intervals.ts";
 import type { History } from "../history/history.ts";
 

@@ -1,9 +1,9 @@
-import { type Event, applicationProcess } from "../history/events.ts";
+import { type Event, applicationProcess } from "./events.ts";
 import { fieldsOf } from "../json.ts";
 
 /*
  * What a run records about an application as a whole: events of the process "application". Each of its nodes
- * has events of its own (program-events.ts).
+ * has events of its own (../recipes/program-events.ts).
  *
  *   planned          value: an ApplicationPlan
  *   led, leaderless  whether the probes show a leader after the faults; value: how long we waited, in ms
