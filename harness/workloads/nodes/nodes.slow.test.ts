@@ -19,24 +19,21 @@ function runTwo(command: string, options: Partial<RunRequest>): Promise<RunRepor
 const verdictOf = ({ checks }: RunReport, name: string) => checks.find((each) => each.name === name)!;
 const deposing = (act: string) => [`${act} node leader`, "wait 6s", "heal", "wait 500ms", "end"];
 
-describe.concurrent("a probe", () => {
-  test("passes a leader that steps down in time, under faults on both sides of its real timeout", async () => {
-    const report = await runTwo(candidate(), { probe, faults: "cut-client", time: "1s" });
-    // On a busy machine, `session-lease` can leave the expiry at the end of a cut undecided.
-    const decided = report.checks.filter(
-      ({ name, verdict }) => name !== "session-lease" || verdict !== "unknown",
-    );
-    expect(decided.filter(({ verdict }) => verdict !== "holds")).toEqual([]);
-    expect(verdictOf(report, "OneLeader").vacuous).toBeUndefined();
-    expect(verdictOf(report, "nodes-return").vacuous).toBeUndefined();
-    const { schedule, observations } = readRunManifest(report.directory);
-    expect(schedule).toMatchObject([
-      { plan: { target: "leader" }, holdMs: expect.toSatisfy((ms: number) => ms <= 1500) },
-      { plan: { target: "leader" }, holdMs: expect.toSatisfy((ms: number) => ms >= 7500) },
-    ]);
-    expect(observations![0]!.summary).toMatch(/^[ab], then [ab] led\. The longest time without a leader/);
-  });
+// It runs alone, because the checks of other runs would stall its ensemble.
+test("a probe passes a leader that steps down in time, under faults on both sides of its real timeout", async () => {
+  const report = await runTwo(candidate(), { probe, faults: "cut-client", time: "1s" });
+  expect(report.verdict).toBe("holds");
+  expect(verdictOf(report, "OneLeader").vacuous).toBeUndefined();
+  expect(verdictOf(report, "nodes-return").vacuous).toBeUndefined();
+  const { schedule, observations } = readRunManifest(report.directory);
+  expect(schedule).toMatchObject([
+    { plan: { target: "leader" }, holdMs: expect.toSatisfy((ms: number) => ms <= 1500) },
+    { plan: { target: "leader" }, holdMs: expect.toSatisfy((ms: number) => ms >= 7500) },
+  ]);
+  expect(observations![0]!.summary).toMatch(/^[ab], then [ab] led\. The longest time without a leader/);
+});
 
+describe.concurrent("a probe", () => {
   test.for([
     ["cut", ["stays"]],
     ["freeze", []],
