@@ -59,7 +59,7 @@ largeTest("properties are checked, and a path to a violation is found and saved 
   });
 });
 
-test("a path keeps its violation when it goes on, and its trace replays as one", async () => {
+test("a path keeps its violation when it continues, and its trace replays as one", async () => {
   await served({ hash: "#/explore/leader-election?variant=lead-when-notified" }, async ({ page, text }) => {
     await page.getByLabel("what to look for").selectOption("OneLeader");
     await page.getByRole("button", { name: "Find" }).click();
