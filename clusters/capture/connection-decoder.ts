@@ -96,6 +96,9 @@ export class ConnectionDecoder {
   /** A handshake that waits for its response. */
   #pendingHandshake: ConnectRequest | undefined;
   #inFlight: InFlight[] = [];
+  #unansweredPings = 0;
+  /** The process of the oldest unanswered ping, if that one is recorded. */
+  #pingProcess: number | undefined;
   /** True if something was recorded since the last gap. Only then does `end` record a disconnect. */
   #needsDisconnect = false;
   /** The response so far, if the client has asked for the server's status. */
@@ -151,6 +154,8 @@ export class ConnectionDecoder {
     for (const request of this.#inFlight.splice(0)) {
       this.#complete(request, { outcome: "unknown", reason, xid: request.xid });
     }
+    this.#completePing({ type: "info", error: reason });
+    this.#unansweredPings = 0;
     if (this.#needsDisconnect) this.#record(sessionEventDraft({ f: "disconnect", ...this.#origin, reason }));
     this.#needsDisconnect = false;
 
@@ -234,7 +239,7 @@ export class ConnectionDecoder {
       return;
     }
     const { xid, type, request: sent } = readRequest(new JuteReader(frame));
-    if (sent === undefined) return;
+    if (sent === undefined) return this.#onPing();
 
     const request = this.#recording.disguise(sent);
     const process = this.#recording.takeProcess();
@@ -262,7 +267,8 @@ export class ConnectionDecoder {
 
     if (header.zxid > 0) this.#recording.options.account?.addReply(this.#server, header.zxid);
     if (header.xid === specialXid.ping) {
-      this.#onPingReply(header.zxid);
+      this.#unansweredPings = Math.max(0, this.#unansweredPings - 1);
+      this.#completePing({ type: "ok", ...(header.zxid > 0 && { zxid: header.zxid }), xid: header.xid });
       return "decoded";
     }
 
@@ -307,15 +313,24 @@ export class ConnectionDecoder {
 
   /**
    * An idle client sends only pings. Their zxids show that an event is overdue, or that an old epoch is still
-   * served.
+   * served. A reply may be late, so it proves only that the session lived after the ping was sent.
    */
-  #onPingReply(zxid: number): void {
-    if (this.#inFlight.length > 0 || zxid <= 0) return;
-    const process = this.#recording.takeProcess();
-    const ping = { process, f: "ping", value: {}, session: this.#session, server: this.#server };
-    this.#record({ ...ping, type: "invoke" });
-    this.#record({ ...ping, type: "ok", zxid, xid: specialXid.ping });
-    this.#recording.releaseProcess(process);
+  #onPing(): void {
+    if (this.#unansweredPings++ > 0 || this.#inFlight.length > 0) return;
+    this.#pingProcess = this.#recording.takeProcess();
+    this.#record({ ...this.#pingBy(this.#pingProcess), type: "invoke" });
+  }
+
+  #completePing(outcome: Pick<EventDraft, "type" | "error" | "zxid" | "xid">): void {
+    const process = this.#pingProcess;
+    if (process === undefined) return;
+    this.#pingProcess = undefined;
+    this.#record({ ...this.#pingBy(process), ...outcome });
+    if (outcome.type === "ok") this.#recording.releaseProcess(process);
+  }
+
+  #pingBy(process: number): Omit<EventDraft, "type"> {
+    return { process, f: "ping", value: {}, session: this.#session, server: this.#server };
   }
 
   #onConnectResponse(
