@@ -22,6 +22,7 @@ import type { Json } from "../json.ts";
  *
  *   ended, stopped     its command has exited by itself, or after SIGTERM; value: how; error: its last line
  *   returned, missing  whether it has connected again after the faults; value: how long we waited, in ms
+ *   lacks-session      it has returned with fewer sessions; value: { waitedMs, connected, wanted }
  *   unprobed           its probe has never said yes or no; value: how the last one ended
  */
 export type ProgramEvent =
@@ -45,6 +46,7 @@ export type ProgramEvent =
   | "stopped"
   | "returned"
   | "missing"
+  | "lacks-session"
   | "unprobed";
 
 /** What the event `program` says. */

@@ -31,11 +31,19 @@ export function checkNodeExits(events: readonly Event[]): Verdict {
 /** Each node that has lost a connection in the faults connects again. */
 export function checkNodesReturn(events: readonly Event[]): Verdict {
   const guarantee = beginCheck("nodes-return");
-  for (const event of eventsOfNodes(events, "returned", "missing")) {
+  for (const event of eventsOfNodes(events, "returned", "missing", "lacks-session")) {
     guarantee.checked();
     if (event.f === "returned") continue;
-    const details = { node: nameOfProcess(event.process), waitedMs: Number(event.value) };
-    guarantee.broken({ kind: "node-missing", details, at: event, blame: unknownBlame });
+    const node = nameOfProcess(event.process);
+    const finding = { kind: "node-missing", at: event, blame: unknownBlame } as const;
+    if (event.f === "missing")
+      guarantee.broken({ ...finding, details: { node, waitedMs: Number(event.value) } });
+    else {
+      const { waitedMs, connected, wanted } = fieldsOf(event.value);
+      const sessions = { connected: Number(connected), wanted: Number(wanted) };
+      const details = { node, waitedMs: Number(waitedMs), sessions };
+      guarantee.broken({ ...finding, details, doubt: "unneeded-session" });
+    }
   }
   return guarantee.verdict("each has connected again after the faults", "nodes");
 }

@@ -15,7 +15,7 @@ export interface NodeDetails {
     lastLine?: string | undefined;
     fault?: LastFault;
   };
-  "node-missing": { node: string; waitedMs: number };
+  "node-missing": { node: string; waitedMs: number; sessions?: { connected: number; wanted: number } };
   "verify-failed": { how: string; lastLines: readonly string[] };
 }
 
@@ -27,8 +27,12 @@ export const nodeSentences: Sentences<NodeDetails> = {
   "node-failed": ({ node, how, isAsked, lastLine, fault }) =>
     `${node === applicationName ? "the application" : node} ended with ${how}${isAsked ? " when it was asked to end" : after(fault)}` +
     `${lastLine === undefined ? "" : `; it last wrote ${JSON.stringify(lastLine)}`} (see ${node}.log)`,
-  "node-missing": ({ node, waitedMs }) =>
-    `${node === applicationName ? "the application" : node} has not connected again, ${seconds(waitedMs)} after all faults have ended`,
+  "node-missing": ({ node, waitedMs, sessions }) =>
+    `${node === applicationName ? "the application" : node} has ` +
+    (sessions === undefined
+      ? "not connected"
+      : `only ${sessions.connected} of its ${sessions.wanted} sessions`) +
+    ` again, ${seconds(waitedMs)} after all faults have ended`,
   "verify-failed": ({ how, lastLines }) =>
     `the verify command ended with ${how}${lastLines.length === 0 ? "" : `: ${lastLines.join(" / ")}`} (see verify.log)`,
 };

@@ -22,6 +22,7 @@ type PlainDoubt =
   | "reused-barrier"
   | "unknown-settings"
   | "unseen-partition"
+  | "unneeded-session"
   | "dropped-end"
   | "unseen-deletions"
   | "unseen-acl"
@@ -58,6 +59,7 @@ const doubts: { readonly [doubt in PlainDoubt]: string } = {
   "reused-barrier": "the barrier was reused, and no size is given",
   "unseen-partition":
     "that is too early, unless its server was cut off from the leader or somebody else closed it",
+  "unneeded-session": "a part of it is stuck, unless it no longer needs that session",
   "dropped-end": "it may have logged an end of that session which the next leader dropped",
   "unseen-deletions": "writes were lost, unless its parent was deleted unseen; --logs can tell",
   "unseen-acl": "the event was lost, unless an ACL that the history lacks has hidden it; --logs can tell",

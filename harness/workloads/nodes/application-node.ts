@@ -7,6 +7,7 @@ import type { ClientNetwork } from "./client-network.ts";
 import { type NodeHost, type ProcessHandle, shutDown } from "./launch.ts";
 import { NamedNode } from "./node.ts";
 import { OutputLog } from "./output-log.ts";
+import { SessionCount } from "./session-count.ts";
 import { readWholeLines } from "./whole-lines.ts";
 
 /** A node as the user gives it. It has a command, an image, or both. */
@@ -35,6 +36,7 @@ export class ApplicationNode extends NamedNode {
   onKill: (() => void) | undefined;
   /** All sessions that it has had. */
   readonly sessions: Set<string> = new Set();
+  readonly sessionCount: SessionCount = new SessionCount();
   #handle: ProcessHandle | undefined;
   /** Resolves when the exit of the current command is recorded. */
   #watching: Promise<void> | undefined;
@@ -69,7 +71,9 @@ export class ApplicationNode extends NamedNode {
   }
 
   /** Takes an event of its traffic. */
-  observe({ f, type, zxid, session }: EventDraft): void {
+  observe(event: EventDraft): void {
+    const { f, type, zxid, session } = event;
+    this.sessionCount.observe(event, this.context.now(), this.context.tally.firstFaultNs);
     this.#hasResponses ||= zxid !== undefined;
     if (f === "closeSession" && type === "invoke") this.#hasClosedSession = true;
     if (f === "disconnect") this.#disconnectedNs = this.context.now();
@@ -84,10 +88,19 @@ export class ApplicationNode extends NamedNode {
     return this.#disconnectedNs >= sinceNs;
   }
 
-  /** True if it is connected, or has been since this time. `--app` may be a script that has done its work. */
+  /** True if it is connected, or has been since this time. */
   isBack(sinceNs: number): boolean {
-    const isDone = this.name === applicationName && (this.#hasEnded || this.#hasClosedSession);
-    return this.network.isConnected || this.#connectedNs >= sinceNs || isDone;
+    return this.network.isConnected || this.#connectedNs >= sinceNs || this.#isDone;
+  }
+
+  /** True if it has fewer sessions than before a fault, and has not had them all since this time. */
+  lacksSession(sinceNs: number): boolean {
+    return !this.sessionCount.isComplete(sinceNs) && !this.#isDone && !this.hasFailed;
+  }
+
+  /** `--app` may be a script that has done its work. */
+  get #isDone(): boolean {
+    return this.name === applicationName && (this.#hasEnded || this.#hasClosedSession);
   }
 
   /** Throws OperationError if the shell cannot run its command. */

@@ -175,7 +175,7 @@ export class Application {
     const leftMs = (): number => (untilNs - this.#context.now()) / 1e6;
     const sinceNs = this.#context.now();
     const isAway = (node: ApplicationNode): boolean =>
-      node.isRunning && !node.hasActiveFault && this.#isMissing(node, sinceNs);
+      node.isRunning && !node.hasActiveFault && this.#isAway(node, sinceNs);
     const needsLeader = target === leaderTarget;
     const hasOneLeader = (): boolean =>
       !needsLeader || this.#probes.length === 0 || this.#leaders.length === 1;
@@ -197,6 +197,10 @@ export class Application {
     return node.hasLostConnection(lostSinceNs) && !node.isBack(sinceNs) && !node.hasFailed;
   }
 
+  #isAway(node: ApplicationNode, sinceNs: number): boolean {
+    return this.#isMissing(node, sinceNs) || node.lacksSession(sinceNs);
+  }
+
   /** After all faults: waits for the nodes and a leader, and then runs the verify command. */
   async settle(): Promise<void> {
     const context = this.#context;
@@ -207,7 +211,7 @@ export class Application {
     // A probe that hangs must not keep an old answer alive.
     const hasLeader = (): boolean => this.#probes.some((probe) => probe.leadsSince(sinceNs));
     const isWhole = (): boolean =>
-      !this.#members.some((node) => this.#isMissing(node, sinceNs)) &&
+      !this.#members.some((node) => this.#isAway(node, sinceNs)) &&
       (this.#probes.length === 0 || hasLeader());
     // The run's own time for settling does not know the nodes' timeouts.
     const quietMs = (): number => Math.round((context.now() - context.tally.lastFaultNs) / 1e6);
@@ -219,7 +223,9 @@ export class Application {
     const waitedMs = quietMs();
     for (const node of this.#members) {
       const wasHit = node.hasLostConnection(context.tally.firstFaultNs) && !node.hasFailed;
+      const { connected, wanted } = node.sessionCount;
       if (this.#isMissing(node, sinceNs)) node.recordEvent("missing", waitedMs);
+      else if (node.lacksSession(sinceNs)) node.recordEvent("lacks-session", { waitedMs, connected, wanted });
       else if (wasHit) node.recordEvent("returned", waitedMs);
     }
     if (this.#probes.length > 0) this.#record(hasLeader() ? "led" : "leaderless", waitedMs);

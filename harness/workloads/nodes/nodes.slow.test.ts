@@ -19,8 +19,7 @@ function runTwo(command: string, options: Partial<RunRequest>): Promise<RunRepor
 const verdictOf = ({ checks }: RunReport, name: string) => checks.find((each) => each.name === name)!;
 const deposing = (act: string) => [`${act} node leader`, "wait 6s", "heal", "wait 500ms", "end"];
 
-// It runs alone, because the checks of other runs would stall its ensemble.
-test("a probe passes a leader that steps down in time, under faults on both sides of its real timeout", async () => {
+test.concurrent("a probe passes a leader that steps down in time, under faults on both sides of its real timeout", async () => {
   const report = await runTwo(candidate(), { probe, faults: "cut-client", time: "1s" });
   expect(report.verdict).toBe("holds");
   expect(verdictOf(report, "OneLeader").vacuous).toBeUndefined();
@@ -134,6 +133,16 @@ describe.concurrent("a node", () => {
     const dying = `${candidate()} & (sleep 8; kill -9 $!) &`;
     const report = await runTwo("", { nodes: { a: candidate(), b: dying }, faults: "none", time: "9s" });
     expect(verdictOf(report, "nodes-return").detail).toMatch(/^b has not connected again/);
+  });
+
+  test("earns no pass if only one of its two sessions returns", async () => {
+    const second = `mkdir "$ZABCHECK_DATA/$ZABCHECK_NODE.ran" && ${candidate()} &`;
+    const schedule = ["wait 2s", "kill node b", "wait 500ms", "end"];
+    const report = await runTwo(`${second} ${candidate()}`, { schedule });
+    expect(verdictOf(report, "nodes-return")).toMatchObject({
+      verdict: "unknown",
+      detail: expect.stringContaining("b has only 1 of its 2 sessions again"),
+    });
   });
 
   test("ends the run if it was the last, and fails", async () => {
