@@ -1,4 +1,4 @@
-// Runs the compiled benchmarks whose paths contain one of the arguments; all of them without arguments.
+// Runs the compiled benchmarks whose paths contain the first argument, with the other arguments; all without any.
 import { readdirSync } from "node:fs";
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
@@ -8,14 +8,14 @@ const all = readdirSync(root, { recursive: true })
   .map((path) => join(root, path))
   .filter((path) => path.endsWith(".bench.js"))
   .sort();
-const wanted = process.argv.slice(2);
-const chosen = wanted.length === 0 ? all : all.filter((path) => wanted.some((name) => path.includes(name)));
+const [wanted = "", ...words] = process.argv.slice(2);
+const chosen = all.filter((path) => path.slice(root.length).includes(wanted));
 if (chosen.length === 0) {
-  console.error(`no benchmark is named ${wanted.join(", ")}; there are:\n${all.join("\n")}`);
+  console.error(`no benchmark is named ${wanted}; there are:\n${all.join("\n")}`);
   process.exit(64);
 }
 for (const path of chosen) {
   console.log(`\n== ${path.slice(root.length + 1).replace(/\.js$/, "")}`);
-  const { status } = spawnSync(process.execPath, ["--expose-gc", path], { stdio: "inherit" });
+  const { status } = spawnSync(process.execPath, ["--expose-gc", path, ...words], { stdio: "inherit" });
   if (status !== 0) process.exitCode = 70;
 }

@@ -3,6 +3,7 @@ import type { RuleReport } from "../../verdicts/sentences/index.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import type { GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
 import { groupBy } from "../../support/collections.ts";
+import { PrefixSums } from "../../support/prefix-sums.ts";
 import { Member, completionOf } from "./member.ts";
 import { SessionEnds } from "./session-ends.ts";
 import { placeOfEvent } from "../../verdicts/event-names.ts";
@@ -291,25 +292,5 @@ class MissingMembers {
 
   #positionOf(time: number): number {
     return firstAtLeast(this.#joinTimes, time);
-  }
-}
-
-/** A Fenwick tree (Software: Practice and Experience 24(3), 1994). Both methods take O(log n). */
-class PrefixSums {
-  /** Node i has the sum of the `i & -i` positions below i. */
-  readonly #nodes: Int32Array;
-
-  constructor(length: number) {
-    this.#nodes = new Int32Array(length + 1);
-  }
-
-  add(position: number, amount: number): void {
-    for (let i = position + 1; i < this.#nodes.length; i += i & -i) this.#nodes[i]! += amount;
-  }
-
-  sumBefore(position: number): number {
-    let sum = 0;
-    for (let i = position; i > 0; i -= i & -i) sum += this.#nodes[i]!;
-    return sum;
   }
 }

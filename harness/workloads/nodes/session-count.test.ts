@@ -9,7 +9,8 @@ function isComplete(script: string): boolean {
   for (const [now, [sign, session]] of steps.entries()) {
     const f = names[sign as keyof typeof names];
     const type = sign === "!" ? "invoke" : "info";
-    if (f) count.observe({ process: 0, f, type, session: session!, value: null }, now, steps.indexOf("fault"));
+    if (f)
+      count.observe({ process: 0, f, type, session: session!, value: null }, now, steps.indexOf("fault"));
   }
   return count.isComplete(steps.indexOf("heal"));
 }

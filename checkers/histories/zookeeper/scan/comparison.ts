@@ -145,9 +145,19 @@ export class Comparison {
         ? this.differsInLife(child, found, expected)
         : this.differsIn(node, "children", expected, found);
     }
-    if (node.exists === true && !this.field(node, "children", "numChildren", names.length)) return false;
-    if (!children.every((child) => this.exists(child, listed.has(child.name)))) return false;
-    node.listedIn = tree.era;
+    return this.#learnList(node, names.length, children, ({ name }) => listed.has(name));
+  }
+
+  /** The znode has this many children. `isListed` decides for those that were uncertain. */
+  #learnList(
+    node: KnownZnode,
+    count: number,
+    uncertain: readonly KnownZnode[],
+    isListed: (child: KnownZnode) => boolean,
+  ): boolean {
+    if (node.exists === true && !this.field(node, "children", "numChildren", count)) return false;
+    if (!uncertain.every((child) => this.exists(child, isListed(child)))) return false;
+    node.listedIn = this.tree.era;
     node.learnFrom("children", this.#call);
     return true;
   }
@@ -197,14 +207,22 @@ export class Comparison {
   #count(node: KnownZnode, { numChildren }: Stat): boolean {
     node.countedIn = this.tree.era;
     if ((node.children?.size ?? 0) < numChildren) return true;
-    const present = [...(node.children?.values() ?? [])].filter((child) => this.tree.current(child).exists);
-    const names = present.map(({ name }) => name);
-    if (names.length <= numChildren) return names.length < numChildren || this.children(node, names);
+    const { present, uncertain } = this.tree.countChildren(node);
+    if (present.size < numChildren) return true;
+    if (present.size === numChildren) {
+      this.isFull = false;
+      return this.#learnList(
+        node,
+        numChildren,
+        [...uncertain].map((child) => this.tree.current(child)),
+        () => false,
+      );
+    }
     return this.differs({
       path: node.path,
-      expected: { field: "numChildren", value: names.length, bound: "at least" },
+      expected: { field: "numChildren", value: present.size, bound: "at least" },
       found: { field: "numChildren", value: numChildren },
-      source: present.at(-1)?.sources.life,
+      source: [...node.children!.values()].findLast((child) => present.has(child))?.sources.life,
     });
   }
 

@@ -115,10 +115,8 @@ export class Forgetting {
     if (era >= to) return 0;
     const unlisted = ownersOf(this.#gaps.causes("create child", path, Math.max(0, listedIn), to));
     if (unlisted === undefined) return Infinity;
-    let count = unlisted.filter((owner) => this.#gaps.mayExpire([owner], era, to)).length;
-    for (const group of mortals?.values() ?? [])
-      if (this.#gaps.mayExpire(group.owners, era, to)) count += group.count;
-    return count;
+    const { length } = unlisted.filter((owner) => this.#gaps.mayExpire([owner], era, to));
+    return length + (mortals?.countExpiries(era, to) ?? 0);
   }
 
   /** Returns the ACL that applied within the gaps. */

@@ -1,7 +1,7 @@
 import { noOwner, ownerKind } from "../../../../model/sequential/znodes/index.ts";
 import type { Zxid } from "../../../../model/zxid.ts";
 import { firstAtLeast, searchIndex } from "../../../support/ascending.ts";
-import { appendTo } from "../../../support/collections.ts";
+import { appendTo, getOrCreate } from "../../../support/collections.ts";
 import { isSessionId } from "../history/calls.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { type UnansweredPart, type CauseKind, type UnansweredWrite, UnansweredWrites } from "./unanswered.ts";
@@ -31,12 +31,6 @@ export function countCauses(causes: Causes): number {
   return causes === "anybody" ? Infinity : causes.length;
 }
 
-/** The first gap after an owner's last sign of life, and the known ends of sessions that may be its own. */
-interface OwnerLife {
-  readonly first: Era;
-  readonly ends: readonly Era[] | "any";
-}
-
 /** Says what the gaps between two eras can have done. */
 export class Gaps {
   readonly all: readonly Gap[];
@@ -44,14 +38,15 @@ export class Gaps {
   readonly multis: Map<Era, UnansweredWrite[]> = new Map();
   /** By era: the number of gaps before it that are not the end of a known session. */
   readonly #unknownBefore: number[] = [0];
+  readonly #anonymousUntil: Era[] = [0];
   /** From this era on, the history has the request of every write. */
   readonly #wholeFrom: Era;
   readonly #unanswered: UnansweredWrites;
   readonly #eras = new Map<UnansweredWrite, { readonly from: Era; readonly to: Era }>();
   readonly #lastAlive: ZookeeperHistory["lastAlive"];
-  /** By session: the gaps that are its end. Sessions whose id is unknown share the key "". */
+  /** By session: the gaps that are its end. */
   readonly #ends = new Map<string, Era[]>();
-  readonly #lives = new Map<string, OwnerLife>();
+  readonly #firstEnds = new Map<string, Era>();
 
   /** The history has the requests of all writes from the zxid `floor` on. */
   constructor(
@@ -64,7 +59,8 @@ export class Gaps {
     this.#wholeFrom = this.eraAt(floor - 1);
     gaps.forEach(({ session }, era) => {
       this.#unknownBefore.push(this.#unknownBefore[era]! + (session === undefined ? 1 : 0));
-      if (session !== undefined) appendTo(this.#ends, isSessionId(session) ? session : "", era);
+      this.#anonymousUntil.push(isSessionId(session ?? "") ? this.#anonymousUntil[era]! : era + 1);
+      if (session !== undefined) appendTo(this.#ends, session, era);
     });
     for (const write of unanswered) {
       const from = this.#firstAbove(write.after);
@@ -125,20 +121,23 @@ export class Gaps {
     return owners === undefined || owners.some((owner) => owner !== noOwner && this.#mayEnd(owner, from, to));
   }
 
-  #mayEnd(owner: string, from: Era, to: Era): boolean {
-    const { first, ends } = this.#lives.get(owner) ?? this.#lifeOf(owner);
-    const start = Math.max(from, first);
-    if (start >= to) return false;
-    return ends === "any" || this.#hasUnknown(start, to) || (ends[firstAtLeast(ends, start)] ?? to) < to;
+  /** The first gap after an owner's last sign of life. */
+  firstEnd(owner: string): Era {
+    return getOrCreate(this.#firstEnds, owner, () => this.#firstAbove(this.#lastAlive.get(owner)?.zxid ?? 0));
   }
 
-  #lifeOf(owner: string): OwnerLife {
-    const first = this.#firstAbove(this.#lastAlive.get(owner)?.zxid ?? 0);
-    const closes =
-      ownerKind(owner) === "session" ? [owner, ""].flatMap((key) => this.#ends.get(key) ?? []) : [];
-    const life = { first, ends: isSessionId(owner) ? closes.sort((a, b) => a - b) : ("any" as const) };
-    this.#lives.set(owner, life);
-    return life;
+  /** The last era up to this one that follows a gap which is not the end of a session with a known id. */
+  anonymousUntil(era: Era): Era {
+    return this.#anonymousUntil[era]!;
+  }
+
+  #mayEnd(owner: string, from: Era, to: Era): boolean {
+    const start = Math.max(from, this.firstEnd(owner));
+    if (start >= to) return false;
+    if (!isSessionId(owner) || this.#hasUnknown(start, to)) return true;
+    if (ownerKind(owner) !== "session") return false;
+    const ends = this.#ends.get(owner) ?? [];
+    return this.anonymousUntil(to) > start || (ends[firstAtLeast(ends, start)] ?? to) < to;
   }
 
   #firstAbove(zxid: Zxid): Era {

@@ -8,11 +8,13 @@ import {
   parentPath,
 } from "../../../../model/sequential/znodes/index.ts";
 import { epochOf } from "../../../../model/zxid.ts";
+import { firstThat } from "../../../support/ascending.ts";
 import { getOrCreate } from "../../../support/collections.ts";
 import type { KindOfChange } from "../../../verdicts/sentences/index.ts";
 import type { ZnodeCall } from "../history/calls.ts";
+import { ChildCount } from "./child-count.ts";
 import { Forgetting } from "./forgetting.ts";
-import type { Era, Gaps } from "./gaps.ts";
+import { type Era, type Gaps, countCauses } from "./gaps.ts";
 import type { LaterStats, LaterStat } from "./hindsight.ts";
 import type { KnownServers } from "./servers.ts";
 import type { Commit } from "./timeline.ts";
@@ -116,6 +118,30 @@ export class KnownTree {
     return nodes;
   }
 
+  /** Which of a znode's known children exist now. */
+  countChildren(node: KnownZnode): Pick<ChildCount<KnownZnode>, "present" | "uncertain"> {
+    node.childCount ??= new ChildCount(node.children?.values() ?? []);
+    node.childCount.update(this.era, (child) =>
+      node.children?.has(child.name) === true && this.current(child).exists !== false
+        ? this.#dueOf(child)
+        : undefined,
+    );
+    return node.childCount;
+  }
+
+  /** Before this era, no gap or later Stat changes what is known about whether a current znode exists. */
+  #dueOf({ path, exists, owners }: KnownZnode): Era {
+    const [era, gaps] = [this.era, this.#gaps];
+    const next = this.#hindsight.nextSighting(path, era);
+    if (exists === true && next !== undefined && next.quietSince.life <= era) return next.era + 1;
+    const shown = next === undefined ? Infinity : Math.max(era + 1, next.quietSince.life);
+    const mayGo = (to: Era): boolean =>
+      gaps.mayExpire(owners, era, to) || countCauses(gaps.causes("delete", path, era, to)) > 0;
+    return exists === true && mayGo(gaps.all.length)
+      ? Math.min(shown, firstThat(gaps.all.length, mayGo))
+      : shown;
+  }
+
   /** The znodes that a watch covers, up to date. */
   watched(): KnownZnode[] {
     return [...this.#nodes.values()].filter(({ changes }) => changes).map((node) => this.current(node));
@@ -202,7 +228,7 @@ export class KnownTree {
       node.mayHaveLostEphemeral = false;
       node.sources.life = node.sources.children = source;
       node.parent!.children?.delete(node.name);
-      node.setMortal(false);
+      node.setMortal(false, this.#gaps);
     }
   }
 
@@ -230,7 +256,7 @@ export class KnownTree {
   setOwners(node: KnownZnode, owners: readonly string[] | undefined): void {
     const owner = owners?.length === 1 ? owners[0] : undefined;
     node.owners = owner === noOwner ? persistent : owners;
-    node.setMortal(owner !== noOwner);
+    node.setMortal(owner !== noOwner, this.#gaps);
     if (owner !== undefined && ownerKind(owner) === "session")
       getOrCreate(this.#owned, owner, () => new Set()).add(node);
   }

@@ -1,10 +1,11 @@
 import type { Stat } from "../../../../model/history/index.ts";
 import { type Acl, nodeName } from "../../../../model/sequential/znodes/index.ts";
 import type { Zxid } from "../../../../model/zxid.ts";
-import { getOrCreate } from "../../../support/collections.ts";
 import type { KindOfChange } from "../../../verdicts/sentences/index.ts";
 import type { ZnodeCall } from "../history/calls.ts";
-import type { Era, ZxidSpan } from "./gaps.ts";
+import type { ChildCount } from "./child-count.ts";
+import type { Era, Gaps, ZxidSpan } from "./gaps.ts";
+import { Mortals, type Owners } from "./mortals.ts";
 import type { Known } from "./servers.ts";
 import type { Commit } from "./timeline.ts";
 import type { UnansweredWrite } from "./unanswered.ts";
@@ -102,7 +103,7 @@ export class KnownZnode implements Record<Field, number | undefined> {
   readonly parent: KnownZnode | undefined;
   /** The gaps before this era have been taken into account. */
   era: Era = 0;
-  exists: Known;
+  #exists: Known;
   /** Present while `exists` is unknown, if it was known before. */
   lastKnown: LastKnown | undefined;
   /** Its ephemeralOwner is one of these, in the encoding of the znode model. */
@@ -121,10 +122,12 @@ export class KnownZnode implements Record<Field, number | undefined> {
   numChildren: number | undefined;
   /** By name: the children that were known to exist, and are not known to be gone. */
   children: Map<string, KnownZnode> | undefined;
-  /** Those among them that the leader may delete by itself, by their `mortalKey`. */
-  mortals: Map<string, { readonly owners: readonly string[] | undefined; count: number }> | undefined;
-  /** Its possible owners as a text, while its parent counts it among the `mortals`. */
-  mortalKey: string | undefined;
+  /** Made when a Stat is first compared with them. */
+  childCount: ChildCount<KnownZnode> | undefined;
+  /** Those among them that the leader may delete by itself. */
+  mortals: Mortals | undefined;
+  /** Its entry among its parent's `mortals`. */
+  #mortal: { readonly owners: Owners } | undefined;
   /** The last era in which `children` had exactly those that existed. */
   listedIn: Era = -1;
   /** The last era in which `children` was compared with the count in a Stat. */
@@ -172,16 +175,23 @@ export class KnownZnode implements Record<Field, number | undefined> {
     this.agreedStat = undefined;
   }
 
+  get exists(): Known {
+    return this.#exists;
+  }
+
+  set exists(exists: Known) {
+    this.#exists = exists;
+    this.parent?.childCount?.changed.add(this);
+  }
+
   /** Updates its entry among its parent's `mortals`. */
-  setMortal(isMortal: boolean): void {
+  setMortal(isMortal: boolean, gaps: Gaps): void {
     const { parent, owners } = this;
-    const key = isMortal ? String(owners) : undefined;
-    if (parent === undefined || key === this.mortalKey) return;
-    const mortals = (parent.mortals ??= new Map());
-    if (this.mortalKey !== undefined && --mortals.get(this.mortalKey)!.count === 0)
-      mortals.delete(this.mortalKey);
-    if (key !== undefined) getOrCreate(mortals, key, () => ({ owners, count: 0 })).count++;
-    this.mortalKey = key;
+    if (parent === undefined || (isMortal && owners !== undefined && this.#mortal?.owners === owners)) return;
+    if (this.#mortal !== undefined) parent.mortals!.add(this.#mortal.owners, -1);
+    if (isMortal) (parent.mortals ??= new Mortals(gaps)).add(owners, 1);
+    parent.childCount?.changed.add(this);
+    this.#mortal = isMortal ? { owners } : undefined;
   }
 
   /** Takes all values from a snapshot. */

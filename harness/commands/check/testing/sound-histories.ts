@@ -28,15 +28,22 @@ interface Running extends PendingCall {
   response: Json | undefined;
 }
 
-const clients = 4;
-/** The percentage of operations that get no response; half of these take effect later, or never. */
-const unanswered = 12;
+export interface SoundOptions {
+  readonly clients?: number;
+  /** The percentage of operations that get no response; half of these take effect later, or never. */
+  readonly unanswered?: number;
+}
 
 /**
  * A history of a correct object whose operations take effect at random moments. As in Jepsen, a client whose
  * operation was not answered continues as another process.
  */
-export function soundHistory(object: SoundObject, operations: number, random: Random): readonly Event[] {
+export function soundHistory(
+  object: SoundObject,
+  operations: number,
+  random: Random,
+  { clients = 4, unanswered = 12 }: SoundOptions = {},
+): readonly Event[] {
   const events: Event[] = [];
   const running = new Map<number, Running>();
   const late: Running[] = [];
