@@ -3,7 +3,7 @@ import { advance, signedDistance } from "./sequence-numbers.ts";
 
 /** Receives what one end of a TCP connection has sent. */
 export interface StreamListener {
-  /** The next bytes. They are a copy, so the listener may keep them. */
+  /** The next bytes. They are part of a large buffer, so the listener copies what it keeps. */
   data(bytes: Buffer): void;
   /** The capture lacks some bytes here. */
   gap(): void;
@@ -46,6 +46,10 @@ export class ByteStream {
     if (payload === undefined || payload.length === 0) return;
     // If the capture lacks the SYN, the stream begins with the first data that it has.
     this.#nextSequence ??= sequence;
+    if (sequence === this.#nextSequence && this.#waiting.length === 0) {
+      this.#nextSequence = advance(sequence, payload.length);
+      return this.#listener.data(payload);
+    }
 
     const predecessor = this.#waiting.findLastIndex((other) => signedDistance(other.sequence, sequence) >= 0);
     this.#waiting.splice(predecessor + 1, 0, { sequence, bytes: Buffer.from(payload) });

@@ -159,9 +159,8 @@ export class CaptureReader {
    * Returns false if the segment is damaged. Some network cards leave an arbitrary number in the checksum. So
    * after a host has sent many wrong checksums in a row, its segments are accepted again.
    */
-  #acceptChecksum({ from, checksum }: Segment): boolean {
+  #acceptChecksum({ host, checksum }: Segment): boolean {
     if (checksum === "none") return true;
-    const host = from.slice(0, from.lastIndexOf(":"));
     if (checksum === "right") {
       this.#wrongChecksums.set(host, 0);
       return true;
@@ -192,10 +191,7 @@ export class CaptureReader {
 
   /** A handshake that differs from the known one begins a new connection between the same ports. */
   #findOrOpenFlow(segment: Segment): Flow {
-    const { from, to } = segment;
-    // Both directions of a connection get the same key.
-    const key = from < to ? `${from} ${to}` : `${to} ${from}`;
-    const old = this.#flows.get(key);
+    const old = this.#flows.get(segment.connection);
     const opening = synSequenceOf(segment);
     if (old !== undefined) {
       const isNewConnection = opening !== undefined && opening !== old.synSequence;
@@ -211,7 +207,7 @@ export class CaptureReader {
     );
     if (!this.#isChosen(segment)) flow.whyIgnored = "of other servers";
     else if (this.#isTranslatedCopy(segment)) flow.whyIgnored = "repeated";
-    this.#flows.set(key, flow);
+    this.#flows.set(segment.connection, flow);
     return flow;
   }
 

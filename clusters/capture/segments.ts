@@ -1,11 +1,19 @@
 import { type IpPayload, type PacketFate, tcpProtocol, unwrapTcp, wordBytes } from "./layers.ts";
 import type { Packet } from "./packets.ts";
 
-/** A TCP segment. */
-export interface Segment {
+/** One direction of a TCP connection. */
+interface Direction {
   /** "10.0.0.1:2181", "[fe80:0:0:0:0:0:0:1]:2181". */
   readonly from: string;
   readonly to: string;
+  /** The address of `from`. */
+  readonly host: string;
+  /** The same for both directions. */
+  readonly connection: string;
+}
+
+/** A TCP segment. */
+export interface Segment extends Direction {
   readonly sequence: number;
   /** Undefined without the flag ACK. */
   readonly acknowledged: number | undefined;
@@ -45,13 +53,14 @@ function parseTcp({ bytes, wireBytes, addresses }: IpPayload): Segment | PacketF
   const headerBytes = wordBytes * (bytes.readUInt8(tcpField.headerWords) >> 4);
   if (headerBytes < tcpHeaderBytesMin || headerBytes > wireBytes) return "with incomplete headers";
 
-  const source = formatAddress(addresses.subarray(0, addresses.length / 2));
-  const destination = formatAddress(addresses.subarray(addresses.length / 2));
+  const { from, to, host, connection } = directionOf(addresses, bytes);
   const hasFlag = (flag: number): boolean => (bytes.readUInt8(tcpField.flags) & flag) !== 0;
   const isWhole = bytes.length === wireBytes;
   return {
-    from: `${source}:${bytes.readUInt16BE(tcpField.sourcePort)}`,
-    to: `${destination}:${bytes.readUInt16BE(tcpField.destinationPort)}`,
+    from,
+    to,
+    host,
+    connection,
     sequence: bytes.readUInt32BE(tcpField.sequence),
     acknowledged: hasFlag(flags.ack) ? bytes.readUInt32BE(tcpField.acknowledged) : undefined,
     isSyn: hasFlag(flags.syn),
@@ -60,6 +69,32 @@ function parseTcp({ bytes, wireBytes, addresses }: IpPayload): Segment | PacketF
     payload: isWhole ? bytes.subarray(headerBytes) : undefined,
     checksum: isWhole ? verifyChecksum(bytes, addresses) : "none",
   };
+}
+
+/** Building and hashing these names for each packet would take longer than decoding it. */
+const recentDirections = new Map<number, { readonly addresses: Buffer; readonly direction: Direction }>();
+const recentDirectionsMax = 100_000;
+
+function directionOf(addresses: Buffer, tcp: Buffer): Direction {
+  const [sourcePort, destinationPort] = [
+    tcp.readUInt16BE(tcpField.sourcePort),
+    tcp.readUInt16BE(tcpField.destinationPort),
+  ];
+  const key = (onesComplementSum(addresses, 0) * 0x10000 + sourcePort) * 0x10000 + destinationPort;
+  const recent = recentDirections.get(key);
+  if (
+    recent?.addresses.every((byte, at) => byte === addresses[at]) &&
+    recent.addresses.length === addresses.length
+  )
+    return recent.direction;
+
+  const host = formatAddress(addresses.subarray(0, addresses.length / 2));
+  const from = `${host}:${sourcePort}`;
+  const to = `${formatAddress(addresses.subarray(addresses.length / 2))}:${destinationPort}`;
+  const direction = { from, to, host, connection: from < to ? `${from} ${to}` : `${to} ${from}` };
+  if (recentDirections.size >= recentDirectionsMax) recentDirections.clear();
+  recentDirections.set(key, { addresses: Buffer.from(addresses), direction });
+  return direction;
 }
 
 function formatAddress(bytes: Buffer): string {

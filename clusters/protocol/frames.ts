@@ -4,6 +4,7 @@ import { ProtocolError } from "./errors.ts";
 export const frameBytesMaxDefault: number = 4 * 1024 * 1024;
 
 const prefixBytes = 4;
+const noBytes = Buffer.alloc(0);
 
 /** A buffer that is filled from several chunks. */
 interface PartialBuffer {
@@ -24,7 +25,7 @@ export class FrameReader {
   /** The frame whose length was read, while its bytes are still arriving. */
   #partialFrame: PartialBuffer | undefined;
   /** The newest chunk, and how much of it was consumed. */
-  #chunk: Buffer = Buffer.alloc(0);
+  #chunk: Buffer = noBytes;
   #offset = 0;
 
   constructor(bytesMax: number = frameBytesMaxDefault) {
@@ -46,6 +47,16 @@ export class FrameReader {
 
   /** The next complete frame without its length; undefined if more bytes are needed. Throws ProtocolError. */
   next(): Buffer | undefined {
+    const frame = this.#offset < this.#chunk.length ? this.#nextFrame() : undefined;
+    if (frame === undefined) {
+      // An idle connection must not keep its last chunk in memory.
+      this.#chunk = noBytes;
+      this.#offset = 0;
+    }
+    return frame;
+  }
+
+  #nextFrame(): Buffer | undefined {
     if (this.#partialFrame === undefined) {
       const length = this.#readLength();
       if (length === undefined) return undefined;
@@ -65,8 +76,12 @@ export class FrameReader {
   }
 
   #readLength(): number | undefined {
-    if (!this.#fill(this.#prefix)) return undefined;
-    const length = this.#prefix.bytes.readInt32BE();
+    const isInChunk = this.#prefix.filledBytes === 0 && this.#offset + prefixBytes <= this.#chunk.length;
+    if (isInChunk) this.#offset += prefixBytes;
+    else if (!this.#fill(this.#prefix)) return undefined;
+    const length = isInChunk
+      ? this.#chunk.readInt32BE(this.#offset - prefixBytes)
+      : this.#prefix.bytes.readInt32BE();
     if (length < 0 || length > this.#bytesMax) {
       throw new ProtocolError(`frame: expected a length from 0 to ${this.#bytesMax} bytes, found ${length}`);
     }

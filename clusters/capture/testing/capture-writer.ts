@@ -33,7 +33,9 @@ export class CaptureWriter {
   connect(client: number, session: string, timeoutMs: number): void {
     const address = `10.1.${client >> 14}.1:${40_000 + (client % 2 ** 14)}`;
     const headers = connectionOf(address, "10.0.0.1:2181", [nothing, nothing], 0).map(({ bytes }) => bytes);
-    this.#connections.set(client, { headers, sent: [1000, 2e9] });
+    // Connections with equal sequence numbers would count as one that is seen again behind NAT.
+    const sent = [0x9e3779b1, 0x85ebca6b].map((factor) => Math.imul(client + 1, factor) >>> 0);
+    this.#connections.set(client, { headers, sent });
     this.#packet(client, fromClient, nothing, syn);
     this.#packet(client, fromServer, nothing, syn | ack);
     const common = { protocolVersion: 0, timeoutMs, password: "00".repeat(16), readOnly: false };

@@ -47,7 +47,7 @@ export type Framing = "ethernet" | "vlan" | "cooked" | "cooked2" | "raw";
 
 /** A packet with this segment and a right checksum. For IPv6, each address gets twelve zeros in front. */
 export function packetOf(
-  segment: Omit<Segment, "checksum" | "length">,
+  segment: Omit<Segment, "checksum" | "length" | "host" | "connection">,
   timeUs: number,
   framing: Framing = "ethernet",
   isIpv6: boolean = false,

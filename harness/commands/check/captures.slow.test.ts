@@ -91,7 +91,7 @@ test("the log of another ensemble is refused", async () => {
 test.each(["gunzip", "cat"])("a capture may come from a pipe: %s", (filter) => {
   const line = `${filter} < '${recorded("kafka").file}' | node dist/harness/cli.js check -`;
   const { status, stdout: text } = spawnSync("sh", ["-c", line], { encoding: "utf8" });
-  expect([status, text.split(", ")[0]]).toEqual([0, "2,344 operations"]);
+  expect([status, text.split(", ")[0]]).toEqual([0, "2,340 operations"]);
 });
 
 test("the full replay accepts Kafka's history from any moment on", () => {

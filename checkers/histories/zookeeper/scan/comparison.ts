@@ -222,7 +222,7 @@ export class Comparison {
       path: node.path,
       expected: { field: "numChildren", value: present.size, bound: "at least" },
       found: { field: "numChildren", value: numChildren },
-      source: [...node.children!.values()].findLast((child) => present.has(child))?.sources.life,
+      source: [...(node.children?.values() ?? [])].findLast((child) => present.has(child))?.sources.life,
     });
   }
 

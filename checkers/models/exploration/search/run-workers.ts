@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { Worker } from "node:worker_threads";
+import { workerFile } from "../../../support/worker-file.ts";
 import { OperationError, type OperationErrorCode } from "../../../../model/errors.ts";
 import { ModelError, type Parameters } from "../../../../model/specification/index.ts";
 import type { TableDepths } from "../states/layout.ts";
@@ -78,7 +79,7 @@ export type WorkerReport = DoneReport | WorkerFailure;
 
 /** Runs the workers until all have reported. Throws ModelError if the model fails in one of them. */
 export async function runWorkers(orders: readonly WorkerOrder[]): Promise<DoneReport[]> {
-  const threads = orders.map((order) => new Worker(workerFile(), { workerData: order, stderr: false }));
+  const threads = orders.map((order) => new Worker(compiledWorker(), { workerData: order, stderr: false }));
   try {
     return await Promise.all(threads.map(reportOf));
   } catch (error) {
@@ -113,12 +114,8 @@ function errorOf(failure: WorkerFailure): Error {
 }
 
 /** Worker threads need compiled code, because Node 20 cannot run TypeScript in them. */
-function workerFile(): URL {
-  // Tests run this file from its source. Their workers come from the build in `dist/` at the package's root.
-  const isSource = import.meta.url.endsWith(".ts");
-  const file = isSource
-    ? new URL("../../../../dist/checkers/models/exploration/search/worker.js", import.meta.url)
-    : new URL("./worker.js", import.meta.url);
+function compiledWorker(): URL {
+  const file = workerFile("./worker.js", import.meta.url);
   if (!existsSync(fileURLToPath(file))) {
     throw new OperationError(
       "installation",
