@@ -54,7 +54,7 @@ export interface ClusterParts {
     /** How far the clocks in the servers' logs and messages are ahead of this machine's. Known after the start. */
     readonly clocksAhead: ClockReading | undefined;
     /**
-     * Reports when the servers' processes end and listen, and what they get from the machine. Call it after the
+     * Reports when the servers' processes end and listen, and their CPU time and scheduling delay. Call it after the
      * start. Returns the function that ends this.
      */
     watchProcesses(report: (fact: ProcessFact) => void): () => Promise<void>;

@@ -13,7 +13,7 @@ export * from "./serving/index.ts";
 export { clientCommand, type System, systems } from "./systems/index.ts";
 
 export { cacheDirectory, cachedFolder } from "./host-tools/cache.ts";
-export type { Settings } from "./docker/configuration.ts";
+export type { Settings } from "./docker/configuration/configuration.ts";
 
-export { timeoutsOf, timingOf } from "./docker/configuration.ts";
+export { timeoutsOf, timingOf } from "./docker/configuration/configuration.ts";
 export { readClocks } from "./tunnel/clocks.ts";

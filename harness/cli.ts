@@ -1,6 +1,7 @@
 #!/usr/bin/env node
 import { existsSync } from "node:fs";
 import { printable } from "../model/printable.ts";
+import { describeBug } from "./io/terminal/bug.ts";
 import { exitCodes } from "./io/terminal/exit-codes.ts";
 import { endWithWaitingParent } from "./io/terminal/interruption.ts";
 
@@ -8,8 +9,7 @@ import { endWithWaitingParent } from "./io/terminal/interruption.ts";
 process.on("uncaughtException", (error: unknown) => {
   // A callback has nobody to throw to, for example if the disk is full. That is no bug.
   const isExpected = error instanceof Error && ("syscall" in error || "hint" in error);
-  const stack = String(error instanceof Error ? error.stack : error);
-  const message = isExpected ? error.message : `internal error, please report it: ${stack}`;
+  const message = isExpected ? error.message : describeBug(error);
   process.stderr.write(`zabcheck: ${printable(message)}\n`);
   process.exit(exitCodes.internal);
 });

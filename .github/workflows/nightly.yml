@@ -11,7 +11,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        node: [20]
+        node: [24]
         series:
           - release --shard=1/12
           - release --shard=2/12
@@ -26,7 +26,7 @@ jobs:
           - release --shard=11/12
           - release --shard=12/12
         include:
-          - { series: docker --time 5h, node: 20 }
+          - { series: docker --time 5h, node: 24 }
           - { series: defects, node: 22 }
           - { series: soak --minutes 240, node: 24 }
     # A clone lacks the histories of Porcupine and Knossos (CONTRIBUTING.md).

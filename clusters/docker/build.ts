@@ -5,10 +5,10 @@ import { librariesMissingIn } from "./images/libraries.ts";
 import { InputError } from "../../model/errors.ts";
 import { learnSecrets } from "../../model/secrets.ts";
 import type { ServerBuild } from "../cluster-parts.ts";
-import { type Settings, ensembleSettings, jvmFlagsWith, ownStores } from "./configuration.ts";
-import type { Engine } from "./engine.ts";
+import { type Settings, ensembleSettings, jvmFlagsWith, ownStores } from "./configuration/configuration.ts";
+import type { Engine } from "./engine/engine.ts";
 import { breakpointRules, bytemanBootFlag, bytemanFlag } from "./faults/index.ts";
-import { firstCounterIn, firstCounterRules } from "./first-counter.ts";
+import { firstCounterIn, firstCounterRules } from "./configuration/first-counter.ts";
 import { settingsOfImage } from "./images/own-settings.ts";
 import type { DockerClusterOptions } from "./options.ts";
 

@@ -5,11 +5,11 @@ import { gunzipSync } from "node:zlib";
 import { OperationError } from "../../model/index.ts";
 import { type JavaClass, parseJavap } from "../bytecode/index.ts";
 import { cachedFolder } from "../host-tools/cache.ts";
-import type { Engine } from "./engine.ts";
+import type { Engine } from "./engine/engine.ts";
 import { oneLine } from "./faults/effect.ts";
 import { dockerfileStageImage } from "./images/tools-image.ts";
-import { temporaryLabels } from "./owner.ts";
-import { type Trial, tryOut } from "./try-out.ts";
+import { temporaryLabels } from "./engine/owner.ts";
+import { type Trial, tryOut } from "./engine/try-out.ts";
 
 /* The jars and the classes of a build. Reading them takes seconds, so the results are cached. */
 

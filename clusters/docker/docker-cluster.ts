@@ -33,7 +33,7 @@ import type {
 import type { CopiedState, Failpoints } from "../failpoints.ts";
 import { inParallel } from "./all.ts";
 import { buildOf } from "./build.ts";
-import { ensembleSettings, timingOf } from "./configuration.ts";
+import { ensembleSettings, timingOf } from "./configuration/configuration.ts";
 import { type EnsembleBuild, prepareBuild } from "./ensemble-build.ts";
 import { Ensemble } from "./ensemble.ts";
 import { FaultProbes } from "./fault-probes.ts";
@@ -41,7 +41,7 @@ import { hindranceIn } from "./faults/hindrance.ts";
 import { diskFaultHits, faultEntries, hasHeld, hasReached } from "./faults/index.ts";
 import { repairAll } from "./faults/repair.ts";
 import type { DockerClusterOptions } from "./options.ts";
-import { exitedServers } from "./quorum.ts";
+import { exitedServers } from "./server/quorum.ts";
 import { restoreSnapshots } from "./restore.ts";
 
 /**

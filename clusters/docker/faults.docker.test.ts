@@ -9,10 +9,10 @@ import { largeTest } from "../../model/testing/index.ts";
 import type { Link } from "../../model/fault.ts";
 import type { ServerName } from "../../model/server-names.ts";
 import type { ZnodeRequest } from "../../model/index.ts";
-import { askAnother } from "./administrator.ts";
+import { askAnother } from "./configuration/administrator.ts";
 import { createDockerCluster, type DockerCluster } from "./docker-cluster.ts";
 import { Ensemble } from "./ensemble.ts";
-import { connectEngine } from "./engine.ts";
+import { connectEngine } from "./engine/engine.ts";
 import { dockerForTests } from "../testing/docker.ts";
 import {
   ask,

@@ -1,15 +1,15 @@
-export { extractFiles, extractTarball, unpackingBudget } from "./archive.ts";
+export { extractFiles, extractTarball, unpackingBudget } from "./engine/archive.ts";
 export { packagePath } from "./data-files.ts";
 export { createDockerCluster, type DockerCluster } from "./docker-cluster.ts";
-export { connectEngine } from "./engine.ts";
+export { connectEngine } from "./engine/engine.ts";
 export { probePartitions } from "./faults/packets.ts";
 export { jaasFlag } from "./credentials.ts";
-export type { Deployment } from "./deployment.ts";
+export type { Deployment } from "./configuration/deployment.ts";
 export type { RandomSetup } from "./options.ts";
 export { buildHasZooCfg, librariesMissingInBuild, releasesOf } from "./images/of-ensemble.ts";
 export { imageOfRelease, makeServerImage } from "./images/server-image.ts";
 export { imageOfSystem } from "./images/system-image.ts";
-export { livenessOf, type Owner, ownerSchema, thisOwner } from "./owner.ts";
+export { livenessOf, type Owner, ownerSchema, thisOwner } from "./engine/owner.ts";
 export { copyJars } from "./images/maven.ts";
 export { lastErrors, type ProgressListener, runTool } from "../host-tools/tool.ts";
 export {
@@ -21,8 +21,8 @@ export {
 } from "./program-container.ts";
 export { sweep, type Swept } from "./undo-killed-runs.ts";
 
-export { ownStores, parseSettings } from "./configuration.ts";
-export { complaintAboutRules } from "./patch-rules.ts";
+export { ownStores, parseSettings } from "./configuration/configuration.ts";
+export { complaintAboutRules } from "./patches/patch-rules.ts";
 export { restoreWithRelease } from "./restore.ts";
 export type { PatchRules } from "./options.ts";
 export { copiesFolder, readCopies } from "./failpoints/crash-states.ts";
@@ -46,7 +46,7 @@ export {
   parseBlockingCalls,
 } from "./blocking-calls/index.ts";
 export { releaseOfJars } from "./images/class-path.ts";
-export type { Engine } from "./engine.ts";
-export { type EngineResources, engineResources } from "./engine.ts";
+export type { Engine } from "./engine/engine.ts";
+export { type EngineResources, engineResources } from "./engine/engine.ts";
 export { prepareImages, releaseToUpgradeFrom } from "./prepare-images.ts";
-export { tryLock } from "./lock.ts";
+export { tryLock } from "./engine/lock.ts";

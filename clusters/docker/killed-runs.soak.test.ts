@@ -4,7 +4,7 @@ import { describe, expect, test } from "vitest";
 import type { Fault, FaultKind } from "../../model/fault.ts";
 import { Random } from "../../model/random.ts";
 import { testSeed } from "../../model/testing/index.ts";
-import { connectEngine } from "./engine.ts";
+import { connectEngine } from "./engine/engine.ts";
 import { dockerForTests } from "../testing/docker.ts";
 import { startOtherRun } from "../testing/killed-run.ts";
 import { sweep } from "./undo-killed-runs.ts";

@@ -1,7 +1,7 @@
 import { type Breakpoint, InputError, type ServerDefect } from "../../model/index.ts";
 import type { FailpointOptions } from "../failpoints.ts";
-import type { Settings } from "./configuration.ts";
-import type { Deployment } from "./deployment.ts";
+import type { Settings } from "./configuration/configuration.ts";
+import type { Deployment } from "./configuration/deployment.ts";
 import { requireRelease } from "./images/names.ts";
 import type { System } from "../systems/index.ts";
 import type { ProgressListener } from "../host-tools/tool.ts";

@@ -1,18 +1,23 @@
 import { initialTree } from "../../model/index.ts";
 import type { ServerName } from "../../model/server-names.ts";
 import { snapshotOf } from "../protocol/index.ts";
-import type { AddressBook } from "./address-book.ts";
-import { hostNameFiles, hostNameFlags } from "./addressing.ts";
+import type { AddressBook } from "./network/address-book.ts";
+import { hostNameFiles, hostNameFlags } from "./server/addressing.ts";
 import { inParallel } from "./all.ts";
-import { archiveOf } from "./archive.ts";
+import { archiveOf } from "./engine/archive.ts";
 import { keyStoresOf } from "./build.ts";
-import { configurationOf, dynamicConfigurationOf, type Peer, type Settings } from "./configuration.ts";
-import type { MemberPlan } from "./containers.ts";
+import {
+  configurationOf,
+  dynamicConfigurationOf,
+  type Peer,
+  type Settings,
+} from "./configuration/configuration.ts";
+import type { MemberPlan } from "./engine/containers.ts";
 import type { Credentials } from "./credentials.ts";
 import { toolText } from "./data-files.ts";
-import { DockerServer } from "./docker-server.ts";
-import { firstCounterFiles, firstCounterIn } from "./first-counter.ts";
-import type { Engine } from "./engine.ts";
+import { DockerServer } from "./server/docker-server.ts";
+import { firstCounterFiles, firstCounterIn } from "./configuration/first-counter.ts";
+import type { Engine } from "./engine/engine.ts";
 import {
   bytemanRulesFile,
   falseClockEnvironment,

@@ -1,16 +1,16 @@
 import { randomBytes } from "node:crypto";
 import { type Duplex, PassThrough, type Readable } from "node:stream";
 import type { Container, ContainerCreateOptions } from "dockerode";
-import { attach } from "./attach.ts";
+import { attach } from "./engine/attach.ts";
 import type { ProgressListener } from "../host-tools/tool.ts";
-import { connectEngine, type Engine, engineFailure, streamingEngine } from "./engine.ts";
+import { connectEngine, type Engine, engineFailure, streamingEngine } from "./engine/engine.ts";
 import { requireImage } from "./images/pull.ts";
 import { dockerfileStageImage } from "./images/tools-image.ts";
-import { temporaryLabels } from "./owner.ts";
-import { removeContainer, removeNetwork } from "./removal.ts";
-import { createNetwork } from "./subnet.ts";
-import { idle } from "./containers.ts";
-import { startTunnelContainer } from "./tunnel-container.ts";
+import { temporaryLabels } from "./engine/owner.ts";
+import { removeContainer, removeNetwork } from "./engine/removal.ts";
+import { createNetwork } from "./engine/subnet.ts";
+import { idle } from "./engine/containers.ts";
+import { startTunnelContainer } from "./engine/tunnel-container.ts";
 
 interface Output {
   readonly stdout: Readable;

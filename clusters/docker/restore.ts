@@ -4,19 +4,24 @@ import { gunzipSync, gzipSync } from "node:zlib";
 import { type LoadedState, type PlannedRestore, redact } from "../../model/index.ts";
 import type { ProgressListener } from "../host-tools/tool.ts";
 import { logHeader, restoreFiles } from "../protocol/index.ts";
-import { filesOf } from "./archive.ts";
-import { type Settings, configurationOf, ensembleSettings, jvmFlagsWith } from "./configuration.ts";
-import type { FilesByPath } from "./container-files.ts";
+import { filesOf } from "./engine/archive.ts";
+import {
+  type Settings,
+  configurationOf,
+  ensembleSettings,
+  jvmFlagsWith,
+} from "./configuration/configuration.ts";
+import type { FilesByPath } from "./engine/container-files.ts";
 import { agentFlag, executionDataFile } from "./coverage/index.ts";
-import { logOf } from "./container-log.ts";
+import { logOf } from "./engine/container-log.ts";
 import { toolText } from "./data-files.ts";
-import { type Engine, connectEngine } from "./engine.ts";
+import { type Engine, connectEngine } from "./engine/engine.ts";
 import type { CopiedState } from "../failpoints.ts";
 import { bytemanFlag, bytemanRulesFile } from "./faults/index.ts";
 import { imageOfRelease } from "./images/server-image.ts";
 import { serverTools, dockerfileStageImage } from "./images/tools-image.ts";
-import { temporaryLabels } from "./owner.ts";
-import { tryOut } from "./try-out.ts";
+import { temporaryLabels } from "./engine/owner.ts";
+import { tryOut } from "./engine/try-out.ts";
 
 /** The server whose classes restore snapshots. */
 export interface RestoringBuild {

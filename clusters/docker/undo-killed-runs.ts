@@ -1,11 +1,11 @@
-import { type Engine, engineFailure } from "./engine.ts";
+import { type Engine, engineFailure } from "./engine/engine.ts";
 import { openSteps, type UndoEntry } from "./undo-journal.ts";
-import { processorLimit } from "./docker-server.ts";
-import { findPacketFilter, openFilter, tableOf } from "./packet-filter.ts";
-import { Shell } from "./shell.ts";
-import { type Owner, livenessOf, ownerOf, runLabel, thisOwner } from "./owner.ts";
-import { removeContainer, removeNetwork, removeVolume } from "./removal.ts";
-import { listScratch, removeScratch } from "./scratch.ts";
+import { processorLimit } from "./server/docker-server.ts";
+import { findPacketFilter, openFilter, tableOf } from "./network/packet-filter.ts";
+import { Shell } from "./engine/shell.ts";
+import { type Owner, livenessOf, ownerOf, runLabel, thisOwner } from "./engine/owner.ts";
+import { removeContainer, removeNetwork, removeVolume } from "./engine/removal.ts";
+import { listScratch, removeScratch } from "./engine/scratch.ts";
 
 /** What a sweep has removed. */
 export interface Swept {

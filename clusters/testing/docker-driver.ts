@@ -4,9 +4,9 @@ import { type ZnodeResponse, type ZnodeRequest, positionOf } from "../../model/i
 import type { ClusterClient } from "../cluster.ts";
 import type { ServerName } from "../../model/server-names.ts";
 import type { DockerCluster } from "../docker/docker-cluster.ts";
-import { connectEngine } from "../docker/engine.ts";
-import { Shell } from "../docker/shell.ts";
-import { runLabel } from "../docker/owner.ts";
+import { connectEngine } from "../docker/engine/engine.ts";
+import { Shell } from "../docker/engine/shell.ts";
+import { runLabel } from "../docker/engine/owner.ts";
 
 /** Access to the containers of an ensemble, and to its data through clients. */
 

@@ -1,5 +1,5 @@
 import { OperationError } from "../../model/index.ts";
-import { connectEngine } from "../docker/engine.ts";
+import { connectEngine } from "../docker/engine/engine.ts";
 
 /**
  * Says whether tests that need Docker can run: `describe.skipIf(docker.reason !==

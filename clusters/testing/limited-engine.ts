@@ -1,8 +1,8 @@
 import { once } from "node:events";
 import { connect, createServer } from "node:net";
 import { Transform, pipeline } from "node:stream";
-import { findEngine } from "../docker/engine-address.ts";
-import { makeScratch, removeScratch } from "../docker/scratch.ts";
+import { findEngine } from "../docker/engine/engine-address.ts";
+import { makeScratch, removeScratch } from "../docker/engine/scratch.ts";
 
 /**
  * A relay to the local Engine that takes a capability out of every request. So

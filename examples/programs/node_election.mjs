@@ -75,7 +75,9 @@ client.on("connected", () => {
   const silence = setTimeout(() => socket.destroy(), (2 / 3) * client.getSessionTimeout());
   socket.on("data", () => silence.refresh());
 });
-client.on("connected", () => takesPart && look());
+client.on("connected", () => {
+  if (takesPart) void look();
+});
 client.on("disconnected", () => lead(false));
 // Another copy of this program begins a new session.
 client.on("expired", () => process.exit(1));

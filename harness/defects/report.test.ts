@@ -1,23 +1,34 @@
-import { readdirSync } from "node:fs";
+import { readFileSync, readdirSync } from "node:fs";
 import { expect, test } from "vitest";
 import { serverDefect, serverDefects } from "../../model/index.ts";
 import { type SideResult, headlineOfSides } from "./headline.ts";
-import { findingPage, findings, isFinding } from "./report.ts";
+import { findingOf } from "./findings.ts";
+import { findingPage, isFinding } from "./report.ts";
 import { findReproduction } from "./reproductions.ts";
 import { rowOf } from "./table.ts";
 
-const rows = serverDefects.map((defect) => rowOf(defect)).filter(isFinding);
+const pages = readdirSync(new URL("../../docs/findings", import.meta.url)).map((file) =>
+  file.replace(".md", ""),
+);
+const findings = pages.map((id) => findingOf(id)!);
 
-test.each(rows)("the page of $issue is up to date, and explains the defect", async ({ issue, confirmed }) => {
-  expect(findings.map(({ id }) => id)).toContain(issue);
+test.each(pages)("the page of %s is up to date, and its defect is confirmed", async (id) => {
+  const { confirmed } = rowOf(serverDefect(id)!);
   await expect(findingPage(confirmed!.name), "run: npx vitest run harness/defects -u").toMatchFileSnapshot(
-    `../../docs/findings/${issue}.md`,
+    `../../docs/findings/${id}.md`,
   );
 });
 
-test("docs/findings has no file about an unconfirmed defect", () => {
-  const files = readdirSync(new URL("../../docs/findings", import.meta.url));
-  expect(rows.map(({ issue }) => `${issue}.md`)).toEqual(expect.arrayContaining(files));
+test("each open defect that no issue describes has a page", () => {
+  const rows = serverDefects.map((defect) => rowOf(defect)).filter(isFinding);
+  expect(pages).toEqual(expect.arrayContaining(rows.map(({ issue }) => issue)));
+});
+
+test("reproduce runs on the release that the README names", () => {
+  const rows = [...readFileSync("README.md", "utf8").matchAll(/\| ZooKeeper (\S+) +\|.*\| `(\S+)` +\|/g)];
+  expect(rows.length).toBeGreaterThan(0);
+  for (const [, release, name] of rows)
+    expect(findReproduction(name!).reproduction.affected[0]).toBe(release);
 });
 
 test.each(findings)(

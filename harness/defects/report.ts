@@ -7,7 +7,7 @@ import {
   type RunExcerpt,
   defectMarkdown,
 } from "../../results/index.ts";
-import * as findingsByName from "./findings/index.ts";
+import { findingOf } from "./findings.ts";
 import { headlineOfSides } from "./headline.ts";
 import { describeRanges } from "./ranges.ts";
 import { type NamedReproduction, findReproduction, reproductions } from "./reproductions.ts";
@@ -16,12 +16,10 @@ import { describeTally, readTrackRecord, patchedTalliesOf, talliesOf } from "./t
 
 /*
  * Builds the report about a defect from three sources: its record in model/defects, its *finding* (an
- * analysis in prose, in ./findings), and the runs of a reproduction. The *track record* has the stored
+ * analysis in prose, in docs/findings), and the runs of a reproduction. The *track record* has the stored
  * results of earlier runs. The *decisive* steps are those that the defect needs; a control run leaves them
  * out.
  */
-
-export const findings: readonly DefectFinding[] = Object.values(findingsByName);
 
 /** What was seen, now or according to the track record. */
 export interface ReproductionSeen extends Pick<DefectReport, "headline" | "command" | "measured"> {
@@ -33,7 +31,7 @@ export interface ReproductionSeen extends Pick<DefectReport, "headline" | "comma
 /** Combines what was seen with what the defect's record and its finding say. */
 export function reportOf({ defect, reproduction }: NamedReproduction, seen: ReproductionSeen): DefectReport {
   const { headline, command, measured, excerpt } = seen;
-  const finding = findings.find(({ id }) => id === defect.id);
+  const finding = findingOf(defect.id);
   const steps = markedSteps(reproduction, seen);
   const facts = [...defectFacts(defect, reproduction.impact, finding), ...setupFacts(reproduction, steps)];
   return omitUndefined({
@@ -97,7 +95,7 @@ function defectFacts(
     ["Needs", defect.needs],
     ["Releases", `${describeFix(asIssue(defect))}; ${describeRanges(defect)}`],
     ["Method", `\`${defect.method}\``],
-    ["Issue", `${describeIssues(defect)} ${finding?.related ?? ""}`.trim()],
+    ["Issue", `${describeIssues(defect)} ${defect.related ?? ""}`.trim()],
   ];
   if (defect.harmless !== undefined) facts.push(["Harmless", defect.harmless]);
   const hasRemedy = (defect.patch ?? defect.proposal) !== undefined || finding !== undefined;
@@ -159,7 +157,6 @@ export function findingPage(name: string): string {
       command: `zabcheck reproduce ${name}`,
       measured: [
         "The command needs a Docker Engine. It runs unmodified servers: the official image, or the jars of Maven Central.",
-        "The links lead to the newest tag that we had. The jar of 3.9.6 has these methods at the same lines.",
         ...measured,
       ],
       excerpt: readTrackRecord(name).excerpt,

@@ -9,7 +9,7 @@ import type { Workload } from "../workloads/workload.ts";
 import { parseRunSpec } from "./parse-spec.ts";
 import { prepareRun } from "./prepare.ts";
 import type { RunResult } from "./run.ts";
-import { runOrSearch } from "./search.ts";
+import { runOrSearch } from "./systematic/search.ts";
 import type { RunOptions } from "./spec.ts";
 
 /** A run as a program asks for it: the options of `zabcheck run`, with a workload or its name. */

@@ -13,6 +13,7 @@ import { isServerVariant } from "./clusters.ts";
 import { nodesOf } from "./prepare-nodes.ts";
 import { parseListen } from "./connected.ts";
 import { type RunSpec, clusterKindOf, hasPrograms, onlyRecords } from "./spec.ts";
+import { directedDriver } from "./systematic/driver.ts";
 
 /**
  * The clients of a run: the workload's own, or copies of a program. Throws InputError if they do not fit the
@@ -59,7 +60,7 @@ export function prepareClients(
     command: spec.program,
     image: spec.programImage,
     system,
-    isDirected,
+    directed: isDirected ? directedDriver : undefined,
     options,
   });
 }

@@ -15,7 +15,7 @@ import { type Progress, duration } from "../io/terminal/progress.ts";
 import { asApplication } from "../workloads/application.ts";
 import { loadWorkload } from "../workloads/index.ts";
 import type { PreparedWorkload } from "../workloads/prepare.ts";
-import { hasStep, plans } from "../workloads/programs/systematic/plans.ts";
+import { hasStep, plans } from "./systematic/plans.ts";
 import type { Workload } from "../workloads/workload.ts";
 import { makeCluster } from "./clusters.ts";
 import { failpointsOf } from "./failpoints.ts";

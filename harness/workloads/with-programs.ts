@@ -8,8 +8,6 @@ import type { Session } from "../clients/session.ts";
 import type { Worker } from "../clients/worker.ts";
 import type { TakeProgramStep } from "../schedules/program-steps.ts";
 import type { TimedFault } from "../schedules/schedule.ts";
-import type { Director } from "./programs/systematic/director.ts";
-import { type Plan, plans } from "./programs/systematic/plans.ts";
 import { ProgramClient } from "./programs/client.ts";
 import { inject } from "./nodes/inject.ts";
 import type { ProgramTask } from "./programs/task.ts";
@@ -53,8 +51,8 @@ export interface ProgramClients {
   readonly image?: string | undefined;
   /** What the program is a client of; by default, ZooKeeper. */
   readonly system?: System | undefined;
-  /** True if the copies do only what the steps of the schedule say. */
-  readonly isDirected?: boolean;
+  /** Present if the copies do only what the steps of the schedule say. */
+  readonly directed?: ((task: ProgramTask) => CopyDriver | undefined) | undefined;
   /** The texts of `--option name=value`. */
   readonly options: Readonly<Record<string, string>>;
 }
@@ -74,10 +72,7 @@ export function withPrograms({ name, programs }: Workload, givenClients: Program
   const builtIn = systemOfBuiltInClient(givenClients);
   const command = builtIn === undefined ? (givenClients.command ?? "") : clientCommand(builtIn);
   const clients: ProgramClient[] = [];
-  const driver =
-    givenClients.isDirected === true && task.plan !== undefined
-      ? directedDriver(plans[task.plan])
-      : taskDriver(task);
+  const driver = givenClients.directed?.(task) ?? taskDriver(task);
 
   const workload: Workload<ProgramOptions> = {
     name,
@@ -117,7 +112,7 @@ export function withPrograms({ name, programs }: Workload, givenClients: Program
 }
 
 /** What makes the copies act, in one of the two modes. */
-interface CopyDriver {
+export interface CopyDriver {
   /** The part of one worker, after its copy was opened. Returns the final phase of that copy. */
   work(client: ProgramClient, worker: Worker): Promise<Settle>;
   /** The first fault or step waits until this is true for all copies. */
@@ -136,28 +131,6 @@ function taskDriver(task: ProgramTask): CopyDriver {
       return () => task.settle(client, worker);
     },
     hasBegun: (client) => client.hasStarted,
-  };
-}
-
-/** A worker only starts its copy. One `Director` then drives all copies. */
-function directedDriver(plan: Plan): CopyDriver {
-  /** The director needs all copies, so it exists only after `onAllBegun`. */
-  let director: Director | undefined;
-  /** The director's final phase. The first worker begins it, and all wait for it. */
-  let draining: Promise<void> | undefined;
-  return {
-    async work(client) {
-      await client.start();
-      return async () => {
-        draining ??= director?.finish(Infinity);
-        await draining;
-      };
-    },
-    hasBegun: (client) => client.isReady,
-    onAllBegun(clients, context) {
-      director = plan.direct(clients, context);
-    },
-    takeStep: async (step, injected) => director?.performStep(step, injected),
   };
 }
 

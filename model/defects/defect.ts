@@ -27,7 +27,7 @@ export interface ServerDefect extends DefectRecord {
   /** What triggers it, in a few words. */
   readonly needs: string;
   /**
-   * Releases on whose unmodified servers somebody saw it. Only the track record makes it more than an
+   * Releases on whose unmodified servers it was seen. Only the track record makes it more than an
    * unconfirmed defect.
    */
   readonly seenOn?: readonly string[];
@@ -41,11 +41,13 @@ export interface ServerDefect extends DefectRecord {
   readonly fixedIn: readonly string[];
   /** The proposed fix that `--with` adds while the issue is open. */
   readonly proposal?: string;
-  /** What happened when servers ran with that fix, in sentences. Absent if nobody has tried it. */
+  /** What happened when servers ran with that fix, in sentences. Absent if it is untried. */
   readonly proposalTried?: string;
   readonly patch?: DefectPatch;
   /** Issues that describe it under another name than its id, and how we know, in sentences. */
   readonly reportedAs?: string;
+  /** Issues and defects that are close to it, in sentences. */
+  readonly related?: string;
   /**
    * Why it does no harm, as a clause. Such a record explains what runs see, and is not counted as a defect.
    */

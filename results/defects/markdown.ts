@@ -1,7 +1,8 @@
 import type { RunExcerpt } from "./excerpt.ts";
+import { findingParagraphs } from "./finding-text.ts";
 import { markdownTable } from "./markdown-table.ts";
-import { diskRows, legendOf, placeOf, timelineLines } from "./parts.ts";
-import type { DefectReport, DefectFinding } from "./report.ts";
+import { diskRows, legendOf, timelineLines } from "./parts.ts";
+import type { DefectReport } from "./report.ts";
 
 /** The name of that report in the directory of a reproduction. */
 export const defectFile = "defect.md";
@@ -13,7 +14,7 @@ export function defectMarkdown(report: DefectReport): string {
     `# ${finding === undefined ? id : `${id}: ${finding.title}`}`,
     `**${headline}** ${summary}`,
     bullets(facts.map(([name, value]) => `${name}: ${value}`)),
-    ...(finding === undefined ? [] : explanation(finding)),
+    ...(finding === undefined ? [] : findingParagraphs(finding)),
     "## Reproduce it",
     fenced("sh", [command]),
     bullets(measured),
@@ -23,22 +24,6 @@ export function defectMarkdown(report: DefectReport): string {
     .filter((part) => part !== "")
     .join("\n\n")
     .concat("\n");
-}
-
-function explanation({ narrative, places, fix, likelihood }: DefectFinding): readonly string[] {
-  return [
-    "## What happens",
-    narrative.map((line, i) => `${i + 1}. ${line}`).join("\n"),
-    "## The code",
-    ...places.map((place) => {
-      const { title, url } = placeOf(place);
-      return `[${title}](${url}): ${place.says}`;
-    }),
-    "## What a fix must do",
-    fix,
-    "## How likely it is in production",
-    likelihood,
-  ];
 }
 
 function evidence(excerpt: RunExcerpt): readonly string[] {

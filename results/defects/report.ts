@@ -2,7 +2,7 @@ import { z } from "zod";
 import { type RunExcerpt, runExcerptSchema } from "./excerpt.ts";
 
 /**
- * What a person has written to explain a defect to ZooKeeper's developers. Servers have the letters of its
+ * Explains a defect to ZooKeeper's developers. Servers have the letters of its
  * first reproduction.
  */
 export interface DefectFinding {
@@ -17,8 +17,6 @@ export interface DefectFinding {
   readonly fix: string;
   /** How likely the trigger is in production. This is an analysis. */
   readonly likelihood: string;
-  /** Issues that are close to it. */
-  readonly related?: string;
 }
 
 /**
@@ -79,7 +77,6 @@ export const defectReportSchema: z.ZodType<DefectReport> = z.object({
           says: z.string(),
         }),
       ),
-      related: z.string().exactOptional(),
     })
     .exactOptional(),
   excerpt: runExcerptSchema.exactOptional(),

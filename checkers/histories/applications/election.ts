@@ -155,7 +155,7 @@ type Standing =
   | "owner"
   /** The writer surely had no candidate at that zxid, or another one surely came first. */
   | "not-owner"
-  /** All that we saw speaks against the writer, but unseen requests could excuse it. */
+  /** The evidence implicates the writer, but unseen requests could excuse it. */
   | "seemingly-not-owner"
   | "unknown";
 

@@ -29,7 +29,7 @@ import { summaryOf } from "./summary.ts";
 import { type TimelineEntry, entriesOf, timelineOf } from "./timeline.ts";
 import { type EnsembleWarning, warningsOf } from "./warnings.ts";
 import { conclude, undecided } from "../../verdicts/conclude.ts";
-import { checkSignsOfHarm, withoutRefusals } from "./signs-of-harm.ts";
+import { checkErrorSignatures, withoutRefusals } from "./error-signatures.ts";
 import { declared } from "../../verdicts/checks/index.ts";
 
 export { nextRelease } from "./server.ts";
@@ -191,7 +191,9 @@ function runChecks(examination: Examination, options: DiagnosisOptions): readonl
   if (restores !== undefined) verdicts.push(restores);
   if (logs.length > 0) {
     const checked = run === undefined ? logs.map(withoutRefusals) : logs;
-    verdicts.push(isOfRun ? analyzeServerLogs(checked, { ...run, disks }) : checkSignsOfHarm(checked, disks));
+    verdicts.push(
+      isOfRun ? analyzeServerLogs(checked, { ...run, disks }) : checkErrorSignatures(checked, disks),
+    );
   }
   if (unread.length > 0) verdicts.push(unreadFiles(unread));
   return verdicts;

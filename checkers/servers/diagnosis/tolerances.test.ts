@@ -136,7 +136,7 @@ test.for<readonly [string, Tolerated | string, ...Given[]]>([
   ["a later release has only bound its port", "not-serving", alone("3.5.10")],
   ["an unlisted error of one that does not", "not-serving", logOf(odd), role("leader")],
   [
-    "a sign of harm of a server that serves",
+    "an error signature of a server that serves",
     "cannot-truncate",
     logOf(serves, "WARN Not able to truncate the log"),
   ],

@@ -37,8 +37,8 @@ export interface ServerLogContext {
   readonly zeroMs?: number | undefined;
   /** The number of servers whose logs could not be read. */
   readonly unread?: number;
-  /** True if errors that match no known sign of harm were left out of the logs, as in production. */
-  readonly hasOnlySignsOfHarm?: boolean;
+  /** True if errors that match no known error signature were left out of the logs, as in production. */
+  readonly hasOnlySignatures?: boolean;
   /** The servers' disks. They can show that a warning about a repeated zxid is harmless. */
   readonly disks?: readonly ServerDisk[] | undefined;
 }
@@ -62,7 +62,7 @@ const symptomEvents: ReadonlyMap<ServerEventKind, Symptom> = new Map([
  */
 export function analyzeServerLogs(logs: readonly ReadServerLog[], context: ServerLogContext = {}): Verdict {
   const coverage = { examined: logs.length, skipped: context.unread ?? 0 };
-  const meaning = context.hasOnlySignsOfHarm === true && { meaning: "Servers log no known sign of harm." };
+  const meaning = context.hasOnlySignatures === true && { meaning: "Servers log no known error signature." };
   const common = { ...declared("server-logs"), ...meaning, covered: logs.length, coverage };
   if (logs.length === 0)
     return conclude({ ...common, failure: undecided("No server's log could be read."), detail: "" });
@@ -81,7 +81,7 @@ export function analyzeServerLogs(logs: readonly ReadServerLog[], context: Serve
   if (first === undefined) {
     const unread = coverage.skipped === 0 ? "" : `; ${plural(coverage.skipped, "log")} could not be read`;
     const what = meaning
-      ? "no known sign of harm"
+      ? "no known error signature"
       : `no error without an explanation${describeOrdinary(counts)}`;
     const detail = `${plural(logs.length, "server")} logged ${what}${unread}`;
     return conclude({ ...common, detail, findings, ...tolerated, counts });

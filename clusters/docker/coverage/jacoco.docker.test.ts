@@ -2,7 +2,7 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import { defaultRelease } from "../../../model/index.ts";
 import { largeTest } from "../../../model/testing/index.ts";
 import { dockerForTests } from "../../testing/index.ts";
-import { connectEngine } from "../engine.ts";
+import { connectEngine } from "../engine/engine.ts";
 import { buildImage } from "../images/build-image.ts";
 import { imageOfRelease } from "../images/server-image.ts";
 import { attachJacoco } from "./jacoco.ts";

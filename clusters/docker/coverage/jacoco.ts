@@ -4,16 +4,16 @@ import type { CoverageSupport } from "../../cluster-parts.ts";
 import { cachedFolder } from "../../host-tools/cache.ts";
 import type { ProgressListener } from "../../host-tools/tool.ts";
 import { jarFiles, jarsOfImage, ownPackages } from "../classes.ts";
-import type { FilesByPath } from "../container-files.ts";
-import type { Engine } from "../engine.ts";
+import type { FilesByPath } from "../engine/container-files.ts";
+import type { Engine } from "../engine/engine.ts";
 import { oneLine } from "../faults/effect.ts";
 import { filesInImage } from "../images/local-images.ts";
 import type { Images } from "../images/of-ensemble.ts";
 import { imageOfSystem } from "../images/system-image.ts";
 import type { DockerClusterOptions } from "../options.ts";
-import { temporaryLabels } from "../owner.ts";
-import type { Shell } from "../shell.ts";
-import { tryOut } from "../try-out.ts";
+import { temporaryLabels } from "../engine/owner.ts";
+import type { Shell } from "../engine/shell.ts";
+import { tryOut } from "../engine/try-out.ts";
 
 /*
  * JaCoCo measures which code a JVM executes. Debian has only an old release without the command line, so it

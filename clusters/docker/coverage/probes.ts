@@ -12,10 +12,10 @@ import {
 import { cachedFolder } from "../../host-tools/cache.ts";
 import type { ProgressListener } from "../../host-tools/tool.ts";
 import { digestOfJars, jarFiles, javapInto, unpackJars } from "../classes.ts";
-import type { Engine } from "../engine.ts";
+import type { Engine } from "../engine/engine.ts";
 import { oneLine } from "../faults/effect.ts";
-import { temporaryLabels } from "../owner.ts";
-import { tryOut } from "../try-out.ts";
+import { temporaryLabels } from "../engine/owner.ts";
+import { tryOut } from "../engine/try-out.ts";
 import { jacocoCommand, jacocoImage } from "./jacoco.ts";
 
 /*

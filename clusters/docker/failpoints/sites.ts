@@ -1,7 +1,7 @@
 import { type JavaClass, type Method, referenceOf } from "../../bytecode/index.ts";
 import type { FailpointKind, FailpointSite } from "../../failpoints.ts";
 import { classesOfJars, jarsOfImage } from "../classes.ts";
-import type { Engine } from "../engine.ts";
+import type { Engine } from "../engine/engine.ts";
 
 /**
  * The calls into Java's own library that make a failpoint. ZooKeeper's methods are not named, so new code is

@@ -1,5 +1,5 @@
 import { type Breakpoint, type Fault, OperationError, assert, placeOf } from "../../../model/index.ts";
-import type { DockerServer } from "../docker-server.ts";
+import type { DockerServer } from "../server/docker-server.ts";
 import { formatRule } from "./byteman.ts";
 import { type DockerEnsemble, type FaultEntry, oneLine } from "./effect.ts";
 

@@ -1,7 +1,7 @@
 import { OperationError } from "../../../model/index.ts";
-import type { DockerServer } from "../docker-server.ts";
+import type { DockerServer } from "../server/docker-server.ts";
 import { serverTools } from "../images/tools-image.ts";
-import { tryOut } from "../try-out.ts";
+import { tryOut } from "../engine/try-out.ts";
 import { type FaultEntry, hits, type Mechanism, oneLine, type ProbeEnvironment } from "./effect.ts";
 
 /** A file in the volume /logs, which the side container also has. libfaketime reads it once a second. */

@@ -3,7 +3,7 @@ import { refuseDamage, refuseDamageBySize, refuseSharedDisk } from "../../disk-r
 import type { LogDamage } from "../../../model/fault.ts";
 import type { ServerName } from "../../../model/server-names.ts";
 import { bufferSource, readLog, zxidOfLog } from "../../protocol/index.ts";
-import type { DockerServer } from "../docker-server.ts";
+import type { DockerServer } from "../server/docker-server.ts";
 import { type DockerEnsemble, type FaultEntry } from "./effect.ts";
 import { restart, servingMsMax, startDead } from "./repair.ts";
 

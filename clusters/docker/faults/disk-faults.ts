@@ -1,8 +1,8 @@
 import { refuseDiskFault, refuseSharedDisk } from "../../disk-rules.ts";
 import type { Fault } from "../../../model/fault.ts";
 import { toolText } from "../data-files.ts";
-import { diskFunctions, diskHost } from "../disks.ts";
-import { tryOut } from "../try-out.ts";
+import { diskFunctions, diskHost } from "../server/disks.ts";
+import { tryOut } from "../engine/try-out.ts";
 import { diskSpace } from "./disk-space.ts";
 import { type DockerEnsemble, type FaultEntry, oneLine, type ProbeEnvironment } from "./effect.ts";
 import { lifeMechanisms } from "./lifecycle.ts";

@@ -8,11 +8,11 @@ import {
 } from "../../../model/index.ts";
 import type { ServerRole } from "../../cluster.ts";
 import type { MessageRule } from "../../interposer/rules.ts";
-import type { AddressBook } from "../address-book.ts";
-import type { Deployment, Grouping } from "../deployment.ts";
-import type { Disks } from "../disks.ts";
-import type { DockerServer } from "../docker-server.ts";
-import type { Engine } from "../engine.ts";
+import type { AddressBook } from "../network/address-book.ts";
+import type { Deployment, Grouping } from "../configuration/deployment.ts";
+import type { Disks } from "../server/disks.ts";
+import type { DockerServer } from "../server/docker-server.ts";
+import type { Engine } from "../engine/engine.ts";
 import type { UndoEntry } from "../undo-journal.ts";
 
 /** The ensemble, as faults use it. */

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { DockerServer, ContainerState } from "../docker-server.ts";
+import type { DockerServer, ContainerState } from "../server/docker-server.ts";
 import type { DockerEnsemble } from "./effect.ts";
 import { hindranceIn } from "./hindrance.ts";
 

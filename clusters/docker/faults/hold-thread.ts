@@ -1,6 +1,6 @@
 import { serversOf } from "../../../model/fault.ts";
-import { traceContainerOf } from "../containers.ts";
-import type { DockerServer } from "../docker-server.ts";
+import { traceContainerOf } from "../engine/containers.ts";
+import type { DockerServer } from "../server/docker-server.ts";
 import { type FaultEntry, heldDead, hits, type Mechanism } from "./effect.ts";
 import { probeTrace } from "./log-writes.ts";
 

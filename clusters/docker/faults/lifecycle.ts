@@ -1,6 +1,6 @@
 import { OperationError, serversOf, traitsOf } from "../../../model/index.ts";
-import type { DockerServer } from "../docker-server.ts";
-import { tryOut } from "../try-out.ts";
+import type { DockerServer } from "../server/docker-server.ts";
+import { tryOut } from "../engine/try-out.ts";
 import {
   type DockerEnsemble,
   type FaultEntry,

@@ -1,8 +1,8 @@
 import type { DiskOperation, Fault } from "../../../model/fault.ts";
 import type { ServerName } from "../../../model/server-names.ts";
-import { traceContainerOf, traceHost } from "../containers.ts";
-import type { DockerServer } from "../docker-server.ts";
-import { tryOut } from "../try-out.ts";
+import { traceContainerOf, traceHost } from "../engine/containers.ts";
+import type { DockerServer } from "../server/docker-server.ts";
+import { tryOut } from "../engine/try-out.ts";
 import { heldDead, hits, type Mechanism, oneLine, type ProbeEnvironment } from "./effect.ts";
 
 /** The strace that is attached to a server. */

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { OperationError, type ZnodeRequest } from "../../../model/index.ts";
 import type { ServerName } from "../../../model/server-names.ts";
-import { type Peer, memberLine, memberLines } from "../configuration.ts";
+import { type Peer, memberLine, memberLines } from "../configuration/configuration.ts";
 import { type DockerEnsemble, type FaultEntry } from "./effect.ts";
 import { restart, servingMsMax } from "./repair.ts";
 

@@ -1,5 +1,5 @@
-import { addAddresses, publishNames, removeAddresses } from "../addressing.ts";
-import type { DockerServer } from "../docker-server.ts";
+import { addAddresses, publishNames, removeAddresses } from "../server/addressing.ts";
+import type { DockerServer } from "../server/docker-server.ts";
 import { type FaultEntry, type Mechanism, hits, releaseOlderThan } from "./effect.ts";
 import { lifeMechanisms, lifecycle } from "./lifecycle.ts";
 

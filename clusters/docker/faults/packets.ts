@@ -4,12 +4,18 @@
  * the modules for it. A probe returns the reason for a failure, or undefined after a success.
  */
 import type { ProgressListener } from "../../host-tools/tool.ts";
-import { sideHost } from "../containers.ts";
-import { connectEngine } from "../engine.ts";
+import { sideHost } from "../engine/containers.ts";
+import { connectEngine } from "../engine/engine.ts";
 import { dockerfileStageImage } from "../images/tools-image.ts";
-import { temporaryLabels } from "../owner.ts";
-import { tryOut } from "../try-out.ts";
-import { filterOf, filterPrograms, openFilter, type PacketFilter, tableOf } from "../packet-filter.ts";
+import { temporaryLabels } from "../engine/owner.ts";
+import { tryOut } from "../engine/try-out.ts";
+import {
+  filterOf,
+  filterPrograms,
+  openFilter,
+  type PacketFilter,
+  tableOf,
+} from "../network/packet-filter.ts";
 import { relayResets } from "./message-rules.ts";
 import {
   type FaultEntry,

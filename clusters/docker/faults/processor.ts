@@ -1,4 +1,4 @@
-import type { DockerServer } from "../docker-server.ts";
+import type { DockerServer } from "../server/docker-server.ts";
 import { type FaultEntry, hits, type Mechanism } from "./effect.ts";
 
 const limits = new WeakMap<DockerServer, number>();

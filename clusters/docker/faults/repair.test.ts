@@ -3,7 +3,7 @@ import type { AutomaticRepair } from "../../../model/index.ts";
 import type { Fault } from "../../../model/fault.ts";
 import { logFile, snapshotFile } from "../../protocol/disk/testing/index.ts";
 import { small } from "../../testing/disk-contents.ts";
-import type { DockerServer } from "../docker-server.ts";
+import type { DockerServer } from "../server/docker-server.ts";
 import type { DockerEnsemble } from "./effect.ts";
 import { repairIfStartRefused, restartAndRepair, rollingRestarts } from "./repair.ts";
 

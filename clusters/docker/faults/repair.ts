@@ -3,7 +3,7 @@ import { type Fault, serversOf, traitsOf } from "../../../model/fault.ts";
 import type { ServerName } from "../../../model/server-names.ts";
 import { OperationError, type Zxid, inWords, knownRefusal } from "../../../model/index.ts";
 import { readSnapshot, zxidOfLog, zxidOfSnapshot, zxidOfUnrenamedSnapshot } from "../../protocol/index.ts";
-import type { DockerServer } from "../docker-server.ts";
+import type { DockerServer } from "../server/docker-server.ts";
 import { type DockerEnsemble, heldDead, isRemoved } from "./effect.ts";
 import { hasForgottenItself, start } from "./lifecycle.ts";
 import { logWrites } from "./log-writes.ts";

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ServerName } from "../../../model/server-names.ts";
-import type { DockerServer } from "../docker-server.ts";
+import type { DockerServer } from "../server/docker-server.ts";
 import { type FaultEntry, heldDead } from "./effect.ts";
 import { rollingRestarts } from "./repair.ts";
 

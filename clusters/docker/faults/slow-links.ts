@@ -1,12 +1,12 @@
 import { OperationError } from "../../../model/index.ts";
 import type { Fault } from "../../../model/fault.ts";
 import type { ServerName } from "../../../model/server-names.ts";
-import type { AddressBook } from "../address-book.ts";
-import { sideHost } from "../containers.ts";
+import type { AddressBook } from "../network/address-book.ts";
+import { sideHost } from "../engine/containers.ts";
 import { toolText } from "../data-files.ts";
-import type { DockerServer } from "../docker-server.ts";
-import { openFilter } from "../packet-filter.ts";
-import { tryOut } from "../try-out.ts";
+import type { DockerServer } from "../server/docker-server.ts";
+import { openFilter } from "../network/packet-filter.ts";
+import { tryOut } from "../engine/try-out.ts";
 import { type FaultEntry, type Mechanism, oneLine, type ProbeEnvironment } from "./effect.ts";
 import { packetFiltering, probeFilter } from "./packets.ts";
 

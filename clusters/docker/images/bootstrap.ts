@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { OperationError } from "../../../model/index.ts";
 import { hasTool, lastErrors, type ProgressListener, runTool } from "../../host-tools/tool.ts";
-import { type Engine, engineFailure, streamingEngine } from "../engine.ts";
+import { type Engine, engineFailure, streamingEngine } from "../engine/engine.ts";
 import { ensureImage, followEvents } from "./build-image.ts";
 import { firstLocal } from "./local-images.ts";
 import { pullImage } from "./pull.ts";

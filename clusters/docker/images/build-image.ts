@@ -4,8 +4,8 @@ import { Readable } from "node:stream";
 import { pack, type Pack } from "tar-stream";
 import { OperationError } from "../../../model/index.ts";
 import { type ProgressListener, lastErrors } from "../../host-tools/tool.ts";
-import { type Engine, engineFailure, streamingEngine } from "../engine.ts";
-import { makeScratch, removeScratch, whileLocked } from "../scratch.ts";
+import { type Engine, engineFailure, streamingEngine } from "../engine/engine.ts";
+import { makeScratch, removeScratch, whileLocked } from "../engine/scratch.ts";
 import { findImage } from "./local-images.ts";
 
 export interface Build {

@@ -3,9 +3,9 @@ import { copyFileSync, mkdirSync, readdirSync, readFileSync, statSync, existsSyn
 import { basename, join } from "node:path";
 import { InputError, messageOf } from "../../../model/errors.ts";
 import type { ProgressListener } from "../../host-tools/tool.ts";
-import { extractTarball } from "../archive.ts";
-import type { Engine } from "../engine.ts";
-import { makeScratch, removeScratch } from "../scratch.ts";
+import { extractTarball } from "../engine/archive.ts";
+import type { Engine } from "../engine/engine.ts";
+import { makeScratch, removeScratch } from "../engine/scratch.ts";
 import { releaseOfJars } from "./class-path.ts";
 import { makeServerImage } from "./server-image.ts";
 

@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { dockerForTests } from "../../testing/index.ts";
-import { connectEngine } from "../engine.ts";
-import { removeContainer } from "../removal.ts";
+import { connectEngine } from "../engine/engine.ts";
+import { removeContainer } from "../engine/removal.ts";
 import { download } from "./download.ts";
 
 const docker = await dockerForTests();

@@ -2,9 +2,9 @@ import { existsSync, readFileSync } from "node:fs";
 import { rootCertificates } from "node:tls";
 import { OperationError } from "../../../model/index.ts";
 import { type ProgressListener, lastErrors } from "../../host-tools/tool.ts";
-import { connectEngine, streamingEngine } from "../engine.ts";
-import { temporaryLabels } from "../owner.ts";
-import { type Trial, tryOut } from "../try-out.ts";
+import { connectEngine, streamingEngine } from "../engine/engine.ts";
+import { temporaryLabels } from "../engine/owner.ts";
+import { type Trial, tryOut } from "../engine/try-out.ts";
 import { proxySettings, reportLastLine } from "./build-image.ts";
 import { dockerfileStageImage } from "./tools-image.ts";
 

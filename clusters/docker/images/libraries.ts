@@ -1,6 +1,6 @@
-import type { Engine } from "../engine.ts";
-import { temporaryLabels } from "../owner.ts";
-import { tryOut } from "../try-out.ts";
+import type { Engine } from "../engine/engine.ts";
+import { temporaryLabels } from "../engine/owner.ts";
+import { tryOut } from "../engine/try-out.ts";
 
 /**
  * Those of these libraries, such as "jetty-server", of which the image has no jar. Nothing says where an

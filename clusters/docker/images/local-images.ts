@@ -1,7 +1,7 @@
-import { filesOf } from "../archive.ts";
-import { type Engine, engineFailure, isMissing } from "../engine.ts";
-import { temporaryLabels } from "../owner.ts";
-import { removeContainer } from "../removal.ts";
+import { filesOf } from "../engine/archive.ts";
+import { type Engine, engineFailure, isMissing } from "../engine/engine.ts";
+import { temporaryLabels } from "../engine/owner.ts";
+import { removeContainer } from "../engine/removal.ts";
 
 /** The id and the labels of an image that the Engine has; undefined if it has none with that name. */
 export async function findImage(

@@ -1,5 +1,5 @@
 import type { ProgressListener } from "../../host-tools/tool.ts";
-import type { Engine } from "../engine.ts";
+import type { Engine } from "../engine/engine.ts";
 import type { DockerClusterOptions } from "../options.ts";
 import { imageOfDistribution } from "./distribution.ts";
 import { librariesMissingIn } from "./libraries.ts";

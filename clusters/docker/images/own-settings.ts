@@ -1,5 +1,5 @@
-import { type Settings, parseSettings } from "../configuration.ts";
-import type { Engine } from "../engine.ts";
+import { type Settings, parseSettings } from "../configuration/configuration.ts";
+import type { Engine } from "../engine/engine.ts";
 import { filesInImage } from "./local-images.ts";
 
 /** What a user's image says about its server. */

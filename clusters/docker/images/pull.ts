@@ -1,6 +1,6 @@
 import { OperationError } from "../../../model/index.ts";
 import type { ProgressListener } from "../../host-tools/tool.ts";
-import { type Engine, reasonOf, streamingEngine } from "../engine.ts";
+import { type Engine, reasonOf, streamingEngine } from "../engine/engine.ts";
 import { followEvents, reportLastLine } from "./build-image.ts";
 import { findImage } from "./local-images.ts";
 

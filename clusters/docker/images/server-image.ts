@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { InputError } from "../../../model/index.ts";
 import type { ProgressListener } from "../../host-tools/tool.ts";
 import { packagePath } from "../data-files.ts";
-import { type Engine, engineFailure, isConflict, isMissing } from "../engine.ts";
+import { type Engine, engineFailure, isConflict, isMissing } from "../engine/engine.ts";
 import { buildImage, ensureImage } from "./build-image.ts";
 import { jarsIn, releaseOfJars, resolveClassPath } from "./class-path.ts";
 import { findImage, firstLocal } from "./local-images.ts";

@@ -3,7 +3,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ProgressListener } from "../../host-tools/tool.ts";
 import type { System } from "../../systems/index.ts";
-import type { Engine } from "../engine.ts";
+import type { Engine } from "../engine/engine.ts";
 import { buildImage, ensureImage } from "./build-image.ts";
 import { download } from "./download.ts";
 import { copyJars } from "./maven.ts";

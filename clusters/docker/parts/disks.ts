@@ -1,6 +1,6 @@
 import type { ServerName } from "../../../model/server-names.ts";
-import { DiskWatch } from "../disk-watch.ts";
-import { Disks } from "../disks.ts";
+import { DiskWatch } from "../server/disk-watch.ts";
+import { Disks } from "../server/disks.ts";
 import type { DockerPart, EnsembleCore, ServerAdditions } from "./part.ts";
 
 /** Disks that can fill up or lose power, if a fault needs them; and the record of what the servers write. */

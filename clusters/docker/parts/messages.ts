@@ -3,7 +3,7 @@ import { type MessageEvent, OperationError } from "../../../model/index.ts";
 import { bundleProgram } from "../../bundle-program.ts";
 import { Interposer, relayPath } from "../../interposer/interposer.ts";
 import type { MessageRule } from "../../interposer/rules.ts";
-import { attachTo } from "../shell.ts";
+import { attachTo } from "../engine/shell.ts";
 import type { DockerPart, EnsembleCore, ServerAdditions } from "./part.ts";
 
 /** The proxy between the servers. It exists only if their messages are recorded, watched or held. */

@@ -1,8 +1,8 @@
 import type { ServerName } from "../../../model/server-names.ts";
-import type { AddressBook } from "../address-book.ts";
-import type { FilesByPath } from "../container-files.ts";
-import type { MemberPlan } from "../containers.ts";
-import type { DockerServer } from "../docker-server.ts";
+import type { AddressBook } from "../network/address-book.ts";
+import type { FilesByPath } from "../engine/container-files.ts";
+import type { MemberPlan } from "../engine/containers.ts";
+import type { DockerServer } from "../server/docker-server.ts";
 import type { EnsembleBuild } from "../ensemble-build.ts";
 import type { Entrance } from "../entrance.ts";
 import type { DockerEnsemble, Preparation } from "../faults/index.ts";

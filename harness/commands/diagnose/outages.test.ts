@@ -40,7 +40,7 @@ test("a server that has had only clients without TLS since its last session is i
   expect(firstSentence()).toMatch(/not an SSL\/TLS record/);
 });
 
-test("a session's request that is too long is a sign of harm", async () => {
+test("a session's request that is too long is an error signature", async () => {
   expect(await main(["diagnose", join(cases, "long-request")])).toBe(2);
   expect(firstSentence()).toMatch(/12 times.*jute\.maxbuffer/);
 });

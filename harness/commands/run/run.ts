@@ -6,7 +6,7 @@ import { runOutputOf } from "../../run/library.ts";
 import { heapBytesMax } from "../../run/memory.ts";
 import { flagOfOption, parseRunSpec } from "../../run/parse-spec.ts";
 import { prepareRun } from "../../run/prepare.ts";
-import { runOrSearch } from "../../run/search.ts";
+import { runOrSearch } from "../../run/systematic/search.ts";
 import { type RunOptions, type RunSpec, kindsOfRun, runsUntilStopped } from "../../run/spec.ts";
 import { pathPrefix } from "../../run/spec-flags.ts";
 import { exitWith, printJson, resultsOption, print } from "../../io/terminal/command-line.ts";

@@ -1,5 +1,6 @@
 import { CommanderError } from "commander";
 import { InputError, OperationError } from "../../../model/errors.ts";
+import { describeBug } from "./bug.ts";
 import { complain, printNote } from "./command-line.ts";
 import { exitCodes } from "./exit-codes.ts";
 
@@ -35,7 +36,6 @@ function report(error: unknown): number {
     complain(error.message, isFull ? "free disk space" : "check that path or address, and its permissions");
     return exitCodes.internal;
   }
-  const stack = error instanceof Error ? (error.stack ?? error.message) : String(error);
-  printNote(`zabcheck: internal error, please report it: ${stack}`);
+  printNote(`zabcheck: ${describeBug(error)}`);
   return exitCodes.internal;
 }

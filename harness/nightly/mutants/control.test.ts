@@ -101,7 +101,7 @@ test("an exception is traced to the mutant whose rule has thrown it", () => {
   expect(threwIn({ directory }, mutants.slice(0, 1))).toEqual([mutants[0]]);
 });
 
-test("an incident of stock servers catches nobody, and the mutant stays at large", async () => {
+test("an incident of stock servers catches nobody, and the mutant survives", async () => {
   const { runs, scores, text } = await night(["x"], ({ id }) =>
     id === "a" ? { incidents: [incident("lost")] } : {},
   );

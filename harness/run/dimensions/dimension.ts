@@ -30,7 +30,7 @@ export interface Dimension {
   readonly notDrawnWith?: readonly string[];
   /** The check for which it exists. A nightly run has not decided the dimension until a job has exercised that. */
   readonly check?: string;
-  /** True if it takes much processor time, or makes a run much longer. A seed draws only a few of these. */
+  /** True if it takes much processor time, or makes a run much longer. A run enables only a few of these. */
   readonly isHeavy?: true;
   /** True if it fits only runs without faults. */
   readonly isQuiet?: true;

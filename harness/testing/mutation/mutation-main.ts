@@ -100,7 +100,7 @@ async function tryTests(): Promise<void> {
   printScore("all", sample, journal);
 }
 
-/** "checkers/histories/recipes" for everything in that folder; "checkers/blame" for blame.ts and its test. */
+/** "checkers/histories/recipes" for everything in that folder; "checkers/verdicts/blame" for blame.ts and its test. */
 function folderOf(file: string): string {
   return file.split(/[/.]/, 3).join("/");
 }

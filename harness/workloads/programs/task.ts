@@ -1,7 +1,7 @@
 import type { Worker } from "../../clients/worker.ts";
 import type { ProgramClient } from "./client.ts";
 
-/** The workloads that have a plan of scenarios (systematic/plans.ts). */
+/** The workloads that have a plan of scenarios (harness/run/systematic/plans.ts). */
 export const plannedWorkloads = ["leader-election", "lock", "membership", "configuration"] as const;
 
 export type PlanName = (typeof plannedWorkloads)[number];

@@ -9,9 +9,10 @@ export const acceptedEpoch: ServerDefect = {
   needs: "two elections that fail",
   method: "Learner.registerWithLeader",
   fixedIn: [],
+  related: "ZOOKEEPER-2307 is about a server whose own two epochs disagree.",
   proposal: "a leader ends its term when a server tells it of a newer epoch",
   reportedAs:
-    "Probably ZOOKEEPER-4040, according to a third party's review of the tracker. We could not read the issue.",
+    "Possibly ZOOKEEPER-4040. That is unconfirmed: the issue's text was not compared with this defect.",
   mechanisms: [{ trigger: "newer-epoch-accepted", symptoms: ["not-serving"] }],
   explorations: [
     {

@@ -8,7 +8,7 @@ export const blockedAcceptor: ServerDefect = {
   needs: "sslQuorum, SASL between the servers, multiAddress, and a leader that listens on 0.0.0.0",
   seenOn: ["3.9.7", "3.10.0"],
   tried:
-    "In six of six runs on 3.9.7, no quorum formed within a minute. A reproduction needs servers that have started.",
+    "On 3.9.7, it keeps the first quorum from forming, and a reproduction needs servers that have started.",
   method: "Learner.connectToLeader",
   since: ["3.6.0"],
   fixedIn: [],

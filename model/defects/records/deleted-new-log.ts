@@ -11,6 +11,8 @@ export const deletedNewLog: ServerDefect = {
   method: "FileTxnLog.FileTxnIterator.goToNextLog",
   since: ["3.9.3"],
   fixedIn: [],
+  related:
+    "The deletion is the fix of ZOOKEEPER-2332. In `unlinked-log`, the same deletion follows a disk error. This one needs none.",
   patch: {
     rules: "deleted-new-log",
     does: "a leader that reads its logs for a follower skips an empty last log, and does not delete it",

@@ -10,6 +10,7 @@ export const emptyLogs: ServerDefect = {
   // Before, one empty log was enough (ZOOKEEPER-2332).
   since: ["3.9.3"],
   fixedIn: [],
+  related: "The fix of ZOOKEEPER-2332 handles one empty log.",
   patch: { rules: "empty-logs", does: "a server deletes all but one of the empty logs at the end" },
   mechanisms: [{ symptoms: ["refuses-empty-log"] }],
   reproductions: [

@@ -11,6 +11,7 @@ export const growingSnapshot: ServerDefect = {
   // In 3.9.0 to 3.9.3 a snapshot holds the lock that a shutdown needs. ZOOKEEPER-4858 removed that.
   since: ["3.4.12", "3.5.4", "3.6.0", "3.7.0", "3.8.0", "3.9.4"],
   fixedIn: [],
+  related: "ZOOKEEPER-1549 has the same effect, with the snapshot that a new leader takes.",
   proposal: "a server waits for its snapshot before it adds the log to its database",
   patch: {
     rules: "growing-snapshot",

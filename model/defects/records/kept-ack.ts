@@ -29,7 +29,7 @@ export const keptAck: ServerDefect = {
   ],
   reproductions: [
     {
-      affected: ["3.9.6"],
+      affected: ["3.10.0", "3.9.6"],
       shows: { finds: ["lost-write"] },
       quotes: /Truncating log to get in sync/,
       steps: [

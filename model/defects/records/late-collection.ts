@@ -11,6 +11,7 @@ export const lateCollection: ServerDefect = {
   method: "ContainerManager.checkContainers",
   since: ["3.5.3"],
   fixedIn: [],
+  related: "A container that a client has deleted and created again can be hit in the same way.",
   mechanisms: [selfEvident("late-collection")],
   reproductions: [
     {

@@ -11,7 +11,7 @@ export const leaderZxid: ServerDefect = {
   fixedIn: [],
   proposal: "followers take over the start of the epoch with UPTODATE",
   reportedAs:
-    "Probably ZOOKEEPER-3822, according to a third party's review of the tracker. We could not read the issue.",
+    "Possibly ZOOKEEPER-3822. That is unconfirmed: the issue's text was not compared with this defect.",
   explorations: [
     {
       release: "3.9.5",

@@ -11,6 +11,7 @@ export const lostChild: ServerDefect = {
   method: "DataTree.createNode",
   since: ["3.8.5", "3.9.4"],
   fixedIn: [],
+  related: "It came with the fix of ZOOKEEPER-4846. Before that, the parent's own list of children decided.",
   patch: { rules: "lost-child", does: "a replay creates a znode again if its parent does not list it" },
   mechanisms: [
     {
@@ -20,7 +21,7 @@ export const lostChild: ServerDefect = {
   ],
   reproductions: [
     {
-      affected: ["3.9.6", "3.8.7"],
+      affected: ["3.10.0", "3.9.6", "3.8.7"],
       unaffected: ["3.9.3"],
       shows: [{ finds: ["restore-differs"] }, { causes: "violation" }],
       impact: "replicas diverge",

@@ -8,6 +8,7 @@ export const observerSync: ServerDefect = {
   harmless: "stale reads are legal, and the observer refuses clients that have seen more",
   method: "Learner.syncWithLeader",
   fixedIn: [],
+  related: "ZOOKEEPER-3023 is the same defect for followers, and is fixed.",
   proposal: "the fix of ZOOKEEPER-3023 for observers, too",
   explorations: [
     {

@@ -9,6 +9,7 @@ export const paddedLog: ServerDefect = {
   method: "FileTxnLog.append",
   since: ["3.9.0"],
   fixedIn: [],
+  related: "ZOOKEEPER-2249 had the same effect. By the sources, the position comes from ZOOKEEPER-4714.",
   patch: { rules: "padded-log", does: "a server does not pad a log that is long enough" },
   mechanisms: [{ trigger: "record-padded", symptoms: ["damaged-log", "records-behind-end", "hole-in-log"] }],
   reproductions: [

@@ -10,6 +10,7 @@ export const skippedAnswer: ServerDefect = {
   method: "FinalRequestProcessor.processRequest",
   seenOn: ["3.8.0"],
   fixedIn: [],
+  related: "ZOOKEEPER-710 introduced the closing of the connection.",
   mechanisms: [{ trigger: "session-moved", symptoms: ["skipped-response"] }],
   reproductions: [
     {

@@ -9,6 +9,7 @@ export const staleChildren: ServerDefect = {
   needs: "a delete right behind the end of a session",
   method: "PrepRequestProcessor.pRequest2Txn",
   fixedIn: [],
+  related: "The same method kept the old ACL in the outstanding change of a setACL, until 3.9.7.",
   patch: {
     rules: "stale-children",
     does: "a leader stops counting ephemeral children when it prepares the end of their session",

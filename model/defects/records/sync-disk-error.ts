@@ -12,6 +12,8 @@ export const syncDiskError: ServerDefect = {
   // Since the fixes of ZOOKEEPER-4394 and 4785 it applies the transactions before it acknowledges the leader.
   since: ["3.9.3"],
   fixedIn: [],
+  related:
+    "ZOOKEEPER-4882 is about an error of the disk while a server serves. ZOOKEEPER-5094 is about an unfinished TRUNC.",
   proposal:
     "after an error in syncWithLeader the database is read from the disk again, and the log is opened again",
   patch: logErrorPatch,

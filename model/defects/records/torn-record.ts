@@ -11,6 +11,8 @@ export const tornRecord: ServerDefect = {
   seenOn: ["3.4.14", "3.5.10", "3.8.6", "3.9.3", "3.9.5"],
   method: "FileTxnLog.append",
   fixedIn: [],
+  related:
+    "ZOOKEEPER-4882 is about the hole that a failed write leaves. ZOOKEEPER-3701 is about a full disk during a truncation.",
   proposal: "the server begins another log file after an error",
   patch: logErrorPatch,
   mechanisms: [

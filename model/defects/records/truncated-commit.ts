@@ -8,6 +8,7 @@ export const truncatedCommit: ServerDefect = {
   needs: "a leader that is slow to apply a write, a follower that reconnects, and the leader's death",
   method: "LearnerHandler.syncFollower",
   fixedIn: [],
+  related: "In kept-ack, the leader commits the write after the same TRUNC.",
   proposal:
     "a leader synchronizes a follower only after it has applied all that this follower has logged in its epoch",
   proposalTried:

@@ -9,6 +9,8 @@ export const truncatedSnapshot: ServerDefect = {
   needs: "a crash between a SNAP and the new epoch, and a next leader that lacks the end of that snapshot",
   method: "FileTxnLog.truncate",
   fixedIn: [],
+  related:
+    "ZOOKEEPER-1549 is about a follower that can truncate its log, and keeps the transactions in its snapshot. Since ZOOKEEPER-3701, a failed truncation ends the process.",
   proposal: "a follower that cannot truncate its log deletes that snapshot, and joins again",
   mechanisms: [{ trigger: "trunc-into-snap", symptoms: ["cannot-truncate"] }],
   explorations: [

@@ -24,7 +24,7 @@ export const truncation: ServerDefect = {
   ],
   reproductions: [
     {
-      affected: ["3.9.6"],
+      affected: ["3.10.0", "3.9.6"],
       shows: { finds: ["uncommitted-kept"], counter: 1 },
       quotes: /Truncating log to get in sync with the leader 0x300000000/,
       steps: [

@@ -11,6 +11,8 @@ export const unlinkedLog: ServerDefect = {
   method: "FileTxnLog.FileTxnIterator.goToNextLog",
   since: ["3.9.3"],
   fixedIn: [],
+  related:
+    "The deletion is the fix of ZOOKEEPER-2332. ZOOKEEPER-4882 is about the write that failed, and this is about those after it.",
   patch: logErrorPatch,
   mechanisms: [{ trigger: "open-log-deleted", symptoms: lostTransactions }],
   reproductions: [

@@ -8,8 +8,8 @@ export const unsyncedEpoch: ServerDefect = {
   needs: "a failed election, and a power cut within seconds after the next one",
   method: "AtomicFileOutputStream.close",
   fixedIn: [],
-  reportedAs:
-    "ZOOKEEPER-2562, whose title asks for this sync of the directory. We could not read the rest of the issue.",
+  related: "ZOOKEEPER-2003 is about the same omission for the directory of the transaction log.",
+  reportedAs: "ZOOKEEPER-2562, whose title asks for this sync of the directory. Only the title was compared.",
   patch: { rules: "unsynced-epoch", does: "a server syncs the directory after it has renamed a file" },
   mechanisms: [
     {

@@ -10,6 +10,8 @@ export const unsyncedRestore: ServerDefect = {
   needs: "a crash or a disk error before an fsync, and a power cut soon after the restart",
   method: "FileTxnSnapLog.restore",
   fixedIn: [],
+  related:
+    "`unsynced-restore-snapshot` shows the same with a snapshot that is ahead of the log. ZOOKEEPER-2310 is about other snapshots that are not synced.",
   patch: { rules: "unsynced-restore", does: "a server syncs the snapshot and the logs that it loads" },
   mechanisms: [{ symptoms: lostTransactions }],
   reproductions: [

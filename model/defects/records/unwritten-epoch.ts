@@ -9,9 +9,10 @@ export const unwrittenEpoch: ServerDefect = {
   needs: "a disk error during an election of three servers, and another election",
   method: "Leader.getEpochToPropose",
   fixedIn: [],
+  related: "ZOOKEEPER-2307 fixed the order of memory and disk inside `setAcceptedEpoch`.",
   proposal: "the leader writes the epoch before it sets waitingForNewEpoch to false",
   reportedAs:
-    "Probably ZOOKEEPER-4781, according to a third party's review of the tracker. We could not read the issue.",
+    "Possibly ZOOKEEPER-4781. That is unconfirmed: the issue's text was not compared with this defect.",
   patch: { rules: "unwritten-epoch", does: "a leader announces its epoch only after it has written it" },
   mechanisms: [
     {

@@ -13,6 +13,7 @@ export const upgradeAfterClose: ServerDefect = {
   method: "LeaderSessionTracker.removeSession",
   since: ["3.5.0"],
   fixedIn: [],
+  related: "ZOOKEEPER-3471 fixed the opposite order.",
   reproductions: [
     {
       affected: ["3.9.6"],

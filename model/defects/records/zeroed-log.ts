@@ -9,6 +9,7 @@ export const zeroedLog: ServerDefect = {
   needs: "a full disk when a new log begins, and a restart",
   method: "FileTxnLog.append",
   fixedIn: [],
+  related: "The fix of ZOOKEEPER-2332 deletes the last log only if it is empty.",
   patch: logErrorPatch,
   mechanisms: [{ trigger: "disk-error-in-new-log", symptoms: ["refuses-zeroed-log"] }],
   logPatterns: [

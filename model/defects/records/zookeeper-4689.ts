@@ -10,6 +10,8 @@ export const zookeeper4689: ServerDefect = {
   needs: "a znode whose ACL is replaced by a new one during a snapshot, and a restart or a SNAP",
   method: "ReferenceCountedACLCache.addUsage",
   fixedIn: [],
+  related:
+    "ZOOKEEPER-3306 and ZOOKEEPER-4846 restore the ACL when the znode's create is replayed. Pull request 2425 proposes a fix for the rest.",
   patch: {
     rules: "4689",
     does: "a server keeps the ids of missing ACLs free, and replays a transaction without them",

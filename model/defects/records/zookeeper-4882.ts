@@ -47,7 +47,7 @@ export const zookeeper4882: ServerDefect = {
   ],
   reproductions: [
     {
-      affected: ["3.9.6"],
+      affected: ["3.10.0", "3.9.6"],
       shows: lostByQuorum,
       quotes: /Severe unrecoverable error, from thread : SyncThread/,
       steps: [

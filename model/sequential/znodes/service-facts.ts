@@ -12,7 +12,7 @@ import { serversProcess } from "./server-facts.ts";
  *   down        {server}: its process ends
  *   listens     {server}: its new process has loaded its data, and answers `srvr`
  *   refuses     {server}: a client that wants to write got no session from it
- *   processor   what a process got from the machine since the last such event
+ *   processor   a process's CPU time and scheduling delay since the last such event
  *   alone       from now on, the servers have only one client
  */
 

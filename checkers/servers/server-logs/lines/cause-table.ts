@@ -30,7 +30,7 @@ const nullPointer = "java.lang.NullPointerException";
 const inputOutput = "java.io.IOException: ~";
 
 /**
- * Collected from runs of 3.4.14, 3.6.4, 3.8.4, 3.8.6, 3.9.3 and 3.9.5, without faults and with each kind of
+ * It has what stock servers from 3.4.14 on log, without faults and with each kind of
  * fault. What begins with a package is an exception, as `textOfException` writes it.
  */
 const rows: readonly (readonly [Cause, ...Pattern[]])[] = [

@@ -189,7 +189,7 @@ export const serverTolerances: Record<ServerTolerance, ToleranceRow> = {
     reason:
       "In production, clients, probes and scanners cause errors that no list can name. `diagnose` shows them.",
     bound:
-      "Only outside of runs. The line matches no known sign of harm, is no java.lang.Error, and its server serves. At most 9 equal ones in a row, each within an hour of the next, unless they ended before its last start or its last hour.",
+      "Only outside of runs. The line matches no known error signature, is no java.lang.Error, and its server serves. At most 9 equal ones in a row, each within an hour of the next, unless they ended before its last start or its last hour.",
     tests: [diagnosis, "9 unlisted errors in a row", "10 unlisted errors in a row"],
     inPieces: [diagnosis, "10 unlisted errors, one each hour"],
   },

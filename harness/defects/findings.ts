@@ -1,0 +1,9 @@
+import { existsSync, readFileSync } from "node:fs";
+import { packagePath } from "../../clusters/index.ts";
+import { type DefectFinding, parseFinding } from "../../results/index.ts";
+
+/** The prose of a defect's page in docs/findings; undefined if it has no page. */
+export function findingOf(id: string): DefectFinding | undefined {
+  const path = packagePath(`docs/findings/${id}.md`);
+  return existsSync(path) ? parseFinding(readFileSync(path, "utf8")) : undefined;
+}
