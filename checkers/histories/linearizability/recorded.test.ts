@@ -9,7 +9,7 @@ import { linearizable } from "./linearizable.ts";
  * The folder has files of other projects. From Porcupine's test data: `porcupine-etcd/etcd_000.log` to
  * `etcd_059.log`, and `porcupine-kv/*.txt`. From Knossos's data: `knossos/cas-register` and `knossos/mutex`.
  */
-const folder = process.env["ZABCHECK_HISTORIES"] ?? join(import.meta.dirname, "../../../../shared/histories");
+const folder = process.env["ZABCHECK_HISTORIES"] ?? "none";
 const why = "set ZABCHECK_HISTORIES to the folder of recorded histories with known verdicts";
 const inFolder = (...parts: readonly string[]): string => join(folder, ...parts);
 

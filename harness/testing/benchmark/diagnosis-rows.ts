@@ -42,7 +42,7 @@ function logFolders(
   return [1, 2, 3].map((id) => {
     mkdirSync(`zk${id}`);
     for (const number of upTo(files))
-      fileInPieces(`zk${id}/zookeeper-${number}.log`, (write) => {
+      fileInPieces(`zk${id}/zookeeper.log.${files - number}`, (write) => {
         for (let at = number * entriesPerFile; at < (number + 1) * entriesPerFile; at++) {
           const time = new Date(1.8e12 + stepMs * at).toISOString().replace(/T(.*)\.(.*)Z/, " $1,$2");
           write(`${time} [myid:${id}] - ${message(at, random)}\n`);
