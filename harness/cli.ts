@@ -2,6 +2,7 @@
 import { existsSync } from "node:fs";
 import { printable } from "../model/printable.ts";
 import { describeBug } from "./io/terminal/bug.ts";
+import { isBundled } from "./io/terminal/bundled.ts";
 import { exitCodes } from "./io/terminal/exit-codes.ts";
 import { endWithWaitingParent } from "./io/terminal/interruption.ts";
 
@@ -38,13 +39,9 @@ process.once("beforeExit", () => {
   if (!hasEnded) process.exitCode = exitCodes.internal;
 });
 const argv = process.argv.slice(2);
-// The bundle starts faster. But a user's module must share our modules, and models quote their own source
-// lines.
 const bundle = new URL("../bundle/main.js", import.meta.url);
-const onlyReads =
-  ["check", "diagnose"].includes(argv[0] ?? "") && !argv.some((word) => word.startsWith("--workload"));
 // A static import would run before the handlers above exist, so an error while loading would exit with 1.
-const { main }: typeof import("./main.ts") = await (onlyReads && existsSync(bundle)
+const { main }: typeof import("./main.ts") = await (isBundled(argv) && existsSync(bundle)
   ? import(bundle.href)
   : import("./main.ts"));
 process.exitCode = await main(argv);

@@ -84,7 +84,8 @@ export function parseRelease(
 
 /** "3.9" for "3.9.5". */
 export function releaseLine(release: string): string {
-  return parseRelease(release)?.slice(0, 2).join(".") ?? release;
+  const numbers = parseRelease(release);
+  return numbers === undefined ? release : `${numbers[0]}.${numbers[1]}`;
 }
 
 /**

@@ -52,9 +52,11 @@ export function hasDefect(release: string, defect: ServerDefect): boolean {
  * all have.
  */
 export function likeliestFirst(candidates: readonly ServerDefect[]): readonly ServerDefect[] {
-  const affectedReleaseCount = (defect: ServerDefect): number =>
-    releases.filter((release) => hasDefect(release, defect)).length;
-  return candidates.toSorted((one, other) => affectedReleaseCount(one) - affectedReleaseCount(other));
+  const counted = candidates.map((defect) => ({
+    defect,
+    count: releases.filter((release) => hasDefect(release, defect)).length,
+  }));
+  return counted.sort((one, other) => one.count - other.count).map(({ defect }) => defect);
 }
 
 export function asIssue({ id, summary, fixedIn }: ServerDefect): KnownIssue {
