@@ -1,7 +1,7 @@
 import { withAddedPresentation } from "./added-presentation.ts";
 import { nameOf, type Client, type Identity, type IdentitySet, type Server } from "./identity.ts";
 import { ModelError } from "./model-error.ts";
-import type { Action, Fairness, Model, Now, Parameters } from "./model.ts";
+import type { Action, Fairness, Model, Now, Parameters, Variant } from "./model.ts";
 import { disabled } from "./returned.ts";
 import type { Value } from "./value.ts";
 import { vocabulary, type Vocabulary } from "./vocabulary.ts";
@@ -37,8 +37,8 @@ export interface AddingTo<State> extends Vocabulary<State> {
   readonly parameters: Parameters;
 }
 
-/** The part of a variant that adds variables, steps and properties to any model (docs/variants.md). */
-export interface Adding<Base, Added = object> {
+/** A variant that adds variables, steps and properties to any model (docs/variants.md). */
+export interface Adding<Base, Added = object> extends Variant {
   readonly adds?: (model: AddingTo<Base & Added>) => Additions<Base, Added>;
 }
 

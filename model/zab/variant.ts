@@ -4,7 +4,6 @@ import {
   type Adding,
   type HistoryGuarantee,
   type Server,
-  type Variant,
   type VariantShape,
 } from "../specification/index.ts";
 import type { ReadRule } from "./clients.ts";
@@ -24,7 +23,7 @@ import { steps, type Protocol, type StepName, type StepParameters, type Steps } 
  *   rules: { isMoreRecent: (one, other) => one.log.length > other.log.length },
  * } satisfies ZabVariant;
  */
-export interface ZabVariant<Added = object> extends Variant, Adding<Zab, Added> {
+export interface ZabVariant<Added = object> extends Adding<Zab, Added> {
   /** Replaces some of the five decisions in protocol/rules.ts. `quorum` gets the number of servers. */
   readonly rules?: Partial<Pick<Rules, "newEpoch" | "isStale" | "isPromise" | "isMoreRecent">> & {
     readonly quorum?: (servers: number) => number;
