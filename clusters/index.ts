@@ -8,6 +8,7 @@ export * from "./docker/index.ts";
 export * from "./embedded/index.ts";
 export * from "./failpoints.ts";
 export * from "./interposer/index.ts";
+export { livenessOf, type Owner, ownerSchema, thisOwner } from "./process-owner.ts";
 export * from "./protocol/index.ts";
 export * from "./serving/index.ts";
 export { clientCommand, type System, systems } from "./systems/index.ts";

@@ -9,7 +9,6 @@ export type { RandomSetup } from "./options.ts";
 export { buildHasZooCfg, librariesMissingInBuild, releasesOf } from "./images/of-ensemble.ts";
 export { imageOfRelease, makeServerImage } from "./images/server-image.ts";
 export { imageOfSystem } from "./images/system-image.ts";
-export { livenessOf, type Owner, ownerSchema, thisOwner } from "./owner.ts";
 export { copyJars } from "./images/maven.ts";
 export { lastErrors, type ProgressListener, runTool } from "../host-tools/tool.ts";
 export {

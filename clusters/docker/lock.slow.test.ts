@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { tryLock } from "./lock.ts";
-import { thisOwner } from "./owner.ts";
+import { thisOwner } from "../process-owner.ts";
 
 function lockWith(owner?: string): string {
   const path = join(mkdtempSync(join(tmpdir(), "zabcheck-lock-")), "lock");

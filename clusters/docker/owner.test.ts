@@ -1,7 +1,8 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { expect, test } from "vitest";
-import { labelsOf, livenessOf, ownerOf, thisOwner } from "./owner.ts";
+import { livenessOf, thisOwner } from "../process-owner.ts";
+import { labelsOf, ownerOf } from "./owner.ts";
 
 test("recognises this process by its labels", () => {
   expect(livenessOf(thisOwner())).toBe("alive");

@@ -13,7 +13,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { OperationError } from "../../model/index.ts";
 import { ownerFile, readOwner, tryLock } from "./lock.ts";
-import { livenessOf, type Liveness, thisOwner } from "./owner.ts";
+import { livenessOf, type Liveness, thisOwner } from "../process-owner.ts";
 
 /**
  * Folders that are needed only while a process runs: a run's journal, or an incomplete image. Each names its

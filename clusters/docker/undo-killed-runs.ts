@@ -3,7 +3,8 @@ import { openSteps, type UndoEntry } from "./undo-journal.ts";
 import { processorLimit } from "./docker-server.ts";
 import { findPacketFilter, openFilter, tableOf } from "./packet-filter.ts";
 import { Shell } from "./shell.ts";
-import { type Owner, livenessOf, ownerOf, runLabel, thisOwner } from "./owner.ts";
+import { type Owner, livenessOf, thisOwner } from "../process-owner.ts";
+import { ownerOf, runLabel } from "./owner.ts";
 import { removeContainer, removeNetwork, removeVolume } from "./removal.ts";
 import { listScratch, removeScratch } from "./scratch.ts";
 
