@@ -23,6 +23,7 @@ export function eventName({ index, line }: EventPlace): string {
 
 /** Like `eventName`, for the events of an operation: "events 3-5", or "lines 4-6". */
 export function eventNames(invocation: EventPlace, completion: EventPlace | undefined): string {
-  const numbers = [invocation, completion].flatMap((event) => event?.line ?? event?.index ?? []);
+  if (completion === undefined) return eventName(invocation);
+  const numbers = [invocation, completion].map(({ line, index }) => line ?? index);
   return `${invocation.line === undefined ? "events" : "lines"} ${numbers.join("-")}`;
 }

@@ -3,7 +3,7 @@ import { expect, test, vi } from "vitest";
 import { HistoryBuilder, casRegister, counter, fifoQueue } from "../../../model/index.ts";
 import { linearizable } from "./linearizable.ts";
 import { minimise } from "./minimise.ts";
-import { operationsOf, type TimedOperation } from "./operations.ts";
+import { isAnswered, operationsOf, type TimedOperation } from "./operations.ts";
 import { upTo, Oracle } from "./oracle.ts";
 import { calls, read } from "./testing/calls.ts";
 import { familyOf } from "./testing/families.ts";
@@ -40,6 +40,8 @@ for (const [family, size, algorithm, expected] of table) {
         minimal.toSorted((a, b) => a.call - b.call),
       );
       assert.ok(minimal.includes(earliest) && fails(minimal));
+      assert.ok(!explanation.unanswered.some((each) => isAnswered(each) || minimal.includes(each)));
+      assert.ok(fails([...minimal, ...explanation.unanswered].sort((a, b) => a.call - b.call)));
       for (const part of ["minimal", "from", "concurrent"] as const)
         figures[part] += explanation[part].length;
       for (const { order } of explanation.longest) figures.longest += order.length;
@@ -63,6 +65,15 @@ test.each(["auto", "search"] as const)("without time, %s still names a stale rea
     confirmed: "impossible",
     minimal: [{ argument: 1 }, { argument: 2 }, { process: 2 }],
   });
+});
+
+test("an explanation has the unanswered operations that decide it, and no others", () => {
+  const history = new HistoryBuilder().invoke(1, "write", 4).invoke(2, "write", 2).invoke(3, "write", 7);
+  history.invoke(0, "read").ok(0, 2).invoke(0, "read").ok(0, 4).invoke(0, "read").ok(0, 2);
+  const { objects, violation, findings } = linearizable(history.events, casRegister());
+  expect(objects[0]!.explanation!.unanswered.map(({ argument }) => argument)).toEqual([4, 2]);
+  expect(violation!.events.map(({ index }) => index)).toEqual([0, 1, 3, 4, 5, 6, 7, 8]);
+  expect(findings[0]!.events).toEqual([3, 4, 5, 6, 7, 8]);
 });
 
 const wrongCount = calls(["add", 1, 1], read(5), read(1)).events;

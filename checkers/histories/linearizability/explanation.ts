@@ -1,9 +1,9 @@
 import type { SequentialSpecification } from "../../../model/index.ts";
 import { maxBy } from "../../support/collections.ts";
 import type { DetailsOf, NamedCall } from "../../verdicts/sentences/index.ts";
-import { type MinimalFailure, minimise } from "./minimise.ts";
+import { type MinimalFailure, decidingUnanswered, minimise } from "./minimise.ts";
 import type { ObjectCheck, ViolatedFinding } from "./object-check.ts";
-import { isAnswered, type TimedOperation } from "./operations.ts";
+import { isAnswered, rankBeforeAll, type TimedOperation } from "./operations.ts";
 import { Oracle, startingAt, upTo } from "./oracle.ts";
 import { findStaleRead } from "./specialised/index.ts";
 import { confirmImpossible } from "./verify.ts";
@@ -29,6 +29,8 @@ export interface Explanation {
    * time ran out before any were found, this has only `earliest`.
    */
   readonly minimal: readonly TimedOperation[];
+  /** Operations without a response that explain the rest of `minimal`, and so cannot explain `earliest` too. */
+  readonly unanswered: readonly TimedOperation[];
   /**
    * States, in words: the initial one, and those reachable by the operations that completed before `minimal`
    * begins.
@@ -106,6 +108,12 @@ function explainWith<State>(
 
   const states = from.map((state) => describeState(state, specification));
   const longestOrders = oracle.isOutOfTime ? [] : oracle.longest(prefix, earliest).map(operationsAt);
+  const open = new Set([...prefix.keys()].filter((index) => !isAnswered(operations[index]!)));
+  const unanswered = operationsAt(
+    failure === undefined || timedOut !== undefined
+      ? []
+      : decidingUnanswered(prefix, earliest, failure, open, oracle),
+  );
   const otherOperations = minimal.filter((other) => other !== unexplainedOperation);
   const overlaps = (other: TimedOperation): boolean =>
     other.call < unexplainedOperation.return && other.return > unexplainedOperation.call;
@@ -115,6 +123,9 @@ function explainWith<State>(
       earliest: referToCall(unexplainedOperation, specification),
       others: otherOperations.map((other) => referToCall(other, specification)),
       states,
+      ...(unanswered.length > 0 && {
+        unanswered: unanswered.map((each) => referToCall(each, specification)),
+      }),
       ...(timedOut === undefined ? {} : { timedOut }),
     },
     earliest: unexplainedOperation,
@@ -122,6 +133,7 @@ function explainWith<State>(
     concurrent: operations.filter((other) => other !== unexplainedOperation && overlaps(other)),
     longest: longestOrders.map((order) => linearizationOf(order, specification)),
     minimal,
+    unanswered,
     from: states,
     isMinimal,
     confirmed,
@@ -132,7 +144,7 @@ interface Cause<State> {
   readonly earliest: number;
   readonly isEarliest: boolean;
   /** Present only if its operations were shown to fail. */
-  readonly failure: Omit<MinimalFailure<State>, "cut"> | undefined;
+  readonly failure: MinimalFailure<State> | undefined;
   /** Present if some of the operations may be innocent. */
   readonly timedOut?: "locating" | "reducing";
 }
@@ -150,7 +162,12 @@ function findCause<State>(
   const { earliest, isEarliest } = findEarliestFailure(operations, suspect, oracle);
 
   if (stale !== undefined && earliest === staleRead) {
-    const failure = { kept: stale, isMinimal: true, from: [oracle.specification.initial] };
+    const failure = {
+      kept: stale,
+      isMinimal: true,
+      from: [oracle.specification.initial],
+      cut: rankBeforeAll,
+    };
     return { earliest, isEarliest, failure };
   }
 

@@ -57,6 +57,36 @@ export function minimise<State>(
   );
 }
 
+/**
+ * The unanswered operations that decide a failure: a minimal set that explains the kept operations other than
+ * `earliest`. Without them, a reader would take one of those for the first impossible response. `unanswered`
+ * are the candidates. The result is empty if none is needed, or if the oracle gives up.
+ */
+export function decidingUnanswered<State>(
+  operations: readonly TimedOperation[],
+  earliest: number,
+  { kept, from, cut }: MinimalFailure<State>,
+  unanswered: ReadonlySet<number>,
+  oracle: Oracle<State>,
+): readonly number[] {
+  const candidates = [...unanswered].filter((index) => !kept.includes(index));
+  if (candidates.length === 0 || kept.length === 1) return [];
+  const others = kept.filter((index) => index !== earliest);
+  const answered = [...operations.keys()].filter(
+    (index) => index !== earliest && !unanswered.has(index) && operations[index]!.return > cut,
+  );
+  const explains: Trial = (chosen) => {
+    const indexes = [...new Set([...answered, ...others, ...chosen])].sort((a, b) => a - b);
+    const trial = indexes.map((index) => operations[index]!);
+    const keptPositions = others.map((index) => indexes.indexOf(index));
+    const fails = oracle.failsFromAll(relaxAllExcept(trial, keptPositions, oracle), from);
+    return fails === undefined ? undefined : !fails;
+  };
+  if (explains(candidates) !== true) return [];
+  const needed = quickXplain(candidates, explains);
+  return needed.isMinimal ? needed.kept : [];
+}
+
 /** Minimises without a cut: it finds some operations that suffice for the failure, and reduces those. */
 function minimiseWhole<State>(
   operations: readonly TimedOperation[],

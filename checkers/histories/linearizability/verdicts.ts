@@ -273,7 +273,9 @@ function findingOf(explanation: Explanation): Finding {
 function violationOf(explanation: Explanation): Violation {
   const { details, earliest } = explanation;
   const summary = describeFinding({ kind: "not-linearizable", details });
-  const events = accusedEvents(explanation);
+  // They are accused of nothing, so the finding does not have them.
+  const unanswered = explanation.unanswered.map(({ invocation }) => invocation);
+  const events = [...accusedEvents(explanation), ...unanswered].sort((a, b) => a.index - b.index);
   if (details.timedOut === "locating") return { summary, events };
   return { summary, events, earliest: earliest.completion ?? earliest.invocation };
 }

@@ -1,5 +1,5 @@
 import type { Json } from "../../../model/index.ts";
-import { plural } from "../../../model/plural.ts";
+import { inWords, plural } from "../../../model/plural.ts";
 import { type Zxid, formatZxid } from "../../../model/zxid.ts";
 import { type EventPlace, eventName, eventNames } from "../event-names.ts";
 import {
@@ -76,6 +76,8 @@ export interface WriteDetails {
     others: readonly NamedCall[];
     /** The states from which these calls may have started. */
     states: readonly string[];
+    /** Calls without a response that `others` need. Each takes effect at most once. */
+    unanswered?: readonly NamedCall[];
     /** A later event. Until then, unanswered operations could have explained these calls. */
     proof?: EventPlace;
     /** The time ran out while `earliest` was located, or `others` reduced. So they may be innocent. */
@@ -120,13 +122,16 @@ export const writeSentences: Sentences<WriteDetails> = {
 };
 
 function notLinearizable(details: WriteDetails["not-linearizable"]): string {
-  const { earliest, others, states, proof, timedOut } = details;
+  const { earliest, others, states, unanswered = [], proof, timedOut } = details;
   if (timedOut === "locating")
     return "no order explains all responses; the search for the wrong one ran out of time";
   if (timedOut === "reducing")
     return `${nameOfCall(earliest)} can't be explained; the search for what it contradicts ran out of time`;
   return (
     `${nameOfCall(earliest)} can't be explained ${describeOtherCalls(others)}${describeStartStates(states)}` +
+    (unanswered.length === 0
+      ? ""
+      : `, even with the unanswered ${inWords(unanswered.map(nameOfCall))}, which ${unanswered.length === 1 ? "takes" : "each take"} effect at most once`) +
     (proof === undefined ? "" : `; until ${eventName(proof)}, unanswered operations could explain that`)
   );
 }
