@@ -29,3 +29,11 @@ test("a run with a harmful defect is not checked to its end, even without anothe
   const [first] = attribute([verdictOn(hole)], { ...(await evidenceOf(diskError)), isRun: true });
   expect(first).toMatchObject({ name: "checked-to-end", verdict: "unknown" });
 });
+
+test("it advises patches only if the one of this defect is not known to be unfit", async () => {
+  const evidence = { ...(await evidenceOf(diskError)), isRun: true };
+  const detailWith = (unpatchable: readonly string[]): string =>
+    attribute([verdictOn(hole)], { ...evidence, unpatchable })[0]!.detail;
+  expect(detailWith(["ZOOKEEPER-3023"])).toContain("--patches all");
+  expect(detailWith(["ZOOKEEPER-4882"])).not.toContain("--patches");
+});

@@ -47,7 +47,10 @@ export class Cutoff {
     const onsetNs = onsetOf(this.#first);
     const count = findings.filter((finding) => this.hides(finding)).length;
     const when = onsetNs > 0 ? ` at ${(onsetNs / 1e9).toFixed(1)} s` : "";
-    const advice = patch === undefined ? "" : " With --patches all, the servers get a patch for it.";
+    const remedy = this.#facts.unpatchable.includes(id)
+      ? " Its patch does not fit these servers."
+      : " With --patches all, the servers get a patch for it.";
+    const advice = patch === undefined ? "" : remedy;
     return {
       name: "checked-to-end",
       meaning: declared("checked-to-end").meaning,

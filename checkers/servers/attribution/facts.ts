@@ -21,6 +21,8 @@ export interface CauseEvidence {
   readonly release?: string | undefined;
   /** The ids of defects that this build has fixed, whatever its release says. */
   readonly fixed?: readonly string[] | undefined;
+  /** The ids of defects whose patches were asked for, but do not fit this build. */
+  readonly unpatchable?: readonly string[] | undefined;
   /**
    * True for zabcheck's embedded servers. They share no code with ZooKeeper, so nothing resembles its
    * defects.
@@ -37,6 +39,7 @@ export class Facts {
   readonly logs: readonly ReadServerLog[];
   readonly disks: readonly ServerDisk[];
   readonly fixed: readonly string[];
+  readonly unpatchable: readonly string[];
   readonly clock: LogClock;
   readonly #release: string | undefined;
   readonly #repairs: readonly AutomaticRepair[];
@@ -49,6 +52,7 @@ export class Facts {
     this.logs = logs;
     this.disks = disks;
     this.fixed = fixed;
+    this.unpatchable = evidence.unpatchable ?? [];
     this.clock = logClock(events, zeroMs);
     this.#release = release;
     const recorded = this.faults.flatMap(({ repair }) => repair ?? []);

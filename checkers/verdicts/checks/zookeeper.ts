@@ -86,7 +86,8 @@ export const zookeeperChecks = {
     cover: "two sequential znodes with one parent",
   },
   watches: {
-    meaning: "A watch reports every change once, in order, and before its client can read the change.",
+    meaning:
+      "A watch reports every change once, in order, and before its client can read the change. A session gets no other event.",
     source: "guide",
     evidence: "a history with zxids",
     cover: "a watch event",

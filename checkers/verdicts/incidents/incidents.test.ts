@@ -99,7 +99,12 @@ test.for<readonly [string, FindingKind, FindingDetails]>([
     "unknown-error",
     { quote: "java.io.IOException: 0x17 at /data/7 at Leader.lambda$lead$2, Leader.run" },
   ],
-  ["EOFException", "crash-prevents-start", { exception: "java.io.EOFException: log.100000001" }],
+  [
+    "cannot start after a crash in FileTxnLog.commit: EOFException",
+    "crash-prevents-start",
+    { exception: "java.io.EOFException: log.100000001", place: "FileTxnLog.commit before FileChannel.force" },
+  ],
+  ["cannot start from a snapshot: IOException", "restore-failed", { exception: "java.io.IOException: CRC" }],
   [
     'logged "Committing zxid N but next pending"',
     "unknown-error",

@@ -30,6 +30,8 @@ export const commonFields: ReadonlySet<string> = new Set([existence, "data", "ve
 /** The details that can name a subject. Their types are the same in all kinds. */
 interface SubjectDetails {
   readonly exception?: string;
+  /** Where a crash has left the files: "FileTxnLog.commit before FileChannel.force". */
+  readonly place?: string;
   readonly quote?: string;
   readonly invariant?: string;
   /** A refused write whose effect a response shows. */
@@ -49,6 +51,7 @@ interface SubjectDetails {
  *
  *     it has a known cause      the defect             ZOOKEEPER-3023
  *     it has an exception       its class and frame    NullPointerException in Learner.syncWithLeader
+ *     one without a frame       what has failed        cannot start from a snapshot: IOException
  *     it quotes a log           the line's beginning   logged "Committing zxid N but next pending"
  *     it names lost data        what is missing        transactions missing from a log
  *     it names a field          that field             wrong cversion
@@ -61,7 +64,8 @@ export function subjectOf(finding: Finding, check: string): Subject {
   if (kind === "other") return { title: check };
   const details = (finding.details ?? {}) as SubjectDetails;
   const text = details.exception ?? details.quote;
-  if (text !== undefined) return { title: exceptionIn(text) ?? `logged "${beginningOf(text)}"` };
+  if (text !== undefined)
+    return { title: exceptionIn(text, failedStart(kind, details)) ?? `logged "${beginningOf(text)}"` };
   if (details.applied !== undefined) return { title: "refused write took effect", field: existence };
   if (details.invariant !== undefined) return { title: details.invariant };
   if (details.loggers !== undefined) return { title: "transactions missing from a log" };
@@ -182,12 +186,27 @@ function fieldNamed(name: string): string {
   return commonNames[name] ?? name;
 }
 
-/** "EOFException in FileTxnLog.truncate". The message is left out, because it has values. */
-function exceptionIn(text: string): string | undefined {
+/** Undefined for a finding of any other kind. */
+function failedStart(kind: FindingKind, { place }: SubjectDetails): string | undefined {
+  if (kind === "restore-failed") return "cannot start from a snapshot";
+  if (kind !== "crash-prevents-start") return undefined;
+  return `cannot start after a crash${place === undefined ? "" : ` in ${withoutNumbers(place.split(" ")[0]!)}`}`;
+}
+
+/**
+ * "EOFException in FileTxnLog.truncate". The message is left out, because it has values. A class without a
+ * frame says too little, so it follows `failure`.
+ */
+function exceptionIn(text: string, failure: string | undefined): string | undefined {
   const [, name, rest = ""] = /\b(?:[a-z][\w$]*\.)+([\w$]*(?:Exception|Error))\b(.*)/s.exec(text) ?? [];
   const frame = / at ([A-Z][\w$]*\.[\w$<>]+)/.exec(rest)?.[1];
-  // The numbers of lambdas and anonymous classes can change with each build.
-  return frame === undefined ? name : `${name} in ${frame.replaceAll(/\$\d+/g, "")}`;
+  if (frame !== undefined) return `${name} in ${withoutNumbers(frame)}`;
+  return name === undefined || failure === undefined ? name : `${failure}: ${name}`;
+}
+
+/** The numbers of lambdas and anonymous classes can change with each build. */
+function withoutNumbers(method: string): string {
+  return method.replaceAll(/\$\d+/g, "");
 }
 
 const wordsMax = 6;

@@ -199,13 +199,17 @@ export function causeEvidenceIn({
   logsZeroMs,
   repairs,
   spec: { fixed },
-}: RunManifest): Pick<CauseEvidence, "fixed" | "zeroMs" | "repairs" | "isEmbedded" | "release"> {
+}: RunManifest): Pick<
+  CauseEvidence,
+  "fixed" | "unpatchable" | "zeroMs" | "repairs" | "isEmbedded" | "release"
+> {
   return {
     // Other clusters have logs, which name the release of each server.
     release: isShared({ cluster }) ? /\d+\.\d+\.\d+/.exec(cluster.version)?.[0] : undefined,
     zeroMs: logsZeroMs,
     repairs,
     fixed: [...defectIdsIn(String(fixed ?? "")), ...(build?.patches?.loaded ?? [])],
+    unpatchable: build?.patches?.unfit?.map(({ name }) => name),
     isEmbedded: evidenceByCluster[cluster.kind].logs === "embedded",
   };
 }
