@@ -76,6 +76,13 @@ it("an incident is new with another title or on other servers, but not in anothe
   expect(failures({ "lock on 3.10.0": [incident("wrong cversion")] }, before)[0]?.isNew).toBe(true);
 });
 
+it("an incident is not new after it was accepted, or after its entry has expired", () => {
+  const open = { "lock on 3.9.6": [incident("herd")] };
+  const accepted = { "lock on 3.9.6": [incident("OPS-2", { verdict: "known-defect", accepts: "herd" })] };
+  expect(failures(accepted, nightlyRun(open))).toMatchObject([{ title: "OPS-2", isNew: false }]);
+  expect(failures(open, nightlyRun(accepted))).toMatchObject([{ title: "herd", isNew: false }]);
+});
+
 it("an incident is gone only after a search in all its places", () => {
   const before = nightlyRun({ "lock on 3.9.6": [incident("herd")], "api on 3.9.6": [incident("herd")] });
   expect(goneSince(before, [], ...jobsWith({ "lock on 3.9.6": [] }))).toEqual([]);

@@ -81,7 +81,7 @@ function groupOf(
   }));
   const before = earlier
     .flatMap(({ failures }) => failures)
-    .filter((group) => group.verdict === first.failure.verdict)
+    .filter((group) => verdictBeforeTriage(group) === verdictBeforeTriage(first.failure))
     .filter((group) =>
       occurrences.some(({ failure, job }) => isSameFailure(group, { ...failure, key, places: [job.topic] })),
     );
@@ -103,6 +103,10 @@ function groupOf(
       command: result.command,
     })),
   });
+}
+
+function verdictBeforeTriage({ verdict, accepts }: JobFailure): JobFailure["verdict"] {
+  return accepts === undefined ? verdict : "violated";
 }
 
 type KeyedFailure = JobFailure & Pick<FailureGroup, "key" | "places">;

@@ -176,9 +176,11 @@ export function triageAdvice(
       places.some(({ name, where }) => entry.on === where && (entry.in ?? name) === name),
   );
   if (triage === undefined || verdict !== "violated" || entries.length === 0) return undefined;
+  const lines = entries.map((entry) => JSON.stringify(entry)).join(",\n");
   return {
     sentence: `To accept only this for a while, name your issue, and add to ${triage.file}:`,
-    entries: entries.map((entry) => JSON.stringify(entry)).join(",\n"),
+    // It must be valid in a new file, and within the list of an old one.
+    entries: entries.length === 1 ? lines : `[${lines}]`,
   };
 }
 

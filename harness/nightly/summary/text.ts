@@ -95,7 +95,7 @@ function adviceLines(summary: NightlySummary, failure: FailureGroup): readonly s
   const advice = triageAdvice(summary, failure);
   if (advice === undefined) return [];
   // An entry breaks only between its values, so that it can be pasted.
-  const pieces = advice.entries.match(/.{1,86}(?:",|},?$)|.+/gm)!;
+  const pieces = advice.entries.match(/.{1,86}(?:(?<!\\)",|}[,\]]?$)|.+/gm)!;
   return [...marked(noMark, advice.sentence), ...pieces.map((line) => `${indent}  ${line}`)];
 }
 
@@ -178,7 +178,7 @@ function briefLines(summary: NightlySummary): readonly string[] {
   return lines;
 }
 
-/** A later incident leaves its evidence to the page. */
+/** A later incident names fewer suspects, and has no command. */
 function linesOfFailure(failure: FailureGroup, isFirst: boolean): readonly string[] {
   const { verdict, summary, baseline, bisect } = failure;
   const suspects = describeSuspects(failure.suspects);
@@ -186,7 +186,7 @@ function linesOfFailure(failure: FailureGroup, isFirst: boolean): readonly strin
   return [
     ...marked(verdictMarks[verdict], headingOf(failure)),
     ...(seen === undefined ? [] : marked(noMark, seen, { linesMax: 2 })),
-    ...(isFirst || seen === undefined ? marked(noMark, summary, { linesMax: 2 }) : []),
+    ...marked(noMark, summary, { linesMax: 2 }),
     ...(baseline === undefined ? [] : marked(noMark, baseline, { linesMax: 1 })),
     ...(suspects === undefined
       ? []

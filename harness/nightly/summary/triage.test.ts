@@ -2,7 +2,12 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { remarksOn } from "../../../results/nightly/index.ts";
+import {
+  type FailureGroup,
+  type NightlySummary,
+  remarksOn,
+  triageAdvice,
+} from "../../../results/nightly/index.ts";
 import { Triage, type TriageFile, readTriage } from "./triage.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "zabcheck-triage-"));
@@ -25,6 +30,21 @@ test("a patch's path is relative to the file", () => {
 test("a single entry needs no brackets", () => {
   writeFileSync(join(folder, "single.json"), JSON.stringify(entry));
   expect(readTriage(join(folder, "single.json")).accepted).toEqual([entry]);
+});
+
+test("the entries that a summary prints for several places fit a new file, and the list of an old one", () => {
+  const suggested = ["3.9.5", "3.8.6"].map((on) => ({ ...entry, on }));
+  const { entries } = triageAdvice(
+    { triage: { file: "", suggested } } as unknown as NightlySummary,
+    {
+      title: entry.incident,
+      verdict: "violated",
+      places: suggested.map(({ on }) => ({ name: "lock", where: on })),
+    } as unknown as FailureGroup,
+  )!;
+  const pasted = JSON.parse(entries) as object[];
+  expect(read(...pasted).accepted).toEqual(suggested);
+  expect(read(entry, pasted).accepted).toEqual([entry, ...suggested]);
 });
 
 test("an entry whose findings give no title accepts nothing, and the summary says how to rewrite it", () => {

@@ -54,8 +54,8 @@ export function readTriage(given: string | undefined): TriageFile {
   const patches: string[] = [];
   const notes: string[] = [];
   const positions = new Map<AcceptedFailure, number>();
-  // A single entry needs no brackets.
-  const list = [readJsonFile(file, hint)].flat();
+  // A summary prints one entry, or a list of them. Either may be the whole file, or a part of its list.
+  const list = [readJsonFile(file, hint)].flat(2);
   for (const [at, written] of parse(z.array(z.looseObject({})), list, file).entries()) {
     const where = `${file}: entry ${at + 1}`;
     const note = (sentence: string): void => void notes.push(`${where}: ${sentence}.`);

@@ -146,7 +146,7 @@ function FindTheCommit({ failure: { suspects, bisect } }: Pick<FailureProps, "fa
 }
 
 function FailureHead({ failure, listing, isCompared }: FailureProps): ComponentChild {
-  const { verdict, title, since, jobs, isNew } = failure;
+  const { verdict, title, accepts, since, jobs, isNew } = failure;
   const [first] = jobs;
   const faults = [...new Set(jobs.map((job) => job.faults).filter((each) => each !== ""))];
 
@@ -165,14 +165,14 @@ function FailureHead({ failure, listing, isCompared }: FailureProps): ComponentC
         {isNew ? "" : `, since ${since.slice(0, 10)}`}
       </span>
       <span class="links">
-        {first === undefined ? null : <JobLinks job={first} listing={listing} incident={title} />}
+        {first === undefined ? null : <JobLinks job={first} listing={listing} incident={accepts ?? title} />}
       </span>
     </div>
   );
 }
 
 function Commands({
-  failure: { title, jobs },
+  failure: { title, accepts, jobs },
   listing,
 }: Pick<FailureProps, "failure" | "listing">): ComponentChild {
   return (
@@ -181,7 +181,7 @@ function Commands({
         <li key={job.id}>
           <span>
             {job.seed === null ? "" : `seed ${job.seed}`}{" "}
-            <JobLinks job={job} listing={listing} incident={title} />
+            <JobLinks job={job} listing={listing} incident={accepts ?? title} />
           </span>
           <code>
             <Data text={job.command} max={1000} />
