@@ -1,8 +1,9 @@
+import { hash } from "node:crypto";
 import { createReadStream, fstatSync, openSync, closeSync, constants } from "node:fs";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { messageOf } from "../../model/errors.ts";
-import { addresses, type ChangeNotice } from "../page/common/data.ts";
+import { addresses } from "../page/common/data.ts";
 import { readPageFiles, servedDocument, servedPolicy, type PageFiles } from "./page-files.ts";
 import type { StoreReader } from "./store-reader.ts";
 
@@ -12,9 +13,6 @@ export interface PageServer {
   readonly url: string;
   close(): Promise<void>;
 }
-
-/** How often to check the store for changes, for pages that follow it. */
-const comparisonMs = 700;
 
 /**
  * Serves the page and the store on the loopback interface. It serves only requests that name it as their
@@ -42,7 +40,7 @@ export async function servePage(
     async close() {
       await new Promise((resolve) => {
         server.close(resolve);
-        // `close` waits for open connections, and the event streams of `follow` never end by themselves.
+        // `close` waits for open connections, such as that of a long download.
         server.closeAllConnections();
       });
     },
@@ -64,7 +62,6 @@ function portOf(server: Server): number {
  *
  *     /, /app.js, /app.css    the page
  *     /index.json             the list of entries
- *     /changes?id=<id>        server-sent events about changes
  *     /listing/<id>.json      one entry, and the names of its files
  *     /store/<id>/<path>      a file of an entry
  */
@@ -85,7 +82,7 @@ function handleRequest(
   if (request.method !== "GET" && request.method !== "HEAD")
     return sendText(response, 405, "Only GET is allowed.");
 
-  const [path = "", query = ""] = (request.url ?? "").split("?", 2);
+  const [path = ""] = (request.url ?? "").split("?", 1);
   const segments = decodeSegments(path);
   if (segments === undefined) return sendText(response, 400, "Not a valid address.");
   const [first = "", ...rest] = segments;
@@ -100,14 +97,12 @@ function handleRequest(
       case "app.css":
         return send(response, "text/css", page.style);
       case addresses.index:
-        return send(response, "application/json", JSON.stringify(reader.index()));
-      case addresses.changes:
-        return follow(reader, new URLSearchParams(query).getAll("id"), response);
+        return sendJson(response, reader.index());
     }
   }
   if (first === "listing" && name.endsWith(".json")) {
     const listing = reader.listing(name.slice(0, -".json".length));
-    if (listing !== undefined) return send(response, "application/json", JSON.stringify(listing));
+    if (listing !== undefined) return sendJson(response, listing);
   }
   const file = first === "store" ? reader.file(name) : undefined;
   if (file === undefined) return sendText(response, 404, "There is nothing here.");
@@ -132,6 +127,13 @@ function sendText(response: ServerResponse, status: number, text: string): void 
 
 function send(response: ServerResponse, type: string, text: string): void {
   response.writeHead(200, { "content-type": `${type}; charset=utf-8` }).end(text);
+}
+
+/** A page polls the ETag, to learn of changes. */
+function sendJson(response: ServerResponse, value: object): void {
+  const text = JSON.stringify(value);
+  response.setHeader("etag", `"${hash("sha256", text, "base64url")}"`);
+  send(response, "application/json", text);
 }
 
 /**
@@ -172,24 +174,4 @@ function sendFile(path: string, request: IncomingMessage, response: ServerRespon
   stream.on("error", () => response.destroy());
   response.on("close", () => stream.destroy());
   stream.pipe(response);
-}
-
-/** Server-sent events: a line whenever one of these parts of the store has changed. */
-function follow(reader: StoreReader, ids: readonly string[], response: ServerResponse): void {
-  response.writeHead(200, { "content-type": "text/event-stream" });
-  // Tells the browser to reconnect after one second.
-  response.write("retry: 1000\n\n");
-  const stamps = new Map(ids.map((id) => [id, reader.stamp(id)]));
-  const compare = (): void => {
-    const changed: string[] = [];
-    for (const id of ids) {
-      const stamp = reader.stamp(id);
-      if (stamp !== stamps.get(id)) changed.push(id);
-      stamps.set(id, stamp);
-    }
-    if (changed.length > 0)
-      response.write(`data: ${JSON.stringify({ ids: changed } satisfies ChangeNotice)}\n\n`);
-  };
-  const timer = setInterval(compare, comparisonMs);
-  response.on("close", () => clearInterval(timer));
 }

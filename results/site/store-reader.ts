@@ -71,12 +71,6 @@ export class StoreReader {
     return real !== undefined && statSync(real).isFile() ? real : undefined;
   }
 
-  /** A text that changes with the index (for ""), or with an entry's files. */
-  stamp(id: string): string {
-    if (id === "") return JSON.stringify(this.index().entries);
-    return JSON.stringify(this.listing(id) ?? null);
-  }
-
   /** Follows links, and refuses any target outside the store. */
   #resolveInStore(path: string): string | undefined {
     // No part of the path may be "", "." or "..".

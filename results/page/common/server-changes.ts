@@ -1,22 +1,33 @@
-/* Follows the changes that `zabcheck serve` announces. All subscribers share one stream of events. */
-import { addresses, type ChangeNotice } from "./data.ts";
+/*
+ * Follows the changes of what `zabcheck serve` shows. The page polls, because a browser opens at most six
+ * connections to one server for all its tabs together, and a stream of events would hold one for each tab.
+ */
+import { addresses, indexId } from "./data.ts";
+
+const pollMs = 700;
+
+/** The index, or the listing of an entry. */
+interface Followed {
+  readonly subscribers: Set<() => void>;
+  /** The ETag that its subscribers know; undefined before the first response. */
+  version?: string;
+}
 
 /** By the id of an entry, or by `indexId`. */
-const subscribers = new Map<string, Set<() => void>>();
+const followed = new Map<string, Followed>();
 const connectionSubscribers = new Set<(isLost: boolean) => void>();
-
-/** The open stream. Its query names the ids that it reports on. */
-let stream: { readonly query: string; readonly source: EventSource } | undefined;
+let isPolling = false;
+let isLost = false;
 
 /** See `Store.follow`. */
 export function followServer(id: string, changed: () => void): () => void {
-  const callbacks = subscribers.get(id) ?? new Set();
-  subscribers.set(id, callbacks.add(changed));
-  updateStream();
+  const part = followed.get(id) ?? { subscribers: new Set() };
+  followed.set(id, part);
+  part.subscribers.add(changed);
+  if (!isPolling) void pollWhileFollowed();
   return () => {
-    callbacks.delete(changed);
-    if (callbacks.size === 0) subscribers.delete(id);
-    updateStream();
+    part.subscribers.delete(changed);
+    if (part.subscribers.size === 0) followed.delete(id);
   };
 }
 
@@ -26,32 +37,34 @@ export function followConnection(changed: (isLost: boolean) => void): () => void
   return () => void connectionSubscribers.delete(changed);
 }
 
-/** Replaces the stream if the ids with subscribers have changed. */
-function updateStream(): void {
-  const ids = [...subscribers.keys()].toSorted();
-  const query = ids.map((id) => `id=${encodeURIComponent(id)}`).join("&");
-  if (query === stream?.query) return;
-  stream?.source.close();
-  stream = ids.length === 0 ? undefined : { query, source: listen(query, ids) };
+/** Notes which version the page has loaded first, so that a change before the first poll is not missed. */
+export function noteLoaded(id: string, response: Response): void {
+  const part = followed.get(id);
+  if (part !== undefined) part.version ??= versionOf(response);
 }
 
-function listen(query: string, ids: readonly string[]): EventSource {
-  const source = new EventSource(`${addresses.changes}?${query}`);
-  let wasLost = false;
-  const setLost = (isLost: boolean): void => {
-    wasLost = isLost;
-    for (const changed of connectionSubscribers) changed(isLost);
-  };
-  source.addEventListener("message", ({ data }) => notify((JSON.parse(String(data)) as ChangeNotice).ids));
-  source.addEventListener("error", () => setLost(true));
-  source.addEventListener("open", () => {
-    // The browser reconnects after a restart of the server, and everything may have changed by then.
-    if (wasLost) notify(ids);
-    setLost(false);
-  });
-  return source;
+/** A missing entry has no ETag. */
+function versionOf({ headers }: Response): string {
+  return headers.get("etag") ?? "";
 }
 
-function notify(ids: readonly string[]): void {
-  for (const id of ids) for (const changed of subscribers.get(id) ?? []) changed();
+async function pollWhileFollowed(): Promise<void> {
+  isPolling = true;
+  while (followed.size > 0) {
+    await new Promise((resolve) => setTimeout(resolve, pollMs));
+    const polls = await Promise.allSettled([...followed].map(([id, part]) => poll(id, part)));
+    const wasLost = isLost;
+    isLost = polls.some(({ status }) => status === "rejected");
+    if (isLost !== wasLost) for (const changed of connectionSubscribers) changed(isLost);
+  }
+  isPolling = false;
+}
+
+async function poll(id: string, part: Followed): Promise<void> {
+  const address = id === indexId ? addresses.index : addresses.listing(id);
+  const version = versionOf(await fetch(address, { method: "HEAD", cache: "no-store" }));
+  // A load that failed while the server was gone is repeated, too.
+  if (version === part.version && !isLost) return;
+  part.version = version;
+  for (const changed of part.subscribers) changed();
 }

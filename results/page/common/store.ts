@@ -7,8 +7,9 @@ import {
   type StoreIndex,
   hrefOf,
   hrefOfEntry,
+  indexId,
 } from "./data.ts";
-import { followConnection, followServer } from "./server-changes.ts";
+import { followConnection, followServer, noteLoaded } from "./server-changes.ts";
 
 /** Access to the results, from any source (see `data.ts`). */
 export interface Store {
@@ -103,11 +104,15 @@ async function get(url: string, name: string, init?: RequestInit): Promise<Respo
 function remoteStore(isServed: boolean): Store {
   const fresh: RequestInit = { cache: "no-cache" };
   const url: Store["url"] = async (id, path) => new URL(addresses.file(id, path), document.baseURI).href;
+  const load = async <T>(id: string, address: string, name: string): Promise<T> => {
+    const response = await get(address, name, fresh);
+    noteLoaded(id, response);
+    return response.json() as Promise<T>;
+  };
   return {
     kind: isServed ? "served" : "files",
-    index: async () =>
-      (await get(addresses.index, "The list of results", fresh)).json() as Promise<StoreIndex>,
-    listing: async (id) => (await get(addresses.listing(id), id, fresh)).json() as Promise<Listing>,
+    index: () => load(indexId, addresses.index, "The list of results"),
+    listing: (id) => load(id, addresses.listing(id), id),
     url,
     link: url,
     hrefOf: hrefOfEntry,
