@@ -1,10 +1,12 @@
 import { spawn } from "node:child_process";
-import { dirname, relative } from "node:path";
+import { existsSync, realpathSync } from "node:fs";
+import { dirname, join, relative } from "node:path";
 import type { Command } from "commander";
 import { InputError } from "../../model/errors.ts";
 import { livenessOf, ownerSchema } from "../../clusters/index.ts";
 import type { Json } from "../../model/index.ts";
 import { findRun, renderRun } from "../../results/index.ts";
+import { nightlyFiles } from "../../results/nightly/index.ts";
 import {
   type PageServer,
   StoreReader,
@@ -31,7 +33,10 @@ interface ServeFlags {
 /** `zabcheck serve`: shows every run, exploration and nightly run in the browser. */
 export function defineServe(command: Command): void {
   command
-    .argument("[run]", "latest, or the directory of a run or an exploration: the page to begin with")
+    .argument(
+      "[run]",
+      "latest, or the directory of a run, an exploration or a nightly run: the page to begin with",
+    )
     .option(
       "--report",
       "regenerate the report.html of that run (by default the latest), print its path, and end",
@@ -66,7 +71,7 @@ async function serveCommand(run: string | undefined, flags: ServeFlags, command:
   };
   if (flags.report === true) return show(await renderRun(findRun(run ?? "latest", flags.results)));
 
-  const directory = run === undefined ? undefined : findRun(run, flags.results);
+  const directory = run === undefined ? undefined : findEntry(run, flags.results);
   // A run lies at RESULTS/WORKLOAD/RUN. It is served from its own RESULTS, which need not be `--results`.
   const results = directory === undefined ? flags.results : dirname(dirname(directory));
   const reader = new StoreReader(results, version(), isAlive);
@@ -86,6 +91,14 @@ async function serveCommand(run: string | undefined, flags: ServeFlags, command:
   show(`${server.url}${entry === undefined ? "" : hrefOfEntry(entry)}`);
   await waitForInterruption();
   await server.close();
+}
+
+/** Like `findRun`, but it also finds a nightly run by its path. */
+function findEntry(name: string, results: string): string {
+  const nightlyRun = [name, join(results, name)].find((path) =>
+    existsSync(join(path, nightlyFiles.nightlyRun)),
+  );
+  return nightlyRun === undefined ? findRun(name, results) : realpathSync(nightlyRun);
 }
 
 function waitForInterruption(): Promise<void> {

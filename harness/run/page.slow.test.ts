@@ -1,7 +1,7 @@
 import { realpathSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { expect } from "vitest";
-import { pageTests } from "../../results/page/testing/index.ts";
+import { type Look, pageTests } from "../../results/page/testing/index.ts";
 import { main } from "../main.ts";
 import { catchPrinted, stdout } from "../testing/printed.ts";
 
@@ -32,6 +32,8 @@ test("the page of a run shows what its servers did, and a lost write in the tree
       return page.innerText("#timeline");
     };
     await expect.poll(pointAtFirstServer).toContain("follows s2, epoch 2");
+
+    await text("partition leader-alone: s3 (s3↔s1, s3↔s2), at 4.9");
 
     await page.getByRole("button", { name: "show operation 1 in the timeline" }).first().click();
     await page.getByText("Show the znodes").click();
@@ -113,15 +115,75 @@ test("the page of a history without a clock or indexes shows the events that its
     return main(["check", `${file}.edn`, "--as", "register", "--report", file]);
   };
   await reported(check, async ({ page, text }) => {
-    await text("At the violation, 0.003 s");
-    expect(await page.innerText("#evidence .earliest")).toMatch(/line 4\s+read\s+→ ok 2/);
-    expect(await page.innerText("h1")).not.toContain("0.003");
+    // It has no times, so it has no latency.
+    expect(await text("Why this is a violation")).not.toMatch(/latency|\d\s[mµ]?s\b/i);
+    expect(await page.innerText("#evidence .earliest")).toMatch(/lines 4-5\s+read\s+→ ok 2/);
+    await page.getByRole("button", { name: "show operation 1 in the timeline" }).first().click();
+    expect(await text("Request")).not.toMatch(/took|\d\s[mµ]?s\b/);
+  });
+});
+
+test("a proof has the terminal's sentence, and the failed and unanswered operations in it", async () => {
+  const lines = [
+    ...["3 invoke cas [0 2]", "3 fail cas [0 2]", "0 invoke read nil", "0 ok read nil"],
+    ...["1 invoke write 2", "2 invoke write 4", "1 info write 2", "2 info write 4"],
+    ...[2, 4, 2].flatMap((value) => ["11 invoke read nil", `11 ok read ${value}`]),
+  ].map((line) => line.replace(/(\d+) (\w+) (\w+) (.*)/, "{:process $1 :type :$2 :f :$3 :value $4}"));
+  const check = (file: string): Promise<number> => {
+    writeFileSync(`${file}.edn`, lines.join("\n"));
+    return main(["check", `${file}.edn`, "--as", "cas-register", "--verbose", "--report", file]);
+  };
+  await reported(check, async ({ page, text }) => {
+    await text("Why this is a violation");
+    expect(await page.locator("#evidence li .note:first-child").allInnerTexts()).toEqual([
+      "process 3 · lines 1-2",
+      "process 1 · line 5",
+      "process 2 · line 6",
+      ...["9-10", "11-12", "13-14"].map((numbers) => `process 11 · lines ${numbers}`),
+    ]);
+    const sentence = await page.innerText("#evidence .seen");
+    expect(sentence).toMatch(/unanswered write 2 .* and write 4 .* the cas of that value/);
+    expect(stdout).toContain(sentence);
+  });
+});
+
+test("a red night prints an entry that accepts an incident, whose link then still opens it", async () => {
+  const plan = join(store, "..", "plan.json");
+  const triage = join(store, "..", "triage.json");
+  const job = { workloads: ["register"], variant: "commit-without-quorum", faults: ["partition"] };
+  writeFileSync(
+    plan,
+    JSON.stringify({ name: "red", runs: [{ ...job, seeds: [8], time: "30s", rate: 100 }] }),
+  );
+  const night = ["nightly", plan, "--fresh", "--results", store];
+  expect(await main(night)).toBe(1);
+  // The second incident has its evidence, too.
+  expect(stdout.replaceAll(/\s+/g, " ")).toContain("did not fire for the change");
+  const latest = (): Look => ({
+    hash: `#/nightly/${relative(store, realpathSync(join(store, "nightly-red", "latest")))}`,
+  });
+  await served(latest(), async ({ page, text }) => {
+    expect(await text("What failed")).toContain("A session gets no other event.");
+    const entry = await page
+      .locator(".failure", { hasText: "missed watch event" })
+      .last()
+      .locator("details pre")
+      .last()
+      .textContent();
+    writeFileSync(triage, entry!.replace("YOUR-ISSUE", "OPS-2"));
+  });
+  expect(await main([...night, "--triage", triage])).toBe(1);
+  await served(latest(), async ({ page, text }) => {
+    const head = page.locator(".failure-head", { hasText: "OPS-2" });
+    expect(await head.innerText()).not.toContain("new");
+    await head.getByRole("link", { name: "report" }).click();
+    await text("Incident 2 of 2, missed watch event");
   });
 });
 
 /** Explores Zab, and returns the address of its page. */
 async function explored(options: string): Promise<string> {
-  await main(["explore", "zab", ...options.split(" "), "--results", store]);
+  await main(["explore", "zab", ...options.split(" "), "--processors", "1", "--results", store]);
   return `#/exploration/${relative(store, realpathSync(join(store, "explore-zab", "latest")))}`;
 }
 
@@ -137,4 +199,22 @@ test("the page of a simulation shows an ordinary walk", async () => {
     await page.getByRole("tab", { name: "A random walk" }).click();
     await text("7 of 7");
   });
+});
+
+test("a liveness violation names the steps that are never taken, as the terminal does", async () => {
+  await served({ hash: await explored("--variant silent-commits --verbose") }, async ({ text }) => {
+    const [starved] = /enabled and never taken: .*/.exec(stdout)!;
+    expect(await text("everything can stop forever")).toContain(starved);
+  });
+});
+
+test("the history of a model has the numbers of the events that its verdict cites", async () => {
+  await served(
+    { hash: `${await explored("--variant stale-read")}?tab=histories` },
+    async ({ page, text }) => {
+      await text("A history that violates");
+      const numbers = await page.locator(".history").first().locator("td:first-child").allInnerTexts();
+      expect(numbers).toEqual(numbers.map((_, index) => String(index)));
+    },
+  );
 });

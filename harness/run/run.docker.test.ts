@@ -1,4 +1,5 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
+import { copyFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -8,13 +9,31 @@ import { checkZookeeper, readHistory } from "../../checkers/index.ts";
 import { connectEngine, sweep } from "../../clusters/index.ts";
 import { dockerForTests } from "../../clusters/testing/index.ts";
 import { readManifest, renderRun, runFiles, findRun, readRunManifest } from "../../results/index.ts";
+import { pageTests } from "../../results/page/testing/index.ts";
 import { startProcess, type EndedProcess } from "../../results/testing/index.ts";
 import { installed } from "../testing/index.ts";
 import { catchPrinted, expectSameWhenChecked } from "../testing/printed.ts";
 
 const { zabcheck: zabcheckPath } = await installed();
 const docker = await dockerForTests();
+const { reported, hasBrowser } = pageTests();
 catchPrinted();
+
+/** Only real servers have Java's logs, and transaction logs in ZooKeeper's own format. */
+function expectPageOfRealServers(directory: string): Promise<void> {
+  const copy = (path: string): Promise<void> => copyFile(join(directory, runFiles.report), path);
+  return reported(copy, async ({ page, text, flaws }) => {
+    expect(await text("Latency, p99")).toMatch(
+      /register on zookeeper \d.*Faults\s+[1-9]\d* injected \(kill\)/s,
+    );
+    await page.getByText("in view, as text").click();
+    await text(/s\d: leads, epoch \d/);
+    await page.getByRole("tab", { name: "Server logs" }).click();
+    expect(await flaws(".figures", "#timeline .rows", ".log-lines")).toEqual([]);
+    await page.getByRole("tab", { name: "Znodes" }).click();
+    await page.locator("#tree tbody").getByText("register-0").waitFor();
+  });
+}
 
 describe.skipIf(docker.reason !== undefined)(docker.title("runs against real servers"), () => {
   let results = "";
@@ -68,6 +87,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("runs against real ser
     expect(operations).toBeGreaterThan(100);
     expect(readdirSync(join(directory, runFiles.servers)).length).toBeGreaterThanOrEqual(3);
     await expectSameWhenChecked(directory);
+    if (hasBrowser) await expectPageOfRealServers(directory);
   });
 
   largeTest("a user's zoo.cfg is in force, and a setting that stops the server gets its reason", async () => {

@@ -3,7 +3,7 @@ import { HistoryBuilder } from "../../model/index.ts";
 import { clientSessionDraft, settlingDraft } from "../../model/recipes/index.ts";
 import { electionStoryboard } from "./election-storyboard.ts";
 
-test("a long storyboard opens at the fault, and keeps the creation of a znode that is left", () => {
+test("a long storyboard keeps the fault, and the creation of a znode that is left", () => {
   const builder = new HistoryBuilder();
   const request = (f: string, path: string): void => {
     const event = { process: 0, f, value: { path, mode: "ephemeral" }, session: "0x1" };
@@ -23,7 +23,7 @@ test("a long storyboard opens at the fault, and keeps the creation of a znode th
   builder.add(settlingDraft("settled"));
 
   const { events } = builder;
-  const { frames, opensAt } = electionStoryboard(events, {
+  const { frames } = electionStoryboard(events, {
     kind: "no-progress",
     severity: "violation",
     blame: { oneOf: [] },
@@ -31,6 +31,6 @@ test("a long storyboard opens at the fault, and keeps the creation of a znode th
     details: {},
   });
   expect(frames.length).toBeLessThan(50);
-  expect(frames[opensAt!]?.text).toBe("c0 is partitioned from the servers.");
+  expect(frames.find(({ isFault }) => isFault)?.text).toBe("c0 is partitioned from the servers.");
   expect(frames.map(({ text }) => text)).toContain("c0 creates left.");
 });

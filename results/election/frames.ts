@@ -67,8 +67,7 @@ export function buildFrames(
   }
   if (shown.length === 0) recorder.addCaption("No client took part.");
   const { arrows, frames } = recorder;
-  const fault = frames.findIndex(({ isFault }) => isFault);
-  return { lanes: [...clients, service], arrows, frames, opensAt: fault < 0 ? undefined : fault };
+  return { lanes: [...clients, service], arrows, frames };
 }
 
 function shortened(

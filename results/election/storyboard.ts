@@ -9,8 +9,6 @@ export interface Storyboard {
   readonly cuts?: readonly { readonly step: number; readonly from: string; readonly to: string }[];
   /** The first one is the state before anything happens. */
   readonly frames: readonly StoryboardFrame[];
-  /** The step that the page shows first; by default, the last. */
-  readonly opensAt?: number | undefined;
   /** The lanes and the items of pictures that the violation is about. */
   readonly marked: readonly string[];
 }

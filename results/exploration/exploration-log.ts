@@ -1,17 +1,12 @@
 import { appendFileSync } from "node:fs";
 import { join } from "node:path";
-import type { ExplorationProgress } from "../../checkers/models/exploration/index.ts";
 import { formatVersions } from "../../model/formats/index.ts";
 import type { ExplorationManifest, Manifest } from "../store/manifest.ts";
 import { RunDirectory } from "../store/run-directory.ts";
+import type { ProgressLine } from "./progress.ts";
 
 /** The file that grows while an exploration is running: JSON lines of `ProgressLine`. */
 export const progressFile = "progress.jsonl";
-
-export interface ProgressLine extends ExplorationProgress {
-  /** Since the start of the exploration. */
-  readonly seconds: number;
-}
 
 /** What is known of an exploration before it ends. */
 export interface BegunExploration {
@@ -22,6 +17,7 @@ export interface BegunExploration {
   readonly host: Manifest["host"];
   readonly seed: number;
   readonly command: string;
+  readonly writer?: NonNullable<Manifest["writer"]>;
 }
 
 /**
@@ -53,10 +49,10 @@ export class ExplorationLog {
   }
 
   /** Writes a line if the next one is due. */
-  add(progress: ExplorationProgress, elapsedMs: number): void {
+  add(line: ProgressLine): void {
+    const elapsedMs = 1000 * line.seconds;
     if (elapsedMs < this.#nextMs) return;
     this.#nextMs = elapsedMs + Math.min(intervalMsMax, Math.max(intervalMsMin, elapsedMs * intervalShare));
-    const line: ProgressLine = { seconds: elapsedMs / 1000, ...progress };
     try {
       this.#run ??= RunDirectory.create(this.#root, manifestOf(this.#begun));
       appendFileSync(join(this.#run.path, progressFile), `${JSON.stringify(line)}\n`);

@@ -1,5 +1,6 @@
 import { z } from "zod";
 import type { Recovery } from "../../checkers/verdicts/recoveries.ts";
+import type { Link } from "../../model/fault.ts";
 
 /**
  * How learners were synchronized with their leaders: they got what they lacked, dropped what the leader
@@ -69,6 +70,8 @@ export interface FaultEvidence {
   readonly family: string;
   /** "partition leader-alone", "kill majority". */
   readonly label: string;
+  /** The links that it affected, each from a sender to a receiver. Absent for any other fault. */
+  readonly links?: readonly Link[];
   readonly outcome: FaultOutcome;
   /** The reason why it was skipped or failed. */
   readonly reason?: string;
@@ -129,6 +132,10 @@ export const runEvidenceSchema: z.ZodType<RunEvidence> = z.object({
       id: count.describe("position in the schedule"),
       family: z.string(),
       label: z.string(),
+      links: z
+        .array(z.tuple([z.string(), z.string()]))
+        .exactOptional()
+        .describe("the links that it affected, each from a sender to a receiver"),
       outcome: z.enum(["applied", "failed", "skipped", "unfired", "not reached"]),
       reason: z.string().exactOptional().describe("the reason why it was skipped or failed"),
       fromMs: count.exactOptional().describe("when it was applied"),
@@ -140,6 +147,11 @@ export const runEvidenceSchema: z.ZodType<RunEvidence> = z.object({
     }),
   ),
 }) as z.ZodType<RunEvidence>;
+
+/** The faults that were applied. */
+export function applied({ faults }: RunEvidence): readonly FaultEvidence[] {
+  return faults.filter(({ outcome }) => outcome === "applied");
+}
 
 /** The faults that were applied but had no visible effect. */
 export function withoutEffect({ faults }: RunEvidence): readonly FaultEvidence[] {

@@ -9,6 +9,7 @@ import type { Entry, EntryState } from "../page/common/data.ts";
 import { type Manifest, titleOf } from "../store/manifest.ts";
 import { readManifest, runFiles, refuseSpecialFiles } from "../store/run-directory.ts";
 import { explorationHeadline, runHeadline } from "../text/first-sentence.ts";
+import { describeTried } from "../text/run-words.ts";
 import { describeNightlyRun, type IsAlive } from "./nightly-entry.ts";
 
 /*
@@ -90,7 +91,7 @@ function optionsOfCommand(command: string): string {
 /** What distinguishes entries with the same title: "faults: kill, seed 7". */
 function setupOf(manifest: Manifest): string {
   if (manifest.kind !== "run") return optionsOfCommand(manifest.command ?? "");
-  const { spec, origin, seed } = manifest;
+  const { spec, origin } = manifest;
   const parts: string[] = [];
   const addOption = (name: string, label: string): void => {
     const value = spec[name];
@@ -106,7 +107,7 @@ function setupOf(manifest: Manifest): string {
   else parts.push("a fixed schedule");
   for (const [name, value] of Object.entries(fieldsOf(spec["options"])))
     parts.push(`${name}=${typeof value === "string" ? value : JSON.stringify(value)}`);
-  parts.push(`seed ${seed}`);
+  parts.push(describeTried(manifest));
   return parts.join(", ");
 }
 

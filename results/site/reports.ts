@@ -12,7 +12,7 @@ import { HistoryIntake } from "../columns/history-intake.ts";
 import { defectMarkdown } from "../defects/markdown.ts";
 import { isExploration, readExploration } from "../exploration/store-exploration.ts";
 import type { CheckedFile, Entry, InlinedData } from "../page/common/data.ts";
-import { type Manifest, titleOf } from "../store/manifest.ts";
+import type { Manifest } from "../store/manifest.ts";
 import { readManifest, runFiles } from "../store/run-directory.ts";
 import { writeAtomically } from "../store/write-file.ts";
 import { explorationHeadline, headlineOf } from "../text/first-sentence.ts";
@@ -55,9 +55,9 @@ function columnsOf(history: Iterable<Uint8Array>): Uint8Array {
 
 /** The text for readers without scripts. That of a reproduction ends with the paths of its runs' reports. */
 function textOfRun(manifest: Manifest): string {
-  if (manifest.kind !== "reproduction") return ticketOf(titleOf(manifest), manifest);
+  if (manifest.kind !== "reproduction") return ticketOf(manifest);
   const { report, runs } = manifest;
-  const text = report === undefined ? ticketOf(titleOf(manifest), manifest) : defectMarkdown(report);
+  const text = report === undefined ? ticketOf(manifest) : defectMarkdown(report);
   return [text, ...runs.map((run) => `${run}/${runFiles.report}`)].join("\n");
 }
 
@@ -84,6 +84,7 @@ export interface CheckedHistory {
   readonly observations?: readonly Observation[] | undefined;
   /** By default, the worst verdict gives it. */
   readonly headline?: string;
+  readonly numbering?: CheckedFile["numbering"];
   readonly diagnosis?: CheckedFile["diagnosis"];
   /** More files of the entry, by their paths. */
   readonly files?: { readonly [path: string]: string };
@@ -101,6 +102,7 @@ export function renderHistory(checkedHistory: CheckedHistory): string {
     verdicts,
     observations,
     diagnosis,
+    numbering,
     headline = headlineOf(verdicts),
   } = redactData(description);
   const entry: Entry = {
@@ -113,7 +115,7 @@ export function renderHistory(checkedHistory: CheckedHistory): string {
     startedAt: "",
     endedAt: null,
   };
-  const facts: CheckedFile = { verdicts, notes, observations, diagnosis };
+  const facts: CheckedFile = { verdicts, notes, observations, diagnosis, numbering };
   const data = storeWithOneEntry(entry, filesOfHistory(facts, events, files));
   const text = [title, ...notes, "", headline, ...failureLines(verdicts)].join("\n");
   return inlinedDocument(readPageFiles(), data, { title, text });

@@ -1,6 +1,8 @@
+import { type LinedEvent, eventName } from "../../checkers/verdicts/event-names.ts";
 import { type Event, nameOfProcess } from "../../model/history/index.ts";
 import { type Json, isRecord } from "../../model/json.ts";
 import { formatZxid } from "../../model/zxid.ts";
+import { hasTime } from "./numbering.ts";
 
 const briefCharactersMax = 160;
 const jsonCharactersMax = 120;
@@ -38,21 +40,23 @@ export function cut(text: string, charactersMax: number): string {
   return text.length <= charactersMax ? text : `${text.slice(0, charactersMax - 1)}…`;
 }
 
-/**
- * An event on one line, for terminals and tickets. An event of a file without indexes is named by its `line`.
- * `isBrief` shows only what was asked, or what was answered.
- */
-export function formatEvent(event: Event & { readonly line?: number }, isBrief: boolean = false): string {
-  const { index, line, time, process, type, f, value, server, zxid, error } = event;
+/** An event on one line, for terminals and tickets. An event of a file without indexes is named by its line. */
+export function formatEvent(event: LinedEvent, isBrief: boolean = false): string {
+  const when = hasTime(event) ? ` at ${(event.time / 1e9).toFixed(3)} s` : "";
+  return `${eventName(event)}${when}: ${describeEvent(event, isBrief)}`;
+}
+
+/** The same without its name and time. `isBrief` shows only what was asked, or what was answered. */
+export function describeEvent(event: Event, isBrief: boolean): string {
+  const { process, type, f, value, server, zxid, error } = event;
   const evidence = [server, zxid === undefined ? undefined : `zxid ${formatZxid(zxid)}`, error].filter(
     (part) => part !== undefined,
   );
-  const name = line === undefined ? `event ${index}` : `line ${line}`;
   const summarize = type === "ok" ? result : brief;
   const shown = isBrief ? summarize(value) : cut(JSON.stringify(value), jsonCharactersMax);
   // "client-1" is shown as "c1". A numbered process keeps its number.
   const actor = typeof process === "string" ? nameOfProcess(process) : process;
   // In a successful response, null is a result. Elsewhere it means that there is no value.
   const action = `${actor} ${type} ${f}${value === null && type !== "ok" ? "" : ` ${shown}`}`;
-  return `${name} at ${(time / 1e9).toFixed(3)} s: ${action} ${evidence.join(", ")}`.trimEnd();
+  return `${action} ${evidence.join(", ")}`.trimEnd();
 }

@@ -1,3 +1,4 @@
+import { type Link, linksOf } from "../../model/fault.ts";
 import { type Event, faultEvents, faultLabel } from "../../model/history/index.ts";
 
 export interface FaultInterval {
@@ -6,6 +7,8 @@ export interface FaultInterval {
   readonly family: string;
   /** "partition leader-alone", "kill majority". */
   readonly label: string;
+  /** The links that it affects. Absent for a fault of servers or clients. */
+  readonly links?: readonly Link[];
   readonly startNs: number;
   readonly endNs: number;
 }
@@ -22,8 +25,10 @@ export function faultIntervals(
   for (const event of faultEvents(events)) {
     const { id, family, action, time } = event;
     if (action === "apply") {
+      const links = event.fault === undefined ? [] : linksOf(event.fault).filter(isLink);
       // The interval lasts until the end, unless a later event shortens it.
-      intervalsById.set(id, { id, family, label: faultLabel(event), startNs: time, endNs });
+      const interval = { id, family, label: faultLabel(event), startNs: time, endNs };
+      intervalsById.set(id, links.length === 0 ? interval : { ...interval, links });
     } else if (action === "undone" || action === "failed") {
       const fault = intervalsById.get(id);
       if (fault !== undefined) fault.endNs = time;
@@ -33,6 +38,32 @@ export function faultIntervals(
     }
   }
   return [...intervalsById.values()];
+}
+
+/** A history may have anything in its list of links. */
+function isLink(link: unknown): boolean {
+  return Array.isArray(link) && link.length === 2 && link.every((end) => typeof end === "string");
+}
+
+/** A link, or with `isMutual` also the one in the other direction. */
+export interface JoinedLink {
+  readonly from: string;
+  readonly to: string;
+  readonly isMutual: boolean;
+}
+
+/** Joins each link with its opposite. */
+export function joinLinks(links: readonly Link[]): readonly JoinedLink[] {
+  return links.flatMap(([from, to], position) => {
+    const opposite = links.findIndex((other) => other[0] === to && other[1] === from);
+    return opposite !== -1 && opposite < position ? [] : [{ from, to, isMutual: opposite !== -1 }];
+  });
+}
+
+/** A fault with its links: "partition one-way (s3→s1, s3→s2)", "partition bridge (s1↔s3)". */
+export function describeFault({ label, links = [] }: Pick<FaultInterval, "label" | "links">): string {
+  const names = joinLinks(links).map(({ from, to, isMutual }) => `${from}${isMutual ? "↔" : "→"}${to}`);
+  return names.length === 0 ? label : `${label} (${names.join(", ")})`;
 }
 
 /**

@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
 import type { Verdict } from "../../checkers/index.ts";
+import { applicationName } from "../../model/history/index.ts";
 import type { Finding } from "../../model/index.ts";
 import { explorationHeadline, headlineOf } from "./first-sentence.ts";
 
@@ -41,6 +42,17 @@ it("names the incident that began first, without a line of a log", () => {
   expect(headlineOf([{ ...violated, findings }])).toBe(
     "NullPointerException in DataTree.getACL: first seen at 2.5 s, in the logs of s2.",
   );
+});
+
+it.each([
+  ["node-missing", { node: "no 1", waitedMs: 0 }, "no 1 has not"],
+  ["node-missing", { node: applicationName, waitedMs: 0 }, "The application has not"],
+  ["two-leaders", { nodes: ["n1", "n2"], fromNs: 0, forMs: 0 }, "n1 and n2"],
+  ["no-leader", { waitedMs: 0 }, "No node"],
+] as const)("only the name of a node keeps its case: %s %j", (kind, details, beginning) => {
+  const findings: Finding[] = [{ kind, details, severity: "violation", blame: { oneOf: [] }, events: [] }];
+  const headline = headlineOf([{ name: "nodes", verdict: "violated", detail: "", findings }]);
+  expect(headline.slice(0, beginning.length)).toBe(beginning);
 });
 
 it("says what an exploration found, and what was expected", () => {

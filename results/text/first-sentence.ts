@@ -4,16 +4,17 @@ import {
   isAboutNodes,
   isBareVerdict,
 } from "../../checkers/verdicts/incidents/index.ts";
+import { beginsWithNode } from "../../checkers/verdicts/sentences/index.ts";
 import { type Verdict, fromTheWorst } from "../../checkers/verdicts/verdict.ts";
 import type { RunManifest } from "../store/manifest.ts";
-import { describeScope } from "./run-words.ts";
+import { describeScope, endedEarly } from "./run-words.ts";
 
 /** One sentence that says what happened, for the head of a page or a ticket. It names the first incident. */
 export function headlineOf(verdicts: readonly Verdict[]): string {
   const [incident] = incidentsOf(verdicts);
   if (incident !== undefined) {
-    // The name of a node keeps its case.
-    if (isAboutNodes(incident)) return `${incident.summary.replace(/^(?:the|no) /, capitalized)}.`;
+    if (isAboutNodes(incident))
+      return `${beginsWithNode(incident.evidence[0]!) ? incident.summary : capitalized(incident.summary)}.`;
     const seen = isBareVerdict(incident) ? incident.summary : `${describeIncident(incident)}.`;
     if (incident.verdict === "violated") return isBareVerdict(incident) ? seen : capitalized(seen);
     return `The servers showed ${isBareVerdict(incident) ? "a known defect:" : "the known defect"} ${seen}`;
@@ -37,9 +38,10 @@ export function headlineOf(verdicts: readonly Verdict[]): string {
 
 /** The same for a run, whose pass may say less than it seems to. */
 export function runHeadline(manifest: RunManifest): string {
-  const scope = manifest.outcome === "holds" ? describeScope(manifest) : undefined;
+  const isShortPass = manifest.outcome === "holds" && manifest.status === "interrupted";
+  const limits = [isShortPass ? `it ${endedEarly}` : undefined, describeScope(manifest)].filter(Boolean);
   const headline = headlineOf(manifest.verdicts);
-  return scope === undefined ? headline : `${headline} But ${scope}.`;
+  return limits.length === 0 ? headline : `${headline} But ${limits.join(", and ")}.`;
 }
 
 /**

@@ -1,10 +1,18 @@
 export { markup, type Html } from "./html.ts";
-export { faultIntervals, lettersIn, withServerNames, type FaultInterval } from "./fault-intervals.ts";
+export {
+  describeFault,
+  faultIntervals,
+  lettersIn,
+  withServerNames,
+  type FaultInterval,
+} from "./fault-intervals.ts";
 export { cut, formatEvent } from "./event-text.ts";
 export {
   duration,
-  describeScope,
+  describePassedSearch,
+  describeRun,
   describeSearch,
+  describeSkipped,
   describeTrials,
   describeUnchecked,
   workSentence,
@@ -12,3 +20,5 @@ export {
 export { describeMachineLimits } from "./machine-limits.ts";
 export { describeNotChecked } from "./not-checked.ts";
 export { headlineOf } from "./first-sentence.ts";
+export { describeOnset, exercisedCounts, outageOf, tallyFaults } from "./run-figures.ts";
+export { hasClock, spacingNs } from "./numbering.ts";

@@ -1,6 +1,8 @@
 import { plural, formatCount, inWords } from "../../model/plural.ts";
 import { hasApplication, hasNamedNodes, nodeNamesOf } from "../store/application.ts";
-import type { RunManifest } from "../store/manifest.ts";
+import { type RunManifest, titleOf } from "../store/manifest.ts";
+import { describeMachineLimits } from "./machine-limits.ts";
+import { describeNotChecked } from "./not-checked.ts";
 
 /** "42 ms", "3.2 s", "30 s", "5 min 7 s", "2 h 5 min". */
 export function duration(ms: number): string {
@@ -44,9 +46,29 @@ function sendersOf(spec: RunManifest["spec"], clients: number): string {
 }
 
 /** What a pass does not say, if the user has not said what must hold in an application. */
-export function describeScope({ spec }: RunManifest): string | undefined {
+export function describeScope({ spec, outcome }: RunManifest): string | undefined {
   const hasOwnCheck = (spec["probe"] ?? spec["verify"]) !== undefined || spec.workload !== "app";
-  return hasApplication(spec) && !hasOwnCheck ? "only ZooKeeper's side was checked" : undefined;
+  const isPartial = outcome === "holds" && hasApplication(spec) && !hasOwnCheck;
+  return isPartial ? "only ZooKeeper's side was checked" : undefined;
+}
+
+/** Follows the verdict of whatever its user has interrupted. */
+export const endedEarly = "ended early";
+
+/** What a verdict is based on: the seed of a run, or the trials of a search. */
+export function describeTried({ search, seed }: RunManifest): string {
+  return search === undefined ? `seed ${seed}` : describeSearch(search);
+}
+
+/** What follows the outcome in the verdict's line: "register on embedded, seed 7; ended early". */
+export function describeRun(manifest: RunManifest): string {
+  const remarks = [manifest.status === "interrupted" ? endedEarly : undefined, describeScope(manifest)];
+  return [`${titleOf(manifest)}, ${describeTried(manifest)}`, ...remarks].filter(Boolean).join("; ");
+}
+
+/** What the machine or a setting has kept a run from doing, in sentences. */
+export function describeSkipped(manifest: RunManifest): readonly string[] {
+  return [...describeMachineLimits([manifest]), ...describeNotChecked(manifest.notChecked)];
 }
 
 /** "10 of 10 scenarios, 180 of 180 single faults, 95 of 400 pairs" */
@@ -58,6 +80,15 @@ export function describeSearch({
   const share = ({ tried, of }: typeof pairs, what: string): string =>
     `${formatCount(tried)} of ${plural(of, what)}`;
   return `${share(scenarios, "scenario")}, ${share(singles, "single fault")}, ${share(pairs, "pair")}`;
+}
+
+/** What a search has passed and what it has left out, in two paragraphs. Its run is one of its trials. */
+export function describePassedSearch(search: NonNullable<RunManifest["search"]>): readonly string[] {
+  const sample = `The report and the figures below show one scenario: ${search.scenario}.`;
+  return [
+    `The program passed ${describeSearch(search)}. ${describeTrials(search)}`,
+    `Not checked: ${describeUnchecked(search)}. ${sample}`,
+  ];
 }
 
 /** What the copies did in all trials of a search, in sentences. */

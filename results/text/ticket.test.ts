@@ -9,6 +9,9 @@ it("says what broke, what was expected, the likely issue, the evidence and how t
   const manifest = {
     seed: 9,
     kind: "run",
+    scenario: "register",
+    spec: { workload: "register" },
+    cluster: { version: "zookeeper 3.9.3" },
     command: "zabcheck run register --seed 9",
     verdicts: [
       { name: "staleness", verdict: "holds", detail: "no stale read" },
@@ -23,7 +26,7 @@ it("says what broke, what was expected, the likely issue, the evidence and how t
       },
     ],
   } as unknown as Manifest;
-  const text = ticketOf("register on zookeeper 3.9.3", manifest);
+  const text = ticketOf(manifest);
   expect(text.split("\n").slice(0, 4)).toEqual([
     "register on zookeeper 3.9.3, seed 9",
     "",

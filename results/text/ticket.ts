@@ -8,18 +8,19 @@ import {
 } from "../../checkers/verdicts/incidents/index.ts";
 import { describeIssue } from "../../checkers/verdicts/known-issues.ts";
 import type { Verdict } from "../../checkers/verdicts/verdict.ts";
-import type { Manifest } from "../store/manifest.ts";
+import { type Manifest, titleOf } from "../store/manifest.ts";
 import { formatEvent } from "./event-text.ts";
 import { headlineOf } from "./first-sentence.ts";
+import { describeRun } from "./run-words.ts";
 
 /** The number of a violation's events in a ticket. */
 const quotedMax = 8;
 
 /** The result of a run as plain text, for a ticket. */
-export function ticketOf(title: string, manifest: Manifest): string {
+export function ticketOf(manifest: Manifest): string {
   const { verdicts, command } = manifest;
   const lines = [
-    manifest.kind === "run" ? `${title}, seed ${manifest.seed}` : title,
+    manifest.kind === "run" ? describeRun(manifest) : titleOf(manifest),
     "",
     headlineOf(verdicts),
     ...failureLines(verdicts),

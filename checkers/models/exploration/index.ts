@@ -1,10 +1,11 @@
 export { type EncodedValue, decodeValue, encodeValue } from "./states/value-codec.ts";
-export { describeLoop, describeReturn } from "./findings/liveness-violation.ts";
+export { describeLoop } from "./findings/liveness-violation.ts";
 export { evaluate } from "./conditions/evaluate.ts";
 export { parseExpression } from "./conditions/syntax.ts";
 export { changedParts } from "./findings/changes.ts";
 export * from "./findings/counterexample.ts";
 export {
+  loopLines,
   pathLines,
   pathRows,
   rowHead,

@@ -32,3 +32,4 @@ export {
 } from "./words.ts";
 export { describeLosses, describeWrite, type WriteLoss, type NamedCall } from "./writes.ts";
 export { seconds } from "./words.ts";
+export { beginsWithNode } from "./nodes.ts";

@@ -1,3 +1,4 @@
+import type { Finding } from "../../../model/findings/index.ts";
 import { applicationName } from "../../../model/history/index.ts";
 import { type Sentences, seconds } from "./words.ts";
 
@@ -36,6 +37,12 @@ export const nodeSentences: Sentences<NodeDetails> = {
   "verify-failed": ({ how, lastLines }) =>
     `the verify command ended with ${how}${lastLines.length === 0 ? "" : `: ${lastLines.join(" / ")}`} (see verify.log)`,
 };
+
+/** True if the sentence of such a finding begins with the name of a node, which must keep its case. */
+export function beginsWithNode({ kind, details }: Pick<Finding, "kind" | "details">): boolean {
+  const node = details?.["node"];
+  return kind === "two-leaders" || (node !== undefined && node !== applicationName);
+}
 
 function after(fault: LastFault): string {
   return fault === undefined ? "" : `, after the fault '${fault.label}' at ${seconds(fault.timeNs / 1e6)}`;

@@ -5,21 +5,6 @@ import type { FileOutcome } from "./file-outcome.ts";
 
 type ShownHistory = Pick<FileHistory, "file" | "format" | "events" | "lineOf">;
 
-/** The distance at which events are drawn if the history has no clock. */
-const spacingNs = 1e6;
-/** Times that never advance by more than this only count events. */
-const counterStepMaxNs = 1000;
-
-function hasClock(events: readonly Event[]): boolean {
-  return events.some(({ time }, index) => index > 0 && time - events[index - 1]!.time > counterStepMaxNs);
-}
-
-/** Maps an event's index to the time at which it is drawn. */
-function drawnTimes(events: readonly Event[]): (index: number) => number {
-  const positions = new Map(events.map(({ index }, position) => [index, position]));
-  return (index) => (positions.get(index) ?? 0) * spacingNs;
-}
-
 /**
  * Maps an event's index to its line in the file. Undefined unless the lines increase from event to event. In
  * an excerpt they may not, because an invocation that began before the file has no line of its own.
@@ -84,20 +69,31 @@ export async function writeHistoryPage(
   { observations, withoutEvidence = [] }: Pick<FileOutcome, "observations" | "withoutEvidence"> = {},
 ): Promise<void> {
   // The page's code is imported only now, so that a check without a report starts fast.
-  const { headlineOf, renderHistory, writeNamedFile } = await import("../../../results/index.ts");
+  const { hasClock, headlineOf, renderHistory, spacingNs, writeNamedFile } =
+    await import("../../../results/index.ts");
   const { events } = history;
   const facts = [`${plural(events.length, "event")}, ${history.format}`, ...notes];
   if (withoutEvidence.length > 0)
     facts.push(`Not checked, for lack of evidence: ${withoutEvidence.join(", ")}`);
-  const timeOf = hasClock(events) ? undefined : drawnTimes(events);
-  if (timeOf !== undefined) facts.push("The history has no clock, so events are drawn one millisecond apart");
   const lineOf = lineNumbers(history);
   if (lineOf !== undefined) facts.push("Events are numbered by their lines");
-  const placement = { numberOf: lineOf ?? ((index: number): number => index), timeOf };
+  const numberOf = lineOf ?? ((index: number): number => index);
+  const firstDrawn = hasClock(events) || events[0] === undefined ? undefined : numberOf(events[0].index);
+  if (firstDrawn !== undefined)
+    facts.push("The history has no clock, so the timeline shows only the order of events");
+  const timeOf =
+    firstDrawn === undefined
+      ? undefined
+      : (index: number): number => (numberOf(index) - firstDrawn) * spacingNs;
+  const placement = { numberOf, timeOf };
 
   const page = renderHistory({
     title: history.file,
     observations,
+    numbering: {
+      unit: lineOf === undefined ? "event" : "line",
+      ...(firstDrawn !== undefined && { firstDrawn }),
+    },
     notes: facts.map((note) => `${note}.`),
     // The headline must not name a time that is only drawn.
     headline: headlineOf(verdicts),

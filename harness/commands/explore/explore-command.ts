@@ -10,7 +10,7 @@ import {
 import { omitUndefined } from "../../../checkers/support/collections.ts";
 import { worst } from "../../../checkers/verdicts/verdict.ts";
 import { InputError, type Model, type Parameters } from "../../../model/index.ts";
-import type { ExplorationLog } from "../../../results/index.ts";
+import { describeProgress, type ExplorationLog, ProgressMeter } from "../../../results/index.ts";
 import { exitWith } from "../../io/terminal/command-line.ts";
 import { withInterruption } from "../../io/terminal/interruption.ts";
 import { hintOfNames } from "../../io/terminal/names.ts";
@@ -26,7 +26,6 @@ import { loadModel, withVariantFile, type FoundModel } from "./load-model.ts";
 import { memoryLeft } from "./memory-left.ts";
 import { outputOf } from "./output.ts";
 import { parametersFrom } from "./parameter-options.ts";
-import { progressOf } from "./progress-text.ts";
 import { exploreSelected } from "./selection.ts";
 import { explorationTerminalSummary, type ExplorationView } from "./summary.ts";
 import type { ShownDetails } from "./text.ts";
@@ -146,7 +145,7 @@ async function exploreWithProgress(
   const { definition } = foundModel;
   const progress = await makeProgress(flags);
   progress.phase(`exploring ${definition.name}`);
-  const show = progressOf(progress, flags.time);
+  const meter = new ProgressMeter();
   const startMs = performance.now();
   // The built-in models are finite, and random walks need no end.
   const mayGrow = (foundModel.module ?? foundModel.variantFile ?? null) !== null && flags.simulate !== true;
@@ -154,9 +153,12 @@ async function exploreWithProgress(
   const options: ExplorationOptions = {
     ...engineOptions(request),
     onProgress(now) {
-      show(now);
-      growth?.update(performance.now() - startMs);
-      log?.add(now, performance.now() - startMs);
+      const elapsedMs = performance.now() - startMs;
+      const line = meter.measure(now, elapsedMs);
+      // How much is left is known only if there is a time limit.
+      progress.update(flags.time === undefined ? null : elapsedMs / flags.time, describeProgress(line));
+      growth?.update(elapsedMs);
+      log?.add(line);
     },
   };
 

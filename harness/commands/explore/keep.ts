@@ -4,6 +4,7 @@ import {
   describePath,
 } from "../../../checkers/models/exploration/index.ts";
 import { omitUndefined } from "../../../checkers/support/collections.ts";
+import { thisOwner } from "../../../clusters/process-owner.ts";
 import { equal, type Model } from "../../../model/index.ts";
 import { ExplorationLog, renderRun, storeExploration, type KeptExploration } from "../../../results/index.ts";
 import { shellQuote } from "../../io/terminal/command-line.ts";
@@ -40,6 +41,7 @@ export function startStoring(found: FoundModel, flags: Flags, words: readonly st
     zabcheck: version(),
     host: hostOf(),
     seed: flags.seed,
+    writer: { ...thisOwner() },
   });
   const started = { found, flags, startedAt, command, log };
   return { log, finish: (model, explored) => storeResult({ ...started, model }, explored) };

@@ -2,13 +2,7 @@ import { maxBy } from "../../../checkers/support/collections.ts";
 import { type Incident, type Outcome, type Verdict, incidentsOf, worst } from "../../../checkers/index.ts";
 import { nsPerMs } from "../../../checkers/support/time-units.ts";
 import { isAboutNodes } from "../../../checkers/verdicts/incidents/index.ts";
-import {
-  type RunEvidence,
-  type RunManifest,
-  hasNamedNodes,
-  titleOf,
-  workSentence,
-} from "../../../results/index.ts";
+import { type RunEvidence, type RunManifest, hasNamedNodes, workSentence } from "../../../results/index.ts";
 import type { RunResult } from "../../run/run.ts";
 import {
   briefObservationLines,
@@ -30,13 +24,12 @@ import {
 } from "../../io/terminal/summary.ts";
 import { allVerdictLines, observationLines } from "../../io/terminal/verdicts.ts";
 import {
-  describeMachineLimits,
-  describeNotChecked,
-  describeScope,
-  describeSearch,
+  describeFault,
+  describePassedSearch,
+  describeRun,
+  describeSkipped,
   headlineOf,
-  describeTrials,
-  describeUnchecked,
+  outageOf,
 } from "../../../results/text/index.ts";
 import { effectSentences, evidenceLines, faultSentences } from "./evidence-text.ts";
 import { failureLines } from "./failures-text.ts";
@@ -47,17 +40,14 @@ const missedBugHint =
 /** What a run prints at its end. */
 export function runTerminalSummary(result: RunResult): TerminalSummary {
   const { manifest } = result;
-  const { verdicts, seed, status, search, warnings = [] } = manifest;
+  const { verdicts, warnings = [] } = manifest;
   const warningLines = warnings.flatMap((warning) => marked("warning", warning, { linesMax: Infinity }));
   const outcome = worst(verdicts.map(({ verdict }) => verdict));
-  const scope = search === undefined ? `seed ${seed}` : describeSearch(search);
-  const limit = outcome === "holds" ? describeScope(manifest) : undefined;
-  const remarks = [status === "interrupted" ? "ended early" : undefined, limit].filter(Boolean);
   return {
     brief: () => [...briefLines(manifest, outcome), ...failureLines(result), ...warningLines],
     full: () => [...fullLines(manifest), ...failureLines(result), ...warningLines],
     outcome,
-    about: [`${titleOf(manifest)}, ${scope}`, ...remarks].join("; "),
+    about: describeRun(manifest),
     next: nextLines(result, outcome),
   };
 }
@@ -68,9 +58,7 @@ export function runTerminalSummary(result: RunResult): TerminalSummary {
  */
 function briefLines(manifest: RunManifest, outcome: Outcome): readonly string[] {
   const { verdicts, observations, evidence } = manifest;
-  // A node that is cut off waits for its write too, which says nothing about the servers.
-  const effects = hasNamedNodes(manifest.spec) ? [] : effectSentences(evidence);
-  const sentences = [workSentence(manifest), ...faultSentences(evidence), ...effects];
+  const sentences = [workSentence(manifest), ...faultSentences(evidence), ...effectSentences(manifest)];
   const ordered = outcome === "holds" ? workloadFirst(verdicts) : verdicts;
   // Somebody who tests a system looks for its nodes first, and for ZooKeeper's figures later.
   const [first] = incidentsOf(verdicts);
@@ -79,8 +67,7 @@ function briefLines(manifest: RunManifest, outcome: Outcome): readonly string[] 
     ...headline,
     ...(searchLines(manifest) ?? paragraph(sentences.join(" "))),
     "",
-    ...describeMachineLimits([manifest]).flatMap((sentence) => marked("skipped", sentence)),
-    ...describeNotChecked(manifest.notChecked).flatMap((sentence) => marked("skipped", sentence)),
+    ...describeSkipped(manifest).flatMap((sentence) => marked("skipped", sentence)),
     ...briefObservationLines(observations),
     ...briefVerdictLines(ordered, (incident) =>
       isAboutNodes(incident) ? [] : faultBefore(incident, evidence),
@@ -106,7 +93,7 @@ function fullLines(manifest: RunManifest): readonly string[] {
     ...(searchLines(manifest) ?? []),
     workSentence(manifest),
   ];
-  if (evidence !== undefined) lines.push(...evidenceLines(evidence));
+  if (evidence !== undefined) lines.push(...evidenceLines(evidence, outageOf(manifest)));
   if (command !== null) lines.push(`again:  ${command}`);
   return lines;
 }
@@ -149,7 +136,9 @@ const shownStepsMax = 20;
  */
 function searchLines({ search, schedule, outcome }: RunManifest): readonly string[] | undefined {
   if (search === undefined) return undefined;
-  return outcome === "violated" ? failedTrialLines(search, schedule) : passedSearchLines(search);
+  return outcome === "violated"
+    ? failedTrialLines(search, schedule)
+    : describePassedSearch(search).flatMap(paragraph);
 }
 
 type Search = NonNullable<RunManifest["search"]>;
@@ -169,14 +158,6 @@ function failedTrialLines(
   ];
 }
 
-function passedSearchLines(search: Search): readonly string[] {
-  const sample = `The report and the figures below show one scenario: ${search.scenario}.`;
-  return [
-    ...paragraph(`The program passed ${describeSearch(search)}. ${describeTrials(search)}`),
-    ...paragraph(`Not checked: ${describeUnchecked(search)}. ${sample}`),
-  ];
-}
-
 /** The last fault before an incident began. It need not be the cause. */
 function faultBefore({ startNs }: Incident, evidence: RunEvidence | undefined): readonly string[] {
   if (startNs === undefined || evidence === undefined) return [];
@@ -186,5 +167,8 @@ function faultBefore({ startNs }: Incident, evidence: RunEvidence | undefined): 
     .filter(({ fromMs }) => fromMs !== undefined && fromMs <= violationMs);
   const last = maxBy(earlierFaults, ({ fromMs }) => fromMs!);
   if (last === undefined) return [];
-  return marked(noMark, `the last fault before it: ${last.label}, at ${(last.fromMs! / 1000).toFixed(1)} s`);
+  return marked(
+    noMark,
+    `the last fault before it: ${describeFault(last)}, at ${(last.fromMs! / 1000).toFixed(1)} s`,
+  );
 }

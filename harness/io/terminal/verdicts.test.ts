@@ -47,5 +47,5 @@ test("the first unexplained event is printed, however many follow it", () => {
   );
   const violation = { summary: "broken", events, earliest: events[3]! };
   const text = allVerdictLines([{ name: "a", verdict: "violated", detail: "", violation }]).join("\n");
-  expect(text).toMatch(/> event 3 .*and 3 events before them\n +and 9 events after them$/s);
+  expect(text).toMatch(/> event 3: .*and 3 events before them\n +and 9 events after them$/s);
 });

@@ -66,6 +66,7 @@ export function faultEvidence(
       id,
       family,
       label: window?.interval.label ?? faultLabel({ family, plan }),
+      links: window?.interval.links,
       outcome: outcomes.get(id)?.outcome ?? "not reached",
       reason: outcomes.get(id)?.reason,
       fromMs: window && Math.round(window.interval.startNs / nsPerMs),

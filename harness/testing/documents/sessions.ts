@@ -46,7 +46,8 @@ export async function follow(document: string, size: "usual" | "large"): Promise
       followed += text.slice(end, index + whole.indexOf("\n") + 1);
       for (const [, command = "", shown = ""] of session.matchAll(/^\$ (.*)\n((?:(?!\$ ).*\n)*)/gm)) {
         const printed = await shell.run(command);
-        const essence = kind === "" ? wordsOf : verdictOf;
+        // The numbers in an example's file are not measurements.
+        const essence = command.startsWith("cat examples/") ? String : kind === "" ? wordsOf : verdictOf;
         followed += `$ ${command}\n${shown === "" || essence(shown) === essence(printed) ? shown : printed}`;
       }
       end = index + whole.length - "```".length;

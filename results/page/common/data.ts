@@ -1,5 +1,6 @@
 import type { Observation } from "../../../checkers/histories/applications/index.ts";
 import type { Outcome, Verdict } from "../../../checkers/verdicts/verdict.ts";
+import type { Numbering } from "../../text/numbering.ts";
 
 /**
  * The contract between the page and the source of the results. There are three sources: `zabcheck serve`, a
@@ -74,6 +75,7 @@ export interface CheckedFile {
   /** Sentences about the history and how it was read. */
   readonly notes: readonly string[];
   readonly observations?: readonly Observation[] | undefined;
+  readonly numbering?: Numbering | undefined;
   /** Present for `zabcheck diagnose`, whose history is empty. */
   readonly diagnosis?: DiagnosisView | undefined;
 }
@@ -91,13 +93,8 @@ export interface DiagnosisView {
   readonly tables: readonly Observation[];
 }
 
-/** Stands for the index where changes are followed or announced by the id of an entry. */
+/** Stands for the index where changes are followed by the id of an entry. */
 export const indexId = "";
-
-/** A message of the server: these parts of the store have changed. Each is an entry's id, or `indexId`. */
-export interface ChangeNotice {
-  readonly ids: readonly string[];
-}
 
 /** The data of a self-contained file, as JSON in the element `inlined-data`. */
 export interface InlinedData {
@@ -110,7 +107,6 @@ export interface InlinedData {
 /** Addresses within the served page and within the folder of files. They are relative to the page. */
 export const addresses = {
   index: "index.json",
-  changes: "changes",
   listing: (id: string): string => `listing/${encodePath(id)}.json`,
   file: (id: string, path: string): string => `store/${encodePath(id)}/${encodePath(path)}`,
 } as const;

@@ -1,6 +1,7 @@
 import type { ComponentChild } from "preact";
 import { useEffect } from "preact/hooks";
 import type { Outcome } from "../../../checkers/verdicts/verdict.ts";
+import { endedEarly } from "../../text/run-words.ts";
 import type { Entry, EntryState, Listing } from "./data.ts";
 import { moment, size } from "./format.ts";
 import { Show, useLoaded } from "./loading.tsx";
@@ -28,15 +29,27 @@ const stateWords: { readonly [state in EntryState]: string } = {
   "going on": "running",
   ended: "no verdict",
   killed: "killed",
-  interrupted: "interrupted",
+  interrupted: endedEarly,
   failed: "failed",
   unreadable: "cannot be read",
 };
 
-/** The outcome of an entry, or how far it got if there is none. */
+/** The outcome of an entry, or how far it got if there is none: "holds", "holds, ended early", "killed". */
+function outcomeWords({ outcome, state }: Entry): string {
+  if (outcome === null || state === "going on") return stateWords[state];
+  return state === "ended" ? outcome : `${outcome}, ${stateWords[state]}`;
+}
+
+/** Those words with a mark and a colour. A pass is green only if the entry has reached its end. */
 export function EntryBadge({ entry }: { readonly entry: Entry }): ComponentChild {
-  if (entry.outcome !== null && entry.state !== "going on") return <Badge outcome={entry.outcome} />;
-  return <span class={`badge plain ${entry.state.replace(" ", "-")}`}>{stateWords[entry.state]}</span>;
+  const { outcome, state } = entry;
+  if (outcome === null || state === "going on")
+    return <span class={`badge plain ${state.replace(" ", "-")}`}>{outcomeWords(entry)}</span>;
+  return (
+    <span class={`badge ${outcome === "holds" && state !== "ended" ? "plain" : outcome}`}>
+      <span aria-hidden="true">{outcomeMarks[outcome]}</span> {outcomeWords(entry)}
+    </span>
+  );
 }
 
 /** A longer sentence does not fit into one line of large letters. */
@@ -133,8 +146,8 @@ export function EntryPage({
 }
 
 /** "the model zab: violated", for the browser's tab. */
-function titleOf({ title, outcome, state }: Entry): string {
-  return `${title}: ${state === "going on" || outcome === null ? stateWords[state] : outcome}`;
+function titleOf(entry: Entry): string {
+  return `${entry.title}: ${outcomeWords(entry)}`;
 }
 
 /** A link to an entry's own view. */

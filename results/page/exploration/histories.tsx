@@ -16,6 +16,7 @@ export function Histories({ histories }: { readonly histories: readonly KeptHist
         <table>
           <thead>
             <tr>
+              <th class="number">event</th>
               <th>process</th>
               <th />
               <th>operation</th>
@@ -25,8 +26,9 @@ export function Histories({ histories }: { readonly histories: readonly KeptHist
             </tr>
           </thead>
           <tbody>
-            {events.map(({ process, type, f, value, zxid, server }, index) => (
+            {events.map(({ index, process, type, f, value, zxid, server }) => (
               <tr key={index}>
+                <td class="number">{index}</td>
                 <td>{process}</td>
                 <td>{type}</td>
                 <td>{f}</td>

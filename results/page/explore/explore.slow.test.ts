@@ -108,6 +108,18 @@ test("a search blocks no step, can be cancelled, and ends with its path", async 
   });
 });
 
+test("the goal of a temporal property is found", async () => {
+  await served(
+    { hash: "#/explore/leader-election?p.clients=1&p.sessions-expire=0" },
+    async ({ page, text }) => {
+      await page.getByLabel("what to look for").selectOption("EveryCandidateLeads");
+      await page.getByRole("button", { name: "Find" }).click();
+      await text(/^Step [1-9]\d* of/);
+      expect(await page.innerText(".steps [aria-current]")).toMatch(/c1 is now leading/);
+    },
+  );
+});
+
 test("an address that does not fit the model says so", async () => {
   await served({ hash: "#/explore/zab?steps=Nonsense(1)" }, async ({ text, go }) => {
     await text("The first step that is not enabled: Nonsense(1)");

@@ -1,8 +1,9 @@
 import type { ComponentChild } from "preact";
-import type { ProgressLine } from "../../exploration/exploration-log.ts";
-import { formatCount, duration, size } from "../common/format.ts";
+import { describeProgress, type ProgressLine } from "../../exploration/progress.ts";
+import { duration } from "../common/format.ts";
 import { Show, useLoaded } from "../common/loading.tsx";
 import { store } from "../common/store.ts";
+import { Data } from "../common/text.tsx";
 import "./live.css";
 
 /** The progress of an exploration that has no result. It updates while the exploration runs. */
@@ -24,24 +25,14 @@ function linesOf(text: string): readonly ProgressLine[] {
     .map((line) => JSON.parse(line) as ProgressLine);
 }
 
-/** The rate is that of the last few seconds. */
-const rateSeconds = 5;
-
 function Progress({ lines }: { readonly lines: readonly ProgressLine[] }): ComponentChild {
   const last = lines.at(-1);
   if (last === undefined) return null;
-  const before = lines.findLast(({ seconds }) => seconds <= last.seconds - rateSeconds) ?? {
-    seconds: 0,
-    distinct: 0,
-  };
-  const rate = (last.distinct - before.distinct) / Math.max(0.001, last.seconds - before.seconds);
   return (
     <section class="live">
-      <h2>Progress</h2>
+      <h2>Progress after {duration(1000 * last.seconds)}</h2>
       <p>
-        {formatCount(last.distinct)} states in {duration(1000 * last.seconds)},{" "}
-        {formatCount(Math.round(rate))} per second, paths of {last.level - 1} steps,{" "}
-        {formatCount(last.waiting)} left on the queue, {size(last.bytes)} of memory
+        <Data text={describeProgress(last)} />
       </p>
       <Curve lines={lines} />
       <p class="legend">
@@ -49,7 +40,7 @@ function Progress({ lines }: { readonly lines: readonly ProgressLine[] }): Compo
           <i class="states" /> states
         </span>
         <span>
-          <i class="left" /> left on the queue
+          <i class="left" /> still to explore
         </span>
       </p>
     </section>
@@ -61,13 +52,12 @@ const height = 80;
 
 /** States found, and states left to explore, over time. */
 function Curve({ lines }: { readonly lines: readonly ProgressLine[] }): ComponentChild {
-  const { seconds, distinct } = lines.at(-1)!;
+  const { seconds } = lines.at(-1)!;
+  // Each search counts from zero, so the last count need not be the highest.
+  const highest = Math.max(1, ...lines.flatMap(({ distinct, waiting }) => [distinct, waiting]));
   const path = (of: (line: ProgressLine) => number): string =>
     lines
-      .map(
-        (line) =>
-          `${(width * line.seconds) / seconds},${height - (height * of(line)) / Math.max(1, distinct)}`,
-      )
+      .map((line) => `${(width * line.seconds) / seconds},${height - (height * of(line)) / highest}`)
       .join(" ");
   return (
     <svg

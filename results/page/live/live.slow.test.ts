@@ -27,7 +27,7 @@ test("follows a run from its start to its verdict, beginning at the list", async
     write(0);
     const fault = { process: "faults", type: "info", f: "kill" } as const;
     recorder.append({ ...fault, time: 5, value: { id: 0, action: "apply", plan: { target: "leader" } } });
-    await text("1 operations in");
+    await text("1 operation in");
     await text("kill leader");
     write(3_000_000_000);
     recorder.append({ ...fault, time: 4_000_000_000, value: { id: 0, action: "undone" } });
@@ -49,18 +49,18 @@ test("follows an exploration, and says so if it was killed", async () => {
     seed: 0,
     command: "zabcheck explore zab",
   });
-  const progress = { distinct: 1000, level: 3, waiting: 400, bytes: 5_000_000 };
-  log.add(progress, 900);
+  const progress = { distinct: 21_000, level: 4, waiting: 400, bytes: 5_000_000 };
+  log.add({ ...progress, seconds: 0.9 });
   expect(log.run).toBeUndefined();
-  log.add(progress, 1100);
+  log.add({ ...progress, seconds: 1.1, rate: 2000 });
   const { path } = log.run!;
-  await served({ hash: `#/exploration/explore-zab/${basename(path)}` }, async ({ text }) => {
+  await served({ hash: `#/exploration/explore-zab/${basename(path)}` }, async ({ page, text }) => {
     await text("The exploration is still running.");
-    await text(/^1\D000 states in 1\.1 s/);
-    log.add({ ...progress, distinct: 21_000, level: 4 }, 11_100);
-    await text(
-      /^21\D000 states in 11 s, 2\D000 per second, paths of 3 steps, 400 left on the queue, 5\.0 MB of memory/,
-    );
+    await text("21,000 states, 2,000 a second, 3 steps deep, 400 still to explore, 5 MB of memory");
+    log.add({ ...progress, seconds: 11.1, phase: "search 6 of 7", distinct: 600 });
+    expect(await text("search 6 of 7, 600 states, 3 steps deep")).toContain("Progress after 11 s");
+    const curve = (await page.locator("polyline.states").getAttribute("points"))!;
+    expect(curve).not.toContain("-");
     const longAgo = new Date(Date.now() - 120_000);
     for (const file of ["progress.jsonl", "manifest.json"]) utimesSync(join(path, file), longAgo, longAgo);
     await text("The exploration was killed before it was checked.");
@@ -79,10 +79,10 @@ test("the page stays open and continues after zabcheck serve was restarted", asy
   };
   write(0);
   await served({ hash: `#/run/register/${basename(run.path)}` }, async ({ text, restart }) => {
-    await text("1 operations in");
+    await text("1 operation in");
     await restart(async () => {
       write(1_000_000_000);
-      expect(await text("zabcheck serve does not respond")).toContain("1 operations in");
+      expect(await text("zabcheck serve does not respond")).toContain("1 operation in");
     });
     await text("2 operations in 1.0 s");
     // The page follows running entries again.
@@ -95,7 +95,10 @@ test("the page stays open and continues after zabcheck serve was restarted", asy
 });
 
 test("a run that was killed shows what it wrote, up to the line that was torn", async () => {
-  const run = RunDirectory.create(store, manifestFor({ status: "running", endedAt: null, verdicts: [] }));
+  const run = RunDirectory.create(
+    store,
+    manifestFor({ status: "running", endedAt: null, outcome: null, verdicts: [] }),
+  );
   const recorder = new HistoryRecorder(run.file("history"), true);
   for (const time of [0, 1_000_000_000]) {
     recorder.append({ time, process: 0, type: "invoke", f: "write", value: 1 });
@@ -109,5 +112,23 @@ test("a run that was killed shows what it wrote, up to the line that was torn", 
     expect(await text("Line 6 is torn after 23 bytes and was left out")).toContain("2 operations");
     await text("The run was killed before it was checked.");
     expect(await text("was killed")).not.toContain("Running");
+  });
+});
+
+test("any number of tabs follow a run", async () => {
+  const run = RunDirectory.create(
+    store,
+    manifestFor({ status: "running", endedAt: null, outcome: null, verdicts: [] }),
+  );
+  await served({ hash: `#/run/register/${basename(run.path)}` }, async ({ page }) => {
+    // A browser has six connections to one server, for all its tabs.
+    const tabs = [page];
+    while (tabs.length < 7) {
+      await tabs.at(-1)!.getByText("The run is still running.").waitFor();
+      tabs.push(await page.context().newPage());
+      await tabs.at(-1)!.goto(page.url());
+    }
+    run.update(manifestFor());
+    for (const tab of tabs) await tab.getByText("All 2 properties that this run exercised hold.").waitFor();
   });
 });

@@ -1,5 +1,5 @@
 import { type Event, faultsProcess } from "../../../model/index.ts";
-import { faultIntervals } from "../../text/fault-intervals.ts";
+import { describeFault, faultIntervals } from "../../text/fault-intervals.ts";
 
 /** Answers within one second of the run. */
 export interface Second {
@@ -46,10 +46,10 @@ export class ProgressCounter {
       answered,
       inFlight: this.#begun - answered,
       perSecond: this.#perSecond,
-      faults: faultIntervals(this.#faultEvents, Infinity).map(({ label, startNs, endNs }) => ({
-        label,
-        from: this.#secondsAt(startNs),
-        isOver: endNs !== Infinity,
+      faults: faultIntervals(this.#faultEvents, Infinity).map((fault) => ({
+        label: describeFault(fault),
+        from: this.#secondsAt(fault.startNs),
+        isOver: fault.endNs !== Infinity,
       })),
     };
   }

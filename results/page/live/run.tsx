@@ -1,5 +1,6 @@
 import type { ComponentChild } from "preact";
-import { formatCount, duration } from "../common/format.ts";
+import { plural } from "../../../model/plural.ts";
+import { duration } from "../common/format.ts";
 import { useHistory } from "../common/history.ts";
 import { Problem } from "../common/problem.tsx";
 import { Data } from "../common/text.tsx";
@@ -20,8 +21,8 @@ export function LiveRun({ id }: { readonly id: string }): ComponentChild {
     <section class="live" aria-live="off">
       <h2>Running</h2>
       <p>
-        {formatCount(progress.answered)} operations in {duration(1000 * progress.seconds)},{" "}
-        {progress.inFlight} in flight; {progress.faults.length} faults so far
+        {plural(progress.answered, "operation")} in {duration(1000 * progress.seconds)}, {progress.inFlight}{" "}
+        in flight; {plural(progress.faults.length, "fault")} so far
         {active.length === 0 ? "." : ", active: "}
         {active.map(({ label }) => (
           <b key={label}>

@@ -1,7 +1,7 @@
 import { readdirSync, symlinkSync, utimesSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { expect } from "vitest";
-import type { NightlySummary } from "../../nightly/index.ts";
+import type { CodeCoverage, NightlySummary } from "../../nightly/index.ts";
 import { inlineEntry, renderRun, StoreReader } from "../../site/index.ts";
 import { manifestFor } from "../testing/store.ts";
 import { beginNightlyRun, topics, type WrittenNightlyRun } from "../testing/nightly.ts";
@@ -126,6 +126,40 @@ test("the Coverage tab is left out if no job was a run with verdicts", async () 
   await inlined(idOf(nightlyRun), {}, async ({ page, text }) => {
     await text("Nothing has failed");
     expect(await page.getByRole("tab").allInnerTexts()).toEqual(["Overview", "Jobs", "Repeat and files"]);
+  });
+});
+
+test("the Code tab puts a changed method that never ran first, and links to JaCoCo's report", async () => {
+  const nightlyRun = beginNightlyRun(store, "2026-03-02T22:00:00.000Z");
+  for (const { id } of nightlyRun.plan.jobs) nightlyRun.end(id, "holds");
+  const share = { covered: 3, total: 4 };
+  const ran = { name: "Leader.lead:600", isNew: false, hasRun: true, changedLines: share, interruptions: 2 };
+  const idle = {
+    ...ran,
+    name: "DataTree.<init>:90",
+    hasRun: false,
+    changedLines: { covered: 0, total: 4 },
+    interruptions: 0,
+  };
+  const build: CodeCoverage = {
+    where: "zookeeper 3.9.5",
+    jobs: 2,
+    folder: "coverage/build",
+    hasHtml: false,
+    packages: [{ name: "quorum", lines: share, branches: share }],
+    unreached: [{ name: "QuorumOracleMaj", lines: 80 }],
+    comparison: { kind: "compared", with: "release 3.9.4", changed: [ran, idle], removed: [] },
+  };
+  const summary = { ...nightlyRun.finish(), code: [build] };
+  writeFileSync(join(nightlyRun.directory, "summary.json"), JSON.stringify(summary));
+  await served({ hash: `#/nightly/${idOf(nightlyRun)}?tab=code` }, async ({ page, text, flaws }) => {
+    expect(await text("Changed since release 3.9.4")).toMatch(
+      /DataTree\.<init>:90\s+never ran\s+Leader\.lead:600\s+3 of 4\s+2.*quorum\s+75.*QuorumOracleMaj\s+80 lines/s,
+    );
+    await expect
+      .poll(() => page.getByRole("link", { name: "XML" }).getAttribute("href"))
+      .toMatch(/\/coverage\/build\/jacoco\.xml$/);
+    expect(await flaws(".code-tables")).toEqual([]);
   });
 });
 

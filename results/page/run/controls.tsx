@@ -1,16 +1,19 @@
 import type { ComponentChild } from "preact";
 import { useMemo, useReducer, useEffect, useRef, useState } from "preact/hooks";
-import { formatCount } from "../common/format.ts";
+import type { Event as HistoryEvent } from "../../../model/history/index.ts";
+import { plural } from "../../../model/plural.ts";
+import { noRow } from "../../columns/operation-table.ts";
+import { describeEvent } from "../../text/event-text.ts";
 import { setParameters } from "../common/route.ts";
-import { visible } from "../common/text.tsx";
+import { Data, visible } from "../common/text.tsx";
 import type { NameList } from "../../columns/names.ts";
 import type { History } from "./history/history.ts";
 import { groupings, type Grouping } from "./timeline/groups.ts";
 import { outcomes, type Filter } from "./timeline/lanes.ts";
 import type { Search } from "./timeline/search.tsx";
 import type { TimelineView } from "./timeline/timeline.tsx";
-import { timeText, type TimeWindow } from "./timeline/time-window.ts";
-import { clearSelection, selectOperation } from "./history/moment.ts";
+import { type TimeWindow } from "./timeline/time-window.ts";
+import { clearSelection, selectOperation, selectTime } from "./history/moment.ts";
 
 const groupingLabels: { readonly [grouping in Grouping]: string } = {
   process: "client",
@@ -66,6 +69,7 @@ export function Controls({ view, grouping, filter, search }: ControlsProps): Com
           Filters
         </button>
       </div>
+      {search.event === undefined ? null : <FoundEvent event={search.event} history={history} />}
       {showsFilters ? <Filters view={view} grouping={grouping} filter={filter} /> : null}
     </div>
   );
@@ -196,15 +200,15 @@ function SearchBox({
     if (wanted === text) selectMatch("next");
     else setParameters({ find: wanted || undefined });
   };
-  const progress = rows === undefined ? "searching …" : `in ${formatCount(rows.length)} operations`;
+  const progress = rows === undefined ? "searching …" : `in ${plural(rows.length, "operation")}`;
 
   return (
     <form class="search" role="search" onSubmit={submit}>
       <input
         ref={input}
         type="search"
-        placeholder="path or value"
-        aria-label="find a path or a value"
+        placeholder="event, zxid or text"
+        aria-label="find an event, a zxid, a client, an operation, a path or a value"
         defaultValue={text}
         onInput={({ currentTarget }) => currentTarget.value === "" && setParameters({ find: undefined })}
       />
@@ -226,6 +230,31 @@ function SearchBox({
   );
 }
 
+/** An event of a watch, a session or a fault has no bar in the timeline, so its button selects its time. */
+function FoundEvent({
+  event,
+  history,
+}: {
+  readonly event: HistoryEvent;
+  readonly history: History;
+}): ComponentChild {
+  const show = (): void => {
+    const row = history.rowOf(event);
+    if (row === noRow) selectTime(event.time - history.read.originNs);
+    else selectOperation(history, row, { asNewPage: true });
+  };
+  return (
+    <div class="line found-event">
+      <button type="button" onClick={show}>
+        Go to {history.scale.nameOf(event.index)}
+      </button>
+      <span class="mono">
+        <Data text={describeEvent(event, true)} max={240} />
+      </span>
+    </div>
+  );
+}
+
 /** The visible period. It renders separately, because it changes with every movement. */
 function VisiblePeriod({ window }: { readonly window: TimeWindow }): ComponentChild {
   const [, rerender] = useReducer((round: number) => round + 1, 0);
@@ -233,7 +262,7 @@ function VisiblePeriod({ window }: { readonly window: TimeWindow }): ComponentCh
   const precision = (window.to - window.from) / 100;
   return (
     <span class="seen">
-      {timeText(window.from, precision)} to {timeText(window.to, precision)}
+      {window.scale.timeText(window.from, precision)} to {window.scale.timeText(window.to, precision)}
     </span>
   );
 }

@@ -107,7 +107,7 @@ function RunWithHistoryFile(props: ContentProps): ComponentChild {
   const { verdicts } = facts;
   const manifest = isCheckedFile(facts) || facts.kind !== "run" ? undefined : facts;
   const files = useMemo(() => ({ listing, manifest }), [listing, manifest]);
-  const opened = useRunHistory(listing);
+  const opened = useRunHistory(listing, isCheckedFile(facts) ? facts.numbering : undefined);
   const logs = useLogPictures(listing);
   const observations = "observations" in facts ? (facts.observations ?? []) : [];
   const nodes = manifest === undefined ? [] : nodeNamesOf(manifest.spec);
@@ -186,9 +186,10 @@ function counterexampleTab(
 /** What the faults did, and the latency of the operations. False if the run has neither. */
 function exercisedTab(opened: OpenedHistory, { manifest }: RunFiles): Tab | false {
   const evidence = manifest?.evidence;
-  // While the history is still being read, it is assumed to have operations, as nearly all do.
-  const hasOperations = opened.state !== "open" || opened.history.operations.count > 0;
-  if (!hasOperations && evidence === undefined) return false;
+  // While the history is still being read, it is assumed to have operations and a clock, as nearly all do.
+  const hasLatency =
+    opened.state !== "open" || (opened.history.operations.count > 0 && opened.history.scale.hasClock);
+  if (!hasLatency && evidence === undefined) return false;
   return {
     name: "exercised",
     title: evidence === undefined ? "Latency" : "Faults and latency",
@@ -297,7 +298,7 @@ function filesTab(listing: Listing, facts: Facts): Tab {
     title: isCheckedFile(facts) ? "Files" : "Repeat and files",
     content: () => (
       <>
-        {isCheckedFile(facts) ? null : <Again manifest={facts} title={listing.entry.title} />}
+        {isCheckedFile(facts) ? null : <Again manifest={facts} />}
         <Files listing={listing} />
       </>
     ),

@@ -1,5 +1,6 @@
 import type { ComponentChild } from "preact";
-import { formatCount, size } from "../common/format.ts";
+import { plural } from "../../../model/plural.ts";
+import { size } from "../common/format.ts";
 import { Show, useLoaded } from "../common/loading.tsx";
 import { Problem } from "../common/problem.tsx";
 import { Tabs } from "../common/tabs.tsx";
@@ -19,7 +20,6 @@ import { serverLogFiles } from "./servers/use-servers.ts";
 import { BandList } from "./timeline/band-list.tsx";
 import { namesOfWorkers } from "./timeline/groups.ts";
 import { Legend } from "./timeline/legend.tsx";
-import { timeText } from "./timeline/time-window.ts";
 import { Timeline, type TimelineView } from "./timeline/timeline.tsx";
 import { hasZnodes, Tree } from "./tree/tree.tsx";
 import { type RunProps, useTimelineView } from "./use-timeline-view.ts";
@@ -83,8 +83,9 @@ function Panes({ tested, ...run }: RunProps & Pick<RunHistoryProps, "tested">): 
   const view = useTimelineView(run);
   // `marked` has the operations of the proof, and `shades` the periods of the faults.
   const { clients, servers, marked, selected, shades, window } = view;
-  // The manifest's count is final only when the run is complete.
-  const operations = manifest?.status === "complete" ? manifest.operations : history.operations.count;
+  // The manifest's count is final only when the run has been checked.
+  const operations =
+    manifest === undefined || manifest.outcome === null ? history.operations.count : manifest.operations;
 
   return (
     <>
@@ -108,7 +109,7 @@ function Panes({ tested, ...run }: RunProps & Pick<RunHistoryProps, "tested">): 
             <BandList {...view} bands={[...view.bands, ...view.bandsBelow]} />
           )}
           <p class="note">
-            {formatCount(operations)} operations, {size(read.bytes)}
+            {plural(operations, "operation")}, {size(read.bytes)}
           </p>
         </section>
       </div>
@@ -154,11 +155,12 @@ function MomentPanes({
     title: "Server logs",
     content: () => <ServerLogs files={files} history={history} moment={moment} />,
   };
-  const charts = history.operations.count > 0 && {
-    name: "charts",
-    title: "Latency and throughput",
-    content: () => <Charts {...view} />,
-  };
+  const charts = history.operations.count > 0 &&
+    history.scale.hasClock && {
+      name: "charts",
+      title: "Latency and throughput",
+      content: () => <Charts {...view} />,
+    };
   const znodes = hasZnodes(files, history) && {
     name: "znodes",
     title: "Znodes",
@@ -174,7 +176,7 @@ function MomentPanes({
         tabs={focus === undefined ? [charts, logs, znodes] : [logs, charts, znodes]}
         aside={
           <p role="status">
-            {momentNames[moment.kind]}, {timeText(moment.timeNs, 1e6)}
+            {momentNames[moment.kind]}, {history.scale.timeText(moment.timeNs, 1e6)}
           </p>
         }
       />

@@ -4,7 +4,9 @@ import type { Page } from "playwright-core";
 import { beforeAll, expect } from "vitest";
 import type { StoredFinding } from "../../../model/findings/index.ts";
 import type { Verdict } from "../../../checkers/index.ts";
+import { storedFinding } from "../../../checkers/verdicts/sentences/index.ts";
 import { type Event, HistoryBuilder } from "../../../model/history/index.ts";
+import { clientSessionDraft } from "../../../model/recipes/index.ts";
 import { renderRun } from "../../site/index.ts";
 import type { RunManifest } from "../../store/manifest.ts";
 import { HistoryRecorder } from "../../store/recorder.ts";
@@ -233,6 +235,67 @@ test("rows, filters and the search change what is shown, and a link shows the sa
   });
 });
 
+test("the search finds what a report cites", async () => {
+  await served({ hash: `#/run/${id}` }, async ({ page, text }) => {
+    // The card has both events of its operation, because a sentence may cite either.
+    await text("events 612-613");
+    const find = async (cited: string): Promise<string> => {
+      await page.getByRole("searchbox").fill("");
+      await page.locator(".search [role=status]").waitFor({ state: "detached" });
+      await page.getByRole("searchbox").fill(cited);
+      await page.getByRole("button", { name: "Find" }).click();
+      return page.locator(".search [role=status]", { hasText: /^in / }).innerText();
+    };
+    const counts = {
+      "1:305": 1,
+      c1: 100,
+      "process 2": 100,
+      setData: 80,
+      "setData /znode-0": 27,
+      "event 613": 1,
+    };
+    for (const [cited, count] of Object.entries(counts))
+      expect(await find(cited), cited).toMatch(new RegExp(`^in ${count} op`));
+    await find("613");
+    await page.getByRole("button", { name: "Go to event 613" }).click();
+    expect(await text("Request")).toContain('"data": "value 305"');
+
+    expect(await find("event 200")).toBe("in 0 operations");
+    expect(await page.innerText(".found-event")).toContain("faults info kill");
+    await page.getByRole("button", { name: "Go to event 200" }).click();
+    await text("At the selected time, 1.000 s");
+  });
+});
+
+test("a partition names its links, and draws them between the rows of its servers", async () => {
+  const pictures = new Set<string>();
+  for (const [cuts, named] of [
+    [[["s1", "s2"]], "s1→s2"],
+    [[["s2", "s1"]], "s2→s1"],
+  ] as const) {
+    const value = { id: 0, action: "apply", plan: { shape: "one-way" }, fault: { kind: "partition", cuts } };
+    const builder = new HistoryBuilder().add({ process: "faults", type: "info", f: "partition", value });
+    const { id, run } = storeRun(builder.invoke(0, "sync", null).at(2e9).ok(0, null).events, {
+      logsZeroMs: 0,
+    });
+    for (const server of ["s1", "s2"]) {
+      mkdirSync(join(run.file("servers"), server), { recursive: true });
+      writeFileSync(join(run.file("servers"), server, "server.log"), "0.000000 starts\n");
+    }
+    await served({ hash: `#/run/${id}` }, async ({ page, text }) => {
+      const canvas = page.locator(".timeline > canvas").first();
+      await expect.poll(async () => (await canvas.boundingBox())?.height).toBeGreaterThan(80);
+      // The rows of the two servers, without the fault's label above them.
+      const { x, y, width, height } = (await canvas.boundingBox())!;
+      const clip = { x, y: y + height - 40, width, height: 40 };
+      pictures.add((await page.screenshot({ clip })).toString("base64"));
+      await page.getByText("in view, as text").press("Enter");
+      await text(`partition one-way (${named})`);
+    });
+  }
+  expect(pictures.size).toBe(2);
+});
+
 test("the timeline moves by hand, by keyboard and by its buttons, also on a small dark screen", async () => {
   const small = { hash: `#/run/${id}?from=1&to=2`, width: 390, scheme: "dark" } as const;
   await served(small, async ({ page, text }) => {
@@ -301,6 +364,49 @@ test("messages between servers are arrows that say what they carry", async () =>
     });
   }
   expect(new Set(pictures).size).toBe(2);
+});
+
+test("two leaders open at the step that has both, and not at the fault before it", async () => {
+  const builder = new HistoryBuilder();
+  for (const client of [0, 1]) builder.add(clientSessionDraft(client, "session", `0x${client + 1}`));
+  const claim = (process: string): HistoryBuilder =>
+    builder.invoke(process, "lead").ok(process).add({ process, type: "info", f: "believes", value: null });
+  claim("client-0").add({ process: "program-0", type: "info", f: "cut", value: null });
+  const { events } = claim("client-1");
+  const claims = events.filter(({ f }) => f === "believes").map(({ index }) => index);
+  const finding = {
+    kind: "two-holders",
+    severity: "violation",
+    blame: { oneOf: [] },
+    events: claims,
+    summary: "Both lead",
+  } as const;
+  const verdicts = [{ name: "OneLeader", verdict: "violated", detail: "", findings: [finding] }] as const;
+  const { id } = storeRun(events, { outcome: "violated", verdicts });
+  await served({ hash: `#/run/${id}` }, async ({ page, text }) => {
+    await text("c0 is partitioned from the servers");
+    expect(await page.innerText(".steps [aria-current]")).toContain("c1 is now leading");
+  });
+});
+
+test("an exception without a frame says what has failed", async () => {
+  const place = "FileTxnLog.commit before FileChannel.force";
+  const details = { server: "s1", place, copy: "s1-1", exception: "java.io.IOException: CRC check failed" };
+  const findings = [
+    storedFinding({
+      kind: "crash-prevents-start",
+      severity: "violation",
+      blame: { all: ["s1"] },
+      events: [],
+      details,
+    }),
+  ];
+  const verdicts = [{ name: "crash-states", verdict: "violated", detail: "", findings }] as const;
+  await served({ hash: `#/run/${storeRun([], { outcome: "violated", verdicts }).id}` }, async ({ page }) => {
+    expect(await page.innerText("h1")).toMatch(
+      /^Cannot start after a crash in FileTxnLog.commit:\s+IOException/,
+    );
+  });
 });
 
 const ack = { from: "s1", to: "s2", text: "ACK 1:250" };

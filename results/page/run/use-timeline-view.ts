@@ -47,7 +47,7 @@ export function useTimelineView(run: RunProps): RunView {
   const selected = selectedRow(parameters, history);
   const { start, end } = history.operations;
   const period = selected === noRow ? focus : periodAround([start[selected]!, end[selected]!]);
-  const window = useTimeWindow(history.read.spanNs, parameters);
+  const window = useTimeWindow(history, parameters);
   useMomentInView(window, moment, period, parameters);
   useProofInView(window, run);
 
@@ -59,7 +59,7 @@ export function useTimelineView(run: RunProps): RunView {
     // `filter` is a new object in each render, so its fields are listed instead.
     [history, clients, rowsInView, grouping, filter.process, filter.key, filter.server, filter.outcome],
   );
-  const search = useSearch(history, parameters.get("find") ?? "");
+  const search = useSearch(history, parameters.get("find") ?? "", clients);
 
   const servers = useServers(files, history);
   const { bands, bandsBelow } = useBands(run, servers, clients);
@@ -136,8 +136,8 @@ const settledMs = 350;
  * The visible period. It follows the address when a link changes that, and the address follows the reader's
  * movements.
  */
-function useTimeWindow(spanNs: number, parameters: URLSearchParams): TimeWindow {
-  const [window] = useState(() => new TimeWindow(spanNs));
+function useTimeWindow({ read: { spanNs }, scale }: History, parameters: URLSearchParams): TimeWindow {
+  const [window] = useState(() => new TimeWindow(spanNs, scale));
   useEffect(() => window.grow(spanNs), [spanNs]);
 
   // The last period that this hook wrote or applied, in the form of `inAddress`: "2.500000 3.000000". Without

@@ -258,8 +258,13 @@ function targetPredicate(
   const goal = model.recoverable?.find(({ name }) => name === property);
   if (goal !== undefined) return (_, { state }) => goal.to(state as Now<unknown>);
   const temporal = model.temporalProperties?.find(({ name }) => name === property);
+  // Its goal may hold before anybody has asked for it. So this looks for the step that reaches it.
   if (temporal !== undefined)
-    return (_, { state }) => temporal.parameters.some((list) => temporal.to(state as Now<unknown>, ...list));
+    return (before, { state }) =>
+      temporal.parameters.some(
+        (list) =>
+          !temporal.to(before as Now<unknown>, ...list) && temporal.to(state as Now<unknown>, ...list),
+      );
   const restricted = withProperties(model, (name) => name === property);
   return (before, step) => violatedBy(restricted, before, step).length > 0;
 }

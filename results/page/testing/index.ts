@@ -16,6 +16,8 @@ import {
 } from "../../site/index.ts";
 import { flawsOf } from "./flaws.ts";
 
+export { beginNightlyRun } from "./nightly.ts";
+
 /** The headless shell needs half the processor time, because it does not draw a browser's own controls. */
 const headlessShell = "/usr/bin/chromium-headless-shell";
 const browserPath =
@@ -66,6 +68,10 @@ export interface PageTests {
   inlined(id: string, look: Look, test: (seen: Seen) => Promise<void>): Promise<void>;
   /** Opens the file that `write` creates at the given path, such as the `--report` of a command. */
   reported(write: (path: string) => Promise<unknown>, test: (seen: Seen) => Promise<void>): Promise<void>;
+  /** Opens the address that a command has printed. */
+  opened(url: string, test: (seen: Seen) => Promise<void>): Promise<void>;
+  /** For a test that looks at a page besides its own work. */
+  readonly hasBrowser: boolean;
   /** A test in the browser. It is skipped if there is none; set CHROMIUM to the path of yours. */
   readonly test: (name: string, body: () => Promise<void>) => void;
 }
@@ -102,6 +108,7 @@ export function pageTests(): PageTests {
     openPage(browser!, url, how, body);
   return {
     store,
+    hasBrowser,
     async served(how, body) {
       await withLiveServer(reader, files!, (url, restart) =>
         look(url, how, (seen) => body({ ...seen, restart })),
@@ -122,6 +129,7 @@ export function pageTests(): PageTests {
       await write(file);
       await look(pathToFileURL(file).href, {}, body);
     },
+    opened: (url, body) => look(url, {}, body),
     test: (name, body) => test.skipIf(!hasBrowser)(name, { timeout: 600_000 }, body),
   };
 }
@@ -146,9 +154,8 @@ async function openPage(
     const complaints: string[] = [];
     page.on("console", (message) => {
       // Missing files and a stopped server are for the view to report.
-      const isForTheView = /^Failed to load resource: (the server responded|net::ERR_(CONN|INCOMP))/.test(
-        message.text(),
-      );
+      const isForTheView =
+        /^Failed to load resource: (the server responded|net::ERR_(CONN|INCOMP|EMPTY))/.test(message.text());
       if (["error", "warning"].includes(message.type()) && !isForTheView) complaints.push(message.text());
     });
     page.on("pageerror", (error) => void complaints.push(error.message));

@@ -7,10 +7,10 @@ import type { DiagramRow } from "./path.ts";
 import { Steps } from "./steps.tsx";
 import "./workspace.css";
 
-/** The step that an address names, or else the one at which the storyboard opens. */
-export function stepOf({ frames, opensAt }: Storyboard, parameters: URLSearchParams): number {
+/** The step that an address names, or else the last, which shows what the headline says. */
+export function stepOf({ frames }: Storyboard, parameters: URLSearchParams): number {
   const last = frames.length - 1;
-  const given = Number(parameters.get("step") ?? opensAt ?? last);
+  const given = Number(parameters.get("step") ?? last);
   return Number.isInteger(given) && given >= 0 ? Math.min(given, last) : last;
 }
 

@@ -1,6 +1,6 @@
 import {
   describeKind,
-  describeReturn,
+  loopLines,
   showCall,
   showValue,
   type Counterexample,
@@ -46,7 +46,8 @@ export function rowsOf(shownPath: DescribedPath): readonly DiagramRow[] {
 function closingRemark({ path, details }: DescribedPath): DiagramRow | undefined {
   const { steps, trap, loop, kind } = path;
   if (trap !== undefined) return { remark: trapEndings[trap], tone: "bad" };
-  if (loop !== undefined) return { remark: `${capital(describeReturn(loop, steps.length))}.`, tone: "loop" };
+  if (loop !== undefined)
+    return { remark: `${loopLines(loop, steps.length).map(capital).join(". ")}.`, tone: "loop" };
   if (kind === "walk" && details.finding === undefined) return undefined;
   const sentence = details.finding?.sentence ?? describeKind(path);
   const earlier = path.length <= steps.length ? `At step ${path.length - 1}: ` : "";

@@ -120,7 +120,8 @@ function variableRows(state: EncodedValue, hidden: readonly string[]): readonly 
     .map(([name, value]) => valueRow(`${name}: ${showValue(value)}`));
 }
 
-function loopLines(loop: NonNullable<Counterexample["loop"]>, steps: number): readonly string[] {
+/** How a loop closes, and which steps it starves. */
+export function loopLines(loop: NonNullable<Counterexample["loop"]>, steps: number): readonly string[] {
   const { enabledAlways, enabledSometimes } = loop;
   const lines = [describeReturn(loop, steps)];
   if (enabledAlways.length > 0) lines.push(`always enabled and never taken: ${enabledAlways.join(", ")}`);

@@ -5,7 +5,8 @@ import type { Span } from "../timeline/bands.ts";
 import { gutterOf } from "../timeline/drawing.ts";
 import { outcomes, noLane } from "../timeline/lanes.ts";
 import type { TimelineView } from "../timeline/timeline.tsx";
-import { lengthText, type TimeWindow } from "../timeline/time-window.ts";
+import { lengthText } from "../history/scale.ts";
+import type { TimeWindow } from "../timeline/time-window.ts";
 import { quantiles, ratesOf, type Bin } from "./rates.ts";
 import "./charts.css";
 

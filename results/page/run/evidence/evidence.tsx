@@ -6,7 +6,6 @@ import type { History } from "../history/history.ts";
 import type { Arrow, Span } from "../timeline/bands.ts";
 import { ComparisonTable } from "./comparison-table.tsx";
 import { comparisonOf } from "./comparison.ts";
-import { momentText } from "./incident-list.tsx";
 import { openIncident } from "./opened-incident.ts";
 import { ProofList } from "./proof-list.tsx";
 import type { Proof } from "./proof.ts";
@@ -60,7 +59,7 @@ function EvidenceChoice({ proof, history }: Pick<EvidenceProps, "proof" | "histo
         >
           {evidence.kind === "other" ? evidence.check : evidence.kind.replaceAll("-", " ")}
           {evidence.timeNs === undefined ? null : (
-            <span class="note"> {momentText(evidence.timeNs - history.read.originNs)}</span>
+            <span class="note"> {history.scale.momentText(evidence.timeNs - history.read.originNs)}</span>
           )}
         </button>
       ))}
@@ -69,7 +68,7 @@ function EvidenceChoice({ proof, history }: Pick<EvidenceProps, "proof" | "histo
 }
 
 /** What may have caused the incident. Only a known defect is more than a hint. */
-function Origin({ proof, faults }: EvidenceProps): ComponentChild {
+function Origin({ proof, history, faults }: EvidenceProps): ComponentChild {
   const { incident, evidence, verdict, startNs } = proof;
   // A verdict lists the defects of all its findings, also those of other incidents.
   const issues = (verdict.issues ?? []).filter(({ issue }) => evidence.causes?.includes(issue) === true);
@@ -93,7 +92,7 @@ function Origin({ proof, faults }: EvidenceProps): ComponentChild {
       {fault === undefined ? null : (
         <Fact
           name="The last fault before the incident:"
-          text={`${fault.label}, at ${momentText(fault.from)}`}
+          text={`${fault.label}, at ${history.scale.momentText(fault.from)}`}
         />
       )}
     </>

@@ -5,7 +5,6 @@ import type { Verdict } from "../../../../checkers/verdicts/verdict.ts";
 import { plural } from "../../../../model/plural.ts";
 import { Data } from "../../common/text.tsx";
 import type { History } from "../history/history.ts";
-import { timeText } from "../timeline/time-window.ts";
 import { type OpenedIncident, openIncident } from "./opened-incident.ts";
 import "./evidence.css";
 
@@ -58,18 +57,13 @@ function describeFacts(incident: Incident, incidents: readonly Incident[], histo
   const { startNs, servers, evidence, verdict, mayFollow } = incident;
   const cause = incidents.findIndex(({ title }) => title === mayFollow);
   return [
-    startNs === undefined ? "" : momentText(startNs - history.read.originNs),
+    startNs === undefined ? "" : history.scale.momentText(startNs - history.read.originNs),
     servers.join(evidence.some(({ blame }) => "all" in blame) ? ", " : " or "),
     verdict === "known-defect" ? "known defect" : "",
     cause === -1 ? "" : `guess: caused by ${cause + 1}`,
   ]
     .filter((fact) => fact !== "")
     .join(" · ");
-}
-
-/** "27.5 s", and "0.036 s" at the very start of a run. */
-export function momentText(timeNs: number): string {
-  return timeText(timeNs, timeNs < 1e8 ? 1e6 : 1e8).replace(" ", "\u00a0");
 }
 
 /** For the list of verdicts: a button for each incident that breaks this check. */

@@ -57,13 +57,13 @@ export function findIncident(
   };
 }
 
-function isViolationOf({ events }: IncidentEvidence, { violation, findings = [] }: Verdict): boolean {
+function isViolationOf({ kind, events }: IncidentEvidence, { violation, findings = [] }: Verdict): boolean {
   if (violation === undefined) return false;
   if (findings.length === 0) return true;
   const indexes = new Set(violation.events.map(({ index }) => index));
-  return (
-    indexes.size > 0 && indexes.size === new Set(events).size && events.every((index) => indexes.has(index))
-  );
+  // Its violation also has failed and unanswered operations. No two of these findings share an event.
+  const isComplete = kind === "not-linearizable" || indexes.size === new Set(events).size;
+  return events.length > 0 && isComplete && events.every((index) => indexes.has(index));
 }
 
 function hasMessagesOf({ timeNs }: IncidentEvidence, { messages = [], findings = [] }: Verdict): boolean {

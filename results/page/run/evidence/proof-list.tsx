@@ -1,10 +1,9 @@
 import type { ComponentChild } from "preact";
-import { eventName } from "../../../../checkers/verdicts/event-names.ts";
 import type { ServerMessage } from "../../../../checkers/verdicts/verdict.ts";
 import { blamedServers, sourceOf } from "../../../../model/findings/index.ts";
-import type { Event } from "../../../../model/history/index.ts";
+import { type Event, nameOfProcess } from "../../../../model/history/index.ts";
 import { formatZxid } from "../../../../model/zxid.ts";
-import { noRow } from "../../../columns/operation-table.ts";
+import { kinds, noRow } from "../../../columns/operation-table.ts";
 import { Data } from "../../common/text.tsx";
 import type { History } from "../history/history.ts";
 import { selectOperation } from "../history/moment.ts";
@@ -83,14 +82,16 @@ function Step({
   const first = events[0]!;
   const last = events.at(-1)!;
   const isUnexplained = events.some(({ index }) => index === proof.unexplained?.index);
-  const where = [
-    `${((first.time - history.read.originNs) / 1e9).toFixed(3)} s`,
-    clientOfEvent(last, clients),
-  ];
+  const { scale, read } = history;
+  const where = scale.hasClock ? [scale.timeText(first.time - read.originNs, 1e6)] : [];
+  const client = clientOfEvent(last, clients);
+  // The sentences of linearizability know only processes, while the lanes of a run are its clients.
+  const process = proof.evidence.kind === "not-linearizable" ? nameOfProcess(last.process) : client;
+  where.push(process === client ? client : `${client}, ${process}`);
   if (last.server !== undefined) where.push(last.server);
   if (last.zxid !== undefined) where.push(`zxid ${formatZxid(last.zxid)}`);
-  // The sentence names an operation by its first event.
-  where.push(eventName(first));
+  // A sentence may name an operation by either of its events.
+  where.push(scale.nameOf(first.index, last.index));
 
   const number = proof.numbers.get(row);
   return (
@@ -113,6 +114,9 @@ function Step({
           request={row === noRow || first.type === "invoke" ? first : undefined}
           response={row === noRow || last.type === "invoke" ? undefined : last}
         />
+        {last.type === "invoke" && kinds[history.operations.kind[row]!] === "info" ? (
+          <div class="note">Its outcome is unknown: it took effect once, or never.</div>
+        ) : null}
         {isUnexplained ? <div class="why">The first event that cannot be explained.</div> : null}
       </div>
     </li>

@@ -1,7 +1,8 @@
+import type { DetailsOf } from "../../../../checkers/verdicts/sentences/index.ts";
 import { messageOf } from "../../../../model/errors.ts";
-import { sourceOf } from "../../../../model/findings/index.ts";
+import { type Finding, sourceOf } from "../../../../model/findings/index.ts";
 import type { Event } from "../../../../model/history/index.ts";
-import { noRow } from "../../../columns/operation-table.ts";
+import { noRow, notCompleted } from "../../../columns/operation-table.ts";
 import type { History } from "../history/history.ts";
 import { clientName, clientOfEvent } from "../timeline/groups.ts";
 import type { Focus, Period } from "../timeline/time-window.ts";
@@ -47,7 +48,8 @@ export async function readProof(
 ): Promise<Proof> {
   const { violation, evidence } = opened;
   try {
-    const events = violation?.events ?? (await history.eventsWith(evidence.events.slice(-eventsMax)));
+    const indexes = [...unansweredIn(evidence), ...evidence.events.slice(-eventsMax)];
+    const events = violation?.events ?? (await history.eventsWith(indexes));
     return proofOf(opened, await withRequests(events, history), history, clients);
   } catch (error) {
     return { ...proofOf(opened, violation?.events ?? [], history, clients), problem: messageOf(error) };
@@ -56,6 +58,13 @@ export async function readProof(
 
 /** Of a longer proof, the page shows the last events, which complete it. */
 const eventsMax = 60;
+
+/** The invocations of the operations without a response that decide a proof. */
+function unansweredIn({ kind, details }: Finding): readonly number[] {
+  if (kind !== "not-linearizable") return [];
+  const { unanswered = [] } = (details ?? {}) as Partial<DetailsOf<typeof kind>>;
+  return unanswered.map(({ invocation }) => invocation.index);
+}
 
 /** A proof may have only the response of an operation, while its sentence names the request. */
 async function withRequests(events: readonly Event[], history: History): Promise<readonly Event[]> {
@@ -139,8 +148,11 @@ function focusOf(
   const event = unexplained ?? steps.at(-1)?.events.at(-1);
   if (event !== undefined) {
     const timeNs = seenNs ?? event.time - read.originNs;
+    // An operation without a response may last to the end of the history.
     const times = steps.flatMap(({ row, events: [first] }) =>
-      row === noRow ? [first!.time - read.originNs] : [operations.start[row]!, operations.end[row]!],
+      row === noRow || operations.completedAt[row] === notCompleted
+        ? [first!.time - read.originNs]
+        : [operations.start[row]!, operations.end[row]!],
     );
     return { ...periodAround([timeNs, ...times]), timeNs, event };
   }

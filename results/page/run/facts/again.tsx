@@ -7,18 +7,12 @@ import { Pairs } from "../../common/pairs.tsx";
 import { Data } from "../../common/text.tsx";
 
 /** How to repeat the run, and its result as text. */
-export function Again({
-  manifest,
-  title,
-}: {
-  readonly manifest: Manifest;
-  readonly title: string;
-}): ComponentChild {
+export function Again({ manifest }: { readonly manifest: Manifest }): ComponentChild {
   const { command, host, zabcheck } = manifest;
   const { spec, schedule } = manifest.kind === "run" ? manifest : { spec: {}, schedule: [] };
   const machine = `${host.platform} ${host.release} ${host.architecture}, ${host.processors} processors, ${(host.memoryBytes / 2 ** 30).toFixed(0)} GiB, Node ${host.node}`;
   const facts: { readonly [name: string]: Json } = { ...spec, zabcheck, host: machine };
-  const ticket = ticketOf(title, manifest);
+  const ticket = ticketOf(manifest);
   return (
     <section id="again">
       <h2>How to run it again</h2>

@@ -1,19 +1,17 @@
 import type { ComponentChild } from "preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
-import { hasNamedNodes } from "../../../store/application.ts";
 import type { Verdict } from "../../../../checkers/verdicts/verdict.ts";
+import { formatCount } from "../../../../model/plural.ts";
 import { kinds } from "../../../columns/operation-table.ts";
-import { type RunEvidence, withoutEffect } from "../../../schemas/run-evidence.ts";
 import type { RunManifest } from "../../../store/manifest.ts";
-import { formatCount, duration } from "../../common/format.ts";
+import { type HeadFigure, headFigures } from "../../../text/run-figures.ts";
 import { Data } from "../../common/text.tsx";
 import type { History } from "../history/history.ts";
 import { countSessions, namesOfWorkers } from "../timeline/groups.ts";
 import { outcomeOf } from "../timeline/lanes.ts";
-import { lengthText } from "../timeline/time-window.ts";
-import { type LossCounts, lossesIn } from "./losses.ts";
+import { lengthText } from "../history/scale.ts";
 
-/** The figures that an operator asks for first. A figure that was not measured is left out. */
+/** The figures of a run, and two that only its history has: the sessions and the latency. */
 export function Figures({
   verdicts,
   manifest,
@@ -23,92 +21,42 @@ export function Figures({
   readonly manifest: RunManifest | undefined;
   readonly history: History | undefined;
 }): ComponentChild {
-  const [latencies, setLatencies] = useState<Float64Array>();
+  const [latency, setLatency] = useState<HeadFigure>();
   // This sorts every operation. As an effect, it does not delay the first picture.
-  useEffect(() => setLatencies(history && latenciesOf(history)), [history]);
-  const losses = lossesIn(verdicts);
-  const evidence = manifest?.evidence;
-  // A node that is cut off waits for its write too, which says nothing about the servers.
-  const outage = manifest !== undefined && hasNamedNodes(manifest.spec) ? undefined : evidence?.longestOutage;
+  useEffect(() => setLatency(history && latencyFigure(history)), [history]);
   // If the clients were not zabcheck's own workers, their sessions are the only way to count them.
   const isTraffic = history !== undefined && namesOfWorkers(manifest) === undefined;
-  const sessions = useMemo(() => (isTraffic ? countSessions(history) : 0), [history, isTraffic]);
-
+  const sessions = useMemo(() => (isTraffic ? sessionFigure(history) : undefined), [history, isTraffic]);
+  const figures = [sessions, ...headFigures(verdicts, manifest), latency].filter(
+    (each) => each !== undefined,
+  );
+  if (figures.length === 0) return null;
   return (
     <dl class="figures">
-      {sessions === 0 ? null : (
-        <Figure name="Sessions" value={formatCount(sessions)}>
-          with requests
-        </Figure>
-      )}
-      {losses === undefined ? null : <LossFigure losses={losses} />}
-      {outage === undefined ? null : (
-        <Figure
-          name="Longest outage"
-          value={duration(outage.ms)}
-        >{`without writes, from ${(outage.fromMs / 1000).toFixed(1)}\u00a0s on`}</Figure>
-      )}
-      {evidence === undefined ? null : <FaultFigure evidence={evidence} />}
-      {latencies === undefined ? null : <LatencyFigure latencies={latencies} />}
+      {figures.map(({ name, value, note, isBad }) => (
+        <div key={name} class={isBad === true ? "bad" : ""}>
+          <dt>{name}</dt>
+          <dd>
+            <b>{value}</b> <Data text={note} max={160} />
+          </dd>
+        </div>
+      ))}
     </dl>
   );
 }
 
-function LatencyFigure({ latencies }: { readonly latencies: Float64Array }): ComponentChild {
-  if (latencies.length === 0) return null;
+function sessionFigure(history: History): HeadFigure | undefined {
+  const count = countSessions(history);
+  return count === 0 ? undefined : { name: "Sessions", value: formatCount(count), note: "with requests" };
+}
+
+function latencyFigure(history: History): HeadFigure | undefined {
+  if (!history.scale.hasClock) return undefined;
+  const latencies = latenciesOf(history);
+  if (latencies.length === 0) return undefined;
   // The nearest rank: the smallest latency that at least this share of the requests does not exceed.
   const quantile = (share: number): string => lengthText(latencies[Math.ceil(share * latencies.length) - 1]!);
-  return <Figure name="Latency, p99" value={quantile(0.99)}>{`median ${quantile(0.5)}`}</Figure>;
-}
-
-const namedFamiliesMax = 4;
-
-function FaultFigure({ evidence }: { readonly evidence: RunEvidence }): ComponentChild {
-  const injected = evidence.faults.filter(({ outcome }) => outcome === "applied");
-  const ineffective = withoutEffect(evidence).length;
-  // All steps of a schedule have the family "step". Their labels begin with what they do: "kill s1".
-  const families = new Set(
-    injected.map(({ family, label }) => (family === "step" ? label.split(" ")[0] : family)),
-  );
-  const summary =
-    families.size > namedFamiliesMax ? `injected, of ${families.size} kinds` : [...families].join(", ");
-  return (
-    <Figure name="Faults" value={formatCount(injected.length)}>
-      {ineffective > 0 ? `without a visible effect: ${ineffective}` : summary || "none was injected"}
-    </Figure>
-  );
-}
-
-function LossFigure({ losses }: { readonly losses: LossCounts }): ComponentChild {
-  const { acknowledged, lost, missing } = losses;
-  const total =
-    acknowledged === undefined ? "acknowledged or read" : `of ${formatCount(acknowledged)} acknowledged`;
-  return (
-    <Figure name="Lost writes" value={formatCount(lost)} isBad={lost + missing > 0}>
-      {missing === 0 ? total : `${total}; ${formatCount(missing)} missing on some servers`}
-    </Figure>
-  );
-}
-
-function Figure({
-  name,
-  value,
-  isBad = false,
-  children,
-}: {
-  readonly name: string;
-  readonly value: string;
-  readonly isBad?: boolean;
-  readonly children: string;
-}): ComponentChild {
-  return (
-    <div class={isBad ? "bad" : ""}>
-      <dt>{name}</dt>
-      <dd>
-        <b>{value}</b> <Data text={children} max={80} />
-      </dd>
-    </div>
-  );
+  return { name: "Latency, p99", value: quantile(0.99), note: `median ${quantile(0.5)}` };
 }
 
 /**

@@ -1,7 +1,7 @@
 import type { ComponentChild } from "preact";
 import { type Verdict, isUntested } from "../../../../checkers/verdicts/verdict.ts";
 import type { RunManifest } from "../../../store/manifest.ts";
-import { workSentence } from "../../../text/run-words.ts";
+import { describePassedSearch, describeSkipped, workSentence } from "../../../text/run-words.ts";
 import { Data } from "../../common/text.tsx";
 
 interface TestedProps {
@@ -34,6 +34,8 @@ export function Tested({ verdicts, manifest, notes }: TestedProps): ComponentChi
     ["Known defect", namesWith("known-defect")],
     ["Inconclusive", namesWith("unknown")],
     ["Not exercised", notExercised.join(", ")],
+    ["Skipped", manifest === undefined ? "" : describeSkipped(manifest).join(" ")],
+    ["Warnings", manifest?.warnings?.join("; ") ?? ""],
   ] as const;
   return (
     <dl class="tested">
@@ -53,5 +55,8 @@ export function Tested({ verdicts, manifest, notes }: TestedProps): ComponentChi
 
 /** A run without an outcome has not been checked, and gets no sentence. */
 function describeWork(manifest: RunManifest): string {
-  return manifest.outcome === null ? "" : workSentence(manifest);
+  const { outcome, search } = manifest;
+  if (outcome === null) return "";
+  const ofSearch = search === undefined || outcome === "violated" ? [] : describePassedSearch(search);
+  return [...ofSearch, workSentence(manifest)].join(" ");
 }

@@ -1,12 +1,12 @@
 import type { Event } from "../../../../model/history/index.ts";
 // oxlint-disable-next-line import/default -- Vite makes the default export.
 import Worker from "./history.worker.ts?worker&inline";
-import type { OperationTable } from "../../../columns/operation-table.ts";
+import type { OperationTable, ReadHistory } from "../../../columns/operation-table.ts";
 import type { ElectionOptions } from "../../../../checkers/histories/applications/index.ts";
 import type { Finding } from "../../../../model/index.ts";
 import type { Storyboard } from "../../../election/index.ts";
 import type { TreeHistory } from "./changes.ts";
-import { History, type HistoryDetails } from "./history.ts";
+import type { HistoryDetails } from "./history.ts";
 import type { NumberedRequest, WorkerResponse, WorkerRequest, WorkerResults } from "./worker-messages.ts";
 
 /** A history in its file, and the worker that reads it. */
@@ -36,9 +36,9 @@ export class HistoryInWorker implements HistoryDetails {
   }
 
   /** Reads the file, or what is new in it. `isGrowing` says that it may end in the middle of a line. */
-  async read(isGrowing: boolean): Promise<History> {
+  async read(isGrowing: boolean): Promise<ReadHistory> {
     const response = await this.#ask({ kind: "more", isGrowing });
-    return new History(response.history, this);
+    return response.history;
   }
 
   async events(positions: readonly number[]): Promise<readonly (Event | string)[]> {

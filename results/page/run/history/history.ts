@@ -4,6 +4,7 @@ import type { ElectionOptions } from "../../../../checkers/histories/application
 import type { Finding } from "../../../../model/index.ts";
 import type { Storyboard } from "../../../election/index.ts";
 import type { TreeHistory } from "./changes.ts";
+import { Scale } from "./scale.ts";
 import { NameList } from "../../../columns/names.ts";
 import { type OperationTable, type ReadHistory, noRow } from "../../../columns/operation-table.ts";
 
@@ -31,6 +32,7 @@ export interface HistoryDetails {
 export class History {
   readonly file: HistoryDetails;
   readonly read: ReadHistory;
+  readonly scale: Scale;
   readonly operations: OperationTable;
   readonly processes: NameList;
   readonly functions: NameList;
@@ -38,7 +40,8 @@ export class History {
   readonly servers: NameList;
   readonly sessions: NameList;
 
-  constructor(read: ReadHistory, file: HistoryDetails) {
+  constructor(read: ReadHistory, file: HistoryDetails, scale: Scale = new Scale()) {
+    this.scale = scale;
     this.file = file;
     this.read = read;
     this.operations = read.operations;

@@ -2,6 +2,7 @@ import type { Event } from "../../../../model/history/index.ts";
 import { isWaiting } from "../../../../model/recipes/index.ts";
 import { brief, result } from "../../../text/event-text.ts";
 import { visible } from "../../common/text.tsx";
+import { lengthText } from "./scale.ts";
 import type { History } from "./history.ts";
 import { notCompleted } from "../../../columns/operation-table.ts";
 
@@ -25,6 +26,14 @@ export async function readPairs(
     invocation: events[at++]!,
     completion: completedAt[operation] === notCompleted ? undefined : events[at++],
   }));
+}
+
+/** "2.500100 s, took 1.2 ms". Without a clock, only where the operation begins. */
+export function describeTiming({ operations, scale }: History, operation: number): string {
+  const { start, end, completedAt } = operations;
+  const begun = scale.timeText(start[operation]!, 1e3);
+  if (completedAt[operation] === notCompleted) return `${begun}, never completed`;
+  return scale.hasClock ? `${begun}, took ${lengthText(end[operation]! - start[operation]!)}` : begun;
 }
 
 /** The greatest number of texts that are kept, and of those that are read at once. */

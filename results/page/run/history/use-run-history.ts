@@ -1,11 +1,13 @@
 import { useEffect, useState } from "preact/hooks";
 import { columnFile, decodeColumns } from "../../../columns/column-file.ts";
 import type { ReadHistory } from "../../../columns/operation-table.ts";
+import type { Numbering } from "../../../text/numbering.ts";
 import type { Listing } from "../../common/data.ts";
 import { store } from "../../common/store.ts";
 import { withoutOverlap } from "../../common/without-overlap.ts";
 import { HistoryInWorker } from "./history-file.ts";
 import { History } from "./history.ts";
+import { Scale } from "./scale.ts";
 
 export type OpenedHistory =
   | { readonly state: "reading"; readonly bytes: number }
@@ -13,7 +15,7 @@ export type OpenedHistory =
   | { readonly state: "failed"; readonly error: unknown };
 
 /** Reads a run's history in a worker. During the run, it keeps reading as the file grows. */
-export function useRunHistory(listing: Listing): OpenedHistory {
+export function useRunHistory(listing: Listing, numbering?: Numbering): OpenedHistory {
   const { id, state } = listing.entry;
   const isGrowing = state === "going on";
   const [opened, setOpened] = useState<OpenedHistory>({ state: "reading", bytes: 0 });
@@ -27,7 +29,7 @@ export function useRunHistory(listing: Listing): OpenedHistory {
       if (isStopped) return;
       try {
         const columns = isGrowing ? undefined : await readColumns(listing);
-        const history = columns === undefined ? await file.read(isGrowing) : new History(columns, file);
+        const history = new History(columns ?? (await file.read(isGrowing)), file, new Scale(numbering));
         if (!isStopped) setOpened({ state: "open", history });
       } catch (error) {
         if (!isStopped) setOpened({ state: "failed", error });

@@ -9,10 +9,11 @@ import { Pairs } from "../../common/pairs.tsx";
 import { setParameters } from "../../common/route.ts";
 import { Data } from "../../common/text.tsx";
 import type { History } from "../history/history.ts";
-import { readPairs, type EventPair } from "../history/operation-texts.ts";
-import { lengthText, timeText, type TimeWindow } from "../timeline/time-window.ts";
+import { describeTiming, readPairs, type EventPair } from "../history/operation-texts.ts";
+import type { Scale } from "../history/scale.ts";
+import type { TimeWindow } from "../timeline/time-window.ts";
 import { selectOperation, selectTime, timeOfOperation } from "../history/moment.ts";
-import { notCompleted, unknownZxid } from "../../../columns/operation-table.ts";
+import { unknownZxid } from "../../../columns/operation-table.ts";
 
 interface OperationProps {
   readonly history: History;
@@ -23,7 +24,7 @@ interface OperationProps {
 /** Everything that the history says about one operation: its request and its response. */
 export function OperationDetails({ history, operation, window }: OperationProps): ComponentChild {
   const pair = useLoaded(async () => (await readPairs(history, [operation]))[0]!, [history, operation]);
-  const { start, end, completedAt, process, key } = history.operations;
+  const { process, key } = history.operations;
   const close = (): void => selectTime(timeOfOperation(history, operation));
   useKeys({
     n: () => selectNeighbour(history, operation, "next", process),
@@ -33,7 +34,6 @@ export function OperationDetails({ history, operation, window }: OperationProps)
   const box = useRef<HTMLDivElement>(null);
   // The click may have been far above.
   useEffect(() => box.current?.scrollIntoView({ block: "nearest" }), [operation]);
-  const length = end[operation]! - start[operation]!;
   const znode = history.keys.at(key[operation]!);
   return (
     <div class="operation" aria-live="polite" ref={box}>
@@ -41,16 +41,13 @@ export function OperationDetails({ history, operation, window }: OperationProps)
         <h3>
           <Data text={`${history.functions.at(history.operations.f[operation]!)} ${znode}`} max={120} />
         </h3>
-        <span class="note">
-          {timeText(start[operation]!, 1e3)},{" "}
-          {completedAt[operation] === notCompleted ? "never completed" : `took ${lengthText(length)}`}
-        </span>
+        <span class="note">{describeTiming(history, operation)}</span>
         <button type="button" class="close" aria-label="close" onClick={close}>
           ✕
         </button>
       </div>
       <Show loaded={pair} what="the operation">
-        {(found) => <Pair pair={found} />}
+        {(found) => <Pair pair={found} scale={history.scale} />}
       </Show>
       <Actions history={history} operation={operation} window={window} />
     </div>
@@ -116,17 +113,23 @@ function selectNeighbour(
   if (row >= 0 && row < count) selectOperation(history, row);
 }
 
-function Pair({ pair: { invocation, completion } }: { readonly pair: EventPair }): ComponentChild {
+function Pair({
+  pair: { invocation, completion },
+  scale,
+}: {
+  readonly pair: EventPair;
+  readonly scale: Scale;
+}): ComponentChild {
   return (
     <div class="pair">
-      <OneEvent title="Request" event={invocation} />
+      <OneEvent title="Request" event={invocation} scale={scale} />
       {completion === undefined ? (
         <div>
           <h4>No response</h4>
           <p class="note">The history ends first. The operation may or may not have taken effect.</p>
         </div>
       ) : (
-        <OneEvent title="Response" event={completion} />
+        <OneEvent title="Response" event={completion} scale={scale} />
       )}
     </div>
   );
@@ -135,7 +138,9 @@ function Pair({ pair: { invocation, completion } }: { readonly pair: EventPair }
 function OneEvent({
   title,
   event,
+  scale,
 }: {
+  readonly scale: Scale;
   readonly title: string;
   readonly event: Event | string;
 }): ComponentChild {
@@ -156,7 +161,8 @@ function OneEvent({
       <h4>
         {title} <span class={`badge plain ${type}`}>{type}</span>{" "}
         <span class="note">
-          event {index}, {(time / 1e9).toFixed(6)} s
+          {scale.nameOf(index)}
+          {scale.hasClock ? `, ${scale.timeText(time, 1e3)}` : ""}
         </span>
       </h4>
       <Pairs facts={facts} />

@@ -5,9 +5,9 @@ import { logClock } from "../../../../checkers/servers/server-logs/index.ts";
 import { Show, useLoaded } from "../../common/loading.tsx";
 import { store } from "../../common/store.ts";
 import { Data, visible } from "../../common/text.tsx";
+import type { Scale } from "../history/scale.ts";
 import type { History } from "../history/history.ts";
 import { type Moment, selectTime } from "../history/moment.ts";
-import { timeText } from "../timeline/time-window.ts";
 import { type LogLine, parseLogLines } from "./log-lines.ts";
 import { type RunFiles, serverLogFiles } from "./use-servers.ts";
 import "./server-logs.css";
@@ -46,7 +46,7 @@ export function ServerLogs({ files, history, moment }: ServerLogsProps): Compone
           matchingLines.length === 0 ? (
             <p>No log line matches.</p>
           ) : (
-            <LinesAround lines={matchingLines} moment={moment} />
+            <LinesAround lines={matchingLines} moment={moment} scale={history.scale} />
           )
         }
       </Show>
@@ -91,7 +91,9 @@ async function readLogs(files: RunFiles, history: History): Promise<readonly Log
 function LinesAround({
   lines,
   moment,
+  scale,
 }: {
+  readonly scale: Scale;
   readonly lines: readonly LogLine[];
   readonly moment: Moment;
 }): ComponentChild {
@@ -112,22 +114,25 @@ function LinesAround({
   return (
     <div class="log-lines mono" ref={scroller} tabIndex={0}>
       {firstAfter > context ? more : null}
-      {lines.slice(Math.max(0, firstAfter - context), firstAfter).map(renderLine)}
+      {lines.slice(Math.max(0, firstAfter - context), firstAfter).map((line) => renderLine(line, scale))}
       <div class={`log-moment at-${moment.kind}`} ref={marker}>
-        {timeText(moment.timeNs, 1e6)}:{" "}
+        {scale.timeText(moment.timeNs, 1e6)}:{" "}
         {moment.kind === "violation" ? "the violation" : "the selected moment"}
       </div>
-      {lines.slice(firstAfter, firstAfter + context).map(renderLine)}
+      {lines.slice(firstAfter, firstAfter + context).map((line) => renderLine(line, scale))}
       {firstAfter + context < lines.length ? more : null}
     </div>
   );
 }
 
-function renderLine({ server, number, timeNs, level = "", message, source }: LogLine): ComponentChild {
+function renderLine(
+  { server, number, timeNs, level = "", message, source }: LogLine,
+  scale: Scale,
+): ComponentChild {
   return (
     <div key={`${server}:${number}`} class={`log-line level-${level}`}>
       <button type="button" title="Select this moment" onClick={() => selectTime(timeNs)}>
-        {timeText(timeNs, 1e6)}
+        {scale.timeText(timeNs, 1e6)}
       </button>
       <b>
         <Data text={server} />

@@ -2,7 +2,6 @@ import type { ComponentChild } from "preact";
 import { useState } from "preact/hooks";
 import { formatCount } from "../../common/format.ts";
 import { Data } from "../../common/text.tsx";
-import { timeText } from "./time-window.ts";
 import type { TimelineView } from "./timeline.tsx";
 
 const linesMax = 500;
@@ -42,5 +41,5 @@ function linesOf({ bands, messages, window }: TimelineView): readonly string[] {
     }));
   return [...ofBands, ...sent]
     .toSorted((one, other) => one.at - other.at)
-    .map(({ at, text }) => `${timeText(at, 1e3)} ${text}`);
+    .map(({ at, text }) => `${window.scale.timeText(at, 1e3)} ${text}`);
 }

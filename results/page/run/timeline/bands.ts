@@ -2,7 +2,14 @@ import { leadershipIn } from "../../../../checkers/histories/applications/index.
 import { type Event, nameOfProcess } from "../../../../model/history/index.ts";
 import { applicationPlanOf } from "../../../../model/history/index.ts";
 import { isWaiting, lastSeenNs, tenuresIn } from "../../../../model/recipes/index.ts";
-import { faultIntervals, lettersIn, withServerNames } from "../../../text/fault-intervals.ts";
+import {
+  type JoinedLink,
+  describeFault,
+  faultIntervals,
+  joinLinks,
+  lettersIn,
+  withServerNames,
+} from "../../../text/fault-intervals.ts";
 import type { History } from "../history/history.ts";
 
 /**
@@ -38,6 +45,8 @@ export interface Span {
   /** For a server's span: what it did, and in which epoch. */
   readonly state?: string;
   readonly epoch?: number | undefined;
+  /** For a fault: the links between servers that it affects. */
+  readonly links?: readonly JoinedLink[];
   /** True if the operations below are shaded for this period. */
   readonly isShading?: true;
 }
@@ -54,11 +63,18 @@ export function faultBands(
 ): readonly Band[] {
   const letters = lettersIn(events, servers);
   const spans = faultIntervals(events, originNs + spanNs).map(
-    ({ family, label: step, startNs, endNs }): Span => {
-      const label = withServerNames(step, letters);
+    ({ family, label: step, links = [], startNs, endNs }): Span => {
+      const label = describeFault({ label: withServerNames(step, letters), links });
       // A family's colour is the CSS variable of its name. A history may have any text as a family.
       const colour = /^[a-z][a-z-]{0,30}$/.test(family) ? `--${family}` : "--fault";
-      return { from: startNs - originNs, to: endNs - originNs, label, colour, isShading: true };
+      return {
+        from: startNs - originNs,
+        to: endNs - originNs,
+        label,
+        colour,
+        links: joinLinks(links),
+        isShading: true,
+      };
     },
   );
   return inRows("faults", spans);

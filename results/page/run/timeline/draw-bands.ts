@@ -68,8 +68,8 @@ function drawSpan({ context, width, colour }: Sheet, window: TimeWindow, span: S
   );
 }
 
-function ticksFor({ from, to }: TimeWindow, width: number): ReturnType<typeof ticksOf> {
-  return ticksOf(from, to, (width - gutterOf(width)) / tickDistanceMin);
+function ticksFor(window: TimeWindow, width: number): ReturnType<typeof ticksOf> {
+  return ticksOf(window, (width - gutterOf(width)) / tickDistanceMin);
 }
 
 /** Vertical lines at round times, and the shades of faults, on any canvas with the time axis. */

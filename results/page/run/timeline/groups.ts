@@ -25,16 +25,20 @@ interface Groups {
 
 const { compare } = new Intl.Collator("en", { numeric: true });
 
-/** `clients`: the names of those of the run; undefined for a history that somebody else recorded. */
+/**
+ * `clients`: the names of those of the run; undefined for a history that somebody else recorded. In such a
+ * history, the processes of the operations `inView` get groups of their own.
+ */
 export function groupOperations(
   history: History,
   grouping: Grouping,
   clients: readonly string[] | undefined,
+  inView: readonly number[] = [],
 ): Groups {
   if (grouping !== "process") return groupByName(history, grouping);
   return clients === undefined && countSessions(history) > 0
     ? groupBySession(history)
-    : groupByWorker(history, clients);
+    : groupByWorker(history, clients, inView);
 }
 
 /** Our own clients, or the user's nodes; undefined for a checked file, and for the traffic of a whole application. */
@@ -93,7 +97,7 @@ function groupBySession({ operations, processes, sessions }: History): Groups {
 }
 
 /** "0x100…002a". A session id begins with the id of a server, and ends with a counter. */
-function shortenSession(id: string): string {
+export function shortenSession(id: string): string {
   return id.replace(/^(.{5}).{2,}(.{4})$/, "$1…$2");
 }
 
@@ -123,24 +127,37 @@ interface Worker {
   readonly processes: number[];
 }
 
+const namedProcessesMax = 3;
+
 /** One group for each worker. The operations of a recipe, such as acquiring a lock, come before requests. */
-function groupByWorker(history: History, clients: readonly string[] | undefined): Groups {
+function groupByWorker(
+  history: History,
+  clients: readonly string[] | undefined,
+  inView: readonly number[],
+): Groups {
   const isOfRecipe = ({ name }: Worker): boolean => /^(client|program)-/.test(name);
   const rank = (worker: Worker): number => {
     if (isOfRecipe(worker)) return 0;
     return isNumber(worker.name) ? 1 : 2;
   };
-  const workers = clients === undefined ? guessWorkers(history) : findWorkersOfRun(history, clients.length);
+  const workers =
+    clients === undefined ? shareLanes(history, inView) : findWorkersOfRun(history, clients.length);
   workers.sort((a, b) => rank(a) - rank(b) || compare(a.name, b.name));
   const groupOfProcess = new Int32Array(history.processes.length);
   for (const [group, { processes }] of workers.entries())
     for (const process of processes) groupOfProcess[process] = group;
   // With a recipe, each client has two groups: "c1" for the recipe's operations, and "c1 requests".
   const suffix = workers.some(isOfRecipe) ? " requests" : "";
+  const labelOf = ({ name, processes }: Worker): string => {
+    if (!isNumber(name)) return nameOfProcess(name);
+    if (clients !== undefined) return clients[Number(name)] + suffix;
+    // Such a history does not say which processes are one client, and its verdicts name processes.
+    const names = processes.slice(0, namedProcessesMax).map((process) => history.processes.at(process));
+    if (processes.length > namedProcessesMax) names.push("…");
+    return `${names.length === 1 ? "process" : "processes"} ${names.join(", ")}`;
+  };
   return {
-    labels: workers.map(({ name }) =>
-      isNumber(name) ? (clients?.[Number(name)] ?? nameOfClient(name)) + suffix : nameOfProcess(name),
-    ),
+    labels: workers.map(labelOf),
     groupOf: (operation) => groupOfProcess[history.operations.process[operation]!]!,
   };
 }
@@ -167,17 +184,19 @@ function findWorkersOfRun(history: History, clients: number): Worker[] {
 
 /**
  * Without the number of clients, a numbered process continues the first numbered worker that is idle by then.
- * A worker has the name of its first process.
+ * That only saves lanes. A worker has the name of its first process.
  */
-function guessWorkers(history: History): Worker[] {
+function shareLanes(history: History, inView: readonly number[]): Worker[] {
+  const alone = new Set(inView.map((row) => history.operations.process[row]));
   const workers: (Worker & { busyUntil: number })[] = [];
   for (const [process, { from, to }] of lifetimesOf(history)) {
     const name = history.processes.at(process);
-    const idleWorker = isNumber(name)
-      ? workers.find((worker) => isNumber(worker.name) && worker.busyUntil <= from)
-      : undefined;
+    const idleWorker =
+      isNumber(name) && !alone.has(process)
+        ? workers.find((worker) => isNumber(worker.name) && worker.busyUntil <= from)
+        : undefined;
     if (idleWorker === undefined) {
-      workers.push({ name, processes: [process], busyUntil: to });
+      workers.push({ name, processes: [process], busyUntil: alone.has(process) ? Infinity : to });
     } else {
       idleWorker.processes.push(process);
       idleWorker.busyUntil = to;

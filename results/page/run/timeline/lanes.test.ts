@@ -10,8 +10,11 @@ test("a process that replaces another one gets its row, and what clients do abov
   builder.invoke(0, "getData").invoke(1, "getData").info(0).invoke(5, "getData").ok(5).ok(1);
   builder.invoke(10, "getData").ok(10).ok("client-3");
   const lanes = arrangeLanes(historyOf(builder.events), "process");
-  expect(lanes.labels).toEqual(["c3", "c0 requests", "c1 requests"]);
+  expect(lanes.labels).toEqual(["c3", "processes 0, 5, 10", "process 1"]);
   expect([...lanes.laneOf]).toEqual([0, 1, 2, 1, 1]);
+  // The sentence of a proof names the process, so its lane does.
+  const { labels } = arrangeLanes(historyOf(builder.events), "process", {}, undefined, [3]);
+  expect(labels).toEqual(["c3", "processes 0, 10", "process 1", "process 5"]);
 });
 
 test("in a run, a process gets the row of its own client, whichever row is free", () => {
@@ -48,7 +51,7 @@ test("filters leave out operations, and rows without any", () => {
   builder.invoke(0, "getData", { path: "/a" }).invoke(1, "getData", { path: "/a" });
   builder.ok(0, null, { server: "s1" }).fail(1, null, { server: "s2" });
   const history = historyOf(builder.events);
-  expect(arrangeLanes(history, "process", { outcome: "fail" }).labels).toEqual(["c1"]);
+  expect(arrangeLanes(history, "process", { outcome: "fail" }).labels).toEqual(["process 1"]);
   expect(arrangeLanes(history, "server", { process: "0", key: "/a" }).labels).toEqual(["s1"]);
   expect(arrangeLanes(history, "process", { key: "/none" }).labels).toEqual([]);
 });

@@ -70,7 +70,7 @@ export function arrangeLanes(
 ): Lanes {
   const { count, start, end } = history.operations;
   const passes = compileFilter(history, filter);
-  const { groupOf, labels } = groupOperations(history, grouping, clients);
+  const { groupOf, labels } = groupOperations(history, grouping, clients, inView);
 
   const laneEndsByGroup = labels.map((): number[] => []);
   const laneWithinGroup = new Int32Array(count).fill(noLane);

@@ -10,7 +10,7 @@ const entries = [
 ] as const;
 
 /** What the bars mean, and how to move the timeline. */
-export function Legend({ bands, messages, focus }: TimelineView): ComponentChild {
+export function Legend({ bands, shades, messages, focus }: TimelineView): ComponentChild {
   return (
     <div class="legend">
       {entries.map(([kind, text]) => (
@@ -21,6 +21,7 @@ export function Legend({ bands, messages, focus }: TimelineView): ComponentChild
       ))}
       {bands.some(({ moments }) => moments.length > 0) ? <span>● server event</span> : null}
       {messages.length > 0 ? <span>↓ message</span> : null}
+      {shades.some(({ links = [] }) => links.length > 0) ? <span>✕ faulty link</span> : null}
       {focus !== undefined ? (
         <span>
           <i class="swatch moment" />

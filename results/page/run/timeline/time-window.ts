@@ -1,4 +1,5 @@
 import type { Event } from "../../../../model/history/index.ts";
+import type { Scale } from "../history/scale.ts";
 
 /** The shortest time that can fill the whole width, in ns. */
 const spanMinNs = 1000;
@@ -23,6 +24,7 @@ export interface Focus extends Period {
  * together.
  */
 export class TimeWindow {
+  readonly scale: Scale;
   #from = 0;
   #to: number;
   #spanNs: number;
@@ -32,7 +34,8 @@ export class TimeWindow {
   /** Where that animation will end. */
   #goal: Period | undefined;
 
-  constructor(spanNs: number) {
+  constructor(spanNs: number, scale: Scale) {
+    this.scale = scale;
     this.#spanNs = Math.max(spanMinNs, spanNs);
     this.#to = this.#spanNs;
   }
@@ -131,32 +134,15 @@ const steps = [1, 2, 5];
 
 /** Round times for an axis, at most this many, and a label for each. */
 export function ticksOf(
-  from: number,
-  to: number,
+  { from, to, scale }: TimeWindow,
   countMax: number,
 ): readonly { readonly at: number; readonly label: string }[] {
-  const least = (to - from) / Math.max(1, countMax);
+  const least = Math.max(scale.stepNs, (to - from) / Math.max(1, countMax));
   let unit = 1;
   while (unit * 10 < least) unit *= 10;
   const every = steps.map((step) => step * unit).find((step) => step >= least) ?? unit * 10;
   const ticks = [];
   for (let at = Math.ceil(from / every) * every; at <= to; at += every)
-    ticks.push({ at, label: timeText(at, every) });
+    ticks.push({ at, label: scale.timeText(at, every) });
   return ticks;
-}
-
-/** "12.345 s", with enough digits to distinguish times that are this far apart. */
-export function timeText(ns: number, precisionNs: number): string {
-  // A second has 9 decimal places of ns. The tiny term keeps a rounding error from adding a digit.
-  const digits = Math.max(0, Math.min(9, Math.ceil(9 - Math.log10(precisionNs) - 1e-9)));
-  return `${(ns / 1e9).toFixed(digits)} s`;
-}
-
-/** "850 ns", "12.3 µs", "4.56 ms", "1.20 s". */
-export function lengthText(ns: number): string {
-  const format = (value: number, unit: string): string => `${Number(value.toPrecision(3))} ${unit}`;
-  if (ns < 1e3) return format(ns, "ns");
-  if (ns < 1e6) return format(ns / 1e3, "µs");
-  if (ns < 1e9) return format(ns / 1e6, "ms");
-  return format(ns / 1e9, "s");
 }

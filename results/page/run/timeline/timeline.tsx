@@ -4,18 +4,18 @@ import { formatZxid } from "../../../../model/zxid.ts";
 import { formatCount } from "../../common/format.ts";
 import { visible } from "../../common/text.tsx";
 import type { History } from "../history/history.ts";
-import { OperationTexts } from "../history/operation-texts.ts";
+import { describeTiming, OperationTexts } from "../history/operation-texts.ts";
 import type { Arrow, Band, Span } from "./bands.ts";
-import { drawArrows, seenArrows } from "./draw-arrows.ts";
+import { drawArrows, drawLinks, seenArrows } from "./draw-arrows.ts";
 import { axisHeight, bandHeight, drawBands, drawGrid, drawMoment, drawViolation } from "./draw-bands.ts";
 import { drawOperations, lanesInView, type VisibleRows } from "./draw-operations.ts";
 import { axisOf, drawText, gutterOf, type Sheet, useDrawing } from "./drawing.ts";
 import { useGestures, type CanvasPoint, type PixelRange } from "./gestures.ts";
 import { fewLanesMax, type Lanes, operationAt, noLane } from "./lanes.ts";
 import { Overview } from "./overview.tsx";
-import { lengthText, timeText, type Focus, type TimeWindow } from "./time-window.ts";
+import { type Focus, type TimeWindow } from "./time-window.ts";
 import { type Moment, selectOperation, selectTime } from "../history/moment.ts";
-import { noRow, notCompleted, unknownZxid } from "../../../columns/operation-table.ts";
+import { noRow, unknownZxid } from "../../../columns/operation-table.ts";
 import "./timeline.css";
 
 /** The height of the part with the operations, in pixels. More rows can be scrolled. */
@@ -102,6 +102,7 @@ function BandCanvas({ view, markRange, setTip }: CanvasProps): ComponentChild {
   const canvas = useDrawing(window, (sheet) => {
     drawArrows(sheet, messages, bands, window);
     drawBands(sheet, bands, window);
+    drawLinks(sheet, bands, window);
     drawViolation(sheet, window, focus, axisHeight);
     drawMoment(sheet, window, moment, axisHeight);
   });
@@ -276,9 +277,15 @@ function bandText({ bands, messages, window }: TimelineView, width: number, { x,
   return [
     ...arrows
       .slice(0, tipMessagesMax)
-      .map((arrow) => `${timeText(arrow.timeNs, 1e3)}: ${arrow.from} to ${arrow.to}: ${arrow.label}`),
-    ...spans.map(({ label, from, to }) => `${label}\n${timeText(from, 1e6)} to ${timeText(to, 1e6)}`),
-    ...moments.map((moment) => `${timeText(moment.at, 1e6)}: ${moment.label}`),
+      .map(
+        (arrow) =>
+          `${window.scale.timeText(arrow.timeNs, 1e3)}: ${arrow.from} to ${arrow.to}: ${arrow.label}`,
+      ),
+    ...spans.map(
+      ({ label, from, to }) =>
+        `${label}\n${window.scale.timeText(from, 1e6)} to ${window.scale.timeText(to, 1e6)}`,
+    ),
+    ...moments.map((moment) => `${window.scale.timeText(moment.at, 1e6)}: ${moment.label}`),
   ].join("\n");
 }
 
@@ -301,16 +308,11 @@ function TipBox(props: {
 }
 
 function operationText(operation: number, history: History, texts: OperationTexts): string {
-  const { start, end, process, server, zxid, completedAt } = history.operations;
-  const latency = lengthText(end[operation]! - start[operation]!);
+  const { process, server, zxid } = history.operations;
   const where = history.servers.at(server[operation]!);
   const origin = [`process ${visible(history.processes.at(process[operation]!))}`];
   if (where !== "") origin.push(visible(where));
   if (zxid[operation] !== unknownZxid) origin.push(`zxid ${formatZxid(zxid[operation]!)}`);
 
-  return [
-    texts.textOf(operation),
-    `${timeText(start[operation]!, 1e3)}, took ${latency}${completedAt[operation] === notCompleted ? " or longer" : ""}`,
-    origin.join(", "),
-  ].join("\n");
+  return [texts.textOf(operation), describeTiming(history, operation), origin.join(", ")].join("\n");
 }

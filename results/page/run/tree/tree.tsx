@@ -9,7 +9,6 @@ import { store } from "../../common/store.ts";
 import { Data } from "../../common/text.tsx";
 import type { History } from "../history/history.ts";
 import type { RunFiles } from "../servers/use-servers.ts";
-import { timeText } from "../timeline/time-window.ts";
 import { differenceOf, treeAt, watchesAt, type TreeHistory } from "../history/changes.ts";
 import { replayLog } from "./from-log.ts";
 import { appliedBy, firstResponseTime } from "../history/zxid-times.ts";
@@ -230,7 +229,7 @@ function FirstSeen({ history, zxid }: { readonly history: History; readonly zxid
   if (timeNs === undefined) return <p>No client saw this zxid.</p>;
   return (
     <p>
-      A client first saw this zxid or a later one at {timeText(timeNs, 1e3)}.{" "}
+      A client first saw this zxid or a later one at {history.scale.timeText(timeNs, 1e3)}.{" "}
       {[...appliedBy(history, timeNs)].map(([server, applied]) => (
         <span key={server} class={`badge plain ${applied < zxid ? "behind" : ""}`}>
           <Data text={server} /> had applied at least {formatZxid(applied)}

@@ -1,4 +1,4 @@
-import type { Verdict } from "../../../../checkers/verdicts/verdict.ts";
+import type { Verdict } from "../../checkers/verdicts/verdict.ts";
 
 /** What became of a run's writes, according to one check. */
 export interface LossCounts {

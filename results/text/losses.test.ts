@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import type { Verdict } from "../../../../checkers/verdicts/verdict.ts";
-import type { Finding } from "../../../../model/index.ts";
+import type { Verdict } from "../../checkers/verdicts/verdict.ts";
+import type { Finding } from "../../model/index.ts";
 import { type LossCounts, lossesIn } from "./losses.ts";
 
 const byReads = (violations: number, everywhere: number): Verdict => ({
