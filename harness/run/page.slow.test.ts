@@ -158,7 +158,7 @@ test("a red night prints an entry that accepts an incident, whose link then stil
   const night = ["nightly", plan, "--fresh", "--results", store];
   expect(await main(night)).toBe(1);
   // The second incident has its evidence, too.
-  expect(stdout.replaceAll(/\s+/g, " ")).toContain("did not fire for the change");
+  expect(stdout.replaceAll(/\s+/g, " ")).toContain("the data watch on /zabcheck/register-0, set by");
   const latest = (): Look => ({
     hash: `#/nightly/${relative(store, realpathSync(join(store, "nightly-red", "latest")))}`,
   });

@@ -84,6 +84,8 @@ export interface CheckedHistory {
   readonly observations?: readonly Observation[] | undefined;
   /** By default, the worst verdict gives it. */
   readonly headline?: string;
+  /** What follows the headline for readers without scripts. By default, the verdicts give it. */
+  readonly failures?: readonly string[];
   readonly numbering?: CheckedFile["numbering"];
   readonly diagnosis?: CheckedFile["diagnosis"];
   /** More files of the entry, by their paths. */
@@ -104,6 +106,7 @@ export function renderHistory(checkedHistory: CheckedHistory): string {
     diagnosis,
     numbering,
     headline = headlineOf(verdicts),
+    failures = failureLines(verdicts),
   } = redactData(description);
   const entry: Entry = {
     id: "history",
@@ -117,7 +120,7 @@ export function renderHistory(checkedHistory: CheckedHistory): string {
   };
   const facts: CheckedFile = { verdicts, notes, observations, diagnosis, numbering };
   const data = storeWithOneEntry(entry, filesOfHistory(facts, events, files));
-  const text = [title, ...notes, "", headline, ...failureLines(verdicts)].join("\n");
+  const text = [title, ...notes, "", headline, ...failures].join("\n");
   return inlinedDocument(readPageFiles(), data, { title, text });
 }
 

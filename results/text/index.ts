@@ -22,3 +22,4 @@ export { describeNotChecked } from "./not-checked.ts";
 export { headlineOf } from "./first-sentence.ts";
 export { describeOnset, exercisedCounts, outageOf, tallyFaults } from "./run-figures.ts";
 export { hasClock, spacingNs } from "./numbering.ts";
+export { failureLines } from "./ticket.ts";

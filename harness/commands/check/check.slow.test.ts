@@ -303,8 +303,8 @@ describe("events are named", () => {
     const report = join(folder, "report.html");
     expect(await main(["check", history, "--as", "register", "--report", report])).toBe(1);
     expect(stdout).toContain(`(process 7, ${summary})`);
-    expect(stdout).toContain(`> ${shown} at`);
-    expect(readFileSync(report, "utf8")).toContain(`${shown} at`);
+    expect(stdout).toContain(`> ${shown}: 7 ok read 1`);
+    expect(readFileSync(report, "utf8")).toContain(`${shown}: 7 ok read 1`);
     forgetPrinted();
     await main(["check", history, "--as", "register", "--json"]);
     expect(JSON.parse(stdout)).toMatchObject({ checks: [{ violation: { earliest: event } }] });

@@ -69,7 +69,7 @@ export async function writeHistoryPage(
   { observations, withoutEvidence = [] }: Pick<FileOutcome, "observations" | "withoutEvidence"> = {},
 ): Promise<void> {
   // The page's code is imported only now, so that a check without a report starts fast.
-  const { hasClock, headlineOf, renderHistory, spacingNs, writeNamedFile } =
+  const { failureLines, hasClock, headlineOf, renderHistory, spacingNs, writeNamedFile } =
     await import("../../../results/index.ts");
   const { events } = history;
   const facts = [`${plural(events.length, "event")}, ${history.format}`, ...notes];
@@ -95,8 +95,9 @@ export async function writeHistoryPage(
       ...(firstDrawn !== undefined && { firstDrawn }),
     },
     notes: facts.map((note) => `${note}.`),
-    // The headline must not name a time that is only drawn.
+    // No text may name a time that is only drawn.
     headline: headlineOf(verdicts),
+    failures: failureLines(verdicts),
     verdicts: verdicts.map((verdict) => placedVerdict(verdict, placement, events)),
     events: events.map((event) => placedEvent(event, placement)),
   });

@@ -178,15 +178,15 @@ function briefLines(summary: NightlySummary): readonly string[] {
   return lines;
 }
 
-/** A later incident names fewer suspects, and has no command. */
+/** A later incident names fewer suspects. One that may follow from another has only one line of evidence. */
 function linesOfFailure(failure: FailureGroup, isFirst: boolean): readonly string[] {
-  const { verdict, summary, baseline, bisect } = failure;
+  const { verdict, summary, baseline, bisect, mayFollow } = failure;
   const suspects = describeSuspects(failure.suspects);
   const seen = describeFailure(failure);
   return [
     ...marked(verdictMarks[verdict], headingOf(failure)),
     ...(seen === undefined ? [] : marked(noMark, seen, { linesMax: 2 })),
-    ...marked(noMark, summary, { linesMax: 2 }),
+    ...marked(noMark, summary, { linesMax: mayFollow === undefined ? 2 : 1 }),
     ...(baseline === undefined ? [] : marked(noMark, baseline, { linesMax: 1 })),
     ...(suspects === undefined
       ? []

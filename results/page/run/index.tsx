@@ -35,6 +35,7 @@ import { NodeOutput } from "./facts/node-output.tsx";
 import { Observations } from "./facts/observations.tsx";
 import { OtherRuns } from "./facts/other-runs.tsx";
 import { Tested } from "./facts/tested.tsx";
+import { Scale } from "./history/scale.ts";
 import { type OpenedHistory, useRunHistory } from "./history/use-run-history.ts";
 import { RunHistory, WithHistory } from "./run-history.tsx";
 import type { RunFiles } from "./servers/use-servers.ts";
@@ -69,9 +70,15 @@ function Loaded({ listing, parameters }: Props): ComponentChild {
     () => verdicts && findIncident(verdicts, title, position),
     [verdicts, title, position],
   );
+  const numbering = facts.state === "loaded" ? numberingOf(facts.value) : undefined;
   return (
     <>
-      <EntryHead entry={{ ...listing.entry, headline: laterHeadline(incident) ?? listing.entry.headline }} />
+      <EntryHead
+        entry={{
+          ...listing.entry,
+          headline: laterHeadline(incident, new Scale(numbering)) ?? listing.entry.headline,
+        }}
+      />
       {state === "unreadable" ? (
         <Files listing={listing} />
       ) : (
@@ -84,10 +91,12 @@ function Loaded({ listing, parameters }: Props): ComponentChild {
 }
 
 /** An entry's headline names its first incident. A reader who opens another one must not read that. */
-function laterHeadline(opened: OpenedIncident | undefined): string | undefined {
+function laterHeadline(opened: OpenedIncident | undefined, { hasClock }: Scale): string | undefined {
   if (opened === undefined || opened.incident === opened.incidents[0]) return undefined;
   const { incident, incidents } = opened;
-  const seen = isBareVerdict(incident) ? incident.summary : `${describeIncident(incident)}.`;
+  const seen = isBareVerdict(incident)
+    ? incident.summary
+    : `${describeIncident(hasClock ? incident : { ...incident, startNs: 0 })}.`;
   return `Incident ${incidents.indexOf(incident) + 1} of ${incidents.length}, ${seen}`;
 }
 
@@ -107,7 +116,7 @@ function RunWithHistoryFile(props: ContentProps): ComponentChild {
   const { verdicts } = facts;
   const manifest = isCheckedFile(facts) || facts.kind !== "run" ? undefined : facts;
   const files = useMemo(() => ({ listing, manifest }), [listing, manifest]);
-  const opened = useRunHistory(listing, isCheckedFile(facts) ? facts.numbering : undefined);
+  const opened = useRunHistory(listing, numberingOf(facts));
   const logs = useLogPictures(listing);
   const observations = "observations" in facts ? (facts.observations ?? []) : [];
   const nodes = manifest === undefined ? [] : nodeNamesOf(manifest.spec);
@@ -308,6 +317,10 @@ function filesTab(listing: Listing, facts: Facts): Tab {
 /** A real manifest has no field `notes`. */
 function isCheckedFile(facts: Facts): facts is CheckedFile {
   return "notes" in facts;
+}
+
+function numberingOf(facts: Facts): CheckedFile["numbering"] {
+  return isCheckedFile(facts) ? facts.numbering : undefined;
 }
 
 function hasFile({ files }: Listing, file: string): boolean {
