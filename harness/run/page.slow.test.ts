@@ -141,6 +141,8 @@ test("a proof has the terminal's sentence, and the failed and unanswered operati
       "process 2 · line 6",
       ...["9-10", "11-12", "13-14"].map((numbers) => `process 11 · lines ${numbers}`),
     ]);
+    // The old value of a cas is not a key, after which the picture would be named.
+    await text("The operations involved");
     const sentence = await page.innerText("#evidence .seen");
     expect(sentence).toMatch(/unanswered write 2 .* and write 4 .* the cas of that value/);
     expect(stdout).toContain(sentence);

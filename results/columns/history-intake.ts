@@ -198,7 +198,7 @@ export class HistoryIntake {
     const head = { index, time, process, type, f };
     const { functions, keys, servers, sessions } = this.#sharedTexts;
     const isOperation = this.#add(head, {
-      key: type === "invoke" ? keys.intern(keyOf(value)) : noName,
+      key: type === "invoke" ? keys.intern(keyOf(f, value)) : noName,
       f: functions.intern(f),
       server: servers.intern(server),
       session: sessions.intern(session),
@@ -270,7 +270,9 @@ export class HistoryIntake {
 /**
  * What an operation is about: its znode or, in other kinds of history, the key or the first item of a pair.
  */
-function keyOf(value: Json): string {
+function keyOf(f: string, value: Json): string {
+  // A cas is [old, new] without a key, and [key, [old, new]] with one.
+  if (f === "cas" && Array.isArray(value) && !Array.isArray(value[1])) return "";
   if (Array.isArray(value)) return value.length === 2 && typeof value[0] !== "object" ? String(value[0]) : "";
   if (typeof value !== "object" || value === null) return "";
   const { path, key } = value as { readonly path?: Json; readonly key?: Json };

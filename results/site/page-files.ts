@@ -114,6 +114,7 @@ function documentOf(
 <meta name="viewport" content="width=device-width, initial-scale=1" />
 <meta name="color-scheme" content="light dark" />
 <meta name="referrer" content="no-referrer" />
+<link rel="icon" href="data:," />
 <title>${title}</title>
 ${head}
 </head>

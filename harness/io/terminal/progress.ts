@@ -28,22 +28,21 @@ export async function makeProgress({ quiet }: { readonly quiet?: boolean } = {})
   const stream = process.stderr;
   if (quiet === true) return noProgress;
   if (stream.isTTY && process.env["TERM"] !== "dumb") return barProgress(stream);
-  return plainProgress((line) => stream.write(`${printable(line)}\n`), Date.now);
+  return plainProgress((line) => stream.write(`${printable(line)}\n`));
 }
 
-/** Exported for tests, which pass their own clock and output. */
-export function plainProgress(write: (line: string) => void, nowMs: () => number): Progress {
+function plainProgress(write: (line: string) => void): Progress {
   let phase = "";
-  let phaseAtMs = nowMs();
-  let printedAtMs = nowMs();
+  let phaseAtMs = Date.now();
+  let printedAtMs = Date.now();
   return {
     phase(text) {
       phase = text;
-      phaseAtMs = printedAtMs = nowMs();
+      phaseAtMs = printedAtMs = Date.now();
       write(text);
     },
     update(fraction, text) {
-      const now = nowMs();
+      const now = Date.now();
       if (now - printedAtMs < plainIntervalMs) return;
       printedAtMs = now;
       const left = fraction === null ? "" : remaining(fraction, now - phaseAtMs);

@@ -1,3 +1,5 @@
+// oxlint-disable-next-line import/no-unassigned-import -- It must run before any schema is made.
+import "./no-eval.ts";
 import { render, type ComponentChild } from "preact";
 import { useEffect, useErrorBoundary, useState } from "preact/hooks";
 import { hrefOf, hrefOfEntry } from "../common/data.ts";

@@ -30,7 +30,7 @@ export function Evidence(props: EvidenceProps): ComponentChild {
       <h2>Why this is a violation</h2>
       <EvidenceChoice proof={proof} history={history} />
       <p class="seen">
-        <Data text={sentence} max={400} isSentence />
+        <Data text={sentence} max={700} isSentence />
       </p>
       {comparison === undefined ? null : <ComparisonTable {...comparison} />}
       {verdict.meaning === undefined ? null : (

@@ -1,5 +1,5 @@
 import type { ComponentChild, RefObject } from "preact";
-import { useEffect, useMemo, useReducer, useRef, useState } from "preact/hooks";
+import { useEffect, useLayoutEffect, useMemo, useReducer, useRef, useState } from "preact/hooks";
 import { formatZxid } from "../../../../model/zxid.ts";
 import { formatCount } from "../../common/format.ts";
 import { visible } from "../../common/text.tsx";
@@ -229,6 +229,11 @@ function useLaneScroller(view: TimelineView, laneHeight: number): RefObject<HTML
     if (y < box.scrollTop || y + laneHeight > box.scrollTop + box.clientHeight)
       box.scrollTop = y - box.clientHeight / 2;
   }, [selected, lanes]);
+  // A scroll bar that takes room would shorten the time axis of the lanes, so it goes into the margin.
+  useLayoutEffect(() => {
+    const box = scroller.current!;
+    box.style.marginRight = `${box.clientWidth - box.offsetWidth}px`;
+  }, [lanes]);
   return scroller;
 }
 
