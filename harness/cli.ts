@@ -1,6 +1,8 @@
 #!/usr/bin/env node
 import { existsSync } from "node:fs";
 import { printable } from "../model/printable.ts";
+import { describeBug } from "./io/terminal/bug.ts";
+import { isBundled } from "./io/terminal/bundled.ts";
 import { exitCodes } from "./io/terminal/exit-codes.ts";
 import { endWithWaitingParent } from "./io/terminal/interruption.ts";
 
@@ -8,8 +10,7 @@ import { endWithWaitingParent } from "./io/terminal/interruption.ts";
 process.on("uncaughtException", (error: unknown) => {
   // A callback has nobody to throw to, for example if the disk is full. That is no bug.
   const isExpected = error instanceof Error && ("syscall" in error || "hint" in error);
-  const stack = String(error instanceof Error ? error.stack : error);
-  const message = isExpected ? error.message : `internal error, please report it: ${stack}`;
+  const message = isExpected ? error.message : describeBug(error);
   process.stderr.write(`zabcheck: ${printable(message)}\n`);
   process.exit(exitCodes.internal);
 });
@@ -38,13 +39,9 @@ process.once("beforeExit", () => {
   if (!hasEnded) process.exitCode = exitCodes.internal;
 });
 const argv = process.argv.slice(2);
-// The bundle starts faster. But a user's module must share our modules, and models quote their own source
-// lines.
 const bundle = new URL("../bundle/main.js", import.meta.url);
-const onlyReads =
-  ["check", "diagnose"].includes(argv[0] ?? "") && !argv.some((word) => word.startsWith("--workload"));
 // A static import would run before the handlers above exist, so an error while loading would exit with 1.
-const { main }: typeof import("./main.ts") = await (onlyReads && existsSync(bundle)
+const { main }: typeof import("./main.ts") = await (isBundled(argv) && existsSync(bundle)
   ? import(bundle.href)
   : import("./main.ts"));
 process.exitCode = await main(argv);
