@@ -147,18 +147,3 @@ export const runEvidenceSchema: z.ZodType<RunEvidence> = z.object({
     }),
   ),
 }) as z.ZodType<RunEvidence>;
-
-/** The faults that were applied. */
-export function applied({ faults }: RunEvidence): readonly FaultEvidence[] {
-  return faults.filter(({ outcome }) => outcome === "applied");
-}
-
-/** The faults that were applied but had no visible effect. */
-export function withoutEffect({ faults }: RunEvidence): readonly FaultEvidence[] {
-  return faults.filter(({ outcome, effects }) => outcome === "applied" && Object.keys(effects).length === 0);
-}
-
-/** The faults that were planned but not applied. */
-export function notApplied({ faults }: RunEvidence): readonly FaultEvidence[] {
-  return faults.filter(({ outcome }) => outcome !== "applied");
-}

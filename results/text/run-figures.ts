@@ -1,13 +1,6 @@
 import type { Verdict } from "../../checkers/verdicts/verdict.ts";
 import { formatCount, plural } from "../../model/plural.ts";
-import {
-  type FaultEvidence,
-  type RunEvidence,
-  type WriteOutage,
-  applied,
-  notApplied,
-  withoutEffect,
-} from "../schemas/run-evidence.ts";
+import type { FaultEvidence, RunEvidence, WriteOutage } from "../schemas/run-evidence.ts";
 import { hasNamedNodes } from "../store/application.ts";
 import type { RunManifest } from "../store/manifest.ts";
 import { lossesIn } from "./losses.ts";
@@ -24,12 +17,13 @@ export interface FaultTally {
   readonly missing: readonly FaultEvidence[];
 }
 
-export function tallyFaults(evidence: RunEvidence): FaultTally {
+export function tallyFaults({ faults, hasPrograms }: RunEvidence): FaultTally {
+  const injected = faults.filter(({ outcome }) => outcome === "applied");
   return {
-    injected: applied(evidence),
+    injected,
     // What a fault does to a program cannot be seen from outside.
-    idle: evidence.hasPrograms === true ? [] : withoutEffect(evidence),
-    missing: notApplied(evidence),
+    idle: hasPrograms === true ? [] : injected.filter(({ effects }) => Object.keys(effects).length === 0),
+    missing: faults.filter(({ outcome }) => outcome !== "applied"),
   };
 }
 

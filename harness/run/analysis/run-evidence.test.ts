@@ -3,7 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { HistoryBuilder, type Event, type EventDraft, sessionEventDraft } from "../../../model/index.ts";
-import { notApplied, withoutEffect, type RunEvidence } from "../../../results/index.ts";
+import type { RunEvidence } from "../../../results/index.ts";
+import { tallyFaults } from "../../../results/text/index.ts";
 import { evidenceLines } from "../../commands/run/evidence-text.ts";
 import type { TimedFault } from "../../schedules/schedule.ts";
 import { readServerLogs } from "./server-logs.ts";
@@ -108,7 +109,7 @@ test("names a fault without an effect", async () => {
     outcome: "applied",
     effects: {},
   });
-  expect(withoutEffect(evidence).map(({ id }) => id)).toEqual([0]);
+  expect(tallyFaults(evidence).idle.map(({ id }) => id)).toEqual([0]);
   expect(evidenceLines(evidence).at(-1)).toBe("no effect pause leader: s1 (fault 0)");
 });
 
@@ -237,7 +238,11 @@ test("distinguishes skipped, failed and unreached faults from those without an e
     .fault(2000, 1, "apply")
     .fault(2001, 1, "failed");
   const evidence = await evidenceOf(summary, [pause, pause, pause]);
-  expect(notApplied(evidence).map(({ outcome }) => outcome)).toEqual(["skipped", "failed", "not reached"]);
-  expect(withoutEffect(evidence)).toEqual([]);
+  expect(tallyFaults(evidence).missing.map(({ outcome }) => outcome)).toEqual([
+    "skipped",
+    "failed",
+    "not reached",
+  ]);
+  expect(tallyFaults(evidence).idle).toEqual([]);
   expect(evidenceLines(evidence).at(-1)).toContain("not reached: pause leader (fault 2)");
 });
