@@ -48,6 +48,8 @@ export type DataType =
   | "register-with-unclear-start"
   | "set"
   | "queue"
+  | "stack"
+  | "priority-queue"
   | "append-list";
 
 /**

@@ -6,7 +6,7 @@ import type { ObjectCheck, ViolatedFinding } from "./object-check.ts";
 import { isAnswered, type TimedOperation } from "./operations.ts";
 import { Oracle, startingAt, upTo } from "./oracle.ts";
 import { findStaleRead } from "./specialised/index.ts";
-import { confirmImpossible } from "./verify.ts";
+import { confirmImpossible, statesAfter } from "./verify.ts";
 import { placeOfEvent } from "../../verdicts/event-names.ts";
 
 /** Why a history of one object is not linearizable. */
@@ -248,14 +248,7 @@ function linearizationOf<State>(
   order: readonly TimedOperation[],
   specification: SequentialSpecification<State>,
 ): Linearization {
-  let states: readonly State[] = [specification.initial];
-  for (const operation of order) {
-    const byKey = new Map<string, State>();
-    for (const state of states) {
-      for (const next of specification.step(state, operation)) byKey.set(specification.key(next), next);
-    }
-    states = [...byKey.values()];
-  }
+  const states = statesAfter(order, specification);
   return { order, state: states.map((state) => describeState(state, specification)).join(" or ") };
 }
 

@@ -204,6 +204,8 @@ export function decideAll<State>(
 ): (ObjectFinding | undefined)[] {
   const memoryBytes = options.memoryBytes ?? memoryBytesDefault;
   const findings: (ObjectFinding | undefined)[] = objects.map(() => undefined);
+  // Small objects are decided even without time, but many of them must not add up.
+  const finalDeadline = Math.max(deadline, performance.now() + firstTurnMs);
   let pending = objects.map(({ check }, index) => ({ check, index }));
 
   for (let round = 0; pending.length > 0 && round < roundsMax; round++) {
@@ -211,7 +213,9 @@ export function decideAll<State>(
     // An undecided search keeps its memory between its turns, so all pending objects share the limit.
     const bytesMax = memoryBytes / pending.length;
     for (const { check, index } of pending) {
-      const finding = check.run({ deadline: Math.min(deadline, performance.now() + turnMs), bytesMax });
+      const nowMs = performance.now();
+      const turn = { deadline: Math.min(deadline, nowMs + turnMs), finalDeadline, bytesMax };
+      const finding = nowMs > finalDeadline ? (findings[index] ?? notBegun) : check.run(turn);
       findings[index] = finding;
       if (finding.verdict === "violated" && options.allKeys !== true) return findings;
     }
@@ -224,6 +228,14 @@ export function decideAll<State>(
   }
   return findings;
 }
+
+const notBegun: ObjectFinding = {
+  verdict: "unknown",
+  ranOut: "time",
+  passed: 0,
+  configurations: 0,
+  algorithm: { name: "none", source: "" },
+};
 
 function lacksMemory(finding: ObjectFinding | undefined): boolean {
   return finding?.verdict === "unknown" && finding.ranOut === "memory";

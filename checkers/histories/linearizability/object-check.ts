@@ -5,7 +5,7 @@ import { Search, type SearchResult } from "./search.ts";
 import type { Budget } from "./strategy.ts";
 import { decideSpecialised, type Algorithm } from "./specialised/index.ts";
 import { TimelyAttempt } from "./timely.ts";
-import { refuteOrder } from "./verify.ts";
+import { outOfTime, refuteOrder } from "./verify.ts";
 
 /** The result for one object: one key, or the whole history if it can't be split. */
 export type ObjectFinding = LinearizedFinding | ViolatedFinding | UndecidedFinding;
@@ -67,6 +67,15 @@ interface Searching {
   readonly indexes: Int32Array;
 }
 
+/** One turn of a check. */
+export interface Turn extends Budget {
+  /**
+   * The end of the whole check, if that is later than `deadline`. The specialised algorithms and the verifier
+   * cannot be resumed, so only this interrupts them.
+   */
+  readonly finalDeadline?: number;
+}
+
 /** The decision on one object, which can be interrupted and resumed. */
 export class ObjectCheck<State> {
   readonly operations: readonly TimedOperation[];
@@ -92,13 +101,13 @@ export class ObjectCheck<State> {
    * Decides within the budget, or returns `unknown`. The next call continues where this one stopped, or
    * repeats its decision.
    */
-  run(budget: Budget): ObjectFinding {
-    const finding = this.#continue(this.#phase, budget);
+  run(turn: Turn): ObjectFinding {
+    const finding = this.#continue(this.#phase, { finalDeadline: turn.deadline, ...turn });
     if (finding.verdict !== "unknown") this.#phase = { kind: "decided", finding };
     return finding;
   }
 
-  #continue(phase: Phase, budget: Budget): ObjectFinding {
+  #continue(phase: Phase, budget: Required<Turn>): ObjectFinding {
     switch (phase.kind) {
       case "new":
         return this.#start(budget);
@@ -112,8 +121,8 @@ export class ObjectCheck<State> {
   }
 
   /** Gives the specialised algorithms their one try. If they do not decide, it starts the search. */
-  #start(budget: Budget): ObjectFinding {
-    const finding = this.#useSpecialised ? this.#runSpecialised() : undefined;
+  #start(budget: Required<Turn>): ObjectFinding {
+    const finding = this.#useSpecialised ? this.#runSpecialised(budget.finalDeadline) : undefined;
     if (finding !== undefined) return finding;
 
     const { problem, indexes } = buildProblem(this.operations, this.specification);
@@ -128,12 +137,17 @@ export class ObjectCheck<State> {
   }
 
   /** Gives each check half of the remaining time, and the last one all of it. One linearization is enough. */
-  #tryBeginnings(checks: readonly ObjectCheck<unknown>[], { deadline, bytesMax }: Budget): ObjectFinding {
+  #tryBeginnings(checks: readonly ObjectCheck<unknown>[], turn: Required<Turn>): ObjectFinding {
+    const { deadline, bytesMax } = turn;
     const unrefuted: ObjectCheck<unknown>[] = [];
     const findings: ObjectFinding[] = [];
     for (const [index, check] of checks.entries()) {
       const share = (deadline - performance.now()) / (index === checks.length - 1 ? 1 : 2);
-      const finding = check.run({ deadline: performance.now() + share, bytesMax: bytesMax / checks.length });
+      const finding = check.run({
+        ...turn,
+        deadline: performance.now() + share,
+        bytesMax: bytesMax / checks.length,
+      });
       if (finding.verdict === "holds") return finding;
       if (finding.verdict === "unknown") unrefuted.push(check);
       findings.push(finding);
@@ -151,41 +165,54 @@ export class ObjectCheck<State> {
    * The result of a specialised algorithm; undefined if none applies or the verifier rejects its
    * linearization.
    */
-  #runSpecialised(): ObjectFinding | undefined {
-    const decided = decideSpecialised(this.specification, this.operations);
+  #runSpecialised(deadline: number): ObjectFinding | undefined {
+    const decided = decideSpecialised(this.specification, this.operations, deadline);
     if (decided === undefined) return undefined;
     const { decision } = decided;
     // Only the name and the source are copied, because a worker thread cannot send the function `decide`.
     const algorithm = { name: decided.algorithm.name, source: decided.algorithm.source };
     if (decision.verdict === "violated") return { ...decision, algorithm, configurations: 0 };
-    if (refuteOrder(this.operations, decision.order, this.specification) !== undefined) return undefined;
-    return { ...decision, algorithm, configurations: 0 };
+    const finding = this.#verify(decision.order, { algorithm, configurations: 0 }, deadline);
+    return "refutation" in finding ? undefined : finding;
   }
 
-  #runSearch({ search, attempt, indexes }: Searching, budget: Budget): ObjectFinding {
+  #runSearch({ search, attempt, indexes }: Searching, budget: Required<Turn>): ObjectFinding {
     for (;;) {
       const order = attempt?.run(search.expansions, budget);
       if (order !== undefined)
-        return this.#verified(order, { algorithm: timelyAlgorithm, configurations: 0 });
+        return this.#verified(order, { algorithm: timelyAlgorithm, configurations: 0 }, budget.finalDeadline);
       const result = search.runRound(budget);
-      if (result !== undefined) return this.#findingOf(result, indexes);
+      if (result !== undefined) return this.#findingOf(result, indexes, budget.finalDeadline);
     }
   }
 
-  /** An independent verifier checks every order. If it rejects one, the search has a bug. */
-  #verified(order: readonly number[], origin: FindingOrigin): LinearizedFinding {
-    const refuted = refuteOrder(this.operations, order, this.specification);
-    if (refuted !== undefined)
-      throw new Error(`the search for ${this.specification.name} found no linearization: ${refuted}`);
-    return { verdict: "holds", order, ...origin };
+  /** An independent verifier checks every order. */
+  #verify(
+    order: readonly number[],
+    origin: FindingOrigin,
+    deadline: number,
+  ): LinearizedFinding | UndecidedFinding | { readonly refutation: string } {
+    const refutation = refuteOrder(this.operations, order, this.specification, deadline);
+    if (refutation === outOfTime) return { verdict: "unknown", ranOut: "time", passed: 0, ...origin };
+    return refutation === undefined ? { verdict: "holds", order, ...origin } : { refutation };
   }
 
-  #findingOf(result: SearchResult, indexes: Int32Array): ObjectFinding {
+  /** If the verifier rejects an order of the search, the search has a bug. */
+  #verified(order: readonly number[], origin: FindingOrigin, deadline: number): ObjectFinding {
+    const finding = this.#verify(order, origin, deadline);
+    if (!("refutation" in finding)) return finding;
+    throw new Error(
+      `the search for ${this.specification.name} found no linearization: ${finding.refutation}`,
+    );
+  }
+
+  #findingOf(result: SearchResult, indexes: Int32Array, deadline: number): ObjectFinding {
     const common = { algorithm: searchAlgorithm, configurations: result.configurations };
     if (result.outcome === "holds")
       return this.#verified(
         result.order.map((at) => indexes[at]!),
         common,
+        deadline,
       );
     if (result.outcome === "unknown")
       return { verdict: "unknown", ranOut: result.reason, passed: result.level, ...common };

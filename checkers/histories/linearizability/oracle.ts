@@ -57,7 +57,7 @@ export class Oracle<State> {
     specification: SequentialSpecification<State>,
   ): boolean | undefined {
     if (this.isOutOfTime) return undefined;
-    const decision = decideSpecialised(specification, operations)?.decision;
+    const decision = decideSpecialised(specification, operations, this.#deadline)?.decision;
     if (decision !== undefined) return decision.verdict === "violated";
     const { outcome } = this.#search(operations, specification, { exact: false }).result;
     return outcome === "unknown" ? undefined : outcome === "violated";
@@ -89,7 +89,7 @@ export class Oracle<State> {
     const explained = operations.map((operation, index) =>
       index === earliest ? { ...operation, return: Infinity } : operation,
     );
-    const decision = decideSpecialised(this.specification, explained)?.decision;
+    const decision = decideSpecialised(this.specification, explained, this.#deadline)?.decision;
     return decision?.verdict === "holds" ? [decision.order] : [];
   }
 

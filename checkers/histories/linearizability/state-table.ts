@@ -27,6 +27,7 @@ export class StateTable<State> {
   readonly specification: SequentialSpecification<State>;
   readonly classes: readonly Call[];
   readonly states: State[] = [];
+  #keyLengths = 0;
   readonly #ids: Map<string, number> = new Map();
   readonly #several: (readonly number[])[] = [];
   /** The results of `next`, at `state * classes.length + call`. Those that do not fit are in `#sparse`. */
@@ -40,6 +41,11 @@ export class StateTable<State> {
     this.stateId(specification.initial);
   }
 
+  /** An estimate. A state takes about twice the space of its key, and a character takes one byte. */
+  get bytes(): number {
+    return 3 * this.#keyLengths;
+  }
+
   stateId(state: State): number {
     const key = this.specification.key(state);
     let id = this.#ids.get(key);
@@ -47,6 +53,7 @@ export class StateTable<State> {
       id = this.states.length;
       this.#ids.set(key, id);
       this.states.push(state);
+      this.#keyLengths += key.length;
     }
     return id;
   }

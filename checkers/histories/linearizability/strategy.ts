@@ -120,7 +120,8 @@ export class SearchStrategy<State> {
 
       if (remaining % expansionsPerBudgetCheck === 0) {
         if (performance.now() > budget.deadline) return this.#giveUp("time");
-        if (this.#store.bytes > budget.bytesMax) return this.#giveUp("memory");
+        if (this.#store.bytes + this.#problem.transitions.bytes > budget.bytesMax)
+          return this.#giveUp("memory");
       }
     }
     return { outcome: "turn-over" };

@@ -1,4 +1,5 @@
-import type { Call, SequentialSpecification } from "../../../model/index.ts";
+import { type Call, mutableObjectOf, type SequentialSpecification } from "../../../model/index.ts";
+import { isOverdue } from "./deadline.ts";
 
 /**
  * The independent verifier: small enough to be read in one go, and free of the search's code. It works on the
@@ -11,16 +12,25 @@ export interface VerifiedOperation extends Call {
   readonly return: number;
 }
 
-/** Why an order is not a linearization of the operations; undefined when it is one. `order` holds indexes. */
+/** The verifier has neither accepted nor refuted the order. */
+export const outOfTime = "the time ran out";
+
+/**
+ * Why an order is not a linearization of the operations; undefined when it is one. `order` holds indexes.
+ * Returns `outOfTime` when `performance.now()` passes the deadline.
+ */
 export function refuteOrder<State>(
   operations: readonly VerifiedOperation[],
   order: readonly number[],
   specification: SequentialSpecification<State>,
+  deadline: number = Infinity,
 ): string | undefined {
   const placed = new Uint8Array(operations.length);
-  let states: readonly State[] = [specification.initial];
+  const object = replayOf(specification);
   let latestCall = -Infinity;
-  for (const at of order) {
+  for (let place = 0; place < order.length; place++) {
+    if (isOverdue(place, deadline)) return outOfTime;
+    const at = order[place]!;
     const operation = operations[at];
     if (operation === undefined || placed[at] === 1)
       return `operation ${at} does not exist or is listed twice`;
@@ -29,13 +39,44 @@ export function refuteOrder<State>(
     if (operation.return < latestCall)
       return `operation ${at} comes after one that began when it had returned`;
     latestCall = Math.max(latestCall, operation.call);
-    states = successorStates(states, operation, specification);
-    if (states.length === 0) return `operation ${at} is impossible in its place`;
+    if (!object.apply(operation)) return `operation ${at} is impossible in its place`;
   }
   const missing = operations.findIndex(
     (operation, index) => operation.return !== Infinity && placed[index] === 0,
   );
   return missing === -1 ? undefined : `operation ${missing} was answered and has no place`;
+}
+
+/** The states in which a sequence of calls may end. It must be possible. */
+export function statesAfter<State>(
+  calls: readonly Call[],
+  specification: SequentialSpecification<State>,
+): readonly State[] {
+  const object = replayOf(specification);
+  for (const call of calls) object.apply(call);
+  return object.states();
+}
+
+/** Follows one sequence of calls from the initial state. */
+interface Replay<State> {
+  /** False if the call is impossible. */
+  apply(call: Call): boolean;
+  states(): readonly State[];
+}
+
+/** A collection is changed in place. Copying it for each call would take quadratic time. */
+function replayOf<State>(specification: SequentialSpecification<State>): Replay<State> {
+  const object = mutableObjectOf(specification);
+  if (object !== undefined) return { apply: (call) => object.apply(call), states: () => [object.snapshot()] };
+
+  let states: readonly State[] = [specification.initial];
+  return {
+    apply(call) {
+      states = successorStates(states, call, specification);
+      return states.length > 0;
+    },
+    states: () => states,
+  };
 }
 
 type SearchResult = "impossible" | "possible" | "undecided";

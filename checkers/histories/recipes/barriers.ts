@@ -1,6 +1,6 @@
 import { type Event, isRefusal, type Json, type Operation, pairOperations } from "../../../model/index.ts";
 import { unknownBlame } from "../../verdicts/blame.ts";
-import { MinHeap } from "../../support/min-heap.ts";
+import { MinHeap } from "../../../model/min-heap.ts";
 import type { Doubt } from "../../verdicts/sentences/index.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import type { BrokenGuarantee, GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
@@ -150,7 +150,7 @@ function checkRounds(phase: Phase, guarantee: GuaranteeCheck): void {
 class Arrivals {
   readonly #operations: readonly Operation[];
   /** The operations that have begun and have no round yet, by their return. */
-  readonly #waiting = new MinHeap(returnIndex);
+  readonly #waiting = new MinHeap<Operation>((one, other) => returnIndex(one) - returnIndex(other));
   #begunCount = 0;
 
   constructor(operations: readonly Operation[]) {
@@ -169,10 +169,12 @@ class Arrivals {
     this.#admitUpTo(passIndex);
     // The operations that returned earlier have their rounds. So this one is first in the heap, unless an
     // earlier round has taken it.
-    if (this.#waiting.popUntil(passIndex) === undefined) return "in an earlier round";
+    const first = this.#waiting.peek;
+    if (first === undefined || returnIndex(first) > passIndex) return "in an earlier round";
+    this.#waiting.pop();
 
     let count = 1;
-    while (count < sizeMax && this.#waiting.popUntil(Infinity) !== undefined) count++;
+    while (count < sizeMax && this.#waiting.pop() !== undefined) count++;
     return count;
   }
 

@@ -1,12 +1,13 @@
 import { compareNumbers, isLongInteger } from "../../history/long-integers.ts";
 import type { Json } from "../../json.ts";
+import { MinHeap } from "../../min-heap.ts";
+import { type MutableObject, stepInPlace } from "../in-place.ts";
 import type { Call, SequentialSpecification } from "../specification.ts";
 import { refusal, refuseNoList, refuseNullElement, withNilAs, withoutRefused } from "./refusal.ts";
 
 /*
- * Sequential specifications of collections. `step` returns the states that can follow a call: `[]` if its
- * result is impossible, and `[state]` if it changes nothing. An unanswered call has the result undefined,
- * which fits any state. Values are compared by their JSON.
+ * Sequential specifications of collections. An unanswered call has the result undefined, which fits any
+ * state. Values are compared by their JSON.
  */
 
 /** A stack has its top at the end. The other collections are sorted, so that equal ones have equal keys. */
@@ -31,7 +32,7 @@ export function setOfValues(initial: Values = []): SequentialSpecification<Value
     refuse: (call) => refusal(call, calls.set) ?? refuseNoList(call),
     initial: sorted(initial),
     key: (state) => JSON.stringify(state),
-    step: stepOfSet,
+    step: stepInPlace(mutableSet),
     // Calls on different elements do not affect each other, so each element is checked by itself. Undefined
     // turns that off for the whole history, as a `read` requires: it sees all elements at once.
     partition: (call) =>
@@ -45,42 +46,59 @@ export function setOfValues(initial: Values = []): SequentialSpecification<Value
   };
 }
 
-function stepOfSet(state: Values, call: Call): readonly Values[] {
-  if (call.f === "read") {
-    if (call.result === undefined) return [state];
-    return textOf(sorted(call.result as Values)) === textOf(state) ? [state] : [];
-  }
+function mutableSet(state: Values): MutableObject<Values> {
+  const elements = new Map(state.map((value) => [identityOf(value), value]));
+  const hasExactly = (values: Values): boolean =>
+    values.length === elements.size &&
+    values.every((value) => elements.has(identityOf(value))) &&
+    new Set(values.map(identityOf)).size === values.length;
 
-  const element = textOf(call.argument);
-  const isPresent = state.some((other) => textOf(other) === element);
-  if (call.f === "contains") return call.result === undefined || call.result === isPresent ? [state] : [];
-  if (call.f !== "add" && call.f !== "remove") return [];
+  return {
+    apply({ f, argument, result }) {
+      if (f === "read") return result === undefined || hasExactly(result as Values);
 
-  const changesSet = call.f === "add" ? !isPresent : isPresent;
-  if (typeof call.result === "boolean" && call.result !== changesSet) return [];
-  if (!changesSet) return [state];
-  if (call.f === "add") return [sorted([...state, call.argument])];
-  return [state.filter((other) => textOf(other) !== element)];
+      const element = identityOf(argument);
+      const wasPresent = elements.has(element);
+      if (f === "contains") return result === undefined || result === wasPresent;
+      if (f === "add") elements.set(element, argument);
+      else if (f === "remove") elements.delete(element);
+      else return false;
+
+      const hasChanged = f === "add" ? !wasPresent : wasPresent;
+      return typeof result !== "boolean" || result === hasChanged;
+    },
+    snapshot: () => [...elements.values()].sort(compareValues),
+  };
 }
 
 /** A stack: `push v`, `pop` -> v, or null when it was empty. */
 export function stack(initial: Values = []): SequentialSpecification<Values> {
   return {
     name: "stack",
+    dataType: "stack",
     // A push that answers false has added nothing, so it is left out of the history.
     interpret: (recorded) => withoutRefused(recorded, "push"),
     refuse: (call) => refusal(call, calls.stack) ?? refuseNullElement(call, "push"),
     initial,
     key: (state) => JSON.stringify(state),
-    step: (state, call) => {
-      if (call.f === "push") return [[...state, call.argument]];
-      return call.f === "pop" ? removeAt(state, call, state.length - 1) : [];
-    },
+    step: stepInPlace(mutableStack),
     readOnly: (call) => call.f === "pop" && call.result === null,
     effect: (call) => (call.f === "push" ? "total" : undefined),
     // The bracket stays open at the top of the stack.
     describeState: (state) => `[${state.map(textOf).join(" ")}`,
     describeCall,
+  };
+}
+
+function mutableStack(state: Values): MutableObject<Values> {
+  const values = [...state];
+  return {
+    apply(call) {
+      if (call.f !== "push") return call.f === "pop" && mayReturn(call, values.pop() ?? null);
+      values.push(call.argument);
+      return true;
+    },
+    snapshot: () => [...values],
   };
 }
 
@@ -91,14 +109,12 @@ export function stack(initial: Values = []): SequentialSpecification<Values> {
 export function priorityQueue(initial: Values = []): SequentialSpecification<Values> {
   return {
     name: "priority-queue",
+    dataType: "priority-queue",
     interpret: (recorded) => withoutRefused(recorded, "insert"),
     refuse: (call) => refusal(call, calls.priorityQueue) ?? refuseNullElement(call, "insert"),
     initial: sorted(initial),
     key: (state) => JSON.stringify(state),
-    step: (state, call) => {
-      if (call.f === "insert") return [sorted([...state, call.argument])];
-      return call.f === "delete-min" ? removeAt(state, call, 0) : [];
-    },
+    step: stepInPlace(mutablePriorityQueue),
     readOnly: (call) => call.f === "delete-min" && call.result === null,
     effect: (call) => (call.f === "insert" ? "total" : undefined),
     describeState: (state) => `{${state.map(textOf).join(" ")}}`,
@@ -106,18 +122,31 @@ export function priorityQueue(initial: Values = []): SequentialSpecification<Val
   };
 }
 
-/**
- * The step of a call that removes and returns the element at a position. An empty collection returns null.
- */
-function removeAt(state: Values, call: Call, at: number): readonly Values[] {
-  // For an empty stack, `at` is -1. Then nothing is found there, and `toSpliced` removes nothing.
-  const expected = state[at] ?? null;
-  const matchesResult = call.result === undefined || textOf(call.result) === textOf(expected);
-  return matchesResult ? [state.toSpliced(at, 1)] : [];
+function mutablePriorityQueue(state: Values): MutableObject<Values> {
+  const heap = new MinHeap(compareValues);
+  for (const value of state) heap.push(value);
+  return {
+    apply(call) {
+      if (call.f !== "insert") return call.f === "delete-min" && mayReturn(call, heap.pop() ?? null);
+      heap.push(call.argument);
+      return true;
+    },
+    snapshot: () => sorted(heap.items),
+  };
+}
+
+/** True if the call has returned this value, or was never answered. */
+export function mayReturn({ result }: Call, value: Json): boolean {
+  return result === undefined || identityOf(result) === identityOf(value);
+}
+
+/** Equal exactly for values with the same JSON. A number need not be turned into text for that. */
+export function identityOf(value: Json): number | string {
+  return Number.isFinite(value) ? (value as number) : textOf(value);
 }
 
 /** The order of a priority queue: numbers by size, then everything else by its JSON text. */
-function compareValues(a: Json, b: Json): number {
+export function compareValues(a: Json, b: Json): number {
   if (typeof a === "number" && typeof b === "number") return a - b;
   if (isNumber(a) && isNumber(b)) return compareNumbers(a, b);
   if (isNumber(a)) return -1;

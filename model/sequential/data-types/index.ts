@@ -1,5 +1,5 @@
 export { casRegister, register } from "./registers.ts";
-export { priorityQueue, setOfValues, stack } from "./collections.ts";
+export { compareValues, identityOf, priorityQueue, setOfValues, stack } from "./collections.ts";
 export { counter } from "./counter.ts";
 export {
   isRefusal,

@@ -1,5 +1,7 @@
 import type { Json } from "../../json.ts";
+import { type MutableObject, stepInPlace } from "../in-place.ts";
 import type { SequentialSpecification } from "../specification.ts";
+import { identityOf } from "./collections.ts";
 import { refusal, refuseNoList, withNilAs, withoutRefused } from "./refusal.ts";
 
 /** A list that grows at its end: `append v`, `read` -> every element in order. */
@@ -11,14 +13,27 @@ export function appendList(initial: readonly Json[] = []): SequentialSpecificati
     refuse: (call) => refusal(call, ["append", "read"]) ?? refuseNoList(call),
     initial,
     key: textOf,
-    step: (state, call) => {
-      if (call.f === "append") return [[...state, call.argument]];
-      if (call.f !== "read") return [];
-      return call.result === undefined || textOf(call.result) === textOf(state) ? [state] : [];
-    },
+    step: stepInPlace(mutableList),
     readOnly: (call) => call.f === "read",
     effect: (call) => (call.f === "append" ? "total" : undefined),
     describeState: textOf,
+  };
+}
+
+function mutableList(state: readonly Json[]): MutableObject<readonly Json[]> {
+  const values = [...state];
+  const isWhole = (read: Json): boolean =>
+    Array.isArray(read) &&
+    read.length === values.length &&
+    values.every((value, position) => identityOf(value) === identityOf(read[position] as Json));
+
+  return {
+    apply({ f, argument, result }) {
+      if (f !== "append") return f === "read" && (result === undefined || isWhole(result));
+      values.push(argument);
+      return true;
+    },
+    snapshot: () => [...values],
   };
 }
 

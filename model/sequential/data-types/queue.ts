@@ -1,5 +1,7 @@
 import { type Json, fieldsOf } from "../../json.ts";
+import { type MutableObject, stepInPlace } from "../in-place.ts";
 import type { Call, RecordedCall, SequentialSpecification } from "../specification.ts";
+import { mayReturn } from "./collections.ts";
 import { refusal, refuseNullElement, withNilAs, withoutRefused } from "./refusal.ts";
 
 /*
@@ -49,10 +51,7 @@ export function fifoQueue(initial: readonly Json[] = []): SequentialSpecificatio
       refuseMalformedDrain(call),
     initial: { values: initial, drains: {} },
     key: ({ values, drains }) => JSON.stringify([values, drains]),
-    step: (state, call) => {
-      if (call.f === "enqueue") return [{ values: [...state.values, call.argument], drains: state.drains }];
-      return call.f === "dequeue" ? stepOfDequeue(state, call) : [];
-    },
+    step: stepInPlace(mutableQueue),
     // The last dequeue of a drain takes nothing, but it still changes `drains`.
     readOnly: (call) => call.f === "dequeue" && call.result === null && partOfDrain(call) === undefined,
     effect: (call) => (call.f === "enqueue" ? "total" : undefined),
@@ -64,23 +63,29 @@ export function fifoQueue(initial: readonly Json[] = []): SequentialSpecificatio
   };
 }
 
-function stepOfDequeue(state: QueueState, call: Call): readonly QueueState[] {
-  const drains = advanceDrain(state.drains, call);
-  if (drains === undefined) return [];
+function mutableQueue(state: QueueState): MutableObject<QueueState> {
+  const values = [...state.values];
+  let head = 0;
+  const drains = { ...state.drains };
 
-  const head = state.values[0] ?? null;
-  const matchesResult = call.result === undefined || JSON.stringify(call.result) === JSON.stringify(head);
-  return matchesResult ? [{ values: state.values.slice(1), drains }] : [];
-}
+  /** Counts a dequeue for its drain, if it has one. False if it is not this dequeue's turn. */
+  const takeTurn = (dequeue: Call): boolean => {
+    const part = partOfDrain(dequeue);
+    if (part === undefined) return true;
+    const dequeuesDone = drains[part.drain] ?? 0;
+    drains[part.drain] = dequeuesDone + 1;
+    return part.place === anyPlace || part.place === dequeuesDone;
+  };
 
-/** Counts a dequeue for its drain, if it has one. Returns undefined if it is not this dequeue's turn. */
-function advanceDrain(drains: DrainProgress, dequeue: Call): DrainProgress | undefined {
-  const part = partOfDrain(dequeue);
-  if (part === undefined) return drains;
-
-  const dequeuesDone = drains[part.drain] ?? 0;
-  const isNext = part.place === anyPlace || part.place === dequeuesDone;
-  return isNext ? { ...drains, [part.drain]: dequeuesDone + 1 } : undefined;
+  return {
+    apply(call) {
+      if (call.f === "dequeue")
+        return takeTurn(call) && mayReturn(call, head < values.length ? values[head++]! : null);
+      values.push(call.argument);
+      return call.f === "enqueue";
+    },
+    snapshot: () => ({ values: values.slice(head), drains: { ...drains } }),
+  };
 }
 
 /** The drain that a dequeue is part of; dequeues of one drain come in the order of their places. */

@@ -26,8 +26,15 @@ export type SpecialisedDecision =
  * unanswered operation that it can't account for). The search then has to decide.
  */
 export interface SpecialisedAlgorithm extends Algorithm {
-  /** `initial` is the object's first value or elements. The decision names operations by their indexes. */
-  decide(operations: readonly TimedOperation[], initial: Json): SpecialisedDecision | undefined;
+  /**
+   * `initial` is the object's first value or elements. The decision names operations by their indexes. An
+   * algorithm that searches gives up when `performance.now()` passes the deadline.
+   */
+  decide(
+    operations: readonly TimedOperation[],
+    initial: Json,
+    deadline?: number,
+  ): SpecialisedDecision | undefined;
 }
 
 export type AnySpecification = Pick<SequentialSpecification<unknown>, "dataType" | "begins" | "initial">;

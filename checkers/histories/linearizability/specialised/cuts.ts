@@ -3,32 +3,34 @@
  * between the ranks 3 and 4. So an interval from rank 1 to rank 3 covers the cuts 1 and 2.
  */
 export class Cuts {
-  /** For each cut: the first free one from there on, or the number of cuts if there is none. */
-  readonly #nextFree: Int32Array;
+  /** A union-find forest. A free cut points to itself, and a covered one towards the next free one. */
+  readonly #next: Int32Array;
+  readonly #cutCount: number;
 
-  /** An interval may be empty, and may reach beyond the last cut. */
-  constructor(cutCount: number, intervals: readonly { readonly from: number; readonly until: number }[]) {
-    const furthestEndByStart = new Float64Array(cutCount);
-    for (const { from, until } of intervals) {
-      if (from < cutCount) furthestEndByStart[from] = Math.max(furthestEndByStart[from]!, until);
-    }
-
-    this.#nextFree = new Int32Array(cutCount).fill(cutCount);
-    let coveredUntil = 0;
-    let firstUnassigned = 0;
-    for (let cut = 0; cut < cutCount; cut++) {
-      coveredUntil = Math.max(coveredUntil, furthestEndByStart[cut]!);
-      if (cut < coveredUntil) continue;
-
-      // This cut is free. It is also the answer for the covered cuts just before it.
-      this.#nextFree.fill(cut, firstUnassigned, cut + 1);
-      firstUnassigned = cut + 1;
-    }
+  constructor(
+    cutCount: number,
+    intervals: readonly { readonly from: number; readonly until: number }[] = [],
+  ) {
+    this.#cutCount = cutCount;
+    this.#next = new Int32Array(cutCount + 1).map((_, cut) => cut);
+    for (const { from, until } of intervals) this.cover(from, until);
   }
 
-  /** The first free cut between two ranks, if there is one. `until` is at most the number of cuts. */
+  /** The interval may be empty, and may reach beyond the last cut. */
+  cover(from: number, until: number): void {
+    for (let cut = this.firstFree(from, until); cut !== undefined; cut = this.firstFree(cut, until))
+      this.#next[cut] = cut + 1;
+  }
+
+  /** The first free cut between two ranks, if there is one. */
   firstFree(from: number, until: number): number | undefined {
-    const cut = this.#nextFree[from]!;
-    return cut < until ? cut : undefined;
+    const next = this.#next;
+    let cut = Math.min(from, this.#cutCount);
+    while (next[cut] !== cut) {
+      // Path halving.
+      next[cut] = next[next[cut]!]!;
+      cut = next[cut]!;
+    }
+    return cut < Math.min(until, this.#cutCount) ? cut : undefined;
   }
 }

@@ -1,10 +1,12 @@
 import type { Json } from "../../../../model/index.ts";
+import { identityOf } from "../../../../model/sequential/data-types/index.ts";
 import { isAnswered, type TimedOperation } from "../operations.ts";
 import type { SpecialisedDecision, SpecialisedAlgorithm } from "./algorithm.ts";
 import { decideByOrder } from "./order-search.ts";
 import { DequeueOrder } from "./queue-by-dequeues.ts";
 
-const stepsMax = 200_000;
+/** A search that never backtracks needs one step for each dequeue. */
+const stepsMax = (operations: number): number => Math.max(200_000, 5 * operations);
 
 /**
  * Append-only lists that are read whole. Each list read is a prefix of every longer one, which orders the
@@ -29,7 +31,11 @@ interface QueueOperation extends TimedOperation {
 /** The result of a dequeue that finds the queue empty. */
 const empty = null;
 
-function decideList(operations: readonly TimedOperation[], initial: Json): SpecialisedDecision | undefined {
+function decideList(
+  operations: readonly TimedOperation[],
+  initial: Json,
+  deadline?: number,
+): SpecialisedDecision | undefined {
   const dequeues = readsAsDequeues(operations, initial);
   if ("involved" in dequeues) return { verdict: "violated", involved: dequeues.involved };
   const queueOperations = [...appendsAsEnqueues(operations), ...dequeues];
@@ -37,7 +43,12 @@ function decideList(operations: readonly TimedOperation[], initial: Json): Speci
   // All dequeues are in one sequence, so they keep the order in which they were listed.
   const onlySequence = 0;
   const ordering = new DequeueOrder(queueOperations, () => onlySequence);
-  const decision = decideByOrder(ordering, queueOperations.length, stepsMax);
+  const decision = decideByOrder(
+    ordering,
+    queueOperations.length,
+    stepsMax(queueOperations.length),
+    deadline,
+  );
   if (decision?.verdict !== "holds") return decision;
 
   // An append takes effect with its enqueue, and a read with its last dequeue.
@@ -66,18 +77,19 @@ function readsAsDequeues(
   initial: Json,
 ): QueueOperation[] | { readonly involved: readonly number[] } {
   const dequeues: QueueOperation[] = [];
-  let list = (initial as readonly Json[]).map((element) => JSON.stringify(element));
+  const list = (initial as readonly Json[]).map(identityOf);
   let previousRead: number | undefined;
   for (const { read, elements } of readsByLength(operations)) {
-    const shown = elements.map((element) => JSON.stringify(element));
-    const extendsList = list.every((element, index) => element === shown[index]);
+    const extendsList =
+      elements.length >= list.length &&
+      list.every((element, index) => element === identityOf(elements[index]!));
     if (!extendsList) return { involved: previousRead === undefined ? [read] : [previousRead, read] };
 
-    const newElements = shown.slice(list.length);
-    for (const result of [...newElements, empty]) {
+    const newElements = elements.slice(list.length);
+    for (const result of [...newElements.map((element) => JSON.stringify(element)), empty]) {
       dequeues.push({ ...operations[read]!, f: "dequeue", argument: null, result, origin: read });
     }
-    list = shown;
+    for (const element of newElements) list.push(identityOf(element));
     previousRead = read;
   }
   return dequeues;

@@ -1,4 +1,5 @@
 import type { Json } from "../../../../model/index.ts";
+import { identityOf } from "../../../../model/sequential/data-types/index.ts";
 import { isAnswered, rankBeforeAll, type TimedOperation } from "../operations.ts";
 import type { SpecialisedDecision, SpecialisedAlgorithm } from "./algorithm.ts";
 import { orderByPoints, type Point } from "./points.ts";
@@ -20,6 +21,9 @@ export const growingSet: SpecialisedAlgorithm = {
       ? undefined
       : new GrowingSet(operations, initial as readonly Json[]).decide(),
 };
+
+/** Identifies an element. */
+type Key = ReturnType<typeof identityOf>;
 
 /** How an element got into the set. An *adder* is the index of an `add` operation. */
 type ElementOrigin =
@@ -56,10 +60,10 @@ const lookupOffset = { absent: -0.5, present: 0.25 };
  */
 class GrowingSet {
   readonly #operations: readonly TimedOperation[];
-  readonly #elements: ReadonlyMap<string, Readonly<Element>>;
-  readonly #initial: ReadonlySet<string>;
+  readonly #elements: ReadonlyMap<Key, Readonly<Element>>;
+  readonly #initial: ReadonlySet<Key>;
   /** The elements whose addition has been placed. */
-  readonly #present: Set<string> = new Set();
+  readonly #present: Set<Key> = new Set();
   readonly #points: Point[] = [];
   #phase: number = 0;
   /** The highest rank so far, and the operation that was first placed there. A violation names it. */
@@ -70,7 +74,7 @@ class GrowingSet {
 
   constructor(operations: readonly TimedOperation[], initial: readonly Json[]) {
     this.#operations = operations;
-    this.#initial = new Set(initial.map((value) => JSON.stringify(value)));
+    this.#initial = new Set(initial.map(identityOf));
     this.#elements = collectElements(operations, this.#initial);
   }
 
@@ -86,7 +90,8 @@ class GrowingSet {
   /** Orders the whole reads, and puts before each one the additions that it shows. */
   #placeReads(): SpecialisedDecision | undefined {
     let previousRead: number | undefined;
-    for (const { read, keys } of readsBySize(this.#operations)) {
+    for (const { read, values } of readsBySize(this.#operations)) {
+      const keys = values.map(identityOf);
       const newKeys = keys.filter((key) => !this.#present.has(key));
       const hasDuplicates = new Set(keys).size < keys.length;
       // The keys that are not new must be all that are present, because nothing is ever removed.
@@ -102,7 +107,7 @@ class GrowingSet {
 
   /** Additions that were answered, and that no read shows, come last. */
   #placeUnreadAdditions(): SpecialisedDecision | undefined {
-    const unreadKeys: string[] = [];
+    const unreadKeys: Key[] = [];
     for (const [key, { until }] of this.#elements) {
       const mustBeAdded = until !== Infinity;
       if (mustBeAdded && !this.#present.has(key)) unreadKeys.push(key);
@@ -111,7 +116,7 @@ class GrowingSet {
   }
 
   /** Places the additions of elements that have no order among them. `read` is the read that shows them. */
-  #placeAdditions(keys: Iterable<string>, read?: number): SpecialisedDecision | undefined {
+  #placeAdditions(keys: Iterable<Key>, read?: number): SpecialisedDecision | undefined {
     // Each of these additions only has to follow what came before them all. So the predecessor is fixed,
     // although the loop advances `#latest`.
     const predecessor = this.#latest;
@@ -187,17 +192,17 @@ class GrowingSet {
   }
 }
 
-/** What the `add` and `contains` operations say about each element, by its JSON. */
+/** What the `add` and `contains` operations say about each element, by its key. */
 function collectElements(
   operations: readonly TimedOperation[],
-  initial: ReadonlySet<string>,
-): Map<string, Element> {
-  const elements = new Map<string, Element>();
+  initial: ReadonlySet<Key>,
+): Map<Key, Element> {
+  const elements = new Map<Key, Element>();
   for (const key of initial) elements.set(key, newElement("initial"));
 
   for (const [index, operation] of operations.entries()) {
     if (operation.f === "read") continue;
-    const key = JSON.stringify(operation.argument);
+    const key = identityOf(operation.argument);
     const element = elements.get(key) ?? newElement("none");
     elements.set(key, element);
     recordOperation(element, operation, index);
@@ -243,13 +248,12 @@ function isMiss({ f, result }: TimedOperation): boolean {
   return f === "contains" && result === false;
 }
 
-/** The answered whole reads, with their elements as JSON. Those of equal size stay in call order. */
-function readsBySize(operations: readonly TimedOperation[]): { read: number; keys: readonly string[] }[] {
+/** The answered whole reads, with their elements. Those of equal size stay in call order. */
+function readsBySize(operations: readonly TimedOperation[]): { read: number; values: readonly Json[] }[] {
   const reads = [];
   for (const [read, operation] of operations.entries()) {
     if (operation.f !== "read" || !isAnswered(operation)) continue;
-    const keys = (operation.result as readonly Json[]).map((value) => JSON.stringify(value));
-    reads.push({ read, call: operation.call, keys });
+    reads.push({ read, call: operation.call, values: operation.result as readonly Json[] });
   }
-  return reads.sort((a, b) => a.keys.length - b.keys.length || a.call - b.call);
+  return reads.sort((a, b) => a.values.length - b.values.length || a.call - b.call);
 }

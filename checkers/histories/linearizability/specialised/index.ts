@@ -3,11 +3,13 @@ import type { TimedOperation } from "../operations.ts";
 import type { AnySpecification, SpecialisedAlgorithm, SpecialisedDecision } from "./algorithm.ts";
 import { growingList } from "./growing-list.ts";
 import { growingSet } from "./growing-set.ts";
+import { distinctPriorityQueue } from "./priority-queue.ts";
 import { queueByDequeues } from "./queue-by-dequeues.ts";
 import { distinctQueue } from "./queue.ts";
 import { registerByCompletions } from "./register-by-completions.ts";
 import { distinctRegister } from "./registers.ts";
 import { distinctSet } from "./set.ts";
+import { distinctStack } from "./stack.ts";
 import { overwrittenAfterUnclearStart, overwrittenValue } from "./stale-read.ts";
 import { unwrittenValue } from "./unwritten.ts";
 
@@ -20,6 +22,8 @@ const algorithms: { readonly [dataType: string]: readonly SpecialisedAlgorithm[]
   "register-with-unclear-start": [overwrittenAfterUnclearStart],
   set: [growingSet, distinctSet],
   queue: [distinctQueue, queueByDequeues],
+  stack: [distinctStack],
+  "priority-queue": [distinctPriorityQueue],
   "append-list": [growingList],
 };
 
@@ -30,11 +34,12 @@ const algorithms: { readonly [dataType: string]: readonly SpecialisedAlgorithm[]
 export function decideSpecialised(
   specification: AnySpecification,
   operations: readonly TimedOperation[],
+  deadline: number = Infinity,
 ): { readonly algorithm: SpecialisedAlgorithm; readonly decision: SpecialisedDecision } | undefined {
   if (specification.dataType === undefined) return undefined;
   const initial = specification.begins ?? (specification.initial as Json);
   for (const algorithm of algorithms[specification.dataType] ?? []) {
-    const decision = algorithm.decide(operations, initial);
+    const decision = algorithm.decide(operations, initial, deadline);
     if (decision !== undefined) return { algorithm, decision };
   }
   return undefined;

@@ -1,4 +1,5 @@
 import { Random } from "../../../../model/random.ts";
+import { isOverdue } from "../deadline.ts";
 import type { SpecialisedDecision } from "./algorithm.ts";
 
 /** Something that is put in order step by step. */
@@ -31,8 +32,8 @@ const roundGrowth = 1.5;
 const shuffleDistance = 2.5;
 
 /**
- * Decides by searching for an order of the operations; undefined after `stepsMax` steps. Depth first, with a
- * cache of dead ends (Lowe, Concurrency & Computation 29, 2017).
+ * Decides by searching for an order of the operations; undefined after `stepsMax` steps, or after the
+ * deadline. Depth first, with a cache of dead ends (Lowe, Concurrency & Computation 29, 2017).
  *
  * A wrong early step can be very costly, so the search restarts repeatedly, each time with a larger budget
  * and slightly different preferences (Gomes, Selman & Kautz, AAAI 1998). The random numbers are the same in
@@ -42,6 +43,7 @@ export function decideByOrder<Step>(
   ordering: Ordering<Step>,
   operations: number,
   stepsMax: number,
+  deadline: number = Infinity,
 ): SpecialisedDecision | undefined {
   const deadEnds = new Set<string>();
   const random = new Random(1);
@@ -52,7 +54,9 @@ export function decideByOrder<Step>(
   let roundSteps = firstRound.steps + firstRound.stepsPerOperation * operations;
   for (let round = 0; stepsLeft > 0; round++) {
     const budget = Math.min(stepsLeft, Math.ceil(roundSteps));
-    const result = searchOneRound(ordering, round === 0 ? preferredSteps : shuffledSteps, deadEnds, budget);
+    const steps = round === 0 ? preferredSteps : shuffledSteps;
+    const result = searchOneRound(ordering, steps, deadEnds, budget, deadline);
+    if (result === "out-of-time") return undefined;
     if (result === "complete") return { verdict: "holds", order: ordering.linearization() };
     if (result === "impossible") return { verdict: "violated" };
     stepsLeft -= budget;
@@ -70,13 +74,15 @@ function searchOneRound<Step>(
   currentSteps: () => readonly Step[],
   deadEnds: Set<string>,
   budget: number,
-): "complete" | "impossible" | "out-of-budget" {
+  deadline: number,
+): "complete" | "impossible" | "out-of-budget" | "out-of-time" {
   // The first node is the state before any step. Each further node stands for one step of `ordering`.
   const path: Node<Step>[] = [{ steps: currentSteps(), key: ordering.key, triedCount: 0 }];
   for (let spent = 0; spent < budget; spent++) {
     if (ordering.isComplete) return "complete";
     const node = path.at(-1);
     if (node === undefined) return "impossible";
+    if (isOverdue(spent, deadline)) return "out-of-time";
 
     if (node.triedCount === node.steps.length) {
       deadEnds.add(node.key);

@@ -6,7 +6,8 @@ import { decideByOrder, type Ordering } from "./order-search.ts";
 import { orderByPoints, type Point } from "./points.ts";
 import { Remaining } from "./remaining.ts";
 
-const stepsMax = 100_000;
+/** A search that never backtracks needs one step for each dequeue. */
+const stepsMax = (operations: number): number => Math.max(100_000, 5 * operations);
 
 /**
  * Queues whose values may repeat. The search orders the dequeues, and only then decides which enqueue each of
@@ -20,11 +21,11 @@ const stepsMax = 100_000;
 export const queueByDequeues: SpecialisedAlgorithm = {
   name: "queue by dequeues",
   source: "after Wing & Gong, JPDC 1993, and Lowe, Concurrency & Computation 29, 2017",
-  decide: (operations, initial) => {
+  decide: (operations, initial, deadline) => {
     if ((initial as readonly Json[]).length > 0 || operations.some(isInUnorderedDrain)) return undefined;
     // A *drain* empties the queue, and was split into dequeues. Those of one drain keep their order.
     const order = new DequeueOrder(operations, (dequeue) => partOfDrain(dequeue)?.drain);
-    return decideByOrder(order, operations.length, stepsMax);
+    return decideByOrder(order, operations.length, stepsMax(operations.length), deadline);
   },
 };
 

@@ -14,7 +14,7 @@ import {
 } from "./open-takes.ts";
 import { firstInFirstOut } from "./queue-order.ts";
 import { SuffixMinimum } from "./suffix-minimum.ts";
-import { operationsOn, type Container, type ValueLifetime } from "./values.ts";
+import { operationsOn, presentDuring, type Container, type ValueLifetime } from "./values.ts";
 
 /**
  * Queues of distinct values. A history fails when a value comes out twice or without being enqueued, when two
@@ -136,7 +136,7 @@ function emptyCuts(
   operations: readonly TimedOperation[],
 ): readonly Cut[] | { readonly involved: readonly number[] } {
   if (empties.length === 0) return [];
-  const certainPresences = values.map((value) => ({ value, from: value.putUntil, until: value.takeFrom }));
+  const certainPresences = values.map((value) => ({ from: value.putUntil, until: value.takeFrom }));
   const possibleCuts = new Cuts(rankAfterAll(operations), certainPresences);
 
   const cuts: Cut[] = [];
@@ -145,10 +145,7 @@ function emptyCuts(
     const rank = possibleCuts.firstFree(call, returned);
     if (rank === undefined) {
       // At each moment of this dequeue, one of these values was in the queue. Together they are the proof.
-      const overlapping = certainPresences.filter(
-        ({ from, until }) => Math.max(from, call) < Math.min(until, returned),
-      );
-      return { involved: [dequeue, ...operationsOn(overlapping.map(({ value }) => value))] };
+      return { involved: [dequeue, ...operationsOn(presentDuring(values, call, returned))] };
     }
     cuts.push({ rank, dequeue });
   }

@@ -36,10 +36,11 @@ export const registerByCompletions: SpecialisedAlgorithm = {
 function decideByCompletions(
   operations: readonly TimedOperation[],
   initial: Json,
+  deadline?: number,
 ): SpecialisedDecision | undefined {
   const layout = layOutRegister(operations, initial);
   if (layout === undefined) return undefined;
-  const result = new RegisterSearch(layout).run();
+  const result = new RegisterSearch(layout).run(deadline);
   if (result === undefined) return undefined;
   if (result.outcome === "violated") return { verdict: "violated", unexplained: result.unexplained };
   return { verdict: "holds", order: arrangeRegister(layout, result.moves) };

@@ -1,3 +1,4 @@
+import { isOverdue } from "../deadline.ts";
 import { isAnswered } from "../operations.ts";
 import { BucketQueue } from "./bucket-queue.ts";
 import {
@@ -76,7 +77,7 @@ export class RegisterSearch {
   }
 
   /** Undefined when it gave up. */
-  run(): RegisterResult | undefined {
+  run(deadline: number = Infinity): RegisterResult | undefined {
     const { levels, initialValue: value } = this.#layout;
     if (levels.length === 0) return { outcome: "holds", moves: [] };
 
@@ -86,8 +87,10 @@ export class RegisterSearch {
 
     let deepestLevel = 0;
     let patience = patienceMax(levels.length);
+    let steps = 0;
     for (let id = this.#agenda.pop(); id !== undefined; id = this.#agenda.pop()) {
       if (patience === 0 || this.#visited.size > configurationsMax(levels.length)) return undefined;
+      if (isOverdue(steps++, deadline)) return undefined;
 
       const configuration = this.#visited.get(id);
       if (configuration.level === levels.length) return { outcome: "holds", moves: this.#movesTo(id) };

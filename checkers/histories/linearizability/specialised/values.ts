@@ -165,6 +165,15 @@ function pairPutsWithTakes(
   return values;
 }
 
+/** The values that were certainly in the container at some moment between two ranks. */
+export function presentDuring(
+  values: readonly ValueLifetime[],
+  from: number,
+  until: number,
+): ValueLifetime[] {
+  return values.filter(({ putUntil, takeFrom }) => Math.max(putUntil, from) < Math.min(takeFrom, until));
+}
+
 /** The operations of values. */
 export function operationsOn(values: Iterable<ValueLifetime>): number[] {
   return [...values].flatMap(({ put, take }) => (take === undefined ? [put] : [put, take]));

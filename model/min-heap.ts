@@ -1,11 +1,16 @@
-/** A binary min-heap. An item's key must not change while the item is in the heap. */
+/** A binary min-heap. The order of two items must not change while they are in the heap. */
 export class MinHeap<Item> {
-  /** A binary tree, level by level. No item has a greater key than its children. */
+  /** A binary tree, level by level. No item is greater than its children. */
   readonly #items: Item[] = [];
-  readonly #key: (item: Item) => number;
+  readonly #compare: (one: Item, other: Item) => number;
 
-  constructor(key: (item: Item) => number) {
-    this.#key = key;
+  constructor(compare: (one: Item, other: Item) => number) {
+    this.#compare = compare;
+  }
+
+  /** In no particular order. */
+  get items(): readonly Item[] {
+    return this.#items;
   }
 
   get size(): number {
@@ -19,18 +24,16 @@ export class MinHeap<Item> {
 
   push(item: Item): void {
     // The item begins as the last leaf. Greater ancestors move down until it fits.
-    const key = this.#key(item);
     let index = this.#items.length;
-    while (index > 0 && this.#keyAt(parentOf(index)) > key) {
+    while (index > 0 && this.#compare(this.#items[parentOf(index)]!, item) > 0) {
       this.#items[index] = this.#items[parentOf(index)]!;
       index = parentOf(index);
     }
     this.#items[index] = item;
   }
 
-  /** Removes the least item, unless its key is above `limit`. */
-  popUntil(limit: number): Item | undefined {
-    if (this.size === 0 || this.#keyAt(0) > limit) return undefined;
+  /** Removes the least item; undefined if the heap is empty. */
+  pop(): Item | undefined {
     const { peek } = this;
     const last = this.#items.pop()!;
     if (this.size > 0) this.#replaceRoot(last);
@@ -39,11 +42,10 @@ export class MinHeap<Item> {
 
   /** Lesser descendants move up until the item fits. */
   #replaceRoot(item: Item): void {
-    const key = this.#key(item);
     let index = 0;
     while (leftChildOf(index) < this.size) {
       const child = this.#lesserChildOf(index);
-      if (this.#keyAt(child) >= key) break;
+      if (this.#compare(this.#items[child]!, item) >= 0) break;
       this.#items[index] = this.#items[child]!;
       index = child;
     }
@@ -53,11 +55,7 @@ export class MinHeap<Item> {
   #lesserChildOf(index: number): number {
     const left = leftChildOf(index);
     const right = left + 1;
-    return right < this.size && this.#keyAt(right) < this.#keyAt(left) ? right : left;
-  }
-
-  #keyAt(index: number): number {
-    return this.#key(this.#items[index]!);
+    return right < this.size && this.#compare(this.#items[right]!, this.#items[left]!) < 0 ? right : left;
   }
 }
 
