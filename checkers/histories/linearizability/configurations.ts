@@ -1,5 +1,5 @@
 import { IntRecords } from "./int-records.ts";
-import { hashPair, PairTable } from "./pair-table.ts";
+import { hashPair, PairTable } from "../../../model/pair-table.ts";
 import { headerWords, levelOfProgress, progressWord, stateWord } from "./row.ts";
 import type { UsedSets } from "./used-sets.ts";
 

@@ -1,5 +1,5 @@
 import type { Call, SequentialSpecification } from "../../../model/index.ts";
-import { PairTable } from "./pair-table.ts";
+import { PairTable } from "../../../model/pair-table.ts";
 
 /*
  * The result of a transition is one integer, a *code*:

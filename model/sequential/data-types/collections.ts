@@ -1,4 +1,5 @@
 import { compareNumbers, isLongInteger } from "../../history/long-integers.ts";
+import { IndexSets } from "../../index-sets.ts";
 import type { Json } from "../../json.ts";
 import { MinHeap } from "../../min-heap.ts";
 import { type MutableObject, stepInPlace } from "../in-place.ts";
@@ -41,6 +42,7 @@ export function setOfValues(initial: Values = []): SequentialSpecification<Value
     // A "total" call is possible in every state. One that answers true or false is not.
     effect: ({ f, result }) =>
       (f === "add" || f === "remove") && typeof result !== "boolean" ? "total" : undefined,
+    restrictedTo: (recorded) => numberedSet(initial, recorded),
     describeState: (state) => `{${state.map(textOf).join(" ")}}`,
     describeCall,
   };
@@ -48,27 +50,65 @@ export function setOfValues(initial: Values = []): SequentialSpecification<Value
 
 function mutableSet(state: Values): MutableObject<Values> {
   const elements = new Map(state.map((value) => [identityOf(value), value]));
-  const hasExactly = (values: Values): boolean =>
-    values.length === elements.size &&
-    values.every((value) => elements.has(identityOf(value))) &&
-    new Set(values.map(identityOf)).size === values.length;
+  const hasExactly = (values: Values): boolean => {
+    // Removing each from a copy also finds an element that is listed twice.
+    const unlisted = new Set(elements.keys());
+    return values.every((value) => unlisted.delete(identityOf(value))) && unlisted.size === 0;
+  };
 
   return {
-    apply({ f, argument, result }) {
-      if (f === "read") return result === undefined || hasExactly(result as Values);
-
-      const element = identityOf(argument);
-      const wasPresent = elements.has(element);
-      if (f === "contains") return result === undefined || result === wasPresent;
-      if (f === "add") elements.set(element, argument);
-      else if (f === "remove") elements.delete(element);
-      else return false;
-
-      const hasChanged = f === "add" ? !wasPresent : wasPresent;
-      return typeof result !== "boolean" || result === hasChanged;
+    apply(call) {
+      if (call.f === "read") return call.result === undefined || hasExactly(call.result as Values);
+      const element = identityOf(call.argument);
+      const isPresent = presenceAfter(call, elements.has(element));
+      if (isPresent === true) elements.set(element, call.argument);
+      else elements.delete(element);
+      return isPresent !== undefined;
     },
     snapshot: () => [...elements.values()].sort(compareValues),
   };
+}
+
+/** Whether a set has the element after a call on it; undefined if the call's result is impossible. */
+function presenceAfter({ f, result }: Call, wasPresent: boolean): boolean | undefined {
+  if (f === "contains") return result === undefined || result === wasPresent ? wasPresent : undefined;
+  if (f !== "add" && f !== "remove") return undefined;
+  const isPresent = f === "add";
+  return typeof result !== "boolean" || result === (isPresent !== wasPresent) ? isPresent : undefined;
+}
+
+/** The same set for these calls, with states that are numbers. A step then does not copy the elements. */
+function numberedSet(initial: Values, recorded: readonly Call[]): SequentialSpecification<unknown> {
+  const named = [...initial, ...recorded.filter(({ f }) => f !== "read").map(({ argument }) => argument)];
+  const indexes = new Map([...new Set(named.map(identityOf))].map((element, index) => [element, index]));
+  const sets = new IndexSets(indexes.size);
+
+  const impossible = -1;
+  const statesByList = new Map<Values, number>();
+  const stateOf = (values: Values): number => {
+    if (!statesByList.has(values)) {
+      const listed = new Set(values.map((value) => indexes.get(identityOf(value)) ?? impossible));
+      const isPossible = listed.size === values.length && !listed.has(impossible);
+      statesByList.set(values, isPossible ? sets.toggled(IndexSets.empty, [...listed]) : impossible);
+    }
+    return statesByList.get(values)!;
+  };
+
+  const specification: SequentialSpecification<number> = {
+    name: "set",
+    initial: stateOf(mutableSet(initial).snapshot()),
+    key: String,
+    step: (state, call) => {
+      if (call.f === "read")
+        return call.result === undefined || stateOf(call.result as Values) === state ? [state] : [];
+      const index = indexes.get(identityOf(call.argument))!;
+      const wasPresent = sets.has(state, index);
+      const isPresent = presenceAfter(call, wasPresent);
+      if (isPresent === undefined) return [];
+      return [isPresent === wasPresent ? state : sets.toggled(state, [index])];
+    },
+  };
+  return specification as SequentialSpecification<unknown>;
 }
 
 /** A stack: `push v`, `pop` -> v, or null when it was empty. */

@@ -1,4 +1,5 @@
-import type { TimedOperation } from "../operations.ts";
+import { IndexSets } from "../../../../model/index-sets.ts";
+import { isAnswered, type TimedOperation } from "../operations.ts";
 import { TakenPlaces } from "./taken-places.ts";
 
 /** An operation, with its positions in the lists of `Remaining`. */
@@ -40,8 +41,12 @@ export interface RemainingOptions {
 export class Remaining {
   readonly #itemsByIndex: Item[] = [];
   readonly #byReturn: readonly Item[];
-  /** The positions in `#byReturn` of the items that are done. */
+  /** The positions in `#byReturn` of the answered items that are done. */
   readonly #donePositions = new TakenPlaces();
+  /** Those of the others, from `#answeredCount` on. Many are never done, so a list of them would grow long. */
+  #doneUnanswered: number = IndexSets.empty;
+  readonly #unansweredSets: IndexSets;
+  readonly #answeredCount: number;
   // Each free item is in two call lists: that of all free items, and that of its value.
   readonly #freeItems: CallList = { items: [], start: 0 };
   readonly #freeItemsByValue: Map<string, CallList> = new Map();
@@ -72,6 +77,8 @@ export class Remaining {
     // For two unanswered operations, Infinity - Infinity is NaN, so their indexes decide as well.
     this.#byReturn = items.sort((a, b) => a.return - b.return || a.index - b.index);
     for (const [position, item] of this.#byReturn.entries()) item.positionByReturn = position;
+    this.#answeredCount = items.filter(isAnswered).length;
+    this.#unansweredSets = new IndexSets(items.length - this.#answeredCount);
   }
 
   #addFree(item: Item): void {
@@ -82,7 +89,7 @@ export class Remaining {
     for (const { list } of item.listings) list.items.push(item);
   }
 
-  /** The operation that returns first; undefined when nothing is left. */
+  /** The operation that returns first. It is meaningful only while `deadline` is finite. */
   get firstToReturn(): number | undefined {
     return this.#byReturn[this.#donePositions.firstFree]?.index;
   }
@@ -94,7 +101,7 @@ export class Remaining {
 
   /** A text that identifies the set of remaining operations. */
   get key(): string {
-    return this.#donePositions.key;
+    return `${this.#donePositions.key}:${this.#doneUnanswered}`;
   }
 
   valueOf(operation: number): string {
@@ -146,7 +153,8 @@ export class Remaining {
   markDone(operation: number): void {
     const item = this.#itemsByIndex[operation]!;
     item.isDone = true;
-    this.#donePositions.add(item.positionByReturn);
+    if (isAnswered(item)) this.#donePositions.add(item.positionByReturn);
+    else this.#toggleUnanswered(item);
 
     this.#sequenceHeads.delete(item);
     if (item.nextInSequence !== undefined) this.#sequenceHeads.add(item.nextInSequence);
@@ -156,12 +164,18 @@ export class Remaining {
   restore(operation: number): void {
     const item = this.#itemsByIndex[operation]!;
     item.isDone = false;
-    this.#donePositions.delete(item.positionByReturn);
+    if (isAnswered(item)) this.#donePositions.delete(item.positionByReturn);
+    else this.#toggleUnanswered(item);
     // `#candidatesIn` may have moved the start of a list past this item while it was done.
     for (const { list, position } of item.listings) list.start = Math.min(list.start, position);
 
     if (item.kind === "in-sequence") this.#sequenceHeads.add(item);
     if (item.nextInSequence !== undefined) this.#sequenceHeads.delete(item.nextInSequence);
+  }
+
+  #toggleUnanswered({ positionByReturn }: Item): void {
+    const index = positionByReturn - this.#answeredCount;
+    this.#doneUnanswered = this.#unansweredSets.toggled(this.#doneUnanswered, [index]);
   }
 }
 
