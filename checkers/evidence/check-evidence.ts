@@ -1,4 +1,5 @@
 import { messageOf } from "../../model/errors.ts";
+import type { Event, EventTable } from "../../model/history/index.ts";
 import type * as attribution from "../servers/attribution/index.ts";
 import { downgradeForExcerpt } from "../verdicts/uncertain.ts";
 import { type Outcome, type Verdict, outcomeOf } from "../verdicts/verdict.ts";
@@ -135,13 +136,30 @@ function concludeAll(
   const { history, run, purposes = [] } = evidence;
   let { verdicts } = found;
   if (attributing !== undefined) {
-    const events = history.isInMemory
-      ? history.events
-      : attributing.eventsForAttribution(history.calls, verdicts);
+    const events = !history.isInMemory
+      ? attributing.eventsForAttribution(history.calls, verdicts)
+      : isOfZookeeper(evidence)
+        ? history.events
+        : eventsOfFindings(history.table, verdicts);
     verdicts = attributing.attribute(verdicts, { ...run?.causes, events, isRun: run !== undefined });
   }
   verdicts = requireExercised(verdicts, [...purposes, ...impliedPurposes(evidence)]);
   return { ...found, outcome: outcomeOf(verdicts), verdicts };
+}
+
+/**
+ * What attribution needs from the history of a data type: the events of the findings, the reports, those with
+ * evidence, and the last one, which dates a finding without events.
+ */
+function eventsOfFindings(table: EventTable, verdicts: readonly Verdict[]): readonly Event[] {
+  const named = new Set(verdicts.flatMap(({ findings = [] }) => findings.flatMap(({ events }) => events)));
+  return table.select(
+    (position) =>
+      typeof table.processAt(position) === "string" ||
+      table.mayHaveEvidenceAt(position) ||
+      named.has(table.indexAt(position)) ||
+      position === table.length - 1,
+  );
 }
 
 /** Nobody gives a variant, a probe or an election for any other reason than to have it tested. */

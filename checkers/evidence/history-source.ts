@@ -1,11 +1,13 @@
-import type { Event } from "../../model/history/index.ts";
+import { type Event, EventTable } from "../../model/history/index.ts";
 import { isReport, readEvents } from "../histories/zookeeper/history/read-events.ts";
 import type { ZookeeperHistory } from "../histories/zookeeper/index.ts";
 
-/** A history in the three forms that checks read. Each is made when a check first asks for it. */
+/** A history in the forms that checks read. Each is made when a check first asks for it. */
 export interface HistorySource {
   /** All events. A history that has stayed in its file must be loaded for this. */
   readonly events: readonly Event[];
+  /** The same in columns. */
+  readonly table: EventTable;
   /** Faults, changes of connections and facts: what is neither an operation nor a watch event. */
   readonly reports: readonly Event[];
   readonly calls: ZookeeperHistory;
@@ -13,15 +15,25 @@ export interface HistorySource {
 }
 
 /** `calls` saves the parsing, if the caller has done that. */
-export function historyInMemory(events: readonly Event[], calls?: ZookeeperHistory): HistorySource {
+export function historyInMemory(
+  history: readonly Event[] | EventTable,
+  calls?: ZookeeperHistory,
+): HistorySource {
+  let [table, events] = history instanceof EventTable ? [history, undefined] : [undefined, history];
   let reports = calls?.reports;
+  const allEvents = (): readonly Event[] => (events ??= table!.select());
   return {
-    events,
+    get events() {
+      return allEvents();
+    },
+    get table() {
+      return (table ??= EventTable.of(allEvents()));
+    },
     get reports() {
-      return (reports ??= events.filter(isReport));
+      return (reports ??= allEvents().filter(isReport));
     },
     get calls() {
-      return (calls ??= readEvents(events));
+      return (calls ??= readEvents(allEvents()));
     },
     isInMemory: true,
   };
@@ -29,15 +41,19 @@ export function historyInMemory(events: readonly Event[], calls?: ZookeeperHisto
 
 /** For what `readZookeeperFile` has read. */
 export function historyInFile(calls: ZookeeperHistory): HistorySource {
-  let events: readonly Event[] | undefined;
+  let loaded: HistorySource | undefined;
+  const load = (): HistorySource => (loaded ??= historyInMemory(calls.events.all()));
   return {
     get events() {
-      return (events ??= calls.events.all());
+      return load().events;
+    },
+    get table() {
+      return load().table;
     },
     reports: calls.reports,
     calls,
     get isInMemory() {
-      return events !== undefined;
+      return loaded !== undefined;
     },
   };
 }

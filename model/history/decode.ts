@@ -35,7 +35,8 @@ export interface DecoderOptions {
  * Receives the lines of a history, in order. Both functions throw InputError for an event that breaks a rule.
  */
 export interface LineSink {
-  take(event: Event): void;
+  /** `text` is the event's line. */
+  take(event: Event, text: string): void;
   /** True if the sink reads `HistoryLines.lineAt`. Lines are then decoded one by one, which is slower. */
   readonly needsOffsets?: boolean;
   /**
@@ -194,7 +195,7 @@ export class HistoryLines {
     const event = this.#withRelativeTime(parsed);
     const problem = validateEvent(event);
     if (problem !== undefined) throw this.#errorAt(this.#line, problem);
-    this.#sink.take(event as Event);
+    this.#sink.take(event as Event, text);
   }
 
   /** Makes times beyond 2^53 relative to the first such time. */

@@ -10,6 +10,8 @@ import type { Zxid } from "../zxid.ts";
 
 export type EventType = "invoke" | "ok" | "fail" | "info";
 
+export const eventTypes: readonly EventType[] = ["invoke", "ok", "fail", "info"];
+
 /**
  * The state of a znode as ZooKeeper reports it; times in ms since 1970, `ephemeralOwner` in hex ("0x0" for
  * none).

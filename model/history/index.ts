@@ -1,6 +1,7 @@
 export * from "./builder.ts";
 export * from "./decode.ts";
 export * from "./encode.ts";
+export { EventTable } from "./event-table.ts";
 export * from "./events.ts";
 export * from "./long-integers.ts";
 export * from "./operations.ts";

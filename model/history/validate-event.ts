@@ -1,9 +1,9 @@
 import { isRecord } from "../json.ts";
-import { isStat, type EventType } from "./events.ts";
+import { eventTypes, isStat } from "./events.ts";
 
 /** What a line of a history must contain, in the words of error messages. */
 export const anEvent = "an event in JSON: {index, time, process, type, f, value}";
-const types: ReadonlySet<unknown> = new Set<EventType>(["invoke", "ok", "fail", "info"]);
+const types: ReadonlySet<unknown> = new Set(eventTypes);
 
 const shownCharactersMax = 40;
 

@@ -2,8 +2,8 @@ import type { SequentialSpecification } from "../../../model/index.ts";
 import { maxBy } from "../../support/collections.ts";
 import type { DetailsOf, NamedCall } from "../../verdicts/sentences/index.ts";
 import { type MinimalFailure, minimise } from "./minimise.ts";
-import type { ObjectCheck, ViolatedFinding } from "./object-check.ts";
-import { isAnswered, type TimedOperation } from "./operations.ts";
+import type { ViolatedFinding } from "./object-check.ts";
+import { isAnswered, type PairedHistory, type RecordedOperation, type TimedOperation } from "./operations.ts";
 import { Oracle, startingAt, upTo } from "./oracle.ts";
 import { findStaleRead } from "./specialised/index.ts";
 import { confirmImpossible, statesAfter } from "./verify.ts";
@@ -13,11 +13,11 @@ import { placeOfEvent } from "../../verdicts/event-names.ts";
 export interface Explanation {
   readonly details: DetailsOf<"not-linearizable">;
   /** The operation with the earliest completion up to which the history can't be explained. */
-  readonly earliest: TimedOperation;
+  readonly earliest: RecordedOperation;
   /** False if the search for an earlier one timed out. */
   readonly isEarliest: boolean;
   /** Operations concurrent with it. */
-  readonly concurrent: readonly TimedOperation[];
+  readonly concurrent: readonly RecordedOperation[];
   /** The longest linearizations of what comes before, each ending in a different state. */
   readonly longest: readonly Linearization[];
   /**
@@ -28,7 +28,7 @@ export interface Explanation {
    * For a stale read, they are the last write of its value, what replaced that value, and the read. If the
    * time ran out before any were found, this has only `earliest`.
    */
-  readonly minimal: readonly TimedOperation[];
+  readonly minimal: readonly RecordedOperation[];
   /**
    * States, in words: the initial one, and those reachable by the operations that completed before `minimal`
    * begins.
@@ -41,9 +41,16 @@ export interface Explanation {
 }
 
 export interface Linearization {
-  readonly order: readonly TimedOperation[];
+  readonly order: readonly RecordedOperation[];
   /** The states that it may end in, in words. */
   readonly state: string;
+}
+
+/** One object of a history. */
+interface ViolatedObject<State> {
+  readonly history: PairedHistory;
+  readonly specification: SequentialSpecification<State>;
+  readonly operations: readonly TimedOperation[];
 }
 
 /** The time for the explanations of one check. The violations are certain without them. */
@@ -77,28 +84,32 @@ const verifierWorkMax = { usual: 1_000_000, outOfTime: 10_000 };
  * time.
  */
 export function explain<State>(
-  check: ObjectCheck<State>,
+  object: ViolatedObject<State>,
   finding: ViolatedFinding,
   time: ExplanationTime,
 ): Explanation {
   const startMs = performance.now();
-  const oracle = new Oracle(check.specification, startMs + Math.min(time.eachMs, time.leftMs));
-  const explanation = explainWith(oracle, check.operations, finding);
+  const oracle = new Oracle(object.specification, startMs + Math.min(time.eachMs, time.leftMs));
+  const explanation = explainWith(oracle, object, finding);
   time.leftMs -= performance.now() - startMs;
   return explanation;
 }
 
 function explainWith<State>(
   oracle: Oracle<State>,
-  operations: readonly TimedOperation[],
+  { history, operations }: ViolatedObject<State>,
   finding: ViolatedFinding,
 ): Explanation {
   const { specification } = oracle;
   const { earliest, isEarliest, failure, timedOut } = findCause(operations, finding, oracle);
-  const unexplainedOperation = operations[earliest]!;
+  const recorded = new Map<number, RecordedOperation>();
+  const operationAt = (index: number): RecordedOperation => {
+    if (!recorded.has(index)) recorded.set(index, history.withEvents(operations[index]!));
+    return recorded.get(index)!;
+  };
+  const operationsAt = (indexes: readonly number[]): RecordedOperation[] => indexes.map(operationAt);
+  const unexplainedOperation = operationAt(earliest);
   const prefix = upTo(operations, unexplainedOperation.return);
-  const operationsAt = (indexes: readonly number[]): TimedOperation[] =>
-    indexes.map((index) => operations[index]!);
 
   const { kept, isMinimal, from } = failure ?? { kept: [earliest], isMinimal: false, from: [] };
   const minimal = operationsAt(kept);
@@ -119,7 +130,9 @@ function explainWith<State>(
     },
     earliest: unexplainedOperation,
     isEarliest,
-    concurrent: operations.filter((other) => other !== unexplainedOperation && overlaps(other)),
+    concurrent: operationsAt(
+      [...operations.keys()].filter((index) => index !== earliest && overlaps(operations[index]!)),
+    ),
     longest: longestOrders.map((order) => linearizationOf(order, specification)),
     minimal,
     from: states,
@@ -245,7 +258,7 @@ function findFirstFailing(count: number, hint: number, fails: (position: number)
 }
 
 function linearizationOf<State>(
-  order: readonly TimedOperation[],
+  order: readonly RecordedOperation[],
   specification: SequentialSpecification<State>,
 ): Linearization {
   const states = statesAfter(order, specification);
@@ -257,7 +270,7 @@ function describeState<State>(state: State, specification: SequentialSpecificati
 }
 
 function referToCall<State>(
-  operation: TimedOperation,
+  operation: RecordedOperation,
   specification: SequentialSpecification<State>,
 ): NamedCall {
   const { f, argument, result, process, invocation, completion } = operation;

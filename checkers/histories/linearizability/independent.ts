@@ -1,5 +1,6 @@
 import type { Json } from "../../../model/index.ts";
-import type { TimedOperation } from "./operations.ts";
+import { identityOf } from "../../../model/sequential/data-types/index.ts";
+import type { PairedHistory } from "./operations.ts";
 
 /** Functions that take no argument, so that in a history of one object their value is null. */
 const withoutArgument: ReadonlySet<string> = new Set([
@@ -15,46 +16,39 @@ const withoutArgument: ReadonlySet<string> = new Set([
 
 /**
  * Splits a history of Jepsen's independent keys (jepsen.independent). Each value is a tuple `[key value]`,
- * even for functions that take no argument: `read [key nil]` -> `[key value]`. Returns the operations of each
- * key with plain values. Keys are JSON, in order of first appearance. Returns undefined if the history does
- * not have this form.
+ * even for functions that take no argument: `read [key nil]` -> `[key value]`. Returns the positions of each
+ * key's invocations. Keys are JSON, in order of first appearance. Returns undefined if the history does not
+ * have this form.
  */
 export function splitByIndependentKey(
-  operations: readonly TimedOperation[],
+  history: PairedHistory,
   isDeclared: boolean = false,
-): ReadonlyMap<string, readonly TimedOperation[]> | undefined {
-  if (!operations.every(hasKey)) return undefined;
-  if (!isDeclared && !operations.some(provesKey)) return undefined;
+): ReadonlyMap<string, Int32Array> | undefined {
+  const { events, invocations } = history;
+  const byKey = new Map<number | string, number[]>();
+  let isProven = isDeclared;
 
-  const byKey = new Map<string, TimedOperation[]>();
-  for (const operation of operations) {
-    const [key, argument] = operation.argument;
-    const keyText = typeof key === "number" ? String(key) : JSON.stringify(key);
-    const operationsOfKey = byKey.get(keyText) ?? [];
-    operationsOfKey.push({ ...operation, argument, result: operation.result?.[1] });
-    byKey.set(keyText, operationsOfKey);
+  for (let at = 0; at < invocations.length; at++) {
+    const position = invocations[at]!;
+    const argument = events.valueAt(position);
+    const result = history.resultAt(position);
+    if (!isTuple(argument)) return undefined;
+    const key = identityOf(argument[0]);
+    if (result !== undefined && !(isTuple(result) && identityOf(result[0]) === key)) return undefined;
+    isProven ||= provesKey(events.functionAt(position), argument);
+
+    const positions = byKey.get(key);
+    if (positions === undefined) byKey.set(key, [position]);
+    else positions.push(position);
   }
-  return byKey;
-}
-
-interface KeyedOperation extends TimedOperation {
-  readonly argument: readonly [key: Json, value: Json];
-  readonly result: readonly [key: Json, value: Json] | undefined;
-}
-
-/** True if the argument is a pair, and the result, if there is one, is a pair with the same first element. */
-function hasKey(operation: TimedOperation): operation is KeyedOperation {
-  const { argument, result } = operation;
-  if (!isTuple(argument)) return false;
-  if (result === undefined) return true;
-  if (!isTuple(result)) return false;
-  return result[0] === argument[0] || JSON.stringify(result[0]) === JSON.stringify(argument[0]);
+  if (!isProven) return undefined;
+  return new Map([...byKey].map(([key, positions]) => [String(key), new Int32Array(positions)]));
 }
 
 /**
  * Plain values can be pairs too. Only `read [key nil]` and `cas [key [old new]]` prove that there is a key.
  */
-function provesKey({ f, argument: [key, value] }: KeyedOperation): boolean {
+function provesKey(f: string, [key, value]: readonly [Json, Json]): boolean {
   if (f === "cas") return isTuple(value) && !Array.isArray(key);
   return withoutArgument.has(f) && value === null;
 }

@@ -46,15 +46,13 @@ test("a reduced violation still fails, and passes without any one of its operati
         (operation) => key === undefined || specification.partition?.(operation) === key,
       );
       const operations = upTo(all, explanation.earliest.return);
-      const earliest = operations.findIndex(
-        ({ invocation }) => invocation === explanation.earliest.invocation,
-      );
+      const earliest = operations.findIndex(({ invokedAt }) => invokedAt === explanation.earliest.invokedAt);
       const oracle = new Oracle(specification, performance.now() + 60_000);
       const { kept, from, cut, isMinimal } = minimise(operations, earliest, [], oracle)!;
       expect(isMinimal).toBe(true);
       const canHappen = (some: readonly number[]): boolean => {
         const part = onlyKept(operations, new Set(some), specification).filter(
-          ({ invocation }) => (operations.find((each) => each.invocation === invocation)?.return ?? 0) > cut,
+          ({ invokedAt }) => (operations.find((each) => each.invokedAt === invokedAt)?.return ?? 0) > cut,
         );
         return (from as Json[]).some((state) => isLinearizableSlowly(part, startingAt(specification, state)));
       };

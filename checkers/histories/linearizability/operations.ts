@@ -1,5 +1,5 @@
 import { InputError } from "../../../model/errors.ts";
-import { bystanders, type Event } from "../../../model/history/index.ts";
+import { byIndex, bystanders, type Event, EventTable } from "../../../model/history/index.ts";
 import type { Json } from "../../../model/json.ts";
 
 /**
@@ -18,6 +18,13 @@ export interface TimedOperation {
   readonly result: Json | undefined;
   readonly call: number;
   readonly return: number;
+  /** The positions of its events in the history. */
+  readonly invokedAt: number;
+  readonly completedAt: number | undefined;
+}
+
+/** An operation with its events, as proofs and callers of the library get it. */
+export interface RecordedOperation extends TimedOperation {
   readonly invocation: Event;
   readonly completion: Event | undefined;
 }
@@ -43,87 +50,162 @@ export function insertByReturn<T extends Pick<TimedOperation, "return">>(sorted:
 /** How an event is named in messages; readers override it with file and line. */
 export type Locate = (event: Event) => string;
 
-const byIndex: Locate = (event) => `event ${event.index}`;
+/** Stands for the position of a missing event. */
+const none = -1;
 
 /**
- * Pairs invocations with completions. `ok` gives an answered operation, `info` or nothing an unanswered one,
- * `fail` none.
- *
- * Throws InputError for a completion without an invocation, a second open operation of one process, a
- * completion whose function differs from the invocation's, and times that are not finite numbers or that
- * decrease.
+ * A history whose invocations are paired with their completions. `ok` gives an answered operation, `info` or
+ * nothing an unanswered one, `fail` none. An operation is known by the position of its invocation.
  */
-export function operationsOf(events: readonly Event[], locate: Locate = byIndex): TimedOperation[] {
-  validateTimes(events, locate);
-  const ranks = rankEvents(events);
-  const openByProcess = new Map<number | string, OpenOperation | undefined>();
-  const operations: OpenOperation[] = [];
+export class PairedHistory {
+  readonly events: EventTable;
+  /** The operations, in call order. */
+  readonly invocations: Int32Array;
+  /** By the position of an invocation: that of its completion, or `none`. */
+  readonly #completions: Int32Array;
+  readonly #ranks: Int32Array | undefined;
+  readonly #locate: Locate;
 
-  events.forEach((event, position) => {
-    if (bystanders.has(event.process)) return;
-    const rank = ranks?.[position] ?? position;
-    const openOperation = openByProcess.get(event.process);
+  /**
+   * Throws InputError for a completion without an invocation, a second open operation of one process, a
+   * completion whose function differs from the invocation's, and times that are not finite numbers or that
+   * decrease.
+   */
+  constructor(events: EventTable, locate: Locate = byIndex) {
+    validateTimes(events, locate);
+    this.events = events;
+    this.#locate = locate;
+    this.#ranks = rankEvents(events);
+    this.#completions = new Int32Array(events.length);
+    this.invocations = this.#withoutFailed(this.#pair());
+  }
 
-    if (event.type === "invoke") {
-      if (openOperation !== undefined) throw doubleInvocationError(event, openOperation.invocation, locate);
-      const operation = operationInvokedBy(event, rank);
-      openByProcess.set(event.process, operation);
-      operations.push(operation);
-    } else if (openOperation !== undefined) {
-      if (openOperation.f !== event.f) throw wrongFunctionError(event, openOperation.invocation, locate);
-      complete(openOperation, event, rank);
-      openByProcess.set(event.process, undefined);
-    } else {
-      // Clients have numbers. A process with a name may record an `info` event without an invocation.
-      const isReport = event.type === "info" && typeof event.process === "string";
-      if (!isReport) throw missingInvocationError(event, locate);
+  /** Fills `#completions`, and returns the positions of all invocations. */
+  #pair(): Int32Array {
+    const { events } = this;
+    const isBystander = events.processes.map((process) => bystanders.has(process));
+    const openByProcess = new Int32Array(events.processes.length).fill(none);
+    const invocations = new Int32Array(events.length);
+    let count = 0;
+
+    for (let position = 0; position < events.length; position++) {
+      const process = events.processIdAt(position);
+      if (isBystander[process]!) continue;
+      const open = openByProcess[process]!;
+      const type = events.typeAt(position);
+
+      if (type === "invoke") {
+        if (open !== none) throw doubleInvocationError(events.at(position), events.at(open), this.#locate);
+        openByProcess[process] = position;
+        invocations[count++] = position;
+        this.#completions[position] = none;
+      } else if (open !== none) {
+        if (events.functionAt(open) !== events.functionAt(position))
+          throw wrongFunctionError(events.at(position), events.at(open), this.#locate);
+        this.#completions[open] = position;
+        openByProcess[process] = none;
+      } else {
+        // Clients have numbers. A process with a name may record an `info` event without an invocation.
+        const isReport = type === "info" && typeof events.processAt(position) === "string";
+        if (!isReport) throw missingInvocationError(events.at(position), this.#locate);
+      }
     }
-  });
+    return invocations.subarray(0, count);
+  }
 
-  return operations.filter(({ completion }) => completion?.type !== "fail");
+  /** Reuses the list. */
+  #withoutFailed(invocations: Int32Array): Int32Array {
+    let count = 0;
+    for (let at = 0; at < invocations.length; at++)
+      if (!this.#endsWith(invocations[at]!, "fail")) invocations[count++] = invocations[at]!;
+    return invocations.subarray(0, count);
+  }
+
+  #endsWith(invokedAt: number, type: Event["type"]): boolean {
+    const completedAt = this.#completions[invokedAt]!;
+    return completedAt !== none && this.events.typeAt(completedAt) === type;
+  }
+
+  /** How messages name the event at a position. */
+  locate(position: number): string {
+    return this.#locate(this.events.at(position));
+  }
+
+  /** The value of an operation's response; undefined if it was never answered. */
+  resultAt(invokedAt: number): Json | undefined {
+    return this.#endsWith(invokedAt, "ok") ? this.events.valueAt(this.#completions[invokedAt]!) : undefined;
+  }
+
+  /** With `hasKeys`, each value is a tuple `[key value]`, and the operation gets it without the key. */
+  operationAt(invokedAt: number, hasKeys: boolean): TimedOperation {
+    const { events } = this;
+    const completedAt = this.#completions[invokedAt]!;
+    // After `info`, the operation may still take effect at any time.
+    const isOk = this.#endsWith(invokedAt, "ok");
+    const argument = events.valueAt(invokedAt);
+    const result = isOk ? events.valueAt(completedAt) : undefined;
+    return {
+      process: events.processAt(invokedAt),
+      f: events.functionAt(invokedAt),
+      argument: hasKeys ? (argument as readonly Json[])[1]! : argument,
+      result: hasKeys ? (result as readonly Json[] | undefined)?.[1] : result,
+      call: this.#ranks?.[invokedAt] ?? invokedAt,
+      return: isOk ? (this.#ranks?.[completedAt] ?? completedAt) : Infinity,
+      invokedAt,
+      completedAt: completedAt === none ? undefined : completedAt,
+    };
+  }
+
+  operationsAt(invocations: Int32Array, hasKeys: boolean): TimedOperation[] {
+    const operations: TimedOperation[] = [];
+    for (let at = 0; at < invocations.length; at++)
+      operations.push(this.operationAt(invocations[at]!, hasKeys));
+    return operations;
+  }
+
+  withEvents(operation: TimedOperation): RecordedOperation {
+    const { process, f, argument, result, call, invokedAt, completedAt } = operation;
+    const invocation = this.events.at(invokedAt);
+    const completion = completedAt === undefined ? undefined : this.events.at(completedAt);
+    // A literal is several times as fast as a spread with further fields.
+    return {
+      process,
+      f,
+      argument,
+      result,
+      call,
+      return: operation.return,
+      invokedAt,
+      completedAt,
+      invocation,
+      completion,
+    };
+  }
 }
 
-/** An operation whose completion has not been read yet. */
-type OpenOperation = { -readonly [field in keyof TimedOperation]: TimedOperation[field] };
-
-function complete(operation: OpenOperation, completion: Event, rank: number): void {
-  operation.completion = completion;
-  // After `info`, the operation may still take effect at any time, so it keeps the return Infinity. One that
-  // ends with `fail` is removed by the caller.
-  if (completion.type !== "ok") return;
-  operation.result = completion.value;
-  operation.return = rank;
+/** All operations of a history, in call order. Throws InputError as `PairedHistory` does. */
+export function operationsOf(events: readonly Event[]): RecordedOperation[] {
+  const history = new PairedHistory(EventTable.of(events));
+  return history.operationsAt(history.invocations, false).map((operation) => history.withEvents(operation));
 }
 
-function operationInvokedBy(event: Event, rank: number): OpenOperation {
-  return {
-    process: event.process,
-    f: event.f,
-    argument: event.value,
-    result: undefined,
-    call: rank,
-    return: Infinity,
-    invocation: event,
-    completion: undefined,
-  };
-}
-
-function validateTimes(events: readonly Event[], locate: Locate): void {
+function validateTimes(events: EventTable, locate: Locate): void {
   let last = -Infinity;
-  for (const event of events) {
-    if (!Number.isFinite(event.time)) {
+  for (let position = 0; position < events.length; position++) {
+    const time = events.timeAt(position);
+    if (!Number.isFinite(time)) {
       throw new InputError(
-        `${locate(event)}: the time ${event.time} is not a number`,
+        `${locate(events.at(position))}: the time ${time} is not a number`,
         "Give each event its time in nanoseconds.",
       );
     }
-    if (event.time < last) {
+    if (time < last) {
       throw new InputError(
-        `${locate(event)}: time goes backwards from ${last} to ${event.time}`,
+        `${locate(events.at(position))}: time goes backwards from ${last} to ${time}`,
         "Events must be in the order of their times; a history merged from several machines needs one clock.",
       );
     }
-    last = event.time;
+    last = time;
   }
 }
 
@@ -132,24 +214,23 @@ function validateTimes(events: readonly Event[], locate: Locate): void {
  * The clock cannot tell which event was earlier, so the operations count as concurrent, which allows both
  * orders.
  */
-function rankEvents(events: readonly Event[]): Int32Array | undefined {
-  if (!hasInvocationAfterTiedCompletion(events)) return undefined;
-  const tieBreak = (position: number): number => (events[position]!.type === "invoke" ? 0 : 1);
-  const positions = events.map((_, position) => position);
-  positions.sort((a, b) => events[a]!.time - events[b]!.time || tieBreak(a) - tieBreak(b) || a - b);
-  // The sorted list gives the position of each rank. We need the inverse.
-  const ranks = new Int32Array(events.length);
-  positions.forEach((position, rank) => (ranks[position] = rank));
-  return ranks;
-}
+function rankEvents(events: EventTable): Int32Array | undefined {
+  const isInvocation = (position: number): boolean => events.typeAt(position) === "invoke";
+  const isTied = (position: number): boolean =>
+    position > 0 && events.timeAt(position) === events.timeAt(position - 1);
+  if (!events.some((position) => isTied(position) && isInvocation(position) && !isInvocation(position - 1)))
+    return undefined;
 
-function hasInvocationAfterTiedCompletion(events: readonly Event[]): boolean {
-  for (let position = 1; position < events.length; position++) {
-    const before = events[position - 1]!;
-    const event = events[position]!;
-    if (event.type === "invoke" && before.type !== "invoke" && before.time === event.time) return true;
+  const ranks = new Int32Array(events.length);
+  for (let begin = 0, end = 1; begin < events.length; begin = end++) {
+    while (end < events.length && isTied(end)) end++;
+    let rank = begin;
+    for (let position = begin; position < end; position++)
+      if (isInvocation(position)) ranks[position] = rank++;
+    for (let position = begin; position < end; position++)
+      if (!isInvocation(position)) ranks[position] = rank++;
   }
-  return false;
+  return ranks;
 }
 
 function doubleInvocationError(event: Event, earlierEvent: Event, locate: Locate): InputError {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { keyValue, specificationNamed, type Event, type Json } from "../../../model/index.ts";
+import { EventTable, keyValue, specificationNamed, type Event, type Json } from "../../../model/index.ts";
 import { linearizable } from "./linearizable.ts";
 import { linearizableInParallel } from "./parallel.ts";
 import { drawFrom, randomHistory, randomTypes } from "./testing/random-histories.ts";
@@ -38,7 +38,10 @@ test("worker threads reach the same verdicts as one thread", async () => {
       draw,
     );
     const alone = linearizable(events, keyValue());
-    const parallel = await linearizableInParallel(events, keyValue(), { name: "kv", initial: undefined });
+    const parallel = await linearizableInParallel(EventTable.of(events), keyValue(), {
+      name: "kv",
+      initial: undefined,
+    });
     expect(parallel.verdict).toBe(alone.verdict);
   }
 });
@@ -47,7 +50,7 @@ test("hard keys are given to workers, and what is left undone is unknown", async
   const events = numbered([...hardKey(1, 0), ...hardKey(2, 1000)]);
   const specification = specificationNamed("kv");
   const verdict = await linearizableInParallel(
-    events,
+    EventTable.of(events),
     specification,
     { name: "kv", initial: undefined },
     { timeMs: 1_500, allKeys: true },

@@ -1,16 +1,11 @@
 import { existsSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import type { Worker } from "node:worker_threads";
-import type { Event, Json, SequentialSpecification } from "../../../model/index.ts";
-import {
-  decideAll,
-  memoryBytesDefault,
-  splitIntoObjects,
-  timeMsDefault,
-  type LinearizabilityOptions,
-} from "./linearizable.ts";
+import type { EventTable, Json, SequentialSpecification } from "../../../model/index.ts";
+import { decideAll, memoryBytesDefault, timeMsDefault, type LinearizabilityOptions } from "./linearizable.ts";
 import type { ObjectFinding } from "./object-check.ts";
-import { operationsOf, type TimedOperation } from "./operations.ts";
+import { splitIntoObjects } from "./objects.ts";
+import { PairedHistory, type TimedOperation } from "./operations.ts";
 import { buildVerdict, type LinearizabilityVerdict } from "./verdicts.ts";
 
 /** What a worker is asked to decide. The specification is passed by name, because functions can't be sent. */
@@ -29,17 +24,17 @@ export interface WorkerTask {
  * `allKeys` is set.
  */
 export async function linearizableInParallel<State>(
-  events: readonly Event[],
+  events: EventTable,
   specification: SequentialSpecification<State>,
   named: { readonly name: string; readonly initial: Json | undefined },
   options: LinearizabilityOptions = {},
 ): Promise<LinearizabilityVerdict> {
   const startMs = performance.now();
   const deadline = startMs + (options.timeMs ?? timeMsDefault);
-  const operations = operationsOf(events, options.locate);
-  const objects = splitIntoObjects(operations, specification, options);
+  const split = splitIntoObjects(new PairedHistory(events, options.locate), specification, options);
+  const { objects } = split;
   const verdictOf = (found: readonly (ObjectFinding | undefined)[]): LinearizabilityVerdict =>
-    buildVerdict(objects, found, specification, operations.length, { startMs, deadline });
+    buildVerdict(split, found, { startMs, deadline });
   // One short round on this thread decides the easy objects.
   const roundsMax = 1;
   const findings = decideAll(objects, deadline, options, roundsMax);
@@ -56,7 +51,7 @@ export async function linearizableInParallel<State>(
   const taskFor = (object: number): WorkerTask => ({
     specification: named.name,
     initial: named.initial,
-    operations: objects[object]!.check.operations,
+    operations: objects[object]!.operations(),
     useSpecialised: options.algorithm !== "search",
     timeMs: Math.max(0, deadline - performance.now()),
     bytesMax: (options.memoryBytes ?? memoryBytesDefault) / workerCount,

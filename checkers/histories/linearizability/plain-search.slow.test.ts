@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { sampled, sized } from "../../../model/testing/index.ts";
-import { linearizableOperations } from "./linearizable.ts";
+import { linearizable } from "./linearizable.ts";
 import { operationsOf } from "./operations.ts";
 import { searchPlainly } from "./testing/plain-search.ts";
 import { drawFrom, simulatedHistory, type SimulatedType } from "./testing/random-histories.ts";
@@ -24,11 +24,12 @@ test.each(names)(
         unanswered: draw(3) * 4,
         failed: 0,
       };
-      const operations = operationsOf(simulatedHistory(type, shape, draw(6), draw));
+      const events = simulatedHistory(type, shape, draw(6), draw);
+      const operations = operationsOf(events);
       const { outcome } = searchPlainly(operations, type.specification, quick);
       if (outcome === "unknown") continue;
       found[outcome]++;
-      const { verdict } = linearizableOperations(operations, type.specification, { timeMs: 5_000 });
+      const { verdict } = linearizable(events, type.specification, { timeMs: 5_000 });
       expect(verdict, `seed ${seed}`).toBe(outcome);
     }
     expect(found.holds).toBeGreaterThan(10);
@@ -43,10 +44,11 @@ test.each(sampled(["queue", "growing set", "append-list"], (name) => name === "q
     for (let seed = 1; seed <= 10; seed++) {
       const type = repeatingTypes(10)[name] as SimulatedType;
       const shape = { processes: 60, operations: 60, unanswered: 2, failed: 0 };
-      const operations = operationsOf(simulatedHistory(type, shape, 0, drawFrom(seed)));
+      const events = simulatedHistory(type, shape, 0, drawFrom(seed));
+      const operations = operationsOf(events);
       // Three cases show that these histories are hard, and each one uses up the whole budget.
       if (lost < 3 && searchPlainly(operations, type.specification, quick).outcome === "unknown") lost++;
-      const { verdict } = linearizableOperations(operations, type.specification, { timeMs: 5_000 });
+      const { verdict } = linearizable(events, type.specification, { timeMs: 5_000 });
       expect(verdict, `seed ${seed}`).toBe("holds");
     }
     expect(lost).toBeGreaterThan(2);

@@ -99,8 +99,8 @@ export function withDeadlines<State>(
 ): readonly ProblemOperation[] {
   return operations.map((operation) => {
     if (!mayTakeEffectLater(operation, specification)) return operation;
-    const { index } = operation.completion ?? operation.invocation;
-    const firstLater = searchIndex(operations, ({ invocation }) => invocation.index > index);
+    const end = operation.completedAt ?? operation.invokedAt;
+    const firstLater = searchIndex(operations, ({ invokedAt }) => invokedAt > end);
     const firstTooLate = operations[firstLater + grace]?.call ?? Number.MAX_SAFE_INTEGER;
     return { ...operation, return: Math.max(operation.call + 1, firstTooLate) - 0.5, isOptional: true };
   });

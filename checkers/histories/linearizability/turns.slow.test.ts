@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, test, vi } from "vitest";
-import { type Event, HistoryBuilder, keyValue } from "../../../model/index.ts";
+import { type Event, EventTable, HistoryBuilder, keyValue } from "../../../model/index.ts";
 import { type LinearizabilityOptions, decideAll } from "./linearizable.ts";
-import type { KeyedObject } from "./verdicts.ts";
+import type { KeyedObject } from "./objects.ts";
 import { linearizableInParallel } from "./parallel.ts";
 import type { Budget } from "./strategy.ts";
 
@@ -24,7 +24,7 @@ function turnsOf(scripts: readonly string[], options: LinearizabilityOptions, ro
         ? { verdict: "unknown", ranOut: result }
         : { verdict: result };
     };
-    return { check: { run } } as unknown as KeyedObject<unknown>;
+    return { run } as unknown as KeyedObject<unknown>;
   });
   decideAll(objects, 1000, { memoryBytes: 60, ...options }, roundsMax);
   return turns.join(", ");
@@ -73,7 +73,7 @@ describe("objects that their first turn does not decide", () => {
     let now = 0;
     vi.spyOn(performance, "now").mockImplementation(() => (now += 150));
     const named = { name: "kv", initial: undefined };
-    const { objects } = await linearizableInParallel(historyOf(keys), keyValue(), named, {
+    const { objects } = await linearizableInParallel(EventTable.of(historyOf(keys)), keyValue(), named, {
       allKeys,
       algorithm: "search",
     });

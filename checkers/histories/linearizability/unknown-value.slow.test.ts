@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { casRegister, HistoryBuilder, type Json, withUnknownValue } from "../../../model/index.ts";
-import { linearizable, linearizableOperations } from "./linearizable.ts";
+import { linearizable } from "./linearizable.ts";
 import { ObjectCheck } from "./object-check.ts";
 import { operationsOf } from "./operations.ts";
 import {
@@ -64,11 +64,12 @@ test("a register of unknown value is linearizable if and only if it is from some
   for (let seed = 1; seed <= 1500; seed++) {
     const draw = drawFrom(seed);
     const shape = { processes: 1 + draw(4), operations: 2 + draw(5), unanswered: draw(2) * 20, failed: 0 };
-    const operations = operationsOf(randomHistory(randomTypes["cas-register"] as RandomType, shape, draw));
+    const events = randomHistory(randomTypes["cas-register"] as RandomType, shape, draw);
+    const operations = operationsOf(events);
     const isPossible = [null, 0, 1, 2, 3].some((value) =>
       isLinearizableSlowly(operations, casRegister(value)),
     );
-    const checked = linearizableOperations(operations, register);
+    const checked = linearizable(events, register);
     const { verdict } = checked;
     if (verdict === "unknown" && operations.every((operation) => operation.return === Infinity)) continue;
     expect(verdict, `seed ${seed}`).toBe(isPossible ? "holds" : "violated");

@@ -1,9 +1,9 @@
 import { describe, expect, test, vi } from "vitest";
-import { InputError, specificationNamed } from "../../../model/index.ts";
+import { EventTable, InputError, specificationNamed } from "../../../model/index.ts";
 import { assertWellFormed } from "../zookeeper/testing/scripts/test-rules.ts";
 import { splitByIndependentKey } from "./independent.ts";
 import { type LinearizabilityOptions, linearizable } from "./linearizable.ts";
-import { operationsOf } from "./operations.ts";
+import { operationsOf, PairedHistory } from "./operations.ts";
 import { linearizableInParallel } from "./parallel.ts";
 import { type CallsRow, calls, evaluate, read, readKey, write } from "./testing/calls.ts";
 
@@ -126,7 +126,7 @@ describe("keys", () => {
     ],
   ])("%j shows the key %s", (...[row, key]) => {
     expect(
-      splitByIndependentKey(operationsOf(calls(row).events))
+      splitByIndependentKey(new PairedHistory(EventTable.of(calls(row).events)))
         ?.keys()
         .next().value,
     ).toBe(key);
@@ -172,7 +172,7 @@ describe("limits", () => {
     const counts = async (initial: number, options: LinearizabilityOptions) =>
       (
         await linearizableInParallel(
-          hard("a", "b", "c"),
+          EventTable.of(hard("a", "b", "c")),
           specificationNamed("counter", initial),
           { name: "counter", initial },
           options,
@@ -195,7 +195,7 @@ describe("limits", () => {
     async (keys) => {
       using _clock = hastyClock(150);
       const { counts } = await linearizableInParallel(
-        hard(...keys),
+        EventTable.of(hard(...keys)),
         counter,
         { name: "counter", initial: undefined },
         keyed,

@@ -1,13 +1,14 @@
-import type { Event, Json, SequentialSpecification, Finding } from "../../../model/index.ts";
+import type { Event, Json, Finding } from "../../../model/index.ts";
 import { plural } from "../../../model/plural.ts";
 import { blameOneOf } from "../../verdicts/blame.ts";
-import { omitUndefined, sumBy } from "../../support/collections.ts";
+import { omitUndefined } from "../../support/collections.ts";
 import { toFinding } from "../../verdicts/guarantee-check.ts";
 import { describeFinding } from "../../verdicts/sentences/index.ts";
 import type { Outcome, Verdict, Violation } from "../../verdicts/verdict.ts";
 import { explain, explanationTime, type Explanation, type ExplanationTime } from "./explanation.ts";
-import type { ObjectCheck, ObjectFinding } from "./object-check.ts";
-import { isAnswered, type TimedOperation } from "./operations.ts";
+import type { ObjectFinding } from "./object-check.ts";
+import type { KeyedObject, SplitHistory } from "./objects.ts";
+import { isAnswered, type RecordedOperation, type TimedOperation } from "./operations.ts";
 import { type CheckReport, conclude, undecided } from "../../verdicts/conclude.ts";
 import { linearizabilityChecks } from "../../verdicts/checks/linearizability.ts";
 
@@ -50,40 +51,39 @@ export interface LinearizabilityVerdict extends Verdict {
   readonly objects: readonly ObjectVerdict[];
 }
 
-/** One independent object, with its decision. */
-export interface KeyedObject<State> {
-  readonly key: string | undefined;
-  readonly isIndependent: boolean;
-  readonly check: ObjectCheck<State>;
-}
-
 /**
- * Turns the finding of each object into the verdict on a history with this many operations. A finding is
- * undefined if the check ended before it reached that object. Explanations share the time up to `deadline`.
+ * Turns the finding of each object into the verdict on a history. A finding is undefined if the check ended
+ * before it reached that object. Explanations share the time up to `deadline`.
  */
 export function buildVerdict<State>(
-  objects: readonly KeyedObject<State>[],
+  split: SplitHistory<State>,
   findings: readonly (ObjectFinding | undefined)[],
-  specification: SequentialSpecification<State>,
-  operations: number,
   { startMs, deadline }: { readonly startMs: number; readonly deadline: number },
 ): LinearizabilityVerdict {
+  const { history, specification, objects, covered } = split;
+  const operations = history.invocations.length;
   const time = explanationTime(startMs, deadline, objects.length);
-  const verdicts = objects.map((object, index) => objectVerdict(object, findings[index], time));
+  const verdicts = objects.map((object, index) => objectVerdict(split, object, findings[index], time));
   const detail = describeObjects(specification.name, verdicts, operations);
   const failed = (["violated", "unknown"] as const).find((outcome) =>
     verdicts.some(({ verdict }) => verdict === outcome),
   );
-  // An operation with an `effect`, such as a plain write, is possible in every state.
-  const canBeWrong = (operation: TimedOperation): number =>
-    Number(isAnswered(operation) && specification.effect?.(operation) === undefined);
-  const covered = sumBy(objects, ({ check }) => sumBy(check.operations, canBeWrong));
 
   const conclusion: Conclusion =
     failed === undefined && covered === 0
-      ? untestedConclusion(objects.flatMap(({ check }) => check.operations))
+      ? untestedConclusion(objects.flatMap((object) => object.operations()))
       : { failure: failed && { verdict: failed, detail }, detail, covered };
-  return combineVerdicts(conclusion, verdicts, operations);
+  const verdict = combineVerdicts(conclusion, verdicts, operations);
+  return defineLazy(verdict, "evidence", () => ({
+    objects: objects.map(({ invocations }, index) => {
+      const finding = findings[index];
+      const order = finding?.verdict === "holds" ? finding.order : undefined;
+      return toEvidence(
+        verdicts[index]!,
+        order?.map((at) => history.events.indexAt(invocations[at]!)),
+      );
+    }),
+  }));
 }
 
 type Conclusion = Pick<CheckReport, "failure" | "detail" | "covered">;
@@ -102,14 +102,16 @@ function untestedConclusion(operations: readonly TimedOperation[]): Conclusion {
 }
 
 function objectVerdict<State>(
-  { key, isIndependent, check }: KeyedObject<State>,
+  { history, specification, isIndependent }: SplitHistory<State>,
+  object: KeyedObject<State>,
   finding: ObjectFinding | undefined,
   time: ExplanationTime,
 ): ObjectVerdict {
+  const { key, invocations } = object;
   const common = {
     key,
     ...(isIndependent ? { isIndependent } : {}),
-    operations: check.operations.length,
+    operations: invocations.length,
   };
   if (finding === undefined) {
     return {
@@ -121,14 +123,14 @@ function objectVerdict<State>(
   }
   const algorithm = finding.algorithm.name;
   if (finding.verdict === "holds") {
-    const detail = `a linearization of ${plural(check.operations.length, "operation")} was found (${algorithm}) and verified`;
+    const detail = `a linearization of ${plural(invocations.length, "operation")} was found (${algorithm}) and verified`;
     const verdict: ObjectVerdict = { ...common, verdict: "holds", algorithm, detail };
     return defineLazy(verdict, "linearization", () =>
-      finding.order.map((at) => check.operations[at]!.invocation),
+      finding.order.map((at) => history.events.at(invocations[at]!)),
     );
   }
   if (finding.verdict === "unknown") {
-    const answered = check.operations.filter(isAnswered).length;
+    const answered = object.operations().filter(isAnswered).length;
     const detail =
       `${finding.ranOut} ran out after ${finding.configurations} configurations; ` +
       `explained up to ${finding.passed} of ${answered} completions`;
@@ -138,9 +140,11 @@ function objectVerdict<State>(
     ...common,
     verdict: "violated",
     algorithm,
-    detail: `not linearizable: no order explains ${plural(check.operations.length, "operation")}`,
+    detail: `not linearizable: no order explains ${plural(invocations.length, "operation")}`,
   };
-  return defineLazy(verdict, "explanation", () => explain(check, finding, time));
+  return defineLazy(verdict, "explanation", () =>
+    explain({ history, specification, operations: object.operations() }, finding, time),
+  );
 }
 
 /**
@@ -213,7 +217,6 @@ function combineVerdicts(
     },
   });
   const verdict: LinearizabilityVerdict = { ...concluded, findings: [], objects };
-  defineLazy(verdict, "evidence", () => ({ objects: objects.map(toEvidence) }));
 
   const [firstViolated] = violatedVerdicts;
   if (firstViolated !== undefined) {
@@ -224,21 +227,21 @@ function combineVerdicts(
 }
 
 /** Operations are given by the index of their invocation. */
-function toEvidence(object: ObjectVerdict): Json {
-  const { key, verdict, algorithm, operations, detail, linearization, explanation } = object;
+function toEvidence(object: ObjectVerdict, linearization: readonly number[] | undefined): Json {
+  const { key, verdict, algorithm, operations, detail, explanation } = object;
   return omitUndefined({
     key,
     verdict,
     algorithm,
     operations,
     detail,
-    linearization: linearization?.map(({ index }) => index),
+    linearization,
     explanation: explanation && explanationToJson(explanation),
   });
 }
 
 function explanationToJson(explanation: Explanation): Json {
-  const indexes = (operations: readonly TimedOperation[]): number[] =>
+  const indexes = (operations: readonly RecordedOperation[]): number[] =>
     operations.map(({ invocation }) => invocation.index);
   return {
     summary: describeFinding({ kind: "not-linearizable", details: explanation.details }),
@@ -282,9 +285,10 @@ function violationOf(explanation: Explanation): Violation {
 function accusedEvents({ details, earliest, minimal }: Explanation): readonly Event[] {
   if (details.timedOut === "locating") return [];
   const operations = details.timedOut === "reducing" ? [earliest] : minimal;
-  const events = operations.flatMap(({ invocation, completion }) =>
+  // The parts of a drain share their events.
+  const byInvocation = new Map(operations.map((operation) => [operation.invokedAt, operation]));
+  const events = [...byInvocation.values()].flatMap(({ invocation, completion }) =>
     completion === undefined ? [invocation] : [invocation, completion],
   );
-  // The parts of a drain share their events.
-  return [...new Set(events)].sort((a, b) => a.index - b.index);
+  return events.sort((a, b) => a.index - b.index);
 }

@@ -19,6 +19,7 @@ export const ascii = {
   underscore: 95,
   openBrace: 123,
   closeBrace: 125,
+  tilde: 126,
 } as const;
 
 /** In EDN, a comma is white space too. */

@@ -32,8 +32,17 @@ export function inNanoseconds(times: readonly WrittenTime[]): (number | undefine
   if (first === undefined) return times.map(() => undefined);
 
   const last = times.findLast((time) => time !== undefined) ?? first;
-  const convert = converterFor(first, last, times.length);
-  return times.map((time) => (time === undefined ? undefined : Math.round(convert(time))));
+  return times.map(clockOf(first, last, times.length));
+}
+
+/** Like `inNanoseconds`, for one time after the other. `first` and `last` are those of the whole history. */
+export function clockOf(
+  first: number | string,
+  last: number | string,
+  eventCount: number,
+): (time: WrittenTime) => number | undefined {
+  const convert = converterFor(first, last, eventCount);
+  return (time) => (time === undefined ? undefined : Math.round(convert(time)));
 }
 
 function converterFor(

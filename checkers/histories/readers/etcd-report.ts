@@ -1,5 +1,5 @@
 import { InputError } from "../../../model/errors.ts";
-import { parseExactJson } from "../../../model/history/index.ts";
+import { EventTable, parseExactJson } from "../../../model/history/index.ts";
 import type { Event, Json } from "../../../model/index.ts";
 import { inNanoseconds, isTime } from "./clock.ts";
 import { type TopForm, TopForms } from "./forms.ts";
@@ -81,7 +81,7 @@ export class EtcdReportReader implements HistoryReader {
     const warnings = hasAllClients ? [] : [`${this.#file}: one file of operations; ${advice}`];
     return {
       format: "etcd-report",
-      events,
+      table: EventTable.of(events),
       warnings,
       isExcerpt: lacksRequests(events, { hasAllClients }),
       locate,

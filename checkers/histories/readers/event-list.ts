@@ -1,9 +1,8 @@
-import { HistoryRules } from "../../../model/history/index.ts";
+import { EventTable, HistoryRules } from "../../../model/history/index.ts";
 import type { Event, Evidence, EventType, Json } from "../../../model/index.ts";
-import { firstAtLeast } from "../../support/ascending.ts";
-import { inNanoseconds, type WrittenTime } from "./clock.ts";
+import { clockOf, type WrittenTime } from "./clock.ts";
 import { wasSet } from "./edn.ts";
-import type { Format, ParsedHistory } from "./history-reader.ts";
+import { type Format, lineOfIndex, type ParsedHistory } from "./history-reader.ts";
 import { inKeyOrder } from "./key-order.ts";
 
 /** An event as a foreign format represents it. */
@@ -24,11 +23,6 @@ interface SourcePosition {
   readonly time: WrittenTime;
 }
 
-/** The event gets its own index and time only when all entries are known. */
-interface Entry extends SourcePosition {
-  readonly event: Mutable<Event>;
-}
-
 /** A process that reports faults, and whose events belong to no client's operation. */
 const bystander = "nemesis";
 /** Jepsen keeps the events of each key in a separate file, which begins at the key's first use. */
@@ -46,63 +40,70 @@ const fileOfOneKey = /[/\\]independent[/\\][^/\\]+[/\\]history\.[^/\\]+$/;
  */
 export class EventList {
   readonly #file: string;
-  readonly #entries: Entry[] = [];
+  /** Until `end`, it has the file's own indexes and times, and NaN for missing ones. */
+  readonly #table: EventTable = new EventTable();
+  /** By position: the times that a number cannot hold. */
+  readonly #longTimes: (string | undefined)[] = [];
 
   constructor(file: string) {
     this.#file = file;
   }
 
   get length(): number {
-    return this.#entries.length;
+    return this.#table.length;
   }
 
-  add(foreign: ForeignEvent, { line, index, time }: SourcePosition): void {
+  add(foreign: ForeignEvent, { line, index = Number.NaN, time = Number.NaN }: SourcePosition): void {
     const { process, type, f } = foreign;
     // A drain that returns a set says nothing about the order of the queue, but a plain array would.
     const isUnorderedDrain = f === "drain" && wasSet(foreign.value);
     const value = inKeyOrder(isUnorderedDrain ? { unordered: foreign.value } : foreign.value);
+    if (typeof time === "string") this.#longTimes[this.length] = time;
 
-    // With a small integer as its first time, V8 would rebuild each event when it gets the real one.
-    const event = { index: 0, time: Number.NaN, process, type, f, value };
+    const event = { index, time: Number(time), process, type, f, value };
     // The remaining fields are the evidence, such as the zxid and the server.
     for (const field in foreign) {
       if (!(field in event)) Object.assign(event, { [field]: foreign[field as keyof Evidence] });
     }
-    this.#entries.push({ event, line, index, time });
+    this.#table.add(event, line);
+  }
+
+  /** Like `add`, for an event of `PlainLines`. */
+  addPlain(event: Event, line: number): void {
+    this.#table.add(event, line);
   }
 
   /** Throws InputError for events that break a rule of histories. */
   end(format: Format, readerWarnings: readonly string[]): ParsedHistory {
     const file = this.#file;
-    const backwardJumps = assignTimes(this.#entries);
+    const oddTimes = this.#assignTimes();
 
     // Only numbers that start at 0 prove that the file has the beginning of the history.
-    const firstIndex = firstIndexOf(this.#entries);
-    const uninvoked = findUninvoked(this.#entries, { mayBeginLate: firstIndex !== 0 });
-    const entries = withMissingInvocations(this.#entries, uninvoked);
+    const firstIndex = firstIndexOf(this.#table);
+    const uninvoked = findUninvoked(this.#table, { mayBeginLate: firstIndex !== 0 });
+    const table = withMissingInvocations(this.#table, uninvoked);
     const begunBefore = uninvoked.earlyCompletions.length;
 
     // The inserted invocations need free numbers below the first one. Otherwise all events are renumbered.
     const keepsIndexes = firstIndex !== "unnumbered" && firstIndex >= begunBefore;
-    entries.forEach(({ event, index }, position) => {
-      // If the file is numbered, only the inserted invocations lack an index, and they come first.
-      event.index = keepsIndexes ? (index ?? firstIndex - begunBefore + position) : position;
-    });
+    const [renumberedCount, base] = keepsIndexes
+      ? [begunBefore, firstIndex - begunBefore]
+      : [table.length, 0];
+    for (let position = 0; position < renumberedCount; position++) table.setIndex(position, base + position);
 
-    const events = entries.map(({ event }) => event);
-    const lineOf = lineFinder(entries);
+    const lineOf = (index: number): number => lineOfIndex(table, index) ?? 0;
     const locate = ({ index }: Pick<Event, "index">): string => `${file}:${lineOf(index)}`;
-    validate(events, locate);
+    validate(table, locate);
 
     // The file of one key has the numbers of the whole test, so it is complete even if they start above 0.
     const lacksFirstEvents = keepsIndexes && firstIndex > 0 && !fileOfOneKey.test(file);
     // Numbers that are not in the file would not help a user to find an event, so its line names it.
-    const namesEventsByLine = !keepsIndexes && hasOneEventPerLine(entries);
+    const namesEventsByLine = !keepsIndexes && hasOneEventPerLine(table);
 
     const history: Mutable<ParsedHistory> = {
       format,
-      events,
-      warnings: [...readerWarnings, ...this.#warnings(backwardJumps, uninvoked)],
+      table,
+      warnings: [...readerWarnings, ...warningsOf(file, oddTimes, uninvoked)],
       isExcerpt: lacksFirstEvents || begunBefore > 0,
       locate,
     };
@@ -111,146 +112,162 @@ export class EventList {
     return history;
   }
 
-  *#warnings(
-    backwardJumps: readonly Entry[],
-    { earlyCompletions, strayInfos }: Uninvoked,
-  ): Generator<string> {
-    const file = this.#file;
-    const ties = this.#entries.filter((entry, position) =>
-      isTiedWithResponse(entry, this.#entries[position - 1]),
-    );
-    if (ties.length > 0) {
-      const problem = `invocations that have the time of the response before them: ${ties.length}`;
-      yield `${file}: ${problem}; the order of the lines counts, so it must be that of the events`;
-    }
+  /** Gives the events strictly ascending times. */
+  #assignTimes(): OddTimes {
+    const table = this.#table;
+    const inNanoseconds = this.#clock();
+    const jumpLines: number[] = [];
+    let tieCount = 0;
+    let greatestTime = -Infinity;
+    let previous: WrittenTime;
 
-    const [firstJump, ...otherJumps] = backwardJumps;
-    if (firstJump !== undefined) {
-      const repeats = otherJumps.length > 0 ? ` and ${otherJumps.length} times more` : "";
-      const problem = `time goes backwards here${repeats}`;
-      yield `${file}:${firstJump.line}: ${problem}; the events are taken in the order of their lines`;
-    }
+    for (let position = 0; position < table.length; position++) {
+      const written = this.#writtenTimeAt(position);
+      const isTied = written !== undefined && written === previous;
+      if (isTied && table.typeAt(position) === "invoke" && table.typeAt(position - 1) !== "invoke")
+        tieCount++;
+      previous = written;
 
-    if (strayInfos.size > 0)
-      yield `${file}: ${strayInfos.size} info events that complete no operation were left out`;
-    if (earlyCompletions.length > 0) {
-      const problem = `${earlyCompletions.length} operations have no invocation`;
-      yield `${file}: ${problem}: they count as begun before the first event`;
+      // An event comes at least 1 ns after the one before it, also if the clock is coarse or it has no time.
+      const fileTime = inNanoseconds(written);
+      const earliestTime = position === 0 ? (fileTime ?? 0) : table.timeAt(position - 1) + 1;
+      const time = fileTime ?? earliestTime;
+      table.setTime(position, Math.max(time, earliestTime));
+
+      if (time < greatestTime) jumpLines.push(table.lineAt(position));
+      else greatestTime = time;
     }
+    return { tieCount, jumpLines };
+  }
+
+  #clock(): ReturnType<typeof clockOf> {
+    const hasTime = (position: number): boolean => this.#writtenTimeAt(position) !== undefined;
+    const last = this.#table.findLast(hasTime, this.length);
+    if (last === undefined) return () => undefined;
+    let first = 0;
+    while (!hasTime(first)) first++;
+    return clockOf(this.#writtenTimeAt(first)!, this.#writtenTimeAt(last)!, this.length);
+  }
+
+  #writtenTimeAt(position: number): WrittenTime {
+    const time = this.#table.timeAt(position);
+    return Number.isNaN(time) ? undefined : (this.#longTimes[position] ?? time);
   }
 }
 
-/**
- * Gives the events strictly ascending times. Returns the entries whose own time is before an earlier one's.
- */
-function assignTimes(entries: readonly Entry[]): Entry[] {
-  const fileTimes = inNanoseconds(entries.map(({ time }) => time));
-  const backwardJumps: Entry[] = [];
-  let greatestTime = -Infinity;
-
-  entries.forEach((entry, position) => {
-    // An event comes at least 1 ns after the one before it, also if the clock is coarse or it has no time.
-    const earliestTime = position === 0 ? (fileTimes[0] ?? 0) : entries[position - 1]!.event.time + 1;
-    const time = fileTimes[position] ?? earliestTime;
-    entry.event.time = Math.max(time, earliestTime);
-
-    if (time < greatestTime) backwardJumps.push(entry);
-    else greatestTime = time;
-  });
-  return backwardJumps;
+interface OddTimes {
+  /**
+   * The invocations that have the time of the response before them. Only such a tie matters, because its
+   * order decides whether two operations overlap.
+   */
+  readonly tieCount: number;
+  /** The lines of the events whose own time is before an earlier one's. */
+  readonly jumpLines: readonly number[];
 }
 
-/**
- * True for an invocation with the time of the response before it. Only such a tie matters, because its order
- * decides whether two operations overlap.
- */
-function isTiedWithResponse({ event, time }: Entry, previous: Entry | undefined): boolean {
-  if (time === undefined || previous?.time !== time) return false;
-  return event.type === "invoke" && previous.event.type !== "invoke";
+function* warningsOf(
+  file: string,
+  { tieCount, jumpLines }: OddTimes,
+  { earlyCompletions, strayInfos }: Uninvoked,
+): Generator<string> {
+  if (tieCount > 0) {
+    const problem = `invocations that have the time of the response before them: ${tieCount}`;
+    yield `${file}: ${problem}; the order of the lines counts, so it must be that of the events`;
+  }
+
+  if (jumpLines.length > 0) {
+    const repeats = jumpLines.length > 1 ? ` and ${jumpLines.length - 1} times more` : "";
+    const problem = `time goes backwards here${repeats}`;
+    yield `${file}:${jumpLines[0]}: ${problem}; the events are taken in the order of their lines`;
+  }
+
+  if (strayInfos.size > 0)
+    yield `${file}: ${strayInfos.size} info events that complete no operation were left out`;
+  if (earlyCompletions.length > 0) {
+    const problem = `${earlyCompletions.length} operations have no invocation`;
+    yield `${file}: ${problem}: they count as begun before the first event`;
+  }
 }
 
-/** The index of the first entry. A file counts as numbered only if all entries have ascending indexes. */
-function firstIndexOf(entries: readonly Entry[]): number | "unnumbered" {
+/** The index of the first event. A file counts as numbered only if all events have ascending indexes. */
+function firstIndexOf(table: EventTable): number | "unnumbered" {
   let leastNextIndex = 0;
-  for (const { index } of entries) {
-    if (index === undefined || index < leastNextIndex) return "unnumbered";
+  for (let position = 0; position < table.length; position++) {
+    const index = table.indexAt(position);
+    if (Number.isNaN(index) || index < leastNextIndex) return "unnumbered";
     leastNextIndex = index + 1;
   }
-  return entries[0]?.index ?? "unnumbered";
+  return table.length > 0 ? table.indexAt(0) : "unnumbered";
 }
 
 /** Throws InputError for an event of a client that breaks a rule of histories. */
-function validate(events: readonly Event[], locate: ParsedHistory["locate"]): void {
-  const rules = new HistoryRules(locate);
-  for (const event of events) {
-    if (event.process !== bystander) rules.accept(event);
+function validate(table: EventTable, locate: ParsedHistory["locate"]): void {
+  const rules = new HistoryRules(locate, () => undefined);
+  for (let position = 0; position < table.length; position++) {
+    if (table.processAt(position) !== bystander) rules.accept(table.at(position));
   }
 }
 
-function hasOneEventPerLine(entries: readonly Entry[]): boolean {
-  return entries.every(({ line }, position) => line !== entries[position - 1]?.line);
+function hasOneEventPerLine(table: EventTable): boolean {
+  return !table.some((position) => position > 0 && table.lineAt(position) === table.lineAt(position - 1));
 }
 
-/** Returns a function from an event's index to its line. */
-function lineFinder(entries: readonly Entry[]): (index: number) => number {
-  const indexes = entries.map(({ event }) => event.index);
-  return (index) => entries[firstAtLeast(indexes, index)]?.line ?? 0;
-}
-
-/** The completions that lack an invocation and are tolerated. `HistoryRules` reports any others as errors. */
+/**
+ * The positions of the completions that lack an invocation and are tolerated. `HistoryRules` reports any
+ * others as errors.
+ */
 interface Uninvoked {
   /** Each is the first event of its process, in a file that may begin after its invocation. */
-  readonly earlyCompletions: readonly Entry[];
+  readonly earlyCompletions: readonly number[];
   /** They are left out, because an `info` may report anything. */
-  readonly strayInfos: ReadonlySet<Entry>;
+  readonly strayInfos: ReadonlySet<number>;
 }
 
-function findUninvoked(entries: readonly Entry[], { mayBeginLate }: { mayBeginLate: boolean }): Uninvoked {
-  const earlyCompletions: Entry[] = [];
-  const strayInfos = new Set<Entry>();
-  const lastTypeByProcess = new Map<number | string, EventType>();
+function findUninvoked(table: EventTable, { mayBeginLate }: { mayBeginLate: boolean }): Uninvoked {
+  const earlyCompletions: number[] = [];
+  const strayInfos = new Set<number>();
+  const lastTypeByProcess = table.processes.map((): EventType | undefined => undefined);
 
-  for (const entry of entries) {
-    const { process, type } = entry.event;
-    const previousType = lastTypeByProcess.get(process);
-    lastTypeByProcess.set(process, type);
+  for (let position = 0; position < table.length; position++) {
+    const type = table.typeAt(position);
+    const previousType = lastTypeByProcess[table.processIdAt(position)];
+    lastTypeByProcess[table.processIdAt(position)] = type;
     // This is an invocation, or the completion of one.
     if (type === "invoke" || previousType === "invoke") continue;
     // Named processes may report something that nobody invoked.
-    if (type === "info" && typeof process === "string") continue;
+    if (type === "info" && typeof table.processAt(position) === "string") continue;
 
-    if (mayBeginLate && previousType === undefined) earlyCompletions.push(entry);
-    else if (type === "info") strayInfos.add(entry);
+    if (mayBeginLate && previousType === undefined) earlyCompletions.push(position);
+    else if (type === "info") strayInfos.add(position);
   }
   return { earlyCompletions, strayInfos };
 }
 
-function withMissingInvocations(
-  entries: readonly Entry[],
-  { earlyCompletions, strayInfos }: Uninvoked,
-): readonly Entry[] {
-  if (earlyCompletions.length === 0 && strayInfos.size === 0) return entries;
+/** The inserted invocations come first, and have no indexes yet. */
+function withMissingInvocations(table: EventTable, { earlyCompletions, strayInfos }: Uninvoked): EventTable {
+  if (earlyCompletions.length === 0 && strayInfos.size === 0) return table;
 
-  const { time } = entries[0]!.event;
-  const examples = firstArguments(entries);
+  const result = new EventTable();
+  const time = table.timeAt(0);
+  const examples = firstArguments(table);
   const error = "not in the file, which begins later";
-  const invocations = earlyCompletions.map((completion): Entry => {
-    const { process, f } = completion.event;
-    const value = guessArgument(completion.event, examples.get(f));
-    return {
-      ...completion,
-      index: undefined,
-      event: { index: 0, time, process, type: "invoke", f, value, error },
-    };
-  });
-  return invocations.concat(entries.filter((entry) => !strayInfos.has(entry)));
+  for (const position of earlyCompletions) {
+    const completion = table.at(position);
+    const { process, f } = completion;
+    const value = guessArgument(completion, examples.get(f));
+    result.add({ index: Number.NaN, time, process, type: "invoke", f, value, error }, table.lineAt(position));
+  }
+  for (let position = 0; position < table.length; position++)
+    if (!strayInfos.has(position)) result.add(table.at(position), table.lineAt(position));
+  return result;
 }
 
 /** The argument of the first invocation of each function. */
-function firstArguments(entries: readonly Entry[]): ReadonlyMap<string, Json> {
+function firstArguments(table: EventTable): ReadonlyMap<string, Json> {
   const byFunction = new Map<string, Json>();
-  for (const { event } of entries) {
-    if (event.type === "invoke" && !byFunction.has(event.f)) byFunction.set(event.f, event.value);
+  for (let position = 0; position < table.length; position++) {
+    const f = table.functionAt(position);
+    if (table.typeAt(position) === "invoke" && !byFunction.has(f)) byFunction.set(f, table.valueAt(position));
   }
   return byFunction;
 }

@@ -16,8 +16,8 @@ import {
   type Draw,
   draws,
 } from "../linearizability/testing/random-histories.ts";
-import type { Format, ParsedHistory } from "./index.ts";
-import { readPieces } from "./testing/pieces.ts";
+import type { Format } from "./index.ts";
+import { readPieces, type ReadHistory } from "./testing/pieces.ts";
 
 /*
  * Files as they are found after a crash or a bad copy: cut off, with bytes changed, left out, or put in. A
@@ -68,7 +68,7 @@ const writers: { readonly [format in Format]: (events: readonly Event[]) => stri
 };
 
 /** Undefined for an error that says what is wrong, and where. */
-function readOrRefuse(format: Format, bytes: Uint8Array, size: number): ParsedHistory | undefined {
+function readOrRefuse(format: Format, bytes: Uint8Array, size: number): ReadHistory | undefined {
   try {
     return readPieces(format, bytes, size);
   } catch (error) {

@@ -1,4 +1,5 @@
-import type { DeclaredType, Event, TornLine, Partiality } from "../../../model/index.ts";
+import type { DeclaredType, Event, EventTable, TornLine, Partiality } from "../../../model/index.ts";
+import { firstThat } from "../../support/ascending.ts";
 
 /** The formats that histories come in. */
 export const formats = ["zabcheck", "jepsen-edn", "jepsen-json", "jepsen-log", "etcd-report"] as const;
@@ -23,7 +24,7 @@ export interface ParsedHistory {
   /** Present if the file names its own type. */
   readonly declared?: DeclaredType;
   /** The indexes are the file's own if it has any; otherwise they count from 0. */
-  readonly events: readonly Event[];
+  readonly table: EventTable;
   readonly warnings: readonly string[];
   /** True if the file begins in the middle of a recording, so that the object's initial state is unknown. */
   readonly isExcerpt: boolean;
@@ -39,6 +40,12 @@ export interface ParsedHistory {
    * line.
    */
   lineOf?(index: number): number;
+}
+
+/** The line of the event with this index, or else of the next one; undefined if there is none. */
+export function lineOfIndex(table: EventTable, index: number): number | undefined {
+  const position = firstThat(table.length, (at) => table.indexAt(at) >= index);
+  return position < table.length ? table.lineAt(position) : undefined;
 }
 
 /** The longest line, or form of EDN or JSON, that is read, in bytes. */

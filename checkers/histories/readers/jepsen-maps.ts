@@ -1,5 +1,5 @@
 import { InputError } from "../../../model/errors.ts";
-import { isStat, parseExactJson } from "../../../model/history/index.ts";
+import { eventTypes, isStat, parseExactJson } from "../../../model/history/index.ts";
 import { type EventType, type Evidence, type Json, isRecord } from "../../../model/index.ts";
 import { omitUndefined } from "../../support/collections.ts";
 import { isTime, type WrittenTime } from "./clock.ts";
@@ -10,12 +10,12 @@ import { TopForms, type TopForm } from "./forms.ts";
 import { textBytesMax, type ParsedHistory, type HistoryReader } from "./history-reader.ts";
 import { nameOfVector } from "./jepsen-log-lines.ts";
 import { Lines } from "./lines.ts";
-import { PlainLines } from "./plain-lines.ts";
+import { notations, notPlain, PlainLines } from "./plain-lines.ts";
 import { StringPool } from "./texts.ts";
 
 type Fields = { readonly [name: string]: Json };
 
-const eventTypes: ReadonlySet<unknown> = new Set<EventType>(["invoke", "ok", "fail", "info"]);
+const knownTypes: ReadonlySet<unknown> = new Set(eventTypes);
 const notation = {
   "jepsen-edn": { name: "EDN", map: "{:process ..., :type ..., :f ...}" },
   "jepsen-json": { name: "JSON", map: '{"process": ..., "type": ..., "f": ...}' },
@@ -38,7 +38,11 @@ export class JepsenMapsReader implements HistoryReader {
   constructor(file: string, format: keyof typeof notation) {
     this.#file = file;
     this.#format = format;
-    this.#lines = new Lines(file, (line) => this.#readLine(line));
+    this.#lines = new Lines(
+      file,
+      (line) => this.#readLine(line),
+      (bytes, from) => this.#readPlainLine(bytes, from),
+    );
     this.#list = new EventList(file);
   }
 
@@ -74,9 +78,15 @@ export class JepsenMapsReader implements HistoryReader {
     throw this.#inputError(unfinishedForm.line, `${problem}; expected its end`);
   }
 
+  #readPlainLine(bytes: Uint8Array, from: number): number {
+    if (this.#plainLines === undefined || !this.#forms.isBetweenForms) return notPlain;
+    const end = this.#plainLines.read(bytes, from);
+    if (end !== notPlain) this.#list.addPlain(this.#plainLines.event, this.#lines.line + 1);
+    return end;
+  }
+
   #readLine(text: string): void {
-    if (this.#forms.isBetweenForms && this.#plainLines?.read(text, this.#lines.line, this.#list)) return;
-    const problem = this.#forms.line(text, this.#lines.line, (form) => this.#readForm(form));
+    const problem = this.#forms.line(text, this.#lines.line, (form) => this.#readForm(form, text));
     if (problem !== undefined) throw this.#inputError(this.#lines.line, `${problem}; ${this.#expected()}`);
     if (this.#forms.pending > textBytesMax) {
       throw this.#inputError(this.#lines.line, `an event is longer than ${textBytesMax} bytes`);
@@ -84,13 +94,20 @@ export class JepsenMapsReader implements HistoryReader {
   }
 
   /** A form is a top-level value of the file: one event, or a map that holds a whole history. */
-  #readForm({ text, line }: TopForm): void {
+  #readForm({ text, line }: TopForm, lastLine: string): void {
     const parsed = this.#parse(text, line);
     if (!isRecord(parsed)) throw this.#inputError(line, this.#expected());
 
     const map = withoutNamespace(parsed as Fields);
     const events = historyIn(map)?.map(withoutNamespace) ?? [map];
     for (const event of events) this.#addEvent(event, line);
+    // The nemesis may order its fields differently from the clients.
+    if (typeof map["process"] === "number")
+      this.#plainLines ??= PlainLines.like(
+        lastLine,
+        Object.keys(map),
+        notations[this.#format === "jepsen-edn" ? "edn" : "json"],
+      );
   }
 
   #parse(text: string, line: number): unknown {
@@ -122,16 +139,13 @@ export class JepsenMapsReader implements HistoryReader {
     const { index, key, value = null } = map;
     const event = { process, type, f, value: key === undefined ? value : { key, value }, ...evidenceOf(map) };
     this.#list.add(event, { line, time, index: ifInteger(index) });
-    // The nemesis may order its fields differently from the clients.
-    if (this.#format === "jepsen-edn" && typeof process === "number")
-      this.#plainLines ??= PlainLines.like(Object.keys(map), this.#texts);
   }
 
   #readType(map: Fields, line: number): EventType {
     const name = this.#nameOf(map["type"]);
     // "OK" is accepted too. The usual spelling is tested first, so that it keeps its interned string.
-    const type = eventTypes.has(name) ? name : name?.toLowerCase();
-    if (!eventTypes.has(type)) throw this.#fieldError(map, "type", line, "invoke, ok, fail or info");
+    const type = knownTypes.has(name) ? name : name?.toLowerCase();
+    if (!knownTypes.has(type)) throw this.#fieldError(map, "type", line, "invoke, ok, fail or info");
     return type as EventType;
   }
 

@@ -2,17 +2,16 @@ import { describe, expect, test } from "vitest";
 import { linearizable } from "../linearizability/index.ts";
 import { casRegister, type Event, type Json } from "../../../model/index.ts";
 import { detectFormat } from "./detect.ts";
-import type { ParsedHistory } from "./index.ts";
-import { readPieces } from "./testing/pieces.ts";
+import { readPieces, type ReadHistory } from "./testing/pieces.ts";
 
 /** Detects a text's format and reads it in small pieces. */
-function read(text: string, file: string = "file"): ParsedHistory {
+function read(text: string, file: string = "file"): ReadHistory {
   const bytes = new TextEncoder().encode(text);
   return readPieces(detectFormat(bytes, file), bytes, 11, file);
 }
 
 const short = ({ process, type, f, value }: Event): readonly Json[] => [process, type, f, value];
-const verdict = ({ events }: ParsedHistory): string => linearizable(events, casRegister()).verdict;
+const verdict = ({ events }: ReadHistory): string => linearizable(events, casRegister()).verdict;
 
 /** As Jepsen prints operations. */
 const printed = ["0\t:invoke\t:write\t1", "0\t:ok\t:write\t1", "1\t:invoke\t:read\tnil", "1\t:ok\t:read\t1"];
@@ -130,7 +129,7 @@ describe("an event's index", () => {
         return `{:process ${process}, :type ${type}, :f ${f}, :value ${value}${index}}\n`;
       })
       .join("");
-  const named = ({ events, lineOf }: ParsedHistory): unknown =>
+  const named = ({ events, lineOf }: ReadHistory): unknown =>
     events.map(({ index }) => [index, lineOf?.(index)]);
 
   test("is that of the file", () => {
@@ -188,7 +187,7 @@ test("equal maps are one value, in whatever order their fields are written", () 
 });
 
 describe("clocks", () => {
-  const at = (...times: readonly (string | number)[]): ParsedHistory =>
+  const at = (...times: readonly (string | number)[]): ReadHistory =>
     read(
       times
         .map(
@@ -197,7 +196,7 @@ describe("clocks", () => {
         )
         .join(""),
     );
-  const times = ({ events }: ParsedHistory): number[] => events.map(({ time }) => time);
+  const times = ({ events }: ReadHistory): number[] => events.map(({ time }) => time);
 
   test.each([
     [

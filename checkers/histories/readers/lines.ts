@@ -6,21 +6,27 @@ import { textBytesMax } from "./history-reader.ts";
 const lineFeed = 10;
 const byteOrderMark = "\uFEFF";
 
+type Recognise = (bytes: Uint8Array, from: number) => number;
+
 /**
  * Splits chunks of bytes into lines of text, and passes each to `take`. Throws InputError for bytes that are
  * not valid UTF-8, for NUL bytes and for endless lines.
+ *
+ * `recognise` may read a line from its bytes instead. It returns the line's end, or -1 to leave it to `take`.
  */
 export class Lines {
   readonly #file: string;
   readonly #take: (line: string) => void;
+  readonly #recognise: Recognise | undefined;
   readonly #splitter = new LineSplitter(textBytesMax, {
     lines: (bytes) => this.#read(bytes),
     tooLong: () => this.#refuseEndless(),
   });
   #line: number = 0;
 
-  constructor(file: string, take: (line: string) => void) {
+  constructor(file: string, take: (line: string) => void, recognise?: Recognise) {
     this.#file = file;
+    this.#recognise = recognise;
     this.#take = take;
   }
 
@@ -40,22 +46,30 @@ export class Lines {
     return rest.length > 0;
   }
 
-  #read(bytes: Uint8Array): void {
+  #read(chunk: Uint8Array): void {
+    const bytes = Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length);
     if (!isText(bytes)) throw this.#notText(bytes);
-    const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString();
-    const start = this.#line === 0 && text.startsWith(byteOrderMark) ? 1 : 0;
+    // At `from === bytes.length` there is one more line, an empty one.
+    for (let from = 0; from <= bytes.length;) {
+      const end = this.#recognise?.(bytes, from) ?? -1;
+      if (end !== -1) this.#line++;
+      from = (end === -1 ? this.#decodeLine(bytes, from) : end) + 1;
+    }
+  }
+
+  /** Returns the line's end. */
+  #decodeLine(bytes: Buffer, from: number): number {
+    const feed = bytes.indexOf(lineFeed, from);
+    const end = feed === -1 ? bytes.length : feed;
+    const decoded = bytes.toString("utf8", from, end);
+    const text = this.#line === 0 && decoded.startsWith(byteOrderMark) ? decoded.slice(1) : decoded;
     // A lone CR ends a line too. Otherwise a comment, or a line of a log, would swallow all that follows.
-    const lines = text.includes("\r")
-      ? text
-          .slice(start)
-          .replace(/\r$/, "")
-          .split(/\r\n?|\n/)
-      : text.slice(start).split("\n");
-    for (const line of lines) {
+    for (const line of text.includes("\r") ? text.replace(/\r$/, "").split("\r") : [text]) {
       if (line.length > textBytesMax) this.#refuseEndless();
       this.#line++;
       this.#take(line);
     }
+    return end;
   }
 
   #refuseEndless(): never {

@@ -1,6 +1,7 @@
 import { existsSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { InputError } from "../../../model/errors.ts";
+import type { Event } from "../../../model/history/index.ts";
 import type { Json } from "../../../model/json.ts";
 import { inUtf8 } from "../../../model/text.ts";
 import { etcdClientsIn, historiesIn } from "./directory.ts";
@@ -16,9 +17,15 @@ import { HistoryLines } from "../../../model/history/index.ts";
 /** The number of bytes at the beginning of a file from which its format is detected. */
 const detectionBytes = 64 * 1024;
 
-/** A history with the file that it was read from. */
-export interface FileHistory extends ParsedHistory {
+/** A history in columns, with the file that it was read from. */
+export interface FileTable extends ParsedHistory {
   readonly file: string;
+}
+
+/** A history with the file that it was read from. */
+export interface FileHistory extends Omit<FileTable, "table"> {
+  /** The indexes are the file's own if it has any; otherwise they count from 0. */
+  readonly events: readonly Event[];
 }
 
 /**
@@ -96,6 +103,12 @@ export function textBytesOf(path: string): number {
  * const { events } = await readHistory("store/etcd/latest");
  */
 export async function readHistory(path: string, format: Format | "auto" = "auto"): Promise<FileHistory> {
+  const { table, ...history } = await readTable(path, format);
+  return { ...history, events: table.select() };
+}
+
+/** Like `readHistory`, but the events stay in columns. */
+export async function readTable(path: string, format: Format | "auto"): Promise<FileTable> {
   if (!isDirectory(path)) return readFile(path, format);
   const files = historiesIn(path);
   const clients = files.length === 0 ? etcdClientsIn(path) : [];
@@ -108,7 +121,7 @@ async function readFirst(
   directory: string,
   files: readonly string[],
   format: Format | "auto",
-): Promise<FileHistory> {
+): Promise<FileTable> {
   const errors: InputError[] = [];
   for (const file of files) {
     try {
@@ -131,7 +144,7 @@ async function readFirst(
   );
 }
 
-async function readFile(path: string, format: Format | "auto"): Promise<FileHistory> {
+async function readFile(path: string, format: Format | "auto"): Promise<FileTable> {
   const { detectFormat } = await import("./detect.ts");
   let reader: HistoryReader | undefined;
   for await (const chunk of inUtf8(unpackedChunksOf(path))) {
@@ -148,7 +161,7 @@ async function readFile(path: string, format: Format | "auto"): Promise<FileHist
   return { ...reader.end(), file: path };
 }
 
-async function readReport(directory: string, clients: readonly string[]): Promise<FileHistory> {
+async function readReport(directory: string, clients: readonly string[]): Promise<FileTable> {
   const { EtcdReportReader } = await import("./etcd-report.ts");
   const reader = new EtcdReportReader(clients[0] as string);
   for (const [index, file] of clients.entries()) {

@@ -5,13 +5,13 @@ import { describe, expect, test } from "vitest";
 import { etcd, InputError } from "../../../model/index.ts";
 import { linearizable } from "../linearizability/index.ts";
 import { detectFormat } from "./detect.ts";
-import { readHistory, type Format, type ParsedHistory } from "./index.ts";
-import { readerFor, readPieces } from "./testing/pieces.ts";
+import { readHistory, type Format } from "./index.ts";
+import { readerFor, readPieces, type ReadHistory } from "./testing/pieces.ts";
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 
 /** Reads text in pieces of a size. */
-function read(format: Format, text: string, size: number = 7): ParsedHistory {
+function read(format: Format, text: string, size: number = 7): ReadHistory {
   return readPieces(format, bytes(text), size);
 }
 

@@ -1,10 +1,10 @@
-import { HistoryLines, HistoryRules } from "../../../model/history/index.ts";
+import { EventTable, HistoryLines, HistoryRules, type LineSink } from "../../../model/history/index.ts";
 import type { Event } from "../../../model/index.ts";
 import { normalizeEvent } from "../../../model/sequential/znodes/index.ts";
-import { searchIndex } from "../../support/ascending.ts";
 import { omitUndefined } from "../../support/collections.ts";
 import { EventList } from "./event-list.ts";
-import { tornWarnings, type ParsedHistory, type HistoryReader } from "./history-reader.ts";
+import { lineOfIndex, tornWarnings, type ParsedHistory, type HistoryReader } from "./history-reader.ts";
+import { notations, notPlain, PlainLines } from "./plain-lines.ts";
 
 /** Turns the events of a file into a history. */
 interface Collector {
@@ -21,13 +21,21 @@ export class ZabcheckReader implements HistoryReader {
   readonly #lines: HistoryLines;
   /** The first event chooses it. */
   #collector: Collector | undefined;
+  #plainLines: PlainLines | undefined;
 
   constructor(file: string) {
     this.#file = file;
-    this.#lines = new HistoryLines(
-      { file, normalize: normalizeEvent },
-      { take: (event) => this.#addEvent(event) },
-    );
+    const sink: LineSink = {
+      take: (event, text) => {
+        this.#addEvent(event);
+        if (typeof event.process !== "number" || event.session !== undefined) return;
+        this.#plainLines ??= PlainLines.like(text, Object.keys(event), notations.json);
+        // Only now are lines offered one by one. That would slow down a history of ZooKeeper, which has none.
+        if (this.#plainLines !== undefined)
+          sink.recognise ??= (bytes, from) => this.#readPlainLine(bytes, from);
+      },
+    };
+    this.#lines = new HistoryLines({ file, normalize: normalizeEvent }, sink);
   }
 
   write(chunk: Uint8Array): void {
@@ -42,6 +50,12 @@ export class ZabcheckReader implements HistoryReader {
     return { ...history, ...omitUndefined({ partial, declared }) };
   }
 
+  #readPlainLine(bytes: Uint8Array, from: number): number {
+    const end = this.#plainLines!.read(bytes, from);
+    if (end !== notPlain) this.#addEvent(this.#plainLines!.event);
+    return end;
+  }
+
   #addEvent(event: Event): void {
     this.#collector ??= event.index > 0 ? new Excerpt(this.#file) : new WholeHistory(this.#file);
     this.#collector.add(event, this.#lines.line);
@@ -51,28 +65,24 @@ export class ZabcheckReader implements HistoryReader {
 /** Keeps the events as they are. `add` throws InputError for one that breaks a rule of histories. */
 class WholeHistory implements Collector {
   readonly #file: string;
-  readonly #events: Event[] = [];
-  /** The line of each event. */
-  readonly #lineNumbers: number[] = [];
+  readonly #table: EventTable = new EventTable();
   readonly #rules: HistoryRules;
 
   constructor(file: string) {
     this.#file = file;
-    this.#rules = new HistoryRules(() => `${file}:${this.#lineNumbers.at(-1)}`);
+    this.#rules = new HistoryRules(() => `${file}:${this.#table.lineAt(this.#table.length - 1)}`);
   }
 
   add(event: Event, line: number): void {
-    this.#events.push(event);
-    this.#lineNumbers.push(line);
+    this.#table.add(event, line);
     this.#rules.accept(event);
   }
 
   end(warnings: readonly string[]): ParsedHistory {
-    const locate = ({ index }: Pick<Event, "index">): string => {
-      const position = searchIndex(this.#events, (event) => event.index >= index);
-      return `${this.#file}:${this.#lineNumbers[position] ?? "?"}`;
-    };
-    return { format: "zabcheck", events: this.#events, warnings, isExcerpt: false, locate };
+    const table = this.#table;
+    const locate = ({ index }: Pick<Event, "index">): string =>
+      `${this.#file}:${lineOfIndex(table, index) ?? "?"}`;
+    return { format: "zabcheck", table, warnings, isExcerpt: false, locate };
   }
 }
 

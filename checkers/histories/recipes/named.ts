@@ -6,7 +6,8 @@ import { checkUniqueIds } from "./unique-ids.ts";
 import { checkLocks, type LockCheckOptions } from "./locks.ts";
 import { checkMembership } from "./membership.ts";
 import { groupBy } from "../../support/collections.ts";
-import { operationsOf, splitByIndependentKey, type TimedOperation } from "../linearizability/index.ts";
+import { EventTable } from "../../../model/history/index.ts";
+import { PairedHistory, splitByIndependentKey } from "../linearizability/index.ts";
 
 type Check = (events: readonly Event[], options?: LockCheckOptions) => readonly Verdict[];
 
@@ -100,15 +101,19 @@ function rankOf({ verdict, vacuous }: Verdict): number {
  */
 function historiesByKey(events: readonly Event[]): ReadonlyMap<string, readonly Event[]> | undefined {
   const isKeyed = events.some(({ type, value }) => type === "invoke" && Array.isArray(value));
-  const byKey = isKeyed ? splitByIndependentKey(operationsOf(events)) : undefined;
-  if (byKey === undefined) return undefined;
-  return new Map([...byKey].map(([key, operations]) => [key, eventsWithoutKey(operations)]));
+  if (!isKeyed) return undefined;
+  const history = new PairedHistory(EventTable.of(events));
+  const byKey = splitByIndependentKey(history);
+  return (
+    byKey && new Map([...byKey].map(([key, invocations]) => [key, eventsWithoutKey(history, invocations)]))
+  );
 }
 
 /** The recorded events still have the key in their values. The arguments and the results do not. */
-function eventsWithoutKey(operations: readonly TimedOperation[]): readonly Event[] {
+function eventsWithoutKey(history: PairedHistory, invocations: Int32Array): readonly Event[] {
   const events: Event[] = [];
-  for (const { invocation, completion, argument, result } of operations) {
+  for (const operation of history.operationsAt(invocations, true)) {
+    const { invocation, completion, argument, result } = history.withEvents(operation);
     events.push({ ...invocation, value: argument });
     if (completion !== undefined) events.push({ ...completion, value: result ?? null });
   }

@@ -2,7 +2,7 @@ import type { Event, Json } from "../../../model/index.ts";
 import { fifoQueue } from "../../../model/sequential/index.ts";
 import { sumBy } from "../../support/collections.ts";
 import { unknownBlame } from "../../verdicts/blame.ts";
-import { linearizableOperations, operationsOf, type TimedOperation } from "../linearizability/index.ts";
+import { linearizable, operationsOf, type RecordedOperation } from "../linearizability/index.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import type { GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
 import { placeOfEvent } from "../../verdicts/event-names.ts";
@@ -20,13 +20,14 @@ const queueFunctions: ReadonlySet<string> = new Set(["enqueue", "dequeue", "drai
 export function checkQueue(events: readonly Event[]): Verdict[] {
   const guarantee = beginCheck("queue-elements");
   const queue = fifoQueue();
-  const calls = operationsOf(events.filter(({ f }) => queueFunctions.has(f)));
+  const queueEvents = events.filter(({ f }) => queueFunctions.has(f));
+  const calls = operationsOf(queueEvents);
   // This splits each drain into single dequeues.
   const operations = queue.interpret?.(calls) ?? calls;
   const elements = elementsOf(operations);
   for (const element of elements.values()) checkElement(element, guarantee);
   checkLost(operations, elements, guarantee);
-  const order = linearizableOperations(operations, queue);
+  const order = linearizable(queueEvents, queue);
   return [
     guarantee.verdict("each element is dequeued once, and none is lost", "elements"),
     concludeAs(declared("queue-order"), order, countChoices(operations)),
@@ -34,7 +35,7 @@ export function checkQueue(events: readonly Event[]): Verdict[] {
 }
 
 /** The dequeues that could have taken another element. With one element at a time, every order is FIFO. */
-function countChoices(operations: readonly TimedOperation[]): number {
+function countChoices(operations: readonly RecordedOperation[]): number {
   const enqueuedAt = operations.filter(({ f }) => f === "enqueue").map(({ call }) => call);
   const taken = operations.filter(
     ({ f, result }) => f === "dequeue" && result !== undefined && result !== null,
@@ -49,12 +50,12 @@ function countChoices(operations: readonly TimedOperation[]): number {
 interface Element {
   readonly name: string;
   /** In call order. */
-  readonly enqueues: TimedOperation[];
+  readonly enqueues: RecordedOperation[];
   /** In the order of their responses. */
-  readonly dequeues: TimedOperation[];
+  readonly dequeues: RecordedOperation[];
 }
 
-function elementsOf(operations: readonly TimedOperation[]): ReadonlyMap<string, Element> {
+function elementsOf(operations: readonly RecordedOperation[]): ReadonlyMap<string, Element> {
   const elements = new Map<string, Element>();
   const elementFor = (value: Json): Element => {
     const name = JSON.stringify(value);
@@ -95,7 +96,7 @@ function checkElement({ name, enqueues, dequeues }: Element, guarantee: Guarante
  * taken out.
  */
 function checkLost(
-  operations: readonly TimedOperation[],
+  operations: readonly RecordedOperation[],
   elements: ReadonlyMap<string, Element>,
   guarantee: GuaranteeCheck,
 ): void {

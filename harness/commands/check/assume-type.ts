@@ -1,8 +1,8 @@
-import { acceptedBy, operationsOf } from "../../../checkers/histories/linearizability/index.ts";
+import { acceptedBy, PairedHistory } from "../../../checkers/histories/linearizability/index.ts";
 import { namedChecks } from "../../../checkers/histories/recipes/index.ts";
 import type { Outcome } from "../../../checkers/index.ts";
 import { InputError } from "../../../model/errors.ts";
-import { type Event, bystanders } from "../../../model/history/index.ts";
+import { type EventTable, bystanders } from "../../../model/history/index.ts";
 import { namedSpecifications } from "../../../model/sequential/data-types/index.ts";
 import type { CheckFlags } from "./flags.ts";
 import type { HistoryFile } from "./history-file.ts";
@@ -42,30 +42,31 @@ export async function checkAsAssumedType<Result extends { readonly verdict: Outc
 }
 
 function acceptingTypes({ history, loaded }: HistoryFile, flags: CheckFlags): ReadonlySet<string> {
-  const operations = operationsOf(history.events, (event) => loaded!.locate(event));
-  const accepts = acceptedBy(operations, {
+  const paired = new PairedHistory(history.table, (event) => loaded!.locate(event));
+  const accepts = acceptedBy(paired, {
     independentKeys: flags.independentKeys === true ? "always" : true,
   });
   // A semaphore needs some number of permits, and accepts the same operations with each.
   const objects = namedSpecifications.filter((type) =>
     accepts(type.make(type.initial !== undefined && type.initial.assumed === undefined ? 1 : undefined)),
   );
-  const functions = functionsIn(history.events);
+  const functions = functionsIn(history.table);
   const recipes = namedChecks.filter((recipe) => functions.every((f) => recipe.covers(f)));
   return new Set([...objects, ...recipes].map(({ name }) => name));
 }
 
-function functionsIn(events: readonly Event[]): readonly string[] {
+function functionsIn(table: EventTable): readonly string[] {
   const functions = new Set<string>();
-  for (const { type, process, f } of events)
-    if (type === "invoke" && !bystanders.has(process)) functions.add(f);
+  for (let position = 0; position < table.length; position++)
+    if (table.typeAt(position) === "invoke" && !bystanders.has(table.processAt(position)))
+      functions.add(table.functionAt(position));
   return [...functions];
 }
 
 const shownFunctionsMax = 8;
 
 function noTypeError({ file, history }: HistoryFile): InputError {
-  const shown = functionsIn(history.events).slice(0, shownFunctionsMax);
+  const shown = functionsIn(history.table).slice(0, shownFunctionsMax);
   return new InputError(
     `${file}: no type accepts all its operations (${shown.map((f) => JSON.stringify(f)).join(", ")})`,
     "name the nearest one with --as to see what it refuses; zabcheck check --help-all lists them",

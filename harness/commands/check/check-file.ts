@@ -59,7 +59,8 @@ async function checkHistory(input: HistoryFile, flags: CheckFlags): Promise<Chec
     const notes = [...warnings];
     if (assumedType !== undefined) notes.push(assumedTypeLine(assumedType));
     if (initial !== undefined) notes.push(initialLine(initial, input.format));
-    await writeHistoryPage(flags.report, input.loaded!, checks, notes, checked);
+    const { table, ...history } = input.loaded!;
+    await writeHistoryPage(flags.report, { ...history, events: table.select() }, checks, notes, checked);
   }
   return { ...checked, seconds };
 }

@@ -1,15 +1,17 @@
-import type { FileHistory, Verdict } from "../../../checkers/index.ts";
+import type { FileTable } from "../../../checkers/histories/readers/index.ts";
+import type { Verdict } from "../../../checkers/index.ts";
 import {
   type LinearizabilityOptions,
   type LinearizabilityVerdict,
-  linearizable,
+  linearizableTable,
   linearizableInParallel,
   observedValueOf,
 } from "../../../checkers/histories/linearizability/index.ts";
 import { omitUndefined } from "../../../checkers/support/collections.ts";
-import type { Event, Json, RecordedCall, SequentialSpecification } from "../../../model/index.ts";
+import type { Event, EventTable, Json, RecordedCall, SequentialSpecification } from "../../../model/index.ts";
 import {
   casRegister,
+  lockFunction,
   mayNameLocks,
   namedSpecifications,
   register,
@@ -48,7 +50,7 @@ const registers: { readonly [name: string]: (initial: Json) => SequentialSpecifi
  * type. `givenInitial` is the initial value that the user or the file has given, if any.
  */
 export async function checkObject(
-  whole: FileHistory,
+  whole: FileTable,
   name: string,
   givenInitial: Json | undefined,
   flags: Pick<CheckFlags, "time" | "memory" | "allKeys" | "independentKeys">,
@@ -77,9 +79,9 @@ export async function checkObject(
   // use it.
   const plainVerdict =
     name === "zookeeper-register"
-      ? linearizable(history.events, specification, options)
-      : await linearizableInParallel(history.events, specification, { name, initial: givenInitial }, options);
-  const verdict = withFailedWrite(plainVerdict, history.events);
+      ? linearizableTable(history.table, specification, options)
+      : await linearizableInParallel(history.table, specification, { name, initial: givenInitial }, options);
+  const verdict = withFailedWrite(plainVerdict, history.table);
   const initial = initialValueOf(name, givenInitial);
   const fitting =
     givenInitial === undefined ? fittingInitial(plainVerdict, history, name, options) : undefined;
@@ -99,7 +101,7 @@ const fittingMsMax = 2000;
  */
 function fittingInitial(
   { objects }: LinearizabilityVerdict,
-  { events }: FileHistory,
+  { table }: FileTable,
   name: string,
   options: LinearizabilityOptions & { readonly timeMs: number },
 ): Json | undefined {
@@ -110,32 +112,32 @@ function fittingInitial(
   const value = observedValueOf(explanation.earliest);
   if (value === undefined) return undefined;
   const timeMs = Math.min(options.timeMs, fittingMsMax);
-  const { verdict } = linearizable(events, makeRegister(value), { ...options, timeMs });
+  const { verdict } = linearizableTable(table, makeRegister(value), { ...options, timeMs });
   return verdict === "violated" ? undefined : value;
 }
 
 /** Checks a register whose first reads may return more than one value. Undefined for any other history. */
 function checkRegisterWithUnclearStart(
-  history: FileHistory,
+  history: FileTable,
   name: string,
   givenInitial: Json | undefined,
   options: LinearizabilityOptions,
 ): HistoryAnalysis | undefined {
   // A history that creates its znodes need not begin with them.
   const mayBeAbsent = name === "versioned-register" && givenInitial === undefined && !history.isExcerpt;
-  if (mayBeAbsent && history.events.some(({ f }) => f === "create")) {
-    const verdict = linearizable(history.events, versionedRegisterOrAbsent(), options);
+  if (mayBeAbsent && history.table.functions.includes("create")) {
+    const verdict = linearizableTable(history.table, versionedRegisterOrAbsent(), options);
     const initial = { isAssumed: true, value: "", mayBeAbsent };
-    return { verdicts: [withFailedWrite(verdict, history.events)], initial };
+    return { verdicts: [withFailedWrite(verdict, history.table)], initial };
   }
 
   const makeRegister = registers[name];
   if (makeRegister === undefined) return undefined;
 
   if (givenInitial !== undefined && mayReadNullAtFirst(history, givenInitial)) {
-    const verdict = linearizable(history.events, withNullAtFirst(makeRegister(givenInitial)), options);
+    const verdict = linearizableTable(history.table, withNullAtFirst(makeRegister(givenInitial)), options);
     const initial = { isAssumed: false, value: givenInitial, isNullAtFirst: true };
-    return { verdicts: [withFailedWrite(verdict, history.events)], initial };
+    return { verdicts: [withFailedWrite(verdict, history.table)], initial };
   }
   if (givenInitial === undefined && history.isExcerpt) {
     const verdict = checkRegisterExcerpt(history, makeRegister(null), options);
@@ -157,7 +159,7 @@ function initialValueOf(name: string, givenInitial: Json | undefined): InitialVa
  */
 function downgradeIfUncertain(
   verdict: Verdict,
-  history: FileHistory,
+  history: FileTable,
   name: string,
   initial: Json | undefined,
 ): Verdict {
@@ -169,42 +171,45 @@ function downgradeIfUncertain(
   if (history.isExcerpt && dependsOnUnknownState) return downgradeForExcerpt(verdict);
 
   // If the values may be the names of different locks, two holders at once need not be a violation.
-  return mayNameLocks(invocationsOf(history.events)) ? downgradeToUnknown(verdict, unclearValues) : verdict;
+  const hasLocks = history.table.functions.some((f) => lockFunction(f) !== undefined);
+  return hasLocks && mayNameLocks(invocationsOf(history.table))
+    ? downgradeToUnknown(verdict, unclearValues)
+    : verdict;
 }
 
 /** Checks a register whose initial value is unknown. `emptyRegister` begins with null. */
 function checkRegisterExcerpt(
-  history: FileHistory,
+  history: FileTable,
   emptyRegister: SequentialSpecification<Json>,
   options: LinearizabilityOptions,
 ): Verdict {
-  const { events } = history;
+  const { table } = history;
   const verdict = decideRegister(history, withUnknownValue(emptyRegister), options);
-  if (verdict.verdict === "holds" && events.some(({ type }) => type === "fail")) {
+  if (verdict.verdict === "holds" && table.some((position) => table.typeAt(position) === "fail")) {
     // Suppose that write(3) fails and a read returns 3. That holds if the initial value was 3. But the file
     // of one Jepsen key only looks like an excerpt, and really begins with null. So we check from null too.
-    const fromNull = linearizable(events, emptyRegister, options);
-    const explained = explainByFailedWrite(fromNull, events);
+    const fromNull = linearizableTable(table, emptyRegister, options);
+    const explained = explainByFailedWrite(fromNull, table);
     if (explained !== undefined)
       return downgradeToUnknown(
         explained,
         "this is a violation, unless the unknown initial value explains it",
       );
   }
-  return withFailedWrite(verdict, events);
+  return withFailedWrite(verdict, table);
 }
 
-function invocationsOf(events: readonly Event[]): readonly RecordedCall[] {
-  return events
-    .filter(({ type }) => type === "invoke")
+function invocationsOf(table: EventTable): readonly RecordedCall[] {
+  return table
+    .select((position) => table.typeAt(position) === "invoke")
     .map(({ process, f, value }) => ({ process, f, argument: value, result: undefined }));
 }
 
 /** In Jepsen's histories, a register may read as null until its first write, whatever its initial value. */
-function mayReadNullAtFirst({ format, events }: FileHistory, initial: Json): boolean {
+function mayReadNullAtFirst({ format, table }: FileTable, initial: Json): boolean {
   const isJepsen = format === "jepsen-edn" || format === "jepsen-log";
   if (!isJepsen || initial === null) return false;
-  return events.some(isReadOfNull);
+  return table.some((position) => isReadOfNull(table.at(position)));
 }
 
 function isReadOfNull({ type, f, value }: Event): boolean {

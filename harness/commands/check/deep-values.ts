@@ -1,4 +1,4 @@
-import type { FileHistory } from "../../../checkers/index.ts";
+import type { FileTable } from "../../../checkers/histories/readers/index.ts";
 import { InputError } from "../../../model/errors.ts";
 import type { Json } from "../../../model/index.ts";
 
@@ -6,9 +6,10 @@ import type { Json } from "../../../model/index.ts";
 const depthMax = 200;
 
 /** The error to throw instead: a stack overflow can mean that a value of the history is nested too deeply. */
-export function withDeepValue(error: unknown, history: FileHistory): unknown {
+export function withDeepValue(error: unknown, history: FileTable): unknown {
   if (!(error instanceof RangeError)) return error;
-  const event = history.events.find(({ value }) => isDeeper(value, depthMax));
+  const { table } = history;
+  const [event] = table.select((position) => isDeeper(table.valueAt(position), depthMax));
   if (event === undefined) return error;
   const what = `the value has more than ${depthMax} nested lists or maps`;
   return new InputError(`${history.locate(event)}: ${what}`, "use values with less nesting", error);

@@ -1,9 +1,11 @@
-import type { FileHistory, Verdict } from "../../../checkers/index.ts";
+import type { FileTable } from "../../../checkers/histories/readers/index.ts";
+import type { Verdict } from "../../../checkers/index.ts";
 import {
   linearizable,
+  linearizableTable,
   type LinearizabilityOptions,
 } from "../../../checkers/histories/linearizability/index.ts";
-import type { Event, Json, SequentialSpecification } from "../../../model/index.ts";
+import { type Event, EventTable, type Json, type SequentialSpecification } from "../../../model/index.ts";
 import { downgradeToUnknown } from "../../../checkers/verdicts/uncertain.ts";
 
 /*
@@ -16,22 +18,28 @@ import { downgradeToUnknown } from "../../../checkers/verdicts/uncertain.ts";
  * were rebuilt from their responses, and a response need not repeat the request's arguments.
  */
 export function withoutUnclear(
-  history: FileHistory,
+  history: FileTable,
   refuses: (invocation: Event) => boolean,
-): { readonly history: FileHistory; readonly warnings: readonly string[] } {
+): { readonly history: FileTable; readonly warnings: readonly string[] } {
   // The rebuilt invocations are the first `begunBefore` events.
-  const unclear = new Set(history.events.slice(0, history.begunBefore ?? 0).filter(refuses));
+  const { table, begunBefore = 0 } = history;
+  const unclear = new Set(
+    Array.from({ length: begunBefore }, (_, at) => at).filter((at) => refuses(table.at(at))),
+  );
   if (unclear.size === 0) return { history, warnings: [] };
   // Each unclear invocation is dropped with the next event of its process, which is its response.
-  const openProcesses = new Set([...unclear].map(({ process }) => process));
-  const events = history.events.filter((event) => {
-    if (unclear.has(event)) return false;
+  const openProcesses = new Set([...unclear].map((position) => table.processAt(position)));
+  const events = table.select((position) => {
+    if (unclear.has(position)) return false;
     // `delete` returns true only once for each process, so its later operations are kept.
-    const isUnclearResponse = openProcesses.delete(event.process);
+    const isUnclearResponse = openProcesses.delete(table.processAt(position));
     return !isUnclearResponse;
   });
   const what = `the responses of ${unclear.size} operations that began earlier do not show what was requested`;
-  return { history: { ...history, events }, warnings: [`${history.file}: ${what}; they were left out`] };
+  return {
+    history: { ...history, table: EventTable.of(events) },
+    warnings: [`${history.file}: ${what}; they were left out`],
+  };
 }
 
 /**
@@ -47,13 +55,15 @@ const lateWritesMax = 3;
  * excerpt for each value that was seen. If these writes explain the responses, the verdict is `unknown`.
  */
 export function decideRegister<State>(
-  { events }: FileHistory,
+  { table }: FileTable,
   specification: SequentialSpecification<State>,
   options: LinearizabilityOptions,
 ): Verdict {
-  const verdict = linearizable(events, specification, options);
+  const verdict = linearizableTable(table, specification, options);
   // Reading `violation` computes the explanation, before the second check can use up the time.
-  if (verdict.violation === undefined || isHandPicked(events)) return verdict;
+  if (verdict.violation === undefined) return verdict;
+  const events = table.select();
+  if (isHandPicked(events)) return verdict;
   const withLate = linearizable([...lateWrites(events), ...events], specification, options);
   // Report the first verdict, because the second one may mention the invented writes.
   if (withLate.verdict === "violated") return verdict;

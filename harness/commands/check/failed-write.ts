@@ -1,17 +1,17 @@
 import { eventNames } from "../../../checkers/verdicts/event-names.ts";
 import type { LinearizabilityVerdict, Verdict } from "../../../checkers/index.ts";
-import type { Event, Json } from "../../../model/index.ts";
+import type { Event, EventTable, Json } from "../../../model/index.ts";
 
 /** The verdict as `explainByFailedWrite` extends it, or else unchanged. */
-export function withFailedWrite(verdict: Verdict, events: readonly Event[]): Verdict {
-  return explainByFailedWrite(verdict, events) ?? verdict;
+export function withFailedWrite(verdict: Verdict, table: EventTable): Verdict {
+  return explainByFailedWrite(verdict, table) ?? verdict;
 }
 
 /**
  * Suppose that write(3) fails, and a later read returns 3. The violation then names only the read. This adds
  * the failed write to its summary and its events. Undefined if no failed operation wrote the observed value.
  */
-export function explainByFailedWrite(verdict: Verdict, events: readonly Event[]): Verdict | undefined {
+export function explainByFailedWrite(verdict: Verdict, table: EventTable): Verdict | undefined {
   const { violation } = verdict;
   // The first response that no linearization can explain.
   const response = violation?.earliest;
@@ -20,14 +20,17 @@ export function explainByFailedWrite(verdict: Verdict, events: readonly Event[])
   // In a history of independent keys, each value is [key value].
   const hasKeys = (verdict as Partial<LinearizabilityVerdict>).objects?.[0]?.isIndependent === true;
   const observed = new Set(observedValues(response, hasKeys).map((value) => JSON.stringify(value)));
-  const failure = events
-    .filter(({ type, index, f }) => type === "fail" && index < response.index && f !== response.f)
-    .findLast((event) => observed.has(JSON.stringify(writtenValue(event, hasKeys))));
-  if (failure === undefined) return undefined;
-  const invocation = events.findLast(
-    ({ index, process }) => index < failure.index && process === failure.process,
-  );
-  if (invocation === undefined) return undefined;
+  const isFailedWrite = (position: number): boolean =>
+    table.typeAt(position) === "fail" &&
+    table.indexAt(position) < response.index &&
+    table.functionAt(position) !== response.f &&
+    observed.has(JSON.stringify(writtenValue(table.at(position), hasKeys)));
+  const failedAt = table.findLast(isFailedWrite, table.length);
+  if (failedAt === undefined) return undefined;
+  const failure = table.at(failedAt);
+  const invokedAt = table.findLast((position) => table.processAt(position) === failure.process, failedAt);
+  if (invokedAt === undefined) return undefined;
+  const invocation = table.at(invokedAt);
 
   const write = `the ${failure.f} of that value (process ${failure.process}, ${eventNames(invocation, failure)})`;
   return {

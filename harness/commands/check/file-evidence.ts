@@ -121,7 +121,7 @@ function withCertainty(verdicts: readonly Verdict[], { isExcerpt }: Task): reado
 
 async function gatherObject(name: string, { input, flags, isExcerpt }: Task): Promise<TypeEvidence> {
   const { checkObject } = await import("./check-object.ts");
-  const history = { ...input.loaded!, events: input.history.events, isExcerpt };
+  const history = { ...input.loaded!, table: input.history.table, isExcerpt };
   // A file may declare its own type and initial value. `--as` overrides both, and `--initial` the value.
   const declared = flags.as === undefined ? history.declared?.initial : undefined;
   const isGiven = flags.initial !== undefined && flags.initial !== "unknown";
@@ -164,7 +164,7 @@ function uncheckedWarnings(
   parts: readonly TypeEvidence[],
 ): readonly string[] {
   const isChecked = (f: string): boolean => parts.some(({ covers }) => covers(f));
-  if (history.isInMemory) return notChecked(file, countUnchecked(history.events, isChecked));
+  if (history.isInMemory) return notChecked(file, countUnchecked(history.table, isChecked));
   return notChecked(file, new Map([...history.calls.otherOperationCounts].filter(([f]) => !isChecked(f))));
 }
 

@@ -1,12 +1,11 @@
 import { basename, dirname } from "node:path";
 import { type HistorySource, historyInFile, historyInMemory } from "../../../checkers/evidence/index.ts";
 import {
-  type FileHistory,
+  type FileTable,
   type Format,
   headerOfWholeHistory,
-  readHistory,
+  readTable,
 } from "../../../checkers/histories/readers/index.ts";
-import type { LinedEvent } from "../../../checkers/verdicts/event-names.ts";
 import { EventError, InputError } from "../../../model/errors.ts";
 import { withDeepValue } from "./deep-values.ts";
 import type { CheckFlags } from "./flags.ts";
@@ -14,10 +13,10 @@ import { isZookeeperType } from "./resolve-type.ts";
 import { workloadOfRun } from "./run-beside.ts";
 
 /** A history that has been read, into memory or not. */
-export interface HistoryFile extends Pick<FileHistory, "file" | "format" | "warnings" | "partial"> {
+export interface HistoryFile extends Pick<FileTable, "file" | "format" | "warnings" | "partial"> {
   readonly history: HistorySource;
   /** Absent if the events have stayed in the file. */
-  readonly loaded?: FileHistory;
+  readonly loaded?: FileTable;
   /** The type that its header, its format or the run beside it names. */
   readonly ownType: string | undefined;
   readonly operations: number;
@@ -35,7 +34,7 @@ export async function openHistory(file: string, flags: CheckFlags): Promise<Hist
   const header = needsEvents ? undefined : headerOfWholeHistory(file, format);
   const ownType = header && typeOf({ file, format: "zabcheck", ...header });
   if (header === undefined || !isZookeeperType(flags.as ?? ownType))
-    return inMemory(await readHistory(file, format));
+    return inMemory(await readTable(file, format));
 
   const { readZookeeperFile } = await import("../../../checkers/histories/zookeeper/index.ts");
   const { history, ...read } = readZookeeperFile(file);
@@ -49,22 +48,19 @@ export async function openHistory(file: string, flags: CheckFlags): Promise<Hist
   };
 }
 
-function inMemory(loaded: FileHistory): HistoryFile {
+function inMemory(loaded: FileTable): HistoryFile {
   const { file, format, warnings, partial, lineOf } = loaded;
   // Verdicts name an event by its line, if it has one.
-  const events =
-    lineOf === undefined
-      ? loaded.events
-      : loaded.events.map((event): LinedEvent => ({ ...event, line: lineOf(event.index) }));
+  const table = lineOf === undefined ? loaded.table : loaded.table.withLines();
   return {
     file,
     format,
     warnings,
     partial,
-    history: historyInMemory(events),
+    history: historyInMemory(table),
     loaded,
     ownType: typeOf(loaded),
-    operations: events.filter(({ type }) => type === "invoke").length,
+    operations: table.count((position) => table.typeAt(position) === "invoke"),
     explain: (error) =>
       error instanceof EventError
         ? new InputError(`${loaded.locate(error)}: ${error.problem}`, error.hint, error)
@@ -76,7 +72,7 @@ function typeOf({
   file,
   format,
   declared,
-}: Pick<FileHistory, "file" | "format" | "declared">): string | undefined {
+}: Pick<FileTable, "file" | "format" | "declared">): string | undefined {
   const beside = format === "etcd-report" ? "etcd" : workloadOfRun(dirname(file));
   // A run's own history gets the checks of its manifest, whatever its header says.
   return basename(file) === "history.jsonl" ? (beside ?? declared?.as) : (declared?.as ?? beside);

@@ -1,14 +1,18 @@
-import { bystanders, type Event } from "../../../model/history/index.ts";
+import { bystanders, type EventTable } from "../../../model/history/index.ts";
 import { plural } from "../../../model/plural.ts";
 
 /** How many times each operation that no check covers was invoked, by name. */
 export function countUnchecked(
-  events: readonly Event[],
+  table: EventTable,
   isChecked: (f: string) => boolean,
 ): ReadonlyMap<string, number> {
   const counts = new Map<string, number>();
-  for (const { type, process, f } of events) {
-    if (type !== "invoke" || isChecked(f) || f === "ping" || bystanders.has(process)) continue;
+  const unchecked = new Set(table.functions.filter((f) => !isChecked(f) && f !== "ping"));
+  if (unchecked.size === 0) return counts;
+  for (let position = 0; position < table.length; position++) {
+    const f = table.functionAt(position);
+    if (table.typeAt(position) !== "invoke" || !unchecked.has(f) || bystanders.has(table.processAt(position)))
+      continue;
     counts.set(f, (counts.get(f) ?? 0) + 1);
   }
   return counts;

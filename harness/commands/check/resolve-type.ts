@@ -1,6 +1,6 @@
 import type { HistorySource, NamedCheck } from "../../../checkers/index.ts";
 import { InputError } from "../../../model/errors.ts";
-import type { Event } from "../../../model/index.ts";
+import type { EventTable } from "../../../model/index.ts";
 import { operationNamed, sessionsProcess } from "../../../model/sequential/znodes/index.ts";
 import { hintOfNames, isModule } from "../../io/terminal/names.ts";
 import { loadWorkload, workloadNames } from "../../workloads/index.ts";
@@ -59,7 +59,7 @@ export function namesItsType({
   history: HistorySource;
   ownType: string | undefined;
 }): boolean {
-  return ownType !== undefined || history.events.some(isOnlyOfZookeeper);
+  return ownType !== undefined || hasEventOfZookeeper(history.table);
 }
 
 function ownNameOf(file: string, name: string = "zookeeper"): string {
@@ -72,17 +72,20 @@ function ownNameOf(file: string, name: string = "zookeeper"): string {
 }
 
 /** Other types share the names of operations, but have no zxids or sessions. */
-function isOnlyOfZookeeper({ process, f, zxid }: Event): boolean {
-  return process === sessionsProcess
-    ? f === "connect"
-    : zxid !== undefined && operationNamed(f) !== undefined;
+function hasEventOfZookeeper(table: EventTable): boolean {
+  return table.some((position) => {
+    if (table.processAt(position) === sessionsProcess) return table.functionAt(position) === "connect";
+    if (!table.mayHaveEvidenceAt(position)) return false;
+    const { f, zxid } = table.at(position);
+    return zxid !== undefined && operationNamed(f) !== undefined;
+  });
 }
 
 /** True if `check` without `--as` could apply ZooKeeper's guarantees. */
 function hasZookeeperForm(history: HistorySource): boolean {
   if (!history.isInMemory) return true;
   try {
-    return history.events.some(isOnlyOfZookeeper) && history.calls.unknown === undefined;
+    return hasEventOfZookeeper(history.table) && history.calls.unknown === undefined;
   } catch (error) {
     if (error instanceof InputError) return false;
     throw error;
@@ -116,7 +119,9 @@ async function workloadType(name: string): Promise<ResolvedType> {
  */
 function isWorkload(name: string, history: HistorySource): boolean {
   if (name === "app") return true;
-  return workloadNames.includes(name) && (!history.isInMemory || history.events.some(isEventOfRun));
+  return (
+    workloadNames.includes(name) && (!history.isInMemory || history.table.functions.some(isFunctionOfRun))
+  );
 }
 
 /** The operations of ZooKeeper's clients. */
@@ -135,6 +140,6 @@ const zookeeperOperations: ReadonlySet<string> = new Set([
 ]);
 
 /** The clients of a run either send requests to ZooKeeper, or are programs. */
-function isEventOfRun({ f }: Event): boolean {
+function isFunctionOfRun(f: string): boolean {
   return zookeeperOperations.has(f) || f === "program";
 }

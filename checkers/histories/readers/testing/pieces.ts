@@ -1,5 +1,7 @@
-import { formats, type Format, type ParsedHistory, type HistoryReader } from "../history-reader.ts";
-import { readerOf } from "../read-file.ts";
+import { formats, type Format, type HistoryReader } from "../history-reader.ts";
+import { type FileHistory, readerOf } from "../read-file.ts";
+
+export type ReadHistory = Omit<FileHistory, "file">;
 
 const readers = new Map(
   await Promise.all(formats.map(async (format) => [format, await readerOf(format)] as const)),
@@ -11,8 +13,9 @@ export function readerFor(format: Format, file: string = "file"): HistoryReader 
 }
 
 /** Reads a history in pieces of a size in bytes, so that they end anywhere. */
-export function readPieces(format: Format, bytes: Uint8Array, size: number, file?: string): ParsedHistory {
+export function readPieces(format: Format, bytes: Uint8Array, size: number, file?: string): ReadHistory {
   const reader = readerFor(format, file);
   for (let at = 0; at < bytes.length; at += size) reader.write(bytes.subarray(at, at + size));
-  return reader.end();
+  const { table, ...history } = reader.end();
+  return { ...history, events: table.select() };
 }

@@ -1,0 +1,213 @@
+import type { Json } from "../json.ts";
+import { type Event, type EventType, eventTypes } from "./events.ts";
+
+/** The fields that every event has. */
+const fieldCount = 6;
+/** The columns are cut into blocks, so that a table grows without being copied. */
+const blockBits = 12;
+const blockLength = 1 << blockBits;
+const rowMask = blockLength - 1;
+
+/** Numbers names from 0, in the order of their first use. */
+class Names<Name> {
+  readonly all: Name[] = [];
+  readonly #ids: Map<Name, number> = new Map();
+
+  idOf(name: Name): number {
+    let id = this.#ids.get(name);
+    if (id === undefined) {
+      id = this.all.push(name) - 1;
+      this.#ids.set(name, id);
+    }
+    return id;
+  }
+}
+
+class Block {
+  readonly indexes: Float64Array;
+  readonly times: Float64Array;
+  readonly lines: Uint32Array;
+  readonly types: Uint8Array;
+  readonly processIds: Int32Array;
+  readonly functionIds: Int32Array;
+  readonly values: Json[];
+  /** The events that were kept as objects. Most histories have none of them, or only such. */
+  objects: (Event | undefined)[] | undefined;
+
+  constructor(length: number) {
+    this.indexes = new Float64Array(length);
+    this.times = new Float64Array(length);
+    this.lines = new Uint32Array(length);
+    this.types = new Uint8Array(length);
+    this.processIds = new Int32Array(length);
+    this.functionIds = new Int32Array(length);
+    this.values = Array<Json>(length).fill(null);
+  }
+}
+
+/**
+ * The events of a history in columns. An event is known by its *position*, from 0, and takes 37 bytes besides
+ * its value, which equal events may share. `at` makes an object of it. Only an event with further fields,
+ * such as a zxid, is also kept as an object.
+ */
+export class EventTable {
+  #blocks: Block[] = [];
+  #length = 0;
+  #processes: Names<Event["process"]> = new Names();
+  #functions: Names<string> = new Names();
+  #showsLines = false;
+
+  /** `at` returns these very objects. The table must not grow. */
+  static of(events: readonly Event[]): EventTable {
+    const table = new EventTable();
+    // The histories of a model are many, and tiny.
+    table.#blocks.push(new Block(Math.min(events.length, blockLength)));
+    for (const event of events) table.#append(event, 0, true);
+    return table;
+  }
+
+  /** The same events, each with the field `line`. Neither table may grow. */
+  withLines(): EventTable {
+    const view = new EventTable();
+    [view.#blocks, view.#length] = [this.#blocks, this.#length];
+    [view.#processes, view.#functions] = [this.#processes, this.#functions];
+    view.#showsLines = true;
+    return view;
+  }
+
+  /** Copies an event, so the caller may reuse the object, unless it has further fields. */
+  add(event: Event, line: number): void {
+    let count = 0;
+    for (const _ in event) count++;
+    this.#append(event, line, count > fieldCount);
+  }
+
+  #append(event: Event, line: number, isKept: boolean): void {
+    const position = this.#length++;
+    if (position >> blockBits === this.#blocks.length) this.#blocks.push(new Block(blockLength));
+    const block = this.#blockAt(position);
+    const row = position & rowMask;
+    block.indexes[row] = event.index;
+    block.times[row] = event.time;
+    block.lines[row] = line;
+    block.types[row] = eventTypes.indexOf(event.type);
+    block.processIds[row] = this.#processes.idOf(event.process);
+    block.functionIds[row] = this.#functions.idOf(event.f);
+    block.values[row] = event.value;
+    if (isKept) (block.objects ??= Array<Event | undefined>(block.values.length))[row] = event;
+  }
+
+  #blockAt(position: number): Block {
+    return this.#blocks[position >> blockBits]!;
+  }
+
+  setIndex(position: number, index: number): void {
+    this.#blockAt(position).indexes[position & rowMask] = index;
+  }
+
+  setTime(position: number, time: number): void {
+    this.#blockAt(position).times[position & rowMask] = time;
+  }
+
+  get length(): number {
+    return this.#length;
+  }
+
+  /** Each process once. Its place in this list is its id. */
+  get processes(): readonly Event["process"][] {
+    return this.#processes.all;
+  }
+
+  /** Each `f` once. */
+  get functions(): readonly string[] {
+    return this.#functions.all;
+  }
+
+  indexAt(position: number): number {
+    return this.#blockAt(position).indexes[position & rowMask]!;
+  }
+
+  timeAt(position: number): number {
+    return this.#blockAt(position).times[position & rowMask]!;
+  }
+
+  /** The line in its file; 0 if it has none. */
+  lineAt(position: number): number {
+    return this.#blockAt(position).lines[position & rowMask]!;
+  }
+
+  typeAt(position: number): EventType {
+    return eventTypes[this.#blockAt(position).types[position & rowMask]!]!;
+  }
+
+  processIdAt(position: number): number {
+    return this.#blockAt(position).processIds[position & rowMask]!;
+  }
+
+  processAt(position: number): Event["process"] {
+    return this.processes[this.processIdAt(position)]!;
+  }
+
+  functionAt(position: number): string {
+    return this.functions[this.#blockAt(position).functionIds[position & rowMask]!]!;
+  }
+
+  valueAt(position: number): Json {
+    return this.#blockAt(position).values[position & rowMask] as Json;
+  }
+
+  #keptAt(position: number): Event | undefined {
+    return this.#blockAt(position).objects?.[position & rowMask];
+  }
+
+  /** False if the event is known to have no further fields. */
+  mayHaveEvidenceAt(position: number): boolean {
+    return this.#keptAt(position) !== undefined;
+  }
+
+  at(position: number): Event {
+    const event = this.#withoutLineAt(position);
+    return this.#showsLines ? ({ ...event, line: this.lineAt(position) } as Event) : event;
+  }
+
+  #withoutLineAt(position: number): Event {
+    const index = this.indexAt(position);
+    const time = this.timeAt(position);
+    const kept = this.#keptAt(position);
+    if (kept !== undefined)
+      return kept.index === index && kept.time === time ? kept : { ...kept, index, time };
+    return {
+      index,
+      time,
+      process: this.processAt(position),
+      type: this.typeAt(position),
+      f: this.functionAt(position),
+      value: this.valueAt(position),
+    };
+  }
+
+  /** As objects: the events whose positions pass the test, or else all. */
+  select(passes: (position: number) => boolean = () => true): Event[] {
+    const events: Event[] = [];
+    for (let position = 0; position < this.length; position++)
+      if (passes(position)) events.push(this.at(position));
+    return events;
+  }
+
+  count(passes: (position: number) => boolean): number {
+    let count = 0;
+    for (let position = 0; position < this.length; position++) if (passes(position)) count++;
+    return count;
+  }
+
+  some(passes: (position: number) => boolean): boolean {
+    for (let position = 0; position < this.length; position++) if (passes(position)) return true;
+    return false;
+  }
+
+  /** The last position below `end` that passes the test. */
+  findLast(passes: (position: number) => boolean, end: number): number | undefined {
+    for (let position = end - 1; position >= 0; position--) if (passes(position)) return position;
+    return undefined;
+  }
+}
