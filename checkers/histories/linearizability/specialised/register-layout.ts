@@ -5,20 +5,44 @@ import { ValueIds } from "./value-ids.ts";
 /** What a write expects, and what a read writes. Real values are numbered from 0. */
 export const noValue = -1;
 
+/*
+ * Operations and levels are classes, because V8 allocates a literal in the old generation once many have
+ * survived a collection. Those of all keys would pile up there, although each key's live only for its check.
+ */
+
 /** What an operation requires of a register, and how it changes it. */
-export interface RegisterOperation {
+export class RegisterOperation {
   readonly index: number;
   /** An operation is ignored if it is unanswered and changes nothing. */
-  readonly kind: "read" | "write" | "cas" | "ignored";
-  readonly expectedValue: number;
-  readonly newValue: number;
+  readonly kind: "read" | "write" | "cas" | "ignored" = "ignored";
+  readonly expectedValue: number = noValue;
+  readonly newValue: number = noValue;
   readonly return: number;
   /** Stands for it in bit sets while it is open. An unanswered operation has 0, so it is in no set. */
-  bit: number;
+  bit: number = 0;
+
+  /** A failed cas must be unanswered. */
+  constructor(operation: TimedOperation, index: number, ids: ValueIds) {
+    const { f, argument, result } = operation;
+    this.index = index;
+    this.return = operation.return;
+    if (f === "write") {
+      this.kind = "write";
+      this.newValue = ids.idOf(argument);
+    } else if (f === "read" && isAnswered(operation)) {
+      this.kind = "read";
+      this.expectedValue = ids.idOf(result as Json);
+    } else if (f !== "read" && !isFailedCas(operation)) {
+      const [expected, replacement] = argument as readonly [Json, Json];
+      this.kind = "cas";
+      this.expectedValue = ids.idOf(expected);
+      this.newValue = ids.idOf(replacement);
+    }
+  }
 }
 
 /** The part of a history between two completions. */
-export interface RegisterLevel {
+export class RegisterLevel {
   /** The operation whose completion ends the level. */
   readonly completing: RegisterOperation;
   /** The answered operations that are open just before that, earliest completion first. */
@@ -27,6 +51,13 @@ export interface RegisterLevel {
   readonly casBits: number;
   /** How many operations have been called by then. */
   readonly calledCount: number;
+
+  constructor(open: readonly RegisterOperation[], calledCount: number) {
+    this.completing = open[0]!;
+    this.open = open.slice();
+    this.casBits = casBitsOf(open);
+    this.calledCount = calledCount;
+  }
 }
 
 export interface RegisterLayout {
@@ -50,10 +81,7 @@ export function layOutRegister(
 
   const ids = new ValueIds();
   const initialValue = ids.idOf(initial);
-  const operations = history.map((operation, index): RegisterOperation => {
-    const { kind, expectedValue, newValue } = meaningOf(operation, ids);
-    return { index, kind, expectedValue, newValue, return: operation.return, bit: 0 };
-  });
+  const operations = history.map((operation, index) => new RegisterOperation(operation, index, ids));
 
   const levels = splitIntoLevels(operations, history);
   return levels === undefined ? undefined : { operations, levels, initialValue, valueCount: ids.size };
@@ -61,23 +89,6 @@ export function layOutRegister(
 
 function isFailedCas({ f, result }: TimedOperation): boolean {
   return f === "cas" && result === false;
-}
-
-function meaningOf(
-  operation: TimedOperation,
-  ids: ValueIds,
-): Pick<RegisterOperation, "kind" | "expectedValue" | "newValue"> {
-  const { f, argument, result } = operation;
-  if (f === "write") return { kind: "write", expectedValue: noValue, newValue: ids.idOf(argument) };
-  if (f === "read" && isAnswered(operation)) {
-    return { kind: "read", expectedValue: ids.idOf(result as Json), newValue: noValue };
-  }
-  // Both are unanswered here: answered reads were handled above, and `layOutRegister` refuses such a cas.
-  if (f === "read" || isFailedCas(operation))
-    return { kind: "ignored", expectedValue: noValue, newValue: noValue };
-
-  const [expected, replacement] = argument as readonly [Json, Json];
-  return { kind: "cas", expectedValue: ids.idOf(expected), newValue: ids.idOf(replacement) };
 }
 
 /**
@@ -93,15 +104,8 @@ function splitIntoLevels(
   const freeBits = Array.from({ length: 32 }, (_, position) => 1 << position).reverse();
 
   const endLevel = (calledCount: number): void => {
-    const completing = openOperations[0]!;
-    levels.push({
-      completing,
-      open: openOperations.slice(),
-      casBits: casBitsOf(openOperations),
-      calledCount,
-    });
-    openOperations.shift();
-    freeBits.push(completing.bit);
+    levels.push(new RegisterLevel(openOperations, calledCount));
+    freeBits.push(openOperations.shift()!.bit);
   };
 
   for (const operation of operations) {
