@@ -4,6 +4,7 @@ export class MinHeap<Item> {
   readonly #items: Item[] = [];
   readonly #compare: (one: Item, other: Item) => number;
 
+  /** `compare` is as for `sort`: NaN, the difference of two infinities, means equal. */
   constructor(compare: (one: Item, other: Item) => number) {
     this.#compare = compare;
   }
@@ -40,12 +41,18 @@ export class MinHeap<Item> {
     return peek;
   }
 
+  /** Like `pop`, but only if the least item passes the test. */
+  popIf(passes: (least: Item) => boolean): Item | undefined {
+    return this.size > 0 && passes(this.#items[0]!) ? this.pop() : undefined;
+  }
+
   /** Lesser descendants move up until the item fits. */
   #replaceRoot(item: Item): void {
     let index = 0;
     while (leftChildOf(index) < this.size) {
       const child = this.#lesserChildOf(index);
-      if (this.#compare(this.#items[child]!, item) >= 0) break;
+      const isLesser = this.#compare(this.#items[child]!, item) < 0;
+      if (!isLesser) break;
       this.#items[index] = this.#items[child]!;
       index = child;
     }

@@ -170,7 +170,8 @@ function findCause<State>(
   // `upTo` keeps the indexes, so those that are found in the prefix also apply to `operations`.
   const failure = minimise(upTo(operations, operations[earliest]!.return), earliest, involved, oracle);
   const cause = { earliest, isEarliest, failure };
-  const isNamedByCheck = failure?.kept.every((index) => involved.includes(index)) === true;
+  const named = new Set(involved);
+  const isNamedByCheck = failure?.kept.every((index) => named.has(index)) === true;
   if (isNamedByCheck || (isEarliest && failure?.isMinimal === true)) return cause;
   return { ...cause, timedOut: isEarliest ? "reducing" : "locating" };
 }

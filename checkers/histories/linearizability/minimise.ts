@@ -75,7 +75,7 @@ function minimiseWhole<State>(
   const sufficient = doSuspectsSuffice ? suspects : failingWindow(candidates, fails, oracle);
   if (sufficient === undefined) return undefined;
 
-  const { kept, isMinimal } = quickXplain(sufficient, fails);
+  const { kept, isMinimal } = quickXplain(sufficient, fails, oracle);
   return { kept: withEarliest(kept, earliest), isMinimal, from, cut: noCut };
 }
 
@@ -135,9 +135,10 @@ function minimiseAfterCut<State>(
 
   const recentIndexes = [...operations.keys()].filter((index) => operations[index]!.return > cut);
   const recentOperations = recentIndexes.map((index) => operations[index]!);
+  const positions = new Map(recentIndexes.map((index, position) => [index, position]));
   const fails: Trial = (kept) => {
     // `kept` has indexes into `operations`. The trial needs positions in `recentOperations`.
-    const keptAmongRecent = [earliest, ...kept].map((index) => recentIndexes.indexOf(index));
+    const keptAmongRecent = [earliest, ...kept].map((index) => positions.get(index)!);
     return oracle.failsFromAll(relaxAllExcept(recentOperations, keptAmongRecent, oracle), from);
   };
 
@@ -146,7 +147,7 @@ function minimiseAfterCut<State>(
   const candidates = recentIndexes.filter((index) => index !== earliest && mayBeKept(operations[index]!));
   if (fails(candidates) !== true) return undefined;
 
-  const { kept, isMinimal } = quickXplain(candidates, fails);
+  const { kept, isMinimal } = quickXplain(candidates, fails, oracle);
   return { kept: withEarliest(kept, earliest), isMinimal, from, cut };
 }
 
@@ -184,6 +185,7 @@ function failingWindow(
 function quickXplain(
   candidates: readonly number[],
   fails: Trial,
+  oracle: Oracle<unknown>,
 ): Pick<MinimalFailure<unknown>, "kept" | "isMinimal"> {
   let isMinimal = true;
 
@@ -201,6 +203,11 @@ function quickXplain(
    */
   const bisect = (background: readonly number[], part: readonly number[]): readonly number[] => {
     if (part.length <= 1) return part;
+    // No further trial gets an answer, and preparing one for each operation would take quadratic time.
+    if (oracle.isOutOfTime) {
+      isMinimal = false;
+      return part;
+    }
     const middle = part.length >>> 1;
     const newer = part.slice(middle);
     const fromOlder = needed([...background, ...newer], part.slice(0, middle));

@@ -169,9 +169,8 @@ class Arrivals {
     this.#admitUpTo(passIndex);
     // The operations that returned earlier have their rounds. So this one is first in the heap, unless an
     // earlier round has taken it.
-    const first = this.#waiting.peek;
-    if (first === undefined || returnIndex(first) > passIndex) return "in an earlier round";
-    this.#waiting.pop();
+    if (this.#waiting.popIf((first) => returnIndex(first) <= passIndex) === undefined)
+      return "in an earlier round";
 
     let count = 1;
     while (count < sizeMax && this.#waiting.pop() !== undefined) count++;

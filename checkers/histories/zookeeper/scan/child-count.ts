@@ -1,4 +1,4 @@
-import { MinHeap } from "../../../support/min-heap.ts";
+import { MinHeap } from "../../../../model/min-heap.ts";
 import type { Era } from "./gaps.ts";
 
 /**
@@ -9,7 +9,9 @@ export class ChildCount<Child extends { readonly exists: boolean | undefined }> 
   readonly present: Set<Child> = new Set();
   readonly uncertain: Set<Child> = new Set();
   readonly changed: Set<Child>;
-  readonly #queue = new MinHeap<{ readonly child: Child; readonly due: Era }>(({ due }) => due);
+  readonly #queue = new MinHeap<{ readonly child: Child; readonly due: Era }>(
+    (one, other) => one.due - other.due,
+  );
   /** The queue's other entries for a child are outdated. */
   readonly #dues = new Map<Child, Era>();
 
@@ -19,7 +21,8 @@ export class ChildCount<Child extends { readonly exists: boolean | undefined }> 
 
   /** `visit` brings a child up to this era, and returns when it is due again; undefined if it is no child. */
   update(era: Era, visit: (child: Child) => Era | undefined): void {
-    for (let next = this.#queue.popUntil(era); next !== undefined; next = this.#queue.popUntil(era))
+    const isDue = ({ due }: { readonly due: Era }): boolean => due <= era;
+    for (let next = this.#queue.popIf(isDue); next !== undefined; next = this.#queue.popIf(isDue))
       if (this.#dues.get(next.child) === next.due) this.changed.add(next.child);
     for (const child of this.changed) {
       const due = visit(child);
