@@ -1,4 +1,4 @@
-export { formats, type Format, type ParsedHistory } from "./history-reader.ts";
+export { formats, type Format } from "./history-reader.ts";
 export {
   headerOfWholeHistory,
   readEdnValue,
