@@ -3,7 +3,8 @@ import { openSteps, type UndoEntry } from "./undo-journal.ts";
 import { processorLimit } from "./server/docker-server.ts";
 import { findPacketFilter, openFilter, tableOf } from "./network/packet-filter.ts";
 import { Shell } from "./engine/shell.ts";
-import { type Owner, livenessOf, ownerOf, runLabel, thisOwner } from "./engine/owner.ts";
+import { type Owner, livenessOf, thisOwner } from "../process-owner.ts";
+import { ownerOf, runLabel } from "./engine/owner.ts";
 import { removeContainer, removeNetwork, removeVolume } from "./engine/removal.ts";
 import { listScratch, removeScratch } from "./engine/scratch.ts";
 
