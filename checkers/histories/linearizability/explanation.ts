@@ -2,22 +2,28 @@ import type { SequentialSpecification } from "../../../model/index.ts";
 import { maxBy } from "../../support/collections.ts";
 import type { DetailsOf, NamedCall } from "../../verdicts/sentences/index.ts";
 import { type MinimalFailure, decidingUnanswered, minimise } from "./minimise.ts";
-import type { ObjectCheck, ViolatedFinding } from "./object-check.ts";
-import { isAnswered, rankBeforeAll, type TimedOperation } from "./operations.ts";
+import type { ViolatedFinding } from "./object-check.ts";
+import {
+  isAnswered,
+  type PairedHistory,
+  rankBeforeAll,
+  type RecordedOperation,
+  type TimedOperation,
+} from "./operations.ts";
 import { Oracle, startingAt, upTo } from "./oracle.ts";
 import { findStaleRead } from "./specialised/index.ts";
-import { confirmImpossible } from "./verify.ts";
+import { confirmImpossible, statesAfter } from "./verify.ts";
 import { placeOfEvent } from "../../verdicts/event-names.ts";
 
 /** Why a history of one object is not linearizable. */
 export interface Explanation {
   readonly details: DetailsOf<"not-linearizable">;
   /** The operation with the earliest completion up to which the history can't be explained. */
-  readonly earliest: TimedOperation;
+  readonly earliest: RecordedOperation;
   /** False if the search for an earlier one timed out. */
   readonly isEarliest: boolean;
   /** Operations concurrent with it. */
-  readonly concurrent: readonly TimedOperation[];
+  readonly concurrent: readonly RecordedOperation[];
   /** The longest linearizations of what comes before, each ending in a different state. */
   readonly longest: readonly Linearization[];
   /**
@@ -28,9 +34,9 @@ export interface Explanation {
    * For a stale read, they are the last write of its value, what replaced that value, and the read. If the
    * time ran out before any were found, this has only `earliest`.
    */
-  readonly minimal: readonly TimedOperation[];
+  readonly minimal: readonly RecordedOperation[];
   /** Operations without a response that explain the rest of `minimal`, and so cannot explain `earliest` too. */
-  readonly unanswered: readonly TimedOperation[];
+  readonly unanswered: readonly RecordedOperation[];
   /**
    * States, in words: the initial one, and those reachable by the operations that completed before `minimal`
    * begins.
@@ -43,9 +49,16 @@ export interface Explanation {
 }
 
 export interface Linearization {
-  readonly order: readonly TimedOperation[];
+  readonly order: readonly RecordedOperation[];
   /** The states that it may end in, in words. */
   readonly state: string;
+}
+
+/** One object of a history. */
+interface ViolatedObject<State> {
+  readonly history: PairedHistory;
+  readonly specification: SequentialSpecification<State>;
+  readonly operations: readonly TimedOperation[];
 }
 
 /** The time for the explanations of one check. The violations are certain without them. */
@@ -79,28 +92,32 @@ const verifierWorkMax = { usual: 1_000_000, outOfTime: 10_000 };
  * time.
  */
 export function explain<State>(
-  check: ObjectCheck<State>,
+  object: ViolatedObject<State>,
   finding: ViolatedFinding,
   time: ExplanationTime,
 ): Explanation {
   const startMs = performance.now();
-  const oracle = new Oracle(check.specification, startMs + Math.min(time.eachMs, time.leftMs));
-  const explanation = explainWith(oracle, check.operations, finding);
+  const oracle = new Oracle(object.specification, startMs + Math.min(time.eachMs, time.leftMs));
+  const explanation = explainWith(oracle, object, finding);
   time.leftMs -= performance.now() - startMs;
   return explanation;
 }
 
 function explainWith<State>(
   oracle: Oracle<State>,
-  operations: readonly TimedOperation[],
+  { history, operations }: ViolatedObject<State>,
   finding: ViolatedFinding,
 ): Explanation {
   const { specification } = oracle;
   const { earliest, isEarliest, failure, timedOut } = findCause(operations, finding, oracle);
-  const unexplainedOperation = operations[earliest]!;
+  const recorded = new Map<number, RecordedOperation>();
+  const operationAt = (index: number): RecordedOperation => {
+    if (!recorded.has(index)) recorded.set(index, history.withEvents(operations[index]!));
+    return recorded.get(index)!;
+  };
+  const operationsAt = (indexes: readonly number[]): RecordedOperation[] => indexes.map(operationAt);
+  const unexplainedOperation = operationAt(earliest);
   const prefix = upTo(operations, unexplainedOperation.return);
-  const operationsAt = (indexes: readonly number[]): TimedOperation[] =>
-    indexes.map((index) => operations[index]!);
 
   const { kept, isMinimal, from } = failure ?? { kept: [earliest], isMinimal: false, from: [] };
   const minimal = operationsAt(kept);
@@ -130,7 +147,9 @@ function explainWith<State>(
     },
     earliest: unexplainedOperation,
     isEarliest,
-    concurrent: operations.filter((other) => other !== unexplainedOperation && overlaps(other)),
+    concurrent: operationsAt(
+      [...operations.keys()].filter((index) => index !== earliest && overlaps(operations[index]!)),
+    ),
     longest: longestOrders.map((order) => linearizationOf(order, specification)),
     minimal,
     unanswered,
@@ -174,7 +193,8 @@ function findCause<State>(
   // `upTo` keeps the indexes, so those that are found in the prefix also apply to `operations`.
   const failure = minimise(upTo(operations, operations[earliest]!.return), earliest, involved, oracle);
   const cause = { earliest, isEarliest, failure };
-  const isNamedByCheck = failure?.kept.every((index) => involved.includes(index)) === true;
+  const named = new Set(involved);
+  const isNamedByCheck = failure?.kept.every((index) => named.has(index)) === true;
   if (isNamedByCheck || (isEarliest && failure?.isMinimal === true)) return cause;
   return { ...cause, timedOut: isEarliest ? "reducing" : "locating" };
 }
@@ -262,17 +282,10 @@ function findFirstFailing(count: number, hint: number, fails: (position: number)
 }
 
 function linearizationOf<State>(
-  order: readonly TimedOperation[],
+  order: readonly RecordedOperation[],
   specification: SequentialSpecification<State>,
 ): Linearization {
-  let states: readonly State[] = [specification.initial];
-  for (const operation of order) {
-    const byKey = new Map<string, State>();
-    for (const state of states) {
-      for (const next of specification.step(state, operation)) byKey.set(specification.key(next), next);
-    }
-    states = [...byKey.values()];
-  }
+  const states = statesAfter(order, specification);
   return { order, state: states.map((state) => describeState(state, specification)).join(" or ") };
 }
 
@@ -281,7 +294,7 @@ function describeState<State>(state: State, specification: SequentialSpecificati
 }
 
 function referToCall<State>(
-  operation: TimedOperation,
+  operation: RecordedOperation,
   specification: SequentialSpecification<State>,
 ): NamedCall {
   const { f, argument, result, process, invocation, completion } = operation;

@@ -1,10 +1,12 @@
-export { formats, type Format, type ParsedHistory } from "./history-reader.ts";
+export { formats, type Format } from "./history-reader.ts";
 export {
   headerOfWholeHistory,
   readEdnValue,
   readHistory,
+  readTable,
   textBytesOf,
   type FileHistory,
+  type FileTable,
 } from "./read-file.ts";
 export { chunksOf, isCaptureFile, unpackedChunksOf } from "./file-chunks.ts";
 export { endPipes, isPipe } from "./pipes.ts";

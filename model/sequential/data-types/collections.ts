@@ -1,12 +1,14 @@
 import { compareNumbers, isLongInteger } from "../../history/long-integers.ts";
+import { IndexSets } from "../../index-sets.ts";
 import type { Json } from "../../json.ts";
+import { MinHeap } from "../../min-heap.ts";
+import { type MutableObject, stepInPlace } from "../in-place.ts";
 import type { Call, SequentialSpecification } from "../specification.ts";
 import { refusal, refuseNoList, refuseNullElement, withNilAs, withoutRefused } from "./refusal.ts";
 
 /*
- * Sequential specifications of collections. `step` returns the states that can follow a call: `[]` if its
- * result is impossible, and `[state]` if it changes nothing. An unanswered call has the result undefined,
- * which fits any state. Values are compared by their JSON.
+ * Sequential specifications of collections. An unanswered call has the result undefined, which fits any
+ * state. Values are compared by their JSON.
  */
 
 /** A stack has its top at the end. The other collections are sorted, so that equal ones have equal keys. */
@@ -31,7 +33,7 @@ export function setOfValues(initial: Values = []): SequentialSpecification<Value
     refuse: (call) => refusal(call, calls.set) ?? refuseNoList(call),
     initial: sorted(initial),
     key: (state) => JSON.stringify(state),
-    step: stepOfSet,
+    step: stepInPlace(mutableSet),
     // Calls on different elements do not affect each other, so each element is checked by itself. Undefined
     // turns that off for the whole history, as a `read` requires: it sees all elements at once.
     partition: (call) =>
@@ -40,47 +42,103 @@ export function setOfValues(initial: Values = []): SequentialSpecification<Value
     // A "total" call is possible in every state. One that answers true or false is not.
     effect: ({ f, result }) =>
       (f === "add" || f === "remove") && typeof result !== "boolean" ? "total" : undefined,
+    restrictedTo: (recorded) => numberedSet(initial, recorded),
     describeState: (state) => `{${state.map(textOf).join(" ")}}`,
     describeCall,
   };
 }
 
-function stepOfSet(state: Values, call: Call): readonly Values[] {
-  if (call.f === "read") {
-    if (call.result === undefined) return [state];
-    return textOf(sorted(call.result as Values)) === textOf(state) ? [state] : [];
-  }
+function mutableSet(state: Values): MutableObject<Values> {
+  const elements = new Map(state.map((value) => [identityOf(value), value]));
+  const hasExactly = (values: Values): boolean => {
+    // Removing each from a copy also finds an element that is listed twice.
+    const unlisted = new Set(elements.keys());
+    return values.every((value) => unlisted.delete(identityOf(value))) && unlisted.size === 0;
+  };
 
-  const element = textOf(call.argument);
-  const isPresent = state.some((other) => textOf(other) === element);
-  if (call.f === "contains") return call.result === undefined || call.result === isPresent ? [state] : [];
-  if (call.f !== "add" && call.f !== "remove") return [];
+  return {
+    apply(call) {
+      if (call.f === "read") return call.result === undefined || hasExactly(call.result as Values);
+      const element = identityOf(call.argument);
+      const isPresent = presenceAfter(call, elements.has(element));
+      if (isPresent === true) elements.set(element, call.argument);
+      else elements.delete(element);
+      return isPresent !== undefined;
+    },
+    snapshot: () => [...elements.values()].sort(compareValues),
+  };
+}
 
-  const changesSet = call.f === "add" ? !isPresent : isPresent;
-  if (typeof call.result === "boolean" && call.result !== changesSet) return [];
-  if (!changesSet) return [state];
-  if (call.f === "add") return [sorted([...state, call.argument])];
-  return [state.filter((other) => textOf(other) !== element)];
+/** Whether a set has the element after a call on it; undefined if the call's result is impossible. */
+function presenceAfter({ f, result }: Call, wasPresent: boolean): boolean | undefined {
+  if (f === "contains") return result === undefined || result === wasPresent ? wasPresent : undefined;
+  if (f !== "add" && f !== "remove") return undefined;
+  const isPresent = f === "add";
+  return typeof result !== "boolean" || result === (isPresent !== wasPresent) ? isPresent : undefined;
+}
+
+/** The same set for these calls, with states that are numbers. A step then does not copy the elements. */
+function numberedSet(initial: Values, recorded: readonly Call[]): SequentialSpecification<unknown> {
+  const named = [...initial, ...recorded.filter(({ f }) => f !== "read").map(({ argument }) => argument)];
+  const indexes = new Map([...new Set(named.map(identityOf))].map((element, index) => [element, index]));
+  const sets = new IndexSets(indexes.size);
+
+  const impossible = -1;
+  const statesByList = new Map<Values, number>();
+  const stateOf = (values: Values): number => {
+    if (!statesByList.has(values)) {
+      const listed = new Set(values.map((value) => indexes.get(identityOf(value)) ?? impossible));
+      const isPossible = listed.size === values.length && !listed.has(impossible);
+      statesByList.set(values, isPossible ? sets.toggled(IndexSets.empty, [...listed]) : impossible);
+    }
+    return statesByList.get(values)!;
+  };
+
+  const specification: SequentialSpecification<number> = {
+    name: "set",
+    initial: stateOf(mutableSet(initial).snapshot()),
+    key: String,
+    step: (state, call) => {
+      if (call.f === "read")
+        return call.result === undefined || stateOf(call.result as Values) === state ? [state] : [];
+      const index = indexes.get(identityOf(call.argument))!;
+      const wasPresent = sets.has(state, index);
+      const isPresent = presenceAfter(call, wasPresent);
+      if (isPresent === undefined) return [];
+      return [isPresent === wasPresent ? state : sets.toggled(state, [index])];
+    },
+  };
+  return specification as SequentialSpecification<unknown>;
 }
 
 /** A stack: `push v`, `pop` -> v, or null when it was empty. */
 export function stack(initial: Values = []): SequentialSpecification<Values> {
   return {
     name: "stack",
+    dataType: "stack",
     // A push that answers false has added nothing, so it is left out of the history.
     interpret: (recorded) => withoutRefused(recorded, "push"),
     refuse: (call) => refusal(call, calls.stack) ?? refuseNullElement(call, "push"),
     initial,
     key: (state) => JSON.stringify(state),
-    step: (state, call) => {
-      if (call.f === "push") return [[...state, call.argument]];
-      return call.f === "pop" ? removeAt(state, call, state.length - 1) : [];
-    },
+    step: stepInPlace(mutableStack),
     readOnly: (call) => call.f === "pop" && call.result === null,
     effect: (call) => (call.f === "push" ? "total" : undefined),
     // The bracket stays open at the top of the stack.
     describeState: (state) => `[${state.map(textOf).join(" ")}`,
     describeCall,
+  };
+}
+
+function mutableStack(state: Values): MutableObject<Values> {
+  const values = [...state];
+  return {
+    apply(call) {
+      if (call.f !== "push") return call.f === "pop" && mayReturn(call, values.pop() ?? null);
+      values.push(call.argument);
+      return true;
+    },
+    snapshot: () => [...values],
   };
 }
 
@@ -91,14 +149,12 @@ export function stack(initial: Values = []): SequentialSpecification<Values> {
 export function priorityQueue(initial: Values = []): SequentialSpecification<Values> {
   return {
     name: "priority-queue",
+    dataType: "priority-queue",
     interpret: (recorded) => withoutRefused(recorded, "insert"),
     refuse: (call) => refusal(call, calls.priorityQueue) ?? refuseNullElement(call, "insert"),
     initial: sorted(initial),
     key: (state) => JSON.stringify(state),
-    step: (state, call) => {
-      if (call.f === "insert") return [sorted([...state, call.argument])];
-      return call.f === "delete-min" ? removeAt(state, call, 0) : [];
-    },
+    step: stepInPlace(mutablePriorityQueue),
     readOnly: (call) => call.f === "delete-min" && call.result === null,
     effect: (call) => (call.f === "insert" ? "total" : undefined),
     describeState: (state) => `{${state.map(textOf).join(" ")}}`,
@@ -106,18 +162,31 @@ export function priorityQueue(initial: Values = []): SequentialSpecification<Val
   };
 }
 
-/**
- * The step of a call that removes and returns the element at a position. An empty collection returns null.
- */
-function removeAt(state: Values, call: Call, at: number): readonly Values[] {
-  // For an empty stack, `at` is -1. Then nothing is found there, and `toSpliced` removes nothing.
-  const expected = state[at] ?? null;
-  const matchesResult = call.result === undefined || textOf(call.result) === textOf(expected);
-  return matchesResult ? [state.toSpliced(at, 1)] : [];
+function mutablePriorityQueue(state: Values): MutableObject<Values> {
+  const heap = new MinHeap(compareValues);
+  for (const value of state) heap.push(value);
+  return {
+    apply(call) {
+      if (call.f !== "insert") return call.f === "delete-min" && mayReturn(call, heap.pop() ?? null);
+      heap.push(call.argument);
+      return true;
+    },
+    snapshot: () => sorted(heap.items),
+  };
+}
+
+/** True if the call has returned this value, or was never answered. */
+export function mayReturn({ result }: Call, value: Json): boolean {
+  return result === undefined || identityOf(result) === identityOf(value);
+}
+
+/** Equal exactly for values with the same JSON. A number need not be turned into text for that. */
+export function identityOf(value: Json): number | string {
+  return Number.isFinite(value) ? (value as number) : textOf(value);
 }
 
 /** The order of a priority queue: numbers by size, then everything else by its JSON text. */
-function compareValues(a: Json, b: Json): number {
+export function compareValues(a: Json, b: Json): number {
   if (typeof a === "number" && typeof b === "number") return a - b;
   if (isNumber(a) && isNumber(b)) return compareNumbers(a, b);
   if (isNumber(a)) return -1;
