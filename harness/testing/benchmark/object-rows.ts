@@ -118,7 +118,7 @@ const recordedRows: readonly Row[] = (recorded ? [recorded] : []).map((folder) =
   exits: [1],
   prepare: () =>
     zabcheck("check", "--as", "cas-register", ...readdirSync(folder).map((name) => join(folder, name))),
-  porcupine: (command) => ["register", ...command.slice(4)],
+  porcupine: (command) => ["log", ...command.slice(4)],
 }));
 
 const formatRows: readonly Row[] = (Object.keys(formats) as Format[]).flatMap((format) =>
