@@ -77,6 +77,13 @@ test("a changing set with many timeouts is decided", () => {
     if (timesOut) history.info(process);
     else history.ok(process, f === "read" ? [...elements] : element);
   }
-  const { verdict, objects } = linearizable(history.events, specification, { timeMs: 20_000 });
-  expect([verdict, objects[0]?.algorithm]).toEqual(["holds", "search with timely effects"]);
+  const { dataType: _dataType, ...general } = specification;
+  const decisions = [general, specification].map((each) => {
+    const { verdict, objects } = linearizable(history.events, each, { timeMs: 20_000 });
+    return [verdict, objects[0]?.algorithm];
+  });
+  expect(decisions).toEqual([
+    ["holds", "search with timely effects"],
+    ["holds", "set, timeouts by element"],
+  ]);
 });

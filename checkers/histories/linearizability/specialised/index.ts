@@ -9,6 +9,7 @@ import { distinctQueue } from "./queue.ts";
 import { registerByCompletions } from "./register-by-completions.ts";
 import { distinctRegister } from "./registers.ts";
 import { distinctSet } from "./set.ts";
+import { setWithTimeouts } from "./set-with-timeouts.ts";
 import { distinctStack } from "./stack.ts";
 import { overwrittenAfterUnclearStart, overwrittenValue } from "./stale-read.ts";
 import { unwrittenValue } from "./unwritten.ts";
@@ -20,7 +21,7 @@ const algorithms: { readonly [dataType: string]: readonly SpecialisedAlgorithm[]
   register: [distinctRegister, unwrittenValue, registerByCompletions, overwrittenValue],
   "cas-register": [distinctRegister, unwrittenValue, registerByCompletions, overwrittenValue],
   "register-with-unclear-start": [overwrittenAfterUnclearStart],
-  set: [growingSet, distinctSet],
+  set: [growingSet, distinctSet, setWithTimeouts],
   queue: [distinctQueue, queueByDequeues],
   stack: [distinctStack],
   "priority-queue": [distinctPriorityQueue],
