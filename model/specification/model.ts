@@ -369,8 +369,8 @@ export interface ModelDefinition {
   };
   /** `zabcheck explore` says `holds` for these parameters only after these searches have passed, too. */
   readonly furtherSearches?: (parameters: Parameters) => readonly FurtherSearch[];
-  /** Why a pass with these parameters would not show that the modelled system has the properties. */
-  readonly doubt?: (parameters: Parameters) => string | undefined;
+  /** Why the model with these parameters is not true to its system. `zabcheck explore` then refuses them. */
+  readonly refusal?: (parameters: Parameters) => string | undefined;
   /**
    * The known defects that the model has with these parameters. A violation names those without which it does
    * not happen.

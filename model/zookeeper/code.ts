@@ -6,7 +6,7 @@ import {
   shortId,
 } from "../defects/index.ts";
 import { InputError } from "../errors.ts";
-import { compareReleases, releaseLine } from "../releases.ts";
+import { compareReleases, includesChange, releaseLine } from "../releases.ts";
 import type { Parameters } from "../specification/index.ts";
 
 /** The defects that the model has. Each is a switch between the code before and after the fix. */
@@ -14,8 +14,10 @@ export const modelledDefects: readonly ServerDefect[] = serverDefects.filter(
   ({ explorations }) => explorations !== undefined,
 );
 
-/** Older releases differ from their models in ways that have no switch (testing/changes.ts). */
-export const oldestVouchedFor = "3.6.3";
+/** False if the release's code differs from its model in a way that has no switch (testing/changes.ts). */
+export function isVouchedFor(release: string, withRounds: boolean): boolean {
+  return includesChange(release, withRounds ? ["3.6.3"] : ["3.5.8", "3.6.3"]);
+}
 
 /** The code that a server runs. */
 export interface Code {
@@ -27,6 +29,8 @@ export interface Code {
    * True for 3.9.0 to 3.9.3, where a snapshot and a shutdown take the same lock. ZOOKEEPER-4858 removed that.
    */
   readonly locksSnapshots: boolean;
+  /** True for 3.5.10. Its backport of ZOOKEEPER-3642 ends the sync mode at UPTODATE, and not at NEWLEADER. */
+  readonly keepsSyncMode: boolean;
 }
 
 /**
@@ -63,6 +67,7 @@ export function codeOf(
     fixed,
     is34: line === "3.4",
     locksSnapshots: line === "3.9" && compareReleases(release, "3.9.4") < 0,
+    keepsSyncMode: line === "3.5" && fixed("ZOOKEEPER-3642"),
   };
 }
 

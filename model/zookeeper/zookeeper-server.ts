@@ -69,16 +69,21 @@ function shutdownRunning(constants: Constants, before: Process, peer: Following)
 function shutdownInitial(constants: Constants, process: Process, peer: Following): Process {
   const { code } = constants;
   const { phase, syncMode, queuedRequests } = peer;
-  if (phase === "ACKNOWLEDGED")
-    return code.fixed("ZOOKEEPER-4712")
+  const reloaded = (each: Process): Process => ({
+    ...each,
+    database: loadDataBase(constants, each.disk, each.database.openLog),
+  });
+  if (phase === "ACKNOWLEDGED") {
+    const stopped = code.fixed("ZOOKEEPER-4712")
       ? flushRequests(process, queuedRequests)
       : orphanRequests(process, queuedRequests);
+    return syncMode === "SNAP" && code.keepsSyncMode ? reloaded(stopped) : stopped;
+  }
   // Before NEWLEADER, what SNAP or TRUNC has brought is only in memory. The fixes read the disk again.
   const isForgotten =
     (syncMode === "SNAP" && code.fixed("ZOOKEEPER-3642")) ||
     (syncMode === "TRUNC" && code.fixed("ZOOKEEPER-5094"));
-  if (!isForgotten) return process;
-  return { ...process, database: loadDataBase(constants, process.disk, process.database.openLog) };
+  return isForgotten ? reloaded(process) : process;
 }
 
 /** `SyncRequestProcessor.shutdown` waits until everything is written. */

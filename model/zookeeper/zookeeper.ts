@@ -1,6 +1,5 @@
 import { asIssue, shortId } from "../defects/index.ts";
 import { InputError } from "../errors.ts";
-import { compareReleases } from "../releases.ts";
 import {
   opaque,
   type Model,
@@ -8,7 +7,7 @@ import {
   type Parameters,
   type Value,
 } from "../specification/index.ts";
-import { codeOf, type Code, modelledDefects, oldestVouchedFor, patches } from "./code.ts";
+import { codeOf, type Code, modelledDefects, isVouchedFor, patches } from "./code.ts";
 import { constantsOf, type Bounds } from "./constants.ts";
 import { faults } from "./faults.ts";
 import { broadcast } from "./follower.ts";
@@ -49,10 +48,11 @@ export const zookeeperModel: ModelDefinition = {
       .filter(({ id }) => choice.codes.some((code) => !code.fixed(id)))
       .map((defect) => ({ ...asIssue(defect), patched: withFix(parameters, choice, defect.id) }));
   },
-  doubt: ({ release }) =>
-    compareReleases(String(release), oldestVouchedFor) < 0
-      ? `the model of ${String(release)} differs from its code in known ways (docs/limits.md); choose ${oldestVouchedFor} or later`
-      : undefined,
+  refusal({ release, upgradeTo, rounds }) {
+    const releases = [release, upgradeTo].map(String).filter((each) => each !== "none");
+    const unvouched = releases.find((each) => !isVouchedFor(each, rounds !== 0));
+    return unvouched && `the model of ${unvouched} differs from its code in known ways`;
+  },
   build(parameters) {
     const [code, upgradedCode] = choiceOf(parameters).codes;
     // `parameterDeclarations` declares each field of `Bounds` under the same name.

@@ -224,9 +224,15 @@ largeTest("the terminal shows every step of a long path", async () => {
 });
 
 test.each([
-  ["3.6.2", 2],
+  ["3.4.14", 64],
+  ["3.5.7", 64],
+  ["3.5.10", 0],
+  ["3.5.10 --rounds 1", 64],
+  ["3.6.2", 64],
   ["3.6.3", 0],
 ])("a search of the model of %s that finds nothing exits with %i", async (release, exitCode) => {
   const bounds = "--transactions 1 --crashes 0 --departures 0 --epochs 1 --with all --no-keep".split(" ");
-  expect((await zabcheck("explore", "zookeeper", "--release", release, ...bounds)).code).toBe(exitCode);
+  expect((await zabcheck("explore", "zookeeper", "--release", ...release.split(" "), ...bounds)).code).toBe(
+    exitCode,
+  );
 });

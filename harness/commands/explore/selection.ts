@@ -9,7 +9,6 @@ import {
   type ExplorationOptions,
   type ExplorationResult,
 } from "../../../checkers/models/exploration/index.ts";
-import { undecided } from "../../../checkers/verdicts/conclude.ts";
 import {
   InputError,
   buildVariant,
@@ -37,6 +36,10 @@ export async function exploreSelected(
   options: ExplorationOptions,
 ): Promise<ShownExploration> {
   const { property, show } = flags;
+  // With --defect, the question is only whether that defect's switch removes it.
+  const refusal = flags.defect === undefined ? definition.refusal?.(model.parameters) : undefined;
+  if (refusal !== undefined)
+    throw new InputError(refusal, "docs/limits.md says which choices have no such gap");
   if (show !== undefined) {
     if (property !== undefined)
       throw new InputError("--show and --property cannot be combined", "choose one of them");
@@ -57,9 +60,7 @@ export async function exploreSelected(
   );
   if (searched.result.counterexample !== null) return searched;
 
-  // With --defect, the question is only whether that defect's switch removes it.
-  const doubt = flags.defect === undefined ? definition.doubt?.(model.parameters) : undefined;
-  const all = withDoubt(withAllProperties(definition, model, searched.result, property), doubt);
+  const all = withAllProperties(definition, model, searched.result, property);
   const explored = { ...searched, result: withAdditionsExercised(model, all, property === undefined) };
   const hasPassed = explored.result.verdicts.every(({ verdict }) => verdict === "holds");
   const onlyAsks = model.added?.changesSteps === false && model.added.properties.length > 0;
@@ -79,12 +80,6 @@ export async function exploreSelected(
     (each, names, own) => exploreProperties(definition, each, { property: names }, own),
   );
   return { ...departed, result };
-}
-
-function withDoubt(result: ExplorationResult, doubt: string | undefined): ExplorationResult {
-  if (doubt === undefined) return result;
-  const meaning = "The model behaves as the system does.";
-  return { ...result, verdicts: [...result.verdicts, { name: "Conformance", meaning, ...undecided(doubt) }] };
 }
 
 /** Throws InputError if a variant from a file names a property that no search has. */

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { compareReleases, includesChange, releaseBefore, releases } from "../../releases.ts";
-import { codeOf, modelledDefects, oldestVouchedFor } from "../code.ts";
+import { includesChange, releaseBefore, releases } from "../../releases.ts";
+import { codeOf, isVouchedFor, modelledDefects } from "../code.ts";
 import { sources } from "../sources.ts";
 import { auditedMethods, auditedReleases, fixChanges, flagChanges, gaps, otherChanges } from "./changes.ts";
 
@@ -38,14 +38,21 @@ test("a gap is not a defect that the model has", () => {
   expect(gaps.filter(({ issue }) => ids.has(`ZOOKEEPER-${issue}`))).toEqual([]);
 });
 
-test("no release that is vouched for comes before the change of a gap in its line", () => {
-  const vouched = releases.filter((release) => compareReleases(release, oldestVouchedFor) >= 0);
-  // Only the release 3.5.10 has the change of ZOOKEEPER-3459.
-  for (const { issue, firsts } of gaps.filter((gap) => gap.issue !== 3459))
-    expect(
-      vouched.filter((release) => !includesChange(release, firsts)),
-      String(issue),
-    ).toEqual([]);
+test.each([false, true])(
+  "a release is vouched for exactly if no gap applies to it (rounds: %s)",
+  (withRounds) => {
+    for (const release of releases) {
+      const applies = { rounds: withRounds, "3.4": codeOf(release).is34, always: true };
+      const open = gaps.filter(
+        ({ firsts, onlyWith }) => applies[onlyWith ?? "always"] && !includesChange(release, firsts),
+      );
+      expect(isVouchedFor(release, withRounds), release).toBe(open.length === 0);
+    }
+  },
+);
+
+test("only 3.5.10 reads its disk again if a SNAP ends between NEWLEADER and UPTODATE", () => {
+  expect(releases.filter((release) => codeOf(release).keepsSyncMode)).toEqual(["3.5.10"]);
 });
 
 test("a change begins in an audited release, or with the line 3.5", () => {

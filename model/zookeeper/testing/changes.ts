@@ -202,7 +202,9 @@ export const fixChanges: readonly (Change & { readonly fixes: readonly string[] 
 ];
 
 /** Modelled by another member of `Code`. */
-export const flagChanges: readonly (Change & { readonly flag: "is34" | "locksSnapshots" })[] = [
+export const flagChanges: readonly (Change & {
+  readonly flag: "is34" | "locksSnapshots" | "keepsSyncMode";
+})[] = [
   {
     issue: 1413,
     firsts: ["3.5.0"],
@@ -211,12 +213,22 @@ export const flagChanges: readonly (Change & { readonly flag: "is34" | "locksSna
   },
   { issue: 107, firsts: ["3.5.0"], methods: ["Learner.syncWithLeader"], flag: "is34" },
   { firsts: ["3.5.0"], methods: ["ZooKeeperServer.loadData", "QuorumPeer.loadDataBase"], flag: "is34" },
+  {
+    issue: 3459,
+    firsts: ["3.5.10"],
+    methods: ["Learner.syncWithLeader", "Learner.shutdown"],
+    flag: "keepsSyncMode",
+  },
   { issue: 4571, firsts: ["3.9.0"], methods: ["ZooKeeperServer.takeSnapshot"], flag: "locksSnapshots" },
   { issue: 4858, firsts: ["3.9.4"], methods: ["ZooKeeperServer.takeSnapshot"], flag: "locksSnapshots" },
 ];
 
 /** Not modelled, although they change modelled behaviour. docs/limits.md lists them for users. */
-export const gaps: readonly (Change & { readonly issue: number; readonly gap: string })[] = [
+export const gaps: readonly (Change & {
+  readonly issue: number;
+  readonly gap: string;
+  readonly onlyWith?: "rounds" | "3.4";
+})[] = [
   {
     issue: 3701,
     firsts: ["3.5.7", "3.6.0"],
@@ -246,6 +258,7 @@ export const gaps: readonly (Change & { readonly issue: number; readonly gap: st
     firsts: ["3.6.0"],
     methods: ["LearnerHandler.syncFollower", "LearnerHandler.run"],
     gap: "Before, forwarding after SNAP starts at the learner's zxid, so 3.4 can skip a proposal.",
+    onlyWith: "3.4",
   },
   {
     issue: 107,
@@ -257,19 +270,15 @@ export const gaps: readonly (Change & { readonly issue: number; readonly gap: st
     issue: 1818,
     firsts: ["3.5.5"],
     methods: ["FastLeaderElection.lookForLeader", "Vote.equals"],
-    gap: "3.5.3 and 3.5.4, unlike 3.4, ignore the round and zxid of a finished election. Only with `rounds`.",
+    gap: "3.5.3 and 3.5.4, unlike 3.4, ignore the round and zxid of a finished election.",
+    onlyWith: "rounds",
   },
   {
     issue: 3537,
     firsts: ["3.6.0"],
     methods: ["FastLeaderElection.lookForLeader"],
-    gap: "Before, the leader's own vote is looked up among those of finished elections. Only with `rounds`.",
-  },
-  {
-    issue: 3459,
-    firsts: ["3.5.10"],
-    methods: ["Learner.syncWithLeader", "Learner.shutdown"],
-    gap: "Only 3.5.10 reloads its database if SNAP ends between NEWLEADER and UPTODATE. The model keeps it.",
+    gap: "Before, the leader's own vote is looked up among those of finished elections.",
+    onlyWith: "rounds",
   },
 ];
 

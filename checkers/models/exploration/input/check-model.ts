@@ -78,7 +78,7 @@ const fields = {
     variability: "record?",
     exploration: "record?",
     furtherSearches: "function?",
-    doubt: "function?",
+    refusal: "function?",
     defects: "function?",
     build: "function",
   } satisfies Fields<ModelDefinition>,
