@@ -51,6 +51,8 @@ test("an exploration is killed as soon as its process is", async () => {
     await child.ended;
   }
   await serve(directory, async ({ text }) => {
-    expect(await text("Progress")).toMatch(/The exploration was killed.* states?, .* still to explore/s);
+    expect(await text("still to explore")).toMatch(
+      /The exploration was killed.* states?, .* still to explore/s,
+    );
   });
 });

@@ -55,7 +55,9 @@ test.concurrent.for([
 ] as const)(
   "under random faults, a member with '%s' gives %s",
   async ([mistake, verdict, keepMs], { expect }) => {
-    const faults = { faults: "freeze-client,cut-client", time: "12s", options: { keepMs } };
+    // A member that leaves at the wrong moment hides its mistake, so that one gets more expiries.
+    const time = mistake === "forgets" ? "24s" : "12s";
+    const faults = { faults: "freeze-client,cut-client", time, options: { keepMs } };
     const report = await run({
       ...common,
       ...faults,

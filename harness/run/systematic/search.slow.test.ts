@@ -43,7 +43,9 @@ test("a search stores its first failure as a schedule", async () => {
 async function findingsOf(workload: string, mistakes: string, steps: string): Promise<readonly string[]> {
   const turns = `${process.execPath} ${packagePath("harness/workloads/programs/testing/turns.mjs")} ${mistakes}`;
   const schedule = [...steps.split(", "), "end"];
-  const { directory } = await run({ workload, program: turns, clients: 2, schedule, results });
+  // A crash is forgiven after half a timeout of silence, which a busy machine can cause.
+  const patience = mistakes === "crashes" && { sessionTimeout: "6s" };
+  const { directory } = await run({ workload, program: turns, clients: 2, schedule, results, ...patience });
   const { verdicts } = readRunManifest(directory);
   return [...new Set(verdicts.flatMap(({ findings = [] }) => findings.map(({ kind }) => kind)))];
 }
