@@ -2,6 +2,7 @@ import { existsSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import type { Worker } from "node:worker_threads";
 import type { EventTable, Json, SequentialSpecification } from "../../../model/index.ts";
+import { workerFile } from "../../support/worker-file.ts";
 import { decideAll, memoryBytesDefault, timeMsDefault, type LinearizabilityOptions } from "./linearizable.ts";
 import type { ObjectFinding } from "./object-check.ts";
 import { splitIntoObjects } from "./objects.ts";
@@ -41,7 +42,8 @@ export async function linearizableInParallel<State>(
   const undecided = objectsToContinue(findings, options);
   if (undecided.length === 0) return verdictOf(findings);
 
-  const file = workerFile();
+  const compiled = workerFile("./parallel-worker.js", import.meta.url);
+  const file = existsSync(compiled) ? compiled : undefined;
   const workerCount = Math.min(undecided.length, availableParallelism());
   if (workerCount < 2 || file === undefined) {
     // Each check continues where the short round stopped, or repeats its decision.
@@ -69,15 +71,6 @@ function objectsToContinue(
 ): number[] {
   if (allKeys !== true && findings.some((finding) => finding?.verdict === "violated")) return [];
   return [...findings.keys()].filter((object) => findings[object]?.verdict === "unknown");
-}
-
-/** The compiled worker: beside this file, or in `dist` when tests run the source. */
-function workerFile(): URL | undefined {
-  const places = [
-    "./parallel-worker.js",
-    "../../../dist/checkers/histories/linearizability/parallel-worker.js",
-  ];
-  return places.map((place) => new URL(place, import.meta.url)).find((file) => existsSync(file));
 }
 
 interface WorkerPlan {
