@@ -26,7 +26,7 @@ interface Groups {
 const { compare } = new Intl.Collator("en", { numeric: true });
 
 /**
- * `clients`: the names of those of the run; undefined for a history that somebody else recorded. In such a
+ * `clients` has the names of the run's clients. It is undefined for a history from another tool. In such a
  * history, the processes of the operations `inView` get groups of their own.
  */
 export function groupOperations(
