@@ -6,7 +6,7 @@ import type { ZookeeperHistory } from "../histories/zookeeper/index.ts";
 export interface HistorySource {
   /** All events. A history that has stayed in its file must be loaded for this. */
   readonly events: readonly Event[];
-  /** The same in columns. */
+  /** The same in columns. If the history has stayed in its file, each value is read from there. */
   readonly table: EventTable;
   /** Faults, changes of connections and facts: what is neither an operation nor a watch event. */
   readonly reports: readonly Event[];
@@ -40,16 +40,13 @@ export function historyInMemory(
 }
 
 /** For what `readZookeeperFile` has read. */
-export function historyInFile(calls: ZookeeperHistory): HistorySource {
-  let loaded: HistorySource | undefined;
-  const load = (): HistorySource => (loaded ??= historyInMemory(calls.events.all()));
+export function historyInFile(calls: ZookeeperHistory, table: EventTable): HistorySource {
+  let loaded: readonly Event[] | undefined;
   return {
     get events() {
-      return load().events;
+      return (loaded ??= calls.events.all());
     },
-    get table() {
-      return load().table;
-    },
+    table,
     reports: calls.reports,
     calls,
     get isInMemory() {

@@ -1,5 +1,5 @@
 import type { Event } from "../../model/index.ts";
-import { firstThat } from "../support/ascending.ts";
+import { firstThat } from "../../model/ascending.ts";
 import { eventName, type EventPlace, placeOfEvent } from "./event-names.ts";
 
 /** A history's events by index. They may be in memory or in a file. */

@@ -1,3 +1,4 @@
+import { firstThat } from "../ascending.ts";
 import type { Json } from "../json.ts";
 import { type Event, type EventType, eventTypes } from "./events.ts";
 
@@ -7,6 +8,7 @@ const fieldCount = 6;
 const blockBits = 12;
 const blockLength = 1 << blockBits;
 const rowMask = blockLength - 1;
+const noOffsets = new Float64Array();
 
 /** Numbers names from 0, in the order of their first use. */
 class Names<Name> {
@@ -24,31 +26,37 @@ class Names<Name> {
 }
 
 class Block {
-  readonly indexes: Float64Array;
+  /** Absent while each index equals its position, as in most histories. */
+  indexes: Float64Array | undefined;
   readonly times: Float64Array;
   readonly lines: Uint32Array;
   readonly types: Uint8Array;
   readonly processIds: Int32Array;
   readonly functionIds: Int32Array;
   readonly values: Json[];
+  /** In place of lines and values, for events that stay in their file: the byte at which each begins. */
+  readonly offsets: Float64Array;
   /** The events that were kept as objects. Most histories have none of them, or only such. */
   objects: (Event | undefined)[] | undefined;
 
-  constructor(length: number) {
-    this.indexes = new Float64Array(length);
+  constructor(length: number, isInFile: boolean = false) {
     this.times = new Float64Array(length);
-    this.lines = new Uint32Array(length);
+    this.lines = new Uint32Array(isInFile ? 0 : length);
     this.types = new Uint8Array(length);
     this.processIds = new Int32Array(length);
     this.functionIds = new Int32Array(length);
-    this.values = Array<Json>(length).fill(null);
+    this.values = Array<Json>(isInFile ? 0 : length).fill(null);
+    this.offsets = isInFile ? new Float64Array(length) : noOffsets;
   }
 }
 
+/** Reads the event that begins at a byte of its file, and must have this index. */
+export type ReadEvent = (offset: number, index: number) => Event;
+
 /**
- * The events of a history in columns. An event is known by its *position*, from 0, and takes 37 bytes besides
- * its value, which equal events may share. `at` makes an object of it. Only an event with further fields,
- * such as a zxid, is also kept as an object.
+ * The events of a history in columns. An event is known by its *position*, from 0, and takes 29 bytes besides
+ * its value, which equal events may share. `at` makes an object of it. An event with further fields, such as a
+ * zxid, is also kept as an object, unless the table can read it again from its file.
  */
 export class EventTable {
   #blocks: Block[] = [];
@@ -56,6 +64,7 @@ export class EventTable {
   #processes: Names<Event["process"]> = new Names();
   #functions: Names<string> = new Names();
   #showsLines = false;
+  #read: ReadEvent | undefined;
 
   /** `at` returns these very objects. The table must not grow. */
   static of(events: readonly Event[]): EventTable {
@@ -63,6 +72,13 @@ export class EventTable {
     // The histories of a model are many, and tiny.
     table.#blocks.push(new Block(Math.min(events.length, blockLength)));
     for (const event of events) table.#append(event, 0, true);
+    return table;
+  }
+
+  /** A table that is filled by `addInFile`. Values and further fields stay in the file. */
+  static inFile(read: ReadEvent): EventTable {
+    const table = new EventTable();
+    table.#read = read;
     return table;
   }
 
@@ -82,19 +98,33 @@ export class EventTable {
     this.#append(event, line, count > fieldCount);
   }
 
+  addInFile(event: Event, offset: number): void {
+    const position = this.#appendHead(event);
+    this.#blockAt(position).offsets[position & rowMask] = offset;
+  }
+
   #append(event: Event, line: number, isKept: boolean): void {
-    const position = this.#length++;
-    if (position >> blockBits === this.#blocks.length) this.#blocks.push(new Block(blockLength));
+    const position = this.#appendHead(event);
     const block = this.#blockAt(position);
     const row = position & rowMask;
-    block.indexes[row] = event.index;
-    block.times[row] = event.time;
     block.lines[row] = line;
+    block.values[row] = event.value;
+    if (isKept) (block.objects ??= Array<Event | undefined>(block.values.length))[row] = event;
+  }
+
+  /** Returns the new position. */
+  #appendHead(event: Event): number {
+    const position = this.#length++;
+    if (position >> blockBits === this.#blocks.length)
+      this.#blocks.push(new Block(blockLength, this.#read !== undefined));
+    const block = this.#blockAt(position);
+    const row = position & rowMask;
+    this.setIndex(position, event.index);
+    block.times[row] = event.time;
     block.types[row] = eventTypes.indexOf(event.type);
     block.processIds[row] = this.#processes.idOf(event.process);
     block.functionIds[row] = this.#functions.idOf(event.f);
-    block.values[row] = event.value;
-    if (isKept) (block.objects ??= Array<Event | undefined>(block.values.length))[row] = event;
+    return position;
   }
 
   #blockAt(position: number): Block {
@@ -102,7 +132,10 @@ export class EventTable {
   }
 
   setIndex(position: number, index: number): void {
-    this.#blockAt(position).indexes[position & rowMask] = index;
+    const block = this.#blockAt(position);
+    if (block.indexes === undefined && index === position) return;
+    block.indexes ??= positionsOf(position & ~rowMask, block.times.length);
+    block.indexes[position & rowMask] = index;
   }
 
   setTime(position: number, time: number): void {
@@ -124,7 +157,13 @@ export class EventTable {
   }
 
   indexAt(position: number): number {
-    return this.#blockAt(position).indexes[position & rowMask]!;
+    return this.#blockAt(position).indexes?.[position & rowMask] ?? position;
+  }
+
+  /** The first position whose index is at least this one; `length` if there is none. Indexes must ascend. */
+  positionOf(index: number): number {
+    if (index >= 0 && index < this.length && this.indexAt(index) === index) return index;
+    return firstThat(this.length, (position) => this.indexAt(position) >= index);
   }
 
   timeAt(position: number): number {
@@ -133,7 +172,7 @@ export class EventTable {
 
   /** The line in its file; 0 if it has none. */
   lineAt(position: number): number {
-    return this.#blockAt(position).lines[position & rowMask]!;
+    return this.#blockAt(position).lines[position & rowMask] ?? 0;
   }
 
   typeAt(position: number): EventType {
@@ -153,16 +192,19 @@ export class EventTable {
   }
 
   valueAt(position: number): Json {
+    if (this.#read !== undefined) return this.at(position).value;
     return this.#blockAt(position).values[position & rowMask] as Json;
   }
 
   #keptAt(position: number): Event | undefined {
-    return this.#blockAt(position).objects?.[position & rowMask];
+    const block = this.#blockAt(position);
+    const row = position & rowMask;
+    return this.#read?.(block.offsets[row]!, this.indexAt(position)) ?? block.objects?.[row];
   }
 
   /** False if the event is known to have no further fields. */
   mayHaveEvidenceAt(position: number): boolean {
-    return this.#keptAt(position) !== undefined;
+    return this.#read !== undefined || this.#keptAt(position) !== undefined;
   }
 
   at(position: number): Event {
@@ -210,4 +252,10 @@ export class EventTable {
     for (let position = end - 1; position >= 0; position--) if (passes(position)) return position;
     return undefined;
   }
+}
+
+function positionsOf(first: number, count: number): Float64Array {
+  const positions = new Float64Array(count);
+  for (let row = 0; row < count; row++) positions[row] = first + row;
+  return positions;
 }

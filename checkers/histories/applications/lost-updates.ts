@@ -1,5 +1,5 @@
 import type { Zxid } from "../../../model/zxid.ts";
-import { firstThat } from "../../support/ascending.ts";
+import { firstThat } from "../../../model/ascending.ts";
 import { appendTo, groupBy } from "../../support/collections.ts";
 import { unknownBlame } from "../../verdicts/blame.ts";
 import type { BrokenGuarantee } from "../../verdicts/guarantee-check.ts";

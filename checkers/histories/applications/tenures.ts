@@ -1,7 +1,7 @@
 import type { Event } from "../../../model/index.ts";
 import type { Tenure } from "../../../model/recipes/index.ts";
 import { nodeName } from "../../../model/sequential/znodes/index.ts";
-import { searchIndex } from "../../support/ascending.ts";
+import { searchIndex } from "../../../model/ascending.ts";
 import { groupBy } from "../../support/collections.ts";
 import { type HistoryMoment, inOrderOfEvents } from "../zookeeper/history/moments.ts";
 import type { ZnodeCall } from "../zookeeper/history/calls.ts";

@@ -1,5 +1,5 @@
 import type { SequentialSpecification } from "../../../model/index.ts";
-import { searchIndex } from "../../support/ascending.ts";
+import { searchIndex } from "../../../model/ascending.ts";
 import { DepthFirstAgenda } from "./agenda.ts";
 import { isAnswered, type TimedOperation } from "./operations.ts";
 import { buildProblem, type ProblemOperation } from "./problem.ts";

@@ -1,5 +1,4 @@
 import type { DeclaredType, Event, EventTable, TornLine, Partiality } from "../../../model/index.ts";
-import { firstThat } from "../../support/ascending.ts";
 
 /** The formats that histories come in. */
 export const formats = ["zabcheck", "jepsen-edn", "jepsen-json", "jepsen-log", "etcd-report"] as const;
@@ -44,7 +43,7 @@ export interface ParsedHistory {
 
 /** The line of the event with this index, or else of the next one; undefined if there is none. */
 export function lineOfIndex(table: EventTable, index: number): number | undefined {
-  const position = firstThat(table.length, (at) => table.indexAt(at) >= index);
+  const position = table.positionOf(index);
   return position < table.length ? table.lineAt(position) : undefined;
 }
 

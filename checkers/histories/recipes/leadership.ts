@@ -7,7 +7,7 @@ import {
   sequenceNumber,
 } from "../../../model/index.ts";
 import { candidatesPath, guardPath, oneLeader, parseTokens } from "../../../model/recipes/index.ts";
-import { firstAtLeast } from "../../support/ascending.ts";
+import { firstAtLeast } from "../../../model/ascending.ts";
 import { blameFor, unknownBlame } from "../../verdicts/blame.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import { readEvents } from "../zookeeper/history/read-events.ts";

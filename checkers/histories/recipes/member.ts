@@ -1,5 +1,5 @@
 import type { Event, Operation, Zxid } from "../../../model/index.ts";
-import { firstAtLeast, firstThat, searchFirst } from "../../support/ascending.ts";
+import { firstAtLeast, firstThat, searchFirst } from "../../../model/ascending.ts";
 import type { DetailsOf } from "../../verdicts/sentences/index.ts";
 
 /*

@@ -7,7 +7,7 @@ import { PrefixSums } from "../../support/prefix-sums.ts";
 import { Member, completionOf } from "./member.ts";
 import { SessionEnds } from "./session-ends.ts";
 import { placeOfEvent } from "../../verdicts/event-names.ts";
-import { firstAtLeast } from "../../support/ascending.ts";
+import { firstAtLeast } from "../../../model/ascending.ts";
 import { beginCheck } from "../../verdicts/checks/index.ts";
 
 /**

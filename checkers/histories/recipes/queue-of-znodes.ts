@@ -1,6 +1,6 @@
 import { type Event, type Json, type Operation, isFinalRead, pairOperations } from "../../../model/index.ts";
 import { fifoQueue } from "../../../model/sequential/index.ts";
-import { firstThat } from "../../support/ascending.ts";
+import { firstThat } from "../../../model/ascending.ts";
 import { placeOfEvent } from "../../verdicts/event-names.ts";
 import { linearizable } from "../linearizability/index.ts";
 import { describeFinding } from "../../verdicts/sentences/index.ts";

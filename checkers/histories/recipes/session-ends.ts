@@ -11,7 +11,7 @@ import {
 import { readEvents } from "../zookeeper/history/read-events.ts";
 import type { ZnodeCall } from "../zookeeper/history/calls.ts";
 import { writesOf } from "../zookeeper/history/written.ts";
-import { searchFirst } from "../../support/ascending.ts";
+import { searchFirst } from "../../../model/ascending.ts";
 
 /** A position in the history. This file uses it as its measure of time. */
 type EventIndex = number;

@@ -1,5 +1,5 @@
 import { isLater, type Log, type ZabZxid } from "../../../model/zab/index.ts";
-import { firstThat } from "../../support/ascending.ts";
+import { firstThat } from "../../../model/ascending.ts";
 
 /** Splits a hexadecimal zxid into epoch and counter. The last 8 digits are the counter. */
 export function parseZxid(hex: string): ZabZxid {

@@ -5,7 +5,7 @@ import {
   epochOf,
   successorOf,
 } from "../../../model/index.ts";
-import { firstAtLeast } from "../../support/ascending.ts";
+import { firstAtLeast } from "../../../model/ascending.ts";
 import { groupBy } from "../../support/collections.ts";
 import type { LoggedRecord } from "../transaction-logs/findings.ts";
 import { type ServerLog, indexServerLog, lastShown } from "../transaction-logs/server-log.ts";

@@ -1,5 +1,5 @@
 import { type Zxid, successorOf } from "../../../model/index.ts";
-import { firstAtLeast } from "../../support/ascending.ts";
+import { firstAtLeast } from "../../../model/ascending.ts";
 import { getOrCreate } from "../../support/collections.ts";
 import { initialZxid } from "../../support/zxids.ts";
 import { type ServerGroups, checkMissingOrKept, groupServers } from "./absences.ts";

@@ -6,7 +6,7 @@ import {
 } from "../../../model/sequential/znodes/index.ts";
 import type { LoggedTransaction, ServerDisk } from "../../../model/server-disk.ts";
 import { type Zxid, counterOf, epochOf, firstInEpochOf } from "../../../model/zxid.ts";
-import { searchFirst, searchIndex } from "../../support/ascending.ts";
+import { searchFirst, searchIndex } from "../../../model/ascending.ts";
 import { minBy } from "../../support/collections.ts";
 import { initialZxid, newestOf } from "../../support/zxids.ts";
 import { type ServerLog, indexServerLog, purgedUpTo } from "./server-log.ts";

@@ -1,5 +1,5 @@
 import { type Zxid, epochOf } from "../../../model/index.ts";
-import { firstAtLeast } from "../../support/ascending.ts";
+import { firstAtLeast } from "../../../model/ascending.ts";
 import { initialZxid } from "../../support/zxids.ts";
 import { checkMissingOrKept, groupServers } from "./absences.ts";
 import type { LoggedEnsemble, ZxidEnsemble } from "./ensemble.ts";

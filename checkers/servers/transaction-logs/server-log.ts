@@ -1,5 +1,5 @@
 import { type ServerDisk, type SnapshotFile, type Zxid, epochOf } from "../../../model/index.ts";
-import { firstAtLeast } from "../../support/ascending.ts";
+import { firstAtLeast } from "../../../model/ascending.ts";
 import { afterAllZxids, initialZxid, newestOf } from "../../support/zxids.ts";
 import { keptSnapshotsMin, zxidsAfterDeletedLogs } from "./deleted-logs.ts";
 import type { LoggedRecord } from "./findings.ts";

@@ -164,8 +164,7 @@ function uncheckedWarnings(
   parts: readonly TypeEvidence[],
 ): readonly string[] {
   const isChecked = (f: string): boolean => parts.some(({ covers }) => covers(f));
-  if (history.isInMemory) return notChecked(file, countUnchecked(history.table, isChecked));
-  return notChecked(file, new Map([...history.calls.otherOperationCounts].filter(([f]) => !isChecked(f))));
+  return notChecked(file, countUnchecked(history.table, isChecked));
 }
 
 /** A partial history, such as one made from a packet capture, may lack writes. */

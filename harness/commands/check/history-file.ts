@@ -37,12 +37,12 @@ export async function openHistory(file: string, flags: CheckFlags): Promise<Hist
     return inMemory(await readTable(file, format));
 
   const { readZookeeperFile } = await import("../../../checkers/histories/zookeeper/index.ts");
-  const { history, ...read } = readZookeeperFile(file);
+  const { history, table, ...read } = readZookeeperFile(file);
   return {
     file,
     format: "zabcheck",
     ...read,
-    history: historyInFile(history),
+    history: historyInFile(history, table),
     ownType,
     explain: (error) => error,
   };

@@ -1,3 +1,4 @@
+import { searchFirst } from "../../ascending.ts";
 import type { Call, SequentialSpecification } from "../specification.ts";
 
 /*
@@ -98,14 +99,7 @@ function textIn(entry: Call["result"]): string {
 /** Whether a value that was read begins with the text; `reads` must be sorted. */
 function isPrefixOfRead(text: string, reads: readonly string[]): boolean {
   // The texts with a prefix sort directly after it. So it is enough to find the first read that is not less.
-  let low = 0;
-  let high = reads.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((reads[middle] as string) < text) low = middle + 1;
-    else high = middle;
-  }
-  return reads[low]?.startsWith(text) ?? false;
+  return searchFirst(reads, (read) => read >= text)?.startsWith(text) ?? false;
 }
 
 interface Compositions {

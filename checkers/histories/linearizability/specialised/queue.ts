@@ -1,5 +1,5 @@
 import { partOfDrain } from "../../../../model/sequential/data-types/index.ts";
-import { firstThat } from "../../../support/ascending.ts";
+import { firstThat } from "../../../../model/ascending.ts";
 import { isAnswered, type TimedOperation } from "../operations.ts";
 import type { SpecialisedAlgorithm } from "./algorithm.ts";
 import { Cuts } from "./cuts.ts";

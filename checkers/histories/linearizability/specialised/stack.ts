@@ -1,4 +1,4 @@
-import { firstAtLeast } from "../../../support/ascending.ts";
+import { firstAtLeast } from "../../../../model/ascending.ts";
 import type { TimedOperation } from "../operations.ts";
 import type { SpecialisedAlgorithm } from "./algorithm.ts";
 import { MinimumTree } from "./minimum-tree.ts";

@@ -10,7 +10,7 @@ import { countCauses } from "../scan/gaps.ts";
 import { type Commit, effectsOf } from "../scan/timeline.ts";
 import type { ZxidScan } from "../scan/zxid-scan.ts";
 import type { RefusedWrites } from "./refused-writes.ts";
-import { firstThat } from "../../../support/ascending.ts";
+import { firstThat } from "../../../../model/ascending.ts";
 
 /** An acknowledged write that is missing from answers that should show it. */
 export interface LostWrite {

@@ -7,7 +7,7 @@ import {
   sequenceNumber,
 } from "../../../../model/sequential/znodes/index.ts";
 import { unknownBlame } from "../../../verdicts/blame.ts";
-import { firstAtLeast } from "../../../support/ascending.ts";
+import { firstAtLeast } from "../../../../model/ascending.ts";
 import { sumBy, appendTo, getOrCreate } from "../../../support/collections.ts";
 import type { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
 import type { Verdict } from "../../../verdicts/verdict.ts";

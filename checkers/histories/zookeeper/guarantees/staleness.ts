@@ -1,5 +1,5 @@
 import { plural } from "../../../../model/plural.ts";
-import { firstThat } from "../../../support/ascending.ts";
+import { firstThat } from "../../../../model/ascending.ts";
 import type { Doubt } from "../../../verdicts/sentences/index.ts";
 import { type Verdict, withDetail } from "../../../verdicts/verdict.ts";
 import type { CallVisitor } from "../history/call-lists.ts";

@@ -1,6 +1,6 @@
 import type { Zxid } from "../../../../model/zxid.ts";
 import { type ZnodeCall, isUnknownSession } from "./calls.ts";
-import { firstAtLeast } from "../../../support/ascending.ts";
+import { firstAtLeast } from "../../../../model/ascending.ts";
 
 /** The operations of a history, grouped by what checks need, so that each check visits only those. */
 export type CallLists = CompletionLists & InvocationLists;

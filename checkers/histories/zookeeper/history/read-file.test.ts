@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { type Event, encodeEvent, encodeHeader } from "../../../../model/index.ts";
 import { ScriptedHistory } from "../testing/scripts/scripted-history.ts";
-import { FiledEvents, readZookeeperFile } from "./read-file.ts";
+import { readZookeeperFile } from "./read-file.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "zabcheck-filed-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -41,13 +41,15 @@ test.each([
   expect(() => readZookeeperFile(file)).toThrow(new RegExp(`^${file}:2(?!.*jsonl)`));
 });
 
-test("knows the times of more events than fit on a page", () => {
-  const filed = new FiledEvents(file);
-  for (let index = 0; index < 70_000; index++) filed.add(index, 2 * index, 0);
-  expect([65_535, 65_536, 69_999, 70_000].map((index) => filed.timeAt(index))).toEqual([
-    131_070,
-    131_072,
-    139_998,
+test("its table answers from columns, and reads the file only for values", () => {
+  write(events);
+  const { history, table } = readZookeeperFile(file);
+  expect(events.map((_, position) => table.valueAt(position))).toEqual(events.map(({ value }) => value));
+  write([]);
+  const heads = events.map((_, at) => [table.processAt(at), table.typeAt(at), table.functionAt(at)]);
+  expect(heads).toEqual(events.map(({ process, type, f }) => [process, type, f]));
+  expect([1, events.length].map((index) => history.events.timeAt(index))).toEqual([
+    events[1]!.time,
     Number.NaN,
   ]);
 });

@@ -1,6 +1,6 @@
 import { createsEphemeral } from "../../../../model/sequential/znodes/index.ts";
 import { epochOf } from "../../../../model/zxid.ts";
-import { searchIndex } from "../../../support/ascending.ts";
+import { searchIndex } from "../../../../model/ascending.ts";
 import { appendTo, groupBy } from "../../../support/collections.ts";
 import { nsPerMs } from "../../../support/time-units.ts";
 import { unknownBlame } from "../../../verdicts/blame.ts";

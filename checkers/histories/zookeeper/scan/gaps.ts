@@ -1,6 +1,6 @@
 import { noOwner, ownerKind } from "../../../../model/sequential/znodes/index.ts";
 import type { Zxid } from "../../../../model/zxid.ts";
-import { firstAtLeast, searchIndex } from "../../../support/ascending.ts";
+import { firstAtLeast, searchIndex } from "../../../../model/ascending.ts";
 import { appendTo, getOrCreate } from "../../../support/collections.ts";
 import { isSessionId } from "../history/calls.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";

@@ -1,7 +1,7 @@
 import type { Stat } from "../../../../model/history/index.ts";
 import { parentPath } from "../../../../model/sequential/znodes/index.ts";
 import type { Zxid } from "../../../../model/zxid.ts";
-import { searchFirst } from "../../../support/ascending.ts";
+import { searchFirst } from "../../../../model/ascending.ts";
 import { getOrCreate } from "../../../support/collections.ts";
 import { forEachStat } from "../history/for-each-stat.ts";
 import { configPath } from "../history/server-managed.ts";

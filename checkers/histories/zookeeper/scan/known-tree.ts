@@ -8,7 +8,7 @@ import {
   parentPath,
 } from "../../../../model/sequential/znodes/index.ts";
 import { epochOf } from "../../../../model/zxid.ts";
-import { firstThat } from "../../../support/ascending.ts";
+import { firstThat } from "../../../../model/ascending.ts";
 import { getOrCreate } from "../../../support/collections.ts";
 import type { KindOfChange } from "../../../verdicts/sentences/index.ts";
 import type { ZnodeCall } from "../history/calls.ts";

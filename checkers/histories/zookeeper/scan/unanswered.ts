@@ -3,7 +3,7 @@ import type { Zxid } from "../../../../model/zxid.ts";
 import { appendTo, getOrCreate, groupBy } from "../../../support/collections.ts";
 import type { ZnodeCall, WritePart } from "../history/calls.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
-import { firstAtLeast } from "../../../support/ascending.ts";
+import { firstAtLeast } from "../../../../model/ascending.ts";
 
 /** A write whose zxid no response gives. It took effect at most once, above `after` and up to `upTo`. */
 export interface UnansweredWrite {

@@ -1,6 +1,6 @@
 import { parentPath } from "../../../../model/sequential/znodes/index.ts";
 import type { Zxid } from "../../../../model/zxid.ts";
-import { searchIndex } from "../../../support/ascending.ts";
+import { searchIndex } from "../../../../model/ascending.ts";
 import { getOrCreate } from "../../../support/collections.ts";
 import type { KindOfChange } from "../../../verdicts/sentences/index.ts";
 import { configPath } from "../history/server-managed.ts";

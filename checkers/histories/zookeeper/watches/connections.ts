@@ -1,5 +1,5 @@
 import type { Zxid } from "../../../../model/zxid.ts";
-import { searchFirst, searchIndex } from "../../../support/ascending.ts";
+import { searchFirst, searchIndex } from "../../../../model/ascending.ts";
 import { getOrCreate, minBy } from "../../../support/collections.ts";
 import { hasZxid } from "../../../support/zxids.ts";
 import { responseOf } from "../history/moments.ts";

@@ -1,6 +1,6 @@
 import { permission } from "../../../../model/sequential/znodes/index.ts";
 import type { Zxid } from "../../../../model/zxid.ts";
-import { searchFirst, searchIndex } from "../../../support/ascending.ts";
+import { searchFirst, searchIndex } from "../../../../model/ascending.ts";
 import { getOrCreate } from "../../../support/collections.ts";
 import { placeOfEvent } from "../../../verdicts/event-names.ts";
 import { noticeOf } from "../../../verdicts/sentences/index.ts";

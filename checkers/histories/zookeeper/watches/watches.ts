@@ -18,7 +18,7 @@ import { connectionsOf, ServerProgress } from "./connections.ts";
 import { SentEvents, type WatchContext, catchesUp } from "./sent-events.ts";
 import { type HeldWatch, WatchTable } from "./watch-table.ts";
 import { permission } from "../../../../model/sequential/znodes/index.ts";
-import { searchFirst, searchIndex } from "../../../support/ascending.ts";
+import { searchFirst, searchIndex } from "../../../../model/ascending.ts";
 import { appendTo } from "../../../support/collections.ts";
 import { placeOfEvent } from "../../../verdicts/event-names.ts";
 import type { ZnodeChange, KnownAcl } from "../scan/znode.ts";

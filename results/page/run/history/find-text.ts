@@ -1,4 +1,4 @@
-import { firstAtLeast } from "../../../../checkers/support/ascending.ts";
+import { firstAtLeast } from "../../../../model/ascending.ts";
 import type { OperationTable } from "../../../columns/operation-table.ts";
 import { chunksOf } from "./file-parts.ts";
 

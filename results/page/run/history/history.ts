@@ -1,5 +1,5 @@
 import type { Event } from "../../../../model/history/index.ts";
-import { firstAtLeast } from "../../../../checkers/support/ascending.ts";
+import { firstAtLeast } from "../../../../model/ascending.ts";
 import type { ElectionOptions } from "../../../../checkers/histories/applications/index.ts";
 import type { Finding } from "../../../../model/index.ts";
 import type { Storyboard } from "../../../election/index.ts";

@@ -1,6 +1,6 @@
 import type { ComponentChild } from "preact";
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
-import { firstThat } from "../../../../checkers/support/ascending.ts";
+import { firstThat } from "../../../../model/ascending.ts";
 import { logClock } from "../../../../checkers/servers/server-logs/index.ts";
 import { Show, useLoaded } from "../../common/loading.tsx";
 import { store } from "../../common/store.ts";

@@ -1,4 +1,4 @@
-import { firstThat } from "../../../../checkers/support/ascending.ts";
+import { firstThat } from "../../../../model/ascending.ts";
 import type { Arrow, Band } from "./bands.ts";
 import { axisHeight, bandHeight } from "./draw-bands.ts";
 import { axisOf, gutterOf, type Sheet } from "./drawing.ts";

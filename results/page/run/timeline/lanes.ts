@@ -1,4 +1,4 @@
-import { firstThat } from "../../../../checkers/support/ascending.ts";
+import { firstThat } from "../../../../model/ascending.ts";
 import type { NameList } from "../../../columns/names.ts";
 import { kinds, type Kind, noRow } from "../../../columns/operation-table.ts";
 import type { History } from "../history/history.ts";

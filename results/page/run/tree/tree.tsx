@@ -1,6 +1,6 @@
 import type { ComponentChild } from "preact";
 import { useMemo } from "preact/hooks";
-import { firstThat } from "../../../../checkers/support/ascending.ts";
+import { firstThat } from "../../../../model/ascending.ts";
 import { counterOf, formatZxid, parseZxid } from "../../../../model/zxid.ts";
 import { formatCount } from "../../common/format.ts";
 import { Show, useLoaded } from "../../common/loading.tsx";
