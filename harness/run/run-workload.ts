@@ -1,5 +1,5 @@
 import { plural } from "../../model/index.ts";
-import { type RunDirectory, hasNamedNodes } from "../../results/index.ts";
+import { type RunDirectory, hasApplication, hasNamedNodes } from "../../results/index.ts";
 import { monitor } from "../clients/monitor.ts";
 import { RunContext, type FaultContext } from "../clients/run-context.ts";
 import { writeSteadily } from "../clients/steady-writes.ts";
@@ -17,7 +17,7 @@ import { searchFailpoints } from "./failpoint-search.ts";
 import { isMemoryFull } from "./memory.ts";
 import { workOvertime } from "./overtime.ts";
 import type { PreparedRun } from "./prepare.ts";
-import { type RunSpec, runsUntilStopped } from "./spec.ts";
+import { type RunSpec, hasPrograms, runsUntilStopped } from "./spec.ts";
 
 const progressIntervalMs = 250;
 /** A fault that takes a moment must begin before the run ends. */
@@ -90,7 +90,8 @@ export async function runWorkload(
     isTimeUp = true;
     // Real servers can take long to finish a restart or an upgrade. That tests nothing unless clients see it.
     if (cluster.has("build")) await Promise.race([faulting, failure]);
-    if (isSteady) await Promise.race([workOvertime(context, spec.time), failure]);
+    const ownRate = hasPrograms(spec) || hasApplication(spec) ? undefined : spec.rate;
+    if (isSteady) await Promise.race([workOvertime(context, spec.time, ownRate), failure]);
 
     context.stop();
     const [, injectionCounts] = await faulting;
