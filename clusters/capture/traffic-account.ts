@@ -1,7 +1,7 @@
 import type { Zxid } from "../../model/zxid.ts";
 import type { PacketFate } from "./layers.ts";
 
-/** What became of a byte of TCP payload. docs/captures.md explains each. */
+/** What became of a byte of TCP payload. README.md explains each. */
 export type ByteFate =
   | "decoded"
   | "repeated"

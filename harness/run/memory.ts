@@ -9,10 +9,7 @@ import { formatDuration } from "../io/terminal/command-line.ts";
 import { chosenHeapBytes, largestHeapBytes, usableHeapBytes } from "../io/terminal/larger-heap.ts";
 import { type RunSpec, hasPrograms } from "./spec.ts";
 
-/*
- * A run's events go to disk, but its check needs them all in the heap. docs/runs.md has the measurements
- * behind these figures.
- */
+/* A run's events go to disk, but its check needs them all in the heap. */
 
 const mebibyte = 2 ** 20;
 

@@ -41,7 +41,7 @@ interface WindowOutcome {
 
 /** The share of the time that previews may take. */
 const previewTimeShare = 0.2;
-/** A preview of this many events takes about a second. Nothing is read meanwhile. */
+/** A preview of this many events takes about a second. Nothing is decoded meanwhile. */
 const previewEventsMax = 100_000;
 
 const checkWindow = await loadEvidenceChecker(["requests", "leaders"]);

@@ -5,7 +5,7 @@ import { readJsonFile } from "../../io/files/json-file.ts";
 import { parseRunSpec } from "../../run/parse-spec.ts";
 import type { RunSpec } from "../../run/spec.ts";
 
-const hint = "a witness has a workload, a seed, a schedule and further options of a run (docs/mutants.md)";
+const hint = "a witness has a workload, a seed, a schedule and further options of a run";
 
 /**
  * Reads the *witness* beside a mutant's file: a run in which the mutant harms a client, and stock servers do
