@@ -12,13 +12,12 @@ import {
   type Ownership,
   type SeenCandidacy,
   candidatesKnown,
-  isSessionId,
   isWithin,
   traceOwnership,
 } from "./ownership.ts";
 import { type ImpliedTenure, findOverlap, impliedTenures } from "./tenures.ts";
 import { unknownBlame } from "../../verdicts/blame.ts";
-import type { ZnodeCall } from "../zookeeper/history/calls.ts";
+import { isSessionId, type ZnodeCall } from "../zookeeper/history/calls.ts";
 import { writesOf } from "../zookeeper/history/written.ts";
 import { buildTimeline } from "../zookeeper/scan/timeline.ts";
 import { referTo } from "../zookeeper/history/describe.ts";

@@ -1,7 +1,6 @@
 import { nodeName, noOwner, parentPath, sequenceNumber } from "../../../model/sequential/znodes/index.ts";
 import { plural } from "../../../model/plural.ts";
-import { isSessionId } from "./ownership.ts";
-import type { ZnodeCall } from "../zookeeper/history/calls.ts";
+import { isSessionId, type ZnodeCall } from "../zookeeper/history/calls.ts";
 import { writesOf } from "../zookeeper/history/written.ts";
 import type { ZookeeperHistory } from "../zookeeper/history/zookeeper-history.ts";
 import { groupBy } from "../../support/collections.ts";

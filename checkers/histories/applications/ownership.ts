@@ -300,13 +300,6 @@ function lowestOf(candidacies: Iterable<SeenCandidacy>): SeenCandidacy | undefin
 }
 
 /**
- * False for the name of a connection whose handshake is not in the history. That could belong to any session.
- */
-export function isSessionId(session: string): boolean {
-  return session.startsWith("0x");
-}
-
-/**
  * Returns a test for whether the history shows every candidate that a session had created before one of its
  * writes. If the test fails, a write that seems to come from a session without a candidate proves nothing.
  */

@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { main } from "../../main.ts";
@@ -59,6 +59,28 @@ describe.each(Object.entries(layouts))("a log in the layout of %s", (_, layout) 
     expect(await main(["diagnose", "--verbose", root])).toBeOneOf([1, 2, 3]);
     expect(stdout).toMatch(/server-logs +zk.*: Its digest differs from the one that the leader logged/);
   });
+});
+
+test.each<[string, number, { [file: string]: [id: number, ...minutes: number[]] }]>([
+  ["continue each other", 1, { "zookeeper-0.log": [1, 10, 11], "zookeeper-1.log": [1, 12, 13] }],
+  [
+    "count down to the current one",
+    1,
+    { "zk-2.log": [1, 10], "zk-1.log": [1, 11], "zookeeper.log": [1, 12] },
+  ],
+  ["overlap", 2, { "zookeeper-0.log": [1, 10, 12], "zookeeper-1.log": [1, 11, 13] }],
+  ["have different ids", 2, { "zookeeper-0.log": [1, 10, 11], "zookeeper-1.log": [2, 12, 13] }],
+  ["lie in different folders", 2, { "a/zookeeper.log": [1, 10, 11], "b/zookeeper.log": [1, 12, 13] }],
+])("numbered logs that %s are of %i server(s)", async (_, count, files) => {
+  for (const [file, [id, ...minutes]] of Object.entries(files)) {
+    const line = (minute: number): string =>
+      `${day} 05:${minute}:00,000 [myid:${id}] - INFO [main:o.a.z.s.ZooKeeperServer@1] - Established session 0x1\n`;
+    mkdirSync(dirname(join(root, file)), { recursive: true });
+    writeFileSync(join(root, file), minutes.map(line).join(""));
+  }
+  const code = await main(["diagnose", "--json", root]);
+  const ids = new Set(Object.values(files).map(([id]) => id));
+  expect([JSON.parse(stdout).servers.length, code]).toEqual([count, count > ids.size ? 1 : 0]);
 });
 
 describe("broken ensembles", () => {

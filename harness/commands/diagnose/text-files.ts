@@ -18,6 +18,7 @@ import { inUtf8 } from "../../../model/text.ts";
 import type { Progress } from "../../io/terminal/progress.ts";
 import { type CollectedServers, placeOfText } from "./collected-servers.ts";
 import { type Block, blocksIn, linesOfServer } from "./pasted-servers.ts";
+import { type FiledLog, groupRotated } from "./rotated-logs.ts";
 
 export interface TextOptions extends Pick<
   ServerLogOptions,
@@ -54,6 +55,11 @@ interface LogPart {
   readonly pasted?: { readonly id: number; readonly blocks: readonly Block[] };
   /** The time of its first entry; undefined for an excerpt without times. */
   readonly timeMs: number | undefined;
+}
+
+interface PlacedLog extends FiledLog {
+  readonly place: string;
+  readonly parts: readonly LogPart[];
 }
 
 /** The text files that belong to no server. */
@@ -102,10 +108,17 @@ export async function readTexts(
   }
 
   options.progress.phase("reading the logs");
-  for (const [place, parts] of partsByPlace) {
-    const inOrder = parts.toSorted((a, b) => (a.timeMs ?? 0) - (b.timeMs ?? 0));
-    const isUntimed = parts.every(({ timeMs }) => timeMs === undefined);
-    const log = (await readServerLines(concatenateParts(inOrder), { ...options, server: place, isUntimed }))!;
+  const logs: PlacedLog[] = [];
+  for (const [place, parts] of partsByPlace) logs.push(await readLog(place, parts, options));
+  const idsOfDisks = servers.all.map(({ disk }) => disk?.id);
+  for (const group of groupRotated(logs, idsOfDisks)) {
+    const newest = group.at(-1)!;
+    const allParts = group.flatMap(({ parts }) => parts);
+    const {
+      place,
+      log,
+      parts: inOrder,
+    } = group.length === 1 ? newest : await readLog(newest.place, allParts, options);
     if (log.isOfClient) {
       clients.push({ ...log, server: inOrder[0]!.path });
       continue;
@@ -116,6 +129,13 @@ export async function readTexts(
     server.files.push(...inOrder.map(({ path }) => path));
   }
   return { unread: unreadFiles, clients };
+}
+
+async function readLog(place: string, parts: readonly LogPart[], options: TextOptions): Promise<PlacedLog> {
+  const inOrder = parts.toSorted((a, b) => (a.timeMs ?? 0) - (b.timeMs ?? 0));
+  const isUntimed = parts.every(({ timeMs }) => timeMs === undefined);
+  const log = (await readServerLines(concatenateParts(inOrder), { ...options, server: place, isUntimed }))!;
+  return { place, log, parts: inOrder };
 }
 
 /** One part for each container whose lines the file mixes, or else one for the whole file. */
