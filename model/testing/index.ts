@@ -1,4 +1,4 @@
-import { test } from "vitest";
+import { describe, test } from "vitest";
 
 /*
  * The gate runs a sample of each long series. `npm run test:release` runs the same files again, at full size.
@@ -27,4 +27,19 @@ export function sampled<Row>(
 /** Declares a test that only `test:release` has, beside the smaller ones whose helpers it shares. */
 export function largeTest(name: string, body: () => void | Promise<void>, timeoutMs?: number): void {
   if (isFullSize) test(name, body, timeoutMs);
+}
+
+/** Like `largeTest`, for a whole table: `test.each(largeRows(rows))`. */
+export function largeRows<Row>(rows: readonly Row[]): readonly Row[] {
+  return sized([], rows);
+}
+
+/** Like `largeTest`, for a whole group with its hooks. A group without any test would fail the gate. */
+export function largeSuite(
+  name: string,
+  ...rest: [body: () => void] | [options: { readonly skip: boolean }, body: () => void]
+): void {
+  if (!isFullSize) return;
+  if (rest.length === 1) describe(name, rest[0]);
+  else describe(name, rest[0], rest[1]);
 }
