@@ -37,20 +37,27 @@ export interface Installed {
   readonly withOptional: string;
 }
 
+/** With `--mode built`, the tests run on `dist`, which then need not be built a second time. */
+const isBuilt = process.env["MODE"] === "built";
+
 /**
- * The package, built from the current sources and installed into an empty project. The first test that calls
- * this builds it, and all others use it until a source changes. It does not touch `dist`. Dependencies are
- * links to this repository's packages. A package that is not declared cannot be imported.
+ * The package, installed into an empty project: `dist` with `--mode built`, and otherwise a build of the current
+ * sources. The first test that calls this makes it, and all others use it until one of its files changes. It does
+ * not change `dist`. Dependencies are links to this repository's packages. A package that is not declared cannot be
+ * imported.
  */
 export async function installed(): Promise<Installed> {
-  const sources = ["package.json", "tsconfig.json", "tsconfig.build.json", ...moduleNames, ...assets()];
+  const code = isBuilt ? ["dist"] : ["tsconfig.json", "tsconfig.build.json", ...moduleNames];
+  const sources = ["package.json", ...code, ...assets()];
   const newest = Math.round(Math.max(...sources.map((path) => newestMs(join(repository, path)))));
   const prefix = `zabcheck-installed-${repository.replaceAll(/\W+/g, "-")}-`;
-  const folder = join(tmpdir(), `${prefix}${newest}`);
-  if (!existsSync(folder)) await onlyOne(`${folder}.making`, folder, (draft) => install(draft));
-  for (const name of readdirSync(tmpdir())) {
-    const age = name.startsWith(prefix) ? newest - Number.parseInt(name.slice(prefix.length), 10) : 0;
-    if (age > oldMs) rmSync(join(tmpdir(), name), { recursive: true, force: true });
+  const folder = join(tmpdir(), `${prefix}${newest}${isBuilt ? "-built" : ""}`);
+  if (!existsSync(folder)) {
+    await onlyOne(`${folder}.making`, folder, (draft) => install(draft));
+    for (const name of readdirSync(tmpdir())) {
+      const age = name.startsWith(prefix) ? newest - Number.parseInt(name.slice(prefix.length), 10) : 0;
+      if (age > oldMs) rmSync(join(tmpdir(), name), { recursive: true, force: true });
+    }
   }
   const command = (project: string): string => join(folder, project, "node_modules", ".bin", "zabcheck");
   return { folder: join(folder, "plain"), zabcheck: command("plain"), withOptional: command("optional") };
@@ -97,15 +104,8 @@ async function onlyOne(draft: string, folder: string, make: (draft: string) => P
 async function install(folder: string): Promise<void> {
   const source = join(folder, "source");
   mkdirSync(source);
-  const tsc = join(repository, "node_modules", ".bin", "tsc");
-  await execute(tsc, ["-p", "tsconfig.build.json", "--outDir", join(source, "dist")], {
-    cwd: repository,
-  });
-  await execute(process.execPath, [join("dist", "harness", "leave-out-main.js")], { cwd: source });
-  const vite = join(repository, "node_modules", ".bin", "vite");
-  await execute(vite, ["build", "results/page", "--outDir", join(source, "dist", "page")], {
-    cwd: repository,
-  });
+  if (isBuilt) cpSync(join(repository, "dist"), join(source, "dist"), { recursive: true });
+  else await buildInto(source);
   // `npm pack` picks from the two folders with the patterns in package.json.
   for (const path of ["package.json", join("results", "schemas"), "model", ...assets()]) {
     cpSync(join(repository, path), join(source, path), { recursive: true });
@@ -119,6 +119,19 @@ async function install(folder: string): Promise<void> {
   await makeProject(join(folder, "plain"), tarball, Object.keys(dependencies));
   const all = Object.keys({ ...dependencies, ...peerDependencies });
   await makeProject(join(folder, "optional"), tarball, all);
+}
+
+/** `npm run build`, without the bundle. */
+async function buildInto(source: string): Promise<void> {
+  const tsc = join(repository, "node_modules", ".bin", "tsc");
+  await execute(tsc, ["-p", "tsconfig.build.json", "--outDir", join(source, "dist")], {
+    cwd: repository,
+  });
+  await execute(process.execPath, [join("dist", "harness", "leave-out-main.js")], { cwd: source });
+  const vite = join(repository, "node_modules", ".bin", "vite");
+  await execute(vite, ["build", "results/page", "--outDir", join(source, "dist", "page")], {
+    cwd: repository,
+  });
 }
 
 async function makeProject(folder: string, tarball: string, packages: readonly string[]): Promise<void> {

@@ -1,5 +1,5 @@
 import { execFile } from "node:child_process";
-import { mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
@@ -25,7 +25,12 @@ async function run(command: string, words: readonly string[], cwd: string): Prom
 beforeAll(async () => {
   const { folder: project } = await installed();
   folder = mkdtempSync(join(tmpdir(), "zabcheck-package-"));
-  symlinkSync(join(project, "node_modules"), join(folder, "node_modules"));
+  // The bundle would hide which modules a command loads.
+  cpSync(join(project, "node_modules"), join(folder, "node_modules"), {
+    recursive: true,
+    verbatimSymlinks: true,
+    filter: (path) => !path.endsWith(join("dist", "bundle")),
+  });
   writeFileSync(join(folder, "package.json"), JSON.stringify({ name: "consumer", type: "module" }));
   await run(
     join(folder, "node_modules", ".bin", "zabcheck"),
@@ -87,7 +92,7 @@ test("a small check loads only what it needs", async () => {
     expect(loaded).not.toContain(`zabcheck/dist/checkers/histories/readers/${reader}.js`);
 });
 
-test("a check of ZooKeeper's guarantees loads neither models nor other checkers", async () => {
+largeTest("a check of ZooKeeper's guarantees loads neither models nor other checkers", async () => {
   const text = readFileSync(join(folder, storedRun, "history.jsonl"), "utf8");
   writeFileSync(join(folder, "own.jsonl"), text.replace(/"as":"[^"]*"/, '"as":"zookeeper"'));
   const loaded = await loadedBy("check", "own.jsonl");
@@ -98,7 +103,7 @@ test("a check of ZooKeeper's guarantees loads neither models nor other checkers"
   expect(loaded.filter((url) => forOtherFiles.test(url))).toEqual([]);
 });
 
-test("a small exploration loads neither the checkers of histories nor the bundler", async () => {
+largeTest("a small exploration loads neither the checkers of histories nor the bundler", async () => {
   const loaded = await loadedBy("explore", "two-phase-commit", "--results", "explored");
   expect(loaded).toContain("zabcheck/dist/checkers/models/exploration/explore.js");
   expect(
