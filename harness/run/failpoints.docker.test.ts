@@ -7,6 +7,7 @@ import { dockerForTests } from "../../clusters/testing/index.ts";
 import { readRunManifest } from "../../results/index.ts";
 import { main } from "../main.ts";
 import { catchPrinted, stderr, stdout } from "../testing/printed.ts";
+import { anyVerdict, expectRunExit } from "../testing/run-exit.ts";
 
 const docker = await dockerForTests();
 catchPrinted();
@@ -15,7 +16,8 @@ async function run(...words: readonly string[]): Promise<string> {
   const results = mkdtempSync(join(tmpdir(), "zabcheck-failpoints-"));
   onTestFinished(() => rmSync(results, { recursive: true }));
   const common = "run register --cluster docker --servers 1 --rate 100 --no-messages".split(" ");
-  expect(await main([...common, ...words, "--results", results]), stderr).toBeLessThan(64);
+  const code = await main([...common, ...words, "--results", results]);
+  expectRunExit({ code, stderr }, results, anyVerdict);
   return join(results, "latest");
 }
 

@@ -2,10 +2,12 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
+import { largeTest } from "../../model/testing/index.ts";
 import { dockerForTests } from "../../clusters/testing/index.ts";
 import { readRunManifest } from "../../results/index.ts";
 import { main } from "../main.ts";
 import { catchPrinted, stderr } from "../testing/printed.ts";
+import { expectRunExit } from "../testing/run-exit.ts";
 
 const docker = await dockerForTests();
 catchPrinted();
@@ -18,7 +20,7 @@ DO return
 ENDRULE`;
 
 describe.skipIf(docker.reason !== undefined)(docker.title("a run with patches"), () => {
-  test("loads those that fit, and its crash states show a log that is not flushed", async () => {
+  largeTest("loads those that fit, and its crash states show a log that is not flushed", async () => {
     const results = mkdtempSync(join(tmpdir(), "zabcheck-patches-"));
     onTestFinished(() => rmSync(results, { recursive: true }));
     const mutant = join(results, "mutant.btm");
@@ -27,10 +29,16 @@ describe.skipIf(docker.reason !== undefined)(docker.title("a run with patches"),
     writeFileSync(unfit, skipping("renamed"));
     const words =
       "run register --cluster docker --faults failpoints --time 4s --rate 200 --seed 2 --set snapCount=20 --patches all --fixed kept-ack --coverage";
-    expect(
-      await main([...words.split(" "), "--mutant", mutant, "--own-patch", unfit, "--results", results]),
-      stderr,
-    ).toBe(1);
+    const code = await main([
+      ...words.split(" "),
+      "--mutant",
+      mutant,
+      "--own-patch",
+      unfit,
+      "--results",
+      results,
+    ]);
+    expectRunExit({ code, stderr }, results, [1]);
 
     const { build, verdicts } = readRunManifest(join(results, "latest"));
     expect(build?.patches).toMatchObject({

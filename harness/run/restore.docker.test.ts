@@ -6,6 +6,7 @@ import { dockerForTests } from "../../clusters/testing/index.ts";
 import { analyzeRun } from "./analysis/analyze-run.ts";
 import { main } from "../main.ts";
 import { catchPrinted, stderr, stdout } from "../testing/printed.ts";
+import { expectRunExit } from "../testing/run-exit.ts";
 
 const docker = await dockerForTests();
 catchPrinted();
@@ -44,7 +45,8 @@ describe.skipIf(docker.reason !== undefined)(docker.title("restoring the snapsho
     writeFileSync(rules, `${mutant}\n${carelessPurge}`);
     const words =
       "run register --cluster docker --servers 1 --faults none --time 2s --rate 200 --set snapCount=10 --no-messages";
-    expect(await main([...words.split(" "), "--mutant", rules, "--results", results]), stderr).toBe(1);
+    const code = await main([...words.split(" "), "--mutant", rules, "--results", results]);
+    expectRunExit({ code, stderr }, results, [1]);
     const { verdicts } = await analyzeRun(run);
     const kinds = verdicts.find(({ name }) => name === "restores")?.findings?.map(({ kind }) => kind);
     expect([...new Set(kinds)]).toEqual(["restore-failed", "restore-differs"]);

@@ -13,6 +13,7 @@ import { pageTests } from "../../results/page/testing/index.ts";
 import { startProcess, type EndedProcess } from "../../results/testing/index.ts";
 import { installed } from "../testing/index.ts";
 import { catchPrinted, expectSameWhenChecked } from "../testing/printed.ts";
+import { expectRunExit } from "../testing/run-exit.ts";
 
 const { zabcheck: zabcheckPath } = await installed();
 const docker = await dockerForTests();
@@ -77,7 +78,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("runs against real ser
       "5",
       "--json",
     );
-    expect(code, stderr).toBe(0);
+    expectRunExit({ code, stderr }, results, [0]);
     const { verdict, operations, directory } = JSON.parse(stdout) as {
       verdict: string;
       operations: number;
@@ -102,7 +103,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("runs against real ser
       "--config",
       JSON.stringify(config),
     );
-    expect(code, stderr).toBe(0);
+    expectRunExit({ code, stderr }, results, [0]);
     expect(stderr).toContain("dataDir=/data instead of /var/zk");
     const directory = findRun("latest", results);
     expect(readFileSync(join(directory, "servers", "s1", "server.log"), "utf8")).toContain(
@@ -128,7 +129,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("runs against real ser
       "--log-patterns",
       JSON.stringify(patterns),
     );
-    expect(code, stderr).toBe(1);
+    expectRunExit({ code, stderr }, results, [1]);
     await expectSameWhenChecked(findRun("latest", results));
   });
 
@@ -165,12 +166,12 @@ describe.skipIf(docker.reason !== undefined)(docker.title("runs against real ser
     child.process.kill("SIGINT");
     const { code, stdout, stderr } = await child.ended;
     // Its first fault had not started yet.
-    expect(code, stderr).toBe(2);
+    expectRunExit({ code, stderr }, results, [2]);
     expect((JSON.parse(stdout) as { operations: number }).operations).toBeGreaterThan(0);
     expect(readManifest(directory).status).toBe("interrupted");
   });
 
-  test("an unknown image gives one line and leaves nothing behind", async () => {
+  largeTest("an unknown image gives one line and leaves nothing behind", async () => {
     const unknown = await zabcheck("--image", "zabcheck/no-such-image:1", "--time", "1s");
     expect([unknown.code, unknown.stdout]).toEqual([70, ""]);
     expect(unknown.stderr.trimEnd().split("\n").at(-1)).toMatch(/^zabcheck: .*no-such-image.* \(.+\)$/);

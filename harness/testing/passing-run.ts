@@ -4,6 +4,7 @@ import { type Manifest, readManifest } from "../../results/index.ts";
 import { startProcess } from "../../results/testing/index.ts";
 import { installed } from "./index.ts";
 import { resultsFolder } from "./results-folder.ts";
+import { expectRunExit } from "./run-exit.ts";
 
 /** Calls the installed `zabcheck run`, and expects exit code 0. Returns the verdicts. */
 export async function passingRun(seed: number, ...words: readonly string[]): Promise<readonly Verdict[]> {
@@ -17,14 +18,12 @@ export async function runWithExit(
   words: readonly string[],
 ): Promise<Manifest> {
   const { zabcheck } = await installed();
-  const command = ["run", ...words, "--seed", String(seed), "--results", resultsFolder(), "--json"];
-  const { code, stdout, stderr } = await startProcess(zabcheck, command).ended;
-  expect(stdout, stderr).toContain('"directory"');
-  const { directory } = JSON.parse(stdout) as { directory: string };
-  const manifest = readManifest(directory);
-  const problems = manifest.verdicts.filter(({ verdict }) => verdict !== "holds");
-  expect(codes, `${command.join(" ")}\n${directory}\n${JSON.stringify(problems)}`).toContain(code);
-  return manifest;
+  const results = resultsFolder();
+  const command = ["run", ...words, "--seed", String(seed), "--results", results, "--json"];
+  const ended = await startProcess(zabcheck, command).ended;
+  expectRunExit(ended, results, codes);
+  expect(ended.stdout, ended.stderr).toContain('"directory"');
+  return readManifest((JSON.parse(ended.stdout) as { directory: string }).directory);
 }
 
 /** Verdicts of all workloads. Not every workload has to exercise them. */
