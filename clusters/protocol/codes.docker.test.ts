@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { defaultRelease } from "../../model/index.ts";
 import * as znodes from "../../model/sequential/znodes/index.ts";
-import { dockerForTests, resolveClassPath } from "../testing/index.ts";
+import { copyJarsOfImage, dockerForTests } from "../testing/index.ts";
 import { createModes, errorNames, eventTypes, keeperStates, opCode, watcherKinds } from "./codes.ts";
 
 const docker = await dockerForTests();
@@ -15,7 +15,7 @@ test.skipIf(docker.reason !== undefined)(
   async () => {
     const folder = mkdtempSync(join(tmpdir(), "zabcheck-codes-"));
     onTestFinished(() => rmSync(folder, { recursive: true }));
-    await resolveClassPath(defaultRelease, folder, () => undefined);
+    await copyJarsOfImage(defaultRelease, folder);
     const program = join(import.meta.dirname, "testing/Codes.java");
     const output = execFileSync("java", ["-cp", `${folder}/lib/*`, program], { encoding: "utf8" });
     const rows = output.split("\n").map((line) => line.split(" "));

@@ -3,8 +3,9 @@ import { mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync } from "node:
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { largeTest } from "../../../model/testing/index.ts";
 import { knownMessages } from "../../../checkers/index.ts";
-import { dockerForTests, resolveClassPath } from "../../../clusters/testing/index.ts";
+import { copyJarsOfImage, dockerForTests, resolveClassPath } from "../../../clusters/testing/index.ts";
 import { defaultRelease, releases } from "../../../model/index.ts";
 
 /*
@@ -25,7 +26,8 @@ interface ClassFile {
 async function classesOf(release: string): Promise<readonly ClassFile[]> {
   const folder = join(root, release);
   mkdirSync(folder);
-  await resolveClassPath(release, folder, () => undefined);
+  if (release === defaultRelease) await copyJarsOfImage(release, folder);
+  else await resolveClassPath(release, folder, () => undefined);
   for (const jar of readdirSync(join(folder, "lib")).filter((name) => name.startsWith("zookeeper")))
     execFileSync("jar", ["xf", join("lib", jar), "org"], { cwd: folder });
   return readdirSync(join(folder, "org"), { recursive: true, encoding: "utf8" })
@@ -58,10 +60,8 @@ function hasMessage(classes: readonly ClassFile[], strings: readonly (readonly s
 }
 
 describe.skipIf(docker.reason !== undefined)(docker.title("the table of log lines"), () => {
-  let oldest: readonly ClassFile[];
   let newest: readonly ClassFile[];
   beforeAll(async () => {
-    oldest = await classesOf(releases[0]!);
     newest = await classesOf(defaultRelease);
   }, 900_000);
 
@@ -74,7 +74,8 @@ describe.skipIf(docker.reason !== undefined)(docker.title("the table of log line
     expect(lackedBy(newest)).toEqual(earlierWordings);
   });
 
-  test("has the words of the oldest release, except for these of later ones", async () => {
+  largeTest("has the words of the oldest release, except for these of later ones", async () => {
+    const oldest = await classesOf(releases[0]!);
     await expect(`${lackedBy(oldest).join("\n")}\n`).toMatchFileSnapshot("testing/later-messages.txt");
   });
 
