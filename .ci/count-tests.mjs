@@ -26,8 +26,8 @@ function noteFailure(file, title, message) {
   const path = /\/((?:model|checkers|clusters|results|harness)\/.*)/.exec(file)?.[1] ?? file;
   const words = stripVTControlCharacters(message)
     .replaceAll(/^ +at .*$/gm, "")
-    .replaceAll(/\s+/g, " ")
-    .trim();
+    .trim()
+    .replaceAll(/\s*\n\s*/g, " | ");
   const lines = `FAILED: ${path}: ${title.replaceAll(/\s+/g, " ")}\n  ${words.slice(0, messageLengthMax)}\n`;
   appendFileSync(process.argv[3], lines);
 }
