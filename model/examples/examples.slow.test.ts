@@ -33,7 +33,7 @@ const rows: readonly Row[] = [
 ];
 
 it.each(
-  sampled(rows, ([, , , [generated]]) => generated < 5000).map((row) => [row[0].name, ...row] as const),
+  sampled(rows, ([, , , [generated]]) => generated < 3000).map((row) => [row[0].name, ...row] as const),
 )("counts %s as TLC does", async (_, definition, parameters, symmetry, counts) => {
   const result = await explore(definition, { parameters, symmetry: symmetry === "symmetry" });
   expect([result.generated, result.distinct, result.depth]).toEqual(counts);
@@ -60,19 +60,20 @@ const lengths: readonly (readonly [ModelDefinition, string, number])[] = [
 ];
 
 describe("a seeded defect", () => {
-  it.each(lengths.map((row) => [row[0].name, row[1], row[2], row[0]] as const))(
-    "of %s, %s, is found in %i states",
-    async (_, variant, states, definition) => {
-      const declared = definition.variants?.[variant];
-      const { verdicts, counterexample } = await explore(definition, {
-        ...(declared?.parameters === undefined ? {} : { parameters: declared.parameters }),
-        variant,
-      });
-      const violated = verdicts.filter(({ verdict }) => verdict === "violated");
-      expect(violated.map(({ name }) => name)).toEqual([declared?.property]);
-      expect(counterexample?.length).toBe(states);
-    },
-  );
+  it.each(
+    sampled(lengths, ([, , states]) => states < 9).map(
+      (row) => [row[0].name, row[1], row[2], row[0]] as const,
+    ),
+  )("of %s, %s, is found in %i states", async (_, variant, states, definition) => {
+    const declared = definition.variants?.[variant];
+    const { verdicts, counterexample } = await explore(definition, {
+      ...(declared?.parameters === undefined ? {} : { parameters: declared.parameters }),
+      variant,
+    });
+    const violated = verdicts.filter(({ verdict }) => verdict === "violated");
+    expect(violated.map(({ name }) => name)).toEqual([declared?.property]);
+    expect(counterexample?.length).toBe(states);
+  });
 });
 
 largeTest("finds Kleppmann's objection to Redlock in 15 states", async () => {

@@ -12,7 +12,7 @@ import { exploreNaively } from "../../checkers/models/exploration/testing/slow-t
 import { exploreHistories } from "../../checkers/models/model-histories/index.ts";
 import { checkZookeeper } from "../../checkers/histories/zookeeper/index.ts";
 import { disabled, eventsOf, withProperties, type Model, type Parameters } from "../index.ts";
-import { largeTest, sampled, sized } from "../testing/index.ts";
+import { largeRows, largeTest, sampled, sized } from "../testing/index.ts";
 import { zabModel } from "./index.ts";
 import { guarantees } from "./properties.ts";
 import { variants } from "./variants.ts";
@@ -81,7 +81,7 @@ it.each(sampled(ofProtocol, ([name]) => name === "own-history" || name === "sile
   },
 );
 
-it.each(sampled(ofProtocol, ([name]) => name === "corrupted-proposal"))(
+it.each(largeRows(ofProtocol))(
   "%s ends the same without the reduction",
   async (variant, { property: breaks }) => {
     const options = { variant, parameters: { unreduced: true }, symmetry: true };
@@ -97,16 +97,14 @@ function asMistake(variant: string, parameters: Parameters = {}): Model<unknown>
 
 const harmful = ofProtocol.filter(([, { property: breaks }]) => breaks !== undefined);
 
-it.each(
-  sampled(
-    harmful.filter(([, { parameters }]) => parameters?.["servers"] === undefined),
-    ([name]) => name === "stale-epoch",
-  ),
-)("the default bounds refute %s, and the path reaches the harm", async (variant) => {
-  const { counterexample } = await explore(asMistake(variant), { symmetry: true });
-  expect(counterexample).not.toBeNull();
-  expect(counterexample!.property).not.toBe("Durability");
-});
+it.each(largeRows(harmful.filter(([, { parameters }]) => parameters?.["servers"] === undefined)))(
+  "the default bounds refute %s, and the path reaches the harm",
+  async (variant) => {
+    const { counterexample } = await explore(asMistake(variant), { symmetry: true });
+    expect(counterexample).not.toBeNull();
+    expect(counterexample!.property).not.toBe("Durability");
+  },
+);
 
 it("finds a lost write from the lemma, even if the bounds have no failure", async () => {
   const model = asMistake("early-commit", { failures: 0, transactions: 1 });
@@ -130,17 +128,14 @@ const widerBounds: { readonly [variant: string]: Parameters } = {
   "reversed-history": { failures: 1 },
 };
 
-it.each(sampled(harmingData, ([name]) => name === "corrupted-proposal"))(
-  "histories alone refute %s",
-  async (variant) => {
-    const model = withProperties(
-      buildModel(zabModel, { variant, parameters: { reads: 1, ...widerBounds[variant] } }),
-      () => false,
-    );
-    const { examples } = await exploreHistories(model, { symmetry: true, seeksAnomalies: false });
-    expect(examples).toMatchObject([{ kind: "violation" }]);
-  },
-);
+it.each(largeRows(harmingData))("histories alone refute %s", async (variant) => {
+  const model = withProperties(
+    buildModel(zabModel, { variant, parameters: { reads: 1, ...widerBounds[variant] } }),
+    () => false,
+  );
+  const { examples } = await exploreHistories(model, { symmetry: true, seeksAnomalies: false });
+  expect(examples).toMatchObject([{ kind: "violation" }]);
+});
 
 it("has a variant that breaks each property", async () => {
   const right = buildModel(zabModel, { parameters: { servers: 4 } });

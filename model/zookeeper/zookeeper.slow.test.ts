@@ -73,7 +73,7 @@ it("refuses a fix that a release has already, and to take away one that it lacks
   await expect(exploring({ release: "3.9.x" })).rejects.toThrow(InputError);
 });
 
-it("agrees with the slow twin", async () => {
+largeTest("agrees with the slow twin", async () => {
   const parameters = { with: patches("3.9.5", []), transactions: 1, crashes: 0, epochs: 2 };
   const fast = await explore(zookeeperModel, { parameters });
   const slow = exploreNaively(zookeeperModel.build(completeParameters(zookeeperModel, parameters)));

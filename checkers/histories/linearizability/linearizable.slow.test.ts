@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { sampled } from "../../../model/testing/index.ts";
 import {
   casRegister,
   fifoQueue,
@@ -105,11 +106,14 @@ test("a custom model takes few lines", () => {
 });
 
 describe("the slow twin agrees on random histories", () => {
-  test.each(["search", "auto"] as const)("with algorithm %s", (algorithm) => {
-    const comparison = compareWithSlowTwin(4_000, 6, algorithm, 1_000_000);
-    expect(comparison.violated).toBeGreaterThan(1_000);
-    expect(comparison.violated).toBeLessThan(3_000);
-  });
+  test.each(sampled(["search", "auto"] as const, (algorithm) => algorithm === "auto"))(
+    "with algorithm %s",
+    (algorithm) => {
+      const comparison = compareWithSlowTwin(4_000, 6, algorithm, 1_000_000);
+      expect(comparison.violated).toBeGreaterThan(1_000);
+      expect(comparison.violated).toBeLessThan(3_000);
+    },
+  );
 
   test("with the specialised algorithms, which decide most of them", () => {
     const { violated, decided } = compareSpecialised(4_000, 6, 2_000_000);

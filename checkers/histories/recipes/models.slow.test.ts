@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { sampled } from "../../../model/testing/index.ts";
+import { largeSuite, sampled } from "../../../model/testing/index.ts";
 import {
   configurationModel,
   doubleBarrierModel,
@@ -87,14 +87,14 @@ const herds: readonly (readonly [ModelDefinition, string, number])[] = [
 
 describe("a recipe", () => {
   it.each(
-    sampled(right, ([definition]) =>
-      [lockModel, configurationModel, membershipModel].includes(definition),
-    ).map(([definition, variant, parameters]) => ({
-      name: definition.name,
-      definition,
-      variant,
-      parameters,
-    })),
+    sampled(right, ([definition]) => [configurationModel, membershipModel].includes(definition)).map(
+      ([definition, variant, parameters]) => ({
+        name: definition.name,
+        definition,
+        variant,
+        parameters,
+      }),
+    ),
   )(
     "$name $variant keeps its guarantees, each of them exercised: $parameters",
     async ({ definition, variant, parameters }) => {
@@ -153,9 +153,9 @@ describe("a client that waits", () => {
   );
 });
 
-describe("the service's reductions", () => {
+largeSuite("the service's reductions", () => {
   it.each(
-    sampled(recipeModels, (definition) => definition === configurationModel).map((definition) => ({
+    recipeModels.map((definition) => ({
       name: definition.name,
       definition,
     })),

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { largeTest } from "../../../model/testing/index.ts";
+import { largeTest, sampled } from "../../../model/testing/index.ts";
 import { dieHard } from "../../../model/examples/index.ts";
 import {
   each,
@@ -90,11 +90,16 @@ describe("a model that", () => {
     expect(await messageOf(model)).toMatch(/Push\(\): changes a value of the state in place/);
   });
 
-  it.each<[string, (list: number[]) => unknown]>([
-    ["sort", (list) => list.sort((a, b) => b - a)],
-    ["pop", (list) => list.pop()],
-    ["an assignment", (list) => (list[1] = 7)],
-  ])("changes a list by %s is refused in every kind of function", async (_, change) => {
+  it.each(
+    sampled<[string, (list: number[]) => unknown]>(
+      [
+        ["sort", (list) => list.sort((a, b) => b - a)],
+        ["pop", (list) => list.pop()],
+        ["an assignment", (list) => (list[1] = 7)],
+      ],
+      (_, at) => at === 0,
+    ),
+  )("changes a list by %s is refused in every kind of function", async (_, change) => {
     const initial = [{ role: table(set, () => "idle"), list: [1, 2] }];
     const changes = (now: { readonly list: readonly number[] }): boolean =>
       change(now.list as number[]) !== null;
@@ -292,7 +297,7 @@ describe("a checkpoint", () => {
   });
   afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-  it("of a model with other witnesses, initial states or parameter lists is refused", async () => {
+  largeTest("of a model with other witnesses, initial states or parameter lists is refused", async () => {
     const model = buildModel(publishedZab, { parameters });
     await explore(model, { checkpoint: folder, depthMax: 8 });
     const changes: readonly Partial<Model<unknown>>[] = [

@@ -153,7 +153,7 @@ it("resumes from a checkpoint to the same counts", async () => {
           whole.verdicts.map(({ verdict }) => verdict),
         );
       }),
-      { numRuns: sized(3, 8) },
+      { numRuns: sized(1, 8) },
     );
   } finally {
     rmSync(folder, { recursive: true, force: true });

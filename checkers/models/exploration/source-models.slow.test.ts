@@ -1,9 +1,10 @@
 import { expect, it } from "vitest";
+import { largeTest } from "../../../model/testing/index.ts";
 import { InputError } from "../../../model/errors.ts";
 import { compareSourceModel, compareSourceModels } from "./testing/source-comparison.ts";
 import type { SourceModel } from "./testing/source-models.ts";
 
-it("refuses a model in ordinary JavaScript, or agrees with a plain search", async () => {
+largeTest("refuses a model in ordinary JavaScript, or agrees with a plain search", async () => {
   await compareSourceModels(60);
 });
 

@@ -60,7 +60,7 @@ it.each(
   expect(together.witnesses).toEqual(alone.witnesses);
 });
 
-it("finds a shortest counterexample with several workers", async () => {
+largeTest("finds a shortest counterexample with several workers", async () => {
   const result = await explore(zabModel, { variant: "early-commit", workers: 2 });
   const alone = await explore(zabModel, { variant: "early-commit" });
   expect(result.counterexample).toEqual(alone.counterexample);
@@ -209,7 +209,7 @@ largeTest("counts the same with several workers if states differ only in ghosts"
   });
 });
 
-it.each([0, 3999])(
+it.each(sampled([0, 3999], (bad) => bad > 0))(
   "checks state %i while another worker reads a variable for the first time",
   async (bad) => {
     // The first worker to reach the last level pauses before it reads x. Meanwhile the other one takes all

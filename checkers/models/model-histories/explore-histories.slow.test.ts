@@ -70,7 +70,7 @@ describe("the histories of ZAB", () => {
         ["corrupted-proposal", "ConsistentReads", oneRead],
         ["own-history", "ConsistentReads", { reads: 1 }],
       ] as const,
-      (_, at) => at === 0,
+      ([variant]) => variant === "takes-anybody",
     ),
   )("break with %s the guarantee %s", async (variant, guarantee, bounds) => {
     const exploration = await exploreHistories({ ...modelOf(bounds, variant), invariants: [] }, symmetric);
@@ -79,7 +79,7 @@ describe("the histories of ZAB", () => {
 });
 
 describe("what is covered", () => {
-  it("is not every history after a checkpoint, which does not keep what was checked", async () => {
+  largeTest("is not every history after a checkpoint, which does not keep what was checked", async () => {
     const checkpoint = mkdtempSync(join(tmpdir(), "zabcheck-histories-"));
     onTestFinished(() => rmSync(checkpoint, { recursive: true, force: true }));
     const model = modelOf({ ...oneRead, servers: 2 });

@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { sized } from "../../../model/testing/index.ts";
 import { blamedServers } from "../../../model/index.ts";
 import { worst } from "../../verdicts/verdict.ts";
 import { checkTransactionLogs } from "./check.ts";
@@ -14,7 +15,7 @@ describe("checkTransactionLogs", () => {
         const broken = checkTransactionLogs(ensemble.disks()).filter(({ verdict }) => verdict === "violated");
         expect(broken.map(({ detail }) => detail)).toEqual([]);
       }),
-      { numRuns: 1500 },
+      { numRuns: sized(150, 1500) },
     );
   });
 
@@ -55,7 +56,7 @@ describe("checkTransactionLogs", () => {
         );
         expect([...new Set(found)].sort()).toEqual(slowTwin(disks));
       }),
-      { numRuns: 3000 },
+      { numRuns: sized(300, 3000) },
     );
   });
 

@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { sampled } from "../../../../model/testing/index.ts";
 import { linearizable } from "../linearizable.ts";
 import { operationsOf } from "../operations.ts";
 import { upTo } from "../oracle.ts";
@@ -18,12 +19,17 @@ describe.each([
   const type = simulatedTypes[name]!;
   const { specification } = type;
 
-  test.each([
-    ["whole histories", 0, false],
-    ["histories with timeouts", 15, false],
-    ["the beginnings of histories", 0, true],
-    ["the beginnings of histories with timeouts", 15, true],
-  ])("agrees with the plain search on %s", (_, unanswered, isCut) => {
+  test.each(
+    sampled(
+      [
+        ["whole histories", 0, false],
+        ["histories with timeouts", 15, false],
+        ["the beginnings of histories", 0, true],
+        ["the beginnings of histories with timeouts", 15, true],
+      ],
+      ([, unanswered, isCut]) => unanswered > 0 && isCut,
+    ),
+  )("agrees with the plain search on %s", (_, unanswered, isCut) => {
     const counts = { holds: 0, violated: 0, undecided: 0 };
     const agrees = fc.property(draws, (draw) => {
       const shape = { processes: 1 + draw(5), operations: 4 + draw(9), unanswered, failed: 0 };

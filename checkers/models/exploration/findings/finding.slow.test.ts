@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { largeTest } from "../../../../model/testing/index.ts";
 import { dieHard, twoPhaseCommit } from "../../../../model/examples/index.ts";
 import { type ModelDefinition, successors } from "../../../../model/index.ts";
 import { leaderElectionModel } from "../../../../model/recipes/index.ts";
@@ -16,7 +17,7 @@ async function detailsFor(
   return detailsOf(buildModel(definition, choice), counterexample!);
 }
 
-it("shows the two leaders in the picture", async () => {
+largeTest("shows the two leaders in the picture", async () => {
   const { pictures } = await detailsFor(zabModel, { variant: "half-quorum" });
   const leaders = pictures?.at(-1)?.filter(({ role, epoch }) => role === "leader" && epoch === 1);
   expect(leaders?.map(({ name }) => name)).toEqual(["s2", "s4"]);

@@ -1,7 +1,6 @@
 import { expect, it } from "vitest";
 import { explore } from "../../checkers/models/exploration/explore.ts";
 import type { Parameters } from "../index.ts";
-import { sampled } from "../testing/index.ts";
 import { zabModel } from "./index.ts";
 import { serversOf } from "./properties.ts";
 import { deliveredBy, type Zab } from "./protocol/state.ts";
@@ -34,19 +33,14 @@ function disksAndDeliveries(zab: Zab): readonly string[] {
   return [disks.toSorted().join(), ...servers.map((each) => JSON.stringify(deliveredBy(zab, each)))];
 }
 
-it.each(
-  sampled(
-    [
-      { servers: 3, transactions: 1, failures: 1 },
-      { servers: 3, transactions: 2, failures: 1 },
-      { servers: 3, transactions: 2, failures: 2 },
-      { servers: 3, transactions: 0, failures: 3 },
-      { servers: 4, transactions: 1, failures: 1 },
-      { servers: 5, transactions: 0, failures: 1 },
-    ],
-    (_, at) => at === 0,
-  ),
-)("the reduced search reaches the same disks, deliveries and verdicts: %j", async (bounds) => {
+it.each([
+  { servers: 3, transactions: 1, failures: 1 },
+  { servers: 3, transactions: 2, failures: 1 },
+  { servers: 3, transactions: 2, failures: 2 },
+  { servers: 3, transactions: 0, failures: 3 },
+  { servers: 4, transactions: 1, failures: 1 },
+  { servers: 5, transactions: 0, failures: 1 },
+])("the reduced search reaches the same disks, deliveries and verdicts: %j", async (bounds) => {
   const reduced = await reachable({ ...bounds, unreduced: false }, disksAndDeliveries);
   expect(reduced).toEqual(await reachable({ ...bounds, unreduced: true }, disksAndDeliveries));
 });

@@ -1,5 +1,4 @@
 import { expect, it } from "vitest";
-import { sampled } from "../../../model/testing/index.ts";
 import { mention, type ModelDefinition } from "../../../model/index.ts";
 import { recipeModels } from "../../../model/registry.ts";
 import { buildModel } from "../../models/exploration/index.ts";
@@ -7,7 +6,7 @@ import { exchangeIdentities } from "./testing/models-symmetry.ts";
 
 const symmetric: readonly ModelDefinition[] = recipeModels.filter(({ name }) => name !== "double-barrier");
 
-it.each(sampled(symmetric, (_, at) => at === 0).map((definition) => ({ name: definition.name, definition })))(
+it.each(symmetric.map((definition) => ({ name: definition.name, definition })))(
   "$name does not tell its clients apart",
   async ({ definition }) => {
     const parameters = { clients: 3, "sessions-expire": 2, "connection-losses": 2 };
