@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from "vitest";
-import { largeTest } from "../../model/testing/index.ts";
+import { largeSuite, largeTest } from "../../model/testing/index.ts";
 import type { Link } from "../../model/fault.ts";
 import type { ServerName } from "../../model/server-names.ts";
 import type { ZnodeRequest } from "../../model/index.ts";
@@ -48,7 +48,8 @@ async function exitCodeAfterStop(cluster: DockerCluster, server: ServerName): Pr
 
 /**
  * Every fault has an effect that is visible without ZooKeeper's help, and the ensemble serves after it is
- * undone. Slower tests are in faults.large.test.ts.
+ * undone. Slower tests are in faults.large.test.ts. Those that measure a time or a share
+ * are not in the gate, because a busy machine distorts both.
  */
 describe.skipIf(docker.reason !== undefined)(docker.title("faults on real servers"), () => {
   let cluster: DockerCluster;
@@ -68,7 +69,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults on real server
     [b, a],
   ];
 
-  test("delay: packets of one direction arrive later", async () => {
+  largeTest("delay: packets of one direction arrive later", async () => {
     expect(await dial(cluster, "s1", "s2")).toBeLessThan(100);
     const fault = await cluster.apply({
       kind: "delay",
@@ -86,7 +87,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults on real server
     await until(async () => (await left()) === "0\n0", "end of the process that holds packets");
   });
 
-  test("loss: about that share of the packets is lost", async () => {
+  largeTest("loss: about that share of the packets is lost", async () => {
     const received = async (): Promise<number> => {
       const address = await inside(cluster, "s2", "side", "hostname -i");
       const listen = `use Socket; socket(S, AF_INET, SOCK_DGRAM, 0); bind(S, pack_sockaddr_in(9, INADDR_ANY));
@@ -125,7 +126,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults on real server
     expect(await dial(cluster, leader, others(leader)[0]!)).toBeTypeOf("number");
   });
 
-  test("cpu-throttle: the server's container gets that share of a processor", async () => {
+  largeTest("cpu-throttle: the server's container gets that share of a processor", async () => {
     // Other load also slows a program down, so the test asks the kernel how often it has enforced the quota.
     const run = (command: string): Promise<string> => inside(cluster, "s1", "server", command);
     const throttledPeriods = async (): Promise<number> => {
@@ -167,7 +168,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults on real server
     await until(async () => Math.abs(await offsetS()) < 5, "right clock");
   });
 
-  test("slow disk: a write waits for the fsync of a majority", async () => {
+  largeTest("slow disk: a write waits for the fsync of a majority", async () => {
     expect(await write(cluster, "/slow", "before")).toBeLessThan(150);
     const fault = await cluster.apply({ kind: "slow-disk", servers: cluster.servers, delayMs: 200 });
     await until(async () => (await write(cluster, "/slow", "slow")) >= 200, "slow write");
@@ -194,7 +195,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults on real server
     expect((await read(cluster, "/full", follower))?.length).toBe(10_000);
   });
 
-  test("damage: a server with a flipped bit does not start until its log is restored", async () => {
+  largeTest("damage: a server with a flipped bit does not start until its log is restored", async () => {
     const follower = await followerOf(cluster);
     const fault = await cluster.apply({ kind: "corrupt-log", servers: [follower], damage: "flipped" });
     expect((await cluster.roles()).get(follower)).toBe("none");
@@ -203,7 +204,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults on real server
     await cluster.awaitQuorum(20_000);
   });
 
-  test("reconfig: servers leave and join, and the ensemble's configuration says so", async () => {
+  largeTest("reconfig: servers leave and join, and the ensemble's configuration says so", async () => {
     expect(await membersOf(cluster)).toBe("1 2 3");
     const leader = await leaderOf(cluster);
     const removed = await cluster.apply({ kind: "reconfig", leaving: [leader], joining: [] });
@@ -218,7 +219,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults on real server
     expect(await membersOf(cluster)).toBe("1 2 3");
   });
 
-  test("reconfig: a request that was given up cannot commit after its fault is undone", async () => {
+  largeTest("reconfig: a request that was given up cannot commit after its fault is undone", async () => {
     const late: ZnodeRequest[] = [];
     // oxlint-disable-next-line typescript/unbound-method -- it is called with its ensemble
     const connectReally = Ensemble.prototype.connect;
@@ -247,7 +248,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults on real server
   });
 });
 
-describe.skipIf(docker.reason !== undefined)(docker.title("held threads of real servers"), () => {
+largeSuite(docker.title("held threads of real servers"), { skip: docker.reason !== undefined }, () => {
   let cluster: DockerCluster;
   beforeAll(async () => {
     // A leader drops a follower that sends no ACK within syncLimit. The usual 2 s are too short under load.
@@ -304,7 +305,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("held threads of real 
     expect(await exitCodeAfterStop(cluster, server)).toBe(143);
   });
 
-  largeTest("stop: a server that ignores SIGTERM is killed", async () => {
+  test("stop: a server that ignores SIGTERM is killed", async () => {
     // With -Xrs, the JVM has no handler for the signal. The kernel then does not deliver it to process 1.
     const deaf = await createDockerCluster({ release: "3.9.5", servers: 1, jvmFlags: ["-Xrs"] });
     try {
@@ -315,13 +316,13 @@ describe.skipIf(docker.reason !== undefined)(docker.title("held threads of real 
     }
   });
 
-  largeTest("stop: a frozen server is killed, and does not run again first", async () => {
+  test("stop: a frozen server is killed, and does not run again first", async () => {
     const server = await followerOf(cluster);
     await cluster.apply({ kind: "pause", servers: [server] });
     expect(await exitCodeAfterStop(cluster, server)).toBe(137);
   });
 
-  largeTest("stop: a held thread does not keep the process alive", async () => {
+  test("stop: a held thread does not keep the process alive", async () => {
     const server = await followerOf(cluster);
     await writeWhileHeld(server);
     expect([137, 143]).toContain(await exitCodeAfterStop(cluster, server));
@@ -346,7 +347,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("held threads of real 
   });
 });
 
-describe.skipIf(docker.reason !== undefined)(docker.title("a power cut"), () => {
+largeSuite(docker.title("a power cut"), { skip: docker.reason !== undefined }, () => {
   test("loses writes that were not synced, which a kill keeps", async () => {
     const settings = { forceSync: "no" };
     const cluster = await createDockerCluster({ release: "3.9.5", servers: 1, settings });
@@ -367,28 +368,25 @@ describe.skipIf(docker.reason !== undefined)(docker.title("a power cut"), () => 
     }
   });
 
-  largeTest(
-    "does not affect the restarted server, even if another process still uses the old file system",
-    async () => {
-      const cluster = await createDockerCluster({ release: "3.9.5", servers: 1 });
-      let holder: ChildProcess | undefined;
-      try {
-        await cluster.prepare(["power-cut"]);
-        await cluster.start();
-        await write(cluster, "/before", "acknowledged");
-        // A new mount namespace copies every mount of the host, and keeps it when the Engine unmounts it.
-        holder = spawn("unshare", ["--mount", "sleep", "60"], { stdio: "ignore" });
-        await cluster.clock.sleep(500);
-        const fault = await cluster.apply({ kind: "power-cut", servers: cluster.servers });
-        await fault.undo();
-        await cluster.awaitQuorum(20_000);
-        await write(cluster, "/after", "acknowledged");
-        expect(await read(cluster, "/before", "s1")).toBe("acknowledged");
-        expect(await read(cluster, "/after", "s1")).toBe("acknowledged");
-      } finally {
-        holder?.kill("SIGKILL");
-        await cluster.stop();
-      }
-    },
-  );
+  test("does not affect the restarted server, even if another process still uses the old file system", async () => {
+    const cluster = await createDockerCluster({ release: "3.9.5", servers: 1 });
+    let holder: ChildProcess | undefined;
+    try {
+      await cluster.prepare(["power-cut"]);
+      await cluster.start();
+      await write(cluster, "/before", "acknowledged");
+      // A new mount namespace copies every mount of the host, and keeps it when the Engine unmounts it.
+      holder = spawn("unshare", ["--mount", "sleep", "60"], { stdio: "ignore" });
+      await cluster.clock.sleep(500);
+      const fault = await cluster.apply({ kind: "power-cut", servers: cluster.servers });
+      await fault.undo();
+      await cluster.awaitQuorum(20_000);
+      await write(cluster, "/after", "acknowledged");
+      expect(await read(cluster, "/before", "s1")).toBe("acknowledged");
+      expect(await read(cluster, "/after", "s1")).toBe("acknowledged");
+    } finally {
+      holder?.kill("SIGKILL");
+      await cluster.stop();
+    }
+  });
 });

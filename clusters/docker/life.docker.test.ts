@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { largeTest } from "../../model/testing/index.ts";
+import { largeSuite, largeTest } from "../../model/testing/index.ts";
 import { OperationError } from "../../model/index.ts";
 import { containersOf, inside, tracesOf } from "../testing/docker-driver.ts";
 import { dockerForTests } from "../testing/docker.ts";
@@ -41,45 +41,48 @@ describe.skipIf(docker.reason !== undefined)(docker.title("what a run leaves"), 
     expect(await kept(engine, cluster.run)).toEqual([0, 0, 0]);
   });
 
-  test("is removed by the next run if its process was killed, and running ones are not touched", async () => {
-    const engine = await connectEngine();
-    // All kinds of changes at once: packet filters, held packets, tracers, a full disk, a quota and a spare.
-    const { child, run } = await startOtherRun({
-      prepared: ["delay", "disk-full", "clock", "reconfig"],
-      faults: [
-        { kind: "reconfig", leaving: [], joining: ["s4"] },
-        { kind: "slow-disk", servers: ["s1"], delayMs: 200 },
-        { kind: "delay", links: [["s1", "s2"]], delayMs: [200, 300] },
-        { kind: "loss", links: [["s1", "s2"]], share: 0.2 },
-        { kind: "cpu-throttle", servers: ["s2"], share: 0.1 },
-        { kind: "clock", servers: ["s1"], offsetMs: 3_600_000 },
-        { kind: "disk-full", servers: ["s2"] },
-        { kind: "reset", links: [["s2", "s3"]] },
-        { kind: "partition", cuts: [["s1", "s2"]] },
-        { kind: "pause", servers: ["s1"] },
-        { kind: "kill", servers: ["s3"] },
-      ],
-    });
-    const containers = await containersOf(run);
-    try {
-      await sweep(engine);
+  largeTest(
+    "is removed by the next run if its process was killed, and running ones are not touched",
+    async () => {
+      const engine = await connectEngine();
+      // All kinds of changes at once: packet filters, held packets, tracers, a full disk, a quota and a spare.
+      const { child, run } = await startOtherRun({
+        prepared: ["delay", "disk-full", "clock", "reconfig"],
+        faults: [
+          { kind: "reconfig", leaving: [], joining: ["s4"] },
+          { kind: "slow-disk", servers: ["s1"], delayMs: 200 },
+          { kind: "delay", links: [["s1", "s2"]], delayMs: [200, 300] },
+          { kind: "loss", links: [["s1", "s2"]], share: 0.2 },
+          { kind: "cpu-throttle", servers: ["s2"], share: 0.1 },
+          { kind: "clock", servers: ["s1"], offsetMs: 3_600_000 },
+          { kind: "disk-full", servers: ["s2"] },
+          { kind: "reset", links: [["s2", "s3"]] },
+          { kind: "partition", cuts: [["s1", "s2"]] },
+          { kind: "pause", servers: ["s1"] },
+          { kind: "kill", servers: ["s3"] },
+        ],
+      });
+      const containers = await containersOf(run);
+      try {
+        await sweep(engine);
+        expect(await kept(engine, run)).toEqual([11, 1, 13]);
+      } finally {
+        child.kill("SIGKILL");
+        await once(child, "exit");
+      }
       expect(await kept(engine, run)).toEqual([11, 1, 13]);
-    } finally {
-      child.kill("SIGKILL");
-      await once(child, "exit");
-    }
-    expect(await kept(engine, run)).toEqual([11, 1, 13]);
-    const traces = tracesOf(run, containers).join("\n");
-    expect(traces.match(/^loop/gm)).toHaveLength(4);
-    for (const what of ["strace ", "slow-links.pl", "a mount"]) expect(traces).toContain(what);
-    const next = await createDockerCluster({ release: "3.9.5", servers: 1 });
-    expect(await kept(engine, run)).toEqual([0, 0, 0]);
-    expect(tracesOf(run, containers)).toEqual([]);
-    await next.stop();
-  });
+      const traces = tracesOf(run, containers).join("\n");
+      expect(traces.match(/^loop/gm)).toHaveLength(4);
+      for (const what of ["strace ", "slow-links.pl", "a mount"]) expect(traces).toContain(what);
+      const next = await createDockerCluster({ release: "3.9.5", servers: 1 });
+      expect(await kept(engine, run)).toEqual([0, 0, 0]);
+      expect(tracesOf(run, containers)).toEqual([]);
+      await next.stop();
+    },
+  );
 });
 
-describe.skipIf(docker.reason !== undefined)(docker.title("faults that overlap"), () => {
+largeSuite(docker.title("faults that overlap"), { skip: docker.reason !== undefined }, () => {
   let cluster: DockerCluster;
   beforeAll(async () => {
     cluster = await createDockerCluster({ release: "3.9.5", servers: 3 });
@@ -89,23 +92,20 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults that overlap")
 
   const role = async (): Promise<string | undefined> => (await cluster.roles()).get("s1");
 
-  largeTest(
-    "a server that was killed twice returns when both faults are undone, and is paused if another fault paused it",
-    async () => {
-      const first = await cluster.apply({ kind: "kill", servers: ["s1"] });
-      const second = await cluster.apply({ kind: "kill", servers: ["s1", "s2"] });
-      const pause = await cluster.apply({ kind: "pause", servers: ["s1"] });
-      await first.undo();
-      await cluster.clock.sleep(200);
-      expect(await role()).toBe("none");
-      await second.undo();
-      await cluster.clock.sleep(1_000);
-      expect(await role()).toBe("none");
-      await pause.undo();
-      await cluster.awaitQuorum(20_000);
-      expect(await role()).not.toBe("none");
-    },
-  );
+  test("a server that was killed twice returns when both faults are undone, and is paused if another fault paused it", async () => {
+    const first = await cluster.apply({ kind: "kill", servers: ["s1"] });
+    const second = await cluster.apply({ kind: "kill", servers: ["s1", "s2"] });
+    const pause = await cluster.apply({ kind: "pause", servers: ["s1"] });
+    await first.undo();
+    await cluster.clock.sleep(200);
+    expect(await role()).toBe("none");
+    await second.undo();
+    await cluster.clock.sleep(1_000);
+    expect(await role()).toBe("none");
+    await pause.undo();
+    await cluster.awaitQuorum(20_000);
+    expect(await role()).not.toBe("none");
+  });
 
   test("a partition holds through a kill and restart of the server that it cuts off", async () => {
     const others = cluster.servers.filter((server) => server !== "s1");
@@ -122,7 +122,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults that overlap")
     expect(await role()).toBe("follower");
   });
 
-  largeTest("names what hinders a server without a fault, and does not blame the server", async () => {
+  test("names what hinders a server without a fault, and does not blame the server", async () => {
     const server = (await connectEngine()).getContainer(`zabcheck-${cluster.run}-s2`);
     const filter = (rule: string) => () => inside(cluster, "s2", "side", `iptables ${rule}`);
     const hindrances = [
@@ -173,7 +173,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("a cluster that cannot
     expect(await failureOf({ image: "nobody/nothing:1" })).toMatchObject({ code: "unknown-image" });
   });
 
-  test("if the image contains no server", async () => {
+  largeTest("if the image contains no server", async () => {
     const image = await dockerfileStageImage(await connectEngine(), "java", () => {});
     expect((await failureOf({ image })).hint).toContain("compatible");
   });

@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { largeTest, sampled } from "../../model/testing/index.ts";
+import { largeRows, largeTest } from "../../model/testing/index.ts";
 import { OperationError } from "../../model/index.ts";
 import type { ClusterClient, Cluster } from "../cluster.ts";
 import type { FaultKind } from "../../model/fault.ts";
@@ -18,7 +18,7 @@ const docker = await dockerForTests();
  * are run.
  */
 describe.skipIf(docker.reason !== undefined)(docker.title("older releases"), () => {
-  test.for(sampled(["3.8.7", "3.6.4", "3.4.14"], (release) => release === "3.4.14"))(
+  test.for(largeRows(["3.8.7", "3.6.4", "3.4.14"]))(
     "%s serves, loses its leader and elects another",
     async (release) => {
       const cluster = await createDockerCluster({ release, servers: 3 });
@@ -89,7 +89,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("older releases"), () 
     );
   });
 
-  test("a single server serves, and leaves its files when it has died", async () => {
+  largeTest("a single server serves, and leaves its files when it has died", async () => {
     const cluster = await createDockerCluster({ release: "3.9.5", servers: 1 });
     const folder = mkdtempSync(join(tmpdir(), "zabcheck-collected-"));
     try {

@@ -3,6 +3,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, utimesSync, writeFileSync 
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import { sampled } from "../../../model/testing/index.ts";
 import { tryLock } from "./lock.ts";
 import { thisOwner } from "../../process-owner.ts";
 
@@ -17,12 +18,17 @@ function lockWith(owner?: string): string {
 
 const elsewhere = JSON.stringify({ ...thisOwner(), host: "another host" });
 
-test.each([
-  ["nobody", undefined],
-  ["a dead process", JSON.stringify({ ...thisOwner(), pid: spawnSync("true").pid })],
-  ["a name that a power cut has emptied", ""],
-  ["a silent process on another host", elsewhere],
-])("exactly one of several gets the lock of %s", async (_, owner) => {
+test.each(
+  sampled(
+    [
+      ["nobody", undefined],
+      ["a dead process", JSON.stringify({ ...thisOwner(), pid: spawnSync("true").pid })],
+      ["a name that a power cut has emptied", ""],
+      ["a silent process on another host", elsewhere],
+    ],
+    ([, owner]) => owner !== elsewhere,
+  ),
+)("exactly one of several gets the lock of %s", async (_, owner) => {
   const path = lockWith(owner);
   const attempts = await Promise.all([1, 2, 3].map(() => tryLock(path)));
   const held = attempts.filter((attempt) => "release" in attempt);

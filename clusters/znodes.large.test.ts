@@ -1,6 +1,5 @@
 import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { sampled, sized } from "../model/testing/index.ts";
 import {
   authenticate,
   type AuthId,
@@ -27,13 +26,13 @@ import { below, type ClientStep, clientSteps } from "./testing/znode-operations.
 const docker = await dockerForTests();
 
 const releases: readonly (readonly [release: string, lists: number])[] = [
-  ["3.9.5", sized(20, 60)],
+  ["3.9.5", 60],
   ["3.8.7", 20],
   ["3.6.4", 20],
   ["3.4.14", 20],
 ];
 
-describe.skipIf(docker.reason !== undefined).each(sampled(releases, (_, at) => at === 0))(
+describe.skipIf(docker.reason !== undefined).each(releases)(
   docker.title("znodes beside ZooKeeper %s"),
   (release, lists) => {
     let cluster: DockerCluster;
