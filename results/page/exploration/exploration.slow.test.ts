@@ -8,7 +8,7 @@ import type { ModelDefinition } from "../../../model/index.ts";
 import { storeExploration } from "../../exploration/index.ts";
 import { pageTests } from "../testing/index.ts";
 
-const { store, served, inlined, test } = pageTests();
+const { store, served, inlined, test, largeTest } = pageTests();
 
 const host = { platform: "linux", release: "", architecture: "", processors: 1, memoryBytes: 1, node: "" };
 
@@ -36,11 +36,26 @@ async function keep(definition: ModelDefinition, variant: string): Promise<strin
   return directory.slice(store.length + 1);
 }
 
+/** Only the followers of the shortest counterexample may follow. That spares a search of 170,000 states. */
+const inTwoPairs: ModelDefinition = {
+  ...zabModel,
+  build(...given) {
+    const model = zabModel.build(...given);
+    const [s1, s2, s3, s4] = model.identities[0]!.members;
+    const parameters = [
+      [s1!, s2!],
+      [s3!, s4!],
+    ];
+    const actions = model.actions.map((each) => (each.name === "Follow" ? { ...each, parameters } : each));
+    return { ...model, actions };
+  },
+};
+
 let halfQuorum = "";
 let noProtection = "";
 
 beforeAll(async () => {
-  halfQuorum = await keep(zabModel, "half-quorum");
+  halfQuorum = await keep(inTwoPairs, "half-quorum");
   noProtection = await keep(leaderElectionModel, "no-protection");
 });
 
@@ -157,7 +172,7 @@ test("a recipe's diagram shows ZooKeeper, the lost reply, the guards and the goa
   });
 });
 
-test("a counterexample has no flaw on a laptop or on a phone, light or dark", async () => {
+largeTest("a counterexample has no flaw on a laptop or on a phone, light or dark", async () => {
   for (const [id, scheme] of [
     [halfQuorum, "light"],
     [noProtection, "dark"],

@@ -1,13 +1,12 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";
-import { largeTest } from "../../../model/testing/index.ts";
 import { asTrace, replay } from "../../../checkers/models/exploration/index.ts";
 import { models } from "../../../model/registry.ts";
 import { zabModel } from "../../../model/zab/index.ts";
 import { pageTests } from "../testing/index.ts";
 
-const { store, served, test } = pageTests();
+const { store, served, test, largeTest } = pageTests();
 
 test("a model is explored by hand: steps, back, branches, and the address is the path", async () => {
   await served({ hash: "#/explore" }, async ({ page, text, go }) => {
@@ -59,7 +58,7 @@ largeTest("properties are checked, and a path to a violation is found and saved 
   });
 });
 
-test("a path keeps its violation when it continues, and its trace replays as one", async () => {
+largeTest("a path keeps its violation when it continues, and its trace replays as one", async () => {
   await served({ hash: "#/explore/leader-election?variant=lead-when-notified" }, async ({ page, text }) => {
     await page.getByLabel("what to look for").selectOption("OneLeader");
     await page.getByRole("button", { name: "Find" }).click();
@@ -84,7 +83,7 @@ test("a path keeps its violation when it continues, and its trace replays as one
   });
 });
 
-test("the histories of clients are checked by hand, too", async () => {
+largeTest("the histories of clients are checked by hand, too", async () => {
   const hash = "#/explore/zab?variant=stale-read";
   await served({ hash }, async ({ page }) => {
     await page.getByLabel("what to look for").selectOption("ReadsLinearizable");

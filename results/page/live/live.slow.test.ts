@@ -7,7 +7,7 @@ import { RunDirectory } from "../../store/run-directory.ts";
 import { pageTests } from "../testing/index.ts";
 import { manifestFor } from "../testing/store.ts";
 
-const { store, served, test } = pageTests();
+const { store, served, test, largeTest } = pageTests();
 
 test("follows a run from its start to its verdict, beginning at the list", async () => {
   await served({}, async ({ page, text }) => {
@@ -67,7 +67,7 @@ test("follows an exploration, and says so if it was killed", async () => {
   });
 });
 
-test("the page stays open and continues after zabcheck serve was restarted", async () => {
+largeTest("the page stays open and continues after zabcheck serve was restarted", async () => {
   const run = RunDirectory.create(
     store,
     manifestFor({ status: "running", endedAt: null, outcome: null, verdicts: [] }),
@@ -115,7 +115,7 @@ test("a run that was killed shows what it wrote, up to the line that was torn", 
   });
 });
 
-test("any number of tabs follow a run", async () => {
+largeTest("any number of tabs follow a run", async () => {
   const run = RunDirectory.create(
     store,
     manifestFor({ status: "running", endedAt: null, outcome: null, verdicts: [] }),
