@@ -20,7 +20,7 @@ export const builtFiles = (folder: string): Plugin => ({
 });
 
 /** Vitest starts large files first. These are small but take long, so they would run alone at the end. */
-const slowFiles = /\/(?:zookeeper|guides|demo|source-models)\.slow\.test\.ts$/;
+const slowFiles = /\/(?:zookeeper|guides|demo)\.slow\.test\.ts$/;
 
 class SlowFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { sampled } from "../../model/testing/index.ts";
+import { largeRows, sampled } from "../../model/testing/index.ts";
 import {
   explore,
   buildModel,
@@ -28,16 +28,14 @@ async function translationOf(id: string): Promise<Translation> {
 
 // Stock servers have shown each defect with these steps. After a change, run `zabcheck reproduce` before you
 // update them.
-test.each(
-  sampled(
-    reproductions.filter(({ reproduction }) => reproduction.steps === "from the model"),
-    ({ name }) => name === "4925-model",
-  ),
-)("the steps of $name stay the same", async (chosen) => {
-  const { steps = [], model } = await stepsOf(chosen, noProgress);
-  expect(Object.keys(model?.cast ?? {})).toEqual(["L", "A", "B"]);
-  await expect(`${steps.join("\n")}\n`).toMatchFileSnapshot(`testing/schedules/${chosen.name}.txt`);
-});
+test.each(largeRows(reproductions.filter(({ reproduction }) => reproduction.steps === "from the model")))(
+  "the steps of $name stay the same",
+  async (chosen) => {
+    const { steps = [], model } = await stepsOf(chosen, noProgress);
+    expect(Object.keys(model?.cast ?? {})).toEqual(["L", "A", "B"]);
+    await expect(`${steps.join("\n")}\n`).toMatchFileSnapshot(`testing/schedules/${chosen.name}.txt`);
+  },
+);
 
 // Stock 3.9.6 has taken these steps, and shown each defect.
 test.each(

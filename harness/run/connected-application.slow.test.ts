@@ -6,6 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createServer as createTlsServer } from "node:tls";
 import { afterAll, expect, onTestFinished, test } from "vitest";
+import { largeTest } from "../../model/testing/index.ts";
 import { type ClusterClient, ServedCluster, connectToServer, packagePath } from "../../clusters/index.ts";
 import { findRun } from "../../results/index.ts";
 import { type Child, startProcess } from "../../results/testing/index.ts";
@@ -171,7 +172,7 @@ test("Ctrl-C ends a recording with a verdict, which warns of a client that can b
   expect(ended.code, ended.stdout + ended.stderr).toBe(0);
 });
 
-test("a history that can grow no more breaks no connection, and the run does not hold", async () => {
+largeTest("a history that can grow no more breaks no connection, and the run does not hold", async () => {
   const relay = await listening(await ensemble(), "ulimit -f 64");
   const client = await clientAt(relay.port);
   for (let count = 0; count < 300; count++)
@@ -186,7 +187,7 @@ test("a history that can grow no more breaks no connection, and the run does not
   expect(await main(["check", directory!]), stdout + stderr).toBe(2);
 });
 
-test("a history that fills the memory breaks no connection, and the run does not hold", async () => {
+largeTest("a history that fills the memory breaks no connection, and the run does not hold", async () => {
   const relay = await listening(await ensemble(), "export NODE_OPTIONS=--max-old-space-size=100");
   let isFull = false;
   relay.process.stderr!.on("data", (text) => (isFull ||= String(text).includes("would not fit into memory")));

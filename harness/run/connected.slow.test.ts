@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
+import { largeTest, sampled } from "../../model/testing/index.ts";
 import { connectToServer, ServedCluster } from "../../clusters/index.ts";
 import { findRun } from "../../results/index.ts";
 import { installedCommand } from "../testing/index.ts";
@@ -81,7 +82,7 @@ test("a run against an ensemble that is already running, with a fault by a comma
   await served.stop();
 });
 
-test("a program gets a path in the run's own folder", async () => {
+largeTest("a program gets a path in the run's own folder", async () => {
   const served = new ServedCluster({ seed: 1, port: 0 });
   await served.start();
   const { host, port } = served.endpoints().get("s1")!;
@@ -97,7 +98,7 @@ test("an ensemble on other machines is not touched without confirmation", async 
   expect(code).toBe(64);
 });
 
-test("a fault that cannot be undone is a warning beside the verdict", async () => {
+largeTest("a fault that cannot be undone is a warning beside the verdict", async () => {
   const served = new ServedCluster({ seed: 1, port: 0 });
   await served.start();
   const faults = ["--fault-command", "test apply =", "--time", "6s", "--seed", "1"];
@@ -108,7 +109,7 @@ test("a fault that cannot be undone is a warning beside the verdict", async () =
   expect(code).toBe(2);
 });
 
-test("the workload api stays in its folder, and its ACLs do not block the cleanup", async () => {
+largeTest("the workload api stays in its folder, and its ACLs do not block the cleanup", async () => {
   const paths = new Set<string>();
   const served = new ServedCluster({
     seed: 1,
@@ -133,8 +134,11 @@ test("the workload api stays in its folder, and its ACLs do not block the cleanu
   expect([...paths]).toEqual(["/zabcheck-runs"]);
 });
 
-test.each(["loneCheck", "lateUpgrade"])("api -o %s is refused, because it harms servers", async (option) => {
-  const { code, text } = await runWorkload("api", "--connect", "127.0.0.1:1", "-o", `${option}=1`);
-  expect(text).toContain("provokes a defect of the servers");
-  expect(code).toBe(64);
-});
+test.each(sampled(["loneCheck", "lateUpgrade"], (_, at) => at === 0))(
+  "api -o %s is refused, because it harms servers",
+  async (option) => {
+    const { code, text } = await runWorkload("api", "--connect", "127.0.0.1:1", "-o", `${option}=1`);
+    expect(text).toContain("provokes a defect of the servers");
+    expect(code).toBe(64);
+  },
+);

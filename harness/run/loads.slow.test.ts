@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
+import { sampled } from "../../model/testing/index.ts";
 import { readHistory } from "../../checkers/index.ts";
 import { type Event, faultEvents, fieldsOf, parseSessionEvent } from "../../model/index.ts";
 import { beginsIdle } from "../../model/recipes/index.ts";
@@ -40,25 +41,27 @@ function partsOfMultis(events: readonly Event[]): readonly ReturnType<typeof fie
   return multis.flatMap(({ value }) => fieldsOf(value)["operations"] as ReturnType<typeof fieldsOf>[]);
 }
 
-test.each(["api", "leader-election", "lock", "membership", "configuration", "queue", "double-barrier"])(
-  "in an idle phase, the clients of %s only keep their sessions",
-  async (workload) => {
-    const events = await eventsWith("idle", workload, "kill,partition");
-    let isIdle = false;
-    const whileIdle = events.filter((event) => (isIdle = beginsIdle(event) ?? isIdle));
-    expect(whileIdle.length).toBeGreaterThan(0);
-    const end = events.findLast((event) => beginsIdle(event) === true)!;
-    // The run's end lets the waiting operations go, a moment before the event `active`.
-    const requests = whileIdle.filter(
-      ({ type, process, time }) =>
-        type === "invoke" && typeof process === "number" && time < Math.max(end.time, 12e9),
-    );
-    const keeping = ["addAuth", "setWatches", "closeSession"];
-    expect(requests.filter(({ f }) => !keeping.includes(f))).toEqual([]);
-    const connects = whileIdle.map(parseSessionEvent).filter((event) => event?.f === "connect");
-    expect(connects.filter((event) => !("resumed" in event && event.resumed))).toEqual([]);
-  },
-);
+test.each(
+  sampled(
+    ["api", "leader-election", "lock", "membership", "configuration", "queue", "double-barrier"],
+    (_, at) => at === 0,
+  ),
+)("in an idle phase, the clients of %s only keep their sessions", async (workload) => {
+  const events = await eventsWith("idle", workload, "kill,partition");
+  let isIdle = false;
+  const whileIdle = events.filter((event) => (isIdle = beginsIdle(event) ?? isIdle));
+  expect(whileIdle.length).toBeGreaterThan(0);
+  const end = events.findLast((event) => beginsIdle(event) === true)!;
+  // The run's end lets the waiting operations go, a moment before the event `active`.
+  const requests = whileIdle.filter(
+    ({ type, process, time }) =>
+      type === "invoke" && typeof process === "number" && time < Math.max(end.time, 12e9),
+  );
+  const keeping = ["addAuth", "setWatches", "closeSession"];
+  expect(requests.filter(({ f }) => !keeping.includes(f))).toEqual([]);
+  const connects = whileIdle.map(parseSessionEvent).filter((event) => event?.f === "connect");
+  expect(connects.filter((event) => !("resumed" in event && event.resumed))).toEqual([]);
+});
 
 test("a fault that waits for a write ends an idle phase", async () => {
   const events = await eventsWith("idle", "register", "slow-disk");

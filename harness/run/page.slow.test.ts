@@ -5,10 +5,10 @@ import { type Look, pageTests } from "../../results/page/testing/index.ts";
 import { main } from "../main.ts";
 import { catchPrinted, stdout } from "../testing/printed.ts";
 
-const { store, served, reported, test } = pageTests();
+const { store, served, reported, test, largeTest } = pageTests();
 catchPrinted();
 
-test("the page of a run shows what its servers did, and a lost write in the tree", async () => {
+largeTest("the page of a run shows what its servers did, and a lost write in the tree", async () => {
   const run =
     "run register --variant commit-without-quorum --faults partition --time 20s --rate 200 --seed 1";
   expect(await main([...run.split(" "), "--json", "--results", store])).toBe(1);
@@ -61,7 +61,7 @@ test("two leaders in a run open as a counterexample", async () => {
   });
 });
 
-test("the page of a system names its nodes, who led when, and what they wrote", async () => {
+largeTest("the page of a system names its nodes, who led when, and what they wrote", async () => {
   const candidate = join(import.meta.dirname, "../workloads/nodes/testing/candidate.mjs");
   const words = [
     ["--node", `left,right=echo '<b>up</b>'; ZABCHECK_SESSION_MS=3000 node ${candidate}`],
@@ -149,39 +149,42 @@ test("a proof has the terminal's sentence, and the failed and unanswered operati
   });
 });
 
-test("a red night prints an entry that accepts an incident, whose link then still opens it", async () => {
-  const plan = join(store, "..", "plan.json");
-  const triage = join(store, "..", "triage.json");
-  const job = { workloads: ["register"], variant: "commit-without-quorum", faults: ["partition"] };
-  writeFileSync(
-    plan,
-    JSON.stringify({ name: "red", runs: [{ ...job, seeds: [8], time: "30s", rate: 100 }] }),
-  );
-  const night = ["nightly", plan, "--fresh", "--results", store];
-  expect(await main(night)).toBe(1);
-  // The second incident has its evidence, too.
-  expect(stdout.replaceAll(/\s+/g, " ")).toContain("the data watch on /zabcheck/register-0, set by");
-  const latest = (): Look => ({
-    hash: `#/nightly/${relative(store, realpathSync(join(store, "nightly-red", "latest")))}`,
-  });
-  await served(latest(), async ({ page, text }) => {
-    expect(await text("What failed")).toContain("A session gets no other event.");
-    const entry = await page
-      .locator(".failure", { hasText: "missed watch event" })
-      .last()
-      .locator("details pre")
-      .last()
-      .textContent();
-    writeFileSync(triage, entry!.replace("YOUR-ISSUE", "OPS-2"));
-  });
-  expect(await main([...night, "--triage", triage])).toBe(1);
-  await served(latest(), async ({ page, text }) => {
-    const head = page.locator(".failure-head", { hasText: "OPS-2" });
-    expect(await head.innerText()).not.toContain("new");
-    await head.getByRole("link", { name: "report" }).click();
-    await text("Incident 2 of 2, missed watch event");
-  });
-});
+largeTest(
+  "a red night prints an entry that accepts an incident, whose link then still opens it",
+  async () => {
+    const plan = join(store, "..", "plan.json");
+    const triage = join(store, "..", "triage.json");
+    const job = { workloads: ["register"], variant: "commit-without-quorum", faults: ["partition"] };
+    writeFileSync(
+      plan,
+      JSON.stringify({ name: "red", runs: [{ ...job, seeds: [8], time: "30s", rate: 100 }] }),
+    );
+    const night = ["nightly", plan, "--fresh", "--results", store];
+    expect(await main(night)).toBe(1);
+    // The second incident has its evidence, too.
+    expect(stdout.replaceAll(/\s+/g, " ")).toContain("the data watch on /zabcheck/register-0, set by");
+    const latest = (): Look => ({
+      hash: `#/nightly/${relative(store, realpathSync(join(store, "nightly-red", "latest")))}`,
+    });
+    await served(latest(), async ({ page, text }) => {
+      expect(await text("What failed")).toContain("A session gets no other event.");
+      const entry = await page
+        .locator(".failure", { hasText: "missed watch event" })
+        .last()
+        .locator("details pre")
+        .last()
+        .textContent();
+      writeFileSync(triage, entry!.replace("YOUR-ISSUE", "OPS-2"));
+    });
+    expect(await main([...night, "--triage", triage])).toBe(1);
+    await served(latest(), async ({ page, text }) => {
+      const head = page.locator(".failure-head", { hasText: "OPS-2" });
+      expect(await head.innerText()).not.toContain("new");
+      await head.getByRole("link", { name: "report" }).click();
+      await text("Incident 2 of 2, missed watch event");
+    });
+  },
+);
 
 /** Explores Zab, and returns the address of its page. */
 async function explored(options: string): Promise<string> {
@@ -189,28 +192,28 @@ async function explored(options: string): Promise<string> {
   return `#/exploration/${relative(store, realpathSync(join(store, "explore-zab", "latest")))}`;
 }
 
-test("the page of a witness claims no proof", async () => {
+largeTest("the page of a witness claims no proof", async () => {
   await served({ hash: await explored("--servers 2 --show TwoEpochsCommit") }, async ({ page, text }) => {
     await text("A server delivers transactions of two epochs");
     expect(await page.title()).not.toContain("holds");
   });
 });
 
-test("the page of a simulation shows an ordinary walk", async () => {
+largeTest("the page of a simulation shows an ordinary walk", async () => {
   await served({ hash: await explored("--simulate --walks 1 --depth 7") }, async ({ page, text }) => {
     await page.getByRole("tab", { name: "A random walk" }).click();
     await text("7 of 7");
   });
 });
 
-test("a liveness violation names the steps that are never taken, as the terminal does", async () => {
+largeTest("a liveness violation names the steps that are never taken, as the terminal does", async () => {
   await served({ hash: await explored("--variant silent-commits --verbose") }, async ({ text }) => {
     const [starved] = /enabled and never taken: .*/.exec(stdout)!;
     expect(await text("everything can stop forever")).toContain(starved);
   });
 });
 
-test("the history of a model has the numbers of the events that its verdict cites", async () => {
+largeTest("the history of a model has the numbers of the events that its verdict cites", async () => {
   await served(
     { hash: `${await explored("--variant stale-read")}?tab=histories` },
     async ({ page, text }) => {

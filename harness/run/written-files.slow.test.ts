@@ -37,31 +37,28 @@ function written(name: string, seed: number): Promise<RunResult> {
   });
 }
 
-describe.each(sampled(workloadNames, (name) => ["register", "leader-election", "api"].includes(name)))(
-  "what a run of %s writes",
-  (name) => {
-    test("can be read again, and gives the same verdicts", async () => {
-      for (const seed of seeds) {
-        const { directory, history, manifest } = await written(name, seed);
-        const { events, warnings } = await readHistory(history);
-        expect(warnings).toEqual([]);
-        expect(events.length).toBeGreaterThan(100);
-        expect(readRunManifest(directory)).toEqual(manifest);
-        expect(await specOfRun(manifest, directory)).toMatchObject({ workload: name, seed, time: 25_000 });
-        expect(parseRunSpec(name, { schedule: directory }).schedule).toEqual(
-          scheduleOfRun(manifest, directory),
-        );
-        const disks = await readServerDisks([join(directory, "servers")]);
-        expect(disks.map((disk) => disk.name)).toEqual(manifest.cluster.servers);
-        await expectSameWhenChecked(directory);
-      }
-    });
+describe.each(sampled(workloadNames, (name) => name === "api"))("what a run of %s writes", (name) => {
+  test("can be read again, and gives the same verdicts", async () => {
+    for (const seed of seeds) {
+      const { directory, history, manifest } = await written(name, seed);
+      const { events, warnings } = await readHistory(history);
+      expect(warnings).toEqual([]);
+      expect(events.length).toBeGreaterThan(100);
+      expect(readRunManifest(directory)).toEqual(manifest);
+      expect(await specOfRun(manifest, directory)).toMatchObject({ workload: name, seed, time: 25_000 });
+      expect(parseRunSpec(name, { schedule: directory }).schedule).toEqual(
+        scheduleOfRun(manifest, directory),
+      );
+      const disks = await readServerDisks([join(directory, "servers")]);
+      expect(disks.map((disk) => disk.name)).toEqual(manifest.cluster.servers);
+      await expectSameWhenChecked(directory);
+    }
+  });
 
-    test("decides the same run", async () => {
-      const before = await written(name, 7);
-      const { workload, ...options } = before.manifest.spec;
-      const again = await performIn(results, workload, options);
-      expect(readFileSync(again.history).equals(readFileSync(before.history))).toBe(true);
-    });
-  },
-);
+  test("decides the same run", async () => {
+    const before = await written(name, 7);
+    const { workload, ...options } = before.manifest.spec;
+    const again = await performIn(results, workload, options);
+    expect(readFileSync(again.history).equals(readFileSync(before.history))).toBe(true);
+  });
+});

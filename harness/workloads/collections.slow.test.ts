@@ -21,7 +21,7 @@ describe("queue", () => {
       expect([name, outcome(name)]).toEqual([name, "holds"]);
   });
 
-  test("moves elements in one multi, or deletes them after they were processed", async () => {
+  largeTest("moves elements in one multi, or deletes them after they were processed", async () => {
     for (const delivery of ["multi", "at-least-once"]) {
       const { violated, outcome } = await trial("queue", { options: { delivery }, time: "2s" });
       expect(violated).toEqual([]);
@@ -61,7 +61,7 @@ describe("sequential ids", () => {
     expect(violated).toEqual(["unique-ids-by-versions", "increasing-ids-by-versions"]);
   });
 
-  test("are not unique if servers lose acknowledged writes", async () => {
+  largeTest("are not unique if servers lose acknowledged writes", async () => {
     const { violated } = await trial("sequential-ids", forgetful);
     expect(violated).toEqual(expect.arrayContaining(names));
   });

@@ -9,7 +9,7 @@ describe("double barrier", () => {
     for (const name of ["double-barrier", "progress"]) expect([name, outcome(name)]).toEqual([name, "holds"]);
   });
 
-  test("is violated if a client does not wait to enter or to leave", async () => {
+  largeTest("is violated if a client does not wait to enter or to leave", async () => {
     for (const variant of ["enters-early", "leaves-early"]) {
       const { violated } = await trial("double-barrier", { variant, time: "2s" });
       expect([variant, violated]).toEqual([variant, ["double-barrier"]]);

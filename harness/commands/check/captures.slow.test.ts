@@ -36,7 +36,7 @@ describe.each(sampled(["kafka", "recipes"] as const, (name) => name === "kafka")
 
     test("holds in every view", () => assertViewsHold(bytes, folder, sized(5, 25)));
 
-    test.each<PlantedFault>(["stale read", "lost write", "missed event"])(
+    test.each(sampled<PlantedFault>(["stale read", "lost write", "missed event"], (_, at) => at === 0))(
       "a planted %s is found",
       (fault) => {
         const whole = foundOf(historyOf(bytes).events, fault, 5);

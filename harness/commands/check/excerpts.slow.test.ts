@@ -18,7 +18,7 @@ let folder = "";
 beforeAll(() => (folder = mkdtempSync(join(tmpdir(), "zabcheck-excerpts-"))));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-const seeds = sized(2, 10);
+const seeds = sized(1, 10);
 /** Up to this many operations count as picked by hand, to show something. */
 const pickedMax = 5;
 
@@ -115,7 +115,7 @@ describe.each(cases)("the history of $what", ({ what, name, initial, make }) => 
         }
       },
     );
-    await fc.assert(property, { numRuns: sized(20, 500) });
+    await fc.assert(property, { numRuns: sized(3, 500) });
   });
 
   test(`is not blamed by --as ${name}, whatever is cut off`, async () => {

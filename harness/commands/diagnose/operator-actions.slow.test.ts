@@ -2,10 +2,10 @@ import { cpSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync }
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, expect, test } from "vitest";
 import { type Diagnosis, diagnose } from "../../../checkers/index.ts";
 import { blamedServers, defaultRelease } from "../../../model/index.ts";
-import { sized, testSeed } from "../../../model/testing/index.ts";
+import { largeRows, largeTest, testSeed } from "../../../model/testing/index.ts";
 import { makeProgress } from "../../io/terminal/progress.ts";
 import { gather } from "./given-files.ts";
 import { OperatedEnsemble, actions, without, writesIn } from "./testing/operated-ensemble.ts";
@@ -17,17 +17,17 @@ import { type Truth, liveThrough, runningIncidents } from "./testing/running-inc
 
 const root = mkdtempSync(join(tmpdir(), "zabcheck-operators-"));
 const seed = testSeed;
-const numRuns = Number(process.env["ZABCHECK_DISKS"] ?? sized(1, 200));
+const numRuns = Number(process.env["ZABCHECK_DISKS"] ?? 200);
 const timeout = 240_000;
-let stock: OperatedServers;
+/** The gate has only the stored ensembles, which need no server. */
+let starting: Promise<OperatedServers> | undefined;
+const stock = (): Promise<OperatedServers> =>
+  (starting ??= operatedServers(defaultRelease, join(root, "jars")));
 /** How many diagnoses had each kind of step. */
 const followed = new Map<string, number>();
 
-beforeAll(async () => {
-  stock = await operatedServers(defaultRelease, join(root, "jars"));
-}, timeout);
-afterAll(() => {
-  stock.stop();
+afterAll(async () => {
+  (await starting)?.stop();
   console.log(`seed ${seed}; steps followed:`, Object.fromEntries(followed));
   if (process.env["ZABCHECK_KEEP"] === undefined) rmSync(root, { recursive: true, force: true });
 });
@@ -116,12 +116,12 @@ const incidents = fc.record({
 
 // Elections differ from run to run, so shrinking would not end at the same failure.
 test.concurrent.for(
-  fc.sample(incidents, { numRuns, seed, unbiased: true }).map((each, at) => ({ ...each, at })),
+  largeRows(fc.sample(incidents, { numRuns, seed, unbiased: true }).map((each, at) => ({ ...each, at }))),
 )(
   "incident $at: a loss is reported, and the steps lose no write",
   { timeout },
   async ({ wasStandalone, start, episodes, omitted, at }) => {
-    const ensemble = new OperatedEnsemble(stock, join(root, `incident${at}`), wasStandalone ? 1 : 3);
+    const ensemble = new OperatedEnsemble(await stock(), join(root, `incident${at}`), wasStandalone ? 1 : 3);
     const all = [wasStandalone ? [start] : [], ...episodes].flat();
     expect(await ensemble.begin(start.writes)).toBe(true);
     for (const action of all) await ensemble.perform(action);
@@ -146,8 +146,8 @@ test.concurrent.for(
   },
 );
 
-test.concurrent("a single damaged follower gets steps that stop no other server", { timeout }, async () => {
-  const ensemble = new OperatedEnsemble(stock, join(root, "follower"), 3);
+largeTest("a single damaged follower gets steps that stop no other server", async () => {
+  const ensemble = new OperatedEnsemble(await stock(), join(root, "follower"), 3);
   await ensemble.begin(["create", "set", "delete"]);
   expect((await diagnosisOf(ensemble.collect())).steps).toEqual([]);
   const before = await writesOn(ensemble);
@@ -179,12 +179,16 @@ function expectTruth({ checks, summary }: Diagnosis, { down, hasLost, isRoutine 
     ).toEqual([]);
 }
 
-test.concurrent.for(Array.from({ length: sized(1, 60) }, (_, at) => at + 1))(
+test.concurrent.for(largeRows(Array.from({ length: 60 }, (_, at) => at + 1)))(
   "running ensemble, seed %d: each dead server and each loss is reported, and nothing else",
   { timeout },
   async (fixedSeed) => {
     const [incident] = fc.sample(runningIncidents, { numRuns: 1, seed: fixedSeed, unbiased: true });
-    const { collected, truth } = await liveThrough(incident!, stock, join(root, `running${fixedSeed}`));
+    const { collected, truth } = await liveThrough(
+      incident!,
+      await stock(),
+      join(root, `running${fixedSeed}`),
+    );
     expectTruth(await diagnosisOf(collected), truth);
   },
 );
@@ -210,18 +214,14 @@ test.for<[string, string, string]>([
   expect((await diagnosisOf(to)).checks.find(({ name }) => name === "starts")?.verdict).toBe(expected);
 });
 
-test(
-  "if an empty quorum serves beside a full disk, the first step protects that disk",
-  { timeout },
-  async () => {
-    const ensemble = new OperatedEnsemble(stock, join(root, "endangered"), 3);
-    await ensemble.begin(["create"]);
-    for (const server of ["zk2", "zk3"]) ensemble.wipe(server);
-    await ensemble.operate("start", 23);
-    await ensemble.operate("settle", 60_000);
-    const { checks, steps } = await diagnosisOf(ensemble.collect());
-    await ensemble.operate("kill", 23);
-    expect(checks.find(({ name }) => name === "one-history")?.verdict).toBe("violated");
-    expect(steps[0]).toMatchObject({ kind: "protect", servers: ["zk1"] });
-  },
-);
+largeTest("if an empty quorum serves beside a full disk, the first step protects that disk", async () => {
+  const ensemble = new OperatedEnsemble(await stock(), join(root, "endangered"), 3);
+  await ensemble.begin(["create"]);
+  for (const server of ["zk2", "zk3"]) ensemble.wipe(server);
+  await ensemble.operate("start", 23);
+  await ensemble.operate("settle", 60_000);
+  const { checks, steps } = await diagnosisOf(ensemble.collect());
+  await ensemble.operate("kill", 23);
+  expect(checks.find(({ name }) => name === "one-history")?.verdict).toBe("violated");
+  expect(steps[0]).toMatchObject({ kind: "protect", servers: ["zk1"] });
+});

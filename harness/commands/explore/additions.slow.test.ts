@@ -2,7 +2,7 @@ import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync }
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { sampled } from "../../../model/testing/index.ts";
+import { largeRows, largeTest, sampled } from "../../../model/testing/index.ts";
 import { startProcess } from "../../../results/testing/index.ts";
 import { installed } from "../../testing/index.ts";
 
@@ -43,7 +43,7 @@ const ideas = [
   ["rollover", "rollover-unasked", "OneLeaderPerEpoch"],
 ].flatMap((idea) => ["", " --no-symmetry"].map((options) => [...idea, options]));
 
-test.each(sampled(ideas, ([right, , , options]) => right === "pre-vote" && options === ""))(
+test.each(largeRows(ideas))(
   "%s holds, and %s breaks %s%s",
   { timeout: 900_000 },
   async (right, wrong, property, options) => {
@@ -55,7 +55,7 @@ test.each(sampled(ideas, ([right, , , options]) => right === "pre-vote" && optio
   },
 );
 
-test("an unused variable adds no state", async () => {
+largeTest("an unused variable adds no state", async () => {
   const words = "zab --transactions 1 --failures 1 --property Agreement";
   const original = await explore(words);
   expect(original.distinct).toBeGreaterThan(500);
@@ -64,10 +64,15 @@ test("an unused variable adds no state", async () => {
   );
 });
 
-test.each([
-  ["fast-leader-election --servers 2", "servers", `now.state[one] === "LEADING"`, /Mark\(s\d\)/],
-  ["lock --clients 2", "clients", `now.client[one].phase === "holding"`, /Mark\(c\d\)/],
-])("%s takes a variable, a step and an invariant, and explains them", async (model, set, isUp, step) => {
+test.each(
+  sampled(
+    [
+      ["fast-leader-election --servers 2", "servers", `now.state[one] === "LEADING"`, /Mark\(s\d\)/],
+      ["lock --clients 2", "clients", `now.client[one].phase === "holding"`, /Mark\(c\d\)/],
+    ],
+    (_, at) => at === 0,
+  ),
+)("%s takes a variable, a step and an invariant, and explains them", async (model, set, isUp, step) => {
   const variant = adding(`{
     variables: { marked: table(${set}, () => false) },
     actions: [action("Mark", each(${set}), (now, next, one) => {
@@ -85,24 +90,29 @@ test.each([
   expect((await zabcheck(`replay t.json ${variant} --cluster embedded`)).code).toBe(64);
 });
 
-test.each([
-  ["an invariant that is always vacuous", `{ invariants: [invariant("Mine", () => vacuous)] }`, 2],
-  ["a witness that is never reached", `{ witnesses: [witness("Mine", () => false)] }`, 2],
-  ["a step that is never enabled", `{ actions: [action("Mine", [[]], () => disabled)] }`, 2],
-  ["a false temporal property", `{ temporalProperties: [eventually("Mine", () => false)] }`, 1],
-])("%s does not pass", async (_, additions, exitCode) => {
+test.each(
+  sampled(
+    [
+      ["an invariant that is always vacuous", `{ invariants: [invariant("Mine", () => vacuous)] }`, 2],
+      ["a witness that is never reached", `{ witnesses: [witness("Mine", () => false)] }`, 2],
+      ["a step that is never enabled", `{ actions: [action("Mine", [[]], () => disabled)] }`, 2],
+      ["a false temporal property", `{ temporalProperties: [eventually("Mine", () => false)] }`, 1],
+    ],
+    (_, at) => at === 0,
+  ),
+)("%s does not pass", async (_, additions, exitCode) => {
   const { code, checks } = await explore(`${small} ${adding(additions)}`);
   expect(checks.find(({ name }: { name: string }) => name === "Mine").verdict).not.toBe("holds");
   expect(code).toBe(exitCode);
 });
 
-test("the clients of a recipe include the one with a role of its own", async () => {
+largeTest("the clients of a recipe include the one with a role of its own", async () => {
   const variant = adding(`{ invariants: [invariant("Mine", () => clients.members.length !== 2)] }`);
   const { counterexample } = await explore(`membership --clients 2 ${variant}`);
   expect(counterexample.property).toBe("Mine");
 });
 
-test("a pass names the variant's constraint, and the added property that it leaves out", async () => {
+largeTest("a pass names the variant's constraint, and the added property that it leaves out", async () => {
   const variant = adding(
     `{ constraint: () => true, invariants: [invariant("Kept", () => true), invariant("Mine", () => false)] }`,
   );
@@ -115,7 +125,7 @@ test("a pass names the variant's constraint, and the added property that it leav
   expect(code).toBe(0);
 });
 
-test("a sentence that throws leaves the counterexample", async () => {
+largeTest("a sentence that throws leaves the counterexample", async () => {
   const variant = adding(
     `{ invariants: [invariant("Mine", () => false)], sentences: { Mine: (now) => now.a.b } }`,
   );
@@ -124,7 +134,7 @@ test("a sentence that throws leaves the counterexample", async () => {
   expect(code).toBe(1);
 });
 
-test("an added invariant sees the states that a reduction would skip", async () => {
+largeTest("an added invariant sees the states that a reduction would skip", async () => {
   const isQuiet =
     "servers.members.every((a) => servers.members.every((b) => now.toLeader[a][b][0]?.type !== 'CEPOCH'))";
   const { code } = await explore(
@@ -133,7 +143,7 @@ test("an added invariant sees the states that a reduction would skip", async () 
   expect(code).toBe(1);
 });
 
-test("a search that cannot end names the variable and the step", async () => {
+largeTest("a search that cannot end names the variable and the step", async () => {
   const variant = adding(`{
     variables: { beats: 0 },
     actions: [action("Beat", each(servers), (now, next) => void (next.beats = now.beats + 1))],

@@ -63,7 +63,7 @@ describe("zabcheck explore zab", () => {
     expect(report).toContain("history-SyncedReads-anomaly.jsonl");
   });
 
-  test("writes a history to the given path, and a trace that can be replayed", async () => {
+  largeTest("writes a history to the given path, and a trace that can be replayed", async () => {
     const [history, trace] = [join(folder, "history.jsonl"), join(folder, "trace.json")];
     await zabcheck("explore", "zab", ...small, "--no-keep", "--history", history, "--trace", trace);
     expect(stdout).toContain(`history: ${history}, of ReadsLinearizable`);
@@ -102,7 +102,7 @@ describe("zabcheck explore zab", () => {
     });
   });
 
-  test("says if a variant was not exercised, and writes the history of a walk", async () => {
+  largeTest("says if a variant was not exercised, and writes the history of a walk", async () => {
     const history = join(folder, "history.jsonl");
     const harmless = ["--variant", "stale-epoch", "--failures", "0", "--transactions", "1"];
     const { text } = await zabcheck("explore", "zab", ...harmless, "--no-keep", "--history", history);
@@ -157,7 +157,7 @@ describe("zabcheck explore of a recipe", () => {
     expect(text).toMatch(/^holds {5}SomebodyWillHold/m);
   });
 
-  test("counts states up to the names of clients by default", async () => {
+  largeTest("counts states up to the names of clients by default", async () => {
     const bounds = ["explore", "lock", "--clients", "2", "--no-keep"];
     const distinct = async (...more: readonly string[]): Promise<number> => {
       const { text } = await zabcheck(...bounds, ...more, "--json");

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { largeTest, sized } from "../../../model/testing/index.ts";
+import { largeSuite, largeTest, sampled, sized } from "../../../model/testing/index.ts";
 import { startProcess, type EndedProcess } from "../../../results/testing/index.ts";
 import { installed } from "../../testing/index.ts";
 
@@ -53,18 +53,23 @@ async function refusal(text: string): Promise<string> {
 }
 
 describe("a module with a model can", () => {
-  test.each([
-    ["lie outside of any project", "loose/model.js", undefined],
-    ["lie in a CommonJS project", "commonjs/model.js", "commonjs"],
-    ["lie in a project of ES modules", "esm/model.js", "module"],
-    ["be TypeScript", "typescript/model.ts", "commonjs"],
-    ["be called .mjs", "mjs/model.mjs", undefined],
-  ])("%s", async (_, path, type) => {
+  test.each(
+    sampled(
+      [
+        ["lie outside of any project", "loose/model.js", undefined],
+        ["lie in a CommonJS project", "commonjs/model.js", "commonjs"],
+        ["lie in a project of ES modules", "esm/model.js", "module"],
+        ["be TypeScript", "typescript/model.ts", "commonjs"],
+        ["be called .mjs", "mjs/model.mjs", undefined],
+      ],
+      ([name]) => name === "be TypeScript",
+    ),
+  )("%s", async (_, path, type) => {
     if (type !== undefined) write(join(dirname(path), "package.json"), JSON.stringify({ type }));
     const typed = (text: string): string =>
       `interface State { n: number }\n${text.replace("vocabulary()", "vocabulary<State>()")}`;
     write(path, path.endsWith(".ts") ? typed(counter()) : counter());
-    for (const workers of path.endsWith(".ts") ? ["1", "2"] : sized(["1"], ["1", "2"])) {
+    for (const workers of sized(["2"], ["1", "2"])) {
       const { code, stdout, stderr } = await explore(`./${path}`, "--processors", workers);
       expect({ code, stderr }).toEqual({ code: 0, stderr: "exploring counter\n" });
       expect(stdout).toContain("4 generated, 4 distinct, up to 3 steps deep");
@@ -107,15 +112,20 @@ describe("a module with a model can", () => {
 });
 
 describe("an action that returns", () => {
-  test.each([
-    ["false", "return `disabled` if the action is not enabled"],
-    ["true", "return `disabled` if the action is not enabled"],
-    ["null", "return `disabled` if the action is not enabled"],
-    ["0", "an action returns `disabled` or nothing"],
-    ['"disabled"', "an action returns `disabled` or nothing"],
-    ["next", "an action returns `disabled` or nothing"],
-    ["Promise.resolve()", "must not be asynchronous"],
-  ])("%s is refused", async (value, message) => {
+  test.each(
+    sampled(
+      [
+        ["false", "return `disabled` if the action is not enabled"],
+        ["true", "return `disabled` if the action is not enabled"],
+        ["null", "return `disabled` if the action is not enabled"],
+        ["0", "an action returns `disabled` or nothing"],
+        ['"disabled"', "an action returns `disabled` or nothing"],
+        ["next", "an action returns `disabled` or nothing"],
+        ["Promise.resolve()", "must not be asynchronous"],
+      ],
+      (_, at) => at === 0,
+    ),
+  )("%s is refused", async (value, message) => {
     const said = await refusal(counter().replace("return disabled", `return ${value}`));
     expect(said).toMatch(/^zabcheck: model\.js:3: Count\(\): returned /);
     expect(said).toContain(message);
@@ -123,7 +133,7 @@ describe("an action that returns", () => {
   });
 });
 
-test("an error in a model names file and line, and shows the state", async () => {
+largeTest("an error in a model names file and line, and shows the state", async () => {
   const throws = counter().replace("return disabled", "throw new Error('full')");
   expect(await refusal(throws)).toBe(
     "zabcheck: model.js:4: Count(): full; it happened after 3 steps, the last being Count(), Count(), Count() (correct the model)\n" +
@@ -140,7 +150,7 @@ test("an error in a model names file and line, and shows the state", async () =>
   );
 });
 
-describe("an exception is no stack trace", () => {
+largeSuite("an exception is no stack trace", () => {
   const broken = (parts: string): string => counter(parts).replace("now.n < 4", "now.n < 2");
 
   test.each([
@@ -160,7 +170,7 @@ describe("an exception is no stack trace", () => {
   });
 });
 
-test("several workers share a Map, and start again when a table loses its entries", async () => {
+largeTest("several workers share a Map, and start again when a table loses its entries", async () => {
   const text = counter()
     .replace("{ n: 0 }", '{ n: 0, seen: new Map(), up: { "<s1>": true } }')
     .replace("next.n =", "next.seen = new Map(now.seen).set(1n, undefined); next.up = {}; next.n =");
@@ -168,7 +178,7 @@ test("several workers share a Map, and start again when a table loses its entrie
   expect((await explore("./model.js", "--processors", "2")).stdout).toContain("4 distinct");
 });
 
-test("values that cannot be part of a state are refused, also in an initial state", async () => {
+largeTest("values that cannot be part of a state are refused, also in an initial state", async () => {
   const initial = (value: string): string =>
     counter().replace("initial: [{ n: 0 }]", `initial: [{ n: 0, more: ${value} }]`);
   const cycle = "(() => { const a = []; a.push(a); return a; })()";
@@ -179,7 +189,7 @@ test("values that cannot be part of a state are refused, also in an initial stat
   expect(await refusal(initial("() => 1"))).toContain("an initial state: more: a function cannot be part of");
 });
 
-test("a model that compares lists with === is refused, in every kind of search", async () => {
+largeTest("a model that compares lists with === is refused, in every kind of search", async () => {
   const text = counter()
     .replace("{ n: 0 }", "{ n: 0, a: [1], b: [1] }")
     .replace("now.n === 3", "now.n === 3 || now.a === now.b");
@@ -197,7 +207,7 @@ largeTest("--watch explains a missing prefix, and works if a variable is called 
   expect(stdout).toMatch(/now\.n \+ 1 = 2\n +equal\(now\.now, \[1\]\) = true/);
 });
 
-test("an exploration that ends early does not claim that something never happens", async () => {
+largeTest("an exploration that ends early does not claim that something never happens", async () => {
   const parts = 'witnesses: [vocabulary().witness("Huge", (now) => now.n > 9)]';
   write("model.js", counter(parts).replace("count)],", 'count), action("Never", [[]], () => disabled)],'));
   const [early, whole] = [await explore("./model.js", "--depth", "2"), await explore("./model.js")];
@@ -283,11 +293,16 @@ const spinning = {
 };
 
 describe("an endless loop ends", () => {
-  test.each([
-    ["in an action, with the time", "action", ["--time", "1s"], undefined, "Count does not return"],
-    ["in a property, with SIGTERM", "property", [], "SIGTERM", "Small does not return"],
-    ["in an action of two workers, with Ctrl-C", "action", ["--processors", "2"], "SIGINT", "Count does"],
-  ] as const)("%s", async (_, where, words, signal, message) => {
+  test.each(
+    sampled(
+      [
+        ["in an action, with the time", "action", ["--time", "1s"], undefined, "Count does not return"],
+        ["in a property, with SIGTERM", "property", [], "SIGTERM", "Small does not return"],
+        ["in an action of two workers, with Ctrl-C", "action", ["--processors", "2"], "SIGINT", "Count does"],
+      ] as const,
+      ([, where]) => where === "property",
+    ),
+  )("%s", async (_, where, words, signal, message) => {
     write("endless.js", spinning[where]);
     const child = startProcess(command, ["explore", "./endless.js", "--no-keep", ...words], folder);
     if (signal !== undefined) signalOnArrival(child.process, signal);

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { Counterexample, ExplorationResult } from "../../../checkers/models/exploration/index.ts";
 import { models, recipeModels } from "../../../model/registry.ts";
-import { largeTest, sampled } from "../../../model/testing/index.ts";
+import { largeRows, largeSuite, largeTest, sampled } from "../../../model/testing/index.ts";
 import { startProcess, type EndedProcess } from "../../../results/testing/index.ts";
 import { installed } from "../../testing/index.ts";
 
@@ -55,54 +55,59 @@ const givesUp = `commands: (s) => (s.phase === "waiting" ? ["give-up"] : undefin
     s.phase === "waiting" && e.type === "command" ? lock.release(s.tag, s.mode, s.node) : undefined`;
 const noFaults = "--sessions-expire 0 --connection-losses 0";
 
-test.each<[string, string, string, { readonly [name: string]: string }]>([
-  [
-    "nobody follows twice, with reads",
-    "zab --transactions 0 --failures 1 --reads 1",
-    "steps: { Follow: (zab, r, f, l) => (zab.acceptedEpoch[f] > 0 ? disabled : steps.Follow(zab, r, f, l)) }",
-    { QuorumRecovers: "violated" },
-  ],
-  [
-    "a quorum is three of three",
-    "zab --transactions 0 --failures 0",
-    "rules: { quorum: (n) => (n === 3 ? 3 : Math.floor(n / 2) + 1) }",
-    { QuorumRecovers: "violated" },
-  ],
-  [
-    "a quorum is four of five",
-    "zab --transactions 0 --failures 0",
-    "rules: { quorum: (n) => Math.ceil((2 * n) / 3) }",
-    { QuorumRecovers: "violated" },
-  ],
-  [
-    "readers never share",
-    `read-write-lock --clients 2 ${noFaults}`,
-    "blockers: (ahead) => ahead.slice(-1)",
-    { TwoReadersHold: "unknown" },
-  ],
-  ["a waiter gives up", `lock ${noFaults}`, givesUp, {}],
-  [
-    "a waiter gives up, and watches all before it",
-    `lock ${noFaults}`,
-    `${givesUp}, blockers: (ahead) => ahead`,
-    { NoHerd: "violated" },
-  ],
-  [
-    "a consumer drops an element without a fault",
-    "queue",
-    `decide: (s, e) => (s.phase === "deleting" && e.type === "response" ? rest({ phase: "idle" }) : undefined)`,
-    { NothingLost: "violated" },
-  ],
-  [
-    "a producer repeats a put",
-    "queue",
-    `decide(s, e, queue) {
+test.each(
+  sampled<[string, string, string, { readonly [name: string]: string }]>(
+    [
+      [
+        "nobody follows twice, with reads",
+        "zab --transactions 0 --failures 1 --reads 1",
+        "steps: { Follow: (zab, r, f, l) => (zab.acceptedEpoch[f] > 0 ? disabled : steps.Follow(zab, r, f, l)) }",
+        { QuorumRecovers: "violated" },
+      ],
+      [
+        "a quorum is three of three",
+        "zab --transactions 0 --failures 0",
+        "rules: { quorum: (n) => (n === 3 ? 3 : Math.floor(n / 2) + 1) }",
+        { QuorumRecovers: "violated" },
+      ],
+      [
+        "a quorum is four of five",
+        "zab --transactions 0 --failures 0",
+        "rules: { quorum: (n) => Math.ceil((2 * n) / 3) }",
+        { QuorumRecovers: "violated" },
+      ],
+      [
+        "readers never share",
+        `read-write-lock --clients 2 ${noFaults}`,
+        "blockers: (ahead) => ahead.slice(-1)",
+        { TwoReadersHold: "unknown" },
+      ],
+      ["a waiter gives up", `lock ${noFaults}`, givesUp, {}],
+      [
+        "a waiter gives up, and watches all before it",
+        `lock ${noFaults}`,
+        `${givesUp}, blockers: (ahead) => ahead`,
+        { NoHerd: "violated" },
+      ],
+      [
+        "a consumer drops an element without a fault",
+        "queue",
+        `decide: (s, e) => (s.phase === "deleting" && e.type === "response" ? rest({ phase: "idle" }) : undefined)`,
+        { NothingLost: "violated" },
+      ],
+      [
+        "a producer repeats a put",
+        "queue",
+        `decide(s, e, queue) {
       if (e.command === "put") return { ...queue.decide(s, e), state: { phase: "putting", put: e } };
       if (s.put && e.type === "disconnected") return queue.decide({ phase: "idle" }, s.put);
     }`,
-    { NothingTwice: "violated" },
-  ],
-])("a variant in which %s", async (name, words, parts, expected) => {
+        { NothingTwice: "violated" },
+      ],
+    ],
+    ([name]) => name.startsWith("a consumer"),
+  ),
+)("a variant in which %s", async (name, words, parts, expected) => {
   const file = `./${name.replaceAll(/\W+/g, "-")}.js`;
   const imports = `import { disabled, steps } from "zabcheck/model/zab"; import { rest } from "zabcheck/model/recipes";`;
   write(file, `${imports}\nexport default { ${parts} };`);
@@ -111,7 +116,7 @@ test.each<[string, string, string, { readonly [name: string]: string }]>([
   expect(Object.fromEntries(worst.map((each) => [each.name, each.verdict]))).toEqual(expected);
 });
 
-describe("a copy of a built-in variant, from the package's sources,", () => {
+largeSuite("a copy of a built-in variant, from the package's sources,", () => {
   const folders: { readonly [model: string]: string } = {
     zab: "zab",
     "read-write-lock": "recipes/lock",
@@ -122,35 +127,31 @@ describe("a copy of a built-in variant, from the package's sources,", () => {
     .filter(({ variability }) => variability !== undefined)
     .flatMap(({ name, variants = {} }) => Object.keys(variants).map((variant) => [name, variant] as const));
 
-  test.each(sampled(rows, ([, variant]) => variant === "silent-commits" || variant === "fixed-path"))(
-    "gives the same result for %s %s",
-    { timeout: 600_000 },
-    async (model, variant) => {
-      const from = join(packed, "model", folders[model] ?? `recipes/${model}`);
-      const entry = model === "zab" ? "zabcheck/model/zab" : "zabcheck/model/recipes";
-      const copied = ["variants.ts", "mistakes.ts", "other-elections.ts", "fixed-path.ts"];
-      for (const file of copied.filter((each) => existsSync(join(from, each)))) {
-        const source = readFileSync(join(from, file), "utf8");
-        const publicly = (path: string): string => (copied.includes(path.slice(2)) ? path : entry);
-        write(file, source.replaceAll(/(?<=from ")\..*(?=";)/g, publicly));
-      }
-      const table = tables[model] ?? "variants";
-      write("copy.ts", `import { ${table} } from "./variants.ts";\nexport default ${table}["${variant}"];`);
+  test.each(rows)("gives the same result for %s %s", { timeout: 600_000 }, async (model, variant) => {
+    const from = join(packed, "model", folders[model] ?? `recipes/${model}`);
+    const entry = model === "zab" ? "zabcheck/model/zab" : "zabcheck/model/recipes";
+    const copied = ["variants.ts", "mistakes.ts", "other-elections.ts", "fixed-path.ts"];
+    for (const file of copied.filter((each) => existsSync(join(from, each)))) {
+      const source = readFileSync(join(from, file), "utf8");
+      const publicly = (path: string): string => (copied.includes(path.slice(2)) ? path : entry);
+      write(file, source.replaceAll(/(?<=from ")\..*(?=";)/g, publicly));
+    }
+    const table = tables[model] ?? "variants";
+    write("copy.ts", `import { ${table} } from "./variants.ts";\nexport default ${table}["${variant}"];`);
 
-      const essence = ({ verdict, generated, distinct, counterexample, departure }: Explored) => ({
-        verdict,
-        generated,
-        distinct,
-        counterexample,
-        departure,
-      });
-      const [own, builtIn] = await Promise.all([
-        explore(`${model} --variant ./copy.ts`),
-        explore(`${model} --variant ${variant}`),
-      ]);
-      expect(essence(own)).toEqual(essence(builtIn));
-    },
-  );
+    const essence = ({ verdict, generated, distinct, counterexample, departure }: Explored) => ({
+      verdict,
+      generated,
+      distinct,
+      counterexample,
+      departure,
+    });
+    const [own, builtIn] = await Promise.all([
+      explore(`${model} --variant ./copy.ts`),
+      explore(`${model} --variant ${variant}`),
+    ]);
+    expect(essence(own)).toEqual(essence(builtIn));
+  });
 });
 
 /** Harmful variants that are easy to pass by mistake. */
@@ -177,35 +178,28 @@ const harmful: readonly (readonly [words: string, variant: string, expected: Reg
     /a lost write/,
   ],
 ];
-test.each(sampled(harmful, ([words]) => words.startsWith("leader-election")))(
-  "%s does not hold with %s",
-  async (words, variant, expected) => {
-    const imports =
-      'import { rest, send } from "zabcheck/model/recipes";\nimport { steps } from "zabcheck/model/zab";';
-    write("harmful.js", `${imports}\nexport default { ${variant} };`);
-    const { code, stdout } = await zabcheck(`explore ${words} --variant ./harmful.js --no-keep`);
-    expect(stdout).toMatch(expected);
-    expect([1, 2]).toContain(code);
-  },
-);
+test.each(largeRows(harmful))("%s does not hold with %s", async (words, variant, expected) => {
+  const imports =
+    'import { rest, send } from "zabcheck/model/recipes";\nimport { steps } from "zabcheck/model/zab";';
+  write("harmful.js", `${imports}\nexport default { ${variant} };`);
+  const { code, stdout } = await zabcheck(`explore ${words} --variant ./harmful.js --no-keep`);
+  expect(stdout).toMatch(expected);
+  expect([1, 2]).toContain(code);
+});
 
-describe("a variant that holds", () => {
+largeSuite("a variant that holds", () => {
   const same = "(state, event, recipe) => recipe.decide(state, event)";
   const parts: { readonly [model: string]: string } = {
     configuration: `reader: { decide: ${same} }, writer: { decide: ${same} }`,
     membership: `member: { decide: ${same} }, consumer: { decide: ${same} }`,
   };
   const names = recipeModels.map(({ name }) => name);
-  test.each(sampled(names, (name) => name === "configuration"))(
-    "was not exercised if it never departs: %s",
-    { timeout: 300_000 },
-    async (model) => {
-      write("same.js", `export default { ${parts[model] ?? `decide: ${same}`} };`);
-      const { code, stdout } = await zabcheck(`explore ${model} --variant ./same.js --clients 2 --no-keep`);
-      expect(stdout).toMatch(/unknown +VariantDeparts +not exercised/);
-      expect(code).toBe(2);
-    },
-  );
+  test.each(names)("was not exercised if it never departs: %s", { timeout: 300_000 }, async (model) => {
+    write("same.js", `export default { ${parts[model] ?? `decide: ${same}`} };`);
+    const { code, stdout } = await zabcheck(`explore ${model} --variant ./same.js --clients 2 --no-keep`);
+    expect(stdout).toMatch(/unknown +VariantDeparts +not exercised/);
+    expect(code).toBe(2);
+  });
 
   test("may give its first epoch another number than 1", async () => {
     write("even.js", "export default { rules: { newEpoch: (highest) => highest + 2 } };");

@@ -68,7 +68,7 @@ test("a violation says which part is false, with which values, and where it is d
   );
 });
 
-test("a module that asks for its own location keeps its line numbers", async () => {
+largeTest("a module that asks for its own location keeps its line numbers", async () => {
   writeFileSync(
     join(folder, "placed.js"),
     model.replace("limit = 2;", "limit = import.meta.url === '' ? 0 : 2;"),

@@ -11,7 +11,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { largeTest } from "../../../model/testing/index.ts";
+import { largeTest, sampled } from "../../../model/testing/index.ts";
 import { installedCommand } from "../../testing/index.ts";
 import { job } from "../../nightly/testing/jobs.ts";
 import { checkNightlyRun } from "../../nightly/testing/kills.ts";
@@ -85,29 +85,32 @@ describe.skipIf(redisHere.reason !== undefined)(redisHere.title("with a Redis"),
     for (const name of ["b", "c"]) expect(readdirSync(join(setting.folder, name))).toEqual([]);
   });
 
-  test("a worker refuses a plan of another version, returns its job and ends; an invalid job fails", async () => {
-    const { queue } = setting;
-    const order = { zabcheck: "99.0.0", nightlyRun: "small.1", job: job("a", ["run", "register"]) };
-    await queue.add("a", order, { jobId: "small.1.a" });
-    const one = setting.worker("a");
-    expect(await one.ended).toMatchObject({ code: 70 });
-    expect(one.said()).toMatch(
-      /zabcheck: the plan small\.1 needs zabcheck 99\.0\.0, this worker runs \d.*install the same/,
-    );
-    expect(await queue.getWaitingCount()).toBe(1);
-    await queue.remove("small.1.a");
-    const bad = await queue.add("b", { ...order, job: job("b", ["clean"]) });
-    const two = setting.worker("b");
-    await until(async () => (await queue.getFailedCount()) === 1, "it failed");
-    expect((await queue.getJob(bad.id ?? ""))?.failedReason).toContain("not a job of a plan");
-    two.child.kill("SIGINT");
-    expect(await two.ended).toMatchObject({ code: 0 });
-  });
+  largeTest(
+    "a worker refuses a plan of another version, returns its job and ends; an invalid job fails",
+    async () => {
+      const { queue } = setting;
+      const order = { zabcheck: "99.0.0", nightlyRun: "small.1", job: job("a", ["run", "register"]) };
+      await queue.add("a", order, { jobId: "small.1.a" });
+      const one = setting.worker("a");
+      expect(await one.ended).toMatchObject({ code: 70 });
+      expect(one.said()).toMatch(
+        /zabcheck: the plan small\.1 needs zabcheck 99\.0\.0, this worker runs \d.*install the same/,
+      );
+      expect(await queue.getWaitingCount()).toBe(1);
+      await queue.remove("small.1.a");
+      const bad = await queue.add("b", { ...order, job: job("b", ["clean"]) });
+      const two = setting.worker("b");
+      await until(async () => (await queue.getFailedCount()) === 1, "it failed");
+      expect((await queue.getJob(bad.id ?? ""))?.failedReason).toContain("not a job of a plan");
+      two.child.kill("SIGINT");
+      expect(await two.ended).toMatchObject({ code: 0 });
+    },
+  );
 
   const key = "zabcheck:files:a/b";
   const run = join("runs", "job", "register", "1");
 
-  test.each(["noeviction", "allkeys-lru"])(
+  test.each(sampled(["noeviction", "allkeys-lru"], (_, at) => at === 0))(
     "a folder that is larger than a Redis with %s arrives unchanged, and evicts nothing",
     async (policy) => {
       const { client, folder } = setting;

@@ -10,6 +10,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { sampled } from "../../../model/testing/index.ts";
 import type { Outcome } from "../../../checkers/index.ts";
 import { findRun, readRunManifest } from "../../../results/index.ts";
 import { replayOutput } from "../../../results/schemas/testing/index.ts";
@@ -86,18 +87,21 @@ test("never passes if the history differs, and says where and why", async () => 
   expect(stdout).toMatch(/^A DIFFERENT HISTORY from event 99 on: zabcheck was 0\.0\.1 and is /m);
 });
 
-test.each(["interrupted", "failed"])("%s: the early end explains only a later difference", async (status) => {
-  const endedAt = (stoppedNs: number | undefined): string =>
-    changed(`${status} at ${stoppedNs}`, (directory) => {
-      const lines = readFileSync(historyOf(directory), "utf8").split("\n");
-      lines[100] = lines[100]!.replace('"process":', '"process": ');
-      writeFileSync(historyOf(directory), lines.join("\n"));
-      edit(directory, { status, stoppedNs });
-    });
-  expect(await zabcheck("replay", endedAt(1))).toBe(0);
-  expect(await zabcheck("replay", endedAt(5e9))).toBe(2);
-  expect(await zabcheck("replay", endedAt(undefined))).toBe(2);
-});
+test.each(sampled(["interrupted", "failed"], (_, at) => at === 0))(
+  "%s: the early end explains only a later difference",
+  async (status) => {
+    const endedAt = (stoppedNs: number | undefined): string =>
+      changed(`${status} at ${stoppedNs}`, (directory) => {
+        const lines = readFileSync(historyOf(directory), "utf8").split("\n");
+        lines[100] = lines[100]!.replace('"process":', '"process": ');
+        writeFileSync(historyOf(directory), lines.join("\n"));
+        edit(directory, { status, stoppedNs });
+      });
+    expect(await zabcheck("replay", endedAt(1))).toBe(0);
+    expect(await zabcheck("replay", endedAt(5e9))).toBe(2);
+    expect(await zabcheck("replay", endedAt(undefined))).toBe(2);
+  },
+);
 
 test("compares the beginning of a run that was killed", async () => {
   const cut = changed("cut", (directory) => {

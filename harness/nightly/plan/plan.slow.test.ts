@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { sized } from "../../../model/testing/index.ts";
 import { recipeModels } from "../../../model/registry.ts";
 import { defaultRelease } from "../../../model/releases.ts";
 import { patches } from "../../../model/zookeeper/index.ts";
@@ -240,7 +241,7 @@ test("every job has a unique and stable name that is valid for a file", async ()
       for (const id of ids) expect(id).toMatch(/^[\w.+~-]+$/);
       expect((await jobs({ runs }, seed)).map(({ id }) => id)).toEqual(ids);
     }),
-    { numRuns: 12 },
+    { numRuns: sized(3, 12) },
   );
 });
 

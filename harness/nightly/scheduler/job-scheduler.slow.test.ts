@@ -196,24 +196,27 @@ largeTest("starts no job that would not end in time, and ends running jobs when 
   expect(readJournal(join(folder, nightlyFiles.journal)).finished).toBe(true);
 });
 
-test("a plan that fills its time lets a job run over, and leaves out what does not fit, up to a half", async () => {
-  const filling = (jobs: readonly Job[]) =>
-    nightlyRun(jobs, {
-      nightlyRun: { ...nightlyRunOf(jobs), plan: { ...plan, fillsTime: true } },
-      capacity: { memoryBytes: 100, processors: 1 },
-      budgetMs: 1000,
-      state: undefined,
-    });
-  const late = (id: string, expectedMs: number): Job => job(id, ["holds"], { expectedMs });
-  const long = job("long", ["sleeps", "1500"], { expectedMs: 10 });
-  const outcome = await filling([long, late("a", 5), late("c", 5)]);
-  expect([outcome.ending, [...outcome.results.keys()], told(outcome, "long").status]).toEqual([
-    "finished",
-    ["long"],
-    "done",
-  ]);
-  expect(told(await filling([long, late("b", 11)]), "b").status).toBe("not run");
-});
+largeTest(
+  "a plan that fills its time lets a job run over, and leaves out what does not fit, up to a half",
+  async () => {
+    const filling = (jobs: readonly Job[]) =>
+      nightlyRun(jobs, {
+        nightlyRun: { ...nightlyRunOf(jobs), plan: { ...plan, fillsTime: true } },
+        capacity: { memoryBytes: 100, processors: 1 },
+        budgetMs: 1000,
+        state: undefined,
+      });
+    const late = (id: string, expectedMs: number): Job => job(id, ["holds"], { expectedMs });
+    const long = job("long", ["sleeps", "1500"], { expectedMs: 10 });
+    const outcome = await filling([long, late("a", 5), late("c", 5)]);
+    expect([outcome.ending, [...outcome.results.keys()], told(outcome, "long").status]).toEqual([
+      "finished",
+      ["long"],
+      "done",
+    ]);
+    expect(told(await filling([long, late("b", 11)]), "b").status).toBe("not run");
+  },
+);
 
 test("ends early if only jobs are left that would take too long", async () => {
   const start = performance.now();

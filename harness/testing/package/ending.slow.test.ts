@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from "node:
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
-import { sampled } from "../../../model/testing/index.ts";
+import { largeTest, sampled } from "../../../model/testing/index.ts";
 import { startProcess, type EndedProcess } from "../../../results/testing/index.ts";
 import { installed } from "../index.ts";
 
@@ -60,7 +60,7 @@ describe.concurrent("keeps the exit code if nobody reads the verdict", () => {
         ["run register --time 1s --seed 1 --json", 0],
         ["--help", 0],
       ],
-      ([words]) => words.startsWith("check"),
+      ([words]) => words === "check violated.jsonl --as register",
     ),
   )("%s: %i", async (words, code) => {
     expect(await unread(words)).toMatchObject({ code, signal: null });
@@ -103,13 +103,13 @@ describe.concurrent("a stopped command does not report a verdict that it has not
         ["nightly long.json --results nights", /1 jobs?/, "SIGTERM"],
         ["demo --results demos", /running register/, "SIGTERM"],
       ] as const,
-      ([words, , signal]) => signal === "SIGINT" || words.startsWith("nightly"),
+      ([, , signal]) => signal === "SIGINT",
     ),
   )("%s", async (words, working, signal) => {
     expect(await stopped(words, working, signal)).toMatchObject({ code: 2, signal: null });
   });
 
-  test("shrink", async () => {
+  largeTest("shrink", async () => {
     // It may have seen the run fail again by then.
     const { code } = await stopped("shrink latest --results broken", /shrinking/, "SIGTERM");
     expect([1, 2]).toContain(code);

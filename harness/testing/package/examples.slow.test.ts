@@ -11,7 +11,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { largeTest } from "../../../model/testing/index.ts";
+import { largeTest, sampled } from "../../../model/testing/index.ts";
 import { startProcess } from "../../../results/testing/index.ts";
 import { installed } from "../index.ts";
 
@@ -59,11 +59,10 @@ test("a user's workload holds, and its check finds its bug, again in `check` and
     code: 0,
     stdout: expect.stringMatching(/holds +nothing-lost/),
   });
-  for (const words of [
-    `${run} --variant any-version`,
-    "check latest --workload ./counter.ts",
-    "replay latest --yes",
-  ])
+  for (const words of sampled(
+    [`${run} --variant any-version`, "check latest --workload ./counter.ts", "replay latest --yes"],
+    (_, at) => at === 0,
+  ))
     expect(await zabcheck(words)).toMatchObject({
       code: 1,
       stdout: expect.stringMatching(/VIOLATED +nothing-lost/),

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
-import { sampled } from "../../../model/testing/index.ts";
+import { largeTest, sampled } from "../../../model/testing/index.ts";
 import { logFile } from "../../../clusters/protocol/disk/testing/index.ts";
 import type { Transaction } from "../../../model/index.ts";
 import { startProcess, type EndedProcess } from "../../../results/testing/index.ts";
@@ -80,9 +80,9 @@ test("covers every command", async () => {
 
 // Other tests of the gate start the remaining commands.
 describe.concurrent.each(
-  sampled(Object.entries(commands), ([name]) => ["reproduce", "serve", "docker", "defects"].includes(name)),
+  sampled(Object.entries(commands), ([name]) => ["reproduce", "docker"].includes(name)),
 )("the installed command's %s", (name, { valid, bad }) => {
-  test("shows its help", async () => {
+  largeTest("shows its help", async () => {
     const { code, stdout, stderr } = await zabcheck(name, "--help");
     expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
     expect(stdout).toContain(`Usage: zabcheck ${name}`);
@@ -119,7 +119,7 @@ describe.concurrent("the installed command", () => {
         ["explore --servers 3", /expected a model before '--servers'/],
         ["check history.jsonl --as constructor", /unknown type 'constructor'/],
       ],
-      ([words]) => !words.startsWith("run "),
+      ([words]) => words === "chek" || words.includes("--serverz"),
     ),
   )("refuses `%s` with a hint", refuses);
 
@@ -133,7 +133,7 @@ describe.concurrent("the installed command", () => {
     }
   });
 
-  test("says which package a system's client needs, before it starts anything", async () => {
+  largeTest("says which package a system's client needs, before it starts anything", async () => {
     const { code, stderr } = await zabcheck("run", "lock", "--system", "redis");
     expect(stderr).toMatch(
       /^zabcheck: --system redis needs the package ioredis \(.*npm install ioredis\)\n$/,
@@ -141,7 +141,7 @@ describe.concurrent("the installed command", () => {
     expect(code).toBe(70);
   });
 
-  test("shows the options of a model", async () => {
+  largeTest("shows the options of a model", async () => {
     for (const words of [
       ["explore", "zab", "--help"],
       ["help", "explore", "zab"],

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { largeTest } from "../../../model/testing/index.ts";
 import { installed } from "../index.ts";
 
 /**
@@ -153,7 +154,7 @@ test("each entry exports exactly the public names", () => {
   }
 });
 
-test("a program that uses the installed package compiles and runs", async () => {
+largeTest("a program that uses the installed package compiles and runs", async () => {
   const lines = Object.entries(publicNames).map(([entry, { values, types }]) => {
     const names = [...wordsOf(values), ...wordsOf(types).map((name) => `type ${name}`)];
     return `import { ${names.map((name) => `${name} as ${entry.replace("/", "_")}_${name.replace("type ", "")}`).join(", ")} } from "zabcheck/${entry}";`;

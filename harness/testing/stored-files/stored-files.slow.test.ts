@@ -11,6 +11,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { sampled } from "../../../model/testing/index.ts";
 import type { Verdict } from "../../../checkers/index.ts";
 import { readExploration, readRunManifest } from "../../../results/index.ts";
 import { type NightlySummary, readPlannedNightlyRun, readSummary } from "../../../results/nightly/index.ts";
@@ -161,7 +162,10 @@ const tests: { readonly [name: string]: () => unknown } = {
   },
   "the plan embedded": () => expectPlanOpens("plan-embedded.json"),
   "the plan docker": () => expectPlanOpens("plan-docker.json"),
-  async "a triage file"() {
+  "a triage file": () =>
+    expectExit([0], "nightly", stored("plan.json"), "--triage", stored("triage.json"), "--print"),
+
+  async "a triage file, to accept a night's failures"() {
     // The entries expire, and this test must not.
     const entries = readJson<readonly object[]>(stored("triage.json"));
     writeFileSync(
@@ -191,6 +195,16 @@ const tests: { readonly [name: string]: () => unknown } = {
   "a checkpoint of the queue": () => expectResumes("queue"),
 };
 
+/** These start jobs or explorations. The gate's tests open files of the same formats. */
+const longTests: ReadonlySet<string> = new Set([
+  "a night, to compare the next one with",
+  "an interrupted night, to resume it",
+  "a triage file, to accept a night's failures",
+  "a checkpoint of zab",
+  "a checkpoint of the lock",
+  "a checkpoint of the queue",
+]);
+
 describe.each(commits)("what %s stored", (commit) => {
   catchPrinted();
   beforeEach(() => {
@@ -199,5 +213,6 @@ describe.each(commits)("what %s stored", (commit) => {
   });
   afterEach(() => rmSync(project, { recursive: true }));
 
-  for (const [name, open] of Object.entries(tests)) test(`opens: ${name}`, open);
+  for (const [name, open] of sampled(Object.entries(tests), ([each]) => !longTests.has(each)))
+    test(`opens: ${name}`, open);
 });

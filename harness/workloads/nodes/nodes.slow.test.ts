@@ -2,6 +2,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test, vi } from "vitest";
+import { largeTest, sampled } from "../../../model/testing/index.ts";
 import { readRunManifest } from "../../../results/index.ts";
 import { analyzeRun } from "../../run/analysis/analyze-run.ts";
 import { type RunReport, type RunRequest, run } from "../../run/library.ts";
@@ -19,43 +20,46 @@ function runTwo(command: string, options: Partial<RunRequest>): Promise<RunRepor
 const verdictOf = ({ checks }: RunReport, name: string) => checks.find((each) => each.name === name)!;
 const deposing = (act: string) => [`${act} node leader`, "wait 6s", "heal", "wait 500ms", "end"];
 
-test.concurrent("a probe passes a leader that steps down in time, under faults on both sides of its real timeout", async () => {
-  const report = await runTwo(candidate(), { probe, faults: "cut-client", time: "1s" });
-  expect(report.verdict).toBe("holds");
-  expect(verdictOf(report, "OneLeader").vacuous).toBeUndefined();
-  expect(verdictOf(report, "nodes-return").vacuous).toBeUndefined();
-  const { schedule, observations } = readRunManifest(report.directory);
-  expect(schedule).toMatchObject([
-    { plan: { target: "leader" }, holdMs: expect.toSatisfy((ms: number) => ms <= 1500) },
-    { plan: { target: "leader" }, holdMs: expect.toSatisfy((ms: number) => ms >= 7500) },
-  ]);
-  expect(observations![0]!.summary).toMatch(/^[ab], then [ab] led\. The longest time without a leader/);
-});
+largeTest(
+  "a probe passes a leader that steps down in time, under faults on both sides of its real timeout",
+  async () => {
+    const report = await runTwo(candidate(), { probe, faults: "cut-client", time: "1s" });
+    expect(report.verdict).toBe("holds");
+    expect(verdictOf(report, "OneLeader").vacuous).toBeUndefined();
+    expect(verdictOf(report, "nodes-return").vacuous).toBeUndefined();
+    const { schedule, observations } = readRunManifest(report.directory);
+    expect(schedule).toMatchObject([
+      { plan: { target: "leader" }, holdMs: expect.toSatisfy((ms: number) => ms <= 1500) },
+      { plan: { target: "leader" }, holdMs: expect.toSatisfy((ms: number) => ms >= 7500) },
+    ]);
+    expect(observations![0]!.summary).toMatch(/^[ab], then [ab] led\. The longest time without a leader/);
+  },
+);
 
 describe.concurrent("a probe", () => {
-  test.for([
-    ["cut", ["stays"]],
-    ["freeze", []],
-  ] as const)(
-    "shows two leaders after the step %s, and names both and the fault",
-    async ([act, mistakes]) => {
-      const report = await runTwo(candidate(...mistakes), { probe, schedule: deposing(act) });
-      const { verdict, detail } = verdictOf(report, "OneLeader");
-      expect(verdict).toBe("violated");
-      expect(detail).toMatch(
-        new RegExp(`^([ab]) and [ab] both led for .*, after the fault '${act} node \\1'`),
-      );
-      expect((await analyzeRun(report.directory)).verdicts).toEqual(report.checks);
-    },
-  );
+  test.for(
+    sampled(
+      [
+        ["cut", ["stays"]],
+        ["freeze", []],
+      ] as const,
+      (_, at) => at === 0,
+    ),
+  )("shows two leaders after the step %s, and names both and the fault", async ([act, mistakes]) => {
+    const report = await runTwo(candidate(...mistakes), { probe, schedule: deposing(act) });
+    const { verdict, detail } = verdictOf(report, "OneLeader");
+    expect(verdict).toBe("violated");
+    expect(detail).toMatch(new RegExp(`^([ab]) and [ab] both led for .*, after the fault '${act} node \\1'`));
+    expect((await analyzeRun(report.directory)).verdicts).toEqual(report.checks);
+  });
 
-  test("earns no pass while the leader never changes", async () => {
+  largeTest("earns no pass while the leader never changes", async () => {
     const report = await runTwo(candidate("stays"), { probe, faults: "none", time: "1s" });
     expect(report.verdict).toBe("unknown");
     expect(verdictOf(report, "OneLeader").detail).toMatch(/^not exercised: .*a second leader/);
   });
 
-  test("that never answers for one node earns no pass", async () => {
+  largeTest("that never answers for one node earns no pass", async () => {
     const nodes = { a: candidate(), b: candidate(), c: `sleep 2; ${candidate()}` };
     const hanging = `test $ZABCHECK_NODE = c && sleep 600; ${probe}`;
     const report = await runTwo("", { nodes, probe: hanging, faults: "none", time: "1s" });
@@ -65,14 +69,14 @@ describe.concurrent("a probe", () => {
     });
   });
 
-  test("that hangs shows no leader", async () => {
+  largeTest("that hangs shows no leader", async () => {
     const hanging = `test -e "$ZABCHECK_DATA/hang" && sleep 600; ${probe}`;
     const app = 'touch "$ZABCHECK_DATA/hang"';
     const report = await runTwo(candidate(), { probe: hanging, app, faults: "none", time: "1s" });
     expect(verdictOf(report, "SomebodyWillLead").verdict).toBe("violated");
   });
 
-  test("shows two leaders in a long cut that overlaps with a short one", async () => {
+  largeTest("shows two leaders in a long cut that overlaps with a short one", async () => {
     const cut = { family: "cut-client", startMs: 0, plan: { target: "leader" } } as const;
     const schedule = [500, 9000].map((holdMs) => ({ ...cut, holdMs }));
     const report = await runTwo(candidate("stays"), { probe, schedule, time: "1s" });
@@ -87,7 +91,7 @@ describe.concurrent("a probe", () => {
 });
 
 describe.concurrent("a node", () => {
-  test("that was killed starts again, and the owner of --election counts as the leader", async () => {
+  largeTest("that was killed starts again, and the owner of --election counts as the leader", async () => {
     const report = await runTwo(candidate(), {
       election: "/leader",
       schedule: ["wait 500ms", ...deposing("kill")],
@@ -98,7 +102,7 @@ describe.concurrent("a node", () => {
     expect(log).toMatch(/^ +\d+\.\d{3} I lead\n[^]* I follow\n/);
   });
 
-  test("whose session we end, or whose reply we lose, accuses no server", async () => {
+  largeTest("whose session we end, or whose reply we lose, accuses no server", async () => {
     const schedule = [
       "lose-reply node a",
       "expire node a",
@@ -121,7 +125,7 @@ describe.concurrent("a node", () => {
     });
   });
 
-  test("can give its own verdict when it is asked to end, also behind another command", async () => {
+  largeTest("can give its own verdict when it is asked to end, also behind another command", async () => {
     const judge = `true; sh -c 'trap "echo broken; exit 3" TERM; ${candidate()} & wait'`;
     const report = await runTwo(judge, { faults: "none", time: "500ms" });
     expect(verdictOf(report, "application").detail).toMatch(
@@ -129,13 +133,13 @@ describe.concurrent("a node", () => {
     );
   });
 
-  test("that dies in the background is missing, also without a fault", async () => {
+  largeTest("that dies in the background is missing, also without a fault", async () => {
     const dying = `${candidate()} & (sleep 8; kill -9 $!) &`;
     const report = await runTwo("", { nodes: { a: candidate(), b: dying }, faults: "none", time: "9s" });
     expect(verdictOf(report, "nodes-return").detail).toMatch(/^b has not connected again/);
   });
 
-  test("earns no pass if only one of its two sessions returns", async () => {
+  largeTest("earns no pass if only one of its two sessions returns", async () => {
     const second = `mkdir "$ZABCHECK_DATA/$ZABCHECK_NODE.ran" && ${candidate()} &`;
     const schedule = ["wait 2s", "kill node b", "wait 500ms", "end"];
     const report = await runTwo(`${second} ${candidate()}`, { schedule });
@@ -145,13 +149,13 @@ describe.concurrent("a node", () => {
     });
   });
 
-  test("ends the run if it was the last, and fails", async () => {
+  largeTest("ends the run if it was the last, and fails", async () => {
     const nodes = { a: candidate("crashes") };
     const report = await runTwo("", { nodes, schedule: ["expire node a", "wait 1s"], time: "1h" });
     expect(verdictOf(report, "application").verdict).toBe("violated");
   });
 
-  test("that never returns is a violation, and so is a system without a leader", async () => {
+  largeTest("that never returns is a violation, and so is a system without a leader", async () => {
     const once = `mkdir "$ZABCHECK_DATA/$ZABCHECK_NODE.ran" || exec sleep 600; ${candidate("resigns")}`;
     const schedule = ["cut node a", "kill node b", "wait 5s", "end"];
     const report = await runTwo(once, { probe, schedule });
@@ -176,7 +180,7 @@ describe.concurrent("the verify command", () => {
     expect(verdictOf(report, "verify").detail).toMatch(detail);
   });
 
-  test("runs after the load has stopped", async () => {
+  largeTest("runs after the load has stopped", async () => {
     const app = 'while :; do echo >> "$ZABCHECK_DATA/load"; sleep 0.05; done';
     const verify = 'cd "$ZABCHECK_DATA"; cp load old; sleep 1; cmp load old';
     expect((await runTwo(candidate(), { ...quick, app, verify })).verdict).toBe("holds");
@@ -188,7 +192,7 @@ describe.concurrent("the verify command", () => {
     );
   });
 
-  test("ends with an interruption, which is no violation", async () => {
+  largeTest("ends with an interruption, which is no violation", async () => {
     const [interruption, begun] = [new AbortController(), join(results, "begun")];
     const { signal } = interruption;
     const running = runTwo(candidate(), { ...quick, verify: `touch ${begun}; sleep 600`, signal });

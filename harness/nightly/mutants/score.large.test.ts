@@ -2,7 +2,6 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { largeTest } from "../../../model/testing/index.ts";
 import { dockerForTests } from "../../../clusters/testing/index.ts";
 import { parseRunSpec } from "../../run/parse-spec.ts";
 import type { RunOptions } from "../../run/spec.ts";
@@ -26,7 +25,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("the workload api on r
     );
   const { signal } = new AbortController();
 
-  largeTest("a stock server answers like the znode model", async () => {
+  test("a stock server answers like the znode model", async () => {
     // On a busy machine, a few seconds are not enough for a watch to fire.
     const { result } = await doJob(
       jobFor("20s", { dimensions: "high-ids", options: { loneCheck: 1 } }),
@@ -46,7 +45,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("the workload api on r
     );
   });
 
-  largeTest("a rule that does not compile, and one that stops the servers, cost no other score", async () => {
+  test("a rule that does not compile, and one that stops the servers, cost no other score", async () => {
     const ruleFile = (name: string, className: string, method: string, action: string): string => {
       const path = join(place.directory, `${name}.btm`);
       const lines = [`RULE ${name}`, `CLASS org.apache.zookeeper.server.${className}`, `METHOD ${method}`];
@@ -72,7 +71,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("the workload api on r
     ]);
   });
 
-  largeTest("a server starts with all built-in mutants at once, as in the first job of a score", async () => {
+  test("a server starts with all built-in mutants at once, as in the first job of a score", async () => {
     const job = jobFor("2s", { servers: 1, patches: "all" });
     const trial = await trialsIn(place, signal)(job, findMutants(undefined), 240_000);
     expect(trial.noStart).toBeUndefined();

@@ -3,7 +3,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, test } from "vitest";
 import { BrokenEnsemble, type BrokenKind, brokenKinds } from "../../clusters/testing/broken/index.ts";
-import { sampled, sized } from "../../model/testing/index.ts";
 import { startProcess } from "../../results/testing/index.ts";
 import { installed } from "../testing/index.ts";
 
@@ -51,7 +50,6 @@ async function judge(workload: string, kind?: BrokenKind) {
 }
 
 const kinds = Object.keys(brokenKinds) as BrokenKind[];
-const inGate: readonly BrokenKind[] = ["acl-writes", "sync-noop"];
 
 /**
  * Unseen clients, logins, servers or proxies could explain these, so a capture need not show them. All
@@ -68,7 +66,7 @@ const hiddenInCaptures: readonly BrokenKind[] = [
   "session-id-twice",
 ];
 
-test.concurrent.for(sampled(kinds, (kind) => inGate.includes(kind)))(
+test.concurrent.for(kinds)(
   "%s is found, and more evidence gives no milder verdict",
   async (kind, { expect }) => {
     const { run, history, capture, injections } = await judge(brokenKinds[kind][0], kind);
@@ -82,10 +80,7 @@ test.concurrent.for(sampled(kinds, (kind) => inGate.includes(kind)))(
 
 const workloads = [...new Set(kinds.map((kind) => brokenKinds[kind][0]))];
 
-test.concurrent.for(sized(["sessions"], workloads))(
-  "without a defect, %s holds",
-  async (workload, { expect }) => {
-    const { run, history, capture } = await judge(workload);
-    for (const { outcome, text } of [run, history, capture]) expect(outcome, text).toBe("holds");
-  },
-);
+test.concurrent.for(workloads)("without a defect, %s holds", async (workload, { expect }) => {
+  const { run, history, capture } = await judge(workload);
+  for (const { outcome, text } of [run, history, capture]) expect(outcome, text).toBe("holds");
+});

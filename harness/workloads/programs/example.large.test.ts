@@ -3,7 +3,6 @@ import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { sampled } from "../../../model/testing/index.ts";
 import { installedCommand } from "../../testing/index.ts";
 
 const root = join(import.meta.dirname, "../../..");
@@ -44,18 +43,13 @@ test("the example leads as it should, and one that does not wait for its turn is
 const recipes = join(import.meta.dirname, "testing", "recipes.mjs");
 
 /** The check that finds the mistake that the program makes in each workload. */
-test.each(
-  sampled<[string, string]>(
-    [
-      ["lock", "Exclusion"],
-      ["queue", "queue-order"],
-      ["double-barrier", "double-barrier"],
-      ["membership", "final-members"],
-      ["configuration", "configuration-last"],
-    ],
-    ([workload]) => workload === "lock",
-  ),
-)("a program takes part in %s, and its mistake breaks %s", async (workload, check) => {
+test.each([
+  ["lock", "Exclusion"],
+  ["queue", "queue-order"],
+  ["double-barrier", "double-barrier"],
+  ["membership", "final-members"],
+  ["configuration", "configuration-last"],
+])("a program takes part in %s, and its mistake breaks %s", async (workload, check) => {
   const flags = ["--time", "3s", "--seed", "1", "--session-timeout", "1s"];
   const command = `${process.execPath} ${recipes}`;
   const [right, wrong] = await Promise.all([

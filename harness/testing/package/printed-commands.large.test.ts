@@ -4,7 +4,6 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { largeTest } from "../../../model/testing/index.ts";
 import { readManifest, readRunManifest } from "../../../results/index.ts";
 import { headline, nightlyFiles, notCovered, readSummary } from "../../../results/nightly/index.ts";
 import { type Child, startProcess } from "../../../results/testing/index.ts";
@@ -52,7 +51,7 @@ test("a run that holds: `again` gives the same history, and `next` the same verd
   expect(await paste(`${/^zabcheck check .*/m.exec(ofHistory)![0]} -v`, 0)).toContain("run-coverage");
 });
 
-largeTest("a run that fails: `next` shrinks it, and the result fails again", async () => {
+test("a run that fails: `next` shrinks it, and the result fails again", async () => {
   const first = await paste("zabcheck run lock --variant watch-all --time 4s --clients 5 --seed 1", 1);
   const shrunk = await paste(after("next", first), 1);
   expect(await paste(after("again", shrunk), 1)).toContain("the same history, byte for byte");
@@ -74,7 +73,7 @@ test("an exploration: its command, the check of its history, and its page", asyn
   expect((await fetch(address)).status).toBe(200);
 });
 
-largeTest("a nightly run: its command repeats its jobs, and all its summaries agree", async () => {
+test("a nightly run: its command repeats its jobs, and all its summaries agree", async () => {
   const runs = [{ workloads: ["register", "set", "lock"], runsMax: 1, time: "1s", rate: 100 }];
   writeFileSync(join(folder, "my plan.json"), JSON.stringify({ name: "printed", runs }));
   const output = await paste("zabcheck nightly 'my plan.json' --time=9m --results elsewhere -v", 0);

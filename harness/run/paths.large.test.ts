@@ -1,6 +1,5 @@
 import { describe, expect, test } from "vitest";
 import { dockerForTests } from "../../clusters/testing/index.ts";
-import { sampled } from "../../model/testing/index.ts";
 import { coveringPaths } from "../../model/zookeeper/index.ts";
 import { analyzeRun } from "./analysis/analyze-run.ts";
 import { resultsFolder } from "../testing/results-folder.ts";
@@ -9,7 +8,7 @@ import { run } from "./library.ts";
 const docker = await dockerForTests();
 
 describe.skipIf(docker.reason !== undefined)(docker.title("the model's paths on stock servers"), () => {
-  test.each(sampled(Object.keys(coveringPaths), (name) => name === "truncation"))("%s", async (path) => {
+  test.each(Object.keys(coveringPaths))("%s", async (path) => {
     const { directory, verdict } = await run({
       workload: "register",
       cluster: "docker",

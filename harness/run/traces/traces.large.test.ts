@@ -1,7 +1,6 @@
 import { afterAll, beforeAll, describe, test } from "vitest";
 import type { Cluster } from "../../../clusters/cluster.ts";
 import { dockerForTests } from "../../../clusters/testing/index.ts";
-import { sampled, sized } from "../../../model/testing/index.ts";
 import { expectEqualPaths, expectSameFailure, mistakes, recipes, startedCluster } from "./testing/index.ts";
 
 const docker = await dockerForTests();
@@ -11,13 +10,11 @@ describe.skipIf(docker.reason !== undefined)(docker.title("traces on stock serve
   beforeAll(async () => void (cluster = await startedCluster("docker")));
   afterAll(() => cluster.stop());
 
-  test.each(sampled(mistakes, ([, variant]) => variant === "lead-when-notified"))(
-    "%s, %s: every replay shows the model's failure",
-    (name, variant) => expectSameFailure(cluster, name, variant, sized(1, 5)),
+  test.each(mistakes)("%s, %s: every replay shows the model's failure", (name, variant) =>
+    expectSameFailure(cluster, name, variant, 5),
   );
 
-  test.each(sampled(recipes, (name) => name === "leader-election"))(
-    "%s: random paths give the model's history",
-    (name) => expectEqualPaths(cluster, name, sized(2, 50)),
+  test.each(recipes)("%s: random paths give the model's history", (name) =>
+    expectEqualPaths(cluster, name, 50),
   );
 });

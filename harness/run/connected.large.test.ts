@@ -1,7 +1,6 @@
 import { describe, expect, onTestFinished, test } from "vitest";
 import { createDockerCluster } from "../../clusters/index.ts";
 import { dockerForTests } from "../../clusters/testing/index.ts";
-import { largeTest } from "../../model/testing/index.ts";
 import { readManifest } from "../../results/index.ts";
 import { startProcess } from "../../results/testing/index.ts";
 import { dimensionsIn, effectOf } from "./dimensions/choose.ts";
@@ -53,13 +52,13 @@ describe.skipIf(docker.reason !== undefined)(docker.title("--connect to healthy 
     expect(await pass("api", await start({ settings }))).toMatch(/permissions.*local on s1, s2, s3$/);
   });
 
-  largeTest("checks everything with the default settings", async () => {
+  test("checks everything with the default settings", async () => {
     const options = await start({});
     for (const workload of ["register", "api"]) expect(await pass(workload, options)).toBeUndefined();
   });
 
   for (const group of settingGroups)
-    largeTest(`raises no false alarm with ${group}`, async () => {
+    test(`raises no false alarm with ${group}`, async () => {
       const randomSetup = effectOf(dimensionsIn(group), 1);
       const options = await start({ observers: randomSetup.options.observers, randomSetup });
       await pass("register", options);
