@@ -125,7 +125,7 @@ test.each(["shrink", "replay"])("%s does not take another incident for the origi
   expect(stdout).toContain("the incident 'Exclusion' did not return");
 });
 
-test("is unknown if the run does not fail again, and refuses a run that never failed", async () => {
+largeTest("is unknown if the run does not fail again, and refuses a run that never failed", async () => {
   const other = join(results, "other");
   cpSync(original, other, { recursive: true });
   const path = join(other, "manifest.json");

@@ -91,15 +91,12 @@ test.each(
 });
 
 test.each(
-  sampled(
-    [
-      ["an invariant that is always vacuous", `{ invariants: [invariant("Mine", () => vacuous)] }`, 2],
-      ["a witness that is never reached", `{ witnesses: [witness("Mine", () => false)] }`, 2],
-      ["a step that is never enabled", `{ actions: [action("Mine", [[]], () => disabled)] }`, 2],
-      ["a false temporal property", `{ temporalProperties: [eventually("Mine", () => false)] }`, 1],
-    ],
-    (_, at) => at === 0,
-  ),
+  largeRows([
+    ["an invariant that is always vacuous", `{ invariants: [invariant("Mine", () => vacuous)] }`, 2],
+    ["a witness that is never reached", `{ witnesses: [witness("Mine", () => false)] }`, 2],
+    ["a step that is never enabled", `{ actions: [action("Mine", [[]], () => disabled)] }`, 2],
+    ["a false temporal property", `{ temporalProperties: [eventually("Mine", () => false)] }`, 1],
+  ]),
 )("%s does not pass", async (_, additions, exitCode) => {
   const { code, checks } = await explore(`${small} ${adding(additions)}`);
   expect(checks.find(({ name }: { name: string }) => name === "Mine").verdict).not.toBe("holds");

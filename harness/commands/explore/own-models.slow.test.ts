@@ -324,7 +324,7 @@ exports.box = { kind: "model", name: "box", summary: "a walk", parameters: {}, b
   actions: ["x", "y", "z"].map(step), invariants: [invariant("Inside", (now) => now.x <= ${size})],
 }) };`;
 
-test("Ctrl-C ends an exploration, and says what it is still doing", async () => {
+largeTest("Ctrl-C ends an exploration, and says what it is still doing", async () => {
   write("large.js", box(300).replace("next[name] =", `if (now[name] === 20) ${announce} next[name] =`));
   const child = startProcess(command, ["explore", "./large.js", "--no-keep", "-v"], folder);
   signalOnArrival(child.process, "SIGINT");

@@ -92,7 +92,7 @@ function told({ results }: NightlyRunOutcome, id: string): Pick<JobResult, "stat
   return { status, verdict };
 }
 
-test("every job gets its verdict, whatever the others do", async () => {
+largeTest("every job gets its verdict, whatever the others do", async () => {
   const jobs = [
     job("good", ["holds"]),
     job("bad", ["violates"]),

@@ -115,7 +115,7 @@ describe.concurrent("a stopped command does not report a verdict that it has not
     expect([1, 2]).toContain(code);
   });
 
-  test("a run is checked by what it did", async () => {
+  largeTest("a run is checked by what it did", async () => {
     const runs = join(folder, "long", "register");
     const hasWorked = (): boolean =>
       readdirSync(runs).some((run) => statSync(join(runs, run, "history.jsonl")).size > 100_000);

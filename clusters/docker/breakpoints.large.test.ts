@@ -1,5 +1,4 @@
 import { describe, expect, test } from "vitest";
-import { largeTest } from "../../model/testing/index.ts";
 import type { Breakpoint } from "../../model/index.ts";
 import { dockerForTests } from "../testing/index.ts";
 import { createDockerCluster } from "./docker-cluster.ts";
@@ -51,7 +50,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("breakpoints"), () => 
     }
   });
 
-  largeTest("work in a server that was upgraded while it was dead", async () => {
+  test("work in a server that was upgraded while it was dead", async () => {
     const starts: Breakpoint = { method: "Learner.syncWithLeader" };
     const cluster = await createDockerCluster({
       release: "3.9.5",
