@@ -1,6 +1,8 @@
-import { realpathSync, writeFileSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { mkdirSync, realpathSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { expect } from "vitest";
+import { readRunManifest, runFiles } from "../../results/index.ts";
 import { type Look, pageTests } from "../../results/page/testing/index.ts";
 import { main } from "../main.ts";
 import { catchPrinted, stdout } from "../testing/printed.ts";
@@ -223,3 +225,23 @@ largeTest("the history of a model has the numbers of the events that its verdict
     },
   );
 });
+
+for (const [unfit, advice] of [
+  [[], "With --patches all, the servers get a patch for it"],
+  [[{ name: "ZOOKEEPER-4882", reason: "a rule did not fit" }], "Its patch does not fit these servers"],
+] as const) {
+  largeTest(`the page of a run that has met a known defect says: ${advice}`, async () => {
+    const directory = join(store, `unfit-${unfit.length}`);
+    mkdirSync(directory, { recursive: true });
+    const archive = join(import.meta.dirname, "analysis/testing/runs/4882-disk-full.tar.gz");
+    execFileSync("tar", ["-xzf", archive, "-C", directory]);
+    const manifest = readRunManifest(directory);
+    const build = { ...manifest.build, patches: { loaded: [], unfit } };
+    writeFileSync(join(directory, runFiles.manifest), JSON.stringify({ ...manifest, build }));
+    const check = async (path: string) => expect(await main(["check", directory, "--report", path])).toBe(3);
+    await reported(check, async ({ page, text }) => {
+      await page.getByRole("tab", { name: "Verdicts" }).click();
+      expect((await text(advice)).includes("--patches all")).toBe(unfit.length === 0);
+    });
+  });
+}
