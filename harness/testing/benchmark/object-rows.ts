@@ -62,7 +62,13 @@ function typeRow({ what, initial, ...type }: SoundType, as: string, unanswered: 
   };
 }
 
-/** Jepsen's independent keys. An illegal history has a read near its end that nothing explains. */
+/** The last read returns a value that nobody has written. */
+function withImpossibleRead(events: readonly Event[], impossible: (read: Json) => Json): readonly Event[] {
+  const last = events.findLast(({ type, f }) => type === "ok" && f === "read")!;
+  return events.with(last.index, { ...last, value: impossible(last.value) });
+}
+
+/** Jepsen's independent keys. */
 function registers(size: number, random: Random, isLegal = true): readonly Event[] {
   const [keys, clients] = [random.between(50, 200), random.between(10, 30)];
   const held = new Map<Json, Json>();
@@ -78,8 +84,7 @@ function registers(size: number, random: Random, isLegal = true): readonly Event
     },
   };
   const events = soundHistory(object, size, random, { clients, unanswered: 0 });
-  const last = events.findLast(({ type, f }) => type === "ok" && f === "read")!;
-  return isLegal ? events : events.with(last.index, { ...last, value: [(last.value as Json[])[0]!, 99] });
+  return isLegal ? events : withImpossibleRead(events, (read) => [(read as Json[])[0]!, 99]);
 }
 
 /** The folder of etcd's robustness tests: puts and ranges that overlap. */
@@ -153,6 +158,15 @@ export const objectRows: readonly Row[] = [
   ...typeRows,
   typeRow(casRegister, "zookeeper-register", 0),
   ...timeoutRows,
+  {
+    name: "check --as cas-register, illegal, with timeouts: operations",
+    size: 5000,
+    exits: [1],
+    prepare(size, random) {
+      const events = soundHistory(casRegister.make(), size, random, { clients: 5, unanswered: 2 });
+      return zabcheck("check", written(withImpossibleRead(events, () => -1)), "--as", "cas-register");
+    },
+  },
   {
     name: "check, registers in edn.gz: operations",
     size: 20_000,
