@@ -4,6 +4,7 @@ export { failuresOf, goneSince, nightlyRunBefore } from "./failures.ts";
 export * from "./journal.ts";
 export * from "./nightly-directory.ts";
 export * from "./summary.ts";
+export * from "./summary-schema.ts";
 export {
   countsOf,
   describeFailure,

@@ -4,7 +4,8 @@ import { z } from "zod";
 import { formatVersions } from "../../model/formats/index.ts";
 import { makeNew, pointTo, readStoredFile, stampOf, unwritable } from "../store/index.ts";
 import type { PlannedNightlyRun } from "./journal.ts";
-import { nightlySummarySchema, topicSchema, type NightlySummary } from "./summary.ts";
+import { nightlySummarySchema, topicSchema } from "./summary-schema.ts";
+import type { NightlySummary } from "./summary.ts";
 
 /** The files and folders in a nightly run's directory. */
 export const nightlyFiles = {

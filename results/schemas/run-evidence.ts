@@ -146,4 +146,4 @@ export const runEvidenceSchema: z.ZodType<RunEvidence> = z.object({
         .describe("what happened while it was in force; empty if it had no effect"),
     }),
   ),
-}) as z.ZodType<RunEvidence>;
+});

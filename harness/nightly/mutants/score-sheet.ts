@@ -20,40 +20,34 @@ export interface ScoreSheet extends Locked {
 /** The file in the nightly run's directory. */
 export const scoresFile = "mutants.json";
 
-interface StoredSheet {
-  readonly seed: number;
-  /** A hash of the plan and the rules. */
-  readonly inputs: string;
-  readonly scores: readonly MutantScore[];
-}
-
 const names = z.array(z.string());
-const storedSchema: z.ZodType<StoredSheet> = z.object({
-  seed: z.int().nonnegative(),
-  inputs: z.string(),
-  scores: z.array(
+const scoreSchema: z.ZodType<MutantScore> = z.object({
+  mutant: z.string(),
+  tookEffect: z.boolean(),
+  caughtBy: names,
+  blamedOn: names,
+  excusedBy: names,
+  discounts: z.array(
     z.object({
-      mutant: z.string(),
-      tookEffect: z.boolean(),
-      caughtBy: names,
-      blamedOn: names,
-      excusedBy: names,
-      discounts: z.array(
-        z.object({
-          incident: z.string(),
-          reason: z.string(),
-          run: z.string().nullable(),
-          control: z.string().nullable(),
-        }),
-      ),
-      unfit: z.string().nullable(),
-      skippedJobs: z.int(),
-      seconds: z.number(),
-      runs: z.int(),
-      directory: z.string().nullable(),
+      incident: z.string(),
+      reason: z.string(),
+      run: z.string().nullable(),
+      control: z.string().nullable(),
     }),
   ),
+  unfit: z.string().nullable(),
+  skippedJobs: z.int(),
+  seconds: z.number(),
+  runs: z.int(),
+  directory: z.string().nullable(),
 });
+
+const storedSchema = z.object({
+  seed: z.int().nonnegative(),
+  inputs: z.string().describe("a hash of the plan and the rules"),
+  scores: z.array(scoreSchema),
+});
+type StoredSheet = z.infer<typeof storedSchema>;
 
 /**
  * Continues the last nightly run if it is unfinished and has the same plan and rules; otherwise begins a new

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { nightlySummarySchema } from "../../nightly/summary.ts";
+import { nightlySummarySchema } from "../../nightly/summary-schema.ts";
 import { runEvidenceSchema } from "../run-evidence.ts";
 import { searchSchema } from "../search.ts";
 import {
