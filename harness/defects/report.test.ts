@@ -3,8 +3,8 @@ import { expect, test } from "vitest";
 import { serverDefect, serverDefects } from "../../model/index.ts";
 import { type SideResult, headlineOfSides } from "./headline.ts";
 import { findingOf } from "./findings.ts";
-import { findingPage, isFinding } from "./report.ts";
-import { findReproduction } from "./reproductions.ts";
+import { findingPage, isFinding, reportOf } from "./report.ts";
+import { findReproduction, reproductions } from "./reproductions.ts";
 import { rowOf } from "./table.ts";
 
 const pages = readdirSync(new URL("../../docs/findings", import.meta.url)).map((file) =>
@@ -22,6 +22,13 @@ test.each(pages)("the page of %s is up to date, and its defect is confirmed", as
 test("each open defect that no issue describes has a page", () => {
   const rows = serverDefects.map((defect) => rowOf(defect)).filter(isFinding);
   expect(pages).toEqual(expect.arrayContaining(rows.map(({ issue }) => issue)));
+});
+
+test("each reproduction gets a report, also if its defect has no page", () => {
+  const seen = { headline: "seen", command: "zabcheck reproduce", measured: [] };
+  const explained = reproductions.map((each) => reportOf(each, seen)).filter(({ finding }) => finding);
+  expect(new Set(explained.map(({ id }) => id))).toEqual(new Set(pages));
+  expect(explained.length).toBeLessThan(reproductions.length);
 });
 
 test("reproduce runs on the release that the README names", () => {
