@@ -19,6 +19,7 @@ export {
 } from "./run-words.ts";
 export { describeMachineLimits } from "./machine-limits.ts";
 export { describeNotChecked } from "./not-checked.ts";
+export { describeNotExercised } from "./not-exercised.ts";
 export { headlineOf } from "./first-sentence.ts";
 export { describeOnset, exercisedCounts, outageOf, tallyFaults } from "./run-figures.ts";
 export { hasClock, spacingNs } from "./numbering.ts";

@@ -58,7 +58,7 @@ describe("zabcheck explore zab", () => {
       "--verbose",
     );
     expect(stale.code).toBe(0);
-    expect(stale.text).toContain("class stale-sync");
+    expect(stale.text).toContain("synced-reads [tolerated: stale syncs of deposed leaders (1)]");
     const report = readFileSync(join(directory, "report.html"), "utf8");
     expect(report).toContain("history-SyncedReads-anomaly.jsonl");
   });

@@ -40,6 +40,16 @@ test("a pass names all its tolerances, also those of a check that was not exerci
   );
 });
 
+test("the verbose lines name the tolerances of a check that was not exercised", () => {
+  const untested = { verdict: "holds", vacuous: true, detail: "" } as const;
+  expect(
+    allVerdictLines([
+      { ...untested, name: "session-lease", tolerated: { "expiries near faults": 4 } },
+      { ...untested, name: "multi" },
+    ]),
+  ).toEqual(["skipped   not exercised: session-lease [tolerated: expiries near faults (4)], multi"]);
+});
+
 test("the first unexplained event is printed, however many follow it", () => {
   const events = Array.from(
     { length: 20 },

@@ -10,7 +10,7 @@ import { describeEachOnce } from "../../../checkers/verdicts/known-issues.ts";
 import { describeTolerated } from "../../../checkers/verdicts/tolerances.ts";
 import { isUntested } from "../../../checkers/verdicts/verdict.ts";
 import type { KnownIssue } from "../../../model/index.ts";
-import { formatEvent } from "../../../results/text/index.ts";
+import { describeNotExercised, formatEvent } from "../../../results/text/index.ts";
 import { printJson } from "./command-line.ts";
 
 /**
@@ -30,8 +30,8 @@ import { printJson } from "./command-line.ts";
 export function allVerdictLines(verdicts: readonly Verdict[]): readonly string[] {
   const describe = describeEachOnce();
   const lines = verdicts.filter((each) => !isUntested(each)).flatMap((each) => verdictLines(each, describe));
-  const untested = verdicts.filter(isUntested).map(({ name }) => name);
-  if (untested.length > 0) lines.push(`skipped   not exercised: ${untested.join(", ")}`);
+  const untested = verdicts.filter(isUntested);
+  if (untested.length > 0) lines.push(`skipped   not exercised: ${describeNotExercised(untested)}`);
   for (const incident of incidentsOf(verdicts).filter((each) => !isBareVerdict(each))) {
     lines.push(`incident  ${incidentSentence(incident)}`);
     lines.push(...incident.evidence.map(({ check, summary }) => indented(`${check}: ${summary}`)));

@@ -4,6 +4,7 @@ import type { KnownIssue } from "../../../model/defects/index.ts";
 import { describeEachOnce } from "../../../checkers/verdicts/known-issues.ts";
 import { describeTolerated } from "../../../checkers/verdicts/tolerances.ts";
 import { type Verdict, fromTheWorst, isUntested } from "../../../checkers/verdicts/verdict.ts";
+import { describeNotExercised } from "../../text/index.ts";
 import { Badge } from "./entry.tsx";
 import { formatCount } from "./format.ts";
 import { Data } from "./text.tsx";
@@ -40,9 +41,7 @@ export function VerdictSection({
         )}
       />
       <AlikeVerdicts verdicts={alike} />
-      {untested.length === 0 ? null : (
-        <p class="note">Not exercised: {untested.map(({ name }) => name).join(", ")}.</p>
-      )}
+      {untested.length === 0 ? null : <p class="note">Not exercised: {describeNotExercised(untested)}.</p>}
       {withoutEvidence.length === 0 ? null : (
         <p class="note">Not checked, for lack of evidence: {withoutEvidence.join(", ")}.</p>
       )}
