@@ -107,5 +107,7 @@ largeTest("random walks are written as traces that can be replayed", async () =>
   const simulated = await explore("--simulate", "--property", "Grows", "--trace", "walk.json");
   expect(simulated.stdout).toContain("trace: walk.json");
   const replayed = await zabcheck("replay", "walk.json", "--yes");
-  expect(replayed.stdout, replayed.stderr).toMatch(/all \d+ steps are possible, and lead to the same states/);
+  // A replay checks all properties, and every complete walk counts beyond the limit.
+  expect(replayed.code, replayed.stderr).toBe(1);
+  expect(replayed.stdout).toMatch(/^ +8\. Count.*^AllLow is broken after [3-5] steps$/ms);
 });

@@ -56,19 +56,20 @@ describe.skipIf(redisHere.reason !== undefined)(redisHere.title("with a Redis"),
   largeTest("if one of three workers is killed during a job, every job is still done once", async () => {
     const run = { workloads: ["register"], faults: ["kill"], rate: 200, clients: 4, time: "4s", seeds: 5 };
     const workers = ["a", "b", "c"].map((name) => setting.worker(name));
-    const nightly = setting.nightly({ runs: [run], explorations: [{ model: "die-hard" }] });
+    // The victim dies in its first job. The files of an earlier one might still be on their way.
+    const nightly = setting.nightly({ runs: [run] });
     const [victim, ...others] = workers;
     const taken = new RegExp(`^(register\\S+) was taken by \\S+/${victim!.child.pid}$`, "m");
     await until(() => taken.test(nightly.said()), "a worker has a job");
     const lost = taken.exec(nightly.said())?.[1];
     victim!.child.kill("SIGKILL");
     const summary = await summaryOf(nightly);
-    expect(summary.jobs.map(({ status }) => status)).toEqual(Array.from({ length: 6 }, () => "done"));
+    expect(summary.jobs.map(({ status }) => status)).toEqual(Array.from({ length: 5 }, () => "done"));
     // The lost job was started twice, all others once. Each has ended once.
     expect(summary.jobs.filter(({ starts }) => starts !== 1).map(({ id, starts }) => [id, starts])).toEqual([
       [lost, 2],
     ]);
-    expect(setting.journal.match(/"ended"/g)).toHaveLength(6);
+    expect(setting.journal.match(/"ended"/g)).toHaveLength(5);
     expect(nightly.said()).toContain(`${lost}: its worker is silent, and another one takes the job`);
     // The runs' files are here, and complete.
     expect(await checkNightlyRun(setting.nightlyRun)).toBe(5);
@@ -76,7 +77,7 @@ describe.skipIf(redisHere.reason !== undefined)(redisHere.title("with a Redis"),
       for (const file of ["manifest.json", "report.html"])
         expect(existsSync(join(setting.nightlyRun, directory ?? "missing", file))).toBe(true);
     expect(readdirSync(join(setting.nightlyRun, "incoming"))).toEqual([]);
-    expect(readdirSync(join(setting.nightlyRun, "logs"))).toHaveLength(6);
+    expect(readdirSync(join(setting.nightlyRun, "logs"))).toHaveLength(5);
     // Nothing remains in Redis or on the workers that still run.
     await until(async () => (await setting.client.keys("zabcheck:*")).length === 0, "the offers have ended");
     expect(await setting.client.keys("bull:zabcheck:small*")).toEqual([]);
