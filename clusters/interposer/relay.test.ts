@@ -1,5 +1,6 @@
 import { once } from "node:events";
 import { connect, createServer, type AddressInfo, type Server, type Socket } from "node:net";
+import { setTimeout as sleep } from "node:timers/promises";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { formatMessageLine, parseMessageLine, type MessageEvent } from "../../model/index.ts";
 import { Relay } from "./relay.ts";
@@ -100,4 +101,17 @@ test("says that it does not understand a stream, and forwards it unchanged", asy
   await soon(() => expect(bytes().length).toBe(stream.length));
   peer.end();
   await soon(() => expect(said()).toEqual(["open", "undecoded", "close"]));
+});
+
+test("a server's reset reaches a peer that is blocked in a write, and so does not read", async () => {
+  const { peer, accepted, said } = await connected();
+  // More than the kernel's buffers hold, in both directions.
+  const flood = Buffer.concat([packet(99, 1), Buffer.alloc(64 * 2 ** 20)]);
+  for (const socket of [peer, accepted]) socket.pause().write(flood);
+  await soon(() => expect(said()).toEqual(["open", "undecoded", "undecoded"]));
+  // A write has no event for having stalled.
+  await sleep(200);
+  accepted.resetAndDestroy();
+  await soon(() => expect(peer.destroyed).toBe(true));
+  expect(said().at(-1)).toBe("close");
 });

@@ -51,7 +51,7 @@ interface Flow extends Pick<MessageEvent, "from" | "to" | "port" | "link"> {
   isHeld: boolean;
   /** How many messages may pass although a rule holds them. */
   steps: number;
-  /** True once the source has ended or closed. The buffer may still have messages to forward. */
+  /** True once the source has ended. The buffer may still have messages to forward. */
   hasEnded: boolean;
 }
 
@@ -181,9 +181,15 @@ export class Relay {
       flow.hasEnded = true;
       advance();
     };
+    // A half-open socket closes only by a reset. That must not wait behind data: the other end may be blocked in
+    // a write, and read nothing until it fails.
+    const onReset = (): void => {
+      this.#readClock();
+      this.#end(flow, "close");
+    };
 
     this.#flows.add(flow);
-    flow.source.on("data", onData).on("end", onEnd).on("close", onEnd).resume();
+    flow.source.on("data", onData).on("end", onEnd).on("close", onReset).resume();
     flow.target.on("drain", advance);
   }
 
