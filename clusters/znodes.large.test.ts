@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import {
   authenticate,
@@ -60,7 +60,7 @@ describe.skipIf(docker.reason !== undefined).each(releases)(
       ] as const;
       const authenticatesTwice = requests.map((request) => ({ do: "request", client: 0, request }) as const);
       await fc.assert(
-        fc.asyncProperty(clientSteps, async (steps) => {
+        fc.property(clientSteps, async (steps) => {
           const both = new SideBySide(cluster, release, `/list-${++list}`);
           try {
             await both.open();

@@ -1,10 +1,10 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { IndexSets } from "./index-sets.ts";
 
 test.each([1, 30, 31, 500])(
   "sets of integers below %i have equal numbers exactly if they are equal",
-  (bound) => {
+  async (bound) => {
     const index = fc.constantFrom(0, 29, 30, 59, 60, 240, 499).map((each) => each % bound);
     const agrees = fc.property(fc.array(fc.uniqueArray(index), { size: "medium" }), (changes) => {
       const sets = new IndexSets(bound);
@@ -22,6 +22,6 @@ test.each([1, 30, 31, 500])(
       }
       expect(new Set(numbers.values()).size).toBe(numbers.size);
     });
-    fc.assert(agrees, { numRuns: 50, seed: 1 });
+    await fc.assert(agrees, { numRuns: 50, seed: 1 });
   },
 );

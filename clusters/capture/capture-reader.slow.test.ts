@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { Event } from "../../model/index.ts";
 import { CaptureReader } from "./capture-reader.ts";
@@ -33,10 +33,10 @@ test.each<Framing>(["ethernet", "vlan", "cooked", "cooked2", "raw"])(
   },
 );
 
-test("segments may be split, repeated and swapped, and sequence numbers may wrap", () => {
+test("segments may be split, repeated and swapped, and sequence numbers may wrap", async () => {
   const shift = 2 ** 32 - packets[20]!.segment.sequence;
-  fc.assert(
-    fc.property(fc.infiniteStream(fc.nat(30)), (draws) => {
+  await fc.assert(
+    fc.property(fc.iterator(fc.nat(30)), (draws) => {
       const changed = packets.flatMap(({ segment, timeUs }) => {
         const { payload = Buffer.alloc(0), sequence, acknowledged } = segment;
         const part = (from: number, to?: number) =>

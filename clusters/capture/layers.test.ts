@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { parseSegment } from "./segments.ts";
 import { connectionOf } from "./testing/index.ts";
@@ -80,9 +80,9 @@ test.each([
   ["VXLAN cut to 96 bytes", tunnelled[0]![1].slice(0, 96), "with incomplete headers"],
 ])("%s has a fate", (_, bytes, fate) => expect(parse(bytes)).toBe(fate));
 
-test("a packet that is cut or damaged anywhere throws nothing", () => {
+test("a packet that is cut or damaged anywhere throws nothing", async () => {
   const packets = fc.constantFrom(...tunnelled.map(([, bytes]) => bytes));
-  fc.assert(
+  await fc.assert(
     fc.property(packets, fc.nat(130), fc.nat(255), fc.nat(200), (bytes, at, byte, length) => {
       expect(parse(bytes.with(at % bytes.length, byte).slice(0, length))).toBeDefined();
     }),

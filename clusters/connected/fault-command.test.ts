@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { AppliedFault } from "../cluster.ts";
 import { FaultCommand, inShell } from "./fault-command.ts";
@@ -7,7 +7,7 @@ test("whatever is asked and whatever fails, each apply gets one successful undo 
   const requests = fc.array(fc.constantFrom("apply", "undo", "heal", "stop"), { maxLength: 8 });
   const failures = fc.array(fc.boolean(), { maxLength: 6 });
   await fc.assert(
-    fc.asyncProperty(fc.scheduler(), requests, failures, async (order, requested, fails) => {
+    fc.property(fc.scheduler(), requests, failures, async (order, requested, fails) => {
       let calls = "";
       let count = 0;
       const command = new FaultCommand(async (word) => {

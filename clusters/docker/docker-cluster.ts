@@ -232,7 +232,9 @@ export class DockerCluster implements Cluster {
       const answers = async (): Promise<boolean> => (await this.status(server)) !== undefined;
       return this.#ensemble.member(server).watchProcess(answers, report);
     });
-    return async () => void (await inParallel(watches, (watch) => watch.stop()));
+    return async () => {
+      await inParallel(watches, (watch) => watch.stop());
+    };
   }
 
   exited(): Promise<readonly ServerName[]> {

@@ -97,9 +97,15 @@ export async function createProgramContainer(program: ContainerProgram): Promise
   return {
     start: () => attachAndStart(engine, container).catch(fail(command)),
     execute: (line, environment) => execute(engine, container, line, environment).catch(fail(line)),
-    pause: async () => void (await container.pause()),
-    unpause: async () => void (await container.unpause()),
-    kill: async (signal) => void (await container.kill({ signal })),
+    pause: async () => {
+      await container.pause();
+    },
+    unpause: async () => {
+      await container.unpause();
+    },
+    kill: async (signal) => {
+      await container.kill({ signal });
+    },
     remove,
   };
 }

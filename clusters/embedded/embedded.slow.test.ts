@@ -10,7 +10,7 @@ import { drawFaults, drive } from "../testing/embedded-driver.ts";
 import { EmbeddedCluster } from "./embedded-cluster.ts";
 import type { ServerVariant, EmbeddedOptions } from "./options.ts";
 import type { EmbeddedServer } from "./server.ts";
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 const durationMs = 12_000;
 
@@ -32,7 +32,7 @@ async function history(options: EmbeddedOptions & { readonly seed: number }): Pr
 
 describe("the embedded ensemble", () => {
   it("gives the same history for the same seed, byte for byte", { timeout: 60_000 }, async () => {
-    const property = fc.asyncProperty(fc.nat(), async (seed) => {
+    const property = fc.property(fc.nat(), async (seed) => {
       const [one, other] = [await history({ seed }), await history({ seed })];
       expect(one.join("\n")).toBe(other.join("\n"));
       expect(one.length).toBeGreaterThan(100);
@@ -219,7 +219,9 @@ describe("whatever happens to its servers, in whichever order", () => {
     run: (allowed: Allowed, cluster: EmbeddedCluster) => Promise<unknown>,
   ): fc.AsyncCommand<Allowed, EmbeddedCluster> => ({
     check: () => true,
-    run: async (allowed, cluster) => void (await run(allowed, cluster)),
+    run: async (allowed, cluster) => {
+      await run(allowed, cluster);
+    },
     toString: () => name,
   });
   const servers = fc.constantFrom("s1", "s2", "s3");
@@ -256,7 +258,7 @@ describe("whatever happens to its servers, in whichever order", () => {
     fc.constant(healAndRead),
   ]);
   const keepsWrites = (options: Partial<EmbeddedOptions>) =>
-    fc.asyncProperty(commands, async (all) => {
+    fc.property(commands, async (all) => {
       const cluster = await started({ seed: 1, ...options });
       await (await connect(cluster, "s1")).request(create("/a", "first"));
       await fc.asyncModelRun(
@@ -268,12 +270,12 @@ describe("whatever happens to its servers, in whichever order", () => {
   it("the ensemble keeps what it has acknowledged", () => fc.assert(keepsWrites({}), { numRuns: 40 }));
 
   it("the commands find a seeded defect", async () => {
-    const { failed } = await fc.check(keepsWrites({ variant: "ack-before-log" }), {
+    const search = fc.assert(keepsWrites({ variant: "ack-before-log" }), {
       numRuns: 400,
       seed: 1,
       endOnFailure: true,
     });
-    expect(failed).toBe(true);
+    await expect(search).rejects.toThrow("Property failed after");
   });
 });
 

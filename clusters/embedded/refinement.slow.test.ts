@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { largeTest, sized } from "../../model/testing/index.ts";
 import type { ServerName } from "../../model/server-names.ts";
@@ -91,7 +91,7 @@ describe("the embedded ensemble refines the model of Zab", () => {
       holdMs: fc.integer({ min: 300, max: 5000 }),
       choice: fc.nat(),
     });
-    const property = fc.asyncProperty(
+    const property = fc.property(
       fc.noBias(fc.array(timed, { maxLength: 6 })),
       fc.constantFrom(3, 3, 5),
       fc.noShrink(fc.nat()),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { DiskEventReader } from "./disk-events.ts";
 
@@ -34,8 +34,8 @@ test("a sync counts if another thread ends meanwhile", () => {
   ]);
 });
 
-test("finds every record, wherever the writes divide them", () => {
-  fc.assert(
+test("finds every record, wherever the writes divide them", async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.integer({ min: 32, max: 200 })),
       fc.integer({ min: 16, max: 300 }),

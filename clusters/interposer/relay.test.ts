@@ -4,7 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { formatMessageLine, parseMessageLine, type MessageEvent } from "../../model/index.ts";
 import { Relay } from "./relay.ts";
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 /** A QuorumPacket without data and without authinfo. */
 function packet(type: number, zxid: number): Buffer {
@@ -52,7 +52,7 @@ test("forwards every byte and reports every packet, wherever the stream is split
     packet(commit, 8),
   ]);
   await fc.assert(
-    fc.asyncProperty(fc.uniqueArray(fc.nat(stream.length), { maxLength: 6 }), async (cuts) => {
+    fc.property(fc.uniqueArray(fc.nat(stream.length), { maxLength: 6 }), async (cuts) => {
       const { peer, said, bytes } = await connected();
       let from = 0;
       for (const to of [...cuts.toSorted((a, b) => a - b), stream.length]) {

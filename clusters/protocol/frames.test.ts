@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 
 import { FrameReader } from "./frames.ts";
@@ -36,8 +36,8 @@ describe("FrameReader", () => {
     }
   });
 
-  test("gives the same frames for random streams in random chunks", () => {
-    fc.assert(
+  test("gives the same frames for random streams in random chunks", async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.uint8Array({ maxLength: 40 }), { maxLength: 8 }),
         fc.array(fc.integer({ min: 1, max: 17 }), { minLength: 1 }),

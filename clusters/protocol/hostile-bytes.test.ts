@@ -1,6 +1,6 @@
 import { createServer, type AddressInfo, type Server, type Socket } from "node:net";
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 
 import type { ConnectResult, RequestOutcome } from "../cluster.ts";
@@ -169,7 +169,7 @@ describe("a connection to a hostile server", () => {
 
   test("always reaches an outcome, whatever bytes follow the handshake", async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(fc.uint8Array({ minLength: 1, maxLength: 64 }), { minLength: 1, maxLength: 4 }),
         async (pieces) => {
           const outcome = await outcomeOf(
@@ -190,7 +190,7 @@ describe("a connection to a hostile server", () => {
     });
     const valid = Buffer.concat([event, good]);
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(fc.record({ at: fc.nat({ max: valid.length - 1 }), byte: fc.nat({ max: 255 }) }), {
           minLength: 1,
           maxLength: 3,
@@ -210,7 +210,7 @@ describe("a connection to a hostile server", () => {
 
   test("always reaches a result, whatever bytes answer the connect request", async () => {
     await fc.assert(
-      fc.asyncProperty(fc.uint8Array({ minLength: 1, maxLength: 64 }), async (bytes) => {
+      fc.property(fc.uint8Array({ minLength: 1, maxLength: 64 }), async (bytes) => {
         script = { onConnect: [Buffer.from(bytes)], onRequest: [], hangUp: true };
         const result = await connect();
         if (result.connected) result.client.disconnect();

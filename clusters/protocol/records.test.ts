@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 
 import { responsesTo, requests } from "../testing/arbitraries.ts";
@@ -21,8 +21,8 @@ const requestsWithResponses = requests.chain((request) =>
 );
 
 describe("jute records", () => {
-  test("reads back every request as written, in every dialect that supports it", () => {
-    fc.assert(
+  test("reads back every request as written, in every dialect that supports it", async () => {
+    await fc.assert(
       fc.property(requests, fc.constantFrom("3.4", "3.5", "3.6"), fc.nat(), (request, dialect, xid) => {
         fc.pre(whyUnsupported(request, dialect) === undefined);
         const bytes = bytesOf((writer) => writeRequest(writer, request, xid, dialect));
@@ -34,8 +34,8 @@ describe("jute records", () => {
     );
   });
 
-  test("reads back every response as written", () => {
-    fc.assert(
+  test("reads back every response as written", async () => {
+    await fc.assert(
       fc.property(requestsWithResponses, ({ request, response }) => {
         fc.pre(request.op !== "check");
         const type = requestType(request, "3.6");
@@ -49,8 +49,8 @@ describe("jute records", () => {
     );
   });
 
-  test("a response that is cut or changed at any byte gives a response or a ProtocolError", () => {
-    fc.assert(
+  test("a response that is cut or changed at any byte gives a response or a ProtocolError", async () => {
+    await fc.assert(
       fc.property(
         requestsWithResponses,
         fc.nat(),

@@ -19,7 +19,7 @@ import { parseMonitor } from "../testing/fake-server.ts";
 import { frame } from "../testing/frame.ts";
 import { handshakeForms, replyToHandshake } from "../testing/handshakes.ts";
 import { ServedCluster } from "./index.ts";
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 const ensemble = new ServedCluster({ seed: 1, port: 0 });
 beforeAll(() => ensemble.start());
@@ -260,7 +260,7 @@ describe("bytes that break the protocol", () => {
       ]);
       const bystander = await open(1, { sessionTimeoutMs: 10_000 });
       await fc.assert(
-        fc.asyncProperty(
+        fc.property(
           fc.array(fc.record({ at: fc.nat({ max: valid.length - 1 }), byte: fc.nat({ max: 255 }) }), {
             minLength: 1,
             maxLength: 3,

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { once } from "node:events";
 import { type AddressInfo, type Socket, connect, createServer } from "node:net";
@@ -33,7 +33,7 @@ test("concurrent connections each get their own bytes back, also after they have
   const { tunnel } = await openTunnel();
   const { port } = await tunnel.forward(await serve(echo));
   const sizes = fc.array(fc.oneof(fc.nat(100), fc.nat(1_200_000)), { maxLength: 6 });
-  const property = fc.asyncProperty(sizes, async (lengths) => {
+  const property = fc.property(sizes, async (lengths) => {
     const sent = lengths.map((length, at) => Buffer.alloc(length, `${at} of ${length};`));
     const back = await Promise.all(sent.map((bytes) => buffer(connect(port, "127.0.0.1").end(bytes))));
     return back.every((bytes, at) => bytes.equals(sent[at]!));

@@ -49,4 +49,6 @@ const program = new Command("npm run track-record --")
   .addOption(resultsOption())
   .action(measure);
 
-process.exitCode = await exitCodeOfCommand(async () => void (await program.parseAsync()));
+process.exitCode = await exitCodeOfCommand(async () => {
+  await program.parseAsync();
+});

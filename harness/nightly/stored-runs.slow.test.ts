@@ -25,7 +25,7 @@ import { main } from "../main.ts";
 import { catchPrinted, stdout } from "../testing/printed.ts";
 import { collapseKnownDefects, exitOutcome } from "../io/terminal/known-defects.ts";
 import { loadWorkload } from "../workloads/index.ts";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { runOwnChecks } from "../workloads/checks.ts";
 
 /*
@@ -203,7 +203,7 @@ describe.each(sampled(Object.entries(explained), ([name]) => name === "kept-ack"
         const statOf = ({ value }: Event): JsonObject => fieldsOf(fieldsOf(value)["stat"]);
         const places = events.filter((event) => event.type === "ok" && fits(event));
         const before = blamedIn((await analyzeRun(directory)).verdicts);
-        const property = fc.asyncProperty(fc.constantFrom(...places), async (event) => {
+        const property = fc.property(fc.constantFrom(...places), async (event) => {
           const planted = events.with(event.index, {
             ...event,
             ...change(fieldsOf(event.value), statOf(event)),

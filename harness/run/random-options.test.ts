@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { dimensionsIn, effectOf, effectOfRun } from "./dimensions/choose.ts";
 import { dimensions } from "./dimensions/index.ts";
@@ -15,8 +15,8 @@ const inDocker = (workload: string | undefined, options: RunOptions): RunSpec =>
 const drawn = (options: RunOptions = {}, count = 60): readonly RunSpec[] =>
   Array.from({ length: count }, (_, seed) => inDocker(undefined, { vary: true, ...options, seed }));
 
-test("a seed draws the same run again, and so do the options that its manifest stores", () => {
-  fc.assert(
+test("a seed draws the same run again, and so do the options that its manifest stores", async () => {
+  await fc.assert(
     fc.property(fc.nat(), (seed) => {
       const spec = inDocker(undefined, { vary: true, seed });
       expect(inDocker(undefined, { vary: true, seed })).toEqual(spec);

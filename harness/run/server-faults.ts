@@ -68,7 +68,7 @@ export async function drawServerFaults(
   const timedFamilies = usableFamilies.filter((family) => family !== failpointFamily);
   const { servers, voters, spares } = cluster;
   const share = faultLength === undefined ? effectOfRun(spec).longFaultShare : 0;
-  const drawn = draw(spec.seed, timedFamilies, bounds).faults;
+  const { faults: drawn } = await draw(spec.seed, timedFamilies, bounds);
   const faults = withLongFaults(drawn, spec.seed, { servers, voters, spares, durationMs: spec.time, share });
   return { families, searchActions, schedule: { faults, steps: [] } };
 }

@@ -5,7 +5,7 @@ import { type ClientFault, clientFaults } from "./client-faults.ts";
 import { targetedFamilies } from "./faults/targeted.ts";
 import { type Family, kindsOf } from "./faults/fault-family.ts";
 import { allFamilies, families } from "./faults/index.ts";
-import fc, { type Arbitrary } from "fast-check";
+import * as fc from "fast-check";
 import { type Schedule, type TimedFault, targetedFamily, faultsMax } from "./schedule.ts";
 
 /** The meaning of a list in the form of `--faults`. */
@@ -119,7 +119,7 @@ export interface ScheduleBounds {
 export function schedules(
   chosenFamilies: readonly Family[],
   bounds: ScheduleBounds,
-): Arbitrary<readonly TimedFault[]> {
+): fc.Arbitrary<readonly TimedFault[]> {
   const plans = chosenFamilies.flatMap((family) => {
     const arbitrary = family.plans(bounds.servers, bounds.observers ?? 0);
     return arbitrary === undefined ? [] : [arbitrary.map((plan) => ({ family: family.name, plan }))];
@@ -158,7 +158,7 @@ function countFaultsToDraw(bounds: ScheduleBounds, familyCount: number): number 
 function arbitraryTiming({
   holdMs: [holdMin, holdMax],
   gapMs: [gapMin, gapMax],
-}: ScheduleBounds): Arbitrary<Timing> {
+}: ScheduleBounds): fc.Arbitrary<Timing> {
   const pause = fc.integer({ min: gapMin, max: gapMax });
   const overlap = fc.integer({ min: -holdMin, max: 0 });
   return fc.record({
@@ -168,7 +168,7 @@ function arbitraryTiming({
 }
 
 /** One fault of each family, in random order. */
-function arbitraryRound(plans: readonly Arbitrary<UntimedFault>[]): Arbitrary<readonly UntimedFault[]> {
+function arbitraryRound(plans: readonly fc.Arbitrary<UntimedFault>[]): fc.Arbitrary<readonly UntimedFault[]> {
   const order = fc.shuffledSubarray([...plans.keys()], { minLength: plans.length, maxLength: plans.length });
   return fc
     .tuple(order, fc.tuple(...plans))
@@ -244,19 +244,19 @@ function endOf(timing: readonly Timing[]): number {
   return end;
 }
 
-function exactly<T>(length: number, arbitrary: Arbitrary<T>): Arbitrary<T[]> {
+function exactly<T>(length: number, arbitrary: fc.Arbitrary<T>): fc.Arbitrary<T[]> {
   return fc.array(arbitrary, { minLength: length, maxLength: length });
 }
 
 /** The schedule of a seed. It is the same for the same families, bounds and version of fast-check. */
-export function drawSchedule(
+export async function drawSchedule(
   seed: number,
   chosenFamilies: readonly Family[],
   bounds: ScheduleBounds,
-): Schedule {
+): Promise<Schedule> {
   // fast-check takes a signed 32-bit seed. `noBias` matters: a bias towards small values would make all
   // faults short.
-  const [faults = []] = fc.sample(fc.noBias(schedules(chosenFamilies, bounds)), {
+  const [faults = []] = await fc.sample(fc.noBias(schedules(chosenFamilies, bounds)), {
     seed: seed | 0,
     numRuns: 1,
   });

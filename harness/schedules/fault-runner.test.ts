@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -64,70 +64,65 @@ test.each(plainFamilies.map((family) => [family.name, family] as const))(
       fate: fc.constantFrom(...fates),
     });
     const schedule = fc.array(fault, { minLength: 1, maxLength: 3 });
-    const property = fc.asyncProperty(
-      fc.scheduler(),
-      schedule,
-      fc.nat(60),
-      async (order, faults, stopsAfter) => {
-        const servers = ["s1", "s2", "s3", "s4", "s5"];
-        // A long fault applies further ones, whose ids follow those of any schedule.
-        const actions = new Map<number, string[]>();
-        const note = (id: number, action: string) => actions.set(id, [...(actions.get(id) ?? []), action]);
-        const fateOf = (id: number) => faults[id]?.fate ?? "works";
-        const ids = new Map<Fault | undefined, number>();
-        let turns = 0;
-        let inForce = 0;
-        const turn = async (fails = false): Promise<void> => {
-          await order.schedule(Promise.resolve());
-          turns++;
-          if (fails) throw new OperationError("docker", "it failed", "");
-        };
-        const cluster = {
-          servers,
-          voters: servers,
-          spares: ["s6"],
-          repairs: [],
-          clock: { now: () => turns * 1e9 },
-          roles: () =>
-            turn().then(() => new Map(servers.map((server, i) => [server, i ? "follower" : "leader"]))),
-          has: () => true,
-          status: async () => ({}),
-          hasReached: async () => true,
-          supports: async () => ({ supported: true }),
-          diskFaultHits: () => Promise.resolve(turns++),
-          async apply(applied: Fault) {
-            const id = ids.get(applied)!;
-            if (traitsOf(applied.kind).isExclusive) expect(inForce).toBe(0);
-            inForce++;
-            note(id, "(applying)");
-            const end = (fails: boolean): Promise<void> => turn(fails).finally(() => inForce--);
-            await (fateOf(id) === "cannot be applied" ? end(true) : turn());
-            return {
-              undo: () => (note(id, "(undoing)"), end(fateOf(id) === "cannot be undone")),
-            };
-          },
-        };
-        const context = {
-          cluster,
-          get stopping() {
-            return turns > stopsAfter;
-          },
-          sleep: () => turn(),
-          now: cluster.clock.now,
-          record({ value }: { value: FaultEvent }) {
-            ids.set(value.fault, value.id);
-            note(value.id, value.action);
-          },
-        };
-        await order.waitFor(new FaultRunner(context as never, { faults, steps: [] }).run());
-        const expected = {
-          works: "apply (applying) applied undo (undoing) undone",
-          "cannot be applied": "apply (applying) failed",
-          "cannot be undone": "apply (applying) applied undo (undoing) failed",
-        };
-        for (const [id, all] of actions) expect(["skipped", expected[fateOf(id)]]).toContain(all.join(" "));
-      },
-    );
+    const property = fc.property(fc.scheduler(), schedule, fc.nat(60), async (order, faults, stopsAfter) => {
+      const servers = ["s1", "s2", "s3", "s4", "s5"];
+      // A long fault applies further ones, whose ids follow those of any schedule.
+      const actions = new Map<number, string[]>();
+      const note = (id: number, action: string) => actions.set(id, [...(actions.get(id) ?? []), action]);
+      const fateOf = (id: number) => faults[id]?.fate ?? "works";
+      const ids = new Map<Fault | undefined, number>();
+      let turns = 0;
+      let inForce = 0;
+      const turn = async (fails = false): Promise<void> => {
+        await order.schedule(Promise.resolve());
+        turns++;
+        if (fails) throw new OperationError("docker", "it failed", "");
+      };
+      const cluster = {
+        servers,
+        voters: servers,
+        spares: ["s6"],
+        repairs: [],
+        clock: { now: () => turns * 1e9 },
+        roles: () =>
+          turn().then(() => new Map(servers.map((server, i) => [server, i ? "follower" : "leader"]))),
+        has: () => true,
+        status: async () => ({}),
+        hasReached: async () => true,
+        supports: async () => ({ supported: true }),
+        diskFaultHits: () => Promise.resolve(turns++),
+        async apply(applied: Fault) {
+          const id = ids.get(applied)!;
+          if (traitsOf(applied.kind).isExclusive) expect(inForce).toBe(0);
+          inForce++;
+          note(id, "(applying)");
+          const end = (fails: boolean): Promise<void> => turn(fails).finally(() => inForce--);
+          await (fateOf(id) === "cannot be applied" ? end(true) : turn());
+          return {
+            undo: () => (note(id, "(undoing)"), end(fateOf(id) === "cannot be undone")),
+          };
+        },
+      };
+      const context = {
+        cluster,
+        get stopping() {
+          return turns > stopsAfter;
+        },
+        sleep: () => turn(),
+        now: cluster.clock.now,
+        record({ value }: { value: FaultEvent }) {
+          ids.set(value.fault, value.id);
+          note(value.id, value.action);
+        },
+      };
+      await order.waitFor(new FaultRunner(context as never, { faults, steps: [] }).run());
+      const expected = {
+        works: "apply (applying) applied undo (undoing) undone",
+        "cannot be applied": "apply (applying) failed",
+        "cannot be undone": "apply (applying) applied undo (undoing) failed",
+      };
+      for (const [id, all] of actions) expect(["skipped", expected[fateOf(id)]]).toContain(all.join(" "));
+    });
     await fc.assert(property, { seed: 1, numRuns: 30 });
   },
 );

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { drawNodeFaults } from "./node-faults.ts";
 
@@ -17,8 +17,8 @@ const bounds = fc.record({
   sessionMs: fc.integer({ min: 400, max: 60_000 }),
 });
 
-test("each family hits the leader for less and for more than its session timeout, one after the other", () => {
-  fc.assert(
+test("each family hits the leader for less and for more than its session timeout, one after the other", async () => {
+  await fc.assert(
     fc.property(bounds, (drawn) => {
       const faults = drawNodeFaults(families, { ...usual, ...drawn });
       for (const family of families) {
@@ -36,8 +36,8 @@ test("each family hits the leader for less and for more than its session timeout
   );
 });
 
-test("a run that must keep its time still gets a fault", () => {
-  fc.assert(
+test("a run that must keep its time still gets a fault", async () => {
+  await fc.assert(
     fc.property(bounds, (drawn) => {
       const last = drawNodeFaults(families, { ...usual, ...drawn, wholeRound: false }).at(-1)!;
       expect(last.startMs + last.holdMs).toBeLessThanOrEqual(drawn.time);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { InputError, serversOf } from "../../model/index.ts";
 import { drawSchedule, schedules } from "./choose-faults.ts";
@@ -20,9 +20,9 @@ function view(voters: number, leader = 0, observers = 0): EnsembleView {
   return { servers: names, voters: names.slice(0, voters), spares: [], leader: names[leader] };
 }
 
-test("is plain JSON within its bounds, in order of time", () => {
+test("is plain JSON within its bounds, in order of time", async () => {
   const any = fc.integer({ min: 1, max: 7 }).chain((servers) => schedules(families, bounds(servers)));
-  fc.assert(
+  await fc.assert(
     fc.property(any, (schedule) => {
       expect(parseSchedule(JSON.parse(JSON.stringify(schedule)), "here").faults).toEqual(schedule);
       for (const [i, { startMs, holdMs }] of schedule.entries()) {
@@ -34,9 +34,9 @@ test("is plain JSON within its bounds, in order of time", () => {
   );
 });
 
-test("never lets an exclusive kind overlap itself", () => {
+test("never lets an exclusive kind overlap itself", async () => {
   const any = fc.oneof(schedules([command], bounds(3)), schedules([command, kill], bounds(3)));
-  fc.assert(
+  await fc.assert(
     fc.property(any, (schedule) => {
       const commands = schedule.filter(({ family }) => family === "command");
       for (const [i, { startMs }] of commands.slice(1).entries())
@@ -46,11 +46,11 @@ test("never lets an exclusive kind overlap itself", () => {
   );
 });
 
-test("gives each family a turn if requested, and if there is time", () => {
+test("gives each family a turn if requested, and if there is time", async () => {
   const four = families.slice(0, 4);
   // The shortest faults, after the longest possible quiet time.
   const short = { ...bounds(3, 4 * 1000 + 1000), wholeRound: true };
-  fc.assert(
+  await fc.assert(
     fc.property(schedules(four, short), (schedule) => {
       expect(new Set(schedule.map(({ family }) => family)).size).toBe(4);
       for (const fault of schedule) expect(endOf(fault)).toBeLessThanOrEqual(short.durationMs);
@@ -58,22 +58,21 @@ test("gives each family a turn if requested, and if there is time", () => {
   );
   // If there is room for all of them as drawn, nothing changes.
   const long = bounds(3, 60_000);
-  expect(drawSchedule(5, four, { ...long, wholeRound: true })).toEqual(drawSchedule(5, four, long));
+  expect(await drawSchedule(5, four, { ...long, wholeRound: true })).toEqual(
+    await drawSchedule(5, four, long),
+  );
 });
 
-test("is the same for the same seed, and different for others", () => {
-  const drawn = [1, 2, 3, 4, 5].map((seed) => JSON.stringify(drawSchedule(seed, families, bounds(3))));
-  expect(drawn).toEqual(
-    [1, 2, 3, 4, 5].map((seed) => JSON.stringify(drawSchedule(seed, families, bounds(3)))),
-  );
+test("is the same for the same seed, and different for others", async () => {
+  const draw = async (seed: number) => JSON.stringify(await drawSchedule(seed, families, bounds(3)));
+  const drawn = await Array.fromAsync([1, 2, 3, 4, 5], draw);
+  expect(drawn).toEqual(await Array.fromAsync([1, 2, 3, 4, 5], draw));
   expect(new Set(drawn).size).toBe(5);
 });
 
-test("has many faults of every kind and shape in a minute", () => {
-  const steps = Array.from(
-    { length: 200 },
-    (_, seed) => drawSchedule(seed, families, bounds(5)).faults,
-  ).flat();
+test("has many faults of every kind and shape in a minute", async () => {
+  const drawn = await Array.fromAsync({ length: 200 }, (_, seed) => drawSchedule(seed, families, bounds(5)));
+  const steps = drawn.flatMap(({ faults }) => faults);
   expect(steps.length / 200).toBeGreaterThan(6);
   const seen = new Map<string, Set<string>>();
   for (const { family, plan } of steps) {
@@ -109,9 +108,11 @@ test("has many faults of every kind and shape in a minute", () => {
     expect([family, sorted(shapes)]).toEqual([family, sorted(expected[family]!)]);
 });
 
-test("contains at most one upgrade, because nothing undoes it", () => {
+test("contains at most one upgrade, because nothing undoes it", async () => {
   for (const chosen of [families, [upgrade]]) {
-    const drawn = Array.from({ length: 50 }, (_, seed) => drawSchedule(seed, chosen, bounds(3, 300_000)));
+    const drawn = await Array.fromAsync({ length: 50 }, (_, seed) =>
+      drawSchedule(seed, chosen, bounds(3, 300_000)),
+    );
     const upgrades = drawn.map(
       (schedule) => schedule.faults.filter(({ family }) => family === "upgrade").length,
     );
@@ -219,7 +220,7 @@ test("one: any server can be isolated, also an observer", () => {
   expect(cut.every((pair) => pair.includes("s4"))).toBe(true);
 });
 
-test("every plan of a family gives a fault of its own kind, on existing servers", () => {
+test("every plan of a family gives a fault of its own kind, on existing servers", async () => {
   const shapes = fc.constantFrom<readonly [number, number]>([1, 0], [2, 0], [3, 0], [3, 2], [5, 0], [5, 2]);
   const drawn = shapes.chain(([voters, observers]) => {
     const able = families.filter((family) => family.plans(voters, observers) !== undefined);
@@ -234,7 +235,7 @@ test("every plan of a family gives a fault of its own kind, on existing servers"
       );
   });
   const resolved = new Set<string>();
-  fc.assert(
+  await fc.assert(
     fc.property(drawn, fc.nat(4), (drawn, spare) => {
       const [family, plan, seen] = drawn;
       const spares = spare > 0 ? ["s9"] : [];
@@ -250,7 +251,7 @@ test("every plan of a family gives a fault of its own kind, on existing servers"
   expect([...resolved].toSorted()).toEqual(families.map(({ name }) => name).toSorted());
 });
 
-test("destructive faults spare a majority of the voters", () => {
+test("destructive faults spare a majority of the voters", async () => {
   const destroying = families.filter(({ name }) => ["disk-full", "disk-error", "corrupt-log"].includes(name));
   expect(destroying).toHaveLength(3);
   const drawn = fc
@@ -262,7 +263,7 @@ test("destructive faults spare a majority of the voters", () => {
         family.plans(voters, observers)!,
       ),
     );
-  fc.assert(
+  await fc.assert(
     fc.property(drawn, ([family, seen, plan]) => {
       const fault = family.resolve(plan, seen);
       const hit =

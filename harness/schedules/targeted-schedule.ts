@@ -28,18 +28,20 @@ const backgroundShare = 0.3;
 /**
  * The schedule of `--faults targeted` for a seed: one to three streams of faults, each drawn independently.
  */
-export function drawTargetedSchedule(
+export async function drawTargetedSchedule(
   seed: number,
   chosenFamilies: readonly Family[],
   bounds: Omit<ScheduleBounds, keyof Pace>,
-): Schedule {
+): Promise<Schedule> {
   const random = new Random(seed).fork(streamName);
   const streams = backgroundStreams.filter(() => random.chance(backgroundShare));
-  const faults = [{ families: chosenFamilies, ...targetedPace }, ...streams]
-    .flatMap(
-      ({ families, holdMs, gapMs }) =>
-        drawSchedule(random.below(2 ** 31), families, { ...bounds, holdMs, gapMs }).faults,
-    )
+  const drawn = await Array.fromAsync(
+    [{ families: chosenFamilies, ...targetedPace }, ...streams],
+    ({ families, holdMs, gapMs }) =>
+      drawSchedule(random.below(2 ** 31), families, { ...bounds, holdMs, gapMs }),
+  );
+  const faults = drawn
+    .flatMap((schedule) => schedule.faults)
     .toSorted((one, other) => one.startMs - other.startMs);
   return { faults, steps: [] };
 }

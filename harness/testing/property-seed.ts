@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 // The gate sets a seed, so that it fails only because of a change. Without one, every run tries other cases.
 const seed = process.env["ZABCHECK_TEST_SEED"];

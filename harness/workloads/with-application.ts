@@ -42,7 +42,9 @@ export function withApplication(
         await end();
       };
     },
-    begun: async () => void (await starting),
+    begun: async () => {
+      await starting;
+    },
     async inject(fault, begun) {
       const targets = (await running?.targetsOf(fault.plan["target"])) ?? [];
       const name = targets.length === 1 ? targets[0]!.name : undefined;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { InputError } from "../errors.ts";
 import type { Json } from "../json.ts";
@@ -29,7 +29,7 @@ describe.each(formats.filter((name) => storedFormats[name].version))("the versio
   });
 });
 
-test("migrations take any JSON, and leave their input as it is", () => {
+test("migrations take any JSON, and leave their input as it is", async () => {
   const keys = [
     "runs",
     "jobs",
@@ -52,7 +52,7 @@ test("migrations take any JSON, and leave their input as it is", () => {
     ),
   }));
   const migrations = formats.flatMap((name) => storedFormats[name].migrations);
-  fc.assert(
+  await fc.assert(
     fc.property(json, (content) => {
       const before = structuredClone(content);
       for (const { migrate } of migrations)

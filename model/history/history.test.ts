@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { InputError } from "../errors.ts";
 import type { Json } from "../json.ts";
@@ -77,8 +77,8 @@ describe("history", () => {
     .add({ process: "faults", type: "info", f: "partition", value: { cuts: [] } })
     .info(0, undefined, { error: "timeout" }).events;
 
-  test("every history comes back from its text, however the bytes are cut", () => {
-    fc.assert(
+  test("every history comes back from its text, however the bytes are cut", async () => {
+    await fc.assert(
       fc.property(histories, fc.integer({ min: 1, max: 50 }), (events, chunk) => {
         expect(decode(encode(events), chunk, 1 << 20)).toEqual({ events, torn: undefined });
       }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { LineSplitter } from "./line-splitter.ts";
 
@@ -17,8 +17,8 @@ function split(chunks: readonly string[], bytesMax: number) {
   return { lines: [...lines, new TextDecoder().decode(splitter.takeRest())], tooLong };
 }
 
-test("chunks may end anywhere, and may be overwritten", () => {
-  fc.assert(
+test("chunks may end anywhere, and may be overwritten", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.string({ unit: fc.constantFrom("a", "é", "\n") })), (chunks) => {
       expect(split(chunks, 1000)).toEqual({ lines: chunks.join("").split("\n"), tooLong: 0 });
     }),

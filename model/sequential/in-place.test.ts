@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Json } from "../json.ts";
 import { specificationNamed, stack } from "./data-types/index.ts";
@@ -35,28 +35,31 @@ function wrongResults(result: Json): readonly Json[] {
   return result.length < 2 ? [longer] : [longer, result.slice(1), [...result.slice(0, -1), "x"]];
 }
 
-test.each(Object.entries(twins))("a %s behaves like a plain list, in place and by steps", (name, twin) => {
-  const specification = specificationNamed(name);
-  const calls = fc.array(fc.tuple(fc.constantFrom(...Object.keys(twin)), fc.nat(12)), { size: "medium" });
-  const agrees = fc.property(calls, (steps) => {
-    const object = mutableObjectOf(specification)!;
-    let values: readonly number[] = [];
-    let state = specification.initial;
-    for (const [f, argument] of steps) {
-      const [next, result] = twin[f]!(values, argument);
-      const call: Call = { f, argument, result };
-      for (const wrong of specification.effect?.(call) === undefined ? wrongResults(result) : [])
-        expect(specification.step(state, { ...call, result: wrong })).toEqual([]);
+test.each(Object.entries(twins))(
+  "a %s behaves like a plain list, in place and by steps",
+  async (name, twin) => {
+    const specification = specificationNamed(name);
+    const calls = fc.array(fc.tuple(fc.constantFrom(...Object.keys(twin)), fc.nat(12)), { size: "medium" });
+    const agrees = fc.property(calls, (steps) => {
+      const object = mutableObjectOf(specification)!;
+      let values: readonly number[] = [];
+      let state = specification.initial;
+      for (const [f, argument] of steps) {
+        const [next, result] = twin[f]!(values, argument);
+        const call: Call = { f, argument, result };
+        for (const wrong of specification.effect?.(call) === undefined ? wrongResults(result) : [])
+          expect(specification.step(state, { ...call, result: wrong })).toEqual([]);
 
-      const before = { snapshot: object.snapshot(), key: specification.key(state) };
-      expect(object.apply(call)).toBe(true);
-      expect(specification.key(before.snapshot)).toBe(before.key);
-      expect(specification.step(state, call)).toEqual([object.snapshot()]);
-      [values, state] = [next, object.snapshot()];
-    }
-  });
-  fc.assert(agrees, { numRuns: 30, seed: 1 });
-});
+        const before = { snapshot: object.snapshot(), key: specification.key(state) };
+        expect(object.apply(call)).toBe(true);
+        expect(specification.key(before.snapshot)).toBe(before.key);
+        expect(specification.step(state, call)).toEqual([object.snapshot()]);
+        [values, state] = [next, object.snapshot()];
+      }
+    });
+    await fc.assert(agrees, { numRuns: 30, seed: 1 });
+  },
+);
 
 test("a read of a set must not show one element twice instead of another", () => {
   const set = specificationNamed("set", [1, 2]);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { clients, servers, type Identity } from "./identity.ts";
 import { complete, eventsOf, invoke, type RecordedHistory } from "./recorded-history.ts";
@@ -70,8 +70,8 @@ describe("a recorded history", () => {
     ]);
   });
 
-  it("keeps the order that real time determines", () => {
-    fc.assert(
+  it("keeps the order that real time determines", async () => {
+    await fc.assert(
       fc.property(choices, (list) => {
         const { history, plain } = recorded(list);
         const events = eventsOf(history);

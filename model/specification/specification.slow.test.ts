@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { largeRows, sized } from "../testing/index.ts";
 import { draft, stateKey, successors, take } from "./interpret.ts";
@@ -56,8 +56,8 @@ function halvesOf(hashed: Value): readonly number[] {
 }
 
 describe("a value", () => {
-  it("has the text of another exactly when they are equal", () => {
-    fc.assert(
+  it("has the text of another exactly when they are equal", async () => {
+    await fc.assert(
       fc.property(value, value, (one, other) => {
         expect(canonical(one) === canonical(other)).toBe(areAlike(one, other));
         expect(equal(one, other)).toBe(areAlike(one, other));
@@ -66,7 +66,7 @@ describe("a value", () => {
     );
   });
 
-  it("has the hash of another exactly when they have the same text", () => {
+  it("has the hash of another exactly when they have the same text", async () => {
     const awkward = [
       ...[-0, 0n, "0n", 0.5, NaN, Infinity, undefined],
       ...[new Set([1, 2]), new Set([2, 1]), new Map([[1, 2]])],
@@ -84,7 +84,7 @@ describe("a value", () => {
       { x: "x" },
       { y: "y" },
     ];
-    const some = [...fc.sample(value, sized(40, 200)), ...awkward];
+    const some = [...(await fc.sample(value, sized(40, 200))), ...awkward];
     const all = [
       ...some,
       ...some.flatMap((x) => some.flatMap((y): Value[] => [[x, y], setOf(x, y), { x, y }])),
@@ -108,8 +108,8 @@ describe("a value", () => {
       expect(hashes.length - new Set(hashes.map((each) => each[half])).size).toBeLessThan(64);
   });
 
-  it("keeps its text and its hash when it is frozen, and whatever the order of its fields", () => {
-    fc.assert(
+  it("keeps its text and its hash when it is frozen, and whatever the order of its fields", async () => {
+    await fc.assert(
       fc.property(
         fc.dictionary(fc.constantFrom("x", "y", "z"), value, { noNullPrototype: true }),
         (record) => {
@@ -151,8 +151,8 @@ describe("a finite set", () => {
     expect(setOf([byHalf.get(hashOf([n]).lo)!]).has([n])).toBe(false);
   });
 
-  it("behaves like a set of texts", () => {
-    fc.assert(
+  it("behaves like a set of texts", async () => {
+    await fc.assert(
       fc.property(
         fc.array(value, { maxLength: 6 }),
         fc.array(value, { maxLength: 4 }),
@@ -189,8 +189,8 @@ describe("a finite set", () => {
     );
   });
 
-  it("is iterated in an order that depends on its content alone", () => {
-    fc.assert(
+  it("is iterated in an order that depends on its content alone", async () => {
+    await fc.assert(
       fc.property(fc.array(value, { maxLength: 6 }), (elements) => {
         const backwards = new FiniteSet(elements.toReversed());
         expect([...new FiniteSet(elements)].map(canonical)).toEqual([...backwards].map(canonical));
@@ -198,8 +198,8 @@ describe("a finite set", () => {
     );
   });
 
-  it("orders any values in one way: each part of a sorted list is sorted", () => {
-    fc.assert(
+  it("orders any values in one way: each part of a sorted list is sorted", async () => {
+    await fc.assert(
       fc.property(fc.array(value, { minLength: 10, maxLength: 30 }), (elements) => {
         const sorted = [...new FiniteSet(elements)];
         for (const [i, first] of sorted.entries()) {
@@ -214,8 +214,8 @@ describe("a finite set", () => {
     expect([...setOf({ b: 0, a: 1 }, { b: 1, a: 0 })].map(({ a }) => a)).toEqual([0, 1]);
   });
 
-  it("has each of its subsets once", () => {
-    fc.assert(
+  it("has each of its subsets once", async () => {
+    await fc.assert(
       fc.property(fc.array(value, { maxLength: 5 }), (elements) => {
         const lists = elements.reduce<Value[][]>(
           (all, x) => all.flatMap((list) => [list, [...list, x]]),

@@ -1,17 +1,17 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { SharedLog } from "./execution.ts";
 import { emptyLog, type Log, type Transaction } from "./protocol/log.ts";
 
 const transactions = [1, 2, 3].map((value): Transaction => ({ zxid: [1, value], value }));
 
-it("shared logs behave like arrays, and no change of one shows in another", () => {
+it("shared logs behave like arrays, and no change of one shows in another", async () => {
   const change = fc.record({
     of: fc.nat(),
     kept: fc.nat(5),
     added: fc.array(fc.constantFrom(...transactions), { maxLength: 3 }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(change, { maxLength: 20 }), (changes) => {
       const derivedFrom = (empty: Log): unknown => {
         const logs = [empty];

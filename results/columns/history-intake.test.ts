@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { HistoryBuilder, encodeEvent, encodeHeader } from "../../model/history/index.ts";
 import type { Json } from "../../model/json.ts";
@@ -87,8 +87,8 @@ const step = fc.record({
   end: fc.constantFrom("ok", "fail", "info", "none"),
 });
 
-test("recognising lines by their bytes gives the same as decoding them, for any content", () => {
-  fc.assert(
+test("recognising lines by their bytes gives the same as decoding them, for any content", async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 12 }), fc.integer({ min: 1, max: 400 }), (steps, chunk) => {
       const builder = new HistoryBuilder();
       const open = new Map<number, string>();

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { describeProgress, ProgressMeter } from "./progress.ts";
 
@@ -17,9 +17,9 @@ test("the rate is that of the present search, and absent until that has reported
   );
 });
 
-test("a rate is never negative or infinite", () => {
+test("a rate is never negative or infinite", async () => {
   const report = fc.record({ distinct: fc.nat(1000), afterMs: fc.nat(8000) });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(report), (reports) => {
       const meter = new ProgressMeter();
       let elapsedMs = 0;

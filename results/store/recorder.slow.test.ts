@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, truncateSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { HistoryDecoder, OperationError } from "../../model/index.ts";
 import { startProcess } from "../testing/index.ts";
@@ -52,11 +52,11 @@ test("never overwrites a history, and reports a missing folder", () => {
   expect(read(path).events).toBe(2);
 });
 
-test("a history that was torn anywhere can be read up to there", () => {
+test("a history that was torn anywhere can be read up to there", async () => {
   const path = join(folder, "history.jsonl");
   record(path, 40, true).close();
   const whole = readFileSync(path);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: whole.length }), (length) => {
       const cut = new HistoryDecoder({ file: "cut" });
       const events = cut.write(whole.subarray(0, length));

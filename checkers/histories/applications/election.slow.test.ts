@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { tenuresIn } from "../../../model/recipes/index.ts";
 import { checkZookeeper, readEvents } from "../zookeeper/index.ts";
@@ -181,12 +181,12 @@ function simulate(
   return { script: steps.join("; "), wrong };
 }
 
-test("whole traffic shows exactly the wrong writes, and a part of it accuses nobody falsely", () => {
+test("whole traffic shows exactly the wrong writes, and a part of it accuses nobody falsely", async () => {
   const moves = fc.array(fc.tuple(fc.integer({ min: 1, max: 3 }), fc.boolean(), fc.boolean()), {
     maxLength: 25,
     size: "max",
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.boolean(), moves, fc.boolean(), (isQueue, chosen, isPartial) => {
       const { script, wrong } = simulate(isQueue, [[1, false, false], ...chosen], isPartial);
       const [owners, writes] = evaluate(script, { guards: ["/s"] });

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Event } from "../../../model/index.ts";
 import { checkProbedLeaders, leadershipIn, observeLeaders } from "./probes.ts";
@@ -46,8 +46,8 @@ const probesOf = (node: string, startMs: number) =>
   });
 const bothProbes = fc.tuple(probesOf("a", 0), probesOf("b", 0.5)).map((each) => each.flat());
 
-test("finds two leaders exactly where the answers prove them", () => {
-  fc.assert(
+test("finds two leaders exactly where the answers prove them", async () => {
+  await fc.assert(
     fc.property(bothProbes, (answers) => {
       expect(checkProbedLeaders(historyOf(answers)).verdict === "violated").toBe(provesTwoLeaders(answers));
     }),
@@ -55,8 +55,8 @@ test("finds two leaders exactly where the answers prove them", () => {
   );
 });
 
-test("accepts a hand-over at any moment, however slow the probes are", () => {
-  fc.assert(
+test("accepts a hand-over at any moment, however slow the probes are", async () => {
+  await fc.assert(
     fc.property(bothProbes, fc.nat(100), fc.func(fc.boolean()), (probes, handOverMs, looksLate) => {
       const answers = probes.map(([node, from, to]): Answer => {
         const isBefore = (looksLate(from) ? to : from) < handOverMs;

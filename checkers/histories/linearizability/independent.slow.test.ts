@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
   casRegister,
@@ -33,9 +33,9 @@ function together(histories: readonly (readonly Event[])[]): Event[] {
 }
 
 describe("independent keys", () => {
-  test.each(Object.entries(types))("of a %s are checked one by one", (name, specification) => {
+  test.each(Object.entries(types))("of a %s are checked one by one", async (name, specification) => {
     const seen = new Set<string>();
-    fc.assert(
+    await fc.assert(
       fc.property(draws, fc.integer({ min: 1, max: 3 }), (draw, keys) => {
         const shape = { processes: 2, operations: 5, unanswered: 10, failed: 0 };
         const type = randomTypes[name];

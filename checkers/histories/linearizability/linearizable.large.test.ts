@@ -6,15 +6,15 @@ import { compareSpecialised, compareWithSlowTwin } from "./testing/twin-comparis
 test.each(Array.from({ length: 10 }, (_, part) => part))(
   "the search agrees with the slow twin on 20,000 histories, part %i",
   { timeout: 600_000 },
-  (part) => {
-    expect(compareWithSlowTwin(20_000, 7, "search", testSeed + part).violated).toBeGreaterThan(100);
+  async (part) => {
+    expect((await compareWithSlowTwin(20_000, 7, "search", testSeed + part)).violated).toBeGreaterThan(100);
   },
 );
 
 test.each(Array.from({ length: 5 }, (_, part) => part))(
   "the specialised algorithms agree with the slow twin on 20,000 histories, part %i",
   { timeout: 600_000 },
-  (part) => {
-    expect(compareSpecialised(20_000, 8, testSeed + part).violated).toBeGreaterThan(100);
+  async (part) => {
+    expect((await compareSpecialised(20_000, 8, testSeed + part)).violated).toBeGreaterThan(100);
   },
 );

@@ -108,15 +108,15 @@ test("a custom model takes few lines", () => {
 describe("the slow twin agrees on random histories", () => {
   test.each(sampled(["search", "auto"] as const, (algorithm) => algorithm === "auto"))(
     "with algorithm %s",
-    (algorithm) => {
-      const comparison = compareWithSlowTwin(4_000, 6, algorithm, 1_000_000);
+    async (algorithm) => {
+      const comparison = await compareWithSlowTwin(4_000, 6, algorithm, 1_000_000);
       expect(comparison.violated).toBeGreaterThan(1_000);
       expect(comparison.violated).toBeLessThan(3_000);
     },
   );
 
-  test("with the specialised algorithms, which decide most of them", () => {
-    const { violated, decided } = compareSpecialised(4_000, 6, 2_000_000);
+  test("with the specialised algorithms, which decide most of them", async () => {
+    const { violated, decided } = await compareSpecialised(4_000, 6, 2_000_000);
     expect(violated).toBeGreaterThan(100);
     for (const type of ["plain register", "queue"]) expect(decided[type], type).toBeGreaterThan(500);
     expect(decided["register"]).toBeGreaterThan(200);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Json, SequentialSpecification } from "../../../model/index.ts";
 import { linearizable } from "./linearizable.ts";
@@ -26,11 +26,11 @@ function onlyKept(
   });
 }
 
-test("a reduced violation still fails, and passes without any one of its operations", () => {
+test("a reduced violation still fails, and passes without any one of its operations", async () => {
   let [violated, several, concurrent] = [0, 0, 0];
   const types = Object.keys(specifications);
   const algorithms = fc.constantFrom("auto", "search");
-  fc.assert(
+  await fc.assert(
     fc.property(draws, fc.constantFrom(...types), algorithms, (draw, type, algorithm) => {
       const shape = { processes: 1 + draw(4), operations: 2 + draw(6), unanswered: draw(2) * 15, failed: 0 };
       const events = randomHistory(randomTypes[type] as (typeof randomTypes)[string], shape, draw);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { HistoryBuilder, setOfValues } from "../../../model/index.ts";
 import { sized } from "../../../model/testing/index.ts";
@@ -23,7 +23,7 @@ function subsetsOf(operations: readonly ProblemOperation[]): readonly (readonly 
   return subsets;
 }
 
-test("the attempt finds a linearization exactly if the slow twin finds one within the deadlines", () => {
+test("the attempt finds a linearization exactly if the slow twin finds one within the deadlines", async () => {
   const outcomes = { found: 0, none: 0 };
   const types = fc.constantFrom(...Object.keys(specifications));
   const property = fc.property(types, draws, (type, draw) => {
@@ -43,7 +43,7 @@ test("the attempt finds a linearization exactly if the slow twin finds one withi
     expect(refuteOrder(operations, order, specification)).toBeUndefined();
     expect(isLinearizableSlowly(operations, specification)).toBe(true);
   });
-  fc.assert(property, { numRuns: sized(600, 50_000) });
+  await fc.assert(property, { numRuns: sized(600, 50_000) });
   expect(Math.min(outcomes.found, outcomes.none)).toBeGreaterThan(20);
 });
 

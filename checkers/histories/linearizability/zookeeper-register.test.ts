@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { HistoryBuilder, type Json, casRegister, specificationNamed } from "../../../model/index.ts";
 import { linearizable } from "./linearizable.ts";
@@ -31,9 +31,9 @@ function hasOrder(left: readonly TimedOperation[], value: Json): boolean {
   });
 }
 
-test("agrees with a search through all orders", () => {
+test("agrees with a search through all orders", async () => {
   const seen = new Set<string>();
-  fc.assert(
+  await fc.assert(
     fc.property(draws, (draw) => {
       const events = randomHistory(
         randomTypes["cas-register"]!,

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { EdnError, parseEdn } from "./edn.ts";
 
@@ -23,8 +23,8 @@ describe("EDN", () => {
     },
   );
 
-  test("any text gives a value or an EdnError", () => {
-    fc.assert(
+  test("any text gives a value or an EdnError", async () => {
+    await fc.assert(
       fc.property(
         fc.string({ unit: fc.constantFrom(...'[](){}#\\":;,_ n1a\n'.split("")), maxLength: 40 }),
         (text) => {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { sized } from "../../../model/testing/index.ts";
 import {
@@ -107,10 +107,10 @@ const damages = fc.array(
 describe.each(Object.keys(writers) as Format[])("%s", (format) => {
   const bytesOf = (draw: Draw): Uint8Array => new TextEncoder().encode(writers[format](recorded(draw)));
 
-  test("damaged files are histories or errors, and nothing else", () => {
+  test("damaged files are histories or errors, and nothing else", async () => {
     let [histories, errors] = [0, 0];
     const specification = format === "etcd-report" ? etcd() : casRegister();
-    fc.assert(
+    await fc.assert(
       fc.property(draws, damages, fc.integer({ min: 1, max: 5000 }), (draw, list, size) => {
         const history = readOrRefuse(format, list.reduce(damage, bytesOf(draw)), size);
         if (history === undefined) {
@@ -130,8 +130,8 @@ describe.each(Object.keys(writers) as Format[])("%s", (format) => {
     expect(Math.min(histories, errors)).toBeGreaterThan(0);
   });
 
-  test("a truncated file gives a prefix of its history, or is refused", () => {
-    fc.assert(
+  test("a truncated file gives a prefix of its history, or is refused", async () => {
+    await fc.assert(
       fc.property(draws, fc.nat(), fc.integer({ min: 1, max: 500 }), (draw, at, size) => {
         const bytes = bytesOf(draw);
         const cut = bytes.subarray(0, at % bytes.length);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test, vi } from "vitest";
 import { InputError } from "../../../model/index.ts";
 import type { Format } from "./history-reader.ts";
@@ -70,7 +70,7 @@ test.each([
   ["jepsen-edn", "", inEdn],
   ["jepsen-json", "", inJson],
   ["zabcheck", '{"format":"zabcheck-history","version":1}\n', inJson],
-] as const)("the shortcut reads a line of %s as the parser does", (format, header, entryOf) => {
+] as const)("the shortcut reads a line of %s as the parser does", async (format, header, entryOf) => {
   using shortcut = vi.spyOn(PlainLines.prototype, "read");
   const ending = fc.constantFrom("\n", "\r\n", ",\n");
   const property = fc.property(
@@ -87,7 +87,7 @@ test.each([
       expect(fast).toEqual(outcomeOf(format, text, 50));
     },
   );
-  fc.assert(property, { numRuns: 700, seed: 1 });
+  await fc.assert(property, { numRuns: 700, seed: 1 });
   expect(shortcut.mock.results.filter((result) => result.value !== notPlain).length).toBeGreaterThan(10);
 });
 

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { type Event, HistoryBuilder, pairOperations } from "../../../model/index.ts";
 import { checkCurrentMembers } from "./current-reads.ts";
@@ -38,10 +38,10 @@ function countMissing(events: readonly Event[], leaseMs: number): number {
   }).length;
 }
 
-test("finds what its slow twin finds", () => {
+test("finds what its slow twin finds", async () => {
   const names = ["a", "b", "c"];
   const steps = fc.array(fc.tuple(fc.constantFrom(...names), fc.subarray(names)), { minLength: 25 });
-  fc.assert(
+  await fc.assert(
     fc.property(steps, fc.nat(30), (drawn, leaseMs) => {
       const history = new HistoryBuilder();
       const taken = new Map<string, number>();

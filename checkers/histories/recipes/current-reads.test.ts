@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { casRegister, HistoryBuilder, type Operation, pairOperations } from "../../../model/index.ts";
 import { linearizable } from "../linearizability/index.ts";
@@ -47,9 +47,9 @@ function isStale(read: Operation, all: readonly Operation[]): boolean {
   );
 }
 
-test("finds what the definition finds, and never blames a linearizable history", () => {
+test("finds what the definition finds, and never blames a linearizable history", async () => {
   const seen = { stale: 0, current: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(steps, (drawn) => {
       const history = new HistoryBuilder();
       const open = new Map<string, boolean>();

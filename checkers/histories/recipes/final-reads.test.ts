@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { appendList, type Event, HistoryBuilder } from "../../../model/index.ts";
 import { linearizable } from "../linearizability/index.ts";
@@ -25,11 +25,11 @@ function asList(events: readonly Event[]): readonly Event[] {
   });
 }
 
-test("agrees with the search for a linearization, for appends and a final read", () => {
+test("agrees with the search for a linearization, for appends and a final read", async () => {
   const steps = fc.array(fc.tuple(fc.nat(2), fc.constantFrom("ok", "fail", "info")), { maxLength: 10 });
   const seen = fc.uniqueArray(fc.nat(4), { maxLength: 5 });
   let violated = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(steps, seen, (list, order) => {
       const builder = new HistoryBuilder();
       const open = new Set<number>();

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { candidatesPath, guardPath } from "../../../model/recipes/index.ts";
 import { type Event, type Json, type Zxid } from "../../../model/index.ts";
@@ -67,10 +67,10 @@ function electionOf(list: typeof moves extends fc.Arbitrary<infer Moves> ? Moves
   return recorder.builder.events;
 }
 
-test("leadership is checked as by trying every pair", () => {
+test("leadership is checked as by trying every pair", async () => {
   const seen = new Map<string, number>();
   const note = (what: string): unknown => seen.set(what, (seen.get(what) ?? 0) + 1);
-  fc.assert(
+  await fc.assert(
     fc.property(moves, (list) => {
       const events = electionOf(list);
       const verdicts = checkLeadership(events);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { candidatesPath, guardPath } from "../../../model/recipes/index.ts";
 import { type Event, HistoryBuilder, type Json } from "../../../model/index.ts";
@@ -82,9 +82,9 @@ describe("locks", () => {
     return ok;
   }
 
-  test("agrees with comparing every pair of holders", () => {
+  test("agrees with comparing every pair of holders", async () => {
     const moves = fc.array(fc.tuple(fc.nat(3), fc.boolean()), { maxLength: 40 });
-    fc.assert(
+    await fc.assert(
       fc.property(moves, (list) => {
         const builder = new HistoryBuilder();
         const state = new Map<number, { stage: number; kind: string }>();

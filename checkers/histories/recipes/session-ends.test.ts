@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { type EventDraft, sessionEventDraft, watchEventDraft } from "../../../model/index.ts";
 import { candidatesPath, claimDraft, clientSessionDraft, oneLeader } from "../../../model/recipes/index.ts";
@@ -117,8 +117,8 @@ test.each([
 
 const step = fc.tuple(fc.constantFrom("lead", "lead", "resign", "expire"), fc.integer({ min: 1, max: 4 }));
 
-test("the verdict is that of an observer who sees sessions expire", () => {
-  fc.assert(
+test("the verdict is that of an observer who sees sessions expire", async () => {
+  await fc.assert(
     fc.property(fc.array(step), fc.constantFrom("join", "joinUnanswered", "joinInMulti"), (steps, joins) => {
       const recorder = election();
       const [leaders, expired] = [new Set<number>(), new Set<number>()];

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
   type Call,
@@ -102,9 +102,9 @@ describe("locks", () => {
       }));
   }
 
-  test("certain holds do not overlap if and only if there is an order of all turns", () => {
+  test("certain holds do not overlap if and only if there is an order of all turns", async () => {
     const tally = new Tally();
-    fc.assert(
+    await fc.assert(
       fc.property(histories(moves, 9), (events) => {
         const slow = isLinearizableSlowly(operationsOf(asOwned(events)), owned);
         const fast = outcome(checkLocks(events), "mutual-exclusion");
@@ -147,21 +147,24 @@ describe("barriers", () => {
     return round.length === 2 && round.every(({ invocation }) => invocation.index < through);
   }
 
-  test.each(["enter", "leave"] as const)("%s: the sweep agrees with trying all possible rounds", (f) => {
-    const tally = new Tally();
-    fc.assert(
-      fc.property(histories(moves(f), 9), (events) => {
-        const operations = pairOperations(events).filter(({ completion }) => completion?.type !== "fail");
-        const fast = outcome(checkBarriers(events), "double-barrier");
-        // A client whose operation was not answered may come back as another process.
-        const isDoubted =
-          fast === "unknown" && operations.some(({ completion }) => completion?.type !== "ok");
-        tally.compare(isDoubted ? "violated" : fast, hasRounds(operations));
-      }),
-      { numRuns: 300, seed: 3 },
-    );
-    tally.expectBoth(20);
-  });
+  test.each(["enter", "leave"] as const)(
+    "%s: the sweep agrees with trying all possible rounds",
+    async (f) => {
+      const tally = new Tally();
+      await fc.assert(
+        fc.property(histories(moves(f), 9), (events) => {
+          const operations = pairOperations(events).filter(({ completion }) => completion?.type !== "fail");
+          const fast = outcome(checkBarriers(events), "double-barrier");
+          // A client whose operation was not answered may come back as another process.
+          const isDoubted =
+            fast === "unknown" && operations.some(({ completion }) => completion?.type !== "ok");
+          tally.compare(isDoubted ? "violated" : fast, hasRounds(operations));
+        }),
+        { numRuns: 300, seed: 3 },
+      );
+      tally.expectBoth(20);
+    },
+  );
 });
 
 describe("queues", () => {
@@ -207,9 +210,9 @@ describe("queues", () => {
     return left.length > dequeues.filter((each) => completedAt(each) === Infinity).length;
   }
 
-  test("elements come out as from a bag, and none is lost", () => {
+  test("elements come out as from a bag, and none is lost", async () => {
     const tally = new Tally();
-    fc.assert(
+    await fc.assert(
       fc.property(histories(moves, 8), (events) => {
         const slow = isLinearizableSlowly(operationsOf(events), bag) && !losesSome(events);
         tally.compare(outcome(checkQueue(events), "queue-elements"), slow);
@@ -235,9 +238,9 @@ describe("unique ids", () => {
   const numberOf = (value: Json | undefined): number =>
     typeof value === "number" ? value : Number(String(value).slice(3));
 
-  test("agree with comparing every pair, for uniqueness and for order", () => {
+  test("agree with comparing every pair, for uniqueness and for order", async () => {
     const [unique, increasing] = [new Tally(), new Tally()];
-    fc.assert(
+    await fc.assert(
       fc.property(histories(moves, 5), (events) => {
         const given = pairOperations(events).filter((each) => completedAt(each) !== Infinity);
         const pairs = given.flatMap((a) => given.filter((b) => b !== a).map((b) => [a, b] as const));
@@ -351,9 +354,9 @@ describe("membership", () => {
     return false;
   }
 
-  test("blames no list that some order of joins and leaves explains, and accepts hardly any other", () => {
+  test("blames no list that some order of joins and leaves explains, and accepts hardly any other", async () => {
     let [explained, found, missed] = [0, 0, 0];
-    fc.assert(
+    await fc.assert(
       fc.property(histories(moves, 8), (events) => {
         const isFound = outcome(checkMembership(events), "membership") === "violated";
         if (isExplainable(events)) {
@@ -368,7 +371,7 @@ describe("membership", () => {
     expect(missed).toBeLessThan(found / 100);
   });
 
-  test("with zxids, lists are compared with the state at their own zxid", () => {
+  test("with zxids, lists are compared with the state at their own zxid", async () => {
     interface Write {
       readonly f: "join" | "leave";
       readonly name: string;
@@ -378,7 +381,7 @@ describe("membership", () => {
       maxLength: 8,
     });
     const tally = new Tally();
-    fc.assert(
+    await fc.assert(
       fc.property(writes, lists, fc.nat(8), (all, listed, at) => {
         const builder = new HistoryBuilder();
         const standing = new Set<Json>();

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
@@ -18,8 +18,8 @@ function violatedIn(verdicts: readonly Verdict[]): string[] {
 const regressions = join(import.meta.dirname, "testing", "regressions");
 
 describe("checkZookeeper", () => {
-  test("never blames an ensemble that keeps its guarantees", () => {
-    fc.assert(
+  test("never blames an ensemble that keeps its guarantees", async () => {
+    await fc.assert(
       fc.property(stepChoices(800), (steps) => {
         const verdicts = checkZookeeper(simulatedHistory({ steps, losses: 40, expiries: 10 }));
         const blamed = verdicts.filter(({ verdict }) => verdict !== "holds");
@@ -29,9 +29,9 @@ describe("checkZookeeper", () => {
     );
   });
 
-  test("never blames ensembles of older and mixed releases, with watches of all modes", () => {
+  test("never blames ensembles of older and mixed releases, with watches of all modes", async () => {
     const releases = fc.constantFrom(["3.9.5"], ["3.8.6"], ["3.8.6", "3.9.5", "3.9.5"]);
-    fc.assert(
+    await fc.assert(
       fc.property(stepChoices(600), releases, (steps, of) => {
         const options = { steps, losses: 40, expiries: 10, releases: of, lastingWatches: true };
         const watches = checkZookeeper(simulatedHistory(options)).find(({ name }) => name === "watches");
@@ -85,15 +85,15 @@ describe("checkZookeeper", () => {
     expect([reads?.verdict, reads?.detail]).toEqual(["holds", reads?.detail]);
   });
 
-  test("blames nobody if a recording lacks sessions, servers, zxids or connections", () => {
+  test("blames nobody if a recording lacks sessions, servers, zxids or connections", async () => {
     const evidence = fc.subarray<EvidenceKind>(["session", "server", "zxid", "connections"], {
       minLength: 1,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(
         stepChoices(600),
         evidence,
-        fc.infiniteStream(fc.nat(3)),
+        fc.iterator(fc.nat(3)),
         fc.nat(3),
         (steps, missing, draws, share) => {
           const whole = simulatedHistory({ steps, losses: 30, expiries: 10 });

@@ -128,8 +128,9 @@ describe("a model that", () => {
     ["a record in a list", [{ n: 1 }], (list: { n: number }[]) => list[0]!.n++],
     ["a long list", Array.from({ length: 100 }, () => 0), (list: number[]) => list.pop()],
   ])("changes %s is refused", async (_, list, change) => {
-    const effect = (now: { first: readonly number[]; list: never }): void =>
-      void (now.first.length > 0 && change(now.list));
+    const effect = (now: { first: readonly number[]; list: never }): void => {
+      if (now.first.length > 0) change(now.list);
+    };
     const model = {
       ...modelWith({}),
       initial: [{ first: [0], list }],

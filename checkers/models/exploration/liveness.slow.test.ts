@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { sized } from "../../../model/testing/index.ts";
 import {
@@ -28,7 +28,7 @@ import { checkWholeGraph } from "./whole-graph.ts";
 
 it("agrees with its slow twin on random graphs with random fairness, and shows fair behaviours", async () => {
   await fc.assert(
-    fc.asyncProperty(graphPlan, async (plan) => {
+    fc.property(graphPlan, async (plan) => {
       fc.pre(plan.initial.some((at) => at < plan.bound));
       const model = graphOf(plan);
       const { verdicts, counterexample } = await explore(model);

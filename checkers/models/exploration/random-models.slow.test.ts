@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -58,7 +58,7 @@ const runs = { numRuns: sized(30, 150) };
 
 it("agrees with the slow twin on random models", async () => {
   await fc.assert(
-    fc.asyncProperty(modelPlan, fc.boolean(), async (plan, deadlock) => {
+    fc.property(modelPlan, fc.boolean(), async (plan, deadlock) => {
       await compare(modelOf(plan), { deadlock });
     }),
     runs,
@@ -67,7 +67,7 @@ it("agrees with the slow twin on random models", async () => {
 
 it("agrees with the slow twin on random models with symmetry", async () => {
   await fc.assert(
-    fc.asyncProperty(modelPlan, async (plan) => {
+    fc.property(modelPlan, async (plan) => {
       await compare(modelOf(plan), { symmetry: true });
     }),
     runs,
@@ -76,7 +76,7 @@ it("agrees with the slow twin on random models with symmetry", async () => {
 
 it("agrees with the slow twin on models whose properties read ghosts", async () => {
   await fc.assert(
-    fc.asyncProperty(ladderPlan, fc.boolean(), async (plan, deadlock) => {
+    fc.property(ladderPlan, fc.boolean(), async (plan, deadlock) => {
       await compare(ladderOf(plan), { deadlock });
     }),
     runs,
@@ -85,7 +85,7 @@ it("agrees with the slow twin on models whose properties read ghosts", async () 
 
 it("agrees with the slow twin when a view leaves out ghosts", async () => {
   await fc.assert(
-    fc.asyncProperty(modelPlan, fc.boolean(), async (plan, symmetry) => {
+    fc.property(modelPlan, fc.boolean(), async (plan, symmetry) => {
       await compare(modelOf(plan), { view: true, symmetry });
     }),
     runs,
@@ -96,18 +96,13 @@ it("agrees with the slow twin whichever actions are direct, also if that changes
   using due = vi.spyOn(Transitions.prototype, "nextChoice", "get").mockReturnValue(0);
   using choices = vi.spyOn(Transitions.prototype, "reconsider");
   await fc.assert(
-    fc.asyncProperty(
-      anyModel,
-      fc.infiniteStream(fc.boolean()),
-      fc.boolean(),
-      async (model, coins, deadlock) => {
-        due.mockClear();
-        choices.mockClear().mockImplementation(function (this: Transitions) {
-          this.setDirect(model.actions.map(() => coins.next().value as boolean));
-        });
-        await compare(model, { deadlock });
-      },
-    ),
+    fc.property(anyModel, fc.iterator(fc.boolean()), fc.boolean(), async (model, coins, deadlock) => {
+      due.mockClear();
+      choices.mockClear().mockImplementation(function (this: Transitions) {
+        this.setDirect(model.actions.map(() => coins.next().value as boolean));
+      });
+      await compare(model, { deadlock });
+    }),
     runs,
   );
 });
@@ -116,7 +111,7 @@ it("agrees with the slow twin whichever conditions are direct, also if that chan
   using isDirect = vi.spyOn(Outcomes.prototype, "isDirect", "get");
   const coins = fc.array(fc.boolean(), { minLength: 1 });
   await fc.assert(
-    fc.asyncProperty(anyModel, coins, async (model, choices) => {
+    fc.property(anyModel, coins, async (model, choices) => {
       let asked = 0;
       isDirect.mockClear().mockImplementation(() => choices[asked++ % choices.length]!);
       await compare(model, {});
@@ -129,7 +124,7 @@ it("resumes from a checkpoint to the same counts", async () => {
   const folder = mkdtempSync(join(tmpdir(), "zabcheck-checkpoint-"));
   try {
     await fc.assert(
-      fc.asyncProperty(modelPlan, fc.integer({ min: 3, max: 5 }), async (plan, depthMax) => {
+      fc.property(modelPlan, fc.integer({ min: 3, max: 5 }), async (plan, depthMax) => {
         const model = modelOf(plan);
         smallEnough(model);
         const whole = await explore(model);

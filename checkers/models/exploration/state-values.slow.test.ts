@@ -1,6 +1,6 @@
 import assert from "node:assert";
 import { inspect, isDeepStrictEqual } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { sampled } from "../../../model/testing/index.ts";
 import { canonical, equal, refinement, setOf, type Model, type Value } from "../../../model/index.ts";
@@ -88,8 +88,8 @@ it.each([
   await expect(explore(modelOf(initial, effect))).rejects.toThrow(message);
 });
 
-it("keeps every value in JSON", () => {
-  fc.assert(
+it("keeps every value in JSON", async () => {
+  await fc.assert(
     fc.property(valuesOf([...awkwardAtoms, "<s1>"], ["x", "<s1>"]), (value) => {
       const stored = JSON.parse(JSON.stringify(encodeValue(value))) as EncodedValue;
       expect(canonical(decodeValue(stored))).toBe(canonical(value));
@@ -97,8 +97,8 @@ it("keeps every value in JSON", () => {
   );
 });
 
-it("has the same finite set for any order of its elements", () => {
-  fc.assert(
+it("has the same finite set for any order of its elements", async () => {
+  await fc.assert(
     fc.property(fc.array(valuesOf(awkwardAtoms, ["x"])), (values) => {
       const set = setOf(...values);
       expect(equal(set, setOf<Value>().union(values.toReversed()))).toBe(true);

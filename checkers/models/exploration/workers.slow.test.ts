@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it, onTestFinished } from "vitest";
 import { largeTest, sampled, sized } from "../../../model/testing/index.ts";
 import * as engine from "../../../model/index.ts";
@@ -186,7 +186,7 @@ largeTest("counts the same with several workers if states differ only in ghosts"
       seen: distance,
     });
     await fc.assert(
-      fc.asyncProperty(plan, fc.integer({ min: 2, max: 3 }), async (parameters, workers) => {
+      fc.property(plan, fc.integer({ min: 2, max: 3 }), async (parameters, workers) => {
         const alone = await explore(walk, { parameters });
         const together = await explore(walk, { parameters, module, workers });
         const said = (it: ExplorationResult): unknown => {

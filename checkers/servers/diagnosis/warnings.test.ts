@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { s1 } from "../transaction-logs/testing/rows.ts";
 import { inTwoLines } from "./summary.ts";
@@ -105,8 +105,8 @@ test("it is unknown whether a server starts that has failed with a sound disk", 
   expect((await diagnosed([{ ...fails("Odd"), disk: s1([11]) }])).overview[0]?.starts).toBe("unknown");
 });
 
-test("any text is cut to two lines", () => {
-  fc.assert(
+test("any text is cut to two lines", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.integer({ min: 1, max: 130 })), (lengths) => {
       const text = lengths.map((length) => "x".repeat(length)).join(" ");
       expect(inTwoLines(text)).toMatch(/^.{0,100}( .{1,100})?$/);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { sized } from "../../../model/testing/index.ts";
 import { blamedServers } from "../../../model/index.ts";
@@ -9,8 +9,8 @@ import { slowTwin } from "./testing/slow-twin.ts";
 import { violatedChecks, outcomeOf, at, ensembles } from "./testing/checked-disks.ts";
 
 describe("checkTransactionLogs", () => {
-  test("finds nothing on the disks of ensembles that follow Zab", () => {
-    fc.assert(
+  test("finds nothing on the disks of ensembles that follow Zab", async () => {
+    await fc.assert(
       fc.property(ensembles, (ensemble) => {
         const broken = checkTransactionLogs(ensemble.disks()).filter(({ verdict }) => verdict === "violated");
         expect(broken.map(({ detail }) => detail)).toEqual([]);
@@ -19,7 +19,7 @@ describe("checkTransactionLogs", () => {
     );
   });
 
-  test("agrees with its slow twin on disks that no ensemble would leave", () => {
+  test("agrees with its slow twin on disks that no ensemble would leave", async () => {
     const zxids = fc.tuple(fc.integer({ min: 1, max: 3 }), fc.integer({ min: 0, max: 4 }));
     const server = fc.record({
       records: fc.array(fc.record({ zxid: zxids, data: fc.constantFrom("x", "x", "x", "y") }), {
@@ -28,7 +28,7 @@ describe("checkTransactionLogs", () => {
       sorted: fc.boolean(),
       snapshots: fc.array(zxids, { maxLength: 2 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(server, { minLength: 1, maxLength: 5 }), (servers) => {
         const disks = servers.map(({ records, sorted, snapshots }, index) => {
           const log = records.map(({ zxid: [epoch, counter], data }) => at(epoch * 10 + counter, data));

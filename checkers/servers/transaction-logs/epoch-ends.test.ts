@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { ServerDisk } from "../../../model/index.ts";
 import { checkTransactionLogs } from "./check.ts";
@@ -30,14 +30,14 @@ function wrongEnds(disks: readonly ServerDisk[]): readonly string[] {
     .toSorted();
 }
 
-test("the ends of epochs give the same findings, however much of each log was only skimmed", () => {
+test("the ends of epochs give the same findings, however much of each log was only skimmed", async () => {
   const server = fc.record({
     lengths: fc.array(fc.nat(4), { minLength: 3, maxLength: 3 }),
     snapshots: fc.uniqueArray(fc.constantFrom(0, 12, 14, 20, 21, 23, 31), { minLength: 1, maxLength: 3 }),
     position: fc.nat(12),
   });
   let withFindings = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(server, { minLength: 2, maxLength: 4 }), (servers) => {
       const disks = servers.map(({ lengths, snapshots }, index) => {
         const log = lengths.flatMap((length, epoch) =>

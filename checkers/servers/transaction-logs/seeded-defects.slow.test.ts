@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { LoggedTransaction, ServerDisk } from "../../../model/index.ts";
 import { checkTransactionLogs } from "./check.ts";
@@ -128,9 +128,9 @@ describe("seeded defects", () => {
     expect(findingsOn(disks).map(fieldsIn)).toContain(finding);
   });
 
-  test("each mutation of a defect-free ensemble's disks that changes what is agreed on is found", () => {
+  test("each mutation of a defect-free ensemble's disks that changes what is agreed on is found", async () => {
     const found = { missing: 0, order: 0, content: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(ensembles, fc.nat(), (ensemble, pick) => {
         const disks = ensemble.disks();
         const index = pick % disks.length;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { Event, ServerDisk } from "../../../model/index.ts";
 import { checkTransactionLogs } from "./check.ts";
@@ -137,8 +137,8 @@ describe("joined with a history", () => {
     });
   });
 
-  test("holds for the writes that a defect-free ensemble acknowledged", () => {
-    fc.assert(
+  test("holds for the writes that a defect-free ensemble acknowledged", async () => {
+    await fc.assert(
       fc.property(ensembles, (ensemble) => {
         const logged = new Map(
           ensemble.servers.flatMap((server) =>

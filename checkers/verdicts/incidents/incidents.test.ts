@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { type FindingDetails, findingKinds } from "../../../model/findings/index.ts";
 import type { Event, Finding, FindingKind } from "../../../model/index.ts";
@@ -311,8 +311,8 @@ const anyFinding = fc
   )
   .map((choices) => found(...choices));
 
-test("every finding is in one incident, and nothing hides a bug that only code can cause", () => {
-  fc.assert(
+test("every finding is in one incident, and nothing hides a bug that only code can cause", async () => {
+  await fc.assert(
     fc.property(fc.array(anyFinding, { maxLength: 12 }), (findings) => {
       const all = incidents(...findings, found("skipped-response", 10, "s1"));
       expect(all.reduce((sum, { count }) => sum + count, 0)).toBe(findings.length + 1);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { ExecutionData, header, splitBlocks } from "./execution-data.ts";
 
@@ -18,8 +18,8 @@ function sumOf(file: Buffer): Buffer {
   return sum.toFile();
 }
 
-test("the sum has each class once, with every probe of any dump", () => {
-  fc.assert(
+test("the sum has each class once, with every probe of any dump", async () => {
+  await fc.assert(
     fc.property(dumps, (all) => {
       const file = Buffer.concat([header, ...all.flatMap(([id, probes]) => [session, blockOf(id, probes)])]);
       const probesOf = (wanted: number) => all.flatMap(([id, probes]) => (id === wanted ? probes : []));
@@ -42,7 +42,7 @@ test("only a new probe is news", () => {
   expect(blocks.map((block) => sum.addBlock(block))).toEqual([true, false, true]);
 });
 
-test("any bytes give a file of whole blocks", () => {
+test("any bytes give a file of whole blocks", async () => {
   const garbage = fc.array(fc.oneof(fc.constantFrom(0, 1, 0x10, 0x11, 0x20), fc.nat(255)), { size: "large" });
-  fc.assert(fc.property(garbage, (bytes) => splitBlocks(sumOf(Buffer.from(bytes))).rest.length === 0));
+  await fc.assert(fc.property(garbage, (bytes) => splitBlocks(sumOf(Buffer.from(bytes))).rest.length === 0));
 });

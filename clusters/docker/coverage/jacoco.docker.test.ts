@@ -27,7 +27,9 @@ describe.skipIf(docker.reason !== undefined)(docker.title("JaCoCo does not attac
     const base = await imageOfRelease(engine, defaultRelease, () => {});
     const dockerfile = `FROM ${base}\nUSER 0\nRUN find / -xdev -name libinstrument.so -delete`;
     await buildImage({ dockerfile, tag, hint: "" }, () => {});
-    onTestFinished(async () => void (await engine.getImage(tag).remove()));
+    onTestFinished(async () => {
+      await engine.getImage(tag).remove();
+    });
     expect(await attachTo(tag)).toEqual({
       support: { supported: false, reason: expect.stringMatching(/^JaCoCo cannot attach: .*instrument/) },
     });

@@ -77,7 +77,7 @@ export async function extractFiles(
   let files = 0;
   const write = async (): Promise<void> => {
     for await (const entry of reader) {
-      const { name, type, size = 0 } = entry.header;
+      const { name, type, size } = entry.header;
       // Resolving from the root drops every ".." that would lead outside.
       const inside = posix.resolve("/", name.replaceAll("\\", "/"));
       charge(budget, inside, size);

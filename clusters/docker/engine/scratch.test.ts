@@ -46,7 +46,7 @@ test("only one holds the lock at a time, and it is released after a failure", as
     await expect.poll(() => waiters).toBeGreaterThan(0);
     inside -= 1;
   };
-  const lock = (): Promise<void> => whileLocked("x", 10_000, () => void waiters++, work);
+  const lock = (): Promise<void> => whileLocked("x", 10_000, () => waiters++, work);
   await Promise.all([lock(), lock(), lock()]);
   expect(most).toBe(1);
   await expect(

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
   addressIn,
@@ -42,11 +42,11 @@ describe("subnets", () => {
     }
   });
 
-  test("overlap if their ranges do", () => {
-    fc.assert(fc.property(subnets, subnets, (a, b) => overlap(a, b) === overlapAsRanges(a, b)));
+  test("overlap if their ranges do", async () => {
+    await fc.assert(fc.property(subnets, subnets, (a, b) => overlap(a, b) === overlapAsRanges(a, b)));
   });
 
-  test("are found if and only if they overlap none in use, wherever the search begins", () => {
+  test("are found if and only if they overlap none in use, wherever the search begins", async () => {
     const used = fc.array(
       fc.oneof(
         subnets.filter(({ prefixBits }) => prefixBits > 0),
@@ -54,7 +54,7 @@ describe("subnets", () => {
       ),
       { maxLength: 6 },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(used, fc.nat(2 ** 16), (taken, start) => {
         const free = [...freeSubnets(taken, start)];
         expect(free.some((one) => taken.some((other) => overlapAsRanges(one, other)))).toBe(false);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Transaction } from "../../../model/index.ts";
 import { logFile } from "../../protocol/disk/testing/index.ts";
@@ -21,8 +21,8 @@ function reading(log: Buffer): { readonly zxids: readonly number[]; readonly end
   }
 }
 
-test("a torn log ends in its last record, whatever was preallocated after it", () => {
-  fc.assert(
+test("a torn log ends in its last record, whatever was preallocated after it", async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 40 }), fc.nat(2000), (count, padding) => {
       const zxids = Array.from({ length: count }, (_, i) => i + 1);
       const torn = damagedLog(logFile(zxids.map(transaction), padding), "torn")!;
@@ -31,8 +31,8 @@ test("a torn log ends in its last record, whatever was preallocated after it", (
   );
 });
 
-test("a flipped bit is a single bit, in the record in the middle", () => {
-  fc.assert(
+test("a flipped bit is a single bit, in the record in the middle", async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 40 }), (count) => {
       const zxids = Array.from({ length: count }, (_, i) => i + 1);
       const log = logFile(zxids.map(transaction), 100);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Transaction } from "../../../model/index.ts";
 import { logFile } from "../../protocol/disk/testing/index.ts";
@@ -20,9 +20,9 @@ function torn(zxids: readonly number[], at: number): Buffer {
   return logFile([...records.slice(0, at), broken, ...records.slice(at + 1)]);
 }
 
-test("consecutive epochs, each numbered from 1, are complete across files", () => {
+test("consecutive epochs, each numbered from 1, are complete across files", async () => {
   const shape = fc.array(fc.integer({ min: 1, max: 8 }), { minLength: 1, maxLength: 4 });
-  fc.assert(
+  await fc.assert(
     fc.property(shape, fc.integer({ min: 1, max: 5 }), (counts, perFile) => {
       const zxids = counts.flatMap((count, epoch) =>
         Array.from({ length: count }, (_, i) => zxid(epoch + 1, i + 1)),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { serverName } from "../../../model/index.ts";
 import { AddressBook } from "./address-book.ts";
@@ -21,9 +21,9 @@ test("plain servers know each other by the addresses of the Engine", () => {
   expect(book.entrance).toBe("10.0.0.5");
 });
 
-test("no address has two owners, and each is a host's address in the subnet", () => {
+test("no address has two owners, and each is a host's address in the subnet", async () => {
   const deployments = fc.record({ hasHostNames: fc.boolean(), hasTwoAddresses: fc.boolean() });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 12 }), deployments, (servers, deployment) => {
       const book = bookOf(servers, deployment);
       const owned = book.servers.flatMap((name) => [

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { positionOf } from "../../../model/server-names.ts";
 import type { Fault, Link } from "../../../model/fault.ts";
@@ -64,10 +64,10 @@ test("the table of marks exists if links can be slow, even if none is", () => {
   );
 });
 
-test("any list of cuts drops exactly its packets", () => {
+test("any list of cuts drops exactly its packets", async () => {
   const servers = ["s1", "s2", "s3", "s4", "s5"];
   const pair = fc.tuple(fc.constantFrom(...servers), fc.constantFrom(...servers));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(pair, { maxLength: 40 }), fc.integer({ min: 1, max: 4 }), (cuts, faults) => {
       const inForce = Array.from({ length: faults }, (_, i): Fault => ({
         kind: "partition",

@@ -1,12 +1,12 @@
 import { crc32 } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { adler32 } from "./adler32.ts";
 import { logRecord } from "./log-writer.ts";
 import { setData } from "../../testing/disk-contents.ts";
 
 describe("adler32", () => {
-  test("matches RFC 1950 for any length", () => {
+  test("matches RFC 1950 for any length", async () => {
     expect(adler32(Buffer.from("Wikipedia"))).toBe(0x11e60398);
     const slow = (bytes: Uint8Array): number => {
       let [a, b] = [1, 0];
@@ -18,7 +18,7 @@ describe("adler32", () => {
     };
     const long = Buffer.alloc(100_000, 0xff);
     expect(adler32(long)).toBe(slow(long));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 300 }), fc.nat({ max: 300 }), (bytes, cut) => {
         expect(adler32(bytes)).toBe(slow(bytes));
         expect(adler32(bytes.subarray(cut), adler32(bytes.subarray(0, cut)))).toBe(slow(bytes));

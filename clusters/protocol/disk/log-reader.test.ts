@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { transactions, setData, readAll, zxidsOf } from "../../testing/disk-contents.ts";
 import { logHeader, logRecord } from "./log-writer.ts";
@@ -86,8 +86,8 @@ describe("a transaction log", () => {
     );
   });
 
-  test("with random bytes or changes is read with a limited amount of work", () => {
-    fc.assert(
+  test("with random bytes or changes is read with a limited amount of work", async () => {
+    await fc.assert(
       fc.property(
         fc.array(
           fc.oneof(

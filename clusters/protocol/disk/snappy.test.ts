@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { ProtocolError } from "../errors.ts";
 import { unpackSnappyBlock, unpackSnappyStream } from "./snappy.ts";
@@ -24,14 +24,14 @@ describe("Snappy", () => {
     expect(unpackSnappyBlock(block, 1000).toString()).toBe(`abcabcabcabcabc${"z".repeat(70)}`);
   });
 
-  test("refuses input that is cut, too long, or refers to data before its beginning, and never hangs", () => {
+  test("refuses input that is cut, too long, or refers to data before its beginning, and never hangs", async () => {
     expect(() => unpackSnappyBlock(Buffer.from([5, ((6 - 4) << 2) | 1, 3]), 100)).toThrow(
       /expected a copy from 1 to 0 bytes back/,
     );
     expect(() => unpackSnappyBlock(Buffer.from([0xff, 0xff, 0xff, 0xff, 0x0f]), 100)).toThrow(
       /expected at most 100 unpacked bytes/,
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 60 }), (bytes) => {
         for (const unpack of [unpackSnappyBlock, unpackSnappyStream]) {
           try {

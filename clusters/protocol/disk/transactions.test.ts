@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { TreeDigest } from "../../../model/index.ts";
 import { ProtocolError } from "../errors.ts";
@@ -15,8 +15,8 @@ const digests: fc.Arbitrary<TreeDigest | undefined> = fc.option(
 );
 
 describe("logged transactions", () => {
-  test("are read back as written, with and without a digest", () => {
-    fc.assert(
+  test("are read back as written, with and without a digest", async () => {
+    await fc.assert(
       fc.property(transactions, digests, (transaction, digest) => {
         const writer = new JuteWriter();
         writeTransaction(writer, transaction, digest);
@@ -28,8 +28,8 @@ describe("logged transactions", () => {
     );
   });
 
-  test("that are cut or changed give a transaction or a ProtocolError", () => {
-    fc.assert(
+  test("that are cut or changed give a transaction or a ProtocolError", async () => {
+    await fc.assert(
       fc.property(transactions, fc.nat(), fc.nat({ max: 255 }), (transaction, at, byte) => {
         const writer = new JuteWriter();
         writeTransaction(writer, transaction);

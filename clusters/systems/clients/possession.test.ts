@@ -16,7 +16,12 @@ interface Scene {
 function scene(keep: Grant["keep"], take: (grant: Grant) => Promise<Grant | undefined>): Scene {
   const told: boolean[] = [];
   let returned = 0;
-  const grant: Grant = { keep, giveBack: async () => void returned++ };
+  const grant: Grant = {
+    keep,
+    giveBack: async () => {
+      returned++;
+    },
+  };
   const possession = new Possession({
     take: () => take(grant),
     sessionMs,

@@ -44,7 +44,7 @@ export class BrokenEnsemble {
     for (const replica of this.#replicas) {
       const listener = createServer({ noDelay: true }, (socket) => {
         const around = { replica, sessions: this.#sessions, defect: this.defect, tap: this.#tap(socket) };
-        void new BrokenConnection(socket, around);
+        new BrokenConnection(socket, around);
       });
       this.#listeners.push(listener);
       await once(listener.listen(0, "127.0.0.1"), "listening");

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import {
   clientCapture,
@@ -119,7 +119,7 @@ test.each(["c-client", "early-setwatches", "c-go-rust", "kafka"])(
       empty: fc.subarray([Buffer.alloc(0), pcapOf([])]),
     });
     await fc.assert(
-      fc.asyncProperty(changes, async ({ view, cuts, rotations, empty }) => {
+      fc.property(changes, async ({ view, cuts, rotations, empty }) => {
         const plain = view === "proxy" ? all : all.slice(view);
         let at = 0;
         const seen = view === "proxy" ? withOuterLegs(all, serversIn(all)) : plain;

@@ -82,9 +82,9 @@ function findPlantedFaults(capture: Buffer, logs: string): readonly PlantedFault
 
 test.each(["kafka", "recipes"] as const)(
   "the recorded capture of %s holds in every view, and shows planted faults",
-  (name) => {
+  async (name) => {
     const { bytes, folder } = recorded(name);
-    assertViewsHold(bytes, folder, 200);
+    await assertViewsHold(bytes, folder, 200);
     expect(findPlantedFaults(bytes, folder)).toEqual(allFaults);
   },
 );
@@ -97,7 +97,7 @@ test.each(["kafka", "curator"])(
   async (example) => {
     const { report, file, logs } = await captured(example);
     expect(report.verdict).toBe("holds");
-    assertViewsHold(readFileSync(file), logs, 100);
+    await assertViewsHold(readFileSync(file), logs, 100);
     // A stale read or a lost write needs two versions of a znode, which a short run of Kafka may not show.
     expect(findPlantedFaults(readFileSync(file), logs)).toContain("missed event");
   },

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Command } from "commander";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { sized } from "../../../model/testing/index.ts";
 import type { Verdict } from "../../../checkers/index.ts";
@@ -96,7 +96,7 @@ describe.each(cases)("the history of $what", ({ what, name, initial, make }) => 
   const sound = isUnclear ? ["holds", "unknown"] : ["holds"];
 
   test(`gets a verdict or a refusal from --as ${name}, however it is corrupted and cut`, async () => {
-    const property = fc.asyncProperty(
+    const property = fc.property(
       wrongExcerpts,
       async ({ history, picks, from, length, hasInitial, tickMs }) => {
         const events = corrupted(soundHistory(make(), 50, new Random(history)), picks);

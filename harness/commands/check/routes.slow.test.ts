@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
 import {
   ScriptedHistory,
@@ -66,7 +66,7 @@ largeTest("each history gets the same verdicts by every route", async () => {
   ] as const;
   const codes = new Set<number>();
   await fc.assert(
-    fc.asyncProperty(stepChoices(300), fc.constantFrom(...defects), async (steps, defect) => {
+    fc.property(stepChoices(300), fc.constantFrom(...defects), async (steps, defect) => {
       const events = simulatedHistory({
         seed: 1,
         steps,

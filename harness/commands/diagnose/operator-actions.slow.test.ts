@@ -1,7 +1,7 @@
 import { cpSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
 import { type Diagnosis, diagnose } from "../../../checkers/index.ts";
 import { blamedServers, defaultRelease } from "../../../model/index.ts";
@@ -116,7 +116,12 @@ const incidents = fc.record({
 
 // Elections differ from run to run, so shrinking would not end at the same failure.
 test.concurrent.for(
-  largeRows(fc.sample(incidents, { numRuns, seed, unbiased: true }).map((each, at) => ({ ...each, at }))),
+  largeRows(
+    (await fc.sample(incidents, { numRuns, seed, plugins: [fc.unbiased()] })).map((each, at) => ({
+      ...each,
+      at,
+    })),
+  ),
 )(
   "incident $at: a loss is reported, and the steps lose no write",
   { timeout },
@@ -183,7 +188,11 @@ test.concurrent.for(largeRows(Array.from({ length: 60 }, (_, at) => at + 1)))(
   "running ensemble, seed %d: each dead server and each loss is reported, and nothing else",
   { timeout },
   async (fixedSeed) => {
-    const [incident] = fc.sample(runningIncidents, { numRuns: 1, seed: fixedSeed, unbiased: true });
+    const [incident] = await fc.sample(runningIncidents, {
+      numRuns: 1,
+      seed: fixedSeed,
+      plugins: [fc.unbiased()],
+    });
     const { collected, truth } = await liveThrough(
       incident!,
       await stock(),

@@ -3,7 +3,7 @@ import { cpSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { testSeed } from "../../../model/testing/index.ts";
 import { type Diagnosis, diagnose } from "../../../checkers/index.ts";
@@ -49,7 +49,7 @@ test.each([older, newer])(
   "predicts on which damaged disks a stock %s starts, and with which zxid",
   async (release) => {
     const numRuns = Number(process.env["ZABCHECK_DISKS"] ?? 80);
-    const cases = fc.sample(damages, { numRuns, seed, unbiased: true }).map((list, at) => {
+    const cases = (await fc.sample(damages, { numRuns, seed, plugins: [fc.unbiased()] })).map((list, at) => {
       const sound = disksOf(soundOf(release));
       const disk = copyOf(sound[at % 3]!);
       const how = list.map((each) => damage(disk, each)).join(", ");

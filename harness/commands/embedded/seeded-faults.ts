@@ -75,7 +75,7 @@ export async function seededFaults(options: SeededFaults): Promise<() => Promise
 
   const injectServerFaults = async (): Promise<void> => {
     for (let round = 0; !context.stopping; round++) {
-      await new FaultRunner(context, drawSchedule(seed + round, chosenFamilies, bounds)).run();
+      await new FaultRunner(context, await drawSchedule(seed + round, chosenFamilies, bounds)).run();
       // A schedule ends with its last fault. Waiting out the round makes every round begin at a fixed time.
       const restMs = (round + 1) * roundMs - now() / 1e6;
       if (!context.stopping) await context.sleep(Math.max(1, restMs));

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Command } from "commander";
 import { expect, test } from "vitest";
 import { formatRunSpec, parseRunSpec } from "../../run/parse-spec.ts";
@@ -26,8 +26,8 @@ const ownBuild = {
   jvm: ["-Xmx1g", "-Da=b"],
 } as const;
 
-test("the manifest and the command that repeats a run both mean that run", () => {
-  fc.assert(
+test("the manifest and the command that repeats a run both mean that run", async () => {
+  await fc.assert(
     fc.property(fc.oneof(givenOptions, fc.constant(ownBuild)), (options) => {
       const spec = parseRunSpec("register", options);
       const { workload, ...written } = formatRunSpec(spec);

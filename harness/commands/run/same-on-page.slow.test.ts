@@ -1,6 +1,6 @@
 import { rmSync, statSync } from "node:fs";
 import { join, relative } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect } from "vitest";
 import { sampled, sized } from "../../../model/testing/index.ts";
 import { findRun, readRunManifest } from "../../../results/index.ts";
@@ -36,7 +36,7 @@ for (const [ending, [options, verdictLine]] of sampled(
 )) {
   test(`page and terminal have the same verdict and figures for a run that ${ending}`, () =>
     served({}, async (seen) => {
-      const property = fc.asyncProperty(choices, async ({ workload, faults, seed }) => {
+      const property = fc.property(choices, async ({ workload, faults, seed }) => {
         const words = `run ${workload} --faults ${faults} --seed ${seed} ${options}`.split(" ");
         const printed = (await run(words, store, ending === "is interrupted")).replaceAll(/\s+/g, " ");
         const directory = findRun("latest", store);

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
 import { parseDurationMs, parseSizeBytes } from "../terminal/command-line.ts";
 import { readJsonFile } from "./json-file.ts";
@@ -15,8 +15,8 @@ function read(content: string | Buffer): unknown {
   return readJsonFile(join(folder, "a.json"), "a hint");
 }
 
-test("plain JSON is read as JSON.parse reads it", () => {
-  fc.assert(
+test("plain JSON is read as JSON.parse reads it", async () => {
+  await fc.assert(
     fc.property(fc.json(), (text) => {
       expect(parseJson(text, "a", "")).toEqual(JSON.parse(text));
     }),

@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { WriteStream } from "node:tty";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, expect, test, vi } from "vitest";
 import type { Verdict } from "../../../checkers/index.ts";
 import { catchPrinted, forgetPrinted, stdout } from "../../testing/printed.ts";
@@ -28,9 +28,9 @@ test("the verdict comes last, then the next command; --quiet prints only the ver
   expect(told).toEqual([`little${end}`, `much${end}`, "unknown: a run\n"]);
 });
 
-test("wrapped text fits the screen, and loses no word unless it says so", () => {
+test("wrapped text fits the screen, and loses no word unless it says so", async () => {
   const words = fc.array(fc.stringMatching(/^[a-z]{1,40}$/), { minLength: 1, size: "large" });
-  fc.assert(
+  await fc.assert(
     fc.property(words, (all) => {
       const [whole, cut] = [
         wrap("holds     ", all.join(" ")),

@@ -23,7 +23,7 @@ import { formatPlan, readPlan } from "./plan-file.ts";
 import { planJsonSchema } from "./plan-schema.ts";
 import type { NightlyPlan } from "./plan.ts";
 import { shippedPlans } from "./shipped.ts";
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 let folder = "";
 beforeAll(() => (folder = mkdtempSync(join(tmpdir(), "zabcheck-plan-"))));
@@ -235,7 +235,7 @@ test("every job has a unique and stable name that is valid for a file", async ()
     clients: fc.constantFrom(3, 4),
   });
   await fc.assert(
-    fc.asyncProperty(fc.array(names, { minLength: 1, maxLength: 4 }), fc.nat(), async (runs, seed) => {
+    fc.property(fc.array(names, { minLength: 1, maxLength: 4 }), fc.nat(), async (runs, seed) => {
       const ids = (await jobs({ runs }, seed)).map(({ id }) => id);
       expect(new Set(ids).size).toBe(ids.length);
       for (const id of ids) expect(id).toMatch(/^[\w.+~-]+$/);

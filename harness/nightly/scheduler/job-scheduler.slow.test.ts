@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { spawn } from "node:child_process";
 import {
   appendFileSync,
@@ -146,7 +146,7 @@ test("runs as many jobs together as processors and memory allow", async () => {
   let [running, most] = [0, 0];
   const observer = {
     started: () => void (most = Math.max(most, ++running)),
-    ended: () => void running--,
+    ended: () => running--,
     postponed() {},
     note() {},
   };
@@ -233,7 +233,9 @@ test("a full disk ends the nightly run cleanly after old runs were deleted; the 
     capacity: { memoryBytes: 1, processors: 1 },
     free: () => free,
     freeBytesMin: 50,
-    makeRoom: () => void asked++,
+    makeRoom: () => {
+      asked++;
+    },
     observer: { started() {}, ended: () => void (free = 10), postponed() {}, note() {} },
   });
   expect(outcome.ending).toBe("the disk is full");
@@ -303,7 +305,7 @@ test("ends a process that has outlived its supervisor before its job runs again"
 test("in whichever order jobs end, each runs once, and they fit the machine", async () => {
   const needs = fc.array(fc.integer({ min: 1, max: 4 }), { minLength: 1, maxLength: 6 });
   await fc.assert(
-    fc.asyncProperty(fc.scheduler(), needs, async (order, processors) => {
+    fc.property(fc.scheduler(), needs, async (order, processors) => {
       rmSync(join(folder, nightlyFiles.journal), { force: true });
       const jobs = processors.map((count, i) => job(`job-${i}`, [], { processors: count }));
       const performed: string[] = [];

@@ -1,7 +1,7 @@
 import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { job } from "../testing/jobs.ts";
 import { Journal, readJournal, type OwnedJournalLine } from "./journal.ts";
@@ -53,10 +53,10 @@ test("reads back finished jobs, running jobs and the active time", () => {
   expect(readJournal(path).finished).toBe(true);
 });
 
-test("a journal that was torn anywhere keeps its complete lines, and can continue", () => {
+test("a journal that was torn anywhere keeps its complete lines, and can continue", async () => {
   write(lines);
   const whole = readFileSync(path);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(whole.length), (length) => {
       writeFileSync(path, whole.subarray(0, length));
       const kept = whole.subarray(0, length).toString().split("\n");
@@ -89,7 +89,7 @@ test("leaves out invalid lines", () => {
   expect(readJournal(join(folder, "missing")).results.size).toBe(0);
 });
 
-test("whenever its writer is killed, a resumed nightly run knows exactly what was written whole", () => {
+test("whenever its writer is killed, a resumed nightly run knows exactly what was written whole", async () => {
   interface Known {
     readonly underWay: Set<string>;
     readonly ended: Set<string>;
@@ -118,7 +118,7 @@ test("whenever its writer is killed, a resumed nightly run knows exactly what wa
     },
     toString: () => `${event} ${id}${tornAt === null ? "" : `, killed after ${tornAt} bytes and resumed`}`,
   }));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.commands([commands]), (all) => {
       rmSync(path, { force: true });
       const real = { journal: new Journal(path) };

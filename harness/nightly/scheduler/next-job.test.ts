@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { nextJob } from "./next-job.ts";
 import { job } from "../testing/jobs.ts";
@@ -13,9 +13,9 @@ const jobs = fc
   )
   .map((needs) => needs.map((need, i) => job(`job-${i}`, [], need)));
 
-test("jobs that run together fit into memory and processors, and even a job that is too large has its turn", () => {
+test("jobs that run together fit into memory and processors, and even a job that is too large has its turn", async () => {
   const capacity = { memoryBytes: 10, processors: 3 };
-  fc.assert(
+  await fc.assert(
     fc.property(jobs, fc.array(fc.nat(), { maxLength: 200 }), (all, choices) => {
       let waiting: readonly Job[] = all;
       let running: readonly Job[] = [];

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import type { RunManifest } from "../../../results/index.ts";
 import { manifest } from "../testing/jobs.ts";
 import { retain } from "./retention.ts";
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 let results = "";
 beforeEach(() => (results = mkdtempSync(join(tmpdir(), "zabcheck-retention-"))));
@@ -75,7 +75,7 @@ test("does not touch other plans, other runs and running jobs", () => {
   expect(existsSync(run)).toBe(true);
 });
 
-test("never deletes the newest violations, and the rest always fits", () => {
+test("never deletes the newest violations, and the rest always fits", async () => {
   const run = fc.record({
     daysAgo: fc.integer({ min: 0, max: 60 }),
     fails: fc.boolean(),
@@ -85,7 +85,7 @@ test("never deletes the newest violations, and the rest always fits", () => {
     days: fc.integer({ min: 1, max: 50 }),
     size: fc.integer({ min: 0, max: 30_000 }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(run, { maxLength: 8 }), kept, (runs, keeping) => {
       rmSync(results, { recursive: true, force: true });
       const made = runs.map(({ daysAgo, fails, bytes }, i) => ({

@@ -1,7 +1,7 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { JSDOM } from "jsdom";
 import { expect, onTestFinished, test } from "vitest";
 import { junitOf } from "./junit.ts";
@@ -182,8 +182,8 @@ test("the JUnit file is valid XML for any message, and its counts are those of C
   );
 });
 
-test("the JUnit file is valid XML for any text", () => {
-  fc.assert(
+test("the JUnit file is valid XML for any text", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.string({ unit: "binary" }), { minLength: 30, maxLength: 60 }), (texts) => {
       const bad = texts.map((text) =>
         job(text, { verdict: "violated", failed: [{ title: text, verdict: "violated", summary: text }] }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { TimedFault } from "../../schedules/schedule.ts";
 import { shrinkByDeltaDebugging } from "./by-delta-debugging.ts";
@@ -18,7 +18,7 @@ const never = (): boolean => false;
 
 test("delta debugging finds exactly the items that a failure needs", async () => {
   await fc.assert(
-    fc.asyncProperty(fc.uniqueArray(fc.nat(40), { maxLength: 6 }), fc.nat(60), async (needed, more) => {
+    fc.property(fc.uniqueArray(fc.nat(40), { maxLength: 6 }), fc.nat(60), async (needed, more) => {
       const items = Array.from({ length: 41 + more }, (_, i) => i);
       const fails = (part: readonly number[]): Promise<boolean> =>
         Promise.resolve(needed.every((item) => part.includes(item)));
@@ -30,7 +30,7 @@ test("delta debugging finds exactly the items that a failure needs", async () =>
 test("finds a minimal failing part, like a search of all parts", async () => {
   const part = fc.subarray(eight, { minLength: 1 });
   await fc.assert(
-    fc.asyncProperty(fc.array(part, { minLength: 1, maxLength: 4 }), async (ways) => {
+    fc.property(fc.array(part, { minLength: 1, maxLength: 4 }), async (ways) => {
       const isFailing = (some: readonly number[]): boolean =>
         ways.some((way) => way.every((item) => some.includes(item)));
       fc.pre(isFailing(eight));
@@ -45,7 +45,7 @@ test("finds a minimal failing part, like a search of all parts", async () => {
 
 test("finds a failing part from which no item can be removed, even if larger parts can pass", async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(fc.boolean(), { minLength: 256, maxLength: 256 }), async (table) => {
+    fc.property(fc.array(fc.boolean(), { minLength: 256, maxLength: 256 }), async (table) => {
       const isFailing = (some: readonly number[]): boolean =>
         some.length === 8 || table[some.reduce((bits, item) => bits | (1 << item), 0)] === true;
       const found = await ddmin(eight, (some) => Promise.resolve(isFailing(some)));
@@ -59,7 +59,7 @@ test("finds a failing part from which no item can be removed, even if larger par
 
 test("binary search finds the smallest failing number if all larger ones fail", async () => {
   await fc.assert(
-    fc.asyncProperty(fc.integer({ min: 1, max: 200 }), fc.integer({ min: 1, max: 200 }), async (a, b) => {
+    fc.property(fc.integer({ min: 1, max: 200 }), fc.integer({ min: 1, max: 200 }), async (a, b) => {
       const [smallest, max] = [Math.min(a, b), Math.max(a, b)];
       expect(await smallestFailing(1, max, (value) => Promise.resolve(value >= smallest))).toBe(smallest);
     }),
@@ -117,7 +117,7 @@ test("always finds a candidate that fails and is no larger than the original", a
     durationMs: fc.integer({ min: 1, max: 60_000 }),
   });
   await fc.assert(
-    fc.asyncProperty(needed, async ({ faults, clients, durationMs }) => {
+    fc.property(needed, async ({ faults, clients, durationMs }) => {
       const isFailing = (candidate: Candidate): boolean =>
         candidate.clients >= clients &&
         candidate.durationMs >= durationMs &&

@@ -85,7 +85,9 @@ export class Group implements SharedState {
     return {
       op: "leave",
       value: () => name,
-      onEnd: (hasSucceeded) => void (hasSucceeded && this.#joined.delete(copy)),
+      onEnd: (hasSucceeded) => {
+        if (hasSucceeded) this.#joined.delete(copy);
+      },
     };
   }
 

@@ -1,4 +1,4 @@
-import fc, { type Arbitrary } from "fast-check";
+import * as fc from "fast-check";
 import { numberOf, targets, type FaultFamily, type FaultPlan } from "./fault-family.ts";
 import { anyPart } from "./target-plans.ts";
 
@@ -7,7 +7,7 @@ export const clockRate: FaultFamily = {
   name: "clock-rate",
   summary: "runs the servers' timers at half to one and a half times their rate",
   needs: "clock-rate",
-  plans(voters, observers): Arbitrary<FaultPlan> {
+  plans(voters, observers): fc.Arbitrary<FaultPlan> {
     const percent = fc.constantFrom(50, 80, 120, 150);
     return fc.tuple(anyPart(voters, observers), percent).map(([plan, percent]) => ({ ...plan, percent }));
   },

@@ -1,4 +1,4 @@
-import fc, { type Arbitrary } from "fast-check";
+import * as fc from "fast-check";
 import { numberOf, targets, type FaultFamily, type FaultPlan } from "./fault-family.ts";
 import { anyPart } from "./target-plans.ts";
 
@@ -10,7 +10,7 @@ export const clock: FaultFamily = {
   name: "clock",
   summary: "moves wall clocks forwards or backwards, by up to a day",
   needs: "clock",
-  plans(voters, observers): Arbitrary<FaultPlan> {
+  plans(voters, observers): fc.Arbitrary<FaultPlan> {
     const offsetMs = fc
       .tuple(fc.constantFrom(secondMs, 60 * secondMs, 3600 * secondMs, dayMs), fc.constantFrom(1, -1))
       .map(([ms, sign]) => ms * sign);

@@ -1,4 +1,4 @@
-import fc, { type Arbitrary } from "fast-check";
+import * as fc from "fast-check";
 import type { FaultFamily, FaultPlan } from "./fault-family.ts";
 
 /** The user's own command breaks something in an ensemble that is already running. */
@@ -6,6 +6,6 @@ export const command: FaultFamily = {
   name: "command",
   summary: "calls the --fault-command of an ensemble of your own",
   needs: "command",
-  plans: (): Arbitrary<FaultPlan> => fc.constant({}),
+  plans: (): fc.Arbitrary<FaultPlan> => fc.constant({}),
   resolve: () => ({ kind: "command" }),
 };

@@ -1,4 +1,4 @@
-import fc, { type Arbitrary } from "fast-check";
+import * as fc from "fast-check";
 import type { LogDamage } from "../../../model/index.ts";
 import { targets, type FaultFamily, type FaultPlan } from "./fault-family.ts";
 
@@ -10,7 +10,7 @@ export const corruptLog: FaultFamily = {
   name: "corrupt-log",
   summary: "tears the log of stopped voters, or flips a bit in it: the leader's or a minority's",
   needs: "corrupt-log",
-  plans(voters): Arbitrary<FaultPlan> | undefined {
+  plans(voters): fc.Arbitrary<FaultPlan> | undefined {
     if (voters < 3) return undefined;
     return fc.record({
       target: fc.constantFrom("leader", "minority"),

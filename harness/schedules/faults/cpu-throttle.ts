@@ -1,4 +1,4 @@
-import fc, { type Arbitrary } from "fast-check";
+import * as fc from "fast-check";
 import { numberOf, targets, type FaultFamily, type FaultPlan } from "./fault-family.ts";
 import { anyPart } from "./target-plans.ts";
 
@@ -7,7 +7,7 @@ export const cpuThrottle: FaultFamily = {
   name: "cpu-throttle",
   summary: "gives the leader, one, a majority or all only 2 to 20 percent of a processor",
   needs: "cpu-throttle",
-  plans(voters, observers): Arbitrary<FaultPlan> {
+  plans(voters, observers): fc.Arbitrary<FaultPlan> {
     const percent = fc.constantFrom(2, 5, 20);
     return fc.tuple(anyPart(voters, observers), percent).map(([plan, percent]) => ({ ...plan, percent }));
   },

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { FaultFamily } from "./fault-family.ts";
 import { linkPlans, linksOfPlan } from "./link-plans.ts";
 

@@ -1,4 +1,4 @@
-import fc, { type Arbitrary } from "fast-check";
+import * as fc from "fast-check";
 import { numberOf, type FaultFamily, type FaultPlan } from "./fault-family.ts";
 import { linkPlans, linksOfPlan } from "./link-plans.ts";
 
@@ -10,7 +10,7 @@ export const delay: FaultFamily = {
   name: "delay",
   summary: "delays the packets on some links, by up to a second",
   needs: "delay",
-  plans(voters, observers): Arbitrary<FaultPlan> | undefined {
+  plans(voters, observers): fc.Arbitrary<FaultPlan> | undefined {
     if (voters + observers < 2) return undefined;
     const bounds = fc.record({
       minMs: fc.integer({ min: 0, max: 300 }),

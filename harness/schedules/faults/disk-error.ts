@@ -1,4 +1,4 @@
-import fc, { type Arbitrary } from "fast-check";
+import * as fc from "fast-check";
 import type { DiskOperation } from "../../../model/index.ts";
 import { targets, type FaultFamily, type FaultPlan } from "./fault-family.ts";
 import { smallPart } from "./target-plans.ts";
@@ -8,7 +8,7 @@ export const diskError: FaultFamily = {
   name: "disk-error",
   summary: "fails the log's fsync or write at the leader, one or a minority",
   needs: "disk-error",
-  plans(voters, observers): Arbitrary<FaultPlan> {
+  plans(voters, observers): fc.Arbitrary<FaultPlan> {
     const operation = fc.constantFrom<DiskOperation>("fsync", "fsync", "write");
     return fc
       .tuple(smallPart(voters, observers), operation)

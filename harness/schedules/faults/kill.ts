@@ -1,4 +1,4 @@
-import fc, { type Arbitrary } from "fast-check";
+import * as fc from "fast-check";
 import { targets, type FaultFamily, type FaultPlan } from "./fault-family.ts";
 
 /**
@@ -8,7 +8,7 @@ export const kill: FaultFamily = {
   name: "kill",
   summary: "kills servers and restarts them: the leader, one, a minority, a majority, all",
   needs: "kill",
-  plans(voters, observers): Arbitrary<FaultPlan> {
+  plans(voters, observers): fc.Arbitrary<FaultPlan> {
     return fc.record({
       target: fc.constantFrom(
         "leader",

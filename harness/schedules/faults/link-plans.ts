@@ -1,4 +1,4 @@
-import fc, { type Arbitrary } from "fast-check";
+import * as fc from "fast-check";
 import type { Link } from "../../../model/index.ts";
 import { linksAcross, linksBetween } from "../links.ts";
 import { numberOf, rotated, type EnsembleView, type FaultPlan } from "./fault-family.ts";
@@ -9,7 +9,7 @@ import { numberOf, rotated, type EnsembleView, type FaultPlan } from "./fault-fa
  */
 export function linkPlans(
   servers: number,
-): Arbitrary<{ readonly around: string; readonly first: number; readonly direction: string }> {
+): fc.Arbitrary<{ readonly around: string; readonly first: number; readonly direction: string }> {
   return fc.record({
     around: fc.constantFrom("leader", "leader", "one", "all"),
     first: fc.nat(servers - 1),

@@ -1,4 +1,4 @@
-import fc, { type Arbitrary } from "fast-check";
+import * as fc from "fast-check";
 import { numberOf, type FaultFamily, type FaultPlan } from "./fault-family.ts";
 import { linkPlans, linksOfPlan } from "./link-plans.ts";
 
@@ -7,7 +7,7 @@ export const loss: FaultFamily = {
   name: "loss",
   summary: "drops 5 to 70 percent of the packets on some links",
   needs: "loss",
-  plans(voters, observers): Arbitrary<FaultPlan> | undefined {
+  plans(voters, observers): fc.Arbitrary<FaultPlan> | undefined {
     if (voters + observers < 2) return undefined;
     const percent = fc.constantFrom(5, 20, 40, 70);
     return fc

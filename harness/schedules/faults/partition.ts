@@ -1,4 +1,4 @@
-import fc, { type Arbitrary } from "fast-check";
+import * as fc from "fast-check";
 import type { Link, ServerName } from "../../../model/index.ts";
 import { linksAcross } from "../links.ts";
 import {
@@ -26,11 +26,11 @@ export const partition: FaultFamily = {
   name: "partition",
   summary: "cuts links: one server or the leader alone, halves, one way, a ring of majorities, a bridge",
   needs: "partition",
-  plans(voters, observers): Arbitrary<FaultPlan> | undefined {
+  plans(voters, observers): fc.Arbitrary<FaultPlan> | undefined {
     const servers = voters + observers;
     if (servers < 2) return undefined;
     const first = fc.nat(servers - 1);
-    const shape = <S extends string>(name: S): Arbitrary<S> => fc.constant(name);
+    const shape = <S extends string>(name: S): fc.Arbitrary<S> => fc.constant(name);
     return fc.oneof(
       { arbitrary: fc.record({ shape: shape("leader-alone") }), weight: 4 },
       { arbitrary: fc.record({ shape: shape("one"), first }), weight: 1 },

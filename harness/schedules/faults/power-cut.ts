@@ -1,4 +1,4 @@
-import fc, { type Arbitrary } from "fast-check";
+import * as fc from "fast-check";
 import { targets, type FaultFamily, type FaultPlan } from "./fault-family.ts";
 
 /**
@@ -9,7 +9,7 @@ export const powerCut: FaultFamily = {
   name: "power-cut",
   summary: "kills servers and drops their unsynced writes: the leader, one, a minority, all",
   needs: "power-cut",
-  plans(voters, observers): Arbitrary<FaultPlan> {
+  plans(voters, observers): fc.Arbitrary<FaultPlan> {
     return fc.record({
       target: fc.constantFrom("leader", "one", "all", "all", ...(voters > 2 ? ["minority"] : [])),
       first: fc.nat(voters + observers - 1),

@@ -1,4 +1,4 @@
-import fc, { type Arbitrary } from "fast-check";
+import * as fc from "fast-check";
 import { targets, type FaultFamily, type FaultPlan } from "./fault-family.ts";
 
 /** A voter leaves the ensemble, a spare server joins it, or both. */
@@ -6,7 +6,7 @@ export const reconfig: FaultFamily = {
   name: "reconfig",
   summary: "removes the leader or another voter, adds a server, or both, by reconfig",
   needs: "reconfig",
-  plans(voters): Arbitrary<FaultPlan> | undefined {
+  plans(voters): fc.Arbitrary<FaultPlan> | undefined {
     if (voters < 3) return undefined;
     return fc.record({
       change: fc.constantFrom("remove", "add", "replace"),

@@ -1,4 +1,4 @@
-import fc, { type Arbitrary } from "fast-check";
+import * as fc from "fast-check";
 import { leaderLast, type FaultFamily, type FaultPlan } from "./fault-family.ts";
 
 /** Every server is restarted in turn, followers first. */
@@ -6,7 +6,7 @@ export const rollingRestart: FaultFamily = {
   name: "rolling-restart",
   summary: "restarts every server, one after the other, the leader last",
   needs: "rolling-restart",
-  plans: (): Arbitrary<FaultPlan> => fc.constant({}),
+  plans: (): fc.Arbitrary<FaultPlan> => fc.constant({}),
   resolve(_plan, view) {
     const servers = leaderLast(view);
     return servers === undefined ? undefined : { kind: "rolling-restart", servers };

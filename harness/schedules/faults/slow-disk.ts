@@ -1,4 +1,4 @@
-import fc, { type Arbitrary } from "fast-check";
+import * as fc from "fast-check";
 import { numberOf, targets, type FaultFamily, type FaultPlan } from "./fault-family.ts";
 
 /** Every fsync of the log takes longer, on all servers, as if they shared their storage. */
@@ -6,7 +6,7 @@ export const slowDisk: FaultFamily = {
   name: "slow-disk",
   summary: "delays every fsync of the log, by up to a second",
   needs: "slow-disk",
-  plans(voters, observers): Arbitrary<FaultPlan> {
+  plans(voters, observers): fc.Arbitrary<FaultPlan> {
     return fc.record({
       target: fc.constantFrom("leader", "one", "all", ...(voters > 2 ? ["majority"] : [])),
       first: fc.nat(voters + observers - 1),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type FaultFamily, numberOf, rotated } from "./fault-family.ts";
 
 const breakpoint = { method: "ZKDatabase.deserializeSnapshot" };

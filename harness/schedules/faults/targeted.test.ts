@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { drawTargetedPace, drawTargetedSchedule } from "../targeted-schedule.ts";
 import { formatSchedule, parseSchedule } from "../schedule.ts";
@@ -8,9 +8,9 @@ const bounds = { durationMs: 120_000, servers: 3 };
 
 test.each(targetedFamilies.map((family) => [family.name, family] as const))(
   "%s: every plan is a script that waits for nothing forever",
-  (_, family) => {
+  async (_, family) => {
     expect(family.plans(2, 0)).toBeUndefined();
-    fc.assert(
+    await fc.assert(
       fc.property(family.plans(3, 0)!, (plan) => {
         for (const step of family.steps(plan)) {
           if (step.do === "await message" || step.do === "await role") expect(step.orMs).toBeGreaterThan(0);
@@ -20,9 +20,11 @@ test.each(targetedFamilies.map((family) => [family.name, family] as const))(
   },
 );
 
-test("a schedule has every targeted fault, and in some runs deaths that overlap them", () => {
-  const drawn = Array.from({ length: 40 }, (_, seed) => drawTargetedSchedule(seed, targetedFamilies, bounds));
-  expect(drawn[7]).toEqual(drawTargetedSchedule(7, targetedFamilies, bounds));
+test("a schedule has every targeted fault, and in some runs deaths that overlap them", async () => {
+  const drawn = await Array.fromAsync({ length: 40 }, (_, seed) =>
+    drawTargetedSchedule(seed, targetedFamilies, bounds),
+  );
+  expect(drawn[7]).toEqual(await drawTargetedSchedule(7, targetedFamilies, bounds));
   for (const schedule of drawn) {
     expect(parseSchedule(JSON.parse(JSON.stringify(formatSchedule(schedule))), "here")).toEqual(schedule);
     const targeted = new Set(schedule.faults.map(({ family }) => family).filter((name) => name !== "kill"));

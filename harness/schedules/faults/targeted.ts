@@ -1,4 +1,4 @@
-import fc, { type Arbitrary } from "fast-check";
+import * as fc from "fast-check";
 import * as step from "../build-steps.ts";
 import { parseMessageTypes } from "../step-arguments.ts";
 import { parseStep } from "../step-text.ts";
@@ -247,8 +247,8 @@ export const targetedFamilies: readonly TargetedFamily[] = [
 
 /** With fewer than three servers there are not enough left to continue. */
 function plansForThreeOrMore(
-  parts: Readonly<Record<string, Arbitrary<string | number | boolean>>>,
-): (voters: number) => Arbitrary<FaultPlan> | undefined {
+  parts: Readonly<Record<string, fc.Arbitrary<string | number | boolean>>>,
+): (voters: number) => fc.Arbitrary<FaultPlan> | undefined {
   return (voters) => (voters < 3 ? undefined : fc.record({ ...parts, swapped: fc.boolean() }));
 }
 

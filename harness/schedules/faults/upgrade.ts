@@ -1,4 +1,4 @@
-import fc, { type Arbitrary } from "fast-check";
+import * as fc from "fast-check";
 import { leaderLast, type FaultFamily, type FaultPlan } from "./fault-family.ts";
 
 /** Every server switches to another release, one at a time, followers first. */
@@ -7,7 +7,7 @@ export const upgrade: FaultFamily = {
   summary: "moves every server from the previous release to the one under test, one after the other",
   needs: "upgrade",
   once: true,
-  plans: (): Arbitrary<FaultPlan> => fc.constant({}),
+  plans: (): fc.Arbitrary<FaultPlan> => fc.constant({}),
   resolve(_plan, view) {
     const servers = leaderLast(view);
     return servers === undefined ? undefined : { kind: "upgrade", servers };

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Fault } from "../../../model/index.ts";
 import { plainFamilies } from "../faults/index.ts";
@@ -30,7 +30,7 @@ test.each<[string, Fault, string[] | undefined]>([
   expect(victimsOf(fault, viewOf(3))).toEqual(victims);
 });
 
-test("whatever is away leaves a quorum, and that needs the victims", () => {
+test("whatever is away leaves a quorum, and that needs the victims", async () => {
   const cases = fc.tuple(fc.integer({ min: 3, max: 7 }), fc.nat(2), fc.constantFrom(...plainFamilies));
   const withPlans = cases.chain(([voters, observers, family]) =>
     fc.record({
@@ -62,6 +62,6 @@ test("whatever is away leaves a quorum, and that needs the victims", () => {
         without(view.voters, without(view.voters, victims)),
       );
   });
-  fc.assert(property, { numRuns: 500 });
+  await fc.assert(property, { numRuns: 500 });
   expect(needed).toBeGreaterThan(50);
 });

@@ -114,15 +114,13 @@ function earlierResult(
 ): JsonObject | undefined {
   const own = response.type === "ok" ? resultIn(response, op) : undefined;
   if (resultFields[op].length === 0) return own === undefined ? {} : undefined;
-  return (
-    successes
-      .filter((other) => other.op === op && other.request["path"] === request["path"])
-      .filter((other) => isDeepStrictEqual(other.request, request))
-      .map((other) => resultIn(other.response, op))
-      // A getChildren may ask for a Stat or not, which its invocation does not show.
-      .filter((result) => own === undefined || Object.keys(result).length === Object.keys(own).length)
-      .findLast((result) => !isDeepStrictEqual(result, own))
-  );
+  return successes
+    .filter((other) => other.op === op && other.request["path"] === request["path"])
+    .filter((other) => isDeepStrictEqual(other.request, request))
+    .map((other) => resultIn(other.response, op))
+    // A getChildren may ask for a Stat or not, which its invocation does not show.
+    .filter((result) => own === undefined || Object.keys(result).length === Object.keys(own).length)
+    .findLast((result) => !isDeepStrictEqual(result, own));
 }
 
 /** What a failed write might have returned. Undefined if that needs a Stat, and the path never showed one. */

@@ -25,7 +25,7 @@ export async function instrument(paths: readonly string[]): Promise<Instrumented
   const silent = new Proxy({}, { get: () => () => false }) as ConstructorParameters<typeof Instrumenter>[0];
   const { files, mutants } = await new Instrumenter(silent).instrument(
     [...sources].map(([name, content]) => ({ name, content, mutate: true })),
-    { plugins: null, excludedMutations: [], ignorers: [], noHeader: true },
+    { plugins: null, excludedMutations: [], ignorers: [], noHeader: true, legacyDecorators: false },
   );
   const lineStarts = new Map(
     [...sources].map(([path, text]) => [path, [...text.matchAll(/^/gm)].map(({ index }) => index)]),

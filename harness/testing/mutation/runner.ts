@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type RunnerTestCase, TestRunner } from "vitest";
 import { type MeasuredTest, MutationJournal } from "./journal.ts";
 import { activate, original, processorMs, takeReached } from "./switch.ts";

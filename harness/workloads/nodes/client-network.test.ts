@@ -64,7 +64,11 @@ test("a lost reply: the write is applied, and its client cannot know", async () 
   const served = new ServedCluster({ seed: 1, port: 0 });
   await served.start();
   const creates: string[] = [];
-  const recording = new Recording({ record: ({ f, type }) => void (f === "create" && creates.push(type)) });
+  const recording = new Recording({
+    record: ({ f, type }) => {
+      if (f === "create") creates.push(type);
+    },
+  });
   const network = await ClientNetwork.open(served.endpoints(), (server) =>
     new ConnectionDecoder(recording, "c0", server).expectHandshake(),
   );

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { FiniteSet } from "../../specification/index.ts";
 import {
@@ -233,8 +233,8 @@ function common(
   }
 }
 
-test("the recipes' service answers and notifies as the whole specification does", () => {
-  fc.assert(
+test("the recipes' service answers and notifies as the whole specification does", async () => {
+  await fc.assert(
     fc.property(fc.array(call, { minLength: 20, maxLength: 60 }), (calls) => {
       const small = new Small();
       const whole = new Whole();

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { SubRequest } from "./operations.ts";
 import { RequestPreparation, type WriteRequest } from "./prepare.ts";
@@ -33,8 +33,8 @@ const request: fc.Arbitrary<WriteRequest> = fc.oneof(
   fc.constant({ op: "closeSession" as const }),
 );
 
-test("applying at once, without responses, gives the same transactions and tree as the normal path", () => {
-  fc.assert(
+test("applying at once, without responses, gives the same transactions and tree as the normal path", async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.tuple(request, fc.constantFrom("0xa", "0xb")), { minLength: 20, maxLength: 60 }),
       (requests) => {

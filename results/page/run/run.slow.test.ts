@@ -342,7 +342,9 @@ largeTest("a large history opens from its columns, unless it has changed since",
     });
   }
   appendFileSync(run.file("history"), "\n");
-  await served(look, async ({ text }) => void (await text("this is not a history of zabcheck")));
+  await served(look, async ({ text }) => {
+    await text("this is not a history of zabcheck");
+  });
 });
 
 largeTest("messages between servers are arrows that say what they carry", async () => {

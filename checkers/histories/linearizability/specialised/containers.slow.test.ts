@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { sampled } from "../../../../model/testing/index.ts";
 import { linearizable } from "../linearizable.ts";
@@ -29,7 +29,7 @@ describe.each([
       ],
       ([, unanswered, isCut]) => unanswered > 0 && isCut,
     ),
-  )("agrees with the plain search on %s", (_, unanswered, isCut) => {
+  )("agrees with the plain search on %s", async (_, unanswered, isCut) => {
     const counts = { holds: 0, violated: 0, undecided: 0 };
     const agrees = fc.property(draws, (draw) => {
       const shape = { processes: 1 + draw(5), operations: 4 + draw(9), unanswered, failed: 0 };
@@ -52,7 +52,7 @@ describe.each([
         expect(searchPlainly(involved, specification, Infinity).outcome).toBe("violated");
       }
     });
-    fc.assert(agrees, { numRuns: 1500, seed: 1 });
+    await fc.assert(agrees, { numRuns: 1500, seed: 1 });
     expect(counts.holds).toBeGreaterThan(500);
     expect(counts.violated).toBeGreaterThan(50);
     expect(counts.undecided).toBeLessThan(75);
@@ -66,7 +66,7 @@ test("a stack of 1,000 operations and five clients needs no search", () => {
   expect(objects).toMatchObject([{ verdict: "holds", algorithm: distinctStack.name }]);
 });
 
-test("a MinimumTree answers like a plain list", () => {
+test("a MinimumTree answers like a plain list", async () => {
   const small = fc.integer({ min: -3, max: 3 });
   const step = fc.tuple(fc.nat(12), fc.nat(12), fc.oneof(small, fc.constant(Infinity)), small);
   const agrees = fc.property(fc.array(small), fc.array(step), (initial, steps) => {
@@ -80,5 +80,5 @@ test("a MinimumTree answers like a plain list", () => {
       numbers = numbers.map((number, position) => (isInRange(position) ? number + amount : number));
     }
   });
-  fc.assert(agrees, { numRuns: 500, seed: 1 });
+  await fc.assert(agrees, { numRuns: 500, seed: 1 });
 });

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
   type Event,
@@ -51,7 +51,7 @@ describe.each([
     expect(object!.explanation?.minimal).toMatchObject([{ argument: 999 }, { argument: 0 }, { result: 999 }]);
   });
 
-  test("has no linearization up to a stale read, nor of the named operations alone", () => {
+  test("has no linearization up to a stale read, nor of the named operations alone", async () => {
     let found = 0;
     const property = fc.property(draws, (draw) => {
       const shape = { processes: 1 + draw(3), operations: 2 + draw(7), unanswered: draw(2) * 15, failed: 0 };
@@ -62,7 +62,7 @@ describe.each([
       for (const part of [named, upTo(operations, named.at(-1)!.return)])
         expect(confirmImpossible(part, specification, Infinity)).toBe("impossible");
     });
-    fc.assert(property, { numRuns: 800 });
+    await fc.assert(property, { numRuns: 800 });
     expect(found).toBeGreaterThan(10);
   });
 });

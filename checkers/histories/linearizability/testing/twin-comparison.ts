@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   type Call,
   type Event,
@@ -83,7 +83,7 @@ export function compareWithSlowTwin(
   operationsMax: number,
   algorithm: "auto" | "search",
   seed: number,
-): TwinComparison {
+): Promise<TwinComparison> {
   return compare(Object.keys(specifications), { numRuns: histories, seed }, algorithm, (type, draw) => {
     const shape = {
       processes: 1 + draw(4),
@@ -96,7 +96,11 @@ export function compareWithSlowTwin(
 }
 
 /** The same for histories that are nearly linearizable, of the types that have specialised algorithms. */
-export function compareSpecialised(histories: number, operationsMax: number, seed: number): TwinComparison {
+export function compareSpecialised(
+  histories: number,
+  operationsMax: number,
+  seed: number,
+): Promise<TwinComparison> {
   return compare(Object.keys(simulatedTypes), { numRuns: histories, seed }, "auto", (type, draw) => {
     const shape = {
       processes: 1 + draw(5),
@@ -111,12 +115,12 @@ export function compareSpecialised(histories: number, operationsMax: number, see
   });
 }
 
-function compare(
+async function compare(
   types: readonly string[],
   runs: { readonly numRuns: number; readonly seed: number },
   algorithm: "auto" | "search",
   generate: (type: string, draw: Draw) => readonly [readonly Event[], SequentialSpecification<Json>],
-): TwinComparison {
+): Promise<TwinComparison> {
   const covered: TwinComparison = { violated: 0, decided: {} };
   const agrees = fc.property(fc.constantFrom(...types), draws, (type, draw) => {
     const [events, specification] = generate(type, draw);
@@ -127,6 +131,6 @@ function compare(
     if (objects.every((object) => object.algorithm !== "search"))
       covered.decided[type] = (covered.decided[type] ?? 0) + 1;
   });
-  fc.assert(agrees, { ...runs, unbiased: true });
+  await fc.assert(agrees, { ...runs, plugins: [fc.unbiased()] });
   return covered;
 }

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { ScriptedHistory } from "../testing/scripts/scripted-history.ts";
 import { checkAvailability, recoveriesIn, timeoutsIn } from "./availability.ts";
@@ -36,9 +36,9 @@ test("an outage beyond its bound is among the recoveries, even if it never ends"
   expect(recoveriesIn(events, timeoutsIn(events)!)).toEqual([{ ms: 9000, boundMs: 5000 }]);
 });
 
-test("the search for parts within a span finds what a look at each finds", () => {
+test("the search for parts within a span finds what a look at each finds", async () => {
   const times = fc.uniqueArray(fc.nat(40));
-  fc.assert(
+  await fc.assert(
     fc.property(times, fc.nat(40), fc.integer({ min: 1, max: 40 }), (unsorted, fromNs, lengthNs) => {
       const ends = unsorted.toSorted((a, b) => a - b);
       const spans = ends.slice(1).map((untilNs, at) => ({ fromNs: ends[at]!, untilNs }));

@@ -19,7 +19,7 @@ import { readEvents } from "./read-events.ts";
 import { readZookeeperFile } from "./read-file.ts";
 import type { ZnodeCall } from "./calls.ts";
 import type { ZookeeperHistory } from "./zookeeper-history.ts";
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 const folder = mkdtempSync(join(tmpdir(), "zabcheck-read-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -148,8 +148,8 @@ const operations = fc.array(
 );
 
 describe("a history that is read without its events", () => {
-  test("is the same as with its events, and gets the same verdicts with the same evidence", () => {
-    fc.assert(
+  test("is the same as with its events, and gets the same verdicts with the same evidence", async () => {
+    await fc.assert(
       fc.property(
         stepChoices(1400),
         fc.boolean(),
@@ -168,8 +168,8 @@ describe("a history that is read without its events", () => {
     );
   });
 
-  test("gets the same verdicts for any requests and responses", () => {
-    fc.assert(
+  test("gets the same verdicts for any requests and responses", async () => {
+    await fc.assert(
       fc.property(operations, (list) => {
         const builder = new HistoryBuilder();
         let zxid = 2 ** 32;
@@ -193,7 +193,7 @@ describe("a history that is read without its events", () => {
     );
   });
 
-  test("is refused with the same error as by decoding every line, whatever is damaged", () => {
+  test("is refused with the same error as by decoding every line, whatever is damaged", async () => {
     const texts = [1, 2, 3].map((seed) =>
       textOf(simulatedHistory({ seed, steps: 60, losses: 60, expiries: 30 })),
     );
@@ -207,7 +207,7 @@ describe("a history that is read without its events", () => {
       '"xid":1,',
     );
     let refused = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...texts), fc.nat(), bytes, fc.nat(30), (text, at, byte, length) => {
         const from = at % text.length;
         const damaged = text.slice(0, from) + byte + text.slice(from + length);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { findOperationKind } from "../history/operation-kinds.ts";
 import { WritesByZxid } from "./writes-by-zxid.ts";
@@ -25,12 +25,12 @@ function write(at: number, completedAt: number): ZnodeCall {
 }
 
 describe("acknowledged writes", () => {
-  test("are found by their zxids, like in a Map with the last answered write for each", () => {
+  test("are found by their zxids, like in a Map with the last answered write for each", async () => {
     const writes = fc
       .uniqueArray(fc.tuple(zxid, fc.nat()), { selector: ([, completedAt]) => completedAt })
       .chain((drawn) => fc.shuffledSubarray(drawn.map(([at, completedAt]) => write(at, completedAt))));
     const asked = fc.array(fc.oneof(zxid, fc.constantFrom(-2, -1, 0, 0.5, epochs + 1.5)));
-    fc.assert(
+    await fc.assert(
       fc.property(writes, asked, (all, others) => {
         const inOrder = all.toSorted((a, b) => a.completedAt - b.completedAt);
         const twin = new Map(inOrder.map((call) => [call.zxid, call]));

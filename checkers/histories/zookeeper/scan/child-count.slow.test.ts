@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { Random } from "../../../../model/index.ts";
 import { checkZookeeper } from "../check.ts";
@@ -34,7 +34,7 @@ function scriptOf(choices: readonly number[], seed: number): readonly string[] {
   });
 }
 
-test("a count that visits only the children that are due equals one that visits all", () => {
+test("a count that visits only the children that are due equals one that visits all", async () => {
   const { countChildren } = KnownTree.prototype;
   let counted = 0;
   const spy = vi.spyOn(KnownTree.prototype, "countChildren").mockImplementation(function (
@@ -55,7 +55,7 @@ test("a count that visits only the children that are due equals one that visits 
   });
   onTestFinished(() => spy.mockRestore());
   const choices = fc.array(fc.nat(steps.length + 5), { maxLength: 30, size: "max" });
-  fc.assert(
+  await fc.assert(
     fc.property(choices, fc.nat(), (chosen, seed) => {
       const { events } = new ScriptedHistory(["c4 create /p x", ...scriptOf(chosen, seed)]);
       for (const options of [{}, { partial: { hasOneClock: true } }])

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { noOwner, ownerFor } from "../../../../model/sequential/znodes/index.ts";
 import { Gaps } from "./gaps.ts";
@@ -12,8 +12,8 @@ const owners = fc.oneof(
   { weight: 1, arbitrary: fc.constant(undefined) },
 );
 
-test("counts the children that may expire as if it asked for each one", () => {
-  fc.assert(
+test("counts the children that may expire as if it asked for each one", async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.constantFrom(undefined, ...sessions), { minLength: 1, maxLength: 8 }),
       fc.array(fc.nat(18), { minLength: sessions.length, maxLength: sessions.length }),

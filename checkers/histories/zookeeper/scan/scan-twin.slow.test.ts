@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { sized } from "../../../../model/testing/index.ts";
 import {
@@ -117,9 +117,9 @@ function withMistake(events: readonly Event[], at: number, kind: number): Event[
 }
 
 describe("the scan and its slow twin", () => {
-  test("explain the same histories of registers", () => {
+  test("explain the same histories of registers", async () => {
     let [good, bad] = [0, 0];
-    fc.assert(
+    await fc.assert(
       fc.property(stepChoices(60), fc.nat(8), fc.nat(200), (steps, kind, at) => {
         const options = { steps, clients: 3, losses: 60, expiries: 0, registersOnly: true };
         // The twin ignores events.

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect } from "vitest";
 import { type Event, watchesProcess } from "../../../../model/index.ts";
 import { checkZookeeper } from "../check.ts";
@@ -76,10 +76,13 @@ function exercised(events: readonly Event[]): readonly string[] {
  * does not try each way of matching events that lack zxids. Counts the outcomes and the features that were
  * exercised.
  */
-export function compareMany(plans: fc.Arbitrary<Plan>, numRuns: number): ReadonlyMap<string, number> {
+export async function compareMany(
+  plans: fc.Arbitrary<Plan>,
+  numRuns: number,
+): Promise<ReadonlyMap<string, number>> {
   const counts = new Map<string, number>();
   const count = (name: string): unknown => counts.set(name, (counts.get(name) ?? 0) + 1);
-  fc.assert(
+  await fc.assert(
     fc.property(plans, (plan) => {
       const { events, legal, isLoose, fast, detail } = compare(plan);
       if (legal) expect([fast, detail]).toEqual(["holds", detail]);
@@ -97,9 +100,9 @@ export function compareMany(plans: fc.Arbitrary<Plan>, numRuns: number): Readonl
 /**
  * Expects that legal histories hold even if nodes change unseen. Counts the violations that are still found.
  */
-export function neverBlames(numRuns: number): number {
+export async function neverBlames(numRuns: number): Promise<number> {
   let broken = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(mortalPlan, (plan) => {
       const { legal, fast } = compare(plan);
       if (legal) expect(fast).toBe("holds");
@@ -114,9 +117,9 @@ export function neverBlames(numRuns: number): number {
  * Expects that correct servers are never blamed, whatever is lost. Counts the violations that are still found
  * for wrong ones.
  */
-export function neverBlamesLosses(numRuns: number): number {
+export async function neverBlamesLosses(numRuns: number): Promise<number> {
   let broken = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(lossyPlan, (plan) => {
       const { fast, detail } = compare({ ...plan, damage: "none" });
       expect([fast, detail]).toEqual(["holds", detail]);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Event, Json, ZnodeRequest } from "../../../../model/index.ts";
 import { sessionEventDraft, watchEventDraft } from "../../../../model/sequential/znodes/index.ts";
@@ -206,8 +206,8 @@ test("a read replaces a recursive watch on an old server, although another serve
   expect(findingsOf({ ...undamaged, moves })).toEqual([]);
 });
 
-test("correct servers hold, however late their responses are recorded, and whichever are lost", () => {
-  fc.assert(
+test("correct servers hold, however late their responses are recorded, and whichever are lost", async () => {
+  await fc.assert(
     fc.property(fc.oneof(mortalPlan, lossyPlan), (plan) => {
       expect(findingsOf(plan)).toEqual([]);
     }),

@@ -13,7 +13,9 @@ it("lets a thread sleep while another one holds the lock, and wakes it afterward
       .then(({ lock }) => { lock(words, ${lockWord}); words[${entered}] = 1; });`,
     { eval: true, workerData: words },
   );
-  onTestFinished(async () => void (await thread.terminate()));
+  onTestFinished(async () => {
+    await thread.terminate();
+  });
   const ended = once(thread, "exit");
   // `notify` returns the number of threads that were asleep. The thread must then go back to sleep.
   await expect.poll(() => Atomics.notify(words, lockWord)).toBe(1);

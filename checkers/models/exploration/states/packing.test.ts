@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { servers, table, type Model } from "../../../../model/index.ts";
 import { Packing, firstPacking, layoutOf, widenFields, widestPacking } from "./layout.ts";
@@ -29,8 +29,8 @@ const packed = fc.array(fc.integer({ min: 1, max: 30 }), { minLength: 3, maxLeng
   }),
 );
 
-it("unpacks what was packed, whatever is around it", () => {
-  fc.assert(
+it("unpacks what was packed, whatever is around it", async () => {
+  await fc.assert(
     fc.property(packed, fc.integer({ min: 0, max: 5 }), ({ bits, ids }, at) => {
       const packing = new Packing(layout, bits);
       const row = new Int32Array(at + packing.wordCount + 3).fill(-1);
@@ -46,8 +46,8 @@ it("unpacks what was packed, whatever is around it", () => {
   );
 });
 
-it("gives each component bits of its own", () => {
-  fc.assert(
+it("gives each component bits of its own", async () => {
+  await fc.assert(
     fc.property(packed, ({ bits }) => {
       const packing = new Packing(layout, bits);
       const used = new Int32Array(packing.wordCount);
@@ -62,8 +62,8 @@ it("gives each component bits of its own", () => {
   );
 });
 
-it("gets wider when a variable has more values, and never narrower", () => {
-  fc.assert(
+it("gets wider when a variable has more values, and never narrower", async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.integer({ min: 1, max: 100_000 }), { minLength: 3, maxLength: 3 }),
       fc.array(fc.integer({ min: 0, max: 1_000_000 }), { minLength: 3, maxLength: 3 }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it, vi } from "vitest";
 import { canonical, freeze, setOf, type Value } from "../../../../model/index.ts";
 import { awkwardAtoms, valuesOf } from "../testing/random-values.ts";
@@ -12,8 +12,8 @@ const value = valuesOf(
   ["x", "0", "__proto__"],
 );
 
-it("numbers values as a list of their texts would, whichever worker meets them", () => {
-  fc.assert(
+it("numbers values as a list of their texts would, whichever worker meets them", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.tuple(fc.nat(1), value), { minLength: 40, maxLength: 80 }), (met) => {
       const log = makeValueLog();
       const stores = [0, 1, 2].map(() => new ValueStore(log, 1, true, deaf));

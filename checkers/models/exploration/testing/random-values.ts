@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { FiniteSet, type Value } from "../../../../model/index.ts";
 
 /** Atoms that JSON or `===` would lose or confuse. */

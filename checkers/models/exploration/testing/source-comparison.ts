@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect } from "vitest";
 import { InputError } from "../../../../model/errors.ts";
 import { explore } from "../explore.ts";
@@ -29,7 +29,7 @@ export async function compareSourceModels(count: number): Promise<void> {
     [fc.toStringMethod]: () => `\n// ${JSON.stringify(model.options)}\n${model.source}\n`,
   }));
   let compared = 0;
-  const property = fc.asyncProperty(printable, async (model) => {
+  const property = fc.property(printable, async (model) => {
     tally[await compareSourceModel(model)]++;
     if (model.isClean) tally.clean++;
     compared++;
@@ -40,8 +40,8 @@ export async function compareSourceModels(count: number): Promise<void> {
       .map(([kind]) => kind);
 
   // A bias towards small choices would mostly give models in which nothing happens.
-  await fc.assert(property, { numRuns: count, unbiased: true });
-  if (rareKinds().length > 0) await fc.assert(property, { numRuns: extraModels, unbiased: true });
+  await fc.assert(property, { numRuns: count, plugins: [fc.unbiased()] });
+  if (rareKinds().length > 0) await fc.assert(property, { numRuns: extraModels, plugins: [fc.unbiased()] });
   expect(rareKinds(), `kinds that are too rare in ${JSON.stringify(tally)}`).toEqual([]);
 }
 

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import * as library from "../../../../model/index.ts";
 import { basics, ghosts, helpers, marks, themes, variables, type Theme } from "./source-fragments.ts";
 

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { eventsIn } from "./event-table.ts";
 import { type Fields, Table, piecesOf } from "./table.ts";
@@ -31,11 +31,11 @@ test("the pieces of a message leave out its holes", () => {
   ]);
 });
 
-test("the index of a table finds what its rows find one by one", () => {
+test("the index of a table finds what its rows find one by one", async () => {
   const words = (...choices: readonly string[]): fc.Arbitrary<string> =>
     fc.array(fc.constantFrom(...choices), { minLength: 1, maxLength: 4 }).map((each) => each.join(""));
   const rows = fc.array(fc.array(words("aa", "aab", "b", "{}", "{:d}"), { maxLength: 2 }), { maxLength: 6 });
-  fc.assert(
+  await fc.assert(
     fc.property(rows, words("aa", "b", "1"), (patterns, text) => {
       const matches = (pattern: string): boolean =>
         new RegExp(`^${pattern.replaceAll("{}", ".*").replaceAll("{:d}", "1+")}`).test(text);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type Event, type LoggedTransaction, type ServerDisk, serverName } from "../../../../model/index.ts";
 import { worst } from "../../../verdicts/verdict.ts";
 import { checkTransactionLogs } from "../check.ts";

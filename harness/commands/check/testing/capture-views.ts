@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   type Verdict,
   checkElection,
@@ -71,7 +71,7 @@ export function serversIn(packets: readonly TcpPacket[]): readonly string[] {
  * Throws unless every view of a healthy ensemble is free of violations: a span of time, some servers, some
  * clients, lost packets.
  */
-export function assertViewsHold(capture: Buffer, logs: string, numRuns: number): void {
+export async function assertViewsHold(capture: Buffer, logs: string, numRuns: number): Promise<void> {
   const packets = packetsOf(capture);
   const servers = serversIn(packets);
   const place = fc.noBias(fc.nat(packets.length));
@@ -84,7 +84,7 @@ export function assertViewsHold(capture: Buffer, logs: string, numRuns: number):
     seed: fc.nat(),
     hasLogs: fc.boolean(),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(views, ({ span, server, clients, lost, snapBytes, seed, hasLogs }) => {
       const random = new Random(seed);
       const chosen = new Map<string, boolean>();
@@ -125,7 +125,7 @@ export function falseAlarmsFromMidLife(events: readonly Event[], points: number)
 }
 
 /** Throws if random damage to a capture with checksums causes a crash or a violation. */
-export function assertDamageIsHarmless(capture: Buffer, numRuns: number): void {
+export async function assertDamageIsHarmless(capture: Buffer, numRuns: number): Promise<void> {
   const packets = packetsOf(capture).map(({ segment, timeUs }) => packetOf(segment, timeUs));
   const damages = fc.record({
     from: fc.nat(packets.length - 1),
@@ -133,7 +133,7 @@ export function assertDamageIsHarmless(capture: Buffer, numRuns: number): void {
     at: fc.nat(),
     length: fc.integer({ min: 1, max: 200 }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.noBias(damages), ({ from, kind, at, length }) => {
       let bytes = pcapOf(packets.slice(from, from + 80));
       const place = at % bytes.length;

@@ -9,7 +9,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { basename, join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { OperatedServers, StockTree } from "./operated-servers.ts";
 
 /** Every action has all choices, and uses those that it needs. */

@@ -2,7 +2,7 @@
 import { cpSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { OperatedEnsemble, without, writesIn } from "./operated-ensemble.ts";
 import type { OperatedServers } from "./operated-servers.ts";
 

@@ -92,7 +92,10 @@ const requests = {
     }),
   members: () => follow(members),
   write: (value) =>
-    persist(async () => void (await zk.create(setting, 0), await zk.write(setting, `${value}`))),
+    persist(async () => {
+      await zk.create(setting, 0);
+      await zk.write(setting, `${value}`);
+    }),
   read: () => follow(number),
 };
 

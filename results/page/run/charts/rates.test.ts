@@ -1,11 +1,11 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { HistoryBuilder } from "../../../../model/history/index.ts";
 import { historyOf } from "../testing/history-of.ts";
 import { quantiles, ratesOf } from "./rates.ts";
 
-test("quantiles are those of sorted latencies, and at most 4.5 % greater", () => {
-  fc.assert(
+test("quantiles are those of sorted latencies, and at most 4.5 % greater", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.integer({ min: 1, max: 1e9 }), { minLength: 1, maxLength: 40 }), (lengths) => {
       const builder = new HistoryBuilder();
       // All end at the same time, so they share a bin.

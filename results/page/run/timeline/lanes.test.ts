@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { HistoryBuilder } from "../../../../model/history/index.ts";
 import { historyOf } from "../testing/history-of.ts";
@@ -80,8 +80,8 @@ const steps = fc.array(
   },
 );
 
-test("no operation covers another one in its row, and each is found where it is drawn", () => {
-  fc.assert(
+test("no operation covers another one in its row, and each is found where it is drawn", async () => {
+  await fc.assert(
     fc.property(steps, fc.constantFrom(...groupings), (drawn, grouping) => {
       const builder = new HistoryBuilder();
       const open = new Set<number>();
