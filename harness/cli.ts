@@ -6,6 +6,15 @@ import { isBundled } from "./io/terminal/bundled.ts";
 import { exitCodes } from "./io/terminal/exit-codes.ts";
 import { endWithWaitingParent } from "./io/terminal/interruption.ts";
 
+// npm only warns of an older Node, on which a check would fail somewhere in its middle.
+const nodeMajorMin = 26;
+if (Number.parseInt(process.versions.node) < nodeMajorMin) {
+  process.stderr.write(
+    `zabcheck: this is Node ${process.versions.node} (install Node ${nodeMajorMin} or later)\n`,
+  );
+  process.exit(exitCodes.internal);
+}
+
 // By default, Node exits with code 1 on an uncaught error. Here, that code means a violation.
 process.on("uncaughtException", (error: unknown) => {
   // A callback has nobody to throw to, for example if the disk is full. That is no bug.

@@ -11,7 +11,6 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        node: [24]
         series:
           - release --shard=1/12
           - release --shard=2/12
@@ -25,16 +24,17 @@ jobs:
           - release --shard=10/12
           - release --shard=11/12
           - release --shard=12/12
-        include:
-          - { series: docker --time 5h, node: 24 }
-          - { series: defects, node: 22 }
-          - { series: soak --minutes 240, node: 24 }
+          - docker --time 5h
+          - defects
+          - soak --minutes 240
     # A clone lacks the histories of Porcupine and Knossos (CONTRIBUTING.md).
     env: { CHROMIUM: /usr/bin/google-chrome }
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
-        with: { node-version: "${{ matrix.node }}" }
+        with: { node-version: 26 }
+      - uses: actions/setup-java@v5
+        with: { distribution: temurin, java-version: 25 }
       # Tests mount a tiny disk in a user namespace, and capture packets.
       - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - run: sudo apt-get update -qq && sudo apt-get install -y -qq tcpdump && sudo setcap cap_net_raw+ep /usr/bin/tcpdump

@@ -20,20 +20,6 @@ export function minBy<Item>(items: Iterable<Item>, scoreOf: (item: Item) => numb
   return maxBy(items, (item) => -scoreOf(item));
 }
 
-/** The value of a key. If the map has none yet, it is created and stored. */
-export function getOrCreate<Key, Value>(
-  map: { get(key: Key): Value | undefined; set(key: Key, value: Value): unknown },
-  key: Key,
-  create: () => NoInfer<Value>,
-): Value {
-  let value = map.get(key);
-  if (value === undefined) {
-    value = create();
-    map.set(key, value);
-  }
-  return value;
-}
-
 /** Adds an item to the list of its key. */
 export function appendTo<Key, Item>(lists: Map<Key, Item[]>, key: Key, item: Item): void {
   const list = lists.get(key);
@@ -74,18 +60,6 @@ export class SortedCursor<Item> {
   take(): Item {
     return this.#items[this.position++]!;
   }
-}
-
-/** Groups items by key. Keys are in the order of their first item. */
-export function groupBy<T, Key>(items: Iterable<T>, keyOf: (item: T) => Key): Map<Key, T[]> {
-  const groups = new Map<Key, T[]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [item]);
-    else group.push(item);
-  }
-  return groups;
 }
 
 /** Like `Fields`, but a field that may be undefined is optional instead. */

@@ -1,5 +1,4 @@
 import type { ServerName } from "../../model/index.ts";
-import { getOrCreate } from "../support/collections.ts";
 import type { CaseShare } from "./conclude.ts";
 
 interface Cases {
@@ -16,13 +15,15 @@ export class CaseTally {
 
   add(times: number, server?: ServerName): void {
     this.#all.cases += times;
-    if (server) getOrCreate(this.#byServer, server, noCases).cases += times;
+    if (server) this.#byServer.getOrInsertComputed(server, noCases).cases += times;
   }
 
   /** Notes that some of the cases that were added were not judged. */
   mark(how: "skipped" | "forgiven", why: string, times: number, server?: ServerName): void {
     if (times === 0) return;
-    for (const each of server ? [this.#all, getOrCreate(this.#byServer, server, noCases)] : [this.#all]) {
+    for (const each of server
+      ? [this.#all, this.#byServer.getOrInsertComputed(server, noCases)]
+      : [this.#all]) {
       each[how] += times;
       each.reasons.add(why);
     }

@@ -1,6 +1,6 @@
 import { type Severity, diskKinds } from "../../model/findings/index.ts";
 import type { Event, Finding, Json, KnownIssue } from "../../model/index.ts";
-import { groupBy, omitUndefined, sumBy } from "../support/collections.ts";
+import { omitUndefined, sumBy } from "../support/collections.ts";
 import { storedFinding } from "./sentences/index.ts";
 import { type Tolerated, sumTolerated } from "./tolerances.ts";
 
@@ -154,7 +154,7 @@ const alikeMax = 20;
 export function storedVerdict(verdict: Verdict): Verdict {
   const plain = plainVerdict(verdict);
   if (plain.findings === undefined) return plain;
-  const alike = groupBy(plain.findings, ({ kind, severity, blame, causes, isUnchecked, incident }) =>
+  const alike = Map.groupBy(plain.findings, ({ kind, severity, blame, causes, isUnchecked, incident }) =>
     JSON.stringify([kind, severity, blame, causes, isUnchecked, incident]),
   );
   // For each finding that stays: how many it stands for besides itself.

@@ -192,7 +192,7 @@ export class VirtualClock implements Clock {
 
   /**
    * Runs as a microtask, and starts the pump after all other microtasks: Node calls nextTick callbacks only
-   * when the queue of microtasks is empty. On Node 20 that takes 1.0 µs per event, and setImmediate 2.7 µs.
+   * when the queue of microtasks is empty. That is faster than setImmediate.
    */
   readonly #afterMicrotasks = (): void => {
     process.nextTick(this.#pump);

@@ -1,5 +1,5 @@
-import { existsSync } from "node:fs";
 import { createRequire } from "node:module";
+import { extname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { OperationError } from "../../model/index.ts";
 import { consul } from "./consul.ts";
@@ -27,13 +27,7 @@ export function clientCommand({ name, clientPackages = [] }: System): string {
       throw new OperationError("package", `--system ${name} needs the package ${each}`, hint, error);
     }
   }
-  // Tests run the source; programs run the build.
-  const places = ["./clients/program.js", "../../dist/clusters/systems/clients/program.js"];
-  const file = places.map((place) => fileURLToPath(new URL(place, import.meta.url))).find(existsSync);
-  if (file !== undefined) return `'${process.execPath}' '${file}'`;
-  throw new OperationError(
-    "installation",
-    "the clients of other systems were not built",
-    "run npm run build",
-  );
+  // Tests may run the sources instead of the build.
+  const file = new URL(`./clients/program${extname(import.meta.url)}`, import.meta.url);
+  return `'${process.execPath}' '${fileURLToPath(file)}'`;
 }

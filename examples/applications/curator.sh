@@ -1,5 +1,5 @@
 #!/bin/sh
-# Four Curator clients that use its recipes. Needs Java 17 and Maven.
+# Four Curator clients that use its recipes. Needs Java 25 and Maven.
 #   zabcheck run --app examples/applications/curator.sh --faults kill,partition
 set -e
 here=$(dirname "$0")

@@ -1,8 +1,8 @@
 #!/bin/sh
-# One broker of Kafka 3.9, as a node. Needs Java 17, Maven and kcat. With acks=1, it loses messages:
+# One broker of Kafka 3.9, as a node. Needs Java 25, Maven and kcat. With acks=1, it loses messages:
 #   zabcheck run --node k1,k2,k3=./kafka-broker.sh --app './kafka-load.sh 1' --verify ./kafka-verify.sh
 . "$(dirname "$0")/jars.sh"
-path=$(jars kafka-3.9.1 org.apache.kafka:kafka_2.13:3.9.1) || exit
+path=$(jars kafka-3.9.2 org.apache.kafka:kafka_2.13:3.9.2) || exit
 cat >"$ZABCHECK_DATA/$ZABCHECK_NODE.properties" <<END
 broker.id=$ZABCHECK_NUMBER
 listeners=PLAINTEXT://127.0.0.1:1909$ZABCHECK_NUMBER

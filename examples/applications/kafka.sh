@@ -1,10 +1,10 @@
 #!/bin/sh
-# Two brokers of Kafka 3.9, the last line with ZooKeeper, and a client that creates and deletes topics. Needs Java 17 and Maven.
+# Two brokers of Kafka 3.9, the last line with ZooKeeper, and a client that creates and deletes topics. Needs Java 25 and Maven.
 #   zabcheck run --app examples/applications/kafka.sh --cluster docker --faults kill,partition --time 90s
 set -e
 here=$(dirname "$0")
 . "$here/jars.sh"
-path=$(jars kafka-3.9.1 org.apache.kafka:kafka_2.13:3.9.1)
+path=$(jars kafka-3.9.2 org.apache.kafka:kafka_2.13:3.9.2)
 data=$(mktemp -d)
 trap 'wait; rm -rf "$data"' EXIT
 trap exit TERM INT

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Three stock servers to practise on, which accept only TLS with a client's certificate. Needs Java 17, Maven and openssl.
+# Three stock servers to practise on, which accept only TLS with a client's certificate. Needs Java 25, Maven and openssl.
 # They listen on localhost:22281 to 22283 until this script is ended; an argument replaces the first port.
 # Their files are in ./tls, and tls/credentials.json is for `zabcheck run --credentials`.
 set -e

@@ -1,4 +1,4 @@
-import { groupBy, omitUndefined } from "../../checkers/support/collections.ts";
+import { omitUndefined } from "../../checkers/support/collections.ts";
 import { describeStatus, isBrokenOff, isChecked } from "./summary-words.ts";
 import type { PlannedJob } from "./journal.ts";
 import type {
@@ -46,7 +46,7 @@ export function failuresOf(
     .toSorted((a, b) => a.position - b.position);
   const urgency = ({ verdict }: FailureGroup): number => verdictsByUrgency.indexOf(verdict);
   // The sort is stable, so the groups otherwise keep the order of their first occurrences.
-  return [...groupBy(occurrences, (each) => `${each.failure.verdict} ${keyOf(each)}`).values()]
+  return [...Map.groupBy(occurrences, (each) => `${each.failure.verdict} ${keyOf(each)}`).values()]
     .map((group) => groupOf(group, startedAt, earlier))
     .toSorted((a, b) => urgency(a) - urgency(b) || Number(b.isNew) - Number(a.isNew));
 }
@@ -74,7 +74,7 @@ function groupOf(
 ): FailureGroup {
   const first = occurrences[0]!;
   const key = keyOf(first);
-  const topics = groupBy(occurrences, ({ job: { topic } }) => `${topic.name} ${topic.where}`);
+  const topics = Map.groupBy(occurrences, ({ job: { topic } }) => `${topic.name} ${topic.where}`);
   const places = [...topics.values()].map(([each]) => ({
     name: each!.job.topic.name,
     where: each!.job.topic.where,
@@ -130,7 +130,7 @@ function isSameFailure(earlier: KeyedFailure, later: KeyedFailure): boolean {
 function describePlaces({ topic }: PlannedJob, places: FailureGroup["places"]): string {
   if (topic.kind === "exploration") return `the model ${topic.name}`;
   if (topic.kind === "reproduction") return `reproducing ${topic.name}`;
-  return [...groupBy(places, ({ where }) => where)]
+  return [...Map.groupBy(places, ({ where }) => where)]
     .map(([where, here]) => `${here.map(({ name }) => name).join(", ")} on ${where}`)
     .join("; ");
 }

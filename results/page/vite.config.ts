@@ -74,7 +74,7 @@ export const pageConfig: UserConfig = {
     outDir: fileURLToPath(new URL("../../dist/page", import.meta.url)),
     emptyOutDir: true,
     cssCodeSplit: false,
-    target: "es2023",
+    target: "es2026",
     assetsInlineLimit: Number.MAX_SAFE_INTEGER,
     chunkSizeWarningLimit: 4000,
     reportCompressedSize: false,

@@ -1,6 +1,6 @@
 /**
  * Measures how many events a recorder can append each second if each is passed to the kernel before the next.
- * Run: node dist/results/store/recorder.bench.js
+ * Run: npm run bench -- recorder
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

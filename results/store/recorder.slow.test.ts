@@ -69,8 +69,7 @@ test("a history that was torn anywhere can be read up to there", async () => {
   expect(read(path)).toEqual({ events: 39, torn: true });
 });
 
-/** Node 20 needs compiled code. */
-const recording = join(import.meta.dirname, "../../dist/results/store/record-until-killed.child.js");
+const recording = join(import.meta.dirname, "record-until-killed.child.ts");
 
 test("a process that is killed at any moment leaves every appended event", { timeout: 180_000 }, async () => {
   for (let i = 0; i < 4; i++) {

@@ -3,7 +3,6 @@ import { plural } from "../../../model/plural.ts";
 import { isSessionId, type ZnodeCall } from "../zookeeper/history/calls.ts";
 import { writesOf } from "../zookeeper/history/written.ts";
 import type { ZookeeperHistory } from "../zookeeper/history/zookeeper-history.ts";
-import { groupBy } from "../../support/collections.ts";
 
 /** Something that an application did, as a sentence and a table. It is a guess, and never a verdict. */
 export interface Observation {
@@ -80,7 +79,7 @@ export function observe({ answered }: ZookeeperHistory, checked?: string): reado
 }
 
 function byBusiestPath<Item extends { readonly path: string }>(items: readonly Item[]): [string, Item[]][] {
-  return [...groupBy(items, ({ path }) => path)].sort(([, a], [, b]) => b.length - a.length);
+  return [...Map.groupBy(items, ({ path }) => path)].sort(([, a], [, b]) => b.length - a.length);
 }
 
 function summarize({ path, sibling, foreignWrites }: LikelyElection, otherCount: number): string {

@@ -1,6 +1,6 @@
 import type { Zxid } from "../../../model/zxid.ts";
 import { firstThat } from "../../../model/ascending.ts";
-import { appendTo, groupBy } from "../../support/collections.ts";
+import { appendTo } from "../../support/collections.ts";
 import { unknownBlame } from "../../verdicts/blame.ts";
 import type { BrokenGuarantee } from "../../verdicts/guarantee-check.ts";
 import type { Doubt } from "../../verdicts/sentences/index.ts";
@@ -46,9 +46,9 @@ export function findLostUpdates(
 ): readonly BrokenGuarantee[] {
   const reads = readsBySessionAndPath(history);
   const findings: BrokenGuarantee[] = [];
-  for (const [path, ofPath] of groupBy(writes, (write) => write.path)) {
+  for (const [path, ofPath] of Map.groupBy(writes, (write) => write.path)) {
     const calls = ofPath.map(({ call }) => call).filter(({ op }) => op !== "setACL");
-    for (const [session, own] of groupBy(calls, (call) => call.session)) {
+    for (const [session, own] of Map.groupBy(calls, (call) => call.session)) {
       const updates = updatesOf(own, path, reads.get(`${session} ${path}`) ?? []);
       if (updates.length > 1 && updates.every(({ data }) => data === updates[0]!.data)) continue;
       const alwaysReads = updates.every(({ read, cached }) => read !== undefined && cached === undefined);

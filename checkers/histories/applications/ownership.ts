@@ -1,6 +1,6 @@
 import { childPath, noOwner, parentPath, sequenceNumber } from "../../../model/sequential/znodes/index.ts";
 import type { Zxid } from "../../../model/zxid.ts";
-import { groupBy, minBy } from "../../support/collections.ts";
+import { minBy } from "../../support/collections.ts";
 import { EventReference } from "../../verdicts/recorded-events.ts";
 import type { ZnodeCall } from "../zookeeper/history/calls.ts";
 import { writesOf } from "../zookeeper/history/written.ts";
@@ -307,9 +307,9 @@ export function candidatesKnown(
   { sessions, open }: ZookeeperHistory,
   { election, hasAllRequests }: ElectionOptions,
 ): (write: ZnodeCall) => boolean {
-  const eventsBySession = groupBy(sessions, ({ event }) => event.session);
+  const eventsBySession = Map.groupBy(sessions, ({ event }) => event.session);
   const unansweredCreates = open.filter((call) => mayCreateCandidate(call, election));
-  const unansweredBySession = groupBy(unansweredCreates, ({ session }) => session);
+  const unansweredBySession = Map.groupBy(unansweredCreates, ({ session }) => session);
 
   return ({ session, server, invokedAt }) => {
     // The history must show the session from its beginning.

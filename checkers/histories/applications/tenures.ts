@@ -2,7 +2,6 @@ import type { Event } from "../../../model/index.ts";
 import type { Tenure } from "../../../model/recipes/index.ts";
 import { nodeName } from "../../../model/sequential/znodes/index.ts";
 import { searchIndex } from "../../../model/ascending.ts";
-import { groupBy } from "../../support/collections.ts";
 import { type HistoryMoment, inOrderOfEvents } from "../zookeeper/history/moments.ts";
 import type { ZnodeCall } from "../zookeeper/history/calls.ts";
 import { writesOf } from "../zookeeper/history/written.ts";
@@ -55,7 +54,7 @@ export function impliedTenures(
   candidacies: readonly SeenCandidacy[],
   options: ElectionOptions,
 ): readonly ImpliedTenure[] {
-  const moments = groupBy(
+  const moments = Map.groupBy(
     [...inOrderOfEvents(history, history.open)],
     (moment) => connectionOf(moment).session,
   );

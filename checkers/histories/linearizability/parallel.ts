@@ -1,8 +1,7 @@
-import { existsSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import type { Worker } from "node:worker_threads";
 import type { EventTable, Json, SequentialSpecification } from "../../../model/index.ts";
-import { workerFile } from "../../support/worker-file.ts";
+import { moduleFile } from "../../support/module-file.ts";
 import { decideAll, memoryBytesDefault, timeMsDefault, type LinearizabilityOptions } from "./linearizable.ts";
 import type { ObjectFinding } from "./object-check.ts";
 import { splitIntoObjects } from "./objects.ts";
@@ -42,10 +41,8 @@ export async function linearizableInParallel<State>(
   const undecided = objectsToContinue(findings, options);
   if (undecided.length === 0) return verdictOf(findings);
 
-  const compiled = workerFile("./parallel-worker.js", import.meta.url);
-  const file = existsSync(compiled) ? compiled : undefined;
   const workerCount = Math.min(undecided.length, availableParallelism());
-  if (workerCount < 2 || file === undefined) {
+  if (workerCount < 2) {
     // Each check continues where the short round stopped, or repeats its decision.
     return verdictOf(decideAll(objects, deadline, options));
   }
@@ -59,6 +56,7 @@ export async function linearizableInParallel<State>(
     bytesMax: (options.memoryBytes ?? memoryBytesDefault) / workerCount,
   });
   const allKeys = options.allKeys === true;
+  const file = moduleFile("./parallel-worker", import.meta.url);
   const fromWorkers = await decideInWorkers(undecided, { file, workerCount, taskFor, allKeys });
   const latestFindings = findings.map((finding, object) => fromWorkers.get(object) ?? finding);
   return verdictOf(latestFindings);

@@ -1,7 +1,7 @@
 import { on } from "node:events";
 import { createReadStream, statSync } from "node:fs";
 import type { Readable } from "node:stream";
-import { workerFile } from "../../support/worker-file.ts";
+import { moduleFile } from "../../support/module-file.ts";
 import { openFile, unreadable } from "./open-file.ts";
 
 type Chunks = AsyncGenerator<Uint8Array, void, undefined>;
@@ -36,7 +36,7 @@ export function endPipes(): void {
 async function* chunksFromThread(path: string, descriptor: number): Chunks {
   const { Worker } = await import("node:worker_threads");
   const workerData = { descriptor, waitingBytesMax };
-  const thread = new Worker(workerFile("./pipe-worker.js", import.meta.url), { workerData });
+  const thread = new Worker(moduleFile("./pipe-worker", import.meta.url), { workerData });
   const end = (): void => thread.postMessage(null);
   enders.add(end);
   // A reader that fails may leave this generator suspended, and that must not keep the process alive.

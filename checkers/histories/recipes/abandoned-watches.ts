@@ -6,7 +6,6 @@ import {
   parseWatchEvent,
   sequenceNumber,
 } from "../../../model/index.ts";
-import { getOrCreate } from "../../support/collections.ts";
 
 const reads: readonly string[] = ["exists", "getData", "getChildren", "getChildren2"];
 
@@ -18,7 +17,7 @@ export function* withoutAbandonedWatches(events: readonly Event[]): Generator<Ev
   // For each session, by path: the position of its last read of a znode, and of its last exit from a queue.
   const sessions = new Map<Event["session"], { readAt: Map<string, number>; leftAt: Map<string, number> }>();
   const of = (session: Event["session"]) =>
-    getOrCreate(sessions, session, () => ({ readAt: new Map(), leftAt: new Map() }));
+    sessions.getOrInsertComputed(session, () => ({ readAt: new Map(), leftAt: new Map() }));
 
   for (const [position, event] of events.entries()) {
     const { path } = fieldsOf(event.value);

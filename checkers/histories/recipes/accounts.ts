@@ -1,5 +1,4 @@
 import { type Event, isFinalRead, fieldsOf, type Operation, pairOperations } from "../../../model/index.ts";
-import { getOrCreate } from "../../support/collections.ts";
 import { unknownBlame } from "../../verdicts/blame.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import type { GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
@@ -67,7 +66,10 @@ function checkFinalBalances(
       if (balance !== acknowledged) final.tolerate("balances with unanswered transfers");
       if (completion.zxid === undefined || !bounds.has(path)) continue;
       // An unanswered transfer is atomic too, so the balances of one server at one zxid have the right sum.
-      const state = getOrCreate(balancesByState, `${completion.server} ${completion.zxid}`, () => new Map());
+      const state = balancesByState.getOrInsertComputed(
+        `${completion.server} ${completion.zxid}`,
+        () => new Map(),
+      );
       state.set(path, balance);
       if (state.size === bounds.size) checkSum([...state.values()], completion, invocation, initial, final);
       continue;

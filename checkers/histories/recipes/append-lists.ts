@@ -9,7 +9,6 @@ import {
 import { blameOneOf, unknownBlame } from "../../verdicts/blame.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import type { GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
-import { groupBy } from "../../support/collections.ts";
 import { beginCheck } from "../../verdicts/checks/index.ts";
 
 interface ListRead {
@@ -37,7 +36,7 @@ export function checkAppendLists(events: readonly Event[]): Verdict[] {
     if (operation.f !== "append") continue;
     appends.set(keyOf(field(operation, "list"), field(operation, "element")), operation);
   }
-  const acknowledged = groupBy(
+  const acknowledged = Map.groupBy(
     [...appends.values()].filter(({ completion }) => completion?.type === "ok"),
     (operation) => field(operation, "list"),
   );
@@ -48,7 +47,7 @@ export function checkAppendLists(events: readonly Event[]): Verdict[] {
     checkElements(read, appends, order);
     if (read.isFinal) checkKept(read, acknowledged.get(read.list) ?? [], keptCheck);
   }
-  for (const [list, readsOfList] of groupBy(reads, (read) => read.list)) {
+  for (const [list, readsOfList] of Map.groupBy(reads, (read) => read.list)) {
     const byLength = readsOfList.toSorted((a, b) => a.elements.length - b.elements.length);
     checkPrefixes(byLength, order);
     // The other reads were just checked to be prefixes of the longest, so its order stands for all.

@@ -4,7 +4,6 @@ import { MinHeap } from "../../../model/min-heap.ts";
 import type { Doubt } from "../../verdicts/sentences/index.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import type { BrokenGuarantee, GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
-import { groupBy } from "../../support/collections.ts";
 import { SessionEnds, lossAfter, lossesOf, signsOfLife } from "./session-ends.ts";
 import { placeOfEvent } from "../../verdicts/event-names.ts";
 import { beginCheck } from "../../verdicts/checks/index.ts";
@@ -35,7 +34,7 @@ export function checkBarriers(events: readonly Event[]): Verdict[] {
   const allDropouts = findDropouts(events, operations);
   const sessionAt = sessionStates(events);
 
-  for (const [name, group] of groupBy(operations, ({ invocation }) => barrierName(invocation.value))) {
+  for (const [name, group] of Map.groupBy(operations, ({ invocation }) => barrierName(invocation.value))) {
     const entries = group.filter(({ f }) => f === "enter");
     const exits = group.filter(({ f }) => f === "leave");
     const size = inferSize(entries.length > 0 ? entries : exits);

@@ -1,5 +1,4 @@
 import { type Event, faultEvents } from "../../../model/index.ts";
-import { getOrCreate } from "../../support/collections.ts";
 
 /* The cover conditions that recipes share. A client alone, without a fault, cannot break most guarantees. */
 
@@ -12,7 +11,8 @@ export interface Use {
 /** The number of uses whose key some other client uses as well. */
 export function countContended(uses: readonly Use[], contenders: readonly Use[] = uses): number {
   const clientsByKey = new Map<unknown, Set<unknown>>();
-  for (const { key, client } of contenders) getOrCreate(clientsByKey, key, () => new Set()).add(client);
+  for (const { key, client } of contenders)
+    clientsByKey.getOrInsertComputed(key, () => new Set()).add(client);
   return uses.filter(({ key, client }) => {
     const clients = clientsByKey.get(key);
     return clients !== undefined && clients.size > Number(clients.has(client));

@@ -1,7 +1,6 @@
 import type { Event } from "../../../model/index.ts";
 import { unknownBlame } from "../../verdicts/blame.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
-import { groupBy } from "../../support/collections.ts";
 import { referTo } from "../zookeeper/history/describe.ts";
 import { readEvents } from "../zookeeper/history/read-events.ts";
 import type { ZnodeCall } from "../zookeeper/history/calls.ts";
@@ -62,7 +61,7 @@ export function checkGuardReaders(
 ): Verdict {
   const guarantee = beginCheck("guard-readers");
   const { answered } = readEvents(events);
-  const reads = groupBy(
+  const reads = Map.groupBy(
     answered.filter(({ op, stat }) => op === "getData" && stat !== undefined),
     ({ session, path }) => `${session} ${path}`,
   );

@@ -6,7 +6,6 @@ import {
   parseWatchEvent,
   sequenceNumber,
 } from "../../../model/index.ts";
-import { getOrCreate } from "../../support/collections.ts";
 import { blameOneOf } from "../../verdicts/blame.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import { withoutAbandonedWatches } from "./abandoned-watches.ts";
@@ -35,7 +34,10 @@ export function checkHerd(events: readonly Event[], isRelevant: (path: string) =
     }
     const { session } = watch;
     if (deletion === "no deletion" && !deletedPaths.has(watch.zxid)) {
-      const first = getOrCreate(woken, `${watch.path} ${watch.zxid}`, () => ({ first: event, session }));
+      const first = woken.getOrInsertComputed(`${watch.path} ${watch.zxid}`, () => ({
+        first: event,
+        session,
+      }));
       if (first.session !== session)
         guarantee.excuse(
           "herds of unknown changes",

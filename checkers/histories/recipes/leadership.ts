@@ -15,7 +15,6 @@ import type { ZnodeCall } from "../zookeeper/history/calls.ts";
 import type { ZookeeperHistory } from "../zookeeper/history/zookeeper-history.ts";
 import { referTo } from "../zookeeper/history/describe.ts";
 import { checkHolders } from "./holders.ts";
-import { groupBy } from "../../support/collections.ts";
 import { countCauses } from "../zookeeper/scan/gaps.ts";
 import { buildTimeline, effectsOf } from "../zookeeper/scan/timeline.ts";
 import { beginCheck } from "../../verdicts/checks/index.ts";
@@ -193,7 +192,7 @@ function findDecreasingNumbers(
     (a, b) => a.createdAt - b.createdAt || countFrom(b.sequence, a.sequence),
   );
   // The number of its creations identifies a life of the parent.
-  const lives = groupBy(byCreation, ({ createdAt }) => firstAtLeast(parentCreatedAt, createdAt + 1));
+  const lives = Map.groupBy(byCreation, ({ createdAt }) => firstAtLeast(parentCreatedAt, createdAt + 1));
   return [...lives.values()].flatMap(findDecreasesInOneLife);
 }
 

@@ -13,7 +13,6 @@ import {
 import { unknownBlame } from "../../verdicts/blame.ts";
 import type { Doubt } from "../../verdicts/sentences/index.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
-import { groupBy } from "../../support/collections.ts";
 import { greatestBefore } from "./greatest-before.ts";
 import { type Losses, SessionEnds, lossAfter, lossesOf, signsOfLife } from "./session-ends.ts";
 import { placeOfEvent } from "../../verdicts/event-names.ts";
@@ -92,7 +91,7 @@ function conflictsOfLiveSessions(holds: readonly Hold[], events: readonly Event[
 
 function findConflicts(holds: readonly Hold[]): Conflicts {
   const conflicts: Conflicts = new Map();
-  for (const holdsOfLock of groupBy(holds, ({ lock }) => lock).values()) {
+  for (const holdsOfLock of Map.groupBy(holds, ({ lock }) => lock).values()) {
     const certainHolders = new Holders();
     // After "acquire, acquire, release", a hold may have lasted forever. A conflict with that is in doubt.
     const possibleHolders = new Holders();
@@ -142,7 +141,7 @@ function checkFences(operations: readonly LockOperation[]): readonly Verdict[] {
 
   const guarantee = beginCheck("fencing-tokens");
   guarantee.covered(countContended(granted.map(useOf)));
-  for (const grants of groupBy(granted, ({ lock }) => lock).values()) {
+  for (const grants of Map.groupBy(granted, ({ lock }) => lock).values()) {
     // For each grant: the greatest token among those that had completed before it was requested. Overlapping
     // requests may get their tokens in either order.
     const greatestEarlier = greatestBefore(grants, (one, other) => compareFences(one, other) > 0);

@@ -2,7 +2,6 @@ import { type Event, EventError, type Json, type Operation, pairOperations } fro
 import type { RuleReport } from "../../verdicts/sentences/index.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import type { GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
-import { groupBy } from "../../support/collections.ts";
 import { PrefixSums } from "../../support/prefix-sums.ts";
 import { Member, completionOf } from "./member.ts";
 import { SessionEnds } from "./session-ends.ts";
@@ -222,7 +221,7 @@ class MembershipCheck {
 }
 
 function collectMembers(operations: readonly Operation[]): ReadonlyMap<string, Member> {
-  const writesByName = [...groupBy(operations.filter(isWrite), memberNameOf)];
+  const writesByName = [...Map.groupBy(operations.filter(isWrite), memberNameOf)];
   const listTimesByName = new Map<string, number[]>(writesByName.map(([name]) => [name, []]));
   for (const { f, completion } of operations) {
     if (f !== "members" || completion?.type !== "ok") continue;

@@ -5,7 +5,6 @@ import { checkQueue } from "./queue.ts";
 import { checkUniqueIds } from "./unique-ids.ts";
 import { checkLocks, type LockCheckOptions } from "./locks.ts";
 import { checkMembership } from "./membership.ts";
-import { groupBy } from "../../support/collections.ts";
 import { EventTable } from "../../../model/history/index.ts";
 import { PairedHistory, splitByIndependentKey } from "../linearizability/index.ts";
 
@@ -85,7 +84,7 @@ function checkByKey(
       withDetail(verdict, `key ${key} of ${histories.size}: ${verdict.detail}`),
     ),
   );
-  return [...groupBy(verdicts, ({ name }) => name).values()].map((parts) => {
+  return [...Map.groupBy(verdicts, ({ name }) => name).values()].map((parts) => {
     const worst = parts.reduce((one, other) => (rankOf(one) <= rankOf(other) ? one : other));
     return { ...worst, ...combinedFindings(parts) };
   });

@@ -1,5 +1,4 @@
 import { type Event, fieldsOf, isFinalRead, pairOperations } from "../../../model/index.ts";
-import { groupBy } from "../../support/collections.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import type { BrokenGuarantee, GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
 import { beginCheck } from "../../verdicts/checks/index.ts";
@@ -16,7 +15,7 @@ export function checkOwnEphemerals(events: readonly Event[], parent: string): Ve
   const operations = pairOperations(events);
   // By path: the response to the last successful create so far.
   const created = new Map<string, Event>();
-  const deletesByPath = groupBy(
+  const deletesByPath = Map.groupBy(
     operations.filter(({ f, completion }) => f === "delete" && completion?.type !== "fail"),
     ({ invocation }) => pathOf(invocation),
   );

@@ -1,6 +1,5 @@
 import { type Event, parseServiceFact, watchesProcess } from "../../../model/index.ts";
 import { clientOfProgram, type ProgramEvent, type Tenure } from "../../../model/recipes/index.ts";
-import { groupBy } from "../../support/collections.ts";
 import { nsPerMs } from "../../support/time-units.ts";
 
 /** The process of a program in the history, such as "program-1". */
@@ -28,8 +27,8 @@ export class ProgramTimeline {
     this.#freezes = pausesOf(events, "frozen", "awake");
     this.#partitions = pausesOf(events, "cut", "mended");
     this.reliesOnFencing = events.some(({ f }) => f === "fences");
-    this.#byProcess = groupBy(events, ({ process }) => process);
-    this.#bySession = groupBy(events, ({ session }) => session);
+    this.#byProcess = Map.groupBy(events, ({ process }) => process);
+    this.#bySession = Map.groupBy(events, ({ session }) => session);
     // A run ends its programs before its lone client begins.
     const end = events.find((event) => parseServiceFact(event)?.f === "alone") ?? events.at(-1);
     this.#historyEndNs = end?.time ?? 0;

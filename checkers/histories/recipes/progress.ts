@@ -18,7 +18,6 @@ import {
   type TurnGuarantees,
 } from "../../../model/recipes/index.ts";
 import { unknownBlame } from "../../verdicts/blame.ts";
-import { groupBy } from "../../support/collections.ts";
 import type { GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
 import { doubtFromHindrance, type OwedResponse, type OwnedZnode } from "../../verdicts/sentences/index.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
@@ -154,7 +153,7 @@ function operationsOfClients(
 
   const endlessWaits: ClientOperation[] = [];
   const mergedAttempts = new Set<Operation>();
-  for (const attemptsOfClient of groupBy(attempts, ({ process }) => process).values()) {
+  for (const attemptsOfClient of Map.groupBy(attempts, ({ process }) => process).values()) {
     const failures = attemptsOfClient.slice(attemptsOfClient.findLastIndex(isProgress) + 1);
     const lateFailures = failures.filter(endsAfterFaults).length;
     if (lateFailures <= failuresMax) {

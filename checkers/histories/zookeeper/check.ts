@@ -1,5 +1,4 @@
 import type { Event, Partiality, ServerTraits } from "../../../model/index.ts";
-import { groupBy } from "../../support/collections.ts";
 import type { GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import { checkAcknowledgedWrites } from "./guarantees/acknowledged-writes.ts";
@@ -119,7 +118,7 @@ export function analyzeZookeeper(history: ZookeeperHistory, options: ZookeeperOp
     ...(isWhole || lostWrites.length > 0 ? [checkAcknowledgedWrites(history, lostWrites)] : []),
     writes,
     reads,
-    ...[...groupBy(order, ({ name }) => name).values()].map(mergeVerdicts),
+    ...[...Map.groupBy(order, ({ name }) => name).values()].map(mergeVerdicts),
     checkSessionLeases(history, options, isWhole, isWhole ? expiriesIn(history, scan) : []),
     checkClientOrder(history, scan, hasOneClock),
     multi,

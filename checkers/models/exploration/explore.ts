@@ -23,7 +23,7 @@ import { blameModel } from "./steps/attempt.ts";
 import { placeOfError, placeOfFunction } from "./steps/source-place.ts";
 import { Checkpoints } from "./storage/checkpoint.ts";
 import { ControlBlock } from "./storage/control.ts";
-import { engineVersion, identityOf, type ExplorationIdentity } from "./storage/exploration-identity.ts";
+import { identityOf, type ExplorationIdentity } from "./storage/exploration-identity.ts";
 import { chunkIntsFor } from "./storage/frontier.ts";
 import { CheckpointReader } from "./storage/resume.ts";
 import { makeSharedMemory, type SharedMemory } from "./storage/shared-memory.ts";
@@ -465,7 +465,6 @@ async function searchInWorkers(
   const { workers, memoryBytesMax, depthMax, spill } = setup.searchOptions;
   const directory = options.checkpoint;
   const orders = Array.from({ length: workers }, (_, worker) => ({
-    engine: engineVersion,
     model: setup.reference,
     memory: setup.memory,
     ...settingsOf(options),

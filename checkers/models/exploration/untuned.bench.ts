@@ -23,7 +23,7 @@ if (port === undefined) {
     for (const { seconds, said } of [one, two]) console.log(`  ${seconds.toFixed(1)} s, ${said}`);
   }
 } else {
-  const module = import.meta.resolve("./testing/published/untuned.js");
+  const module = import.meta.resolve("./testing/published/untuned.ts");
   const { generated, distinct } = await explore(untuned, {
     audit: "sample",
     module,

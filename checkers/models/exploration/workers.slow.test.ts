@@ -141,7 +141,7 @@ function walkIn(library: typeof engine): ModelDefinition {
   };
 }
 
-/** The same for workers, which know compiled code alone. */
+/** The same as a module, for workers. */
 const moduleOfWalk = `import * as engine from ${JSON.stringify(new URL("../../../dist/model/index.js", import.meta.url).href)};
 export const walk = (${walkIn.toString()})(engine);
 `;

@@ -9,7 +9,6 @@ import {
 } from "../../../model/defects/index.ts";
 import { type Finding, blamedServers } from "../../../model/findings/index.ts";
 import { includesChange } from "../../../model/index.ts";
-import { groupBy } from "../../support/collections.ts";
 import type { Facts } from "./facts.ts";
 import { stallKinds } from "./stalls.ts";
 import { type MetTrigger, isWithin } from "./triggers.ts";
@@ -35,7 +34,7 @@ export interface Sighting extends SuspectedDefect {
   readonly trigger: MetTrigger | undefined;
 }
 
-const suspectsByKind = groupBy(
+const suspectsByKind = Map.groupBy(
   likeliestFirst(serverDefects).flatMap((defect) =>
     (defect.mechanisms ?? []).flatMap((mechanism) =>
       mechanism.symptoms.map((kind) => ({ kind, defect, mechanism })),

@@ -1,6 +1,5 @@
 import type { MessageEvent } from "../../../model/quorum/index.ts";
 import { isLater, type ZabZxid } from "../../../model/zab/index.ts";
-import { getOrCreate } from "../../support/collections.ts";
 import type { ToleranceTally } from "../../verdicts/tolerances.ts";
 import type { Deviation, WrongMessage } from "./deviation.ts";
 import { type LearnerConnection, lastSyncedZxid, collectLinks } from "./links.ts";
@@ -32,7 +31,7 @@ export function checkBroadcast(
     if (event.type === "PROPOSAL" && event.details?.["op"] === reconfigOp) votersMin = voters - 1;
     const link = links.get(event.link);
     if (link?.epoch === undefined || event.action !== "pass") continue;
-    const acks = getOrCreate(acksByEpoch, link.epoch, (): NewestAcks => new Map());
+    const acks = acksByEpoch.getOrInsertComputed(link.epoch, (): NewestAcks => new Map());
     // Earlier messages, and those behind a dropped one, are not reported. Their ACKs still count.
     const disorder = trackMessage(event, link, acks);
     if (at < from || !isBroadcast(event) || lossyLinks.has(event.link)) continue;

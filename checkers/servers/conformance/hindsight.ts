@@ -1,6 +1,5 @@
 import type { MessageEvent } from "../../../model/index.ts";
 import { isLater, isSameZxid, type ZabZxid } from "../../../model/zab/index.ts";
-import { groupBy } from "../../support/collections.ts";
 import type { LearnerConnection } from "./links.ts";
 import { epochPart, parseZxid } from "./zxids.ts";
 
@@ -210,5 +209,5 @@ function parseDiskReport({ zxid = "0", details }: MessageEvent): DiskReport {
 /** The marks of each server, in the order of the events. */
 function byServer<Item extends Mark>(marks: readonly Item[]): ReadonlyMap<number, readonly Item[]> {
   const inOrder = marks.toSorted((a, b) => a.position - b.position);
-  return groupBy(inOrder, ({ server }) => server);
+  return Map.groupBy(inOrder, ({ server }) => server);
 }

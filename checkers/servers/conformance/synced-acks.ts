@@ -3,7 +3,7 @@ import { makeZxid } from "../../../model/zxid.ts";
 import { serverName } from "../../../model/server-names.ts";
 import type { MessageEvent } from "../../../model/quorum/index.ts";
 import { formatCount } from "../../../model/plural.ts";
-import { appendTo, groupBy } from "../../support/collections.ts";
+import { appendTo } from "../../support/collections.ts";
 import { describeFinding, type DetailsOf } from "../../verdicts/sentences/index.ts";
 import { ToleranceTally } from "../../verdicts/tolerances.ts";
 import { type Verdict, violatedWith } from "../../verdicts/verdict.ts";
@@ -94,7 +94,7 @@ function timeAcks(
   disks: readonly RecordedDiskEvent[],
 ): readonly TimedAck[] {
   const periodsByServer = new Map<number, ReadonlyMap<string, UnsyncedPeriod>>();
-  for (const [server, events] of groupBy(disks, (event) => event.server))
+  for (const [server, events] of Map.groupBy(disks, (event) => event.server))
     periodsByServer.set(server, unsyncedPeriods(events));
 
   const acks: TimedAck[] = [];

@@ -20,7 +20,6 @@ import {
   rejectWithoutQuorum,
 } from "./validation-state.ts";
 import { epochPart, isEpochStart, parseZxid } from "./zxids.ts";
-import { getOrCreate } from "../../support/collections.ts";
 
 export interface ValidationOptions {
   /** The releases that the servers ran. Without any, the choice of DIFF, TRUNC or SNAP is not checked. */
@@ -393,7 +392,7 @@ class ProposalContents {
     tolerated: ToleranceTally,
   ): WrongMessage | undefined {
     const { zxid = "0", details } = proposal;
-    const first = getOrCreate(this.#firstProposals, zxid, () => proposal);
+    const first = this.#firstProposals.getOrInsertComputed(zxid, () => proposal);
     const headerConflict = findConflict(first, proposal, ["session", "cxid", "op"]);
     if (headerConflict !== undefined) return headerConflict;
 
@@ -402,7 +401,7 @@ class ProposalContents {
     const mayBeRewritten = details?.["op"] === multiOp || epochPart(parseZxid(zxid)) !== link.epoch;
     if (link.seen.newLeader || !mayBeRewritten)
       return findConflict(
-        getOrCreate(this.#originals, zxid, () => proposal),
+        this.#originals.getOrInsertComputed(zxid, () => proposal),
         proposal,
         ["checksum"],
       );

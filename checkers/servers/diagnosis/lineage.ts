@@ -1,6 +1,5 @@
 import { type Znode, type ZnodeTree, type Zxid, epochOf } from "../../../model/index.ts";
 import { ownerKind, parentPath } from "../../../model/sequential/znodes/index.ts";
-import { groupBy } from "../../support/collections.ts";
 import { initialZxid, newestOf, standaloneEpoch } from "../../support/zxids.ts";
 import type { Branch } from "./branches.ts";
 import { isWrittenByServer } from "../transaction-logs/index.ts";
@@ -225,7 +224,7 @@ function tooManyToBeDeleted(
     (path) => otherTree.node(path) === undefined && ownTree.node(path)!.czxid <= dueUpTo,
   );
 
-  return [...groupBy(absent, parentPath)].flatMap(([parent, absentChildren]) => {
+  return [...Map.groupBy(absent, parentPath)].flatMap(([parent, absentChildren]) => {
     const counterpart = otherTree.node(parent);
     // A parent that was created again counts from zero, so its count says nothing about our children.
     if (counterpart === undefined || !isSameZnode(ownTree.node(parent)!, counterpart)) return [];

@@ -1,4 +1,3 @@
-import { groupBy } from "../../support/collections.ts";
 import type { BrokenLink } from "../../verdicts/sentences/index.ts";
 import type { Contact, Term } from "../server-logs/index.ts";
 import { type TimedServer, isServing } from "./server.ts";
@@ -86,7 +85,7 @@ function findFailedCalls(kind: "cannot-call" | "cannot-be-called", links: readon
     const contact = kind === "cannot-call" ? outbound : inbound;
     return contact?.kind === "failed" ? { ...contact, name } : [];
   });
-  return [...groupBy(failures, ({ error }) => error)].map(([error, group]) => ({
+  return [...Map.groupBy(failures, ({ error }) => error)].map(([error, group]) => ({
     kind,
     peers: group.map(({ name }) => name),
     addresses: [...new Set(group.map(({ address }) => address))],
@@ -109,7 +108,7 @@ function findMissingVotes(server: TimedServer, links: readonly Link[]): BrokenLi
     if (!theirs.hasVoteFrom(server.id)) return theirs.isTimingOut ? "no-votes-either-way" : undefined;
     return role === undefined ? undefined : "no-vote";
   };
-  return [...groupBy(links, kindOf)].flatMap(([kind, group]) =>
+  return [...Map.groupBy(links, kindOf)].flatMap(([kind, group]) =>
     kind === undefined ? [] : { kind, peers: group.map(({ name }) => name) },
   );
 }

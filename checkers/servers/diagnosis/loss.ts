@@ -4,7 +4,7 @@
  */
 import { type Finding, type Zxid, counterOf, epochOf, successorOf } from "../../../model/index.ts";
 import { unknownBlame } from "../../verdicts/blame.ts";
-import { groupBy, maxBy, sumBy } from "../../support/collections.ts";
+import { maxBy, sumBy } from "../../support/collections.ts";
 import type { Term } from "../server-logs/index.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import { initialZxid, newestOf } from "../../support/zxids.ts";
@@ -141,7 +141,7 @@ function findRepeatedEpochs(servers: readonly ExaminedServer[]): readonly Findin
       when && epoch ? { server, epoch, timeMs: when.timeMs } : [],
     ),
   );
-  return [...groupBy(established, ({ epoch }) => epoch)].flatMap(([epoch, terms]) => {
+  return [...Map.groupBy(established, ({ epoch }) => epoch)].flatMap(([epoch, terms]) => {
     // One line may have been given twice.
     if (new Set(terms.map(({ timeMs }) => timeMs)).size < 2) return [];
     const { server, timeMs } = maxBy(terms, (term) => term.timeMs ?? 0)!;

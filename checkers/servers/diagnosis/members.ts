@@ -1,5 +1,5 @@
 import { type Finding, epochOf } from "../../../model/index.ts";
-import { groupBy, maxBy, sumBy } from "../../support/collections.ts";
+import { maxBy, sumBy } from "../../support/collections.ts";
 import { type MemberConfiguration, parseConfiguration } from "../transaction-logs/index.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import { names } from "../names-of.ts";
@@ -50,7 +50,7 @@ export function checkOneEnsemble(servers: readonly ExaminedServer[]): Verdict {
 }
 
 function findDuplicateIds(servers: readonly ExaminedServer[]): readonly Finding[] {
-  return [...groupBy(servers, ({ id }) => String(id))]
+  return [...Map.groupBy(servers, ({ id }) => String(id))]
     .filter(([, group]) => group.length > 1)
     .map(([id, group]) =>
       violationOn(group, { kind: "duplicate-id", details: { servers: names(group), id } }),
@@ -114,7 +114,7 @@ function findDifferentVoters(servers: readonly ConfiguredServer[]): readonly Fin
   // A server with an older version has only missed a reconfiguration, so its voters may differ.
   const newestVersion = newestOf(servers.map(({ version }) => version));
   const current = servers.filter(({ version }) => version === newestVersion);
-  const byVoters = groupBy(current, ({ key }) => key);
+  const byVoters = Map.groupBy(current, ({ key }) => key);
   if (byVoters.size <= 1) return [];
   const groups = [...byVoters].map(([voters, group]) => ({ servers: names(group), voters }));
   return [violationOn([...byVoters.values()].flat(), { kind: "configurations-differ", details: { groups } })];

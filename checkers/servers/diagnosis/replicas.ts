@@ -1,5 +1,4 @@
 import { type ServerDisk, epochOf } from "../../../model/index.ts";
-import { getOrCreate } from "../../support/collections.ts";
 import type { MissingFiles } from "../../verdicts/sentences/repairs.ts";
 import { configuredVoters } from "../transaction-logs/index.ts";
 import { initialZxid, standaloneEpoch } from "../../support/zxids.ts";
@@ -40,8 +39,8 @@ export class Replicas {
 
   /** How much of the history `ownBranch` is in the history `other`. */
   lineage(ownBranch: Branch, other: Branch): Lineage {
-    const lineagesOfOwn = getOrCreate(this.#lineages, ownBranch, () => new Map<Branch, Lineage>());
-    return getOrCreate(lineagesOfOwn, other, () => compareBranches(ownBranch, other));
+    const lineagesOfOwn = this.#lineages.getOrInsertComputed(ownBranch, () => new Map<Branch, Lineage>());
+    return lineagesOfOwn.getOrInsertComputed(other, () => compareBranches(ownBranch, other));
   }
 
   /** True if there is proof that `source` can replace `target`. */

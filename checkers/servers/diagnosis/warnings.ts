@@ -1,4 +1,4 @@
-import { groupBy, maxBy, sumBy } from "../../support/collections.ts";
+import { maxBy, sumBy } from "../../support/collections.ts";
 import { type WarningGroup, isUnusual, warningKinds } from "../server-logs/index.ts";
 import type { TimedServer } from "./server.ts";
 
@@ -106,7 +106,7 @@ function quorumWarningsOfPeers(
 
 /** All groups of all logs, the best explanation of an outage first. */
 export function warningsOf(servers: readonly Logger[]): readonly EnsembleWarning[] {
-  const groupsByTemplate = groupBy(servers.flatMap(groupsOf), ({ template }) => template);
+  const groupsByTemplate = Map.groupBy(servers.flatMap(groupsOf), ({ template }) => template);
   const merged = [...groupsByTemplate.values()].map((groups) => ({
     firstGroup: groups[0]!,
     warning: mergeGroups(groups),

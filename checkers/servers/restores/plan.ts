@@ -6,7 +6,6 @@ import {
   successorOf,
 } from "../../../model/index.ts";
 import { firstAtLeast } from "../../../model/ascending.ts";
-import { groupBy } from "../../support/collections.ts";
 import type { LoggedRecord } from "../transaction-logs/findings.ts";
 import { type ServerLog, indexServerLog, lastShown } from "../transaction-logs/server-log.ts";
 import { initialZxid } from "../../support/zxids.ts";
@@ -60,7 +59,7 @@ function fuzzyRecords(
 
 /** Where consecutive records are in their files. A record ends where the next one begins. */
 function byteRangesOf(entries: readonly LoggedRecord[]): PlannedRestore["logs"] {
-  return [...groupBy(entries, ({ file }) => file)].map(([file, inFile]) => {
+  return [...Map.groupBy(entries, ({ file }) => file)].map(([file, inFile]) => {
     const first = inFile[0]!.record;
     const last = inFile.at(-1)!.record;
     const next = file.records[file.records.indexOf(last) + 1];

@@ -1,5 +1,4 @@
 import { type Zxid, epochOf } from "../../../model/index.ts";
-import { groupBy } from "../../support/collections.ts";
 import { initialZxid } from "../../support/zxids.ts";
 import type { DetailsOf, RangeExample } from "../../verdicts/sentences/index.ts";
 import { names } from "../names-of.ts";
@@ -38,7 +37,7 @@ export function groupServers<Log extends ZxidLog>(
   ensemble: ZxidEnsemble<Log>,
 ): ServerGroups<Log> {
   const holders = ensemble.servers.filter(({ byZxid }) => byZxid.has(zxid));
-  const byAbsence = groupBy(ensemble.servers, (server) => classifyAbsence(server, zxid));
+  const byAbsence = Map.groupBy(ensemble.servers, (server) => classifyAbsence(server, zxid));
   return {
     zxid,
     holders,

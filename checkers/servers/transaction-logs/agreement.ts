@@ -1,6 +1,5 @@
 import { type Zxid, successorOf } from "../../../model/index.ts";
 import { firstAtLeast } from "../../../model/ascending.ts";
-import { getOrCreate } from "../../support/collections.ts";
 import { initialZxid } from "../../support/zxids.ts";
 import { type ServerGroups, checkMissingOrKept, groupServers } from "./absences.ts";
 import {
@@ -43,7 +42,7 @@ function newestSharedZxids({ servers }: LoggedEnsemble): NewestSharedZxid {
   const cache = new Map(servers.map((server) => [server, new Map<ServerLog, Zxid>()]));
   return (one, other) => {
     const search = (): Zxid => one.zxids.findLast((zxid) => other.byZxid.has(zxid)) ?? initialZxid;
-    return getOrCreate(cache.get(one)!, other, search);
+    return cache.get(one)!.getOrInsertComputed(other, search);
   };
 }
 

@@ -7,7 +7,6 @@ import {
   pairOperations,
 } from "../../../model/index.ts";
 import type { LoggedTransaction } from "../../../model/server-disk.ts";
-import { getOrCreate } from "../../support/collections.ts";
 import type { LoggedRecord } from "./findings.ts";
 import { type ServerLog, findRecord } from "./server-log.ts";
 
@@ -52,7 +51,7 @@ function requestIndex(servers: readonly ServerLog[]): ReadonlyMap<string, Logged
   for (const server of servers) {
     for (const entry of server.entries) {
       const { session, cxid } = entry.record.transaction.header;
-      const records = getOrCreate(index, requestKey(session, cxid), () => []);
+      const records = index.getOrInsertComputed(requestKey(session, cxid), () => []);
       // Several servers log the same transaction. Only its first copy is kept.
       const isCopy = records.some((other) => other.record.content === entry.record.content);
       if (!isCopy) records.push(entry);

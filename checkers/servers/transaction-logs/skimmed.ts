@@ -5,7 +5,7 @@ import {
   runLengthMax,
   successorOf,
 } from "../../../model/index.ts";
-import { getOrCreate, sumBy } from "../../support/collections.ts";
+import { sumBy } from "../../support/collections.ts";
 import { afterAllZxids, initialZxid } from "../../support/zxids.ts";
 import type { DiskFinding } from "./findings.ts";
 import { type LogRuns, runsOf } from "./log-runs.ts";
@@ -93,7 +93,7 @@ function differingBlocks(disks: readonly ServerDisk[]): readonly DiskFinding[] {
   const findings: DiskFinding[] = [];
   for (const { name, skimmed = [] } of disks) {
     for (const { from, next, sum } of contiguousBlocks(skimmed)) {
-      const other = getOrCreate(firstByRange, `${from} ${next}`, () => ({ name, sum }));
+      const other = firstByRange.getOrInsertComputed(`${from} ${next}`, () => ({ name, sum }));
       if (other.sum === sum) continue;
       findings.push({
         kind: "conflicting-transactions",
@@ -130,7 +130,7 @@ function contiguousBlocks(logs: readonly SkimmedLog[]): readonly Block[] {
   const blocks = new Map<Zxid, Block>();
   for (const { from, to, sum } of logs.flatMap(({ runs }) => runs)) {
     const start = from - (from % runLengthMax);
-    const block = getOrCreate(blocks, start, () => ({
+    const block = blocks.getOrInsertComputed(start, () => ({
       from,
       sum: 0,
       next: from,

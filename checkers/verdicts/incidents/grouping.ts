@@ -1,5 +1,5 @@
 import { type Finding, evidenceSources, sourceOf } from "../../../model/findings/index.ts";
-import { getOrCreate, minBy } from "../../support/collections.ts";
+import { minBy } from "../../support/collections.ts";
 import { type Verdict, isNewViolation } from "../verdict.ts";
 import { Proof, isEarlier, isVague } from "./proof.ts";
 import { type Subject, commonFields, subjectOf } from "./subject.ts";
@@ -23,7 +23,7 @@ export function withIncidents(verdicts: readonly Verdict[]): readonly Verdict[] 
   for (const { name, findings = [] } of verdicts)
     for (const finding of findings.filter(isNewViolation)) {
       const subject = subjectOf(finding, name);
-      getOrCreate(subjects, subject.title, () => ({ subject, findings: [] })).findings.push(finding);
+      subjects.getOrInsertComputed(subject.title, () => ({ subject, findings: [] })).findings.push(finding);
     }
   const groups = [...subjects.values()].map(({ subject, findings }) => toGroup(subject, findings));
   const titles = new Map<Finding, string>();

@@ -8,7 +8,7 @@ import {
   sourceOf,
 } from "../../../model/findings/index.ts";
 import type { ServerName, Zxid } from "../../../model/index.ts";
-import { appendTo, groupBy, minBy, omitUndefined, sumBy } from "../../support/collections.ts";
+import { appendTo, minBy, omitUndefined, sumBy } from "../../support/collections.ts";
 import { describeFinding, storedFinding } from "../sentences/index.ts";
 import { type Verdict, isNewViolation } from "../verdict.ts";
 import { showsWrongData } from "./proof.ts";
@@ -112,7 +112,7 @@ function toIncident(
   const sorted = findings.toSorted(
     (a, b) => depth(a) - depth(b) || isSideEffect(a) - isSideEffect(b) || byMoment(a, b),
   );
-  const examples = groupBy(sorted, (finding) => `${finding.kind} ${subjects.get(finding)}`).values();
+  const examples = Map.groupBy(sorted, (finding) => `${finding.kind} ${subjects.get(finding)}`).values();
   // A server that may be at fault is worth naming only if none is certain.
   const certain = findings.filter(({ blame }) => "all" in blame);
   const blamed = (certain.length > 0 ? certain : findings).flatMap(({ blame }) => blamedServers(blame));

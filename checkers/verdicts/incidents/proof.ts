@@ -8,7 +8,6 @@ import {
 } from "../../../model/findings/index.ts";
 import { parentPath } from "../../../model/sequential/znodes/index.ts";
 import { type Zxid, makeZxid } from "../../../model/zxid.ts";
-import { getOrCreate } from "../../support/collections.ts";
 import { type Subject, commonFields, subjectOf } from "./subject.ts";
 
 /** These kinds say that data differ. Without a field, they do not say how. */
@@ -74,7 +73,7 @@ export class Proof {
       if (lostWrites.has(kind)) for (const index of events) this.#signsOfLoss.add(index);
       const key = `${kind} ${blamedServers(blame).join()} ${missedEvents.has(kind) ? finding.session : ""}`;
       for (const znode of [...(missedEvents.has(kind) ? [] : [anywhere]), ...znodesOf(finding)]) {
-        const earliest = getOrCreate(this.#earliest, znode, () => new Map<string, Seen>());
+        const earliest = this.#earliest.getOrInsertComputed(znode, () => new Map<string, Seen>());
         const before = earliest.get(key)?.finding;
         if (before === undefined || isEarlier(finding, before)) earliest.set(key, { ...subject, finding });
       }

@@ -1,7 +1,8 @@
 # zabcheck has the Engine build this once. Nothing in it depends on the architecture.
 ARG BASE=debian:bookworm-slim
 
-# The base of servers that have no official image. Like that image, it has no tools.
+# The base of servers that have no official image. Like that image, it has no tools, and Java 17:
+# it must run releases back to 3.4, which are far older than Java 25.
 FROM ${BASE} AS java
 RUN mkdir -p /usr/share/man/man1 \
  && apt-get update \

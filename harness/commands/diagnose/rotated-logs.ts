@@ -1,6 +1,5 @@
 import { dirname } from "node:path";
 import type { ReadServerLog } from "../../../checkers/index.ts";
-import { groupBy } from "../../../checkers/support/collections.ts";
 
 /** A log, and the files that it was read from, in the order of their times. */
 export interface FiledLog {
@@ -21,7 +20,7 @@ export function groupRotated<Log extends FiledLog>(
     id === undefined || idsOfDisks.filter((each) => each === id).length > 1
       ? String(position)
       : `${id} ${dirname(parts[0]!.path)}`;
-  return [...groupBy(logs.entries(), ([position, log]) => keyOf(log, position)).values()].flatMap(
+  return [...Map.groupBy(logs.entries(), ([position, log]) => keyOf(log, position)).values()].flatMap(
     (entries) => {
       const inOrder = entries.map(([, log]) => log).toSorted((one, other) => firstMs(one) - firstMs(other));
       const isOne = inOrder.slice(1).every((next, before) => lastMs(inOrder[before]!) <= firstMs(next));

@@ -12,7 +12,7 @@ import {
   type ExplorationResult,
   type SearchSummary,
 } from "../../../checkers/models/exploration/index.ts";
-import { groupBy, omitUndefined } from "../../../checkers/support/collections.ts";
+import { omitUndefined } from "../../../checkers/support/collections.ts";
 import type { Verdict } from "../../../checkers/verdicts/verdict.ts";
 import type { Model, ModelDefinition, Parameters } from "../../../model/index.ts";
 import type { ShownExploration } from "./histories.ts";
@@ -102,7 +102,7 @@ function summaryOf(
 
 function combine(main: ExplorationResult, all: readonly ExplorationResult[]): ExplorationResult {
   const byName = <T extends { readonly name: string }>(items: readonly T[]) => [
-    ...groupBy(items, ({ name }) => name).values(),
+    ...Map.groupBy(items, ({ name }) => name).values(),
   ];
   const verdicts = byName(
     all.flatMap((result) => result.verdicts.filter(({ name }) => name !== noProperty)),

@@ -1,5 +1,6 @@
 import { Worker } from "node:worker_threads";
 import { watchThreads } from "../../../checkers/models/running-calls.ts";
+import { moduleFile } from "../../../checkers/support/module-file.ts";
 import { InputError, OperationError } from "../../../model/errors.ts";
 import { parseDurationMs } from "../../io/terminal/command-line.ts";
 import { supervisedVariable, withInterruption } from "../../io/terminal/interruption.ts";
@@ -32,7 +33,7 @@ export async function exploreInThread(words: readonly string[]): Promise<number>
   const { [supervisedVariable]: _, ...env } = process.env;
   const terminal = { isTTY: isTTY === true, columns: columns ?? 80 };
   const input: ThreadInput = { words, terminal };
-  const thread = new Worker(new URL("./thread.js", import.meta.url), { workerData: input, env });
+  const thread = new Worker(moduleFile("./thread", import.meta.url), { workerData: input, env });
 
   let endAtMs = performance.now() + parseTimeLimit(words);
   let watchdog: NodeJS.Timeout | undefined;

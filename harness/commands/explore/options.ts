@@ -15,8 +15,7 @@ export function defineExplore(command: Command): void {
     .allowExcessArguments()
     .action(async () => {
       // A model's function or the graph of all states can block a thread, and Ctrl-C must still work.
-      // A thread needs compiled code: Node 20 cannot run TypeScript in it.
-      if (isMainThread && import.meta.url.endsWith(".js")) {
+      if (isMainThread) {
         const { exploreInThread } = await import("./in-thread.ts");
         process.exitCode = await exploreInThread(command.args);
         return;

@@ -6,7 +6,6 @@ import {
   type Counterexample,
   type ExplorationResult,
 } from "../../../checkers/models/exploration/index.ts";
-import { groupBy } from "../../../checkers/support/collections.ts";
 import type { Incident } from "../../../checkers/verdicts/incidents/index.ts";
 import { type Outcome, type Verdict, isUntested, worst } from "../../../checkers/verdicts/verdict.ts";
 import { inWords, isMeasuring, plural, type Model, type ModelDefinition } from "../../../model/index.ts";
@@ -140,7 +139,7 @@ function departureLines(view: ExplorationView): readonly string[] {
 }
 
 function skippedLines({ notChecked }: ExplorationResult): readonly string[] {
-  const propertiesByReason = groupBy(notChecked, ({ reason }) => reason);
+  const propertiesByReason = Map.groupBy(notChecked, ({ reason }) => reason);
   return [...propertiesByReason].flatMap(([reason, properties]) =>
     namesLine("skipped", `${reason}: `, properties),
   );

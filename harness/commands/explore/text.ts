@@ -9,7 +9,6 @@ import {
   type ShownExpressions,
   type StepDetails,
 } from "../../../checkers/models/exploration/index.ts";
-import { groupBy } from "../../../checkers/support/collections.ts";
 import type { Verdict } from "../../../checkers/verdicts/verdict.ts";
 import { isMeasuring, type Event, formatZxid, plural, formatCount } from "../../../model/index.ts";
 import { marked } from "../../io/terminal/marked-lines.ts";
@@ -112,7 +111,7 @@ function witnessLines(
 /** Properties that are undecided for the same reason share a line. */
 function verdictLinesOf(verdicts: readonly Verdict[]): readonly string[] {
   const undecidedVerdicts = verdicts.filter(({ verdict }) => verdict === "unknown");
-  const groups = [...groupBy(undecidedVerdicts, ({ detail }) => detail).values()].filter(
+  const groups = [...Map.groupBy(undecidedVerdicts, ({ detail }) => detail).values()].filter(
     (group) => group.length > 1,
   );
   const grouped = new Set(groups.flat());
@@ -123,7 +122,7 @@ function verdictLinesOf(verdicts: readonly Verdict[]): readonly string[] {
 }
 
 function notCheckedLines({ notChecked }: ExplorationResult): readonly string[] {
-  const propertiesByReason = groupBy(notChecked, ({ reason }) => reason);
+  const propertiesByReason = Map.groupBy(notChecked, ({ reason }) => reason);
   return [...propertiesByReason].map(
     ([reason, properties]) => `not checked  ${listNames(properties)}: ${reason}`,
   );

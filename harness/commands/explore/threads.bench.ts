@@ -6,7 +6,7 @@ import { fileURLToPath } from "node:url";
  * needs two idle processors. ROUNDS sets the number of rounds; one takes about a minute.
  */
 
-const cli = fileURLToPath(new URL("../../cli.js", import.meta.url));
+const cli = fileURLToPath(new URL("../../../dist/harness/cli.js", import.meta.url));
 const sizes = [
   ["--transactions", "2"],
   ["--transactions", "3"],

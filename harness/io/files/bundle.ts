@@ -5,6 +5,7 @@ import { pathToFileURL } from "node:url";
 import { stripVTControlCharacters } from "node:util";
 import { rolldown, type Plugin } from "rolldown";
 import { shownPath } from "../../../checkers/models/exploration/index.ts";
+import { moduleFile } from "../../../checkers/support/module-file.ts";
 import { InputError } from "../../../model/index.ts";
 
 const extensions: readonly string[] = [".js", ".mjs", ".cjs", ".ts", ".mts", ".cts", ".jsx", ".tsx"];
@@ -91,10 +92,8 @@ const ownPackage: Plugin = {
       : null,
 };
 
-/** Node cannot import this package's sources, so tests that run the sources use the compiled files here. */
 function entryUrl(entry: string): string {
-  const folder = import.meta.url.endsWith(".ts") ? "../../../dist" : "../../..";
-  return new URL(`${folder}/${entry}/public.js`, import.meta.url).href;
+  return moduleFile(`../../../${entry}/public`, import.meta.url).href;
 }
 
 /**

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../checkers/support/collections.ts";
 import type { Observation, Outcome, Verdict } from "../../../checkers/index.ts";
 import {
   type Incident,
@@ -150,7 +149,7 @@ function byReason(
   { shownMax }: { readonly shownMax: number },
 ): readonly string[] {
   const mark = verdictMarks[verdicts[0]?.verdict ?? "holds"];
-  const rows = [...groupBy(verdicts, ({ detail }) => detail)]
+  const rows = [...Map.groupBy(verdicts, ({ detail }) => detail)]
     .slice(0, shownMax)
     .map(([reason, group]) => ({ reason, names: namesWithin(group, namesColumns) }));
   const otherVerdicts = verdicts.filter(({ detail }) => !rows.some(({ reason }) => reason === detail));

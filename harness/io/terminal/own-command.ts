@@ -1,7 +1,7 @@
 import { fileURLToPath } from "node:url";
+import { moduleFile } from "../../../checkers/support/module-file.ts";
 
 /** The command line that starts this program again, for child processes. */
 export function ownCommand(): readonly string[] {
-  const cli = new URL("../../cli.js", import.meta.url);
-  return [process.execPath, fileURLToPath(cli)];
+  return [process.execPath, fileURLToPath(moduleFile("../../cli", import.meta.url))];
 }

@@ -1,6 +1,5 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { groupBy } from "../../../checkers/support/collections.ts";
 import {
   ExecutionData,
   type ProbedMethod,
@@ -27,7 +26,7 @@ export interface MeasuredRun {
 /** The measured runs of a nightly run, grouped by the content of their jars. */
 export function runsByBuild({ directory, jobs }: NightlyRun): readonly (readonly MeasuredRun[])[] {
   const runs = jobs.flatMap((job) => measuredRunOf(directory, job) ?? []);
-  return [...groupBy(runs, (run) => digestOfJars(jarsOf(run))).values()];
+  return [...Map.groupBy(runs, (run) => digestOfJars(jarsOf(run))).values()];
 }
 
 /** `nightlyRun` is the nightly run's directory. */

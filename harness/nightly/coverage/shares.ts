@@ -1,4 +1,4 @@
-import { groupBy, sumBy } from "../../../checkers/support/collections.ts";
+import { sumBy } from "../../../checkers/support/collections.ts";
 import { type ClassCoverage, type JavaClass, type MethodId, referenceOf } from "../../../clusters/index.ts";
 import type { CodeCoverage, Share } from "../../../results/nightly/index.ts";
 
@@ -38,7 +38,7 @@ export function sharesOf(
   const counted = report.filter(({ name }) => name.startsWith(serverPackage) && !tools.has(outermost(name)));
   const packageOf = ({ name }: ClassCoverage): string =>
     name.slice(serverPackage.length).split("/").slice(0, -1).join(".") || "server";
-  const packages = [...groupBy(counted, packageOf)].map(([name, members]) => ({
+  const packages = [...Map.groupBy(counted, packageOf)].map(([name, members]) => ({
     name,
     lines: sumOf(members.map(({ lines }) => lines)),
     branches: sumOf(members.map(({ branches }) => branches)),
@@ -73,7 +73,7 @@ function largestUnreached(
   report: readonly ClassCoverage[],
   reached: ReadonlySet<string>,
 ): CodeCoverage["unreached"] {
-  const parts = [...groupBy(report, ({ name }) => outermost(name))].flatMap(([outer, nest]) => {
+  const parts = [...Map.groupBy(report, ({ name }) => outermost(name))].flatMap(([outer, nest]) => {
     const missed = nest.flatMap(({ name, methods }) =>
       methods
         .filter((method) => !reached.has(keyOf({ ...method, className: name })))

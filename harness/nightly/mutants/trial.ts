@@ -31,7 +31,6 @@ function observerIn(environment: JobEnvironment, stop: AbortSignal): Observe {
     const job = withMutants(ordinary, mutants, environment.directory);
     const earlierRun = newestRun(environment.directory, job);
     // As in a nightly run, a job ends when the time is up, and what it has done is checked.
-    // `AbortSignal.timeout` would not do: Node 20 collects it if only `AbortSignal.any` refers to it.
     const deadline = new AbortController();
     const timer = timeMs === undefined ? undefined : setTimeout(() => deadline.abort(), timeMs);
     const end = AbortSignal.any([stop, deadline.signal]);

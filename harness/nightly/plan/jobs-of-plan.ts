@@ -1,5 +1,4 @@
 import { isDeepStrictEqual } from "node:util";
-import { getOrCreate } from "../../../checkers/support/collections.ts";
 import { InputError } from "../../../model/errors.ts";
 import { Random } from "../../../model/random.ts";
 import { redact } from "../../../model/secrets.ts";
@@ -140,7 +139,7 @@ function withPairwiseSeeds(runs: readonly PossibleRun[]): readonly PossibleRun[]
     const { seed, combination, limitMs, turn } = run;
     if (turn === undefined || index >= pairwiseRunsMax) return run;
     const spec = specOf(combination, seed);
-    const chooser = getOrCreate(choosers, styleOf(spec.faults), () => new PairwiseSeeds());
+    const chooser = choosers.getOrInsertComputed(styleOf(spec.faults), () => new PairwiseSeeds());
     // What is rare would always win. So the choice keeps the turn and the size.
     const fits = (each: number): boolean => fitsTurn(each, turn);
     const chosen = chooser.choose(seed, fits, (each) => {

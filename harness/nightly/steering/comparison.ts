@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { readServerLog } from "../../../checkers/servers/server-logs/index.ts";
-import { groupBy, omitUndefined, sumBy } from "../../../checkers/support/collections.ts";
+import { omitUndefined, sumBy } from "../../../checkers/support/collections.ts";
 import { type BlockingCall, blockingCallsFile, parseBlockingCalls } from "../../../clusters/index.ts";
 import { runFiles } from "../../../results/index.ts";
 import type {
@@ -142,7 +142,7 @@ function withHolds(
   planned: RunOptions,
   results: ReadonlyMap<string, JobResult>,
 ): Pick<Progress, "calls" | "needed"> {
-  const byMethod = groupBy(found.filter(isWorthHolding), ({ difference }) => difference.changedMethod);
+  const byMethod = Map.groupBy(found.filter(isWorthHolding), ({ difference }) => difference.changedMethod);
   const toHold = [...byMethod.values()].map(([first]) => first).slice(0, holdsMax);
   const needed: Job[] = [];
   const calls = found.map((each): CallDifference => {

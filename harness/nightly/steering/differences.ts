@@ -1,4 +1,3 @@
-import { groupBy } from "../../../checkers/support/collections.ts";
 import { type BlockingCall, blockingCallKinds, formatFrame } from "../../../clusters/index.ts";
 import type { CallDifference, ExceptionDifference } from "../../../results/nightly/index.ts";
 
@@ -61,7 +60,7 @@ export function callDifferences(
   changed: ReadonlySet<string>,
 ): readonly FoundCall[] {
   const all = [...onlyIn(build, baseline, changed, "new"), ...onlyIn(baseline, build, changed, "gone")];
-  const byMethod = groupBy(all, ({ difference }) => difference.changedMethod);
+  const byMethod = Map.groupBy(all, ({ difference }) => difference.changedMethod);
   const placeOf = (found: FoundCall): number => byMethod.get(found.difference.changedMethod)!.indexOf(found);
   return all.toSorted((a, b) => placeOf(a) - placeOf(b));
 }

@@ -1,4 +1,3 @@
-import { getOrCreate } from "../../../checkers/support/collections.ts";
 import { type ProbedMethod, connectEngine, probesOfJars } from "../../../clusters/index.ts";
 import { messageOf, plural } from "../../../model/index.ts";
 import type { BehaviourComparison, JobResult } from "../../../results/nightly/index.ts";
@@ -97,7 +96,8 @@ export class Steering {
         baseline: baseline.release,
         changed: () => (changed ??= changedMethods(baseline, build, note)),
         plannedMs: plannedMsOf(all),
-        observe: (each) => getOrCreate(this.#observations, each.id, () => readObservation(directory, each)),
+        observe: (each) =>
+          this.#observations.getOrInsertComputed(each.id, () => readObservation(directory, each)),
       };
     }
     return undefined;

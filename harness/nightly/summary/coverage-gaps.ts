@@ -1,4 +1,3 @@
-import { getOrCreate } from "../../../checkers/support/collections.ts";
 import type {
   NightlyCoverage,
   CoverageFigures,
@@ -74,7 +73,7 @@ function neverEffective(
   for (const { workload, faults } of plannedCoverages) {
     for (const fault of faults) {
       if (!covered.has(`${workload} ${fault}`))
-        getOrCreate(workloadsByFault, fault, () => new Set()).add(workload);
+        workloadsByFault.getOrInsertComputed(fault, () => new Set()).add(workload);
     }
   }
   return [...workloadsByFault].map(

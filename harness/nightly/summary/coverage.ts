@@ -1,4 +1,4 @@
-import { getOrCreate, groupBy, sumBy } from "../../../checkers/support/collections.ts";
+import { sumBy } from "../../../checkers/support/collections.ts";
 import { checkedToEnd } from "../../../checkers/verdicts/verdict.ts";
 import type { RunEvidence } from "../../../results/index.ts";
 import type {
@@ -71,7 +71,13 @@ function cellsOf(runs: readonly DoneRun[]): readonly CoverageCell[] {
     const faults = result.evidence?.faults ?? [];
     for (const fault of new Set(faults.map(({ family }) => family))) {
       const key = `${workload} ${fault}`;
-      const cell = getOrCreate(cells, key, () => ({ workload, fault, runs: 0, applied: 0, effective: 0 }));
+      const cell = cells.getOrInsertComputed(key, () => ({
+        workload,
+        fault,
+        runs: 0,
+        applied: 0,
+        effective: 0,
+      }));
       const applied = faults.filter(({ family, outcome }) => family === fault && outcome === "applied");
       cell.runs++;
       cell.applied += applied.length;
@@ -85,7 +91,7 @@ function cellsOf(runs: readonly DoneRun[]): readonly CoverageCell[] {
 
 /** The sums for each workload and kind of server. */
 function figuresOf(runs: readonly DoneRun[]): readonly CoverageFigures[] {
-  const groups = groupBy(runs, ({ job: { topic } }) => `${topic.name} ${topic.where}`);
+  const groups = Map.groupBy(runs, ({ job: { topic } }) => `${topic.name} ${topic.where}`);
   return [...groups.values()]
     .map(figuresOfGroup)
     .toSorted((a, b) => a.workload.localeCompare(b.workload) || a.where.localeCompare(b.where));

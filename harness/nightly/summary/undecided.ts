@@ -1,4 +1,3 @@
-import { getOrCreate } from "../../../checkers/support/collections.ts";
 import {
   type BehaviourComparison,
   type JobResult,
@@ -39,7 +38,8 @@ export function openGoals(
     const result = results.get(job.id);
     if (result === undefined) continue;
     const planned = goalsOf(job, result);
-    for (const goal of planned) getOrCreate(goals, keyOf(goal), () => ({ ...goal, jobs: [] })).jobs.push(job);
+    for (const goal of planned)
+      goals.getOrInsertComputed(keyOf(goal), () => ({ ...goal, jobs: [] })).jobs.push(job);
     for (const goal of [...planned, ...appliedFaults(job, result)])
       if (decides(job, result, goal)) decided.add(keyOf(goal));
   }

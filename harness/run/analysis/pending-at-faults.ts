@@ -1,4 +1,4 @@
-import { getOrCreate, sumBy } from "../../../checkers/support/collections.ts";
+import { sumBy } from "../../../checkers/support/collections.ts";
 import { faultsProcess } from "../../../model/history/index.ts";
 import {
   type Event,
@@ -61,7 +61,7 @@ class PendingWatches {
     const isSet = completion.type === "ok" || (invocation.f === "exists" && completion.error === "NoNode");
     if (!isSet) return;
     const kind = invocation.f === "getChildren" ? "children" : "data";
-    getOrCreate(this.#bySession, session, () => new Set()).add(`${kind} ${path}`);
+    this.#bySession.getOrInsertComputed(session, () => new Set()).add(`${kind} ${path}`);
   }
 
   onNotification(event: Event): void {

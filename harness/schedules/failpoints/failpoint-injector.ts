@@ -128,7 +128,7 @@ export class FailpointInjector {
     isOver: () => boolean,
   ): Promise<Arrival | undefined> {
     let takenArrival: Arrival | undefined;
-    let wake = (): void => {};
+    const { promise: arrived, resolve: wake } = Promise.withResolvers<void>();
     const take = (arrival: Arrival): boolean => {
       // More threads can arrive before the loop below removes this taker. It must accept only the first.
       if (takenArrival !== undefined || !this.#mayInject(action, arrival) || !isWanted(arrival)) return false;
@@ -136,7 +136,6 @@ export class FailpointInjector {
       wake();
       return true;
     };
-    const arrived = new Promise<void>((resolve) => (wake = resolve));
     const isWaiting = (): boolean => takenArrival === undefined && !this.#context.stopping && !isOver();
     this.#takers.add(take);
     while (isWaiting()) await Promise.race([arrived, this.#context.sleep(pollMs)]);

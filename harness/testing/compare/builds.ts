@@ -2,7 +2,6 @@ import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
 
-/** Inside the checkout, so that the builds find its node_modules. */
 export const compareFolder: string = resolve("dist-compare");
 
 export function git(...words: readonly string[]): string {
@@ -24,6 +23,8 @@ export function build(commit: string | undefined): string {
   git("archive", "--output", archive, commit);
   execFileSync("tar", ["-xf", archive, "-C", unfinished]);
   rmSync(archive);
+  // Each commit needs the libraries that it was written for.
+  execFileSync("npm", ["ci", "--ignore-scripts", "--silent"], { cwd: unfinished });
   compile(unfinished);
   renameSync(unfinished, root);
   return root;

@@ -50,13 +50,7 @@ function groupedBy(
   sites: readonly RecordedSite[],
   key: "kind" | "message",
 ): readonly (readonly RecordedSite[])[] {
-  const groups = new Map<string, RecordedSite[]>();
-  for (const each of sites) {
-    const name = each.site[key];
-    if (!groups.has(name)) groups.set(name, []);
-    groups.get(name)!.push(each);
-  }
-  return [...groups.values()];
+  return [...Map.groupBy(sites, ({ site }) => site[key]).values()];
 }
 
 /** The first item of each list, then the second of each, and so on. */

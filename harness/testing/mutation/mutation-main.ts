@@ -9,7 +9,6 @@ import { createHash, randomInt } from "node:crypto";
 import { readdirSync } from "node:fs";
 import { resolve } from "node:path";
 import { parseArgs } from "node:util";
-import { groupBy } from "../../../checkers/support/collections.ts";
 import { fateOf, modelsByPath } from "./explorations.ts";
 import { MutationJournal } from "./journal.ts";
 import { instrument, type SourceMutant } from "./mutants.ts";
@@ -67,7 +66,7 @@ function tryExplorations(): void {
     console.log(`${file}:${line} ${fate}: ${brief(before)}  ->  ${brief(after)}`);
     return fate;
   });
-  for (const [fate, { length }] of groupBy(fates, String))
+  for (const [fate, { length }] of Map.groupBy(fates, String))
     console.log(`${fate}: ${length} of ${fates.length}`);
 }
 

@@ -124,7 +124,7 @@ beforeAll(async () => {
   project = mkdtempSync(join(tmpdir(), "zabcheck-user-"));
   symlinkSync(join(withOptional, "..", ".."), join(project, "node_modules"));
   const options = {
-    target: "es2023",
+    target: "es2026",
     module: "nodenext",
     strict: true,
     skipLibCheck: false,

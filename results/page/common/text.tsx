@@ -49,7 +49,7 @@ export function mentions(text: string, words: readonly string[]): boolean {
 
 /** The pieces of a text. Every second one is one of the words. */
 function splitAt(text: string, words: readonly string[]): readonly string[] {
-  const escaped = words.filter((word) => word !== "").map((word) => word.replaceAll(/[^\w]/g, "\\$&"));
+  const escaped = words.filter((word) => word !== "").map((word) => RegExp.escape(word));
   if (escaped.length === 0) return [text];
   // A word must not be part of a longer name or zxid: "n-1" is not in "n-12", and "1" is not in "1:2".
   return text.split(new RegExp(`(?<![\\w:-])(${escaped.join("|")})(?![\\w-]|:\\d)`));

@@ -1,6 +1,5 @@
 import { type Json, setOfValues } from "../../../../model/index.ts";
 import { identityOf } from "../../../../model/sequential/data-types/index.ts";
-import { groupBy } from "../../../support/collections.ts";
 import { DepthFirstAgenda } from "../agenda.ts";
 import { isAnswered, rankBeforeAll, type TimedOperation } from "../operations.ts";
 import { buildProblem } from "../problem.ts";
@@ -37,7 +36,7 @@ function decide(
   const reads = all
     .filter((each) => each.f === "read" && isAnswered(each) && Array.isArray(each.result))
     .map((read) => ({ read, elements: new Set((read.result as readonly Json[]).map(identityOf)) }));
-  const byElement = groupBy(
+  const byElement = Map.groupBy(
     all.filter(({ f }) => f !== "read"),
     ({ argument }) => identityOf(argument),
   );

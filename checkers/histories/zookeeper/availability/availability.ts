@@ -4,7 +4,7 @@ import {
   type ServerName,
   parseServiceFact,
 } from "../../../../model/index.ts";
-import { groupBy, maxBy } from "../../../support/collections.ts";
+import { maxBy } from "../../../support/collections.ts";
 import { unknownBlame } from "../../../verdicts/blame.ts";
 import type { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
 import { type Recovery, describeRecoveries, summarizeRecoveries } from "../../../verdicts/recoveries.ts";
@@ -80,7 +80,7 @@ function* outagesIn(
     const { server, spans, last, wasRefused, isAnswered } = wait;
     const dueParts = spans.flatMap((span) => partsWithin(duties.get(server) ?? [], span));
     const settingsMs = recoveryBoundMs(timeouts, timeouts.voters.includes(server));
-    const outages = [...groupBy(dueParts, ({ since }) => since)].map(([since, parts]): Outage => {
+    const outages = [...Map.groupBy(dueParts, ({ since }) => since)].map(([since, parts]): Outage => {
       const ms = lengthMs(parts);
       const isRecovery = wasRefused && isAnswered && parts.at(-1)!.untilNs === last.time;
       // Nearly all waits are the latency of one write, and need no explanation.

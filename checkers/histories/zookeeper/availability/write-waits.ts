@@ -1,5 +1,4 @@
 import { type Event, type ServerName, isResponse, parseServiceFact } from "../../../../model/index.ts";
-import { getOrCreate } from "../../../support/collections.ts";
 import { nsPerMs } from "../../../support/time-units.ts";
 import type { Span } from "./spans.ts";
 
@@ -44,8 +43,8 @@ export function* writeWaitsIn(events: readonly Event[]): Generator<WriteWait> {
     const server = isRefusal ? fact.server : event.server;
     if (server === undefined || !(isRefusal || isWrite(event))) continue;
 
-    const open = getOrCreate(openWrites, server, () => new Set());
-    const wait = getOrCreate(waits, server, () => waitFrom(event, server));
+    const open = openWrites.getOrInsertComputed(server, () => new Set());
+    const wait = waits.getOrInsertComputed(server, () => waitFrom(event, server));
     extend(wait, event, open.size > 0);
     if (isRefusal) wait.wasRefused = true;
     else if (event.type === "invoke") open.add(event.process);

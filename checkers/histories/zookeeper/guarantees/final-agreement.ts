@@ -1,6 +1,6 @@
 import type { Stat } from "../../../../model/index.ts";
 import { blameFor } from "../../../verdicts/blame.ts";
-import { getOrCreate, maxBy, sumBy } from "../../../support/collections.ts";
+import { maxBy, sumBy } from "../../../support/collections.ts";
 import type { Divergence } from "../../../verdicts/sentences/index.ts";
 import type { Verdict } from "../../../verdicts/verdict.ts";
 import { type ZnodeCall, unknownServer } from "../history/calls.ts";
@@ -64,7 +64,7 @@ function groupFinalReads(calls: readonly ZnodeCall[]): Iterable<ReadonlyMap<stri
   const callsAfterWrites = calls.slice(Math.max(0, lastWrite));
   for (const call of callsAfterWrites.filter(({ isFinal }) => isFinal)) {
     if (!call.observesTree || call.server === unknownServer) continue;
-    const readByServer = getOrCreate(byRequest, `${call.op} ${call.path}`, () => new Map());
+    const readByServer = byRequest.getOrInsertComputed(`${call.op} ${call.path}`, () => new Map());
     readByServer.set(call.server, call);
   }
   return byRequest.values();

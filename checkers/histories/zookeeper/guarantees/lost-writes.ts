@@ -1,7 +1,7 @@
 import type { Stat } from "../../../../model/history/index.ts";
 import { childPath, countFrom, nodeName, parentPath } from "../../../../model/sequential/znodes/index.ts";
 import type { Zxid } from "../../../../model/zxid.ts";
-import { appendTo, getOrCreate } from "../../../support/collections.ts";
+import { appendTo } from "../../../support/collections.ts";
 import { hasZxid } from "../../../support/zxids.ts";
 import { forEachStat } from "../history/for-each-stat.ts";
 import type { ZnodeCall } from "../history/calls.ts";
@@ -218,7 +218,7 @@ class LostWritesSearch {
    * 1 2 3 2 3 give the positions 0 0 0 3 3.
    */
   #seriesStarts(path: string): readonly number[] {
-    return getOrCreate(this.#seriesStartsByPath, path, () => {
+    return this.#seriesStartsByPath.getOrInsertComputed(path, () => {
       const writes = this.#writes.forPath(path);
       let seriesStart = 0;
       return writes.map((write, position) => {
@@ -282,7 +282,7 @@ class LostWritesSearch {
     call: ZnodeCall,
     otherwise?: { readonly op: "create" | "delete"; readonly after: KnownWrite; readonly upTo: Zxid },
   ): LossEvidence {
-    const evidence = getOrCreate(this.#evidenceByWrite, write, () => ({
+    const evidence = this.#evidenceByWrite.getOrInsertComputed(write, () => ({
       firstMiss: call,
       stillMissingOn: new Map(),
       everMissingOn: new Set<string>(),

@@ -1,7 +1,7 @@
 import type { Stat } from "../../../../model/history/index.ts";
 import { parentPath } from "../../../../model/sequential/znodes/index.ts";
 import type { Zxid } from "../../../../model/zxid.ts";
-import { appendTo, getOrCreate } from "../../../support/collections.ts";
+import { appendTo } from "../../../support/collections.ts";
 import { hasZxid } from "../../../support/zxids.ts";
 import { forEachStat } from "../history/for-each-stat.ts";
 import type { ZnodeCall, WritePart } from "../history/calls.ts";
@@ -98,7 +98,10 @@ export class RefusedWrites {
   };
 
   #note(shown: AppliedRefusal): void {
-    const ofPath = getOrCreate(this.#applied, shown.part.path, () => new Map<ZnodeCall, AppliedRefusal>());
+    const ofPath = this.#applied.getOrInsertComputed(
+      shown.part.path,
+      () => new Map<ZnodeCall, AppliedRefusal>(),
+    );
     if (!ofPath.has(shown.write)) {
       ofPath.set(shown.write, shown);
       appendTo(this.#byChange, shown.zxid, shown);

@@ -8,7 +8,7 @@ import {
 } from "../../../../model/sequential/znodes/index.ts";
 import { unknownBlame } from "../../../verdicts/blame.ts";
 import { firstAtLeast } from "../../../../model/ascending.ts";
-import { sumBy, appendTo, getOrCreate } from "../../../support/collections.ts";
+import { sumBy, appendTo } from "../../../support/collections.ts";
 import type { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
 import type { Verdict } from "../../../verdicts/verdict.ts";
 import { hasZxid } from "../../../support/zxids.ts";
@@ -78,7 +78,7 @@ class ZnodeLives {
 
   /** How often the path was created before the call; undefined if a create overlaps the call. */
   during({ invokedAt, completedAt }: ZnodeCall, path: string): number | undefined {
-    const { begins, ends } = getOrCreate(this.#bounds, path, () => {
+    const { begins, ends } = this.#bounds.getOrInsertComputed(path, () => {
       const creates = [path, ...requestedNames(path)].flatMap((name) => this.#creates.get(name) ?? []);
       return {
         begins: creates.map((call) => call.invokedAt).sort((a, b) => a - b),

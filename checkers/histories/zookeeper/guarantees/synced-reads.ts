@@ -2,7 +2,7 @@ import type { Finding } from "../../../../model/index.ts";
 import { epochOf } from "../../../../model/zxid.ts";
 import { formatCount } from "../../../../model/plural.ts";
 import { blameFor } from "../../../verdicts/blame.ts";
-import { groupBy, sumBy } from "../../../support/collections.ts";
+import { sumBy } from "../../../support/collections.ts";
 import { type GuaranteeCheck, toFinding } from "../../../verdicts/guarantee-check.ts";
 import type { Verdict } from "../../../verdicts/verdict.ts";
 import { hasZxid } from "../../../support/zxids.ts";
@@ -44,7 +44,7 @@ export function checkSyncedReads({ syncedReads: reads, newestReplies, facts }: Z
     .filter((read) => !missesLaterEpoch(read));
   const mayBeOfLeader = inEpoch.filter((read) => !reportFollower(read, facts, guarantee));
   // A read whose server is unknown cannot help to show that two different servers were stale.
-  const groups = groupBy(
+  const groups = Map.groupBy(
     mayBeOfLeader,
     ({ call }) => `${epochOf(call.zxid)} ${call.server === unknownServer}`,
   );
@@ -140,7 +140,7 @@ function checkEpoch(
 function reportLongLags(stale: readonly StaleRead[], guarantee: GuaranteeCheck): readonly ZnodeCall[] {
   let { missed } = stale[0]!;
   const brief: ZnodeCall[] = [];
-  const series = groupBy(stale, (read) => (missed = read.call.zxid < missed.zxid ? missed : read.missed));
+  const series = Map.groupBy(stale, (read) => (missed = read.call.zxid < missed.zxid ? missed : read.missed));
   for (const [write, reads] of series) {
     const times = reads.map(({ call }) => call.invocation.read().time).sort((a, b) => a - b);
     if (!outlastsFailover(times, write.reply.read().time)) {

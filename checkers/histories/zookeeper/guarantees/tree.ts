@@ -1,7 +1,7 @@
 import { formatCount } from "../../../../model/plural.ts";
 import type { Zxid } from "../../../../model/zxid.ts";
 import { unknownBlame } from "../../../verdicts/blame.ts";
-import { getOrCreate, groupBy, sumBy } from "../../../support/collections.ts";
+import { sumBy } from "../../../support/collections.ts";
 import type { BrokenGuarantee, GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
 import { EventReference } from "../../../verdicts/recorded-events.ts";
 import { type StatMisfit, asKind, withRemarks } from "../../../verdicts/sentences/index.ts";
@@ -178,7 +178,7 @@ function withoutRepeats(contradictions: readonly Contradiction[]): readonly Cont
 function shownPathsByZxid({ answered }: ZookeeperHistory): ReadonlyMap<Zxid, ReadonlySet<string>> {
   const paths = new Map<Zxid, Set<string>>();
   for (const call of answered.filter(({ isWrite }) => !isWrite))
-    forEachStat(call, (path, { mzxid }) => getOrCreate(paths, mzxid, () => new Set()).add(path));
+    forEachStat(call, (path, { mzxid }) => paths.getOrInsertComputed(mzxid, () => new Set()).add(path));
   return paths;
 }
 
@@ -244,7 +244,7 @@ function findUnwrittenData({
 }: ZookeeperHistory): readonly UnwrittenData[] {
   const written = new WrittenData(calls.flatMap(({ parts }) => parts));
   const createdAt = new Map(creates.map(({ createdPath, zxid }) => [createdPath, zxid]));
-  const acknowledged = groupBy(
+  const acknowledged = Map.groupBy(
     writesWithZxid.filter(({ outcome }) => outcome === "ok"),
     ({ zxid }) => zxid,
   );

@@ -6,7 +6,6 @@ import type {
   SessionEvent,
 } from "../../../../model/index.ts";
 import { type Zxid, epochOf } from "../../../../model/zxid.ts";
-import { getOrCreate, groupBy } from "../../../support/collections.ts";
 import type { Verdict } from "../../../verdicts/verdict.ts";
 import { isSessionId, noIdentities, type ZnodeCall } from "./calls.ts";
 import { declared } from "../../../verdicts/checks/index.ts";
@@ -30,7 +29,7 @@ export class EnsembleFacts {
     writes: readonly ZnodeCall[],
   ) {
     const roles = facts.filter((fact) => fact.f === "role");
-    this.#roles = groupBy(roles, ({ server }) => server);
+    this.#roles = Map.groupBy(roles, ({ server }) => server);
     for (const fact of facts) if (fact.f === "settings") this.#settings.set(fact.server, fact);
     if (roles.length === 0) return;
 
@@ -38,7 +37,7 @@ export class EnsembleFacts {
       if (zxid > (this.#lastWrites.get(epochOf(zxid)) ?? 0)) this.#lastWrites.set(epochOf(zxid), zxid);
     for (const { event } of sessions)
       if (event.f === "connect" && !event.resumed && isSessionId(event.session))
-        getOrCreate(this.#ids, event.server, () => new Set()).add(openerOf(event.session));
+        this.#ids.getOrInsertComputed(event.server, () => new Set()).add(openerOf(event.session));
   }
 
   /**

@@ -1,7 +1,7 @@
 import { createsEphemeral } from "../../../../model/sequential/znodes/index.ts";
 import { epochOf } from "../../../../model/zxid.ts";
 import { searchIndex } from "../../../../model/ascending.ts";
-import { appendTo, groupBy } from "../../../support/collections.ts";
+import { appendTo } from "../../../support/collections.ts";
 import { nsPerMs } from "../../../support/time-units.ts";
 import { unknownBlame } from "../../../verdicts/blame.ts";
 import type { BrokenGuarantee, GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
@@ -76,7 +76,7 @@ export class EarlyEnds {
     this.#options = options;
     this.#guarantee = guarantee;
     this.#closes = Closes.of(history);
-    this.#sessionEvents = groupBy(history.sessions, ({ event }) => event.session);
+    this.#sessionEvents = Map.groupBy(history.sessions, ({ event }) => event.session);
   }
 
   /** Reports its findings. Returns the sessions that it has examined, and those whose end it cannot judge. */
@@ -113,7 +113,7 @@ export class EarlyEnds {
         .filter(isRefusalOfSession)
         .map(({ session, completedAt }) => ({ session, seenAt: completedAt })),
     ].sort((a, b) => a.seenAt - b.seenAt);
-    const firstSigns = groupBy(signs, ({ session }) => session);
+    const firstSigns = Map.groupBy(signs, ({ session }) => session);
     if (firstSigns.size === 0) return [];
 
     const served = new Map<string, OtherResponse[]>();

@@ -5,7 +5,6 @@ import {
   requestedNames,
 } from "../../../../model/sequential/znodes/index.ts";
 import { epochOf } from "../../../../model/zxid.ts";
-import { getOrCreate } from "../../../support/collections.ts";
 import { nsPerMs } from "../../../support/time-units.ts";
 import { unknownBlame } from "../../../verdicts/blame.ts";
 import type { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
@@ -179,8 +178,8 @@ function lastSightings(
   const note = (session: string | undefined, call: ZnodeCall, path: string): void => {
     if (session === undefined || !silent.has(session)) return;
     const sighting = { call, path };
-    const byEpoch = getOrCreate(bySession, session, () => new Map());
-    const last = getOrCreate(byEpoch, epochOf(call.zxid), (): LastSightings => [sighting, sighting]);
+    const byEpoch = bySession.getOrInsertComputed(session, () => new Map());
+    const last = byEpoch.getOrInsertComputed(epochOf(call.zxid), (): LastSightings => [sighting, sighting]);
     if (call.zxid >= last[0].call.zxid) last[0] = sighting;
     if (call.syncedSince !== undefined) last[1] = sighting;
   };

@@ -1,6 +1,6 @@
 import type { Zxid } from "../../../../model/zxid.ts";
 import { unknownBlame } from "../../../verdicts/blame.ts";
-import { SortedCursor, groupBy } from "../../../support/collections.ts";
+import { SortedCursor } from "../../../support/collections.ts";
 import type { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
 import { EventReference } from "../../../verdicts/recorded-events.ts";
 import { type Verdict, combinedFindings, worst } from "../../../verdicts/verdict.ts";
@@ -14,8 +14,8 @@ import { beginCheck } from "../../../verdicts/checks/index.ts";
 
 /** What each server saw. Without a common clock, the order of two events is known only within one server. */
 export function splitByServer(history: ZookeeperHistory): readonly ZookeeperHistory[] {
-  const completed = groupBy(history.completed, ({ server }) => server);
-  return [...groupBy(history.calls, ({ server }) => server)].map(([server, calls]) => {
+  const completed = Map.groupBy(history.completed, ({ server }) => server);
+  return [...Map.groupBy(history.calls, ({ server }) => server)].map(([server, calls]) => {
     const completions = new CompletionListsBuilder();
     for (const call of completed.get(server) ?? []) completions.add(call);
     const sessions = history.sessions.filter(({ event }) => "server" in event && event.server === server);

@@ -1,5 +1,5 @@
 import { counterOf, epochOf } from "../../../../model/zxid.ts";
-import { SortedCursor, groupBy, sumBy, withPrevious } from "../../../support/collections.ts";
+import { SortedCursor, sumBy, withPrevious } from "../../../support/collections.ts";
 import { EventReference } from "../../../verdicts/recorded-events.ts";
 import type { Verdict } from "../../../verdicts/verdict.ts";
 import { responseOf } from "../history/moments.ts";
@@ -92,7 +92,7 @@ function findEndsOfEpochs({ answered, otherResponses }: ZookeeperHistory): Reado
   });
   while (!others.isDone) see(others.take());
 
-  const lateByEpoch = groupBy(late, ({ zxid }) => epochOf(zxid));
+  const lateByEpoch = Map.groupBy(late, ({ zxid }) => epochOf(zxid));
   return new Map(
     [...served].flatMap((epoch) => {
       const successor = starts.find(({ zxid }) => epochOf(zxid) > epoch);

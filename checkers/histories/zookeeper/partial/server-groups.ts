@@ -1,4 +1,3 @@
-import { getOrCreate, groupBy } from "../../../support/collections.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 
 /**
@@ -10,7 +9,7 @@ export class ServerGroups {
   readonly #groupOf = new Map<string, string>();
 
   get groups(): readonly (readonly string[])[] {
-    return [...groupBy([...this.#groupOf.keys()], (server) => this.#groupOf.get(server)!).values()];
+    return [...Map.groupBy([...this.#groupOf.keys()], (server) => this.#groupOf.get(server)!).values()];
   }
 
   /** Adds the evidence of a history, or of one more window of it. */
@@ -25,7 +24,7 @@ export class ServerGroups {
       // The znodes that every ensemble starts with have the czxid 0, so they prove nothing.
       if (stat !== undefined && stat.czxid > 0) keys.push(`${stat.czxid} ${stat.ctime}`);
       for (const key of keys) {
-        const firstServer = getOrCreate(firstServerByKey, key, () => server);
+        const firstServer = firstServerByKey.getOrInsertComputed(key, () => server);
         this.#mergeGroups(server, firstServer);
       }
     }

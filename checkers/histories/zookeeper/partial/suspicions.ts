@@ -1,7 +1,7 @@
 import { parentPath } from "../../../../model/sequential/znodes/index.ts";
 import { type Zxid, epochOf } from "../../../../model/zxid.ts";
 import { unknownBlame } from "../../../verdicts/blame.ts";
-import { getOrCreate, sumBy, appendTo } from "../../../support/collections.ts";
+import { sumBy, appendTo } from "../../../support/collections.ts";
 import type { Verdict } from "../../../verdicts/verdict.ts";
 import type { ZnodeCall } from "../history/calls.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
@@ -33,7 +33,7 @@ export function checkRollback(
 
     if (!call.createsSequential) continue;
     guarantee.checked();
-    getOrCreate(epochsByParent, parentPath(path), () => new Set()).add(epochOf(call.zxid));
+    epochsByParent.getOrInsertComputed(parentPath(path), () => new Set()).add(epochOf(call.zxid));
     if (earlierCall === undefined) continue;
     lifeChanges ??= lifeChangesIn(timeline);
     const changes = [path, parentPath(path)].flatMap((each) => lifeChanges!.get(each) ?? []);

@@ -1,7 +1,7 @@
 import { type Event, isResponse } from "../../../../model/history/index.ts";
 import { fieldsOf } from "../../../../model/json.ts";
 import { sessionsProcess, watchesProcess } from "../../../../model/sequential/znodes/index.ts";
-import { getOrCreate, sumBy } from "../../../support/collections.ts";
+import { sumBy } from "../../../support/collections.ts";
 
 /**
  * What `forget` leaves of a full window, as shares of its size:
@@ -233,7 +233,7 @@ function waitingWatches(events: readonly Event[]): ReadonlySet<Event> {
       for (const read of ["exists", "getData", "getChildren"])
         bySession.get(session)?.delete(`${read} ${path}`);
     } else if (watch === true && type === "invoke") {
-      getOrCreate(bySession, session, () => new Map()).set(`${f} ${path}`, event);
+      bySession.getOrInsertComputed(session, () => new Map()).set(`${f} ${path}`, event);
     }
   }
   return new Set([...bySession.values()].flatMap((watches) => [...watches.values()]));

@@ -1,7 +1,6 @@
 import type { Stat } from "../../../../model/history/index.ts";
 import { clientOwner, isSequential, ownerFor } from "../../../../model/sequential/znodes/index.ts";
 import type { Zxid } from "../../../../model/zxid.ts";
-import { getOrCreate } from "../../../support/collections.ts";
 import type { KindOfChange } from "../../../verdicts/sentences/index.ts";
 import { hasZxid } from "../../../support/zxids.ts";
 import { forEachStat, lengthOf, type StatVisitor } from "../history/for-each-stat.ts";
@@ -29,7 +28,7 @@ export function datedChangesOf(history: ZookeeperHistory, isUnknown: (zxid: Zxid
   const changes = new Map<Zxid, Map<string, DatedChange>>();
   const add = (change: DatedChange): void => {
     if (isServerManaged(change.path)) return;
-    const ofTransaction = getOrCreate(changes, change.zxid, () => new Map<string, DatedChange>());
+    const ofTransaction = changes.getOrInsertComputed(change.zxid, () => new Map<string, DatedChange>());
     const key = `${change.type} ${change.path}`;
     const before = ofTransaction.get(key);
     const saysMore = before === undefined || (before.data === undefined && change.data !== undefined);

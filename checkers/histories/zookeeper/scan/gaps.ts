@@ -1,7 +1,7 @@
 import { noOwner, ownerKind } from "../../../../model/sequential/znodes/index.ts";
 import type { Zxid } from "../../../../model/zxid.ts";
 import { firstAtLeast, searchIndex } from "../../../../model/ascending.ts";
-import { appendTo, getOrCreate } from "../../../support/collections.ts";
+import { appendTo } from "../../../support/collections.ts";
 import { isSessionId } from "../history/calls.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { type UnansweredPart, type CauseKind, type UnansweredWrite, UnansweredWrites } from "./unanswered.ts";
@@ -123,7 +123,9 @@ export class Gaps {
 
   /** The first gap after an owner's last sign of life. */
   firstEnd(owner: string): Era {
-    return getOrCreate(this.#firstEnds, owner, () => this.#firstAbove(this.#lastAlive.get(owner)?.zxid ?? 0));
+    return this.#firstEnds.getOrInsertComputed(owner, () =>
+      this.#firstAbove(this.#lastAlive.get(owner)?.zxid ?? 0),
+    );
   }
 
   /** The last era up to this one that follows a gap which is not the end of a session with a known id. */

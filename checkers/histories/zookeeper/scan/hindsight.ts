@@ -2,7 +2,6 @@ import type { Stat } from "../../../../model/history/index.ts";
 import { parentPath } from "../../../../model/sequential/znodes/index.ts";
 import type { Zxid } from "../../../../model/zxid.ts";
 import { searchFirst } from "../../../../model/ascending.ts";
-import { getOrCreate } from "../../../support/collections.ts";
 import { forEachStat } from "../history/for-each-stat.ts";
 import { configPath } from "../history/server-managed.ts";
 import type { ZnodeCall } from "../history/calls.ts";
@@ -66,7 +65,7 @@ export class LaterStats {
   }
 
   #traceOf(path: string): Trace {
-    return getOrCreate(this.#traces, path, () => new Trace());
+    return this.#traces.getOrInsertComputed(path, () => new Trace());
   }
 
   #addCommit(commit: Commit): void {

@@ -9,7 +9,6 @@ import {
 } from "../../../../model/sequential/znodes/index.ts";
 import { epochOf } from "../../../../model/zxid.ts";
 import { firstThat } from "../../../../model/ascending.ts";
-import { getOrCreate } from "../../../support/collections.ts";
 import type { KindOfChange } from "../../../verdicts/sentences/index.ts";
 import type { ZnodeCall } from "../history/calls.ts";
 import { ChildCount } from "./child-count.ts";
@@ -258,7 +257,7 @@ export class KnownTree {
     node.owners = owner === noOwner ? persistent : owners;
     node.setMortal(owner !== noOwner, this.#gaps);
     if (owner !== undefined && ownerKind(owner) === "session")
-      getOrCreate(this.#owned, owner, () => new Set()).add(node);
+      this.#owned.getOrInsertComputed(owner, () => new Set()).add(node);
   }
 
   #attach(node: KnownZnode, owners: readonly string[] | undefined): void {

@@ -1,5 +1,5 @@
 import { ownerKind } from "../../../../model/sequential/znodes/index.ts";
-import { getOrCreate, sumBy } from "../../../support/collections.ts";
+import { sumBy } from "../../../support/collections.ts";
 import { PrefixSums } from "../../../support/prefix-sums.ts";
 import { isSessionId } from "../history/calls.ts";
 import type { Era, Gaps } from "./gaps.ts";
@@ -29,7 +29,7 @@ export class Mortals {
   add(owners: Owners, amount: 1 | -1): void {
     const session = owners?.length === 1 && ownerKind(owners[0]!) === "session" ? owners[0] : undefined;
     if (session === undefined) {
-      const group = getOrCreate(this.#others, String(owners), () => ({ owners, count: 0 }));
+      const group = this.#others.getOrInsertComputed(String(owners), () => ({ owners, count: 0 }));
       if ((group.count += amount) === 0) this.#others.delete(String(owners));
       return;
     }

@@ -5,7 +5,7 @@ import {
   type ZnodeTree,
 } from "../../../../model/sequential/znodes/index.ts";
 import { counterOf, type Zxid } from "../../../../model/zxid.ts";
-import { SortedCursor, groupBy, withPrevious } from "../../../support/collections.ts";
+import { SortedCursor, withPrevious } from "../../../support/collections.ts";
 import { hasZxid } from "../../../support/zxids.ts";
 import { isSessionId, type ZnodeCall } from "../history/calls.ts";
 import { WritesByZxid } from "../history/writes-by-zxid.ts";
@@ -173,8 +173,9 @@ function matchRequests(
   { transactions, hasRequestOrder }: TransactionLog,
 ): Commit[] {
   const writes = calls.filter(({ isWrite, outcome }) => isWrite && outcome !== "unsent");
-  const byZxid = groupBy(writes.filter(hasZxid), ({ zxid }) => zxid);
-  const sessions = hasRequestOrder === true ? [...groupBy(writes, ({ session }) => session).values()] : [];
+  const byZxid = Map.groupBy(writes.filter(hasZxid), ({ zxid }) => zxid);
+  const sessions =
+    hasRequestOrder === true ? [...Map.groupBy(writes, ({ session }) => session).values()] : [];
   const identifiable = sessions.filter(hasGrowingXids).flat();
   const byXid = new Map(identifiable.map((call) => [`${call.session} ${call.xid}`, call]));
   return transactions.map((logged) => {

@@ -1,6 +1,6 @@
 import { isSequential, parentPath, requestedNames } from "../../../../model/sequential/znodes/index.ts";
 import type { Zxid } from "../../../../model/zxid.ts";
-import { appendTo, getOrCreate, groupBy } from "../../../support/collections.ts";
+import { appendTo } from "../../../support/collections.ts";
 import type { ZnodeCall, WritePart } from "../history/calls.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { firstAtLeast } from "../../../../model/ascending.ts";
@@ -33,7 +33,7 @@ export class UnansweredWrites {
   #add(cause: UnansweredPart): void {
     const { part } = cause;
     const add = (kind: CauseKind | "create sequential", path: string): void => {
-      const byPath = getOrCreate(this.#byKind, kind, () => new Map<string, UnansweredPart[]>());
+      const byPath = this.#byKind.getOrInsertComputed(kind, () => new Map<string, UnansweredPart[]>());
       appendTo(byPath, path, cause);
     };
     add(part.op === "create" && isSequential(part.mode) ? "create sequential" : part.op, part.path);
@@ -59,11 +59,14 @@ export function unansweredWritesOf(
 ): UnansweredWrite[] {
   const calls = history.open.filter((call) => call.parts.length > 0 && !logged.has(call));
   if (calls.length === 0) return [];
-  const bySession = groupBy(history.writesWithZxid, ({ session }) => session);
+  const bySession = Map.groupBy(history.writesWithZxid, ({ session }) => session);
   const laterBySession = new Map<string, LaterWrites>();
   return calls.map((call) => {
     const { session, invokedAt } = call;
-    const later = getOrCreate(laterBySession, session, () => new LaterWrites(bySession.get(session) ?? []));
+    const later = laterBySession.getOrInsertComputed(
+      session,
+      () => new LaterWrites(bySession.get(session) ?? []),
+    );
     const after = newestSeenBefore(call, history);
     return { call, after, upTo: later.leastAfter(invokedAt) - 1 };
   });

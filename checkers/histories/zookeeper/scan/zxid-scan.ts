@@ -1,4 +1,4 @@
-import { SortedCursor, getOrCreate } from "../../../support/collections.ts";
+import { SortedCursor } from "../../../support/collections.ts";
 import type { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
 import type { ZnodeCall } from "../history/calls.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
@@ -178,7 +178,7 @@ export class ZxidScan {
   }
 
   #countsOf({ server, isWrite }: ZnodeCall): ResponseCounts {
-    const counts = getOrCreate(this.countsByServer, server, noResponses);
+    const counts = this.countsByServer.getOrInsertComputed(server, noResponses);
     return isWrite ? counts.writes : counts.reads;
   }
 

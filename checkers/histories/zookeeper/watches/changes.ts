@@ -1,7 +1,6 @@
 import { parentPath } from "../../../../model/sequential/znodes/index.ts";
 import type { Zxid } from "../../../../model/zxid.ts";
 import { searchIndex } from "../../../../model/ascending.ts";
-import { getOrCreate } from "../../../support/collections.ts";
 import type { KindOfChange } from "../../../verdicts/sentences/index.ts";
 import { configPath } from "../history/server-managed.ts";
 import type { ZnodeCall } from "../history/calls.ts";
@@ -202,12 +201,11 @@ export class WatchedChanges {
     types: unknown,
     isWanted: (change: ZnodeChange) => boolean,
   ): readonly ZnodeChange[] {
-    const ofPath = getOrCreate(
-      isRecursive ? this.#subtreeSelections : this.#selections,
+    const ofPath = (isRecursive ? this.#subtreeSelections : this.#selections).getOrInsertComputed(
       root,
       () => new Map(),
     );
-    return getOrCreate(ofPath, types, () => {
+    return ofPath.getOrInsertComputed(types, () => {
       const changesOf = (path: string): ZnodeChange[] => this.#byPath.get(path)?.filter(isWanted) ?? [];
       const changes = isRecursive ? this.#subtrees.get(root)!.flatMap(changesOf) : changesOf(root);
       return changes.sort((a, b) => a.upTo - b.upTo || b.after - a.after);

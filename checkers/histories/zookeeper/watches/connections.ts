@@ -1,6 +1,6 @@
 import type { Zxid } from "../../../../model/zxid.ts";
 import { searchFirst, searchIndex } from "../../../../model/ascending.ts";
-import { getOrCreate, minBy } from "../../../support/collections.ts";
+import { minBy } from "../../../support/collections.ts";
 import { hasZxid } from "../../../support/zxids.ts";
 import { responseOf } from "../history/moments.ts";
 import { type ZnodeCall, unknownServer } from "../history/calls.ts";
@@ -41,8 +41,8 @@ export function connectionsOf(history: ZookeeperHistory, isWhole: boolean): Conn
   const add = (message: Message, { session, server }: { session: string; server: string }): void => {
     if (!sessions.has(session)) return;
     // In the traffic of several servers, the connections of one session may overlap.
-    const byServer = getOrCreate(byClient, session, () => new Map<string, Message[]>());
-    getOrCreate(byServer, isWhole ? "" : server, () => []).push(message);
+    const byServer = byClient.getOrInsertComputed(session, () => new Map<string, Message[]>());
+    byServer.getOrInsertComputed(isWhole ? "" : server, () => []).push(message);
   };
   for (const call of history.calls) if (call.outcome !== "unsent") add(call, call);
   for (const ping of history.otherResponses) add(ping, ping);

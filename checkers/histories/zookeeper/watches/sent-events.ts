@@ -1,7 +1,6 @@
 import { permission } from "../../../../model/sequential/znodes/index.ts";
 import type { Zxid } from "../../../../model/zxid.ts";
 import { searchFirst, searchIndex } from "../../../../model/ascending.ts";
-import { getOrCreate } from "../../../support/collections.ts";
 import { placeOfEvent } from "../../../verdicts/event-names.ts";
 import { noticeOf } from "../../../verdicts/sentences/index.ts";
 import { hasZxid } from "../../../support/zxids.ts";
@@ -170,7 +169,7 @@ export class SentEvents {
       if (after === undefined) continue;
       this.#uses.set(change, uses + 1);
       if (hasZxid(event) || change.status !== "possible") this.#unsettled.delete(change.path);
-      else getOrCreate(this.#unsettled, change.path, () => new Set()).add(change.type);
+      else this.#unsettled.getOrInsertComputed(change.path, () => new Set()).add(change.type);
       // The events of one znode keep the order of the parts of a multi.
       for (let each = change.previous; each && !this.#uses.has(each); each = each.previous)
         this.#uses.set(each, 1);

@@ -1,6 +1,6 @@
 import { type WatcherKind, watchesOfKind } from "../../../../model/sequential/znodes/index.ts";
 import type { Zxid } from "../../../../model/zxid.ts";
-import { appendTo, getOrCreate } from "../../../support/collections.ts";
+import { appendTo } from "../../../support/collections.ts";
 import type { ZnodeCall } from "../history/calls.ts";
 import type { WatchCall } from "../history/zookeeper-history.ts";
 import type { Contradiction } from "../scan/contradictions.ts";
@@ -100,7 +100,7 @@ export class WatchTable {
       catchUp: outcome?.reports === false ? undefined : outcome,
       event: undefined,
     };
-    const slots = getOrCreate(this.placed, path, newSlots)[manager];
+    const slots = this.placed.getOrInsertComputed(path, newSlots)[manager];
     const previous = slots[mode].at(-1);
     if (isCertain) this.current.push(watch);
     // If the watch was there already, it stays even after a missed change was reported.

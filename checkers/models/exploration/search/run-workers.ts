@@ -1,7 +1,5 @@
-import { existsSync } from "node:fs";
-import { fileURLToPath } from "node:url";
 import { Worker } from "node:worker_threads";
-import { workerFile } from "../../../support/worker-file.ts";
+import { moduleFile } from "../../../support/module-file.ts";
 import { OperationError, type OperationErrorCode } from "../../../../model/errors.ts";
 import { ModelError, type Parameters } from "../../../../model/specification/index.ts";
 import type { TableDepths } from "../states/layout.ts";
@@ -26,8 +24,6 @@ export interface ModelReference {
 
 /** What a worker gets when it starts. */
 export interface WorkerOrder {
-  /** The `engineVersion` of the main thread. The worker refuses to run with another. */
-  readonly engine: string;
   readonly model: ModelReference;
   readonly memory: SharedMemory;
   readonly view: boolean;
@@ -79,7 +75,9 @@ export type WorkerReport = DoneReport | WorkerFailure;
 
 /** Runs the workers until all have reported. Throws ModelError if the model fails in one of them. */
 export async function runWorkers(orders: readonly WorkerOrder[]): Promise<DoneReport[]> {
-  const threads = orders.map((order) => new Worker(compiledWorker(), { workerData: order, stderr: false }));
+  const threads = orders.map(
+    (order) => new Worker(moduleFile("./worker", import.meta.url), { workerData: order, stderr: false }),
+  );
   try {
     return await Promise.all(threads.map(reportOf));
   } catch (error) {
@@ -111,17 +109,4 @@ function errorOf(failure: WorkerFailure): Error {
     case "other error":
       return new Error(`a worker failed: ${failure.message}`);
   }
-}
-
-/** Worker threads need compiled code, because Node 20 cannot run TypeScript in them. */
-function compiledWorker(): URL {
-  const file = workerFile("./worker.js", import.meta.url);
-  if (!existsSync(fileURLToPath(file))) {
-    throw new OperationError(
-      "installation",
-      "several workers need compiled code, and there is none",
-      "run npm run build, or use one worker",
-    );
-  }
-  return file;
 }

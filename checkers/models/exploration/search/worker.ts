@@ -14,7 +14,6 @@ import { depthsAvoiding, tableDepths } from "../states/layout.ts";
 import { symmetriesOf } from "../states/symmetry.ts";
 import { failureOf } from "../steps/attempt.ts";
 import { Checkpoints } from "../storage/checkpoint.ts";
-import { engineVersion } from "../storage/exploration-identity.ts";
 import type { Frontier } from "../storage/frontier.ts";
 import { BreadthFirst } from "./breadth-first.ts";
 import type { ModelReference, WorkerFailure, WorkerOrder, WorkerReport } from "./run-workers.ts";
@@ -43,8 +42,6 @@ function report(message: WorkerReport): void {
 }
 
 async function work(order: WorkerOrder): Promise<WorkerReport> {
-  if (order.engine !== engineVersion)
-    throw new Error("the compiled code is from another version: run npm run build");
   const builtModel = await buildReferencedModel(order.model).catch((error: unknown) => {
     throw failureOf(error, "building it in a worker", undefined);
   });

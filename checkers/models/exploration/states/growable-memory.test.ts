@@ -9,7 +9,7 @@ it("lets a thread sleep while another one holds the lock, and wakes it afterward
   lock(words, lockWord);
   const thread = new Worker(
     `const { workerData: words } = require("node:worker_threads");
-    import(${JSON.stringify(new URL("../../../../dist/checkers/models/exploration/states/growable-memory.js", import.meta.url).href)})
+    import(${JSON.stringify(new URL("growable-memory.ts", import.meta.url).href)})
       .then(({ lock }) => { lock(words, ${lockWord}); words[${entered}] = 1; });`,
     { eval: true, workerData: words },
   );

@@ -4,26 +4,15 @@
  * it does not optimise arrays that grow with their buffer.
  */
 
-interface GrowableBuffer extends SharedArrayBuffer {
-  readonly growable: boolean;
-  readonly maxByteLength: number;
-  grow(byteLength: number): void;
-}
-
 /** Positions in tables and numbers of states are stored as Int32s and must stay below this. */
 export const int32Max: number = 2 ** 31;
 
-/** The largest size that a growable buffer can have on Node 20. */
+/** The address space that a buffer reserves at most. Every position in it, counted in ints, is an Int32. */
 export const bufferBytesMax: number = 2 ** 32;
-
-const SharedBuffer = SharedArrayBuffer as unknown as new (
-  byteLength: number,
-  options: { maxByteLength: number },
-) => GrowableBuffer;
 
 /** A shared buffer that can grow to `bytesMax` (at most `bufferBytesMax`). */
 export function growable(bytes: number, bytesMax: number): SharedArrayBuffer {
-  return new SharedBuffer(bytes, { maxByteLength: Math.max(bytes, Math.min(bytesMax, bufferBytesMax)) });
+  return new SharedArrayBuffer(bytes, { maxByteLength: Math.max(bytes, Math.min(bytesMax, bufferBytesMax)) });
 }
 
 /**
@@ -31,14 +20,13 @@ export function growable(bytes: number, bytesMax: number): SharedArrayBuffer {
  * the same time.
  */
 export function growTo(buffer: SharedArrayBuffer, bytes: number): boolean {
-  const resizable = buffer as GrowableBuffer;
-  if (bytes > resizable.maxByteLength) return false;
-  while (resizable.byteLength < bytes) {
+  if (bytes > buffer.maxByteLength) return false;
+  while (buffer.byteLength < bytes) {
     try {
-      resizable.grow(bytes);
+      buffer.grow(bytes);
     } catch (error) {
       // It is no error if another thread has meanwhile grown the buffer further.
-      if (resizable.byteLength < bytes) {
+      if (buffer.byteLength < bytes) {
         if (error instanceof RangeError) return false;
         throw error;
       }

@@ -10,11 +10,8 @@ import {
 import { encodeValue } from "../states/value-codec.ts";
 import { attempt } from "../steps/attempt.ts";
 
-/**
- * Changed with every change of the engine that affects workers or checkpoints. A worker or a checkpoint from
- * another version is then recognised.
- */
-export const engineVersion = "14";
+/** Changed with every change of the engine that affects checkpoints, so that an older one is recognised. */
+const engineVersion = "14";
 
 /** What identifies an exploration. A checkpoint of another exploration cannot be resumed. */
 export interface ExplorationIdentity {

@@ -1,4 +1,3 @@
-import { getOrCreate } from "../../../support/collections.ts";
 import type { Said } from "./events.ts";
 import { eventsIn } from "./event-table.ts";
 import { type LogLevel, parseEntryHead, unwrap } from "./layouts.ts";
@@ -70,7 +69,7 @@ export function entryParser(patterns: readonly LogPattern[]): (entry: LogEntry) 
   const parseException = (exception: LoggedException): ParsedException => {
     const quote = textOfException(exception);
     if (known.size >= exceptionsMax) known.clear();
-    return getOrCreate(known, `${exception.endsMainThread} ${quote}`, () => ({
+    return known.getOrInsertComputed(`${exception.endsMainThread} ${quote}`, () => ({
       ...statementOf(quote, patternOf(quote), true),
       briefQuote: briefRootCause(exception),
       endsMainThread: exception.endsMainThread,

@@ -52,7 +52,7 @@ export class Table<Key> {
     this.patterns = keyed.map(({ pattern }) => pattern);
     const floating = rows.filter(({ prefix, needle }) => prefix === undefined && needle !== "");
     this.#all = byPrefix(rows);
-    this.#anyNeedle = new RegExp(floating.map(({ needle }) => escape(needle)).join("|"));
+    this.#anyNeedle = new RegExp(floating.map(({ needle }) => RegExp.escape(needle)).join("|"));
     this.#rest = byPrefix(rows.filter((row) => !floating.includes(row)));
   }
 
@@ -106,12 +106,12 @@ function compile(pattern: Pattern): Omit<Row<never>, "key"> {
 
   const template = pattern.replaceAll("~", "");
   const pieces = piecesOf(template)[0]!;
-  let source = escape(pieces[0]!);
+  let source = RegExp.escape(pieces[0]!);
   for (const [at, [, name, type]] of [...template.matchAll(hole)].entries()) {
     const kind = holes[type as keyof typeof holes];
     if (name) parsers.set(name, kind.parse);
     source += type === undefined ? ".*" : `(?${name ? `<${name}>` : ":"}${kind.source})`;
-    source += escape(pieces[at + 1]!);
+    source += RegExp.escape(pieces[at + 1]!);
   }
   if (template.endsWith("$")) source += " *$";
   return {
@@ -120,8 +120,4 @@ function compile(pattern: Pattern): Omit<Row<never>, "key"> {
     expression: new RegExp(template.startsWith("{}") ? source.slice(".*".length) : `^${source}`),
     parsers,
   };
-}
-
-function escape(text: string): string {
-  return text.replaceAll(/[\\^$.*+?()[\]{}|]/g, String.raw`\$&`);
 }
