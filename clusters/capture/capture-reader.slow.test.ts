@@ -36,7 +36,7 @@ test.each<Framing>(["ethernet", "vlan", "cooked", "cooked2", "raw"])(
 test("segments may be split, repeated and swapped, and sequence numbers may wrap", async () => {
   const shift = 2 ** 32 - packets[20]!.segment.sequence;
   await fc.assert(
-    fc.property(fc.iterator(fc.nat(30)), (draws) => {
+    fc.property(fc.iterator(fc.nat(30), { minLength: Infinity }), (draws) => {
       const changed = packets.flatMap(({ segment, timeUs }) => {
         const { payload = Buffer.alloc(0), sequence, acknowledged } = segment;
         const part = (from: number, to?: number) =>

@@ -4,6 +4,7 @@ export * from "./encode.ts";
 export { EventTable } from "./event-table.ts";
 export * from "./events.ts";
 export * from "./long-integers.ts";
+export * from "./nesting.ts";
 export * from "./operations.ts";
 export * from "./processes.ts";
 

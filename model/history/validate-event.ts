@@ -1,5 +1,6 @@
-import { isRecord } from "../json.ts";
+import { isRecord, type Json } from "../json.ts";
 import { eventTypes, isStat } from "./events.ts";
+import { nestingProblem } from "./nesting.ts";
 
 /** What a line of a history must contain, in the words of error messages. */
 export const anEvent = "an event in JSON: {index, time, process, type, f, value}";
@@ -20,7 +21,7 @@ export function validateEvent(value: unknown): string | undefined {
   if (!types.has(type)) return `type is ${show(type)}; expected invoke, ok, fail or info`;
   if (!isName(f)) return `f is ${show(f)}; expected the operation's name`;
   if (value["value"] === undefined) return "value is missing; expected one, or null";
-  return validateEvidence(value);
+  return nestingProblem(value["value"] as Json) ?? validateEvidence(value);
 }
 
 /** Checks the optional fields, in which a ZooKeeper client records what the server told it. */

@@ -84,7 +84,7 @@ describe("a value", () => {
       { x: "x" },
       { y: "y" },
     ];
-    const some = [...(await fc.sample(value, sized(40, 200))), ...awkward];
+    const some = [...(await fc.sample(value, { numRuns: sized(40, 200) })), ...awkward];
     const all = [
       ...some,
       ...some.flatMap((x) => some.flatMap((y): Value[] => [[x, y], setOf(x, y), { x, y }])),

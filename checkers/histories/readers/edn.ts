@@ -1,11 +1,10 @@
+import { nestingMax } from "../../../model/history/index.ts";
 import type { Json } from "../../../model/index.ts";
 import { ascii, isWhitespace } from "./characters.ts";
 import { EdnError, EdnScanner, endOfText } from "./edn-scanner.ts";
 import { StringPool } from "./texts.ts";
 
 export { EdnError };
-
-const depthMax = 200;
 
 /**
  * Reads one EDN form (github.com/edn-format/edn), as Clojure's reader does, as JSON. Keywords become ":name"
@@ -114,7 +113,8 @@ class Parser {
    * Every recursion into `readForm` goes through here, including that of `skipBlanks` for a discarded form.
    */
   #readInnerForm(): Json {
-    if (this.#depth === depthMax) throw this.#error(`expected at most ${depthMax} forms inside each other`);
+    if (this.#depth === nestingMax)
+      throw this.#error(`expected at most ${nestingMax} forms inside each other`);
     this.#depth++;
     const form = this.readForm();
     this.#depth--;

@@ -1,4 +1,5 @@
-import { EventTable, HistoryRules } from "../../../model/history/index.ts";
+import { InputError } from "../../../model/errors.ts";
+import { EventTable, HistoryRules, nestingProblem } from "../../../model/history/index.ts";
 import type { Event, Evidence, EventType, Json } from "../../../model/index.ts";
 import { clockOf, type WrittenTime } from "./clock.ts";
 import { wasSet } from "./edn.ts";
@@ -55,6 +56,9 @@ export class EventList {
 
   add(foreign: ForeignEvent, { line, index = Number.NaN, time = Number.NaN }: SourcePosition): void {
     const { process, type, f } = foreign;
+    const problem = nestingProblem(foreign.value);
+    if (problem !== undefined)
+      throw new InputError(`${this.#file}:${line}: ${problem}`, "use values with less nesting");
     // A drain that returns a set says nothing about the order of the queue, but a plain array would.
     const isUnorderedDrain = f === "drain" && wasSet(foreign.value);
     const value = inKeyOrder(isUnorderedDrain ? { unordered: foreign.value } : foreign.value);

@@ -93,7 +93,7 @@ describe("checkZookeeper", () => {
       fc.property(
         stepChoices(600),
         evidence,
-        fc.iterator(fc.nat(3)),
+        fc.iterator(fc.nat(3), { minLength: Infinity }),
         fc.nat(3),
         (steps, missing, draws, share) => {
           const whole = simulatedHistory({ steps, losses: 30, expiries: 10 });

@@ -96,13 +96,18 @@ it("agrees with the slow twin whichever actions are direct, also if that changes
   using due = vi.spyOn(Transitions.prototype, "nextChoice", "get").mockReturnValue(0);
   using choices = vi.spyOn(Transitions.prototype, "reconsider");
   await fc.assert(
-    fc.property(anyModel, fc.iterator(fc.boolean()), fc.boolean(), async (model, coins, deadlock) => {
-      due.mockClear();
-      choices.mockClear().mockImplementation(function (this: Transitions) {
-        this.setDirect(model.actions.map(() => coins.next().value as boolean));
-      });
-      await compare(model, { deadlock });
-    }),
+    fc.property(
+      anyModel,
+      fc.iterator(fc.boolean(), { minLength: Infinity }),
+      fc.boolean(),
+      async (model, coins, deadlock) => {
+        due.mockClear();
+        choices.mockClear().mockImplementation(function (this: Transitions) {
+          this.setDirect(model.actions.map(() => coins.next().value as boolean));
+        });
+        await compare(model, { deadlock });
+      },
+    ),
     runs,
   );
 });

@@ -5,7 +5,7 @@ import { gzipSync } from "node:zlib";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { largeTest } from "../../../model/testing/index.ts";
 import { formats, namedChecks } from "../../../checkers/index.ts";
-import { namedSpecifications } from "../../../model/index.ts";
+import { encodeHeader, namedSpecifications } from "../../../model/index.ts";
 import { outputs } from "../../../results/schemas/testing/index.ts";
 import { main } from "../../main.ts";
 import { catchPrinted, forgetPrinted, stderr, stdout } from "../../testing/printed.ts";
@@ -383,6 +383,20 @@ test.each([
     "0 :invoke :wibble 1\n",
     "register",
     "wibble:1: register has no such operation",
+  ],
+  [
+    "a value just too deep, after plain lines",
+    "deep.json",
+    `{"process":0,"type":"invoke","f":"write","value":1}\n{"process":0,"type":"ok","f":"write","value":1}\n{"process":0,"type":"invoke","f":"write","value":${"[".repeat(201)}${"]".repeat(201)}}\n`,
+    "register",
+    "deep.json:3: the value has more than 200 nested lists",
+  ],
+  [
+    "a value just too deep, in our own format",
+    "deep.jsonl",
+    `${encodeHeader()}{"index":0,"time":0,"process":0,"type":"invoke","f":"write","value":${'{"a":'.repeat(201)}1${"}".repeat(201)}}\n`,
+    "register",
+    "deep.jsonl:2: the value has more than 200 nested lists",
   ],
   [
     "a value without end",

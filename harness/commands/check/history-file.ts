@@ -7,7 +7,6 @@ import {
   readTable,
 } from "../../../checkers/histories/readers/index.ts";
 import { EventError, InputError } from "../../../model/errors.ts";
-import { withDeepValue } from "./deep-values.ts";
 import type { CheckFlags } from "./flags.ts";
 import { isZookeeperType } from "./resolve-type.ts";
 import { workloadOfRun } from "./run-beside.ts";
@@ -64,7 +63,7 @@ function inMemory(loaded: FileTable): HistoryFile {
     explain: (error) =>
       error instanceof EventError
         ? new InputError(`${loaded.locate(error)}: ${error.problem}`, error.hint, error)
-        : withDeepValue(error, loaded),
+        : error,
   };
 }
 

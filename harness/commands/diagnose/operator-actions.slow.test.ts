@@ -117,7 +117,7 @@ const incidents = fc.record({
 // Elections differ from run to run, so shrinking would not end at the same failure.
 test.concurrent.for(
   largeRows(
-    (await fc.sample(incidents, { numRuns, seed, plugins: [fc.unbiased()] })).map((each, at) => ({
+    (await fc.sample(fc.noBias(incidents), { numRuns, seed })).map((each, at) => ({
       ...each,
       at,
     })),
@@ -188,10 +188,9 @@ test.concurrent.for(largeRows(Array.from({ length: 60 }, (_, at) => at + 1)))(
   "running ensemble, seed %d: each dead server and each loss is reported, and nothing else",
   { timeout },
   async (fixedSeed) => {
-    const [incident] = await fc.sample(runningIncidents, {
+    const [incident] = await fc.sample(fc.noBias(runningIncidents), {
       numRuns: 1,
       seed: fixedSeed,
-      plugins: [fc.unbiased()],
     });
     const { collected, truth } = await liveThrough(
       incident!,

@@ -49,7 +49,7 @@ test.each([older, newer])(
   "predicts on which damaged disks a stock %s starts, and with which zxid",
   async (release) => {
     const numRuns = Number(process.env["ZABCHECK_DISKS"] ?? 80);
-    const cases = (await fc.sample(damages, { numRuns, seed, plugins: [fc.unbiased()] })).map((list, at) => {
+    const cases = (await fc.sample(fc.noBias(damages), { numRuns, seed })).map((list, at) => {
       const sound = disksOf(soundOf(release));
       const disk = copyOf(sound[at % 3]!);
       const how = list.map((each) => damage(disk, each)).join(", ");

@@ -23,7 +23,7 @@ test("blames nobody if any responses are lost, and if the end of a connection is
 });
 
 test("the random plans contain something to watch", async () => {
-  const drawn = (await fc.sample(plan, 300)).map((each) => compare({ ...each, damage: "none" }));
+  const drawn = (await fc.sample(plan, { numRuns: 300 })).map((each) => compare({ ...each, damage: "none" }));
   expect(
     drawn.filter(({ events }) => events.some(({ process }) => process === "watches")).length,
   ).toBeGreaterThan(100);

@@ -1,0 +1,20 @@
+import type { Json } from "../json.ts";
+
+/** Checks recurse into values, so a history's lists and maps may be nested only this deeply. */
+export const nestingMax: number = 200;
+
+/** What is wrong with a value that is nested too deeply; undefined for any other. */
+export function nestingProblem(value: Json): string | undefined {
+  return isDeeper(value, nestingMax)
+    ? `the value has more than ${nestingMax} nested lists or maps`
+    : undefined;
+}
+
+function isDeeper(value: Json, levels: number): boolean {
+  if (typeof value !== "object" || value === null) return false;
+  if (levels === 0) return true;
+  if (Array.isArray(value)) return value.some((item: Json) => isDeeper(item, levels - 1));
+  // Every event passes here, and Object.values would allocate.
+  for (const key in value) if (isDeeper((value as Record<string, Json>)[key]!, levels - 1)) return true;
+  return false;
+}
