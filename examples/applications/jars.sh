@@ -1,3 +1,4 @@
+# shellcheck shell=sh
 # Sourced by the other scripts. `jars NAME ARTIFACT...` prints a class path with these artifacts, which Maven fetches once.
 jars() {
   folder="${XDG_CACHE_HOME:-$HOME/.cache}/zabcheck/application-$1"
@@ -19,4 +20,5 @@ jars() {
   echo "$folder/lib/*"
 }
 
+# shellcheck disable=SC2034 # The other scripts use it.
 small_java="java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC"

@@ -1,6 +1,6 @@
 #!/bin/sh
 # One node of Patroni, with its PostgreSQL. See docs/guides/system.md.
-cd "$ZABCHECK_DATA"
+cd "$ZABCHECK_DATA" || exit
 cat >"$ZABCHECK_NODE.yml" <<END
 scope: demo
 name: $ZABCHECK_NODE

@@ -1,3 +1,4 @@
+# shellcheck shell=sh
 # Copies a running server's data as a crash would leave it. See failpoints/crash-states.ts.
 #
 #     sh copy-data.sh TIME ACKNOWLEDGED PLACE

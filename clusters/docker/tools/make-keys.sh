@@ -1,3 +1,4 @@
+# shellcheck shell=sh
 # Writes PEM files to /keys: the certificate of a new authority, and a key with its certificate for servers and for clients.
 # SERVER_NAMES is a subjectAltName. CLIENT is the common name of the clients.
 set -eu

@@ -1,3 +1,4 @@
+# shellcheck shell=sh
 # Uses strace to make the system calls of one thread of a ZooKeeper server fail or take longer. Runs in the server's
 # process-id namespace, where the server is process 1, and dies with it.
 #
