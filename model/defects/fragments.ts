@@ -119,7 +119,7 @@ export const slowCreate: Required<Pick<Reproduction, "run" | "steps">> = {
 };
 
 /** A light workload, beside which `bulk-data` fills the sockets. The timeouts are those of any other run. */
-export const fullTlsSockets: JsonObject = { workload: "register", rate: 50, time: "60s" };
+export const fullSockets: JsonObject = { workload: "register", rate: 50, time: "60s" };
 
-/** What clients see while a server waits for a TLS socket. */
-export const tlsStallSymptoms: readonly FindingKind[] = ["unavailable", "not-serving"];
+/** What clients see while a server waits for a socket. */
+export const stallSymptoms: readonly FindingKind[] = ["unavailable", "not-serving"];

@@ -46,6 +46,8 @@ export const triggerKinds = [
   "learner-blocked-in-close",
   /** With TLS and an asynchronous close, it then spent seconds waiting for its log thread. */
   "learner-blocked-in-flush",
+  /** The server outlasted its timeout on a silent leader, and then failed to write its answer to a ping. */
+  "learner-blocked-in-ping",
   /** With TLS, the thread that pings spent seconds in a synchronous close of the socket to a silent learner. */
   "leader-blocked-in-close",
   /** The server died in a truncation, and then found a hole right after the zxid of that TRUNC. */

@@ -1,5 +1,11 @@
 import { expect, test } from "vitest";
-import { type Finding, type ServerName, serviceFactDraft } from "../../../model/index.ts";
+import {
+  type Fault,
+  type Finding,
+  type ServerName,
+  faultEventDraft,
+  serviceFactDraft,
+} from "../../../model/index.ts";
 import { type Scene, causeOfLast, found, logs } from "./testing/scene.ts";
 
 const tls = "Using TLS encrypted quorum communication";
@@ -49,6 +55,30 @@ const inPing = {
 const expiry = (at: number): Finding => found("early-expiry", "", { at });
 
 const looks = { 10: logs.looks };
+
+const brokenIn = (...frames: readonly string[]): string =>
+  losesLeader(
+    [
+      "java.net.SocketException: Broken pipe",
+      ...frames.map((frame) => `\tat org.apache.zookeeper.server.quorum.${frame}(X.java:1)`),
+    ].join("\n"),
+  );
+const answerFails = brokenIn("Learner.writePacketNow", "Learner.writePacket", "Learner.ping");
+const cutOff = (server: ServerName): Fault => ({ kind: "partition", cuts: [["s1", server]] });
+
+/** s3 follows s1 until 50 s, and this fault lasts from 8 s on. */
+function unanswered(fault: Fault, until: number, s3: Scene["s3"] = {}): Scene {
+  const history = {
+    ...among(3).history,
+    8: faultEventDraft({ family: "step", id: 0, action: "apply", fault }),
+    [until]: faultEventDraft({ family: "step", id: 0, action: "undone" }),
+  };
+  return {
+    history,
+    s1: { 1: logs.looks, 2: logs.leads },
+    s3: { 1: logs.looks, 50: answerFails, 51: logs.looks, ...s3 },
+  };
+}
 
 test.for<readonly [string, string, Scene, Finding]>([
   ["blocked-close", "a long close", { s3: inClose }, outage("s3")],
@@ -103,6 +133,45 @@ test.for<readonly [string, string, Scene, Finding]>([
   ["new", "that wait without a timeout", { s3: { ...inFlush, 10: "" } }, outage("s3")],
   ["new", "a wait for another thread", { s3: { ...inFlush, 13: "Shutting down" } }, outage("s3")],
   ["new", "a stall after that wait", { s3: { ...inFlush, 14: logThreadEnds } }, outage("s3")],
+
+  ["4074", "a follower that outlasts a partition", unanswered(cutOff("s3"), 49), outage("s3")],
+  ["4074", "one that hears late of its end", unanswered(cutOff("s3"), 30), outage("s3")],
+  [
+    "4074",
+    "one that outlasts its leader's pause",
+    unanswered({ kind: "pause", servers: ["s1"] }, 49),
+    outage("s3"),
+  ],
+  ["4074", "the voter that needs it", { ...unanswered(cutOff("s3"), 49), s2: looks }, outage("s2")],
+  [
+    "4074",
+    "a partition just over syncLimit",
+    unanswered(cutOff("s3"), 11, { 12: answerFails }),
+    found("not-serving", "s3", { at: 11 }),
+  ],
+  [
+    "new",
+    "a partition within syncLimit",
+    unanswered(cutOff("s3"), 10, { 12: answerFails }),
+    found("not-serving", "s3", { at: 11 }),
+  ],
+  ["new", "a stall long after the partition", unanswered(cutOff("s3"), 20), outage("s3")],
+  ["new", "an outage long after that stall", unanswered(cutOff("s3"), 49), outage("s3", 80)],
+  ["new", "a stall beside a partition of others", unanswered(cutOff("s2"), 49), outage("s3")],
+  [
+    "new",
+    "a stall beside another follower's pause",
+    unanswered({ kind: "pause", servers: ["s2"] }, 49),
+    outage("s3"),
+  ],
+  ["new", "a stall without a fault", { ...unanswered(cutOff("s3"), 49), ...among(3) }, outage("s3")],
+  ["new", "a stall in a later term", unanswered(cutOff("s3"), 49, { 12: logs.looks }), outage("s3")],
+  [
+    "new",
+    "a read that never times out",
+    unanswered(cutOff("s3"), 49, { 50: brokenIn("Learner.readPacket") }),
+    outage("s3"),
+  ],
 
   ["blocked-ping", "a leader that does not resign", { s3: inPing }, outage("s3")],
   ["blocked-ping", "a session that expires meanwhile", { s3: inPing }, expiry(20)],

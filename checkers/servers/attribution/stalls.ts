@@ -1,8 +1,9 @@
 import { type Finding, blamedServers } from "../../../model/findings/index.ts";
-import { type ServerName, parseServiceFact } from "../../../model/index.ts";
+import { type Fault, type ServerName, type ServiceFact, parseServiceFact } from "../../../model/index.ts";
 import { endOfTime } from "../../support/time-units.ts";
 import { ListedEvents } from "../../verdicts/recorded-events.ts";
 import type { DetailsOf } from "../../verdicts/sentences/index.ts";
+import type { ReadServerLog } from "../server-logs/index.ts";
 import type { Facts } from "./facts.ts";
 
 /** A time in which a server's main thread has waited for a socket, and so could neither vote nor ping. */
@@ -16,6 +17,7 @@ interface Stall {
 export const stallKinds: ReadonlySet<string> = new Set([
   "learner-blocked-in-close",
   "learner-blocked-in-flush",
+  "learner-blocked-in-ping",
   "leader-blocked-in-close",
 ]);
 
@@ -25,13 +27,49 @@ const stallNsMin = 2e9;
 /** Undefined if the gap is short, or the server's clock cannot place it in the history. */
 export function stallIn(
   server: ServerName,
-  { timeMs, untilMs }: { readonly timeMs: number | undefined; readonly untilMs?: number | undefined },
+  { kind, timeMs, untilMs }: NonNullable<ReadServerLog["triggers"]>[number],
   facts: Facts,
 ): Stall | undefined {
-  const fromNs = facts.clock(server, timeMs);
   const untilNs = untilMs === undefined ? endOfTime : facts.clock(server, untilMs);
-  if (fromNs === undefined || untilNs === undefined || untilNs - fromNs < stallNsMin) return undefined;
-  return { server, fromNs, untilNs };
+  if (untilNs === undefined) return undefined;
+  const fromNs =
+    kind === "learner-blocked-in-ping"
+      ? leaderSilentFrom(server, untilNs, facts)
+      : facts.clock(server, timeMs);
+  return fromNs === undefined || untilNs - fromNs < stallNsMin ? undefined : { server, fromNs, untilNs };
+}
+
+/**
+ * When a fault began that silenced the server's leader, and can have blocked a write until `untilNs`. A main
+ * thread that has stalled for any other reason also fails at its next ping, so there must be such a fault.
+ */
+function leaderSilentFrom(server: ServerName, untilNs: number, facts: Facts): number | undefined {
+  const termNs = facts.startOfTerm(server, untilNs);
+  const syncLimitMs = timeoutsIn(facts)?.syncLimitMs;
+  if (syncLimitMs === undefined) return undefined;
+
+  return facts.faults.find(({ id, action, fault, time }) => {
+    if (action !== "apply" || fault === undefined || time < termNs || time > untilNs) return false;
+    if (!silences(fault, facts.leaderAt({ timeNs: time }), server)) return false;
+    const end = facts.faults.find(
+      (other) => other.id === id && other.time >= time && faultEnds.has(other.action),
+    );
+    const lastedNs = Math.min(end?.time ?? endOfTime, untilNs) - time;
+    // TCP doubles its pauses, so a write learns of the end of a fault at most as long after it as that lasted.
+    return lastedNs > syncLimitMs * 1e6 && untilNs <= time + 2 * lastedNs + stallNsMin;
+  })?.time;
+}
+
+const faultEnds: ReadonlySet<string> = new Set(["undone", "skipped", "failed"]);
+
+function silences(fault: Fault, leader: ServerName | undefined, server: ServerName): boolean {
+  if (leader === undefined || leader === server) return false;
+  if (fault.kind === "pause") return fault.servers.includes(leader);
+  return fault.kind === "partition" && fault.cuts.some((cut) => cut.includes(leader) && cut.includes(server));
+}
+
+function timeoutsIn(facts: Facts): Extract<ServiceFact, { f: "timeouts" }> | undefined {
+  return facts.events.map(parseServiceFact).find((fact) => fact?.f === "timeouts");
 }
 
 /**
@@ -59,7 +97,7 @@ export function accountsFor(stall: Stall, finding: Finding, facts: Facts): boole
 
 /** True if this server has lost its leader too, and the silent peer and the stalled voters leave no majority. */
 function lacksQuorum(server: ServerName, stall: Stall, facts: Facts): boolean {
-  const voters = facts.events.map(parseServiceFact).find((fact) => fact?.f === "timeouts")?.voters ?? [];
+  const voters = timeoutsIn(facts)?.voters ?? [];
   const momentNs = stall.fromNs + stallNsMin;
   const isStalled = (voter: ServerName): boolean =>
     (facts.logs.find((log) => log.server === voter)?.triggers ?? [])

@@ -171,12 +171,13 @@ function resolveTrigger(trigger: TriggerInLog, server: ServerName, facts: Facts)
         : [];
     case "learner-blocked-in-close":
     case "learner-blocked-in-flush":
+    case "learner-blocked-in-ping":
     case "leader-blocked-in-close": {
       // An outage is found when it ends, which is after the stall. So this trigger has no `untilNs`.
       const stall = stallIn(server, trigger, facts);
       return stall === undefined
         ? []
-        : [{ ...met, concerns: (finding) => accountsFor(stall, finding, facts) }];
+        : [{ ...met, timeNs: stall.fromNs, concerns: (finding) => accountsFor(stall, finding, facts) }];
     }
     default:
       return asLogged;

@@ -4,7 +4,7 @@ import type { ServerEvent } from "./server-events.ts";
 import type { LoggedTrigger } from "./triggers.ts";
 
 /*
- * Finds the times in which a server with TLS may have waited for its socket to a silent peer. A waiting thread
+ * Finds the times in which a server may have waited for its socket to a silent peer. A waiting thread
  * logs nothing, so each is the gap between two lines. Attribution asks how long it was.
  */
 
@@ -17,6 +17,8 @@ type Gap = LoggedTrigger & { untilMs?: number | undefined };
  *     Disconnected from leader              ends `learner-blocked-in-close`
  *     SyncRequestProcessor: Shutting down   with closeSocketAsync, the socket may still be blocked
  *     SyncRequestProcessor exited!          ends `learner-blocked-in-flush`
+ *
+ * Those need TLS. `learner-blocked-in-ping` does not, and only its end is logged: an exception in `Learner.ping`.
  */
 export class BlockedLearners {
   readonly triggers: LoggedTrigger[] = [];
@@ -39,6 +41,8 @@ export class BlockedLearners {
       this.#hasTimedOut = true;
       if (this.#closesAsync === false) this.#begin("learner-blocked-in-close", timeMs);
     }
+    if (says.losesLeader && entry.exceptions.some((each) => each.says.pingAnswerFails))
+      this.triggers.push({ kind: "learner-blocked-in-ping", timeMs, untilMs: timeMs });
     if (says.senderEnds) this.#hasSenderEnded = true;
     const mayBlockLogThread = this.#hasTimedOut && this.#closesAsync === true && !this.#hasSenderEnded;
     if (entry.stopsLogThread && mayBlockLogThread) this.#begin("learner-blocked-in-flush", timeMs);

@@ -1,5 +1,5 @@
 import type { ServerDefect } from "../defect.ts";
-import { fullTlsSockets, tlsStallSymptoms } from "../fragments.ts";
+import { fullSockets, stallSymptoms } from "../fragments.ts";
 
 export const blockedClose: ServerDefect = {
   id: "blocked-close",
@@ -14,12 +14,12 @@ export const blockedClose: ServerDefect = {
   reportedAs:
     "ZOOKEEPER-3574 describes slow closes. It added `learner.closeSocketAsync` in 3.7.0, which is off by default. With that setting, `blocked-flush` remains.",
   patch: { rules: "blocked-close", does: "a learner closes the TCP connection before the TLS on it" },
-  mechanisms: [{ trigger: "learner-blocked-in-close", symptoms: tlsStallSymptoms }],
+  mechanisms: [{ trigger: "learner-blocked-in-close", symptoms: stallSymptoms }],
   reproductions: [
     {
       affected: ["3.10.0"],
       shows: { causes: "violation" },
-      run: { ...fullTlsSockets, dimensions: "quorum-tls,small-buffers,bulk-data" },
+      run: { ...fullSockets, dimensions: "quorum-tls,small-buffers,bulk-data" },
       steps: [
         "wait 3s",
         // The followers forward writes until their sockets are full. A reset would wake those threads.

@@ -1,5 +1,5 @@
 import type { ServerDefect } from "../defect.ts";
-import { fullTlsSockets, tlsStallSymptoms } from "../fragments.ts";
+import { fullSockets, stallSymptoms } from "../fragments.ts";
 
 export const blockedFlush: ServerDefect = {
   id: "blocked-flush",
@@ -17,12 +17,12 @@ export const blockedFlush: ServerDefect = {
     rules: "blocked-flush",
     does: "with TLS, a learner's log thread does not wait for a closed socket",
   },
-  mechanisms: [{ trigger: "learner-blocked-in-flush", symptoms: tlsStallSymptoms }],
+  mechanisms: [{ trigger: "learner-blocked-in-flush", symptoms: stallSymptoms }],
   reproductions: [
     {
       affected: ["3.10.0"],
       shows: { causes: "violation" },
-      run: { ...fullTlsSockets, dimensions: "async-sockets,quorum-tls,small-buffers,bulk-data" },
+      run: { ...fullSockets, dimensions: "async-sockets,quorum-tls,small-buffers,bulk-data" },
       steps: [
         "wait 3s",
         // A is about to flush an ACK when L falls silent. Meanwhile, forwarded writes fill the socket.

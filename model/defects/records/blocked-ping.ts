@@ -1,5 +1,5 @@
 import type { ServerDefect } from "../defect.ts";
-import { tlsStallSymptoms } from "../fragments.ts";
+import { stallSymptoms } from "../fragments.ts";
 
 export const blockedPing: ServerDefect = {
   id: "blocked-ping",
@@ -20,7 +20,7 @@ export const blockedPing: ServerDefect = {
   mechanisms: [
     {
       trigger: "leader-blocked-in-close",
-      symptoms: [...tlsStallSymptoms, "early-expiry", "live-session-expired"],
+      symptoms: [...stallSymptoms, "early-expiry", "live-session-expired"],
     },
   ],
 };

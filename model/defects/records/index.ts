@@ -92,6 +92,7 @@ export * from "./zookeeper-3829.ts";
 export * from "./zookeeper-3863.ts";
 export * from "./zookeeper-3911.ts";
 export * from "./zookeeper-4026.ts";
+export * from "./zookeeper-4074.ts";
 export * from "./zookeeper-4394.ts";
 export * from "./zookeeper-4471.ts";
 export * from "./zookeeper-4643.ts";

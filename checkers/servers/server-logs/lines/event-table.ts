@@ -124,6 +124,7 @@ const rows: { readonly [kind in keyof LineEvents]: readonly Pattern[] } = {
   losesLeader: ["Exception when following the leader", "Exception when observing the leader"],
   hasLeftLeader: ["Disconnected from leader ", "shutdown called$"],
   readTimesOut: [/^java\.net\.SocketTimeoutException: Read timed out/],
+  pingAnswerFails: [/^java.* at .*\bLearner\.writePacket, Learner\.ping\b/],
   refusesOlderLeader: ["{}Leaders epoch, {:s} is less than accepted epoch"],
 
   commitThreadStarts: ["Configuring CommitProcessor with {:w} worker"],

@@ -82,6 +82,7 @@ export interface LineEvents {
   /** It has closed its socket, or has left that to another thread. */
   hasLeftLeader: Plain;
   readTimesOut: Plain;
+  pingAnswerFails: Plain;
   refusesOlderLeader: Plain;
 
   // The threads of a term.
