@@ -18,7 +18,7 @@ export const zookeeper4074: ServerDefect = {
   mechanisms: [{ trigger: "learner-blocked-in-ping", symptoms: stallSymptoms }],
   reproductions: [
     {
-      affected: ["3.10.0"],
+      affected: ["3.10.0", "3.9.6"],
       shows: { causes: "violation" },
       run: { ...fullSockets, dimensions: "small-buffers,bulk-data" },
       steps: [
