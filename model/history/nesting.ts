@@ -1,4 +1,4 @@
-import type { Json } from "../json.ts";
+import type { Json, JsonObject } from "../json.ts";
 
 /** Checks recurse into values, so a history's lists and maps may be nested only this deeply. */
 export const nestingMax: number = 200;
@@ -15,6 +15,7 @@ function isDeeper(value: Json, levels: number): boolean {
   if (levels === 0) return true;
   if (Array.isArray(value)) return value.some((item: Json) => isDeeper(item, levels - 1));
   // Every event passes here, and Object.values would allocate.
-  for (const key in value) if (isDeeper((value as Record<string, Json>)[key]!, levels - 1)) return true;
+  const fields = value as JsonObject;
+  for (const key in fields) if (isDeeper(fields[key]!, levels - 1)) return true;
   return false;
 }
