@@ -10,6 +10,7 @@ import { type Scene, causeOfLast, found, logs } from "./testing/scene.ts";
 
 const tls = "Using TLS encrypted quorum communication";
 const closesAsync = (isAsync: boolean): string => `zookeeper.learner.closeSocketAsync = ${isAsync}`;
+const sendsAsync = (isAsync: boolean): string => `zookeeper.learner.asyncSending = ${isAsync}`;
 const losesLeader = (exception: string): string => `Exception when following the leader\n${exception}`;
 const timesOut = losesLeader("java.net.SocketTimeoutException: Read timed out");
 const hasClosed = "Disconnected from leader (with address: /10.0.0.1:2888).";
@@ -155,6 +156,8 @@ test.for<readonly [string, string, Scene, Finding]>([
     unanswered(cutOff("s3"), 10, { 12: answerFails }),
     found("not-serving", "s3", { at: 11 }),
   ],
+  ["4074", "one that sends in line", unanswered(cutOff("s3"), 49, { 1: sendsAsync(false) }), outage("s3")],
+  ["new", "one that should not wait", unanswered(cutOff("s3"), 49, { 1: sendsAsync(true) }), outage("s3")],
   ["new", "a stall long after the partition", unanswered(cutOff("s3"), 20), outage("s3")],
   ["new", "an outage long after that stall", unanswered(cutOff("s3"), 49), outage("s3", 80)],
   ["new", "a stall beside a partition of others", unanswered(cutOff("s2"), 49), outage("s3")],

@@ -55,7 +55,7 @@ function leaderSilentFrom(server: ServerName, untilNs: number, facts: Facts): nu
       (other) => other.id === id && other.time >= time && faultEnds.has(other.action),
     );
     const lastedNs = Math.min(end?.time ?? endOfTime, untilNs) - time;
-    // TCP doubles its pauses, so a write learns of the end of a fault at most as long after it as that lasted.
+    // TCP doubles the wait before each retransmission, so a write outlasts a fault by at most the fault's length.
     return lastedNs > syncLimitMs * 1e6 && untilNs <= time + 2 * lastedNs + stallNsMin;
   })?.time;
 }

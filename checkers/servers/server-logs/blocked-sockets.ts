@@ -19,12 +19,14 @@ type Gap = LoggedTrigger & { untilMs?: number | undefined };
  *     SyncRequestProcessor exited!          ends `learner-blocked-in-flush`
  *
  * Those need TLS. `learner-blocked-in-ping` does not, and only its end is logged: an exception in `Learner.ping`.
+ * With asyncSending, a release writes nothing there, so that exception is no known defect.
  */
 export class BlockedLearners {
   readonly triggers: LoggedTrigger[] = [];
   #hasTls = false;
   /** Undefined until the process has logged the setting. */
   #closesAsync: boolean | undefined;
+  #sendsAsync = false;
   /** True from a timeout on the leader until the next election. */
   #hasTimedOut = false;
   /** True once the learner's sender has ended. The socket then blocks nobody. */
@@ -41,7 +43,7 @@ export class BlockedLearners {
       this.#hasTimedOut = true;
       if (this.#closesAsync === false) this.#begin("learner-blocked-in-close", timeMs);
     }
-    if (says.losesLeader && entry.exceptions.some((each) => each.says.pingAnswerFails))
+    if (says.losesLeader && !this.#sendsAsync && entry.exceptions.some((each) => each.says.pingAnswerFails))
       this.triggers.push({ kind: "learner-blocked-in-ping", timeMs, untilMs: timeMs });
     if (says.senderEnds) this.#hasSenderEnded = true;
     const mayBlockLogThread = this.#hasTimedOut && this.#closesAsync === true && !this.#hasSenderEnded;
@@ -50,7 +52,8 @@ export class BlockedLearners {
     this.#previousMs = timeMs;
   }
 
-  #takeSettings({ quorumTls, learnerClose, release }: Said): void {
+  #takeSettings({ quorumTls, learnerClose, sendsAsync, release }: Said): void {
+    if (sendsAsync) this.#sendsAsync = true;
     if (quorumTls) this.#hasTls = true;
     if (learnerClose) this.#closesAsync = learnerClose.isAsync === "true";
     // Before 3.7, there is no such setting.
@@ -66,6 +69,7 @@ export class BlockedLearners {
     if (kind === "looks for a leader") return;
     this.#hasTls = false;
     this.#closesAsync = undefined;
+    this.#sendsAsync = false;
   }
 
   #begin(kind: TriggerKind, timeMs: number | undefined): void {

@@ -16,6 +16,7 @@ const rows: { readonly [kind in keyof LineEvents]: readonly Pattern[] } = {
   optimizesWatches: ["Using ~{}.WatchManagerOptimized~ as watch manager"],
   quorumTls: ["Using TLS encrypted quorum communication"],
   learnerClose: ["{}learner.closeSocketAsync~ = {isAsync:w}$"],
+  sendsAsync: ["{}learner.asyncSending~ = true$"],
   stops: [
     "Exiting normally",
     "QuorumPeer main thread exited",

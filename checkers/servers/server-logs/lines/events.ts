@@ -23,6 +23,8 @@ export interface LineEvents {
   quorumTls: Plain;
   /** The setting learner.closeSocketAsync: "true" or "false". */
   learnerClose: { isAsync: string };
+  /** The setting learner.asyncSending is on. */
+  sendsAsync: Plain;
   stops: Plain;
   fails: Plain;
   /** Printed by the JVM itself, bypassing the logger. */
