@@ -36,6 +36,12 @@ const neverTaken: { readonly [model: string]: readonly string[] } = {
  */
 const narrow: { readonly [variant: string]: string } = { "quorum-reads": "ReadsLinearizable" };
 
+/** The guarantees of the queue that these ways of delivery do not give. */
+const leftOut: { readonly [variant: string]: readonly string[] } = {
+  "at-least-once": ["NothingTwice", "FirstInFirstOut"],
+  multi: ["FirstInFirstOut"],
+};
+
 interface Output extends Omit<ExplorationResult, "verdicts"> {
   readonly checks: readonly Verdict[];
 }
@@ -46,10 +52,13 @@ async function explored(words: readonly string[], exitCode: number): Promise<Out
   return JSON.parse(stdout) as Output;
 }
 
-async function expectHolds(words: readonly string[], { name, measures = [] }: Model<unknown>): Promise<void> {
+async function expectHolds(
+  words: readonly string[],
+  { name, variant = "", measures = [] }: Model<unknown>,
+): Promise<void> {
   const { checks, notChecked, witnesses, actions } = await explored(words, 0);
   expect(checks.filter(({ verdict, vacuous }) => verdict !== "holds" || vacuous)).toEqual([]);
-  expect(notChecked).toEqual([]);
+  expect(notChecked.map((each) => each.name)).toEqual(leftOut[variant] ?? []);
   expect(witnesses.filter((each) => !each.seen && !isMeasuring(measures, each.name))).toEqual([]);
   // The only measure is how many clients one departure wakes.
   expect(measures.filter((measure) => greatest(measure, witnesses) !== 1)).toEqual([]);
