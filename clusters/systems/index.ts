@@ -1,7 +1,7 @@
 import { createRequire } from "node:module";
-import { extname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { OperationError } from "../../model/index.ts";
+import { moduleFile } from "../../model/module-file.ts";
 import { consul } from "./consul.ts";
 import { etcd } from "./etcd.ts";
 import { eureka } from "./eureka.ts";
@@ -27,7 +27,6 @@ export function clientCommand({ name, clientPackages = [] }: System): string {
       throw new OperationError("package", `--system ${name} needs the package ${each}`, hint, error);
     }
   }
-  // Tests may run the sources instead of the build.
-  const file = new URL(`./clients/program${extname(import.meta.url)}`, import.meta.url);
+  const file = moduleFile("./clients/program", import.meta.url);
   return `'${process.execPath}' '${fileURLToPath(file)}'`;
 }

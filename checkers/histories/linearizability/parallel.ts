@@ -1,7 +1,7 @@
 import { availableParallelism } from "node:os";
 import type { Worker } from "node:worker_threads";
 import type { EventTable, Json, SequentialSpecification } from "../../../model/index.ts";
-import { moduleFile } from "../../support/module-file.ts";
+import { moduleFile } from "../../../model/module-file.ts";
 import { decideAll, memoryBytesDefault, timeMsDefault, type LinearizabilityOptions } from "./linearizable.ts";
 import type { ObjectFinding } from "./object-check.ts";
 import { splitIntoObjects } from "./objects.ts";

@@ -1,7 +1,7 @@
 import { on } from "node:events";
 import { createReadStream, statSync } from "node:fs";
 import type { Readable } from "node:stream";
-import { moduleFile } from "../../support/module-file.ts";
+import { moduleFile } from "../../../model/module-file.ts";
 import { openFile, unreadable } from "./open-file.ts";
 
 type Chunks = AsyncGenerator<Uint8Array, void, undefined>;

@@ -1,6 +1,6 @@
 import { Worker } from "node:worker_threads";
 import { watchThreads } from "../../../checkers/models/running-calls.ts";
-import { moduleFile } from "../../../checkers/support/module-file.ts";
+import { moduleFile } from "../../../model/module-file.ts";
 import { InputError, OperationError } from "../../../model/errors.ts";
 import { parseDurationMs } from "../../io/terminal/command-line.ts";
 import { supervisedVariable, withInterruption } from "../../io/terminal/interruption.ts";

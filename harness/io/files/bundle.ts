@@ -5,7 +5,7 @@ import { pathToFileURL } from "node:url";
 import { stripVTControlCharacters } from "node:util";
 import { rolldown, type Plugin } from "rolldown";
 import { shownPath } from "../../../checkers/models/exploration/index.ts";
-import { moduleFile } from "../../../checkers/support/module-file.ts";
+import { moduleFile } from "../../../model/module-file.ts";
 import { InputError } from "../../../model/index.ts";
 
 const extensions: readonly string[] = [".js", ".mjs", ".cjs", ".ts", ".mts", ".cts", ".jsx", ".tsx"];

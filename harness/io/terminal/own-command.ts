@@ -1,5 +1,5 @@
 import { fileURLToPath } from "node:url";
-import { moduleFile } from "../../../checkers/support/module-file.ts";
+import { moduleFile } from "../../../model/module-file.ts";
 
 /** The command line that starts this program again, for child processes. */
 export function ownCommand(): readonly string[] {

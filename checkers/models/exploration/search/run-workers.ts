@@ -1,5 +1,5 @@
 import { Worker } from "node:worker_threads";
-import { moduleFile } from "../../../support/module-file.ts";
+import { moduleFile } from "../../../../model/module-file.ts";
 import { OperationError, type OperationErrorCode } from "../../../../model/errors.ts";
 import { ModelError, type Parameters } from "../../../../model/specification/index.ts";
 import type { TableDepths } from "../states/layout.ts";
