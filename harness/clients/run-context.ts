@@ -8,13 +8,13 @@ import {
   type ServerTraits,
   ensembleTraits,
   initialZnodeDraft,
-  redactData,
   serverFactDraft,
   serviceFactDraft,
 } from "../../model/index.ts";
 import { Random } from "../../model/random.ts";
 import { idleDraft, settlingDraft } from "../../model/recipes/index.ts";
 import type { HistoryRecorder, Recorded } from "../../results/index.ts";
+import { redactEvent } from "./redact-event.ts";
 import { RoleRecorder } from "./role-recorder.ts";
 import type { ScriptedOperations } from "./scripted-operations.ts";
 import { HistoryTally } from "./tally.ts";
@@ -228,10 +228,7 @@ export class RunContext {
 
     // Requests to ZooKeeper have numbered processes. Everything else, such as a fault, has a named one.
     const isRequest = typeof event.process === "number";
-    // Notes and failures of programs and faults may quote a command with a secret in it. All other events
-    // must reach the checks unchanged.
-    const mayQuote = !isRequest && (event.type === "info" || event.type === "fail");
-    const recorded = this.#append({ time: this.now(), ...(mayQuote ? redactData(event) : event) });
+    const recorded = this.#append({ time: this.now(), ...redactEvent(event) });
     this.tally.add(recorded);
     this.#roles.see(recorded);
 

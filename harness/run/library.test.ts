@@ -5,6 +5,7 @@ import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { connectToServer } from "../../clusters/index.ts";
 import type { ZnodeRequest } from "../../model/index.ts";
 import { readRunManifest } from "../../results/index.ts";
+import { createIfAbsent } from "../clients/create-if-absent.ts";
 import type { Check, Workload } from "../workloads/workload.ts";
 import { run } from "./library.ts";
 import { startEnsemble } from "./start-ensemble.ts";
@@ -38,6 +39,23 @@ describe("run", () => {
     expect(status).toBe("failed");
     expect(stoppedNs).toBeGreaterThan(0);
     expect(operations).toBeGreaterThan(0);
+  });
+
+  test.each(["/db:5432@eu", "/token=abcdefg"])("%s, which looks like a secret, is watched", async (path) => {
+    const watching: Workload = {
+      name: "watching",
+      setup: (session) => createIfAbsent(session, path, ""),
+      async work(worker) {
+        const session = worker.session();
+        while (await worker.pace()) {
+          await session.perform({ op: "getData", path, watch: true });
+          await session.perform({ op: "setData", path, data: "x", version: -1 });
+        }
+      },
+    };
+    const { verdict, checks } = await run({ ...short, rate: 200, workload: watching });
+    expect(verdict).toBe("holds");
+    expect(checks.filter(({ vacuous }) => !vacuous).map(({ name }) => name)).toContain("watches");
   });
 
   test("checks a workload that a program passes by its own checks and by ZooKeeper's guarantees", async () => {

@@ -30,6 +30,10 @@ export function clientProcess(worker: number): string {
   return `client-${worker}`;
 }
 
+export function isClientProcess(process: Event["process"]): boolean {
+  return typeof process === "string" && process.startsWith("client-");
+}
+
 const runProcess = "run";
 
 /** The event that marks the start or the end of settling. */
