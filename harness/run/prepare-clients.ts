@@ -8,7 +8,7 @@ import { api, harmfulApiOptions } from "../workloads/api.ts";
 import { type PreparedWorkload, prepareWorkload } from "../workloads/prepare.ts";
 import { withApplication } from "../workloads/with-application.ts";
 import { withPrograms } from "../workloads/with-programs.ts";
-import type { Workload } from "../workloads/workload.ts";
+import type { BuiltInWorkload } from "../workloads/workload.ts";
 import { isServerVariant } from "./clusters.ts";
 import { nodesOf } from "./prepare-nodes.ts";
 import { parseListen } from "./connected.ts";
@@ -21,7 +21,7 @@ import { directedDriver } from "./systematic/driver.ts";
  */
 export function prepareClients(
   spec: RunSpec,
-  workload: Workload,
+  workload: BuiltInWorkload,
   {
     isDirected = false,
     splitsPackets = false,
@@ -66,7 +66,10 @@ export function prepareClients(
 }
 
 /** The workload with the spec's variant, if that is a file. Throws InputError. */
-export async function withVariantOf({ variant }: RunSpec, workload: Workload): Promise<Workload> {
+export async function withVariantOf(
+  { variant }: RunSpec,
+  workload: BuiltInWorkload,
+): Promise<BuiltInWorkload> {
   if (variant === undefined || !isModule(variant) || workload.variants?.includes(variant) === true)
     return workload;
   if (workload.recipe === undefined)
@@ -103,7 +106,7 @@ function requireKnownVariant(spec: RunSpec, clientVariants: readonly string[]): 
 }
 
 /** Throws InputError for clients that could affect more of the user's ensemble than the run's own folder. */
-function requireHarmless({ options }: RunSpec, workload: Workload): void {
+function requireHarmless({ options }: RunSpec, workload: BuiltInWorkload): void {
   const harmful = harmfulApiOptions.find((name) => Number(options[name] ?? 0) !== 0);
   if (workload === api && harmful !== undefined)
     throw new InputError(

@@ -16,7 +16,7 @@ import { asApplication } from "../workloads/application.ts";
 import { loadWorkload } from "../workloads/index.ts";
 import type { PreparedWorkload } from "../workloads/prepare.ts";
 import { hasStep, plans } from "./systematic/plans.ts";
-import type { Workload } from "../workloads/workload.ts";
+import type { BuiltInWorkload, Workload } from "../workloads/workload.ts";
 import { makeCluster } from "./clusters.ts";
 import { failpointsOf } from "./failpoints.ts";
 import { fitToRelease } from "./fit-to-release.ts";
@@ -36,7 +36,7 @@ import { type RunSpec, hasPrograms } from "./spec.ts";
 /** A run that can begin. Its cluster exists, but has not started. */
 export interface PreparedRun extends PossibleChecks {
   readonly spec: RunSpec;
-  readonly workload: Workload;
+  readonly workload: BuiltInWorkload;
   readonly clients: PreparedWorkload;
   readonly cluster: Cluster;
   readonly schedule: Schedule;

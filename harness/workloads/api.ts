@@ -9,7 +9,7 @@ import { ApiRequests, apiRoot, rootPaths, quotasIn, ephemeralPrefix } from "./ap
 import { type Alphabet, ascii, unicode } from "./api-texts.ts";
 import { progress } from "./checks.ts";
 import { count } from "./options.ts";
-import { type Workload, root, anyVersion } from "./workload.ts";
+import { type BuiltInWorkload, root, anyVersion } from "./workload.ts";
 
 /*
  * Exercises the whole client API. Each client sends *bursts*: several random requests (api-requests.ts)
@@ -56,7 +56,7 @@ const lastTtlMs = 200;
  * Pipelined requests from the whole API, on few paths, so that they collide. The workload expects nothing.
  * checkers/histories/zookeeper compares every response with the znode model.
  */
-export const api: Workload<ApiOptions> = {
+export const api: BuiltInWorkload<ApiOptions> = {
   name: "api",
   summary: "pipelined requests from the whole API: ACLs, all kinds of watches and znodes, quotas, multis",
   options: {

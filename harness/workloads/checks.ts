@@ -17,7 +17,7 @@ import { violatedWith } from "../../checkers/verdicts/verdict.ts";
 import { InputError, isRecord, type Event, type Finding } from "../../model/index.ts";
 import { programOf, type TurnGuarantees } from "../../model/recipes/index.ts";
 import { findingSchema } from "../../results/index.ts";
-import type { Check, Workload } from "./workload.ts";
+import type { Check, BuiltInWorkload } from "./workload.ts";
 
 /* The checks that several workloads share, and the code that selects and runs any workload's checks. */
 
@@ -51,7 +51,7 @@ export interface Checkers {
 
 /** The own checks of a workload. They depend on its clients: ours, or copies of a program. */
 export function findCheckers(
-  { functions = [], checks = [], programs }: Pick<Workload, "functions" | "checks" | "programs">,
+  { functions = [], checks = [], programs }: Pick<BuiltInWorkload, "functions" | "checks" | "programs">,
   history: readonly Event[],
 ): Checkers {
   if (programs !== undefined && programOf(history) !== undefined)
@@ -63,7 +63,7 @@ export function findCheckers(
 }
 
 /** What a history's clients and its workload say about the rest of it. */
-export function evidenceOfClients(history: HistorySource, workload: Workload | undefined): Evidence {
+export function evidenceOfClients(history: HistorySource, workload: BuiltInWorkload | undefined): Evidence {
   if (programOf(history.reports) !== undefined) return { history, programs: true };
   if (workload?.isForeign !== true) return { history, requests: {} };
   // An application that learns the servers' own addresses can bypass the recording.
@@ -78,7 +78,7 @@ interface OwnCheckOptions {
 
 /** Runs a workload's own checks. They are what its run was made for. */
 export async function runOwnChecks(
-  workload: Pick<Workload, "checks" | "programs" | "testsResponses" | "isForeign" | "isScripted">,
+  workload: Pick<BuiltInWorkload, "checks" | "programs" | "testsResponses" | "isForeign" | "isScripted">,
   history: HistorySource,
   { onError, select = () => true }: OwnCheckOptions = {},
 ): Promise<Required<Pick<Evidence, "own" | "purposes">>> {

@@ -15,7 +15,7 @@ import type { Worker } from "../clients/worker.ts";
 import { configurationTask, unwritten, writerNumber } from "./programs/configuration-task.ts";
 import { progress } from "./checks.ts";
 import { dataBytes, milliseconds } from "./options.ts";
-import { type Settle, type Workload, padToBytes, root, type Check } from "./workload.ts";
+import { type Settle, type BuiltInWorkload, padToBytes, root, type Check } from "./workload.ts";
 
 /*
  * One client keeps writing increasing numbers to a configuration, and all others read it. After all faults
@@ -50,7 +50,7 @@ const catchUpPauseMs = 100;
  * A configuration in a znode. The first client updates it, and all others follow it with a watch. At the end,
  * when nobody writes, every reader must have the last version.
  */
-export const configuration: Workload<ConfigurationOptions> = {
+export const configuration: BuiltInWorkload<ConfigurationOptions> = {
   name: "configuration",
   summary: "a znode that one client writes and all others keep with a watch: no update is missed forever",
   options: {

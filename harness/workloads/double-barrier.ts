@@ -16,7 +16,7 @@ import type { Worker } from "../clients/worker.ts";
 import { barrierTask } from "./programs/barrier-task.ts";
 import { progress } from "./checks.ts";
 import { count, milliseconds, probability } from "./options.ts";
-import { type Workload, root, type Check } from "./workload.ts";
+import { type BuiltInWorkload, root, type Check } from "./workload.ts";
 
 /*
  * A *double barrier* lets a group of clients begin their work together, and end it together. Each barrier is
@@ -48,7 +48,7 @@ const barriers: Check = { name: "double-barrier", run: (history) => checkBarrier
  * session after others have begun, or that crashes while it works, continues with the next barrier. The
  * others do not wait for it.
  */
-export const doubleBarrier: Workload<DoubleBarrierOptions> = {
+export const doubleBarrier: BuiltInWorkload<DoubleBarrierOptions> = {
   name: "double-barrier",
   summary: "the recipe's double barriers, one after the other: all enter, work, and leave together",
   options: {

@@ -31,7 +31,7 @@ const workloadSchema = fields({
     .optional(),
   programs: z.unknown().optional(),
   hasManyKeys: z.literal(true).optional(),
-});
+} satisfies Record<keyof Workload, z.ZodType>);
 
 const example = "export const mine: Workload = { name, work, checks }; see docs/library.md";
 

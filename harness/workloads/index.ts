@@ -1,12 +1,12 @@
 import { InputError } from "../../model/errors.ts";
 import { hintOfNames, isModule } from "../io/terminal/names.ts";
-import type { Workload } from "./workload.ts";
+import type { BuiltInWorkload } from "./workload.ts";
 
 /**
  * The built-in workloads. Each is imported only when it is needed, which keeps the command's start fast. To
  * add one, create a file in this folder and add its row here.
  */
-const builtIn: { readonly [name: string]: () => Promise<Workload> } = {
+const builtIn: { readonly [name: string]: () => Promise<BuiltInWorkload> } = {
   register: async () => (await import("./register.ts")).register,
   "compare-and-set": async () => (await import("./compare-and-set.ts")).compareAndSet,
   "leader-election": async () => (await import("./leader-election.ts")).leaderElection,
@@ -26,7 +26,7 @@ const builtIn: { readonly [name: string]: () => Promise<Workload> } = {
 
 export const workloadNames: readonly string[] = Object.keys(builtIn);
 
-export function allWorkloads(): Promise<readonly Workload[]> {
+export function allWorkloads(): Promise<readonly BuiltInWorkload[]> {
   return Promise.all(Object.values(builtIn).map((load) => load()));
 }
 
@@ -34,7 +34,7 @@ export function allWorkloads(): Promise<readonly Workload[]> {
  * The built-in workload with this name, or the one that a module exports: `./my-workload.ts`. Throws
  * InputError.
  */
-export async function loadWorkload(name: string): Promise<Workload> {
+export async function loadWorkload(name: string): Promise<BuiltInWorkload> {
   if (workloadNames.includes(name)) return builtIn[name]!();
   if (name === "app") return (await import("./application.ts")).application;
   if (isModule(name)) return (await import("./from-module.ts")).importWorkload(name);

@@ -25,7 +25,7 @@ import type { Worker } from "../clients/worker.ts";
 import { oneAtATime } from "./programs/one-at-a-time.ts";
 import { turns, writesLinearizable } from "./checks.ts";
 import { count, milliseconds, probability } from "./options.ts";
-import { type Workload, type Check, root, anyVersion } from "./workload.ts";
+import { type BuiltInWorkload, type Check, root, anyVersion } from "./workload.ts";
 
 /*
  * Clients compete to be the leader of an application. A state machine from model/recipes chooses a client's
@@ -68,7 +68,7 @@ const wakesOne: Check = {
  * The leader election recipe, in which each candidate watches the one before it. Clients join, lead, resign
  * and crash. They run the same state machine that the model explores (model/recipes/leader-election).
  */
-export const leaderElection: Workload<LeaderElectionOptions> = {
+export const leaderElection: BuiltInWorkload<LeaderElectionOptions> = {
   name: "leader-election",
   summary:
     "the predecessor-watch recipe: join, lead, resign, crash; leaders append fencing tokens to a guarded znode",

@@ -26,7 +26,7 @@ import type { Worker } from "../clients/worker.ts";
 import { oneAtATime } from "./programs/one-at-a-time.ts";
 import { turns } from "./checks.ts";
 import { count, milliseconds, probability } from "./options.ts";
-import { type Workload, root, type Check, anyVersion } from "./workload.ts";
+import { type BuiltInWorkload, root, type Check, anyVersion } from "./workload.ts";
 
 /*
  * Two workloads: an exclusive lock, and one that readers can share. A state machine from model/recipes
@@ -104,7 +104,7 @@ function mustWakeOnlyOne(path: string): boolean {
  * The lock recipe: acquire, write the guarded znode, release or crash. Holders write their fencing token
  * without a condition, so only the lock keeps them apart.
  */
-export const lock: Workload<LockOptions> = {
+export const lock: BuiltInWorkload<LockOptions> = {
   name: "lock",
   summary: "the recipe's lock: acquire, write a guarded znode without a condition, release or crash",
   options: common,
@@ -125,7 +125,7 @@ export const lock: Workload<LockOptions> = {
 };
 
 /** A lock that readers share. They read the guarded znode several times and must not see a change. */
-export const readWriteLock: Workload<LockOptions> = {
+export const readWriteLock: BuiltInWorkload<LockOptions> = {
   name: "read-write-lock",
   summary: "the same with readers, who share the lock and see no change while they hold it",
   options: { ...common, reads: probability(0.7) },
@@ -137,7 +137,7 @@ export const readWriteLock: Workload<LockOptions> = {
 function workOf(
   kind: LockKind,
   recipe: ModelDefinition,
-): Pick<Workload<LockOptions>, "recipe" | "variants" | "setup" | "work" | "read"> {
+): Pick<BuiltInWorkload<LockOptions>, "recipe" | "variants" | "setup" | "work" | "read"> {
   return {
     recipe,
     variants: Object.keys(recipe.variants!),

@@ -24,7 +24,7 @@ import { membershipTask } from "./programs/membership-task.ts";
 import { progress } from "./checks.ts";
 import { catchUpPauseMs, consume, groupPath } from "./membership-consumer.ts";
 import { count, milliseconds, probability } from "./options.ts";
-import { type Workload, root, type Check } from "./workload.ts";
+import { type BuiltInWorkload, root, type Check } from "./workload.ts";
 
 /*
  * Clients have one of two roles. A *member* joins a group by creating an ephemeral znode, and later leaves or
@@ -80,7 +80,7 @@ function membersGone(events: readonly Event[]): readonly Event[] {
  * Group membership: members come and go, and consumers follow the list. At the end, members no longer change
  * until every consumer has a correct list. For that, all ended sessions must have expired.
  */
-export const membership: Workload<MembershipOptions> = {
+export const membership: BuiltInWorkload<MembershipOptions> = {
   name: "membership",
   summary: "the recipe's group: members join, leave and crash, consumers keep the list with a watch",
   options: {

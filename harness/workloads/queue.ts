@@ -18,7 +18,7 @@ import type { ResponseShape } from "./programs/lines.ts";
 import { type ProgramTask, turnRestMs } from "./programs/task.ts";
 import { progress } from "./checks.ts";
 import { count, weight, choice } from "./options.ts";
-import { type Workload, root, type Check } from "./workload.ts";
+import { type BuiltInWorkload, root, type Check } from "./workload.ts";
 
 /*
  * Clients add unique elements to one queue, and take them out. There are two modes:
@@ -87,7 +87,7 @@ const programTask: ProgramTask = {
  * The queue recipe. Every client adds and takes elements. If a client finds nothing, or if another one was
  * faster, the attempt has no effect, because lists of children may be stale.
  */
-export const queue: Workload<QueueOptions> = {
+export const queue: BuiltInWorkload<QueueOptions> = {
   name: "queue",
   summary: "the recipe's queue: enqueue and dequeue, exactly once and in order",
   options: {

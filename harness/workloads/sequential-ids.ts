@@ -16,7 +16,7 @@ import { RecipeClient } from "../clients/recipe-client.ts";
 import type { Worker } from "../clients/worker.ts";
 import { progress } from "./checks.ts";
 import { choice } from "./options.ts";
-import { type Workload, root, type Check } from "./workload.ts";
+import { type BuiltInWorkload, root, type Check } from "./workload.ts";
 
 /*
  * Clients generate ids, which must be unique and increasing. A state machine from model/recipes chooses the
@@ -57,7 +57,7 @@ const uniqueIds: Check = {
  * Ids from the numbers of sequential znodes, and from the versions of a znode. An id without a response
  * belongs to nobody.
  */
-export const sequentialIdsWorkload: Workload<SequentialIdsOptions> = {
+export const sequentialIdsWorkload: BuiltInWorkload<SequentialIdsOptions> = {
   name: "sequential-ids",
   summary: "unique ids from the numbers of sequential znodes, and from the versions of a znode",
   options: {

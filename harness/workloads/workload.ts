@@ -50,8 +50,6 @@ export interface Workload<Options extends object = object> {
    * `worker.variant`.
    */
   readonly variants?: readonly string[];
-  /** The model whose decisions its clients make. They take its variants, also those from a file. */
-  readonly recipe?: ModelDefinition;
   /** Creates what the workers need, before the first fault. */
   setup?(session: Session, options: Options): Promise<void>;
   /** The work of one worker, until `pace` says stop. Returns its final phase, if any. */
@@ -73,14 +71,20 @@ export interface Workload<Options extends object = object> {
     /** Replaces the check `progress`. */
     readonly progress?: Check;
   };
+  /** True if it works just as well with a large option `keys`. A lost write then stays visible for longer. */
+  readonly hasManyKeys?: true;
+}
+
+/** A workload with the fields that only ours may have. */
+export interface BuiltInWorkload<Options extends object = object> extends Workload<Options> {
+  /** The model whose decisions its clients make. They take its variants, also those from a file. */
+  readonly recipe?: ModelDefinition;
   /** True if it expects nothing itself. A run must then have exercised ZooKeeper's own guarantees. */
   readonly testsResponses?: true;
   /** True if its history is the traffic of an application. It may then lack writes. */
   readonly isForeign?: true;
   /** True if it decides every request itself. The run then adds no writes of its own. */
   readonly isScripted?: true;
-  /** True if it works just as well with a large option `keys`. A lost write then stays visible for longer. */
-  readonly hasManyKeys?: true;
 }
 
 /** Pads a text to a number of bytes in UTF-8. */

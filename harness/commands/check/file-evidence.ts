@@ -9,7 +9,7 @@ import type { Observation, Verdict } from "../../../checkers/index.ts";
 import { downgradeForExcerpt } from "../../../checkers/verdicts/uncertain.ts";
 import { InputError } from "../../../model/errors.ts";
 import type { Partiality } from "../../../model/index.ts";
-import type { Workload } from "../../workloads/workload.ts";
+import type { BuiltInWorkload } from "../../workloads/workload.ts";
 import { type CheckFlags, electionOptions, searchOptions } from "./flags.ts";
 import type { HistoryFile } from "./history-file.ts";
 import { type InitialValue, parseInitial } from "./initial-value.ts";
@@ -133,7 +133,7 @@ async function gatherObject(name: string, { input, flags, isExcerpt }: Task): Pr
 /** With `--as zookeeper`, a larger file is not loaded only to confirm by search what its zxids show. */
 const crossCheckedBytesMax = 32 * 2 ** 20;
 
-async function gatherWorkload(workload: Workload, task: Task): Promise<TypeEvidence> {
+async function gatherWorkload(workload: BuiltInWorkload, task: Task): Promise<TypeEvidence> {
   const { evidenceOfClients, findCheckers, runOwnChecks } = await import("../../workloads/checks.ts");
   const { checksRequest } = await import("../../../checkers/histories/zookeeper/index.ts");
   const { file, history } = task.input;

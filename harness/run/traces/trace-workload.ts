@@ -27,7 +27,7 @@ import { lookUpByName } from "../../io/terminal/named.ts";
 import { isModule } from "../../io/terminal/names.ts";
 import { runCheck } from "../../workloads/checks.ts";
 import { loadWorkload } from "../../workloads/index.ts";
-import type { Check, Workload } from "../../workloads/workload.ts";
+import type { Check, BuiltInWorkload } from "../../workloads/workload.ts";
 import { modelHistory, performScript, workersOf } from "./perform.ts";
 import { compareWithModel, sameHistory } from "./same-history.ts";
 import { compareServers, scheduleOfTrace } from "./server-path.ts";
@@ -90,7 +90,7 @@ export function scriptOfPath(model: Model<unknown>, path: Counterexample): Trace
 }
 
 /** A workload that performs a trace once, and the options that its run needs. */
-type TraceWorkload = Workload & { readonly runOptions: JsonObject };
+type TraceWorkload = BuiltInWorkload & { readonly runOptions: JsonObject };
 
 /** Throws InputError unless the trace is a path of a built-in recipe, or of the model `zookeeper`. */
 export async function traceWorkload(loaded: LoadedTrace): Promise<TraceWorkload> {
@@ -183,7 +183,7 @@ function validated({ trace, definition }: LoadedTrace): {
  */
 async function sameVerdict(
   { property }: Counterexample,
-  { checks = [] }: Workload,
+  { checks = [] }: BuiltInWorkload,
   history: readonly Event[],
 ): Promise<Verdict> {
   const verdicts = await Promise.all(checks.map((check) => runCheck(check, history)));
