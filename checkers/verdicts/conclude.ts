@@ -1,5 +1,5 @@
 import type { Finding, ServerName } from "../../model/index.ts";
-import { formatCount } from "../../model/plural.ts";
+import { countOf } from "../../model/plural.ts";
 import { describeFinding } from "./sentences/index.ts";
 import { type Verdict, violatedWith } from "./verdict.ts";
 import { blameAll } from "./blame.ts";
@@ -69,7 +69,7 @@ export function conclude(report: CheckReport): Verdict {
   if (all !== undefined && all.skipped > 0 && all.skipped === all.cases)
     return {
       name,
-      ...undecided(`${formatCount(all.cases)} ${all.unit} could not be checked: ${all.why}`),
+      ...undecided(`${countOf(all.cases, all.unit)} could not be checked: ${all.why}`),
       ...figures,
     };
 

@@ -1,5 +1,5 @@
 import type { Event, Json, Blame, Finding, Zxid } from "../../model/index.ts";
-import { formatCount } from "../../model/plural.ts";
+import { countOf, formatCount } from "../../model/plural.ts";
 import { blameAll } from "./blame.ts";
 import { omitUndefined, sumBy } from "../support/collections.ts";
 import { type Doubt, describeDoubt, describeBriefly, type RuleReport } from "./sentences/index.ts";
@@ -123,8 +123,8 @@ export class GuaranteeCheck {
     if (doubtfulObservations.length > 0) counts["undecided"] = doubtfulObservations.length;
     if (skipped > 0) counts["not checked"] = skipped;
 
-    const seen = `${what}: ${formatCount(this.#checkedCount)} ${unit}${extent}`;
-    const leftOut = `${formatCount(skipped)} ${unit} could not be checked: ${[...this.#notChecked.keys()].join("; or ")}`;
+    const seen = `${what}: ${countOf(this.#checkedCount, unit)}${extent}`;
+    const leftOut = `${countOf(skipped, unit)} could not be checked: ${[...this.#notChecked.keys()].join("; or ")}`;
     return conclude({
       name: this.name,
       meaning: this.meaning,

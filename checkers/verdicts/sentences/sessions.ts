@@ -1,7 +1,7 @@
 import { type Zxid, formatZxid } from "../../../model/zxid.ts";
 import { type EventPlace, eventName } from "../event-names.ts";
 import { type Sentences, type Pair, type OperationReference, nameOf, seconds } from "./words.ts";
-import { formatCount } from "../../../model/plural.ts";
+import { countOf, formatCount } from "../../../model/plural.ts";
 
 /** Two responses to one session. */
 type StepBack = { session: string; earlier: OperationReference; later: OperationReference };
@@ -95,7 +95,7 @@ export const sessionSentences: Sentences<SessionDetails> = {
   "unmoved-session": ({ session, operation }) =>
     `${nameOf(operation)} failed with SessionMoved on the first connection of session ${session}`,
   "mostly-refused": ({ unjudged, cases, unit, server, why }) =>
-    `${formatCount(unjudged)} of ${formatCount(cases)} ${unit}${server === undefined ? "" : ` on ${server}`} could not be checked: ${why}`,
+    `${formatCount(unjudged)} of ${countOf(cases, unit)}${server === undefined ? "" : ` on ${server}`} could not be checked: ${why}`,
   unavailable: (wait) =>
     `${wait.server} answered no write for ${seconds(wait.waitedMs)}, although it and a quorum had no fault; ` +
     describeBound(wait),

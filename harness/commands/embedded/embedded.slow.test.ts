@@ -163,7 +163,7 @@ test("--record writes a history with pipelined requests, which check accepts", a
   process.emit("SIGINT", "SIGINT");
   await ended;
   expect(await main(["check", file, "--as", "zookeeper"])).toBe(0);
-  expect(stdout).toMatch(/reads show the tree at their zxid: 1 reads/);
+  expect(stdout).toMatch(/reads show the tree at their zxid: 1 read\b/);
   expect(await main(["embedded", "--port", "0", "--record", file])).toBe(64);
   rmSync(folder, { recursive: true });
 });

@@ -1,6 +1,6 @@
 import type { Finding } from "../../../../model/index.ts";
 import { epochOf } from "../../../../model/zxid.ts";
-import { formatCount } from "../../../../model/plural.ts";
+import { plural } from "../../../../model/plural.ts";
 import { blameFor } from "../../../verdicts/blame.ts";
 import { sumBy } from "../../../support/collections.ts";
 import { type GuaranteeCheck, toFinding } from "../../../verdicts/guarantee-check.ts";
@@ -172,9 +172,9 @@ function warningAbout({ call, missed }: StaleRead): Finding {
 function describeLegal(synced: number, stale: readonly StaleRead[]): string {
   const [first] = stale;
   if (first === undefined)
-    return `each of ${formatCount(synced)} reads after a sync shows every write acknowledged before the sync began`;
+    return `reads after a sync show every write acknowledged before the sync began: ${plural(synced, "read")}`;
   return (
-    `${stale.length} of ${formatCount(synced)} reads after a sync are stale (class stale-sync, which ZooKeeper does not rule out); ` +
+    `${stale.length} of ${plural(synced, "read")} after a sync ${stale.length === 1 ? "is" : "are"} stale (class stale-sync, which ZooKeeper does not rule out); ` +
     `the first is ${first.call.invocation.name}, which misses the write of ${first.missed.invocation.name}`
   );
 }

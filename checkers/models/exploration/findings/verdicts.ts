@@ -42,7 +42,7 @@ export function verdictsOf(
   counts: ExplorationCounts,
 ): Pick<ExplorationResult, "verdicts" | "notChecked"> {
   const { distinct, depth, audited } = counts;
-  const states = `${formatCount(distinct)} states`;
+  const states = plural(distinct, "state");
   const deep = `up to ${plural(Math.max(0, depth - 1), "step")} deep`;
   const { reduction } = endedExploration.program.model;
   const shortBounds = reduction === undefined ? states : `${states} (${reduction})`;
@@ -169,7 +169,7 @@ class VerdictRules {
     if (walks !== undefined) {
       if (!wasEvaluated)
         return "not checked: random walks do not show what never happens; leave out --simulate";
-      return `not broken in ${formatCount(walks.count)} random walks; ${this.#bounds}; only a search without --simulate can show that it holds`;
+      return `not broken in ${plural(walks.count, "random walk")}; ${this.#bounds}; only a search without --simulate can show that it holds`;
     }
 
     // The search has left states out, so its ending is not "complete".
@@ -187,7 +187,7 @@ class VerdictRules {
     // Under a view, even a trap may not be real if the property has read a ghost.
     const hidden = this.#whyHidden(reads);
     if (hidden === undefined && trap !== undefined) {
-      const summary = `After ${trap.path.instances.length} steps, ${name} cannot be reached any more: it is false in all ${formatCount(trap.states)} states that can follow`;
+      const summary = `After ${plural(trap.path.instances.length, "step")}, ${name} cannot be reached any more: it is false in ${trap.states === 1 ? "the one state" : `all ${formatCount(trap.states)} states`} that can follow`;
       return violated(`not always possible within ${this.#bounds}`, summary);
     }
     const tooSmall = `these bounds are too small to tell: from ${formatCount(cutOff)} of the states it can be reached only outside of them, if at all; widen the model's constraint; ${this.#bounds}`;
@@ -231,7 +231,7 @@ class VerdictRules {
       ifExercised:
         leaving === 0
           ? `holds in every behaviour that fairness allows; ${where}`
-          : `holds within these bounds; from ${formatCount(leaving)} states a step leaves them before the property is fulfilled; ${where}`,
+          : `holds within these bounds; from ${plural(leaving, "state")} a step leaves them before the property is fulfilled; ${where}`,
       ifNotExercised: `not tested: its premise is false in all ${where}`,
     });
   }

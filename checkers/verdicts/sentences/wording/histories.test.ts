@@ -96,7 +96,7 @@ const table = [
   [
     "synced-reads",
     "c1 create /a; c1 delete /a; c2 sync+exists /a -> at=1; c2 sync+exists /a; s2 is leader",
-    "1 of 2 reads after a sync are stale (class stale-sync, which ZooKeeper does not rule out); the first is event 6, which misses the write of event 3",
+    "1 of 2 reads after a sync is stale (class stale-sync, which ZooKeeper does not rule out); the first is event 6, which misses the write of event 3",
   ],
   [
     "coverage",
@@ -156,7 +156,7 @@ const table = [
   [
     "session-order",
     "c1 create /a; c1 exists /a; c1 exists /a -> no=session",
-    "a session never sees older data than before: 1 pairs of replies; 1 pairs of replies could not be checked: the history does not record their sessions and zxids",
+    "a session never sees older data than before: 1 pair of replies; 1 pair of replies could not be checked: the history does not record their sessions and zxids",
   ],
   [
     "watches",
@@ -172,7 +172,7 @@ const table = [
   [
     "synced-reads",
     "c1 create /a; c1 sync+exists /a",
-    "each of 1 reads after a sync shows every write acknowledged before the sync began",
+    "reads after a sync show every write acknowledged before the sync began: 1 read",
   ],
   [
     "synced-reads",
