@@ -14,6 +14,7 @@ test.each([
   "ZK_CREDENTIALS=@@ keytool -storepass @@ --dbPass=@@ password:@@",
   `{'password': '@@'} {"password" : "@@"} user_admin="@@";`,
   String.raw`{"data":"{\"password\":\"@@\"}"}`,
+  "SSHPASS=@@ zkPwd=@@ sshpass -e ssh zk1 ./login --adminpass @@",
   "addauth digest alice:@@",
 ])("redacts %s, once", (form) => {
   const expected = form.replaceAll("@@", "REDACTED");
@@ -23,6 +24,7 @@ test.each([
 
 test.each([
   "ssl.keyStore.passwordPath=/run/p ssl.clientAuth=needed zookeeper.digest.enabled=true",
+  "OLDPWD=/home/zookeeper bypass=enabled sshpass -f password.txt",
   '--credentials me.json --password "$PASSWORD"',
   "INFO [main:QuorumPeer@1234] [ProcessThread(sid:1 cport:-1)::Prep@12] - token=3",
   "docker -H ssh://me@host login --password-stdin x --secret-name zookeeper-1 http://a/?o=b@c",

@@ -16,8 +16,8 @@ const secretWord =
 const secretName = String.raw`${secretWord}[\w.-]{0,40}(?<!path|file|location|name|stdin)`;
 /** The end of a longer name, as in `awsCredentials`; or the word alone, if `user:password` follows it. */
 const credentialsName = "[a-z_.]credentials|credentials(?=[ =][^ ]{1,64}:)";
-/** `db_pass`, but not `bypass`. */
-const shortName = "(?<![a-z])(?:auth|pass|pwd)";
+/** `db_auth` and `SSHPASS`, but not `clientAuth`, `bypass` or `OLDPWD`. */
+const shortName = "(?<![a-z])auth|(?<!by|com)pass|(?<!old)pwd";
 /** Names that often have harmless values. For example, `token=42` is the fencing token of a lock. */
 const likelyName = `(?:token|credential|${credentialsName}|${shortName})`;
 
