@@ -51,7 +51,9 @@ export const zookeeperModel: ModelDefinition = {
   refusal({ release, upgradeTo, rounds }) {
     const releases = [release, upgradeTo].map(String).filter((each) => each !== "none");
     const unvouched = releases.find((each) => !isVouchedFor(each, rounds !== 0));
-    return unvouched && `the model of ${unvouched} differs from its code in known ways`;
+    return (
+      unvouched && `the model of ${unvouched} differs from its code in known ways, which docs/limits.md lists`
+    );
   },
   build(parameters) {
     const [code, upgradedCode] = choiceOf(parameters).codes;

@@ -5,6 +5,7 @@ import {
   type HistoryGuarantee,
   type Model,
   formatCount,
+  plural,
 } from "../../../model/index.ts";
 import {
   decide,
@@ -168,7 +169,7 @@ function tallyVerdict(
     ...(anomaly === undefined ? {} : { [anomaly]: anomalous }),
   };
   const names = explored.symmetry ? ", and up to symmetry" : "";
-  const histories = `${formatCount(checked)} histories (beginnings included${names})`;
+  const histories = `${plural(checked, "history", "histories")} (beginnings included${names})`;
   const anomalyNote =
     anomalous === 0
       ? ""

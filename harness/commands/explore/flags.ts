@@ -218,7 +218,7 @@ function addOutputOptions(command: Command): void {
     )
     .option(
       "--history <file>",
-      "write what clients see in the counterexample, or else in a random walk, for zabcheck check",
+      "write what clients see in the counterexample, or else, in some models, in a random walk, for zabcheck check",
     )
     .option("--dot <file>", "write the graph of states to this file, for Graphviz")
     .addOption(resultsOption("where explorations are kept"))

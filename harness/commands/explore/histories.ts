@@ -22,6 +22,14 @@ export function withoutHistories(result: ExplorationResult): ShownExploration {
   return { result, examples: [] };
 }
 
+/** The history of the counterexample; undefined unless that breaks a guarantee about histories. */
+export function violatingExample({ result, examples }: ShownExploration): HistoryExample | undefined {
+  const property = result.counterexample?.property;
+  return examples.find(
+    ({ kind, counterexample }) => kind === "violation" && counterexample.property === property,
+  );
+}
+
 export interface HistoryFile {
   readonly path: string;
   readonly example: HistoryExample;

@@ -352,3 +352,26 @@ largeTest("the memory limit holds for the whole process, also with a folder to s
   expect(stdout, stderr).toContain("1,367,631 distinct");
   expect(mostKiB).toBeLessThan(300 * 1024);
 });
+
+test("the history of a violation is written, also if the model names its defects", async () => {
+  write(
+    "history.js",
+    `import { clients, complete, disabled, each, invoke, opaque, update, vocabulary } from "zabcheck/model";
+const all = clients(1);
+const read = (now, next, client) => {
+  if (now.history.length > 0) return disabled;
+  update(next, "history", invoke, client, "read");
+  update(next, "history", complete, client, "ok", 7);
+};
+export const wrong = {
+  kind: "model", name: "wrong", summary: "reads what nobody wrote", parameters: {}, defects: () => [],
+  build: () => opaque({
+    name: "wrong", parameters: {}, identities: [all], initial: [{ history: [] }],
+    actions: [vocabulary().action("Read", each(all), read)],
+    history: { variable: "history", guarantees: [{ name: "Linearizable", as: "register" }] },
+  }),
+};`,
+  );
+  expect(await explore("./history.js", "--history", "wrong.jsonl")).toMatchObject({ code: 1 });
+  expect(readFileSync(join(folder, "wrong.jsonl"), "utf8")).toContain('"value":7');
+});

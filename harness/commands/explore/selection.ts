@@ -38,8 +38,7 @@ export async function exploreSelected(
   const { property, show } = flags;
   // With --defect, the question is only whether that defect's switch removes it.
   const refusal = flags.defect === undefined ? definition.refusal?.(model.parameters) : undefined;
-  if (refusal !== undefined)
-    throw new InputError(refusal, "docs/limits.md says which choices have no such gap");
+  if (refusal !== undefined) throw new InputError(refusal, "choose other parameters");
   if (show !== undefined) {
     if (property !== undefined)
       throw new InputError("--show and --property cannot be combined", "choose one of them");

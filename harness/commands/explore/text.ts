@@ -13,7 +13,7 @@ import type { Verdict } from "../../../checkers/verdicts/verdict.ts";
 import { isMeasuring, type Event, formatZxid, plural, formatCount } from "../../../model/index.ts";
 import { marked } from "../../io/terminal/marked-lines.ts";
 import { allVerdictLines } from "../../io/terminal/verdicts.ts";
-import { historyFiles, type ShownExploration } from "./histories.ts";
+import { historyFiles, violatingExample, type ShownExploration } from "./histories.ts";
 import type { StepLabels } from "./step-labels.ts";
 import type { ViolationReason } from "./why-broken.ts";
 
@@ -44,11 +44,9 @@ export function linesOf(
   shownDetails: ShownDetails,
   directory: string | null,
 ): readonly string[] {
-  const { result, examples } = explored;
-  const { counterexample } = result;
+  const { result } = explored;
   // If the counterexample is that of a history, `exampleLines` prints it, and it must not appear twice.
-  const isOfHistory = examples.some((example) => example.counterexample === counterexample);
-  const paths = isOfHistory ? [] : counterexamplesOf(result);
+  const paths = violatingExample(explored) === undefined ? counterexamplesOf(result) : [];
   return [
     `${result.model}: ${describeBounds(result)}`,
     ...(shownDetails.variant === undefined ? [] : [`variant ${result.variant}: ${shownDetails.variant}`]),

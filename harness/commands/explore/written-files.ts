@@ -7,11 +7,11 @@ import {
   type Counterexample,
   type ExplorationResult,
 } from "../../../checkers/models/exploration/index.ts";
-import { type Model, eventsOf, formatCount } from "../../../model/index.ts";
+import { type Model, eventsOf, formatCount, plural } from "../../../model/index.ts";
 import { type Recipe, scriptOf } from "../../../model/recipes/index.ts";
 import { commandLines, commandOf } from "../../io/terminal/summary.ts";
 import type { Flags } from "./flags.ts";
-import { writeHistory, type ShownExploration, withItsGuarantees } from "./histories.ts";
+import { violatingExample, writeHistory, type ShownExploration, withItsGuarantees } from "./histories.ts";
 import { traceFor, type FoundModel } from "./load-model.ts";
 
 /*
@@ -55,14 +55,13 @@ function writeGraph(model: Model<unknown>, { counterexample }: ExplorationResult
 /** Writes the history of the counterexample; without one, that of a known anomaly or of a random walk. */
 async function writeShownHistory(
   model: Model<unknown>,
-  { result, examples }: ShownExploration,
+  explored: ShownExploration,
   flags: Flags,
   file: string,
 ): Promise<readonly string[]> {
-  const { counterexample } = result;
+  const { counterexample } = explored.result;
   // The examples are the histories that the search has kept. Without a violation, they show known anomalies.
-  const example =
-    counterexample === null ? examples[0] : examples.find((each) => each.counterexample === counterexample);
+  const example = counterexample === null ? explored.examples[0] : violatingExample(explored);
   const check = commandLines(commandOf("check", file), "check it: ");
   if (example !== undefined) {
     writeHistory(file, example.events, example.guarantee);
@@ -116,7 +115,7 @@ function writeTrace(found: FoundModel, model: Model<unknown>, path: Counterexamp
   const itf = file.replace(/(\.itf)?(\.json)?$/, ".itf.json");
   if (itf !== file) write(file, JSON.stringify(trace, null, 1));
   write(itf, JSON.stringify(itfOf(trace), null, 1));
-  const steps = `${path.steps.length} steps`;
+  const steps = plural(path.steps.length, "step");
   return itf === file
     ? `trace: ${itf}, ${steps}`
     : `trace: ${file} (zabcheck replay), ${itf} (Apalache's form), ${steps}`;

@@ -1,4 +1,4 @@
-import { type Parameters, formatCount, plural } from "../../../../model/index.ts";
+import { type Parameters, plural } from "../../../../model/index.ts";
 import type { Verdict } from "../../../verdicts/verdict.ts";
 import type { Counterexample } from "./counterexample.ts";
 
@@ -92,7 +92,7 @@ export interface SearchSummary extends Pick<ExplorationResult, "parameters" | "e
 export function describeSearch(search: SearchSummary, main: Parameters): string {
   const { parameters, ending, distinct, reduction = "unreduced", histories } = search;
   const all = ending === "complete" ? "all" : "only";
-  const checked = histories === undefined ? "" : ` and ${all} ${formatCount(histories)} histories`;
+  const checked = histories === undefined ? "" : ` and ${all} ${plural(histories, "history", "histories")}`;
   const bounds = Object.entries(parameters)
     .filter(([name, value]) => value !== main[name] && name !== "unreduced")
     .map(([name, value]) => `, ${name} ${String(value)}`);
