@@ -150,3 +150,9 @@ test("a violated verdict has all findings, its coverage, counts and evidence", (
   expect(verdict.findings).toHaveLength(1001);
   expect(verdict).toMatchObject({ coverage: { skipped: 3 }, counts: { others: 3 }, evidence: [5] });
 });
+
+test("an observation of an unknown kind says which kind to use", () => {
+  expect(() => verdictAfter((guarantee) => guarantee.broken({ kind: "mine" } as never))).toThrow(
+    `unknown kind 'mine'; use { kind: "other"`,
+  );
+});

@@ -100,7 +100,10 @@ export class GuaranteeCheck {
     this.#counts[name] = (this.#counts[name] ?? 0) + by;
   }
 
-  /** Adds an observation that breaks the guarantee. This counts no case, so call `checked` as well. */
+  /**
+   * Adds an observation that breaks the guarantee. This counts no case, so call `checked` as well. A check of
+   * your own gives `{ kind: "other", details: { text: "what is wrong" }, at: event }`.
+   */
   broken(observation: BrokenGuarantee): void {
     this.#observations.push(observation);
   }

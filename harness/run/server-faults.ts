@@ -28,9 +28,11 @@ export interface ServerFaults {
 /** What to do about a fault or a check that the cluster does not support. */
 export type LeaveOut = (name: string, support: Extract<Support, { supported: false }>) => void;
 
-const refuse: LeaveOut = (name, { reason }) => {
-  throw new InputError(`the fault ${name} cannot be injected: ${reason}`, "leave it out of --faults");
-};
+function refusing(source: "--faults" | "the schedule"): LeaveOut {
+  return (name, { reason }) => {
+    throw new InputError(`the fault ${name} cannot be injected: ${reason}`, `leave it out of ${source}`);
+  };
+}
 
 /** With `--vary`, the seed may have drawn a fault that does not work here, so every choice is open. */
 export function faultsOfRun({ faults, vary }: RunSpec): ChosenFaults {
@@ -47,7 +49,7 @@ export async function drawServerFaults(
   const { families, isOpen } = faultsOfRun(spec);
   // A group such as "all" is open: it may lose the families that do not work here. A named family must work,
   // and must get its turn (`wholeRound`).
-  const usableFamilies = await prepareFaults(cluster, families, isOpen ? leaveOut : refuse);
+  const usableFamilies = await prepareFaults(cluster, families, isOpen ? leaveOut : refusing("--faults"));
   const isSearch = usableFamilies.includes(failpointFamily);
   const searchActions = await prepareActions(
     cluster,
@@ -76,6 +78,7 @@ export async function drawServerFaults(
 /** Throws InputError unless the cluster supports every fault and step of the schedule. */
 export async function prepareSchedule(cluster: Cluster, schedule: Schedule): Promise<ServerFaults> {
   const families = familiesIn(schedule);
+  const refuse = refusing("the schedule");
   await prepareFaults(cluster, families, refuse);
   await prepareSteps(cluster, schedule.steps);
   const failpoints = schedule.faults.filter(({ family }) => family === failpointFamily.name);

@@ -19,6 +19,7 @@ test.each([
   ],
   ["wait until A is down", { do: "await role", server: "A", role: "is down" }],
   ["wait 1.5s", { do: "sleep", ms: 1500 }],
+  ["wait 1 min 5 s", { do: "sleep", ms: 65_000 }],
   ["hold thread SyncThread of A", { do: "hold thread", thread: "SyncThread", server: "A" }],
   ["release thread SyncThread of A", { do: "release thread", thread: "SyncThread", server: "A" }],
   [

@@ -34,8 +34,10 @@ const server = String.raw`(s\d+|leader|all|[A-Z])`;
 /** "DIFF,SNAP from L to A", or with a zxid "ACK 1:5 from A to L". */
 const messages = String.raw`([A-Z,]+(?: \d{1,6}:\d{1,9})?) from ${server} to ${server}`;
 const method = String.raw`([A-Z][\w$]*\.\w+)`;
+/** "200ms" or "5 min". Any single word fits too, so that the error can say that it is not a time. */
+const duration = String.raw`(\d[\w. ]*|\S+)`;
 /** The optional limit of a wait: " or 5s". */
-const orTime = String.raw`(?: or (\S+))?`;
+const orTime = `(?: or ${duration})?`;
 
 /**
  * The groups that a pattern has captured, in their order. "wait until A serves or 5s" gives "A", "serves" and
@@ -133,7 +135,7 @@ const stepForms: readonly StepForm[] = [
     do: "await quiet",
     ...build.waitLimit(optionalTime(time)),
   })),
-  form("wait 200ms", String.raw`wait (\S+)`, ([time]) => build.sleep(parseTime(time))),
+  form("wait 200ms", `wait ${duration}`, ([time]) => build.sleep(parseTime(time))),
 
   // Clients and their sessions.
   ...clientOperations.map((operation) =>

@@ -47,10 +47,11 @@ export function describeFinding(finding: Pick<Finding, "kind" | "details">): str
 
 /** The sentence without the finding's doubt and example, which a verdict tells after all that it lists. */
 export function describeBriefly({ kind, details = {} }: Pick<Finding, "kind" | "details">): string {
-  // `RuleReport` has checked that the details fit the sentence.
-  return (
-    describeApplied(details) + sentences[(details["case"] ?? kind) as keyof AllDetails](details as never)
-  );
+  const name = (details["case"] ?? kind) as keyof AllDetails;
+  // `RuleReport` has checked our own findings, but a user's check may be plain JavaScript.
+  if (!Object.hasOwn(sentences, name))
+    throw new TypeError(`a finding has the unknown kind '${name}'; use { kind: "other", details: { text } }`);
+  return describeApplied(details) + sentences[name](details as never);
 }
 
 const elementsMax = 20;

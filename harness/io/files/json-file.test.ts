@@ -57,12 +57,16 @@ test.each([
   ["250ms", 250],
 ])("the duration %s has %i ms", (text, ms) => expect(parseDurationMs(text)).toBe(ms));
 
-test.each(["", "60", "1h30", "1,5h", "1.2.3s", "-5s", "0s", "5 months", "1e3s", "1001h"])(
+test.each(["", "60", "1h30", "1,5h", "1.2.3s", "-5s", "0s", "5 months", "1e3s"])(
   "%j is no duration",
   (text) => {
     expect(() => parseDurationMs(text)).toThrow("expected a duration");
   },
 );
+
+test("a duration past the limit names it", () => {
+  expect(() => parseDurationMs("1001h")).toThrow("at most 1000h");
+});
 
 test("a size may have the unit that we print", () => {
   expect(["4g", "4GB", "4 GiB"].map(parseSizeBytes)).toEqual([2 ** 32, 2 ** 32, 2 ** 32]);

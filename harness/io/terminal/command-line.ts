@@ -40,7 +40,8 @@ const durationUnitsMs = unitsOf({
   "h hr hrs hour hours": 3_600_000,
 });
 
-export const durationMsMax: number = 1000 * durationUnitsMs.get("h")!;
+const hoursMax = 1000;
+export const durationMsMax: number = hoursMax * durationUnitsMs.get("h")!;
 
 /** Converts numbers with units, such as "1.5h" or "1 h 30 min", to a positive whole number of base units. */
 function parseQuantity(text: string, units: Units): number | undefined {
@@ -58,9 +59,10 @@ function parseQuantity(text: string, units: Units): number | undefined {
 /** Converts "250ms", "60s", "5 min" or "1h30m" to milliseconds. Must be more than 0. */
 export function parseDurationMs(text: string): number {
   const durationMs = parseQuantity(text, durationUnitsMs);
-  if (durationMs === undefined || durationMs > durationMsMax) {
-    throw new InvalidArgumentError("expected a duration such as 500ms, 60s, 5m or 1h30m");
-  }
+  if (durationMs === undefined)
+    throw new InvalidArgumentError("expected a duration such as 500ms, 60s, 5m or 1h30m, and more than 0");
+  if (durationMs > durationMsMax)
+    throw new InvalidArgumentError(`expected a duration of at most ${hoursMax}h`);
   return durationMs;
 }
 
