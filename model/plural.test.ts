@@ -10,5 +10,9 @@ test.each([
   ["pairs of replies", "pair of replies"],
   ["holds for reading", "hold for reading"],
 ])("counts %s", (many, one) => {
-  expect([0, 1, 2000].map((count) => countOf(count, many))).toEqual([`0 ${many}`, `1 ${one}`, `2,000 ${many}`]);
+  expect([0, 1, 2000].map((count) => countOf(count, many))).toEqual([
+    `0 ${many}`,
+    `1 ${one}`,
+    `2,000 ${many}`,
+  ]);
 });

@@ -34,6 +34,7 @@ export {
   type Server,
 } from "./specification/identity.ts";
 export { equal, setOf, type FiniteSet, type Value } from "./specification/value.ts";
+export { measuring } from "./specification/measure.ts";
 export { refinement } from "./specification/refinement.ts";
 // Models that record what their clients see.
 export { complete, invoke, type RecordedHistory } from "./specification/recorded-history.ts";

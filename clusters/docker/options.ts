@@ -23,8 +23,8 @@ export interface RandomSetup {
 
 export interface DockerClusterOptions {
   /**
-   * A release, such as "3.9.5". It uses the official image if that was pulled, or one that was built here, or
-   * builds one now. A list is assigned to the servers in turn.
+   * A release, such as "3.9.5". It uses an image that is here, or else pulls the official one, or else
+   * builds one. A list is assigned to the servers in turn.
    */
   readonly release?: string | readonly string[] | undefined;
   /**

@@ -118,7 +118,7 @@ function sectionOf(row: DefectRow): readonly string[] {
   if (explorations !== undefined)
     items.push(`\`zabcheck explore zookeeper --defect ${shortId(issue)}\` shows it in the model.`);
   if (!isConfirmed && seenOn !== undefined)
-    items.push(`It was seen on ${seenOn.join(", ")}, in runs that were not kept.`);
+    items.push(`It was seen on ${seenOn.join(", ")}, but has no reproduction that confirms it.`);
   if (tried !== undefined) items.push(tried);
   return [`## ${issue}`, "", summary, "", ...items.map((item) => `- ${item}`), ""];
 }

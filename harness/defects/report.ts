@@ -123,11 +123,11 @@ export function describeRemedy({ id, patch, proposal = "see below", proposalTrie
       .flatMap((each) => patchedTalliesOf(each).map((tally) => describeTally(each, tally)));
     const tried =
       tallies.length === 0
-        ? "Not tried on servers."
+        ? "No reproduction has tested it."
         : `Tried on servers. With the patches, something broke in ${tallies.join(", and ")}.`;
     return `${patch.does} (\`harness/defects/patches/${patch.rules}.btm\`). ${tried}`;
   }
-  return `${proposal}. ${proposalTried === undefined ? "Not tried on servers." : `Tried on servers. ${proposalTried}`}`;
+  return `${proposal}. ${proposalTried === undefined ? "No reproduction has tested it." : `Tried on servers. ${proposalTried}`}`;
 }
 
 /** False for a defect that has only our own name. */

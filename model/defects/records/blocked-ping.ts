@@ -9,7 +9,7 @@ export const blockedPing: ServerDefect = {
   needs: "sslQuorum, a silent learner that owes an ACK, and more proposals than the socket's buffer holds",
   seenOn: ["3.10.0"],
   tried:
-    "With `quorum-tls,small-buffers,bulk-data`, a leader stopped pinging for as long as one follower was cut off, and the sessions of the other one expired. With the patch, one such run kept those sessions.",
+    "With `quorum-tls,small-buffers,bulk-data`, a leader can stop pinging for as long as one follower is cut off, so that the sessions of the other one expire.",
   method: "LearnerHandler.closeSocket",
   since: ["3.5.5"],
   fixedIn: [],

@@ -42,7 +42,7 @@ function conditionsOf({
   check,
   notDrawnWith,
 }: Dimension): string {
-  const others = excludes.filter((name) => name !== "none");
+  const others = [...new Set(excludes)].filter((name) => name !== "none");
   const conditions = [
     isHeavy === true && "heavy",
     since !== undefined && `from ${since}`,

@@ -47,7 +47,7 @@ function section(name: string, help: string): string {
 }
 
 function fenced(language: string, text: string): string {
-  return `\`\`\`${language}\n${text.trim()}\n\`\`\``;
+  return `\`\`\`${language}\n${text.trim().replaceAll(/ +$/gm, "")}\n\`\`\``;
 }
 
 function helpOf(command: Command): string {
@@ -61,6 +61,14 @@ function helpOf(command: Command): string {
   return help;
 }
 
+const comment = String.raw`/\*\*(?:(?!\*/)[^])*\*/`;
+/** A line that is indented or closes a bracket, or the comment of a union's member with the line after it. */
+const continuation = String.raw`\n[ })\]>].*|\n${comment}\n(?!export|declare|interface|type |import|/).*`;
+const statementPattern = new RegExp(
+  String.raw`^(?:${comment}\n)?export (?:declare|interface|type \w).*(?:${continuation})*`,
+  "gm",
+);
+
 /** docs/reference/library.md: every public name, as the declarations in the folder `dist` have it. */
 export function libraryPage(dist: string): string {
   const modules = [
@@ -73,8 +81,10 @@ export function libraryPage(dist: string): string {
     "results",
   ].flatMap((moduleName) => {
     const file = join(dist, moduleName, "public.d.ts");
-    const names = [...readFileSync(file, "utf8").matchAll(/^export (?:type )?\{(.*?)\}/gm)].flatMap(
-      ([, list]) => namesIn(list!),
+    const lists = [...readFileSync(file, "utf8").matchAll(/^export (type )?\{(.*?)\}/gm)];
+    const names = lists.flatMap(([, , list]) => namesIn(list!));
+    const types = lists.flatMap(([, isType, list]) =>
+      isType ? namesIn(list!) : (list!.match(/(?<=\btype )\w+/g) ?? []),
     );
     return [
       `## zabcheck/${moduleName}`,
@@ -82,12 +92,21 @@ export function libraryPage(dist: string): string {
         const declaration = declarationOf(name, file);
         if (declaration === undefined)
           throw new Error(`${name} of zabcheck/${moduleName} has no declaration`);
-        return `### ${name}\n\n${fenced("ts", declaration)}`;
+        return `### ${name}\n\n${fenced("ts", types.includes(name) ? asInterface(declaration) : declaration)}`;
       }),
     ];
   });
   const head = `${notice("the package's type declarations")} [zabcheck as a library](../library.md) is the introduction.`;
   return `${["# Library", head, ...modules].join("\n\n")}\n`;
+}
+
+/** Users can neither construct a class that is exported as a type, nor call its static methods. */
+function asInterface(declaration: string): string {
+  if (!/^class /m.test(declaration)) return declaration;
+  const member = String.raw` {4}(?:(?:private )?constructor|static)\b.*\n(?: {4}[ })].*\n)*`;
+  return declaration
+    .replaceAll(new RegExp(`^(?: {4}${comment}\n)?${member}`, "gm"), "")
+    .replace(/^class (.*)/m, (_, head: string) => `interface ${head.replace(" implements ", " extends ")}`);
 }
 
 function namesIn(list: string): readonly string[] {
@@ -101,11 +120,7 @@ function namesIn(list: string): readonly string[] {
 function declarationOf(name: string, file: string): string | undefined {
   const text = readFileSync(file, "utf8").replace(/^\/\/# .*/m, "");
   const resolved = (path: string): string => join(dirname(file), path.replace(/\.[jt]s$/, ".d.ts"));
-  // A statement continues over the lines that are indented, or that close a bracket.
-  const statements =
-    text.match(
-      /^(?:\/\*\*(?:(?!\*\/)[^])*\*\/\n)?export (?:declare|interface|type \w).*(?:\n[ })\]>].*)*/gm,
-    ) ?? [];
+  const statements = text.match(statementPattern) ?? [];
   const own = statements.filter((each) => new RegExp(`^export (?:declare )?\\w+ ${name}\\b`, "m").test(each));
   if (own.length > 0) return own.join("\n").replaceAll(/^export (?:declare )?|^ +#private;\n/gm, "");
   const [, namespace] = new RegExp(`^import \\* as ${name} from "(.*)"`, "m").exec(text) ?? [];
