@@ -1,10 +1,10 @@
 import { InputError } from "../../../model/errors.ts";
 import { EventTable, HistoryRules, nestingProblem } from "../../../model/history/index.ts";
 import type { Event, Evidence, EventType, Json } from "../../../model/index.ts";
+import { inKeyOrder } from "../../../model/key-order.ts";
 import { clockOf, type WrittenTime } from "./clock.ts";
 import { wasSet } from "./edn.ts";
 import { type Format, lineOfIndex, type ParsedHistory } from "./history-reader.ts";
-import { inKeyOrder } from "./key-order.ts";
 
 /** An event as a foreign format represents it. */
 export interface ForeignEvent extends Evidence {

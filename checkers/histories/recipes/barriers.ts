@@ -7,6 +7,7 @@ import type { BrokenGuarantee, GuaranteeCheck } from "../../verdicts/guarantee-c
 import { SessionEnds, lossAfter, lossesOf, signsOfLife } from "./session-ends.ts";
 import { placeOfEvent } from "../../verdicts/event-names.ts";
 import { beginCheck } from "../../verdicts/checks/index.ts";
+import { canonicalJson } from "../../../model/key-order.ts";
 
 const lateShown = 20;
 
@@ -224,8 +225,8 @@ function returnIndex({ completion }: Operation): number {
 function barrierName(value: Json): string {
   const fields = value as { readonly barrier?: Json } | null;
   return typeof fields === "object" && fields !== null
-    ? JSON.stringify(fields.barrier ?? null)
-    : JSON.stringify(value);
+    ? canonicalJson(fields.barrier ?? null)
+    : canonicalJson(value);
 }
 
 interface BarrierSize {

@@ -4,6 +4,7 @@ import { type Event, type Json, type Operation, pairOperations } from "../../../
 import type { Verdict } from "../../verdicts/verdict.ts";
 import { nsPerMs } from "../../support/time-units.ts";
 import { beginCheck } from "../../verdicts/checks/index.ts";
+import { canonicalJson } from "../../../model/key-order.ts";
 
 /**
  * A register: `write v` and `cas [old, v]`, each value once, and `read` -> v. A read is stale if another
@@ -90,7 +91,7 @@ function hasWritten({ f, completion }: Operation): boolean {
 /** What was read or written, as text. */
 function valueOf({ f, invocation, completion }: Operation): string {
   const { value } = f === "read" ? (completion as Event) : invocation;
-  return JSON.stringify(f === "cas" ? (value as readonly unknown[])[1] : value);
+  return canonicalJson(f === "cas" ? (value as readonly Json[])[1] : value);
 }
 
 /**

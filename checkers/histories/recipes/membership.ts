@@ -8,6 +8,7 @@ import { SessionEnds } from "./session-ends.ts";
 import { placeOfEvent } from "../../verdicts/event-names.ts";
 import { firstAtLeast } from "../../../model/ascending.ts";
 import { beginCheck } from "../../verdicts/checks/index.ts";
+import { canonicalJson } from "../../../model/key-order.ts";
 
 /**
  * Group membership: `join m`, `leave m`, `members` -> list. Lists may be stale, and a member may disappear
@@ -238,14 +239,13 @@ function isWrite({ f }: Operation): boolean {
 }
 
 function memberNameOf({ invocation }: Operation): string {
-  return JSON.stringify(invocation.value);
+  return canonicalJson(invocation.value);
 }
 
 /** Throws InputError for a response that is not a list. */
 function parseMembers({ value, index }: Event): ReadonlySet<string> {
   if (value === null) return new Set();
-  if (Array.isArray(value))
-    return new Set((value as readonly Json[]).map((member) => JSON.stringify(member)));
+  if (Array.isArray(value)) return new Set((value as readonly Json[]).map((member) => canonicalJson(member)));
   throw new EventError(
     index,
     `members answered ${JSON.stringify(value)}; expected a list`,

@@ -8,6 +8,7 @@ import type { GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
 import { placeOfEvent } from "../../verdicts/event-names.ts";
 import { beginCheck, declared } from "../../verdicts/checks/index.ts";
 import { concludeAs } from "../../verdicts/conclude.ts";
+import { canonicalJson } from "../../../model/key-order.ts";
 
 const queueFunctions: ReadonlySet<string> = new Set(["enqueue", "dequeue", "drain"]);
 
@@ -58,7 +59,7 @@ interface Element {
 function elementsOf(operations: readonly RecordedOperation[]): ReadonlyMap<string, Element> {
   const elements = new Map<string, Element>();
   const elementFor = (value: Json): Element => {
-    const name = JSON.stringify(value);
+    const name = canonicalJson(value);
     const element = elements.get(name) ?? { name, enqueues: [], dequeues: [] };
     elements.set(name, element);
     return element;

@@ -10,6 +10,7 @@ import { unknownBlame } from "../../verdicts/blame.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import { greatestBefore } from "./greatest-before.ts";
 import { beginCheck } from "../../verdicts/checks/index.ts";
+import { canonicalJson } from "../../../model/key-order.ts";
 
 export interface UniqueIdsOptions {
   /** Later ids have to be greater. */
@@ -32,7 +33,7 @@ export function checkUniqueIds(events: readonly Event[], options: UniqueIdsOptio
 
   for (const operation of answeredOperations) {
     const completion = operation.completion as Event;
-    const id = JSON.stringify(completion.value);
+    const id = canonicalJson(completion.value);
     unique.checked();
     const other = byId.get(id);
     if (other !== undefined) {

@@ -4,6 +4,7 @@ import type { Json } from "../../json.ts";
 import { MinHeap } from "../../min-heap.ts";
 import { type MutableObject, stepInPlace } from "../in-place.ts";
 import type { Call, SequentialSpecification } from "../specification.ts";
+import { canonicalJson } from "../../key-order.ts";
 import { refusal, refuseNoList, refuseNullElement, withNilAs, withoutRefused } from "./refusal.ts";
 
 /*
@@ -36,14 +37,13 @@ export function setOfValues(initial: Values = []): SequentialSpecification<Value
     step: stepInPlace(mutableSet),
     // Calls on different elements do not affect each other, so each element is checked by itself. Undefined
     // turns that off for the whole history, as a `read` requires: it sees all elements at once.
-    partition: (call) =>
-      call.f === "read" || initial.length > 0 ? undefined : JSON.stringify(call.argument),
+    partition: (call) => (call.f === "read" || initial.length > 0 ? undefined : canonicalJson(call.argument)),
     readOnly: (call) => call.f === "contains" || call.f === "read",
     // A "total" call is possible in every state. One that answers true or false is not.
     effect: ({ f, result }) =>
       (f === "add" || f === "remove") && typeof result !== "boolean" ? "total" : undefined,
     restrictedTo: (recorded) => numberedSet(initial, recorded),
-    describeState: (state) => `{${state.map(textOf).join(" ")}}`,
+    describeState: (state) => `{${state.map(canonicalJson).join(" ")}}`,
     describeCall,
   };
 }
@@ -125,7 +125,7 @@ export function stack(initial: Values = []): SequentialSpecification<Values> {
     readOnly: (call) => call.f === "pop" && call.result === null,
     effect: (call) => (call.f === "push" ? "total" : undefined),
     // The bracket stays open at the top of the stack.
-    describeState: (state) => `[${state.map(textOf).join(" ")}`,
+    describeState: (state) => `[${state.map(canonicalJson).join(" ")}`,
     describeCall,
   };
 }
@@ -144,7 +144,7 @@ function mutableStack(state: Values): MutableObject<Values> {
 
 /**
  * A priority queue: `insert v`, `delete-min` -> the least value, or null when it was empty. Numbers come
- * before text.
+ * before text, and text before lists, which are compared element by element.
  */
 export function priorityQueue(initial: Values = []): SequentialSpecification<Values> {
   return {
@@ -157,7 +157,7 @@ export function priorityQueue(initial: Values = []): SequentialSpecification<Val
     step: stepInPlace(mutablePriorityQueue),
     readOnly: (call) => call.f === "delete-min" && call.result === null,
     effect: (call) => (call.f === "insert" ? "total" : undefined),
-    describeState: (state) => `{${state.map(textOf).join(" ")}}`,
+    describeState: (state) => `{${state.map(canonicalJson).join(" ")}}`,
     describeCall,
   };
 }
@@ -182,19 +182,31 @@ export function mayReturn({ result }: Call, value: Json): boolean {
 
 /** Equal exactly for values with the same JSON. A number need not be turned into text for that. */
 export function identityOf(value: Json): number | string {
-  return Number.isFinite(value) ? (value as number) : textOf(value);
+  return Number.isFinite(value) ? (value as number) : canonicalJson(value);
 }
 
-/** The order of a priority queue: numbers by size, then everything else by its JSON text. */
+/**
+ * The order of a priority queue: numbers by size, then strings by their code units, then lists element by
+ * element, then everything else by its JSON text.
+ */
 export function compareValues(a: Json, b: Json): number {
   if (typeof a === "number" && typeof b === "number") return a - b;
   if (isNumber(a) && isNumber(b)) return compareNumbers(a, b);
   if (isNumber(a)) return -1;
   if (isNumber(b)) return 1;
-  const left = textOf(a);
-  const right = textOf(b);
+  if (Array.isArray(a) && Array.isArray(b)) return compareLists(a, b);
+  const areStrings = typeof a === "string" && typeof b === "string";
+  const [left, right] = areStrings ? [a, b] : [canonicalJson(a), canonicalJson(b)];
   if (left === right) return 0;
   return left < right ? -1 : 1;
+}
+
+function compareLists(a: Values, b: Values): number {
+  for (let at = 0; at < a.length && at < b.length; at++) {
+    const order = compareValues(a[at]!, b[at]!);
+    if (order !== 0) return order;
+  }
+  return a.length - b.length;
 }
 
 /** A history keeps an integer that is too long for a number as text. It still sorts as a number. */
@@ -206,11 +218,7 @@ function sorted(values: Values): Values {
   return [...values].sort(compareValues);
 }
 
-function textOf(value: Json): string {
-  return JSON.stringify(value);
-}
-
 function describeCall(call: Call): string {
-  const argument = call.argument === null ? "" : ` ${textOf(call.argument)}`;
-  return `${call.f}${argument} -> ${call.result === undefined ? "?" : textOf(call.result)}`;
+  const argument = call.argument === null ? "" : ` ${canonicalJson(call.argument)}`;
+  return `${call.f}${argument} -> ${call.result === undefined ? "?" : canonicalJson(call.result)}`;
 }

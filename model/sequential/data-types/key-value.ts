@@ -1,5 +1,6 @@
 import { fieldsOf, type Json } from "../../json.ts";
 import type { Call, SequentialSpecification } from "../specification.ts";
+import { canonicalJson } from "../../key-order.ts";
 import { restrictedToReads, type StringCall } from "./key-value-reads.ts";
 import { refusal } from "./refusal.ts";
 
@@ -68,7 +69,7 @@ function textReadBy(get: Call): string | undefined {
 function entryOf(value: Json): Entry {
   const { key, value: text } = fieldsOf(value);
   return {
-    key: typeof key === "string" ? key : JSON.stringify(key ?? null),
+    key: typeof key === "string" ? key : canonicalJson(key ?? null),
     value: typeof text === "string" ? text : "",
   };
 }

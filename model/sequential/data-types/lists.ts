@@ -1,6 +1,7 @@
 import type { Json } from "../../json.ts";
 import { type MutableObject, stepInPlace } from "../in-place.ts";
 import type { SequentialSpecification } from "../specification.ts";
+import { canonicalJson } from "../../key-order.ts";
 import { identityOf } from "./collections.ts";
 import { refusal, refuseNoList, withNilAs, withoutRefused } from "./refusal.ts";
 
@@ -12,11 +13,11 @@ export function appendList(initial: readonly Json[] = []): SequentialSpecificati
     interpret: (recorded) => withNilAs(withoutRefused(recorded, "append"), "read", []),
     refuse: (call) => refusal(call, ["append", "read"]) ?? refuseNoList(call),
     initial,
-    key: textOf,
+    key: canonicalJson,
     step: stepInPlace(mutableList),
     readOnly: (call) => call.f === "read",
     effect: (call) => (call.f === "append" ? "total" : undefined),
-    describeState: textOf,
+    describeState: canonicalJson,
   };
 }
 
@@ -37,10 +38,6 @@ function mutableList(state: readonly Json[]): MutableObject<readonly Json[]> {
   };
 }
 
-function textOf(value: Json): string {
-  return JSON.stringify(value);
-}
-
 /**
  * A source of unique ids: `generate` -> an id never given before, or null for none. The state is what was
  * given, as JSON.
@@ -54,10 +51,10 @@ export function uniqueIds(initial: readonly string[] = []): SequentialSpecificat
     step: (state, call) => {
       if (call.f !== "generate") return [];
       if (call.result === undefined || call.result === null) return [state];
-      const id = textOf(call.result);
+      const id = canonicalJson(call.result);
       return state.includes(id) ? [] : [[...state, id].sort()];
     },
-    partition: (call) => (call.result === undefined ? "unanswered" : textOf(call.result)),
+    partition: (call) => (call.result === undefined ? "unanswered" : canonicalJson(call.result)),
     describeState: (state) => `${state.length} ids given`,
   };
 }

@@ -1,5 +1,6 @@
 import { type Json, isRecord } from "../../json.ts";
 import type { Call, RecordedCall } from "../specification.ts";
+import { canonicalJson } from "../../key-order.ts";
 
 /*
  * Histories of locks come from many tools, and have no common form. In `acquire "a"`, the "a" may name the
@@ -97,10 +98,10 @@ export function parseLockCall(call: Call, valuesName: ValuesName): LockCall | un
     sources
       .flatMap((fields) => fieldNames[meaning].map((name) => fields[name]))
       .find((value) => value !== undefined);
-  const plain = isPlain(call.argument) ? JSON.stringify(call.argument) : undefined;
+  const plain = isPlain(call.argument) ? canonicalJson(call.argument) : undefined;
   const nameFor = (role: "lock" | "owner"): string | undefined => {
     const value = field(role);
-    if (value !== undefined) return JSON.stringify(value);
+    if (value !== undefined) return canonicalJson(value);
     return valuesName === role ? plain : undefined;
   };
 
@@ -199,7 +200,7 @@ interface ValueUse {
 function plainValueUse({ f, argument, process }: RecordedCall): readonly ValueUse[] {
   const action = lockFunction(f)?.action;
   if (action === undefined || !isPlain(argument)) return [];
-  return [{ action, process, value: JSON.stringify(argument) }];
+  return [{ action, process, value: canonicalJson(argument) }];
 }
 
 /**

@@ -1,6 +1,7 @@
 import { compareNumbers } from "../../history/long-integers.ts";
 import type { Json } from "../../json.ts";
 import type { Call, RecordedCall, SequentialSpecification } from "../specification.ts";
+import { canonicalJson } from "../../key-order.ts";
 import {
   lockFunctions,
   parseLockCall,
@@ -32,7 +33,7 @@ export const lockCalls: Required<
   interpret: interpretLockCalls,
   partition: ({ argument }) => {
     const lock = (argument as { readonly lock?: Json } | null)?.lock;
-    return lock === undefined ? undefined : JSON.stringify(lock);
+    return lock === undefined ? undefined : canonicalJson(lock);
   },
   readOnly: (call) => parseAlone(call)?.isRefused === true,
   describeCall: describeLockCall,
@@ -227,7 +228,7 @@ type OwnerInference = (call: RecordedCall, index: number) => string | undefined;
  */
 function ownersFromProcesses(calls: readonly RecordedCall[]): OwnerInference {
   const crashed = new Set(calls.filter(({ result }) => result === undefined).map(({ process }) => process));
-  return ({ process }) => (crashed.has(process) ? undefined : JSON.stringify(process));
+  return ({ process }) => (crashed.has(process) ? undefined : canonicalJson(process));
 }
 
 /**

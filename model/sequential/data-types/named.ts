@@ -2,6 +2,7 @@ import { InputError } from "../../errors.ts";
 import { isLongInteger } from "../../history/long-integers.ts";
 import { type Json, isRecord } from "../../json.ts";
 import type { SequentialSpecification } from "../specification.ts";
+import { canonicalJson } from "../../key-order.ts";
 import { priorityQueue, setOfValues, stack } from "./collections.ts";
 import { counter } from "./counter.ts";
 import { etcd } from "./etcd.ts";
@@ -130,7 +131,7 @@ export const namedSpecifications: readonly NamedSpecification[] = [
     name: "unique-ids",
     initial: { assumed: [], form: "an array of the ids that were given before" },
     make: (initial = []) =>
-      eraseStateType(uniqueIds(list(initial, "source of ids").map((id) => JSON.stringify(id)))),
+      eraseStateType(uniqueIds(list(initial, "source of ids").map((id) => canonicalJson(id)))),
   },
   {
     name: "etcd",
@@ -183,14 +184,14 @@ function textsByKey(initial: Json): { readonly [key: string]: string } {
 
 function lockState(initial: Json): Parameters<typeof readWriteLock>[0] {
   const writer = fieldsOf(initial)?.["writer"];
-  if (writer !== undefined) return { readers: [], writer: JSON.stringify(writer) };
+  if (writer !== undefined) return { readers: [], writer: canonicalJson(writer) };
   return { readers: owners(initial, "read/write lock"), writer: undefined };
 }
 
 /** The owners as the states of locks have them: JSON texts, sorted so that equal states have equal keys. */
 function owners(initial: Json, name: string): readonly string[] {
   return list(initial, name)
-    .map((owner) => JSON.stringify(owner))
+    .map((owner) => canonicalJson(owner))
     .sort();
 }
 

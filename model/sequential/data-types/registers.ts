@@ -1,5 +1,6 @@
 import type { Json } from "../../json.ts";
 import type { Call, SequentialSpecification } from "../specification.ts";
+import { canonicalJson } from "../../key-order.ts";
 import { refusal } from "./refusal.ts";
 
 /** A register: `write v`, `read` -> v. Values are compared as JSON. */
@@ -34,12 +35,12 @@ export function casRegister(initial: Json = null): SequentialSpecification<Json>
 }
 
 function textOf(value: Json): string {
-  return typeof value === "number" ? String(value) : JSON.stringify(value);
+  return typeof value === "number" ? String(value) : canonicalJson(value);
 }
 
 function same(a: Json | undefined, b: Json | undefined): boolean {
   if (a === b) return true;
-  return typeof a === "object" && typeof b === "object" && JSON.stringify(a) === JSON.stringify(b);
+  return typeof a === "object" && typeof b === "object" && canonicalJson(a) === canonicalJson(b);
 }
 
 function casArguments({ argument }: Call): readonly [old: Json, replacement: Json] {

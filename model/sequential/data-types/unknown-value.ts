@@ -1,5 +1,6 @@
 import type { Json } from "../../json.ts";
 import type { Call, SequentialSpecification, TimedCall } from "../specification.ts";
+import { canonicalJson } from "../../key-order.ts";
 import { casRegister, register as plainRegister } from "./registers.ts";
 
 /*
@@ -40,7 +41,7 @@ export function withUnknownValue(register: Register): SequentialSpecification<Pe
 
 /** The states that can follow a call while the value is unknown. */
 function stepOfUnknownValue({ except }: Unknown, { f, argument, result }: Call): readonly PerhapsKnown[] {
-  const mayBe = (value: Json): boolean => !except.includes(JSON.stringify(value));
+  const mayBe = (value: Json): boolean => !except.includes(canonicalJson(value));
   if (f === "write") return [{ value: argument }];
   if (f === "read") {
     if (result === undefined) return [{ except }];
@@ -49,7 +50,7 @@ function stepOfUnknownValue({ except }: Unknown, { f, argument, result }: Call):
   if (f !== "cas" || !Array.isArray(argument)) return [];
   const [old, replacement] = argument as unknown as readonly [Json, Json];
   const matched: readonly PerhapsKnown[] = mayBe(old) ? [{ value: replacement }] : [];
-  const failed = { except: [...new Set([...except, JSON.stringify(old)])].sort() };
+  const failed = { except: [...new Set([...except, canonicalJson(old)])].sort() };
   // An unanswered cas may have gone either way, so both states can follow.
   if (result === undefined) return [...matched, failed];
   return result === false ? [failed] : matched;
@@ -66,7 +67,7 @@ function firstValues(calls: readonly TimedCall[]): readonly Json[] {
   for (const { f, argument, result } of early) {
     if (f !== "read" && f !== "cas") continue;
     const value = f === "read" ? result : (argument as readonly Json[])[0];
-    if (value !== undefined && !seen.has(JSON.stringify(value))) seen.set(JSON.stringify(value), value);
+    if (value !== undefined && !seen.has(canonicalJson(value))) seen.set(canonicalJson(value), value);
   }
   return [...seen.values(), unseen];
 }

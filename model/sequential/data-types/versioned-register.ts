@@ -23,7 +23,7 @@ export function versionedRegister(
 ): SequentialSpecification<VersionedState> {
   return {
     name: "versioned-register",
-    refuse: (call) => refusal(call, operations) ?? refuseNoPath(call),
+    refuse: (call) => refusal(call, operations) ?? refuseRequest(call),
     initial,
     key: (state) => (state === "absent" ? "" : `${state.version} ${JSON.stringify(state.data)}`),
     step: stepOfZnode,
@@ -64,9 +64,16 @@ const operations = ["create", "delete", "setData", ...reads];
 /** These errors say something about the znode. Any other error is possible in every state. */
 const znodeErrors = ["BadVersion", "NoNode", "NodeExists"];
 
-function refuseNoPath({ f, argument }: Call): string | undefined {
-  if (typeof fieldsOf(argument)["path"] === "string") return undefined;
-  return `${f} needs {path} with the znode's path, not ${JSON.stringify(argument)}`;
+function refuseRequest({ f, argument }: Call): string | undefined {
+  const { path, data = null, mode } = fieldsOf(argument);
+  if (typeof path !== "string")
+    return `${f} needs {path} with the znode's path, not ${JSON.stringify(argument)}`;
+  if (data !== null && typeof data !== "string")
+    return `${f} needs text as data, not ${JSON.stringify(data)}`;
+  const isSequential = typeof mode === "string" && /sequential/i.test(mode);
+  return isSequential
+    ? "a sequential create makes another znode than it names; use --as zookeeper"
+    : undefined;
 }
 
 /** The state after a call, or no state if the znode could not have given the recorded response. */

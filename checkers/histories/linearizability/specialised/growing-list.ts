@@ -1,6 +1,7 @@
 import type { Json } from "../../../../model/index.ts";
 import { identityOf } from "../../../../model/sequential/data-types/index.ts";
 import { isAnswered, type TimedOperation } from "../operations.ts";
+import { canonicalJson } from "../../../../model/key-order.ts";
 import type { SpecialisedDecision, SpecialisedAlgorithm } from "./algorithm.ts";
 import { decideByOrder } from "./order-search.ts";
 import { DequeueOrder } from "./queue-by-dequeues.ts";
@@ -63,7 +64,7 @@ function appendsAsEnqueues(operations: readonly TimedOperation[]): QueueOperatio
   const enqueues: QueueOperation[] = [];
   for (const [origin, operation] of operations.entries()) {
     if (operation.f !== "append") continue;
-    enqueues.push({ ...operation, f: "enqueue", argument: JSON.stringify(operation.argument), origin });
+    enqueues.push({ ...operation, f: "enqueue", argument: canonicalJson(operation.argument), origin });
   }
   return enqueues;
 }
@@ -86,7 +87,7 @@ function readsAsDequeues(
     if (!extendsList) return { involved: previousRead === undefined ? [read] : [previousRead, read] };
 
     const newElements = elements.slice(list.length);
-    for (const result of [...newElements.map((element) => JSON.stringify(element)), empty]) {
+    for (const result of [...newElements.map((element) => canonicalJson(element)), empty]) {
       dequeues.push({ ...operations[read]!, f: "dequeue", argument: null, result, origin: read });
     }
     for (const element of newElements) list.push(identityOf(element));

@@ -1,6 +1,7 @@
 import type { Json } from "../../../../model/index.ts";
 import { isInUnorderedDrain, partOfDrain } from "../../../../model/sequential/data-types/index.ts";
 import { isAnswered, rankBeforeAll, type TimedOperation } from "../operations.ts";
+import { canonicalJson } from "../../../../model/key-order.ts";
 import type { SpecialisedAlgorithm } from "./algorithm.ts";
 import { decideByOrder, type Ordering } from "./order-search.ts";
 import { orderByPoints, type Point } from "./points.ts";
@@ -31,7 +32,7 @@ export const queueByDequeues: SpecialisedAlgorithm = {
 
 /** The value of an operation, as JSON: what an enqueue has put in, or a dequeue has returned. */
 function valueOf({ f, argument, result }: TimedOperation): string {
-  return JSON.stringify(f === "enqueue" ? argument : (result ?? null));
+  return canonicalJson(f === "enqueue" ? argument : (result ?? null));
 }
 
 // `valueOf` gives "null" for two kinds of dequeue. They cannot be confused, because `DequeueOrder` keeps

@@ -1,5 +1,6 @@
 import type { Json } from "../../../../model/index.ts";
 import { isAnswered, type TimedOperation } from "../operations.ts";
+import { canonicalJson } from "../../../../model/key-order.ts";
 
 /*
  * Groups the operations on a register by value, provided that each value is written only once. An unanswered
@@ -58,11 +59,11 @@ function valuesOf({
   argument,
   result,
 }: TimedOperation): Pick<RegisterAccess, "observedValue" | "newValue"> {
-  if (f === "read") return { observedValue: JSON.stringify(result), newValue: undefined };
-  if (f === "write") return { observedValue: undefined, newValue: JSON.stringify(argument) };
+  if (f === "read") return { observedValue: canonicalJson(result), newValue: undefined };
+  if (f === "write") return { observedValue: undefined, newValue: canonicalJson(argument) };
 
   const [expected, replacement] = argument as readonly Json[];
-  return { observedValue: JSON.stringify(expected), newValue: JSON.stringify(replacement) };
+  return { observedValue: canonicalJson(expected), newValue: canonicalJson(replacement) };
 }
 
 /**

@@ -1,5 +1,6 @@
 import type { Json } from "../../../../model/index.ts";
 import { rankBeforeAll, type TimedOperation } from "../operations.ts";
+import { canonicalJson } from "../../../../model/key-order.ts";
 import type { SpecialisedDecision, SpecialisedAlgorithm } from "./algorithm.ts";
 import {
   buildStages,
@@ -48,7 +49,7 @@ function decideRegister(
   operations: readonly TimedOperation[],
   initial: Json,
 ): SpecialisedDecision | undefined {
-  const initialValue = JSON.stringify(initial);
+  const initialValue = canonicalJson(initial);
   const accesses = distinctAccesses(operations, initialValue);
   if (accesses === undefined) return undefined;
 

@@ -1,5 +1,6 @@
 import type { Json } from "../../../../model/index.ts";
 import { isAnswered, type TimedOperation } from "../operations.ts";
+import { canonicalJson } from "../../../../model/key-order.ts";
 import type { SpecialisedDecision, SpecialisedAlgorithm } from "./algorithm.ts";
 import { orderByPoints, type Point } from "./points.ts";
 
@@ -45,7 +46,7 @@ function decideSet(operations: readonly TimedOperation[], initial: Json): Specia
       reads.push(access);
       continue;
     }
-    const element = JSON.stringify(argument);
+    const element = canonicalJson(argument);
     const accesses = byElement.get(element) ?? [];
     accesses.push(access);
     byElement.set(element, accesses);
@@ -60,7 +61,7 @@ function decideSet(operations: readonly TimedOperation[], initial: Json): Specia
 
 function withElements(read: Access): WholeRead {
   const values = Array.isArray(read.result) ? read.result : [];
-  return { ...read, elements: new Set(values.map((value) => JSON.stringify(value))) };
+  return { ...read, elements: new Set(values.map((value) => canonicalJson(value))) };
 }
 
 /**

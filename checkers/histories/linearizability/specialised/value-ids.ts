@@ -1,4 +1,5 @@
 import type { Json } from "../../../../model/index.ts";
+import { canonicalJson } from "../../../../model/key-order.ts";
 
 /** Numbers values from 0 in order of first appearance. Values that are equal as JSON share a number. */
 export class ValueIds {
@@ -15,13 +16,13 @@ export class ValueIds {
     if (known !== undefined) return known;
     const id = this.size;
     if (isPlain(value)) this.#primitiveIds.set(value, id);
-    else this.#structuredIds.set(JSON.stringify(value), id);
+    else this.#structuredIds.set(canonicalJson(value), id);
     return id;
   }
 
   /** The number of a value that was seen before. */
   find(value: Json): number | undefined {
-    return isPlain(value) ? this.#primitiveIds.get(value) : this.#structuredIds.get(JSON.stringify(value));
+    return isPlain(value) ? this.#primitiveIds.get(value) : this.#structuredIds.get(canonicalJson(value));
   }
 }
 

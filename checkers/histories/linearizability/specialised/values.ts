@@ -1,5 +1,6 @@
 import type { Json } from "../../../../model/index.ts";
 import { isAnswered, type TimedOperation } from "../operations.ts";
+import { canonicalJson } from "../../../../model/key-order.ts";
 
 /*
  * Prepares the history of a container, such as a queue, for a specialised check. If no value is put in twice,
@@ -67,7 +68,7 @@ export function groupByValue(
       case "unsupported":
         return undefined;
       case "put": {
-        const key = JSON.stringify(operation.argument);
+        const key = canonicalJson(operation.argument);
         if (key === nullKey || puts.has(key)) return undefined;
         puts.set(key, index);
         break;
@@ -80,7 +81,7 @@ export function groupByValue(
         if (isAnswered(operation)) empties.push(index);
         break;
       case "take-of-value": {
-        const key = JSON.stringify(operation.result);
+        const key = canonicalJson(operation.result);
         if (key === nullKey) return undefined;
         const earlierTake = takes.get(key);
         if (earlierTake !== undefined) {
@@ -127,8 +128,8 @@ function isDuplicateDelivery(
 ): boolean {
   if (!isAnswered(firstTake) || !isAnswered(secondTake)) return false;
 
-  const key = JSON.stringify(firstTake.result);
-  const puts = operations.filter(({ f, argument }) => f === putName && JSON.stringify(argument) === key);
+  const key = canonicalJson(firstTake.result);
+  const puts = operations.filter(({ f, argument }) => f === putName && canonicalJson(argument) === key);
   return puts.length <= 1;
 }
 
