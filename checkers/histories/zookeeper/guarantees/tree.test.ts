@@ -90,3 +90,20 @@ test("finds a missing child of a node that is older than the history", () => {
     { kind: "lost-write", path: "/old/a", zxid: epoch + 1 },
   ]);
 });
+
+test.each([
+  ["sasl", "ann", []],
+  ["world", "anyone", ["reads-from-snapshot"]],
+])("the scheme auth is shown as %s:%s", (scheme, id, broken) => {
+  const history = new SmallHistory();
+  const node = {
+    path: "/a",
+    data: "",
+    mode: "persistent",
+    acl: [{ permissions: 31, scheme: "auth", id: "" }],
+  };
+  history.ok(client(0), "create", node, epoch + 1, { path: "/a" });
+  const shownAcl = { acl: [{ permissions: 31, scheme, id }], ...statAt(epoch + 1, {}) };
+  history.ok(client(0), "getACL", { path: "/a" }, epoch + 1, shownAcl);
+  expect(Object.keys(brokenIn(checkZookeeper(history.events)))).toEqual(broken);
+});

@@ -127,10 +127,16 @@ export class Reads {
 
   #checkAcl(node: KnownZnode, call: ZnodeCall): void {
     const { acl: shown } = call.result;
-    const { options } = node.acl;
+    const { options, requested } = node.acl;
     const servers = this.#servers;
     if (options?.length !== 1) this.#compare.isFull = false;
     if (shown === undefined || node.path === configPath) return;
+    // "auth" stands for logins that the history may not show, but never for everybody.
+    if (options === undefined && requested !== undefined && openTo(shown) !== openTo(requested)) {
+      const expected = { field: "acl", value: aclText(requested) };
+      this.#compare.differsIn(node, "acl", expected, { field: "acl", value: aclText(shown) });
+      return;
+    }
     const fitting = options?.filter(
       (acl) =>
         this.#formsOf(acl, call).includes(aclText(isMasked(acl) ? maskedAcl(shown) : shown)) ||
@@ -255,4 +261,9 @@ function requestedPaths({ sessions, calls }: ZookeeperHistory): ReadonlyMap<stri
   for (const { session, parts } of calls)
     for (const { op, path } of parts) if (op === "create") paths.get(session)?.add(path);
   return paths;
+}
+
+/** The permissions that an ACL gives to everybody. */
+function openTo(acl: readonly Acl[]): number {
+  return acl.reduce((all, { scheme, permissions }) => (scheme === "world" ? all | permissions : all), 0);
 }

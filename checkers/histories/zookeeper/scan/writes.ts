@@ -110,20 +110,19 @@ export class Writes {
       const creates = isCounted && body && "parentCversion" in body ? body.parentCversion : undefined;
       const owner = ownerFor(part.mode, call.session, part.ttlMs);
       const written = { data: part.data, dataLength: lengthOf(part.data), timeMs };
-      return tree.create(
-        node,
-        commit,
-        { owner, acl: this.#servers.storedAcl(part.acl, call), creates },
-        written,
-      );
+      tree.create(node, commit, { owner, acl: this.#servers.storedAcl(part.acl, call), creates }, written);
+      node.acl.requested = part.acl;
+      return;
     }
     if (part.op === "delete") return tree.delete(node, commit);
     const field = part.op === "setACL" ? "aversion" : "version";
     const before = part.version === anyVersion ? node[field] : part.version;
     const prepared = before !== undefined && body && "version" in body ? body.version : undefined;
     const version = before === -2 ? versionAfterMinusTwo(call.statAt(at)?.[field]) : prepared;
-    if (part.op === "setACL") tree.setAcl(node, commit, version, this.#servers.storedAcl(part.acl, call));
-    else if (part.op === "setData")
+    if (part.op === "setACL") {
+      tree.setAcl(node, commit, version, this.#servers.storedAcl(part.acl, call));
+      node.acl.requested = part.acl;
+    } else if (part.op === "setData")
       tree.setData(node, commit, version, { data: part.data, dataLength: lengthOf(part.data), timeMs });
     else if (body !== undefined && before !== undefined) this.#compare.field(node, "data", "version", before);
   }

@@ -55,6 +55,8 @@ const noSource: Provenance = {};
 export interface KnownAcl {
   /** It is one of these; undefined if it may be any. */
   options: readonly (readonly Acl[])[] | undefined;
+  /** What a client has asked for. With the scheme "auth", the server may have stored other entries. */
+  requested?: readonly Acl[] | undefined;
   /** By session: the reads that it has permitted, in order. Kept only for watched znodes. */
   readers?: Map<string, ZnodeCall[]>;
   /** The ACL before a gap, if nothing shows that the gap has changed it. */
