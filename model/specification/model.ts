@@ -76,6 +76,8 @@ export interface Property {
 
 /** A property of a state, evaluated in every reachable one. */
 export interface Invariant<State> extends Property {
+  /** `vocabulary` sets it, so that a property in the wrong list is refused. */
+  readonly kind?: "invariant";
   /**
    * The property must hold for each of these parameter lists (TLA+'s `\A`). A single empty list if it has no
    * parameters.
@@ -94,6 +96,7 @@ export interface Taken {
 
 /** A property of a step, evaluated for every step. */
 export interface StepProperty<State> extends Property {
+  readonly kind?: "step property";
   /** As for an invariant. */
   readonly parameters: readonly (readonly Value[])[];
   /**

@@ -126,8 +126,10 @@ export function vocabulary<State>(): Vocabulary<State> {
   return {
     action: (name, parameters, effect, options) =>
       ({ name, parameters, effect, ...options }) as unknown as Action<State>,
-    invariant: (name: Named, ...given: AfterName) => safetyProperty(name, given) as Invariant<State>,
-    stepProperty: (name: Named, ...given: AfterName) => safetyProperty(name, given) as StepProperty<State>,
+    invariant: (name: Named, ...given: AfterName) =>
+      safetyProperty("invariant", name, given) as Invariant<State>,
+    stepProperty: (name: Named, ...given: AfterName) =>
+      safetyProperty("step property", name, given) as StepProperty<State>,
     witness: (name, ...given) => {
       refuseMoreThan(1, name, given);
       return { ...named(name), seen: given[0] };
@@ -152,11 +154,11 @@ function withoutParameters(): readonly (readonly Value[])[] {
 }
 
 /** Builds an invariant or a step property, from `(name, holds)` or `(name, parameters, holds)`. */
-function safetyProperty(name: Named, given: AfterName): object {
+function safetyProperty(kind: "invariant" | "step property", name: Named, given: AfterName): object {
   refuseMoreThan(2, name, given);
-  if (given.length === 1) return { ...named(name), parameters: withoutParameters(), holds: given[0] };
+  if (given.length === 1) return { ...named(name), kind, parameters: withoutParameters(), holds: given[0] };
   const [parameters, holds] = given;
-  return { ...named(name), parameters, holds };
+  return { ...named(name), kind, parameters, holds };
 }
 
 /** The builder for one operator. "leads to" has the conditions `from` and `to`; the others have only `to`. */

@@ -375,3 +375,18 @@ export const wrong = {
   expect(await explore("./history.js", "--history", "wrong.jsonl")).toMatchObject({ code: 1 });
   expect(readFileSync(join(folder, "wrong.jsonl"), "utf8")).toContain('"value":7');
 });
+
+test("an invariant among the step properties is refused, because it would miss the last state", async () => {
+  const misplaced = 'stepProperties: [invariant("Smaller", (now) => now.n < 3)],';
+  expect(await refusal(counter(misplaced))).toContain(
+    "the invariant Smaller belongs in its field 'invariants'",
+  );
+});
+
+test("a model that can take no step does not pass", async () => {
+  write("inert.js", counter("initial: [{ n: 3 }],"));
+  expect(await explore("./inert.js")).toMatchObject({
+    code: 2,
+    stdout: expect.stringContaining("no action is enabled"),
+  });
+});

@@ -75,7 +75,20 @@ export function withAllProperties(
     else if (reason !== undefined) notChecked.push({ name, reason });
     else verdicts.push({ name, ...undecided(`not checked: ${advice}`) });
   }
-  return { ...result, verdicts: requireExercised(verdicts, selected), notChecked };
+  const decided = isInert(result) ? verdicts.map(withoutSteps) : verdicts;
+  return { ...result, verdicts: requireExercised(decided, selected), notChecked };
+}
+
+/** True if a model has actions, and a complete search could take none of them. */
+function isInert({ ending, actions }: ExplorationResult): boolean {
+  return ending === "complete" && actions.length > 0 && actions.every(({ generated }) => generated === 0);
+}
+
+function withoutSteps(verdict: Verdict): Verdict {
+  if (verdict.verdict !== "holds") return verdict;
+  const { name, meaning } = verdict;
+  const reason = "not exercised: no action is enabled in any initial state; check their conditions";
+  return { name, ...omitUndefined({ meaning }), ...undecided(reason) };
 }
 
 /** A property that the user has named cannot hold vacuously, and neither can all of them. */

@@ -129,9 +129,13 @@ const fields = {
     actor: "function?",
     fault: "flag?",
   } satisfies Fields<Action<unknown>>,
-  invariant: { ...property, parameters: "anything", holds: "function", isLemma: "flag?" } satisfies Fields<
-    Invariant<unknown>
-  >,
+  invariant: {
+    ...property,
+    kind: "text?",
+    parameters: "anything",
+    holds: "function",
+    isLemma: "flag?",
+  } satisfies Fields<Invariant<unknown>>,
   witness: { ...property, seen: "function", isOptional: "flag?" } satisfies Fields<Witness<unknown>>,
   recoverable: { ...property, from: "function?", to: "function" } satisfies Fields<Recoverable<unknown>>,
   temporal: {
@@ -312,6 +316,14 @@ function checkProperties(model: Model<unknown>): void {
   checkEach("measure", measures, fields.measure);
   checkEach("guarantee", history?.guarantees ?? [], fields.guarantee);
 
+  // The search would pass an invariant only the state before each step, and never a last state.
+  const misplaced =
+    invariants.find(({ kind = "invariant" }) => kind !== "invariant") ??
+    stepProperties.find(({ kind = "step property" }) => kind !== "step property");
+  if (misplaced !== undefined) {
+    const list = misplaced.kind === "invariant" ? "invariants" : "stepProperties";
+    refuse(`the ${misplaced.kind} ${misplaced.name} belongs in its field '${list}'`);
+  }
   for (const { name, parameters } of [...invariants, ...stepProperties, ...temporalProperties])
     checkLists(name, parameters);
   for (const { name, operator, from } of temporalProperties) {
