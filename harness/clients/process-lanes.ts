@@ -1,4 +1,5 @@
-import { RunContext } from "./run-context.ts";
+import type { EventType } from "../../model/history/events.ts";
+import type { RunContext } from "./run-context.ts";
 
 /** The lane of a session's ordinary requests. Only pipelined requests use others. */
 export const mainLane = 0;
@@ -25,6 +26,22 @@ export class ProcessLanes {
 
   processOf(lane: number): number {
     return this.#processes[lane]!;
+  }
+
+  /**
+   * The process for a new operation on a lane. A workload may overlap its requests, or give one worker several
+   * sessions, so the lane's process can be busy.
+   */
+  begin(lane: number): number {
+    const { busyProcesses } = this.#context;
+    while (busyProcesses.has(this.processOf(lane))) this.renew(lane);
+    busyProcesses.add(this.processOf(lane));
+    return this.processOf(lane);
+  }
+
+  /** After an unknown outcome, the process stays busy forever. */
+  end(process: number, type: EventType): void {
+    if (type !== "info") this.#context.busyProcesses.delete(process);
   }
 
   /** Returns a new lane. */

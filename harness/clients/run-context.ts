@@ -82,6 +82,8 @@ export class RunContext {
   #operations = 0;
   /** For each open connection of our clients: the function that ends it. */
   readonly connections: Set<() => void> = new Set();
+  /** The processes that can begin no operation: theirs is open, or has an unknown outcome. */
+  readonly busyProcesses: Set<number> = new Set();
   readonly #shared = new Map<string, unknown>();
   readonly #roles: RoleRecorder;
   readonly #settings = new Map<ServerName, ServerSettings>();

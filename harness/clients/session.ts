@@ -23,6 +23,7 @@ import {
   withoutPasswords,
 } from "../../model/index.ts";
 import type { Random } from "../../model/random.ts";
+import { checkRequest } from "./check-request.ts";
 import { ClientWatches } from "./client-watches.ts";
 import { departures } from "./departures.ts";
 import { ProcessLanes, mainLane } from "./process-lanes.ts";
@@ -256,11 +257,13 @@ export class Session {
     request: ClientRequest,
     { lane = mainLane, ...options }: InvocationOptions & { readonly lane?: number } = {},
   ): Promise<Performed> {
-    const process = this.#lanes.processOf(lane);
+    const process = this.#lanes.begin(lane);
     const { client } = connection;
     const where = { server: client.server, session: client.credentials.session };
     const redacted = withoutPasswords(request);
-    this.#context.record({ ...znodeInvocation(process, redacted, options), ...where });
+    const invocation = znodeInvocation(process, redacted, options);
+    checkRequest(invocation);
+    this.#context.record({ ...invocation, ...where });
 
     let outcome = withUncertainAsUnknown(await sendRequest(client, request, options));
     // A failed request may have made a local session global, and its close a transaction. Only the servers'
@@ -271,6 +274,7 @@ export class Session {
 
     const completion = znodeCompletion(process, redacted, outcome, where, options);
     this.#context.record(completion);
+    this.#lanes.end(process, completion.type);
     return this.#handleOutcome(connection, request, outcome, lane);
   }
 

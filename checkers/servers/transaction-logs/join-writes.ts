@@ -17,8 +17,8 @@ import { type ServerLog, findRecord } from "./server-log.ts";
  */
 
 /**
- * The operations that are logged when they succeed, with the types that their transactions can have. A lone
- * check travels as a multi of one, which is logged as such.
+ * The operations that are logged when they succeed, with the types that their transactions can have. Our
+ * client sends a lone check as a multi of one.
  */
 const bodyTypes: { readonly [f: string]: readonly string[] } = {
   create: ["create", "createContainer", "createTTL"],
@@ -26,7 +26,7 @@ const bodyTypes: { readonly [f: string]: readonly string[] } = {
   setData: ["setData"],
   setACL: ["setACL"],
   multi: ["multi"],
-  check: ["multi"],
+  check: ["check", "multi"],
   reconfig: ["reconfig"],
   closeSession: ["closeSession"],
 };

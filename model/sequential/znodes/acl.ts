@@ -70,7 +70,8 @@ const loginSchemes = ["digest", "sasl", "x509"];
 
 /** Returns the entries that are stored for one requested entry, or none if it is invalid. */
 function resolveEntry(entry: Acl, identities: readonly AuthId[]): readonly Acl[] {
-  if (entry.scheme !== "auth") return isValidEntry(entry) ? [entry] : [];
+  // The tree keeps a copy, because a client in the same process may change its own.
+  if (entry.scheme !== "auth") return isValidEntry(entry) ? [{ ...entry }] : [];
 
   const entries = identities
     .filter(({ scheme }) => loginSchemes.includes(scheme))
