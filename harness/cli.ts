@@ -45,7 +45,11 @@ endWithWaitingParent();
 // If nothing is left to wait for and the command has not ended, that is an error.
 let hasEnded = false;
 process.once("beforeExit", () => {
-  if (!hasEnded) process.exitCode = exitCodes.internal;
+  if (hasEnded) return;
+  process.stderr.write(
+    "zabcheck: the command waits for a promise that nothing can settle (if it has loaded a module of yours, look there)\n",
+  );
+  process.exitCode = exitCodes.internal;
 });
 const argv = process.argv.slice(2);
 const bundle = new URL("../bundle/main.js", import.meta.url);

@@ -201,3 +201,9 @@ export const occasionalChecks: ReadonlySet<CheckName> = new Set([
   "relay",
   "repairs",
 ]);
+
+/** The names that a workload's own verdicts cannot have. An election has the same properties in either form. */
+export const reservedNames: readonly string[] = checkTable
+  .filter(({ needs }) => !needs.includes("leaders") && !needs.includes("probes"))
+  .flatMap(({ checks }) => checks)
+  .concat("run-coverage");

@@ -6,17 +6,20 @@ import {
   checkTurns,
   checkWritesBySearch,
   plainVerdict,
+  storedVerdict,
   type Evidence,
   type HistorySource,
   type OwnVerdicts,
   type Purpose,
   zookeeperPurpose,
 } from "../../checkers/index.ts";
+import { reservedNames } from "../../checkers/evidence/check-table.ts";
 import { storedFinding } from "../../checkers/verdicts/sentences/index.ts";
 import { violatedWith } from "../../checkers/verdicts/verdict.ts";
 import { InputError, isRecord, type Event, type Finding } from "../../model/index.ts";
 import { programOf, type TurnGuarantees } from "../../model/recipes/index.ts";
-import { findingSchema } from "../../results/index.ts";
+import { findingSchema, verdictSchema } from "../../results/index.ts";
+import { firstIssue } from "../io/files/json-file.ts";
 import type { Check, BuiltInWorkload } from "./workload.ts";
 
 /* The checks that several workloads share, and the code that selects and runs any workload's checks. */
@@ -83,6 +86,7 @@ export async function runOwnChecks(
   { onError, select = () => true }: OwnCheckOptions = {},
 ): Promise<Required<Pick<Evidence, "own" | "purposes">>> {
   const own: OwnVerdicts[] = [];
+  const takenNames = new Set(reservedNames);
   const purposes: Purpose[] = (workload.testsResponses ?? workload.isForeign) ? [zookeeperPurpose()] : [];
   for (const check of findCheckers(workload, history.reports).checks.filter(select)) {
     let verdicts: readonly Verdict[];
@@ -94,11 +98,22 @@ export async function runOwnChecks(
     }
     // A script cannot be told to do more than it does. It is made for its first check.
     const isRequired = workload.isScripted !== true || own.length === 0;
-    own.push({ verdicts, isCrossCheck: check.isCrossCheck });
-    for (const { name } of verdicts)
-      if (isRequired && check.optional?.includes(name) !== true) purposes.push({ checks: [name] });
+    const named = verdicts.map((verdict) => {
+      const name = takeName(verdict.name, takenNames);
+      if (isRequired && check.optional?.includes(verdict.name) !== true) purposes.push({ checks: [name] });
+      return { ...verdict, name };
+    });
+    own.push({ verdicts: named, isCrossCheck: check.isCrossCheck });
   }
   return { own, purposes };
+}
+
+/** Verdicts are known by their names, so one that shared its name could pass on the other's evidence. */
+function takeName(wanted: string, taken: Set<string>): string {
+  let name = wanted;
+  for (let number = 2; taken.has(name); number++) name = `${wanted}-${number}`;
+  taken.add(name);
+  return name;
 }
 
 /** A workload may be a user's module, so its verdicts are validated like any other input. */
@@ -111,13 +126,19 @@ function validated(check: Check): Check {
  * The verdicts of one check. Throws whatever the check throws, and InputError if it gives no valid verdict.
  */
 export async function runCheck(check: Check, history: readonly Event[]): Promise<readonly Verdict[]> {
-  const verdicts = [await check.run(history)].flat();
+  // A copy, because the check may sort it.
+  const verdicts = [await check.run([...history])].flat();
+  const refusal = (problem: string): InputError =>
+    new InputError(`the check ${check.name} ${problem}`, "see docs/library.md");
   if (verdicts.length === 0 || !verdicts.every(isVerdict))
-    throw new InputError(
-      `the check ${check.name} must return verdicts such as { name, verdict: "holds", detail }`,
-      "see docs/library.md",
-    );
-  return verdicts.map(plainVerdict).map(withViolationDefaults);
+    throw refusal(`must return verdicts such as { name, verdict: "holds", detail }`);
+  return verdicts.map(withDefaults).map((verdict) => {
+    // The run could not read its own manifest.
+    const stored = verdictSchema.safeParse(JSON.parse(JSON.stringify(storedVerdict(verdict))));
+    if (!stored.success)
+      throw refusal(`has returned a verdict that cannot be stored: ${firstIssue(stored.error)}`);
+    return plainVerdict(verdict);
+  });
 }
 
 function isVerdict(value: unknown): boolean {
@@ -132,12 +153,16 @@ function isVerdict(value: unknown): boolean {
 
 /**
  * The simplest check reports a violation as `{ name, verdict: "violated", detail }`. This derives the other
- * fields of a violation from `detail`. A field that the check has set itself is kept.
+ * fields of a violation from `detail`. A field that the check has set itself is kept. A check whose cover
+ * condition was never met is not exercised.
  */
-function withViolationDefaults(verdict: Verdict): Verdict {
-  if (verdict.verdict !== "violated") return verdict;
-  const defaults = { ...violatedWith(verdict.detail), findings: [otherFinding(verdict)] };
-  return { ...defaults, ...verdict };
+function withDefaults(given: Verdict): Verdict {
+  if (given.verdict === "holds" && given.covered === 0) return { ...given, vacuous: true };
+  if (given.verdict !== "violated") return given;
+  const { summary = given.detail, events = [] } = given.violation ?? {};
+  const violation = { ...(given.violation ?? violatedWith(given.detail).violation), summary, events };
+  const verdict = { ...given, violation };
+  return { ...verdict, findings: given.findings ?? [otherFinding(verdict)] };
 }
 
 /** A finding needs its own `summary`, or details from which one can be made. */

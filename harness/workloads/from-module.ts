@@ -4,6 +4,7 @@ import { placeOfError, shownPath } from "../../checkers/models/exploration/index
 import { InputError, OperationError, isRecord, messageOf } from "../../model/index.ts";
 import { importModule } from "../io/files/import-module.ts";
 import { fields, firstIssue } from "../io/files/json-file.ts";
+import type { Worker } from "../clients/worker.ts";
 import type { Workload } from "./workload.ts";
 
 const method = z.custom((value) => typeof value === "function", "expected a function");
@@ -71,6 +72,25 @@ export function validWorkload(value: unknown, where: string): Workload {
   throw new InputError(`${where}: ${firstIssue(parsed.error)}`, `expected: ${example}`);
 }
 
+/** A session calls back from the network's code, where an error would be ours. This makes it one of `work`. */
+function withCallbackErrors(work: Workload["work"]): Workload["work"] {
+  return function (this: Workload, worker, options) {
+    const failure = Promise.withResolvers<never>();
+    const guarded =
+      (callback: (...given: unknown[]) => unknown) =>
+      (...given: unknown[]): void =>
+        void Promise.try(callback, ...given).catch(failure.reject);
+    const session: Worker["session"] = (given = {}) => {
+      const entries = Object.entries(given).map(([name, value]) => [
+        name,
+        typeof value === "function" ? guarded(value as never) : value,
+      ]);
+      return worker.session(Object.fromEntries(entries) as typeof given);
+    };
+    return Promise.race([work.call(this, { ...worker, session }, options), failure.promise]);
+  };
+}
+
 /** Wraps each of the workload's functions, so that an error in it names the user's file and line. */
 function withLocatedErrors(workload: Workload, path: string): Workload {
   const located =
@@ -94,7 +114,7 @@ function withLocatedErrors(workload: Workload, path: string): Workload {
     ...(setup === undefined ? {} : { setup: located(setup) }),
     ...(read === undefined ? {} : { read: located(read) }),
     async work(worker, options) {
-      const settle = await located(work)(worker, options);
+      const settle = await located(withCallbackErrors(work))(worker, options);
       return typeof settle === "function" ? located(settle) : undefined;
     },
     // A check may be an instance of a class. A spread would then miss a getter for `name`, and `run` needs

@@ -20,7 +20,7 @@ import {
 } from "../../../checkers/index.ts";
 import { omitUndefined } from "../../../checkers/support/collections.ts";
 import { nsPerMs } from "../../../checkers/support/time-units.ts";
-import { type Event, InputError, type ServerDisk, plural } from "../../../model/index.ts";
+import { type Event, InputError, type ServerDisk, inWords, plural } from "../../../model/index.ts";
 import { programOf } from "../../../model/recipes/index.ts";
 import {
   type RunDirectory,
@@ -114,7 +114,9 @@ export async function analyzeRun(directory: string, options: CheckingOptions = {
       onRow: (share, name) => progress.update(share, name),
     },
   });
-  const oldVerdicts = lookup.kind === "found" ? [] : keptVerdicts(manifest, checked.verdicts, lookup.problem);
+  // A workload that the caller gives may be another one than the run's.
+  const isOwnWorkload = lookup.kind === "found" && options.workload === undefined;
+  const oldVerdicts = isOwnWorkload ? [] : keptVerdicts(manifest, checked.verdicts, lookup);
   const verdicts = [...checked.verdicts.map(storedVerdict), ...oldVerdicts];
   if (disks !== undefined) options.onDisks?.(disks.disks, verdicts);
 
@@ -127,6 +129,10 @@ export async function analyzeRun(directory: string, options: CheckingOptions = {
   const warnings = isOfApplication ? [...bypassWarnings(events)] : [];
   if (lookup.kind !== "found")
     warnings.push(`the workload's own checks did not run again: ${lookup.problem}`);
+  else if (oldVerdicts.length > 0)
+    warnings.push(
+      `this workload does not check ${inWords(oldVerdicts.map(({ name }) => name))}, so the run's verdict stays`,
+    );
   return {
     outcome: worst([checked.outcome, ...oldVerdicts.map(({ verdict }) => verdict)]),
     verdicts,
@@ -246,24 +252,21 @@ function coverageVerdict(run: StoredRun, isViolated: boolean): Verdict {
 }
 
 /**
- * The verdicts for a workload that cannot be loaded: one that says so, and the stored ones that did not hold
- * and were not checked again. Stored passes are dropped, because nothing has confirmed them.
+ * The stored verdicts that did not hold and were not checked again, after one that says if the workload cannot
+ * be loaded. Stored passes are dropped, because nothing has confirmed them.
  */
 function keptVerdicts(
   { verdicts }: RunManifest,
   freshVerdicts: readonly Verdict[],
-  problem: string,
+  lookup: WorkloadLookup,
 ): readonly Verdict[] {
-  const missingVerdict: Verdict = {
-    name: "workload",
-    verdict: "unknown",
-    detail: `Its own checks did not run: ${problem}`,
-  };
-  const checked = new Set([missingVerdict, ...freshVerdicts].map(({ name }) => name));
-  return [
-    missingVerdict,
-    ...verdicts.filter(({ name, verdict }) => verdict !== "holds" && !checked.has(name)),
-  ];
+  const missingName = "workload";
+  const checked = new Set([missingName, ...freshVerdicts.map(({ name }) => name)]);
+  const kept = verdicts.filter(({ name, verdict }) => verdict !== "holds" && !checked.has(name));
+  // A check that has thrown is stored as `unknown` under its own name, which its verdicts need not have.
+  if (lookup.kind === "found") return kept.filter(({ verdict }) => verdict === "violated");
+  const detail = `Its own checks did not run: ${lookup.problem}`;
+  return [{ name: missingName, verdict: "unknown", detail }, ...kept];
 }
 
 /** The requests of programs are not visible, so their operations count instead. */
