@@ -4,6 +4,7 @@ import { placeOfError, shownPath } from "../../checkers/models/exploration/index
 import { InputError, OperationError, isRecord, messageOf } from "../../model/index.ts";
 import { importModule } from "../io/files/import-module.ts";
 import { fields, firstIssue } from "../io/files/json-file.ts";
+import { splitModuleName } from "../io/terminal/names.ts";
 import type { Worker } from "../clients/worker.ts";
 import type { Workload } from "./workload.ts";
 
@@ -42,7 +43,7 @@ const example = "export const mine: Workload = { name, work, checks }; see docs/
  * line, too.
  */
 export async function importWorkload(name: string): Promise<Workload> {
-  const [file = "", wanted] = name.split("#");
+  const { file, wanted } = splitModuleName(name);
   const path = shownPath(resolve(file));
   const { exported } = await importModule(resolve(file), "a workload");
   // A workload may be exported twice, by its name and as the default. An export with only `checks` counts

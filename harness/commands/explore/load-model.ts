@@ -11,7 +11,7 @@ import { InputError, type Model, type ModelDefinition } from "../../../model/ind
 import { models } from "../../../model/registry.ts";
 import { importModule } from "../../io/files/import-module.ts";
 import type { VariantFile } from "../../io/files/variant-file.ts";
-import { hintOfNames, isModule } from "../../io/terminal/names.ts";
+import { hintOfNames, isModule, splitModuleName } from "../../io/terminal/names.ts";
 
 /** A definition, and where to load it from again. */
 export interface FoundModel {
@@ -52,8 +52,8 @@ export async function loadModel(name: string): Promise<FoundModel> {
     const names = models.map((model) => model.name);
     throw new InputError(`unknown model '${name}'`, `${hintOfNames(name, names)}; or a file: ./my-model.js`);
   }
-  const [path = "", wanted] = name.split("#");
-  return loadModule(resolve(path), wanted);
+  const { file, wanted } = splitModuleName(name);
+  return loadModule(resolve(file), wanted);
 }
 
 /**

@@ -21,7 +21,7 @@ const extensions: readonly string[] = [".js", ".mjs", ".cjs", ".ts", ".mts", ".c
 export async function bundleModule(
   file: string,
   expectedExport: string,
-): Promise<{ readonly code: string; readonly sourceText: string }> {
+): Promise<{ readonly code: string; readonly sourceText: string; readonly files: readonly string[] }> {
   if (!extensions.includes(extname(file)))
     throw new InputError(
       `${shownPath(file)}: is neither JavaScript nor TypeScript`,
@@ -50,6 +50,7 @@ export async function bundleModule(
     return {
       code: `data:text/javascript;base64,${Buffer.from(code).toString("base64")}`,
       sourceText: files.map((id) => readFileSync(id, "utf8")).join("\0"),
+      files,
     };
   } catch (error) {
     throw asInputError(error, file);

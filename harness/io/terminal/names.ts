@@ -56,6 +56,15 @@ function editDistance(a: string, b: string): number {
   return distance(a.length, b.length);
 }
 
+/** `./models.js#lock` names one export of a file. A folder may have a `#` in its name, too. */
+export function splitModuleName(name: string): {
+  readonly file: string;
+  readonly wanted: string | undefined;
+} {
+  const [, file = name, wanted] = /^(.*)#([^#/\\.]*)$/.exec(name) ?? [];
+  return { file, wanted };
+}
+
 /** Whether a word names a module, such as `./my-model.js`, rather than something built in. */
 export function isModule(word: string): boolean {
   return /[./\\]/.test(word) && !word.startsWith("-");

@@ -4,7 +4,7 @@ import { readStored } from "../../../model/formats/index.ts";
 import { type Json, isRecord } from "../../../model/index.ts";
 import { readJsonFile } from "../../io/files/json-file.ts";
 import { printNote } from "../../io/terminal/command-line.ts";
-import { isModule } from "../../io/terminal/names.ts";
+import { isModule, splitModuleName } from "../../io/terminal/names.ts";
 import { parsePlan, planHint } from "./parse-plan.ts";
 import type { WrittenPlan } from "./plan.ts";
 
@@ -50,8 +50,7 @@ function withPathsFrom(folder: string, written: unknown, key: string = ""): unkn
 
   const isPath = pathKeys.includes(key) || (moduleKeys.includes(key) && isModule(written));
   if (!isPath) return written;
-  const file = written.replace(/#.*/, ""); // "./models.js#lock" names one export of a file.
-  return existsSync(resolve(folder, file)) ? resolve(folder, written) : written;
+  return existsSync(resolve(folder, splitModuleName(written).file)) ? resolve(folder, written) : written;
 }
 
 /** A plan as the text of a file, with each run and exploration on its own line. */

@@ -1,6 +1,7 @@
-import { mkdtempSync, rmSync } from "node:fs";
+import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
 import { plantedIn } from "../../testing/planted.ts";
 import { openNightlyRun } from "./nightly.ts";
@@ -18,3 +19,34 @@ test("a nightly run stores no secret, and resumes with those of its plan", async
   expect((await openNightlyRun(request)).nightlyRun).toMatchObject({ directory, jobs });
   expect(plantedIn(results)).toEqual([]);
 });
+
+test.each(["mine.js", "imported.js", "client.sh"])(
+  "a nightly run begins anew after %s has changed",
+  async (name) => {
+    const results = mkdtempSync(join(tmpdir(), "zabcheck-nightly#"));
+    onTestFinished(() => rmSync(results, { recursive: true }));
+    const file = (each: string): string => join(results, each);
+    writeFileSync(
+      file("mine.js"),
+      'import "./imported.js"; export const mine = { name: "mine", async work() {} };',
+    );
+    writeFileSync(file("imported.js"), "");
+    writeFileSync(file("client.sh"), "");
+    const runs = [{ workload: file("mine.js") }, { workload: "lock", program: `sh ${file("client.sh")}` }];
+    const notes: string[] = [];
+    const open = async (): Promise<string> => {
+      const request = { results, name: "changed", written: { runs }, seed: undefined, fresh: false };
+      const { nightlyRun, release } = await openNightlyRun({ ...request, note: (line) => notes.push(line) });
+      release();
+      return nightlyRun.directory;
+    };
+    const first = await open();
+    expect(await open()).toBe(first);
+
+    // The clock of a file system is coarse.
+    await setTimeout(30);
+    appendFileSync(file(name), "\n");
+    expect(await open()).not.toBe(first);
+    expect(notes).toEqual([expect.stringContaining(`${name} has changed`)]);
+  },
+);

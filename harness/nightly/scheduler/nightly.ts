@@ -11,6 +11,7 @@ import { parsePlan } from "../plan/parse-plan.ts";
 import type { NightlyPlan, WrittenPlan } from "../plan/plan.ts";
 import { exercisedIn } from "../summary/coverage-gaps.ts";
 import { earlierNightlyRuns } from "../summary/earlier-runs.ts";
+import { changedInput } from "./changed-input.ts";
 import { readJournal, type OwnedNightlyState } from "./journal.ts";
 import { type NightlyRun, readNightlyRun, writeNightlyRun } from "./nightly-file.ts";
 import { type Locked, lockDirectory, resumeLocked } from "./lock-directory.ts";
@@ -23,7 +24,7 @@ export interface NightlyRequest {
   readonly seed: number | undefined;
   /** Start a new nightly run even if the last one was not finished. */
   readonly fresh: boolean;
-  /** Is told if the last nightly run cannot be read. */
+  /** Is told why an unfinished nightly run is not resumed. */
   readonly note?: (line: string) => void;
 }
 
@@ -42,12 +43,17 @@ export async function openNightlyRun(request: NightlyRequest): Promise<OpenNight
   const { results, name, written, fresh } = request;
   const last = nightlyRunsOfPlan(results, name).at(-1);
   const plan = await parsePlan(written, "the plan");
+  const begun = last === undefined || fresh ? undefined : readNightlyRun(last, request.note);
+  const changed = begun && (await changedInput(begun.jobs, Date.parse(begun.startedAt)));
   const resumable = (): Omit<OpenNightlyRun, "release"> | undefined => {
-    const begun = last === undefined || fresh ? undefined : readNightlyRun(last, request.note);
     // Only the same plan is resumed. The stored one has no secrets, so ours is redacted for the comparison.
     if (begun === undefined || !isDeepStrictEqual(begun.written, redactData(written))) return undefined;
     const state = readJournal(join(begun.directory, nightlyFiles.journal));
     if (state.finished || (request.seed ?? begun.seed) !== begun.seed) return undefined;
+    if (changed !== undefined) {
+      request.note?.(`the last nightly run is not resumed: ${changed} has changed since it began`);
+      return undefined;
+    }
     return { nightlyRun: { ...begun, plan, jobs: begun.jobs.map((job) => withSecrets(job, plan)) }, state };
   };
   return (await resumeLocked(last, name, resumable)) ?? makeNightlyRun(request, plan);

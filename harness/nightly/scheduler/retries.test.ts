@@ -3,6 +3,7 @@ import type { JobResult } from "../../../results/nightly/index.ts";
 import { type Job, dimensionsOfJob, optionOfJob } from "../plan/job.ts";
 import { jobsOf, specOfJob } from "../plan/jobs-of-plan.ts";
 import { parsePlan } from "../plan/parse-plan.ts";
+import { openGoals } from "../summary/undecided.ts";
 import { notRun } from "./job-result.ts";
 import { retriesOf } from "./retries.ts";
 
@@ -53,4 +54,11 @@ test("a retry keeps what an undecided dimension needs, and has no patches if tha
     ["netty", "flow-control"],
     "none",
   ]);
+});
+
+test("a workload is not decided by another module with its name", async () => {
+  const { jobs, results } = await after([kills], holds, unknown);
+  expect(openGoals(jobs, results)).toEqual([]);
+  const ofModules = jobs.map((job, at) => ({ ...job, words: job.words.with(1, `./${at}/mine.ts`) }));
+  expect(openGoals(ofModules, results)).toMatchObject([{ kind: "workload", name: "./1/mine.ts" }]);
 });

@@ -1,4 +1,5 @@
 import { plural } from "../../../model/plural.ts";
+import { printable } from "../../../model/printable.ts";
 import {
   countsOf,
   type CodeCoverage,
@@ -61,7 +62,7 @@ export function markdownOf(summary: NightlySummary): string {
   if (gaps.length > 0) blocks.push(notCoveredList(gaps));
   const command = inlineCode(summary.command);
   blocks.push(`<sub>${startedAt}, seed ${seed}, ${countsOf(summary)}. Reproduce: ${command}</sub>`);
-  return `${blocks.join("\n\n")}\n\n`;
+  return printable(`${blocks.join("\n\n")}\n\n`);
 }
 
 function codeSection(build: CodeCoverage, needsName: boolean): string {

@@ -70,3 +70,22 @@ test.each([
 ])("refuses %j", (wrong, message) => {
   expect(() => read(entry, wrong)).toThrow(message);
 });
+
+test("a user's model is named relative to the file", () => {
+  const topic = {
+    kind: "exploration",
+    name: join(folder, "m.js"),
+    where: "model",
+    faults: "",
+    seed: null,
+  } as const;
+  const result = { failed: [{ title: entry.incident, verdict: "violated", summary: "" }] } as never;
+  for (const name of ["./m.js", topic.name])
+    expect(new Triage(read({ ...entry, in: name }), "2027-01-01").apply(topic, result).verdict).toBe(
+      "known-defect",
+    );
+
+  const other = new Triage(read({ ...entry, in: "./other.js" }), "2027-01-01");
+  expect(other.apply(topic, result).verdict).toBe("violated");
+  expect(other.report().suggested).toMatchObject([{ in: "./m.js" }]);
+});

@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { dirname, resolve } from "node:path";
+import { dirname, resolve, sep } from "node:path";
 import { z } from "zod";
 import { worst } from "../../../checkers/verdicts/verdict.ts";
 import { readStored } from "../../../model/formats/index.ts";
@@ -98,7 +98,7 @@ export class Triage {
       (each) =>
         each.incident === title &&
         (each.on ?? topic.where) === topic.where &&
-        (each.in ?? topic.name) === topic.name &&
+        [undefined, topic.name, this.#relativeName(topic)].includes(each.in) &&
         (each.faults ?? faults) === faults,
     );
     if (entry === undefined) {
@@ -116,6 +116,11 @@ export class Triage {
     };
   }
 
+  /** A job knows a user's model by its absolute path, which differs in each checkout. */
+  #relativeName({ name }: JobTopic): string {
+    return name.replaceAll(resolve(dirname(this.#file.file)) + sep, "./");
+  }
+
   /** Call it after the last job. */
   report(): TriageReport {
     const { file, accepted, positions, notes = [] } = this.#file;
@@ -131,7 +136,7 @@ export class Triage {
       incident: title,
       on: topic.where,
       // A bug of the servers has one title in all workloads.
-      ...(topic.kind !== "run" && { in: topic.name }),
+      ...(topic.kind !== "run" && { in: this.#relativeName(topic) }),
       ...(faults !== undefined && !withoutFaults.has(`${title} ${topic.where}`) && { faults }),
       issue: "YOUR-ISSUE",
       until: dayOf(Date.parse(this.#startedAt) + suggestedMs),

@@ -4,6 +4,7 @@ import {
   type Undecided,
   isChecked,
 } from "../../../results/nightly/index.ts";
+import { isModule } from "../../io/terminal/names.ts";
 import { dimensions } from "../../run/dimensions/index.ts";
 import { pathPrefix } from "../../run/spec-flags.ts";
 import { type Job, dimensionsOfJob, optionOfJob } from "../plan/job.ts";
@@ -53,10 +54,12 @@ function goalsOf(job: Job, result: JobResult): readonly Goal[] {
   const named = (kind: Goal["kind"], ...names: readonly string[]): readonly Goal[] =>
     names.map((name) => ({ kind, name, where: topic.where }));
   if (topic.kind !== "run") return named("job", retryOf ?? id);
+  const [, workload = ""] = job.words;
   const schedule = optionOfJob(job, "--schedule");
   const faults = topic.faults.split(",").filter((name) => name !== "none");
   return [
-    ...named("workload", topic.name),
+    // Two modules may give their workloads one name.
+    ...named("workload", isModule(workload) ? workload : topic.name),
     // The paths of the model are samples of one kind, as the seeds of a fault are.
     ...(schedule === undefined
       ? named("fault", ...faults)

@@ -1,0 +1,46 @@
+import { type Stats, readdirSync, statSync } from "node:fs";
+import { join } from "node:path";
+import { isModule, splitModuleName } from "../../io/terminal/names.ts";
+import { type Job, optionOfJob } from "../plan/job.ts";
+
+/**
+ * A file that these jobs use, and that has changed since that time. The verdicts of the jobs that have run
+ * would then be about other code than that of the rest.
+ */
+export async function changedInput(jobs: readonly Job[], sinceMs: number): Promise<string | undefined> {
+  // A copy may keep its old mtime, but never its ctime.
+  const hasChanged = (file: string): boolean => (statOf(file)?.ctimeMs ?? 0) > sinceMs;
+  const named = new Set(jobs.flatMap(({ words }) => words.flatMap(pathsIn)));
+  const files = [...named].filter((path) => statOf(path)?.isFile());
+  const builds = new Set(jobs.flatMap((job) => optionOfJob(job, "--distribution") ?? []));
+  const modules = new Set(jobs.flatMap((job) => [job.words[1], optionOfJob(job, "--variant")]));
+  const imported = await Promise.all([...modules].map(importsOf));
+  return [...files, ...imported.flat(), ...[...builds].flatMap(jarsBelow)].find(hasChanged);
+}
+
+/** A word may be a path, or a command that has some: `n1,n2=python ./node.py`. */
+function pathsIn(word: string): readonly string[] {
+  return [word, ...word.split(/[\s=,'"]+/)];
+}
+
+function statOf(path: string): Stats | undefined {
+  try {
+    return statSync(path);
+  } catch {
+    return undefined;
+  }
+}
+
+async function importsOf(name: string | undefined): Promise<readonly string[]> {
+  if (name === undefined || !isModule(name)) return [];
+  const { bundleModule } = await import("../../io/files/bundle.ts");
+  const { file } = splitModuleName(name);
+  // The job will say what is wrong with it.
+  return (await bundleModule(file, "").catch(() => ({ files: [file] }))).files;
+}
+
+function jarsBelow(folder: string): readonly string[] {
+  if (statOf(folder)?.isDirectory() !== true) return [];
+  const names = readdirSync(folder, { recursive: true, encoding: "utf8" });
+  return names.filter((name) => name.endsWith(".jar")).map((name) => join(folder, name));
+}
