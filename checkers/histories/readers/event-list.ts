@@ -123,6 +123,7 @@ export class EventList {
     const jumpLines: number[] = [];
     let tieCount = 0;
     let greatestTime = -Infinity;
+    let greatestAt = 0;
     let previous: WrittenTime;
 
     for (let position = 0; position < table.length; position++) {
@@ -138,10 +139,31 @@ export class EventList {
       const time = fileTime ?? earliestTime;
       table.setTime(position, Math.max(time, earliestTime));
 
-      if (time < greatestTime) jumpLines.push(table.lineAt(position));
-      else greatestTime = time;
+      if (time >= greatestTime) {
+        greatestTime = time;
+        greatestAt = position;
+        continue;
+      }
+      jumpLines.push(table.lineAt(position));
+      this.#refuseIfOvertaken(position, greatestAt);
     }
     return { tieCount, jumpLines };
+  }
+
+  /**
+   * A writer may be late with a line. But if a whole operation comes after an event with a later time, the
+   * lines and the times prove opposite orders, and may give opposite verdicts.
+   */
+  #refuseIfOvertaken(position: number, laterAt: number): void {
+    const table = this.#table;
+    if (table.typeAt(position) !== "ok") return;
+    let invokedAt = position - 1;
+    while (invokedAt > laterAt && table.processAt(invokedAt) !== table.processAt(position)) invokedAt--;
+    if (invokedAt > laterAt)
+      throw new InputError(
+        `${this.#file}:${table.lineAt(position)}: this operation ends before the time of line ${table.lineAt(laterAt)}, but begins after that line`,
+        "sort the lines by time; if the times are from several clocks, remove them",
+      );
   }
 
   #clock(): ReturnType<typeof clockOf> {

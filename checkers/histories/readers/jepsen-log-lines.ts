@@ -10,8 +10,9 @@ import type { Json } from "../../../model/index.ts";
  */
 export const operation: RegExp =
   /(?:^[\s>]*|\bjepsen\.[\w.$-]+(?:\s+-|:)?\s+(?=[\d:]))(:?[\w.-]+)\s+:(invoke|ok|fail|info)\s+:?(\[(?:[^[\]]|\[[^[\]]*\])*\]|[^\s,{}]+)(?:\s+(.*))?$/;
-/** A client's number and two columns, of which the second is a keyword. Skipping it could hide a violation. */
-export const damagedOperation: RegExp = /(?:^|\bjepsen\.(?:util|print)(?:\s+-|:)?\s+)\d+\s+:?\w+\s+:\w/;
+/** A client's number and two columns, of which one is a type or a keyword. Skipping it could hide a violation. */
+export const damagedOperation: RegExp =
+  /(?:^|\bjepsen\.(?:util|print)(?:\s+-|:)?\s+)\d+\s+(?::?\w+\s+:|(?:invoke|ok|fail|info)\s+)\w/;
 /** Knossos's older files have each operation in brackets: `[0 :invoke :read nil]`. */
 export const bracketedLine: RegExp = /^\s*\[\s*(:?[\w.-]+\s+:(?:invoke|ok|fail|info)\s.*)\]\s*$/;
 /** A log with one JSON object on each line, which Jepsen writes on demand. */

@@ -51,8 +51,8 @@ export class JepsenMapsReader implements HistoryReader {
   }
 
   end(): ParsedHistory {
-    this.#lines.end();
-    const warnings = this.#checkEndOfFile();
+    const lacksLineFeed = this.#lines.end();
+    const warnings = this.#checkEndOfFile(lacksLineFeed);
     if (this.#list.length === 0) {
       const firstLine = 1;
       throw this.#inputError(
@@ -64,7 +64,7 @@ export class JepsenMapsReader implements HistoryReader {
   }
 
   /** Throws if the file ends within a form, unless that is only a torn last line. Returns the warnings. */
-  #checkEndOfFile(): string[] {
+  #checkEndOfFile(lacksLineFeed: boolean): string[] {
     const { unfinishedForm, isList } = this.#forms;
     if (unfinishedForm === undefined) return [];
     const problem = `the file ends within ${unfinishedForm.what} that begins here`;
@@ -72,7 +72,7 @@ export class JepsenMapsReader implements HistoryReader {
     // A program that writes one event on each line may have been cut off in the last one.
     const isJsonLines = this.#format === "jepsen-json" && !isList;
     const lacksOnlyLastLine = unfinishedForm.line === this.#lines.line && this.#list.length > 0;
-    if (isJsonLines && lacksOnlyLastLine)
+    if (isJsonLines && lacksOnlyLastLine && lacksLineFeed)
       return [`${this.#file}:${unfinishedForm.line}: ${problem}; it was left out`];
 
     throw this.#inputError(unfinishedForm.line, `${problem}; expected its end`);

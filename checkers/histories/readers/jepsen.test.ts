@@ -114,6 +114,7 @@ describe("Jepsen's operations in JSON", () => {
     const [first, second] = maps.map((map) => JSON.stringify(map)) as [string, string];
     const { events, warnings } = read(`${first}\n${second.slice(0, 20)}`);
     expect([events.length, warnings]).toEqual([1, [expect.stringMatching(/^file:2: .*was left out/)]]);
+    expect(() => read(`${first}\n${second.slice(0, -1)}\n`)).toThrow("file:2: the file ends within");
     expect(() => read(`[${first},\n${second}`)).toThrow(
       "file:1: the file ends within the list of all events",
     );
@@ -323,4 +324,19 @@ describe("integers beyond 2^53 keep their value", () => {
     const text = JSON.stringify({ process: 0, type: "invoke", f: "write", value: [value, 12, -0.5, 1e21] });
     expect(read(text.replace("12", one)).events[0]?.value).toEqual([value, one, -0.5, 1e21]);
   });
+});
+
+test("lines without their colons are refused, because they may be the violation", () => {
+  const text = "0 :invoke :write 1\n0 :ok :write 1\n1 invoke read nil\n1 ok read 2\n";
+  expect(() => read(text)).toThrow("file:3: expected the type :invoke");
+});
+
+test("lines that are grouped by process are refused", () => {
+  const lines = [
+    [0, "invoke", 50],
+    [0, "ok", 60],
+    [1, "invoke", 3],
+    [1, "ok", 4],
+  ].map(([process, type, time]) => `${JSON.stringify({ process, type, f: "write", value: 1, time })}\n`);
+  expect(() => read(lines.join(""))).toThrow("file:4: this operation ends before the time of line 2");
 });
