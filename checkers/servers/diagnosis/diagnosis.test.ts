@@ -276,6 +276,12 @@ const rules: { readonly [kind in keyof typeof ensembleKinds]: readonly [Row, Row
     ],
     ["a status has it", "", { ...refusing, status: { zxid: zx(12) } }, { disk }],
     ["a minority of the disks", "transactions-forgotten 1:2 (undecided)", refusing, {}],
+    [
+      "disks without their dataLogDir",
+      "transactions-forgotten 1:2 (undecided)",
+      { ...refusing, disk: { ...disk, logs: [] } },
+      { disk: { ...disk, logs: [] } },
+    ],
     ["a single server", "transactions-forgotten 1:2 (undecided)", refusing],
     [
       "two of five voters",

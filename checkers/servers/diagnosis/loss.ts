@@ -2,10 +2,18 @@
  * ZAB's invariants on the timeline. They find a loss that all disks share, which no comparison of disks can
  * see. Most compare two moments of the past, so later writes cannot hide it.
  */
-import { type Finding, type Zxid, counterOf, epochOf, successorOf } from "../../../model/index.ts";
+import {
+  type Finding,
+  type ServerDisk,
+  type Zxid,
+  counterOf,
+  epochOf,
+  successorOf,
+} from "../../../model/index.ts";
 import { unknownBlame } from "../../verdicts/blame.ts";
 import { maxBy, sumBy } from "../../support/collections.ts";
 import type { Term } from "../server-logs/index.ts";
+import { runsOf } from "../transaction-logs/index.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import { initialZxid, newestOf } from "../../support/zxids.ts";
 import { type ExaminedServer, hasOnlyMyid, lastLoggedZxid } from "./server.ts";
@@ -100,9 +108,11 @@ function findMissingNow(
   const claim = maxBy(claims, ({ zxid }) => zxid);
   if (claim === undefined || claim.zxid <= newest) return [];
 
+  // If one dataLogDir was not collected, a disk without transaction logs proves nothing.
+  const mayLackLogs = servers.some(lacksLoggedTransactions);
+  const witnesses = servers.filter(({ disk }) => disk !== undefined && !(mayLackLogs && hasNoLogs(disk)));
   // A committed transaction is on a majority. If the number of voters is unknown, one disk is no majority.
-  const hasMajority =
-    servers.filter(({ disk }) => disk !== undefined).length > (voters ?? Math.max(2, servers.length)) / 2;
+  const hasMajority = witnesses.length > (voters ?? Math.max(2, servers.length)) / 2;
   const doAllRefuse =
     servers.length > 1 &&
     servers.every(({ terms }) => terms.some(({ refusal }) => refusal?.seen === claim.zxid));
@@ -117,6 +127,18 @@ function findMissingNow(
       zxid: claim.zxid,
     },
   ];
+}
+
+function hasNoLogs(disk: ServerDisk): boolean {
+  return runsOf(disk).length === 0;
+}
+
+/** True if a server's messages name a later transaction than its disk has, and that has no transaction log. */
+function lacksLoggedTransactions(server: ExaminedServer): boolean {
+  const { disk, newestZxid = initialZxid } = server;
+  if (disk === undefined || !hasNoLogs(disk) || hasOnlyMyid(server)) return false;
+  const logged = lastLoggedZxid(server) ?? initialZxid;
+  return counterOf(logged) > 0 && logged > newestZxid;
 }
 
 /**
