@@ -1,4 +1,4 @@
-import fs, { fstatSync, mkdtempSync, rmSync, statSync } from "node:fs";
+import fs, { existsSync, fstatSync, mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -37,4 +37,17 @@ it("flushes the folders before and after the rename that makes a checkpoint vali
 
   await explore(dieHard, { checkpoint });
   expect(steps.slice(0, 4)).toEqual(["flush level", "flush directory", "rename", "flush directory"]);
+});
+
+it("neither deletes nor replaces the user's files in its folder", async () => {
+  const checkpoint = mkdtempSync(join(tmpdir(), "zabcheck-checkpoint-"));
+  onTestFinished(() => rmSync(checkpoint, { recursive: true }));
+  mkdirSync(join(checkpoint, "level-1-notes"));
+  await explore(dieHard, { checkpoint });
+  expect(existsSync(join(checkpoint, "level-1-notes"))).toBe(true);
+
+  writeFileSync(join(checkpoint, "checkpoint.json"), "{}");
+  await expect(explore(dieHard, { checkpoint })).rejects.toThrow(
+    "is not a checkpoint, and would be replaced",
+  );
 });

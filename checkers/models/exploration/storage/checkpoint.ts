@@ -1,4 +1,4 @@
-import { mkdirSync, readdirSync, renameSync, rmSync, statSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
 import { OperationError, messageOf } from "../../../../model/errors.ts";
 import { formatVersions } from "../../../../model/formats/index.ts";
@@ -8,6 +8,7 @@ import {
   format,
   headerName,
   levelFolderPattern,
+  refuseForeignHeader,
   type CheckpointHeader,
   type CheckpointPart,
 } from "./checkpoint-header.ts";
@@ -49,6 +50,7 @@ export class Checkpoints {
     this.#memory = memory;
     this.#control = new ControlBlock(memory.control);
     this.#options = options;
+    refuseForeignHeader(options.directory);
   }
 
   /** Writes a checkpoint if it is time. Call it while all workers wait. Throws OperationError. */
@@ -154,7 +156,13 @@ function replaceHeader(directory: string, header: CheckpointHeader): void {
 
 function removeOtherCheckpoints(directory: string, validFolder: string): void {
   for (const name of readdirSync(directory)) {
-    const isObsolete = levelFolderPattern.test(name) && name !== validFolder;
+    const isObsolete =
+      levelFolderPattern.test(name) && name !== validFolder && isCheckpoint(join(directory, name));
     if (isObsolete) rmSync(join(directory, name), { recursive: true, force: true });
   }
+}
+
+/** The user's own folder may have a name like ours. */
+function isCheckpoint(folder: string): boolean {
+  return statSync(folder).isDirectory() && checkpointParts.some((part) => existsSync(join(folder, part)));
 }
