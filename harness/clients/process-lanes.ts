@@ -1,4 +1,4 @@
-import type { EventType } from "../../model/history/events.ts";
+import type { EventType } from "../../model/history/index.ts";
 import type { RunContext } from "./run-context.ts";
 
 /** The lane of a session's ordinary requests. Only pipelined requests use others. */

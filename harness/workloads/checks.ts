@@ -2,10 +2,12 @@ import {
   type Verdict,
   byWeight,
   checkExits,
+  concludeAs,
   checkProgress,
   checkTurns,
   checkWritesBySearch,
   plainVerdict,
+  reservedNames,
   storedVerdict,
   type Evidence,
   type HistorySource,
@@ -13,7 +15,7 @@ import {
   type Purpose,
   zookeeperPurpose,
 } from "../../checkers/index.ts";
-import { reservedNames } from "../../checkers/evidence/check-table.ts";
+
 import { storedFinding } from "../../checkers/verdicts/sentences/index.ts";
 import { violatedWith } from "../../checkers/verdicts/verdict.ts";
 import { InputError, isRecord, type Event, type Finding } from "../../model/index.ts";
@@ -157,7 +159,7 @@ function isVerdict(value: unknown): boolean {
  * condition was never met is not exercised.
  */
 function withDefaults(given: Verdict): Verdict {
-  if (given.verdict === "holds" && given.covered === 0) return { ...given, vacuous: true };
+  if (given.verdict === "holds" && given.covered === 0) return concludeAs({ name: given.name }, given, 0);
   if (given.verdict !== "violated") return given;
   const { summary = given.detail, events = [] } = given.violation ?? {};
   const violation = { ...(given.violation ?? violatedWith(given.detail).violation), summary, events };

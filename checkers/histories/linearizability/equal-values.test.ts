@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { HistoryBuilder, type Json } from "../../../model/index.ts";
-import { specificationNamed } from "../../../model/sequential/data-types/named.ts";
+import { specificationNamed } from "../../../model/sequential/data-types/index.ts";
 import { linearizable } from "./linearizable.ts";
 
 type Step = readonly [f: string, argument: Json, result?: Json];

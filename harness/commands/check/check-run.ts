@@ -1,8 +1,8 @@
-import { readHistory } from "../../../checkers/index.ts";
+import { type Outcome, type Verdict, readHistory } from "../../../checkers/index.ts";
 import { livenessOf, ownerSchema } from "../../../clusters/index.ts";
 import { InputError } from "../../../model/index.ts";
 import { RunDirectory, hasApplication, renderRun } from "../../../results/index.ts";
-import { analyzeRun, saveAnalysis } from "../../run/analysis/analyze-run.ts";
+import { type RunAnalysis, analyzeRun, saveAnalysis } from "../../run/analysis/analyze-run.ts";
 import { loadWorkload, workloadNames } from "../../workloads/index.ts";
 import type { Workload } from "../../workloads/workload.ts";
 import type { FileOutcome } from "./file-outcome.ts";
@@ -31,6 +31,7 @@ export async function checkRun(directory: string, flags: CheckFlags): Promise<Fi
   const readSeconds = (checkStartMs - readStartMs) / 1000;
   const seconds = (performance.now() - checkStartMs) / 1000;
   if (flags.save === true) {
+    refuseLossOfViolations(run, analysis);
     saveAnalysis(run, analysis);
     await renderRun(directory);
   }
@@ -48,6 +49,22 @@ export async function checkRun(directory: string, flags: CheckFlags): Promise<Fi
     withoutEvidence,
     observations,
   };
+}
+
+/** If a run has lost evidence, its stored verdict may be all that is left of a violation. */
+function refuseLossOfViolations(
+  { manifest, path }: RunDirectory,
+  { verdicts, operations }: RunAnalysis,
+): void {
+  const namesOf = (all: readonly Verdict[], outcome: Outcome): Set<string> =>
+    new Set(all.filter(({ verdict }) => verdict === outcome).map(({ name }) => name));
+  const [lost] = namesOf(manifest.verdicts, "violated").difference(namesOf(verdicts, "violated"));
+  const newlyUnknown = namesOf(verdicts, "unknown").difference(namesOf(manifest.verdicts, "unknown"));
+  if (lost !== undefined && (newlyUnknown.size > 0 || operations < (manifest.operations ?? 0)))
+    throw new InputError(
+      `${path}: some of its evidence is gone, and --save would drop its violation of ${lost}`,
+      "leave --save out",
+    );
 }
 
 /** `--workload` only adds to a built-in workload, so that it cannot hide what the run itself has found. */

@@ -126,13 +126,7 @@ export async function analyzeRun(directory: string, options: CheckingOptions = {
     : undefined;
   // The manifest calls these figures `evidence`. They are unrelated to the evidence that checks need.
   const exercised = logs === undefined ? undefined : countExercised(run, logs, verdicts);
-  const warnings = isOfApplication ? [...bypassWarnings(events)] : [];
-  if (lookup.kind !== "found")
-    warnings.push(`the workload's own checks did not run again: ${lookup.problem}`);
-  else if (oldVerdicts.length > 0)
-    warnings.push(
-      `this workload does not check ${inWords(oldVerdicts.map(({ name }) => name))}, so the run's verdict stays`,
-    );
+  const warnings = [...(isOfApplication ? bypassWarnings(events) : []), ...keptWarnings(lookup, oldVerdicts)];
   return {
     outcome: worst([checked.outcome, ...oldVerdicts.map(({ verdict }) => verdict)]),
     verdicts,
@@ -267,6 +261,14 @@ function keptVerdicts(
   if (lookup.kind === "found") return kept.filter(({ verdict }) => verdict === "violated");
   const detail = `Its own checks did not run: ${lookup.problem}`;
   return [{ name: missingName, verdict: "unknown", detail }, ...kept];
+}
+
+function keptWarnings(lookup: WorkloadLookup, kept: readonly Verdict[]): readonly string[] {
+  if (lookup.kind !== "found") return [`the workload's own checks did not run again: ${lookup.problem}`];
+  const names = kept.map(({ name }) => name);
+  return names.length === 0
+    ? []
+    : [`this workload does not check ${inWords(names)}, so the run's verdict stays`];
 }
 
 /** The requests of programs are not visible, so their operations count instead. */

@@ -16,7 +16,7 @@ const publicNames: { readonly [entry: string]: { readonly values: string; readon
   model: {
     values: `HistoryBuilder HistoryDecoder InputError OperationError appendList casRegister clients complete counter
       disabled each encodeEvent encodeHeader equal fifoQueue forAll invoke keyValue models mutex nameOf opaque ownedMutex pairs
-      priorityQueue product readWriteLock refinement register semaphore servers setOf setOfValues stack table uniqueIds
+      measuring priorityQueue product readWriteLock refinement register semaphore servers setOf setOfValues stack table uniqueIds
       update vacuous vocabulary`,
     types: `Action Adding AddingTo Additions Fle
       Call Client Event FiniteSet IdentitySet Json PropertyResult Model ModelDefinition Now Parameters PerClient
