@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { omitUndefined } from "../../checkers/support/collections.ts";
-import { OperationError, type Value, type WatchEvent } from "../../model/index.ts";
+import { InputError, OperationError, type Value, type WatchEvent } from "../../model/index.ts";
 import {
   type Claim,
   claimDraft,
@@ -111,7 +111,14 @@ export class RecipeClient<State extends Value, Command extends string> {
   command(command: Command, tag: string = ""): void {
     if (!this.commands.includes(command))
       throw new RangeError(`${command} in the state ${JSON.stringify(this.#state)}`);
+    const before = this.#state;
     this.#dispatch({ type: "command", command, tag });
+    // The history would not show the command, or its end would never come.
+    if (this.#request === null && isDeepStrictEqual(before, this.#state))
+      throw new InputError(
+        `the variant ignores the command ${command} in the state ${JSON.stringify(before)}`,
+        "zabcheck explore shows a path to this violation",
+      );
   }
 
   /** Runs until a state is reached. Returns false if the run ends first or `forMs` has elapsed. */

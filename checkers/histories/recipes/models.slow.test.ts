@@ -198,8 +198,8 @@ describe("a mistake in a recipe", () => {
         ...(model.temporalProperties ?? []),
       ];
       const broken = Object.values(definition.variants ?? {}).map(({ property }) => property);
-      // Its mistakes are no variants: see mistakes.slow.test.ts of the models.
-      broken.push("NobodyGivesUp");
+      // Their mistakes are no variants: see mistakes.slow.test.ts and answers.slow.test.ts of the models.
+      broken.push("NobodyGivesUp", "NobodyHangs", "NoCommandIgnored");
       expect([
         definition.name,
         properties.map(({ name }) => name).filter((name) => !broken.includes(name)),

@@ -14,6 +14,7 @@ import {
   type Parameters,
 } from "../../specification/index.ts";
 import type { Decisions } from "../decisions.ts";
+import { commandsTakeEffect, withAnswers } from "../answers.ts";
 import {
   exploration,
   furtherSearches,
@@ -110,7 +111,7 @@ function build(parameters: Parameters, variant: ConfigurationVariant): Model<unk
       finding,
     },
   };
-  return opaque(model);
+  return opaque(withAnswers(model, participants, ["writing", "creating"]));
 }
 
 function properties(writer: Client, readers: IdentitySet<Client>): Properties<Configuration> {
@@ -139,6 +140,7 @@ function properties(writer: Client, readers: IdentitySet<Client>): Properties<Co
             : lastData(now) === tagOf(writer, now.begun[writer]),
       ),
     ],
+    stepProperties: [commandsTakeEffect()],
     witnesses: [
       witness({ name: "AnUpdateIsSeen", meaning: "A reader sees an update." }, (now) =>
         readers.members.some((reader) => (versionAt(now, reader) ?? 0) > 0),

@@ -35,6 +35,7 @@ import {
 } from "../service/index.ts";
 import { electionTurns, fencing, nobodyGivesUp, noHerd, oneLeader } from "../../recipe-guarantees.ts";
 import { fairness } from "../liveness.ts";
+import { withAnswers } from "../answers.ts";
 import {
   allowHerd,
   unorderedPairs,
@@ -241,7 +242,7 @@ function build(parameters: Parameters, variant: ElectionVariant): Model<unknown>
       finding,
     },
   };
-  return opaque(selectProperties(model));
+  return opaque(withAnswers(selectProperties(model), participants, ["leaving"]));
 }
 
 function witnesses(all: IdentitySet<Client>): readonly Witness<Election>[] {

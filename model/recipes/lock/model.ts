@@ -12,6 +12,7 @@ import {
   type Parameters,
   type IdentitySet,
 } from "../../specification/index.ts";
+import { withAnswers } from "../answers.ts";
 import {
   allowHerd,
   unorderedPairs,
@@ -135,7 +136,7 @@ function build(name: LockKind, parameters: Parameters, variant: LockVariant): Mo
     ...properties(all, bounds, isShared, variant),
     presentation: recipePresentation("Locks", "sc_recipes_Locks"),
   };
-  return opaque(selectProperties(model));
+  return opaque(withAnswers(selectProperties(model), participants, ["releasing"]));
 }
 
 function properties(

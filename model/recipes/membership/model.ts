@@ -17,6 +17,7 @@ import {
   type IdentitySet,
 } from "../../specification/index.ts";
 import type { Decisions } from "../decisions.ts";
+import { commandsTakeEffect, withAnswers } from "../answers.ts";
 import {
   exploration,
   furtherSearches,
@@ -107,7 +108,7 @@ function build(parameters: Parameters, variant: MembershipVariant): Model<unknow
       finding: (breach) => finding(breach, consumer),
     },
   };
-  return opaque(model);
+  return opaque(withAnswers(model, participants, ["joining", "leaving"]));
 }
 
 function finding(
@@ -179,6 +180,7 @@ function properties(consumer: Client, members: IdentitySet<Client>): Properties<
         },
       ),
     ],
+    stepProperties: [commandsTakeEffect()],
     witnesses: [
       witness(
         { name: "AMemberIsListed", meaning: "The consumer's list holds a member." },

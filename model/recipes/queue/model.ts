@@ -19,6 +19,7 @@ import {
   type VariantShape,
 } from "../../specification/index.ts";
 import { nodeName, sequenceNumber } from "../../sequential/index.ts";
+import { commandsTakeEffect, withAnswers } from "../answers.ts";
 import {
   exploration,
   furtherSearches,
@@ -230,6 +231,7 @@ function build(parameters: Parameters, variant: QueueVariant): Model<unknown> {
         (before, after, { action }) =>
           action === "Expire" ? deletedPaths(before, after).length === 0 : vacuous,
       ),
+      commandsTakeEffect(),
     ],
     witnesses: [
       witness(
@@ -246,7 +248,7 @@ function build(parameters: Parameters, variant: QueueVariant): Model<unknown> {
       finding: (breach) => finding(breach, all, delivery),
     },
   };
-  return opaque(model);
+  return opaque(withAnswers(model, participants, ["putting", "listing", "deleting", "moving"]));
 }
 
 /** A queue of elements, each processed at most once, at least once, or exactly once. */

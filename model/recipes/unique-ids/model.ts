@@ -11,6 +11,7 @@ import {
   type Parameters,
   type PerClient,
 } from "../../specification/index.ts";
+import { commandsTakeEffect, withAnswers } from "../answers.ts";
 import {
   exploration,
   furtherSearches,
@@ -71,6 +72,7 @@ function build(parameters: Parameters, variant: UniqueIdsVariant): Model<unknown
         return ids.length < 2 ? vacuous : new Set(ids).size === ids.length;
       }),
     ],
+    stepProperties: [commandsTakeEffect()],
     witnesses: [
       witness(
         { name: "TwoClientsHaveIds", meaning: "Two clients have got ids." },
@@ -87,7 +89,7 @@ function build(parameters: Parameters, variant: UniqueIdsVariant): Model<unknown
       },
     },
   };
-  return opaque(model);
+  return opaque(withAnswers(model, participants, ["taking"]));
 }
 
 /** Ids that no two clients are given. */
