@@ -55,7 +55,29 @@ describe("double barrier", () => {
       history.invoke("client-1", "leave", barrier).ok("client-1");
     expect(await violated("double-barrier", leave(entered()))).toEqual(["double-barrier"]);
     expect(await violated("double-barrier", leave(entered().add(killed)))).toEqual([]);
+
+    const late = (): HistoryBuilder => leave(entered()).invoke("client-0", "leave", barrier);
+    expect(await violated("double-barrier", late().ok("client-0"))).toEqual(["double-barrier"]);
+    for (const lostSession of [
+      late().fail("client-0"),
+      late().info("client-0"),
+      late().ok("client-0", false),
+    ])
+      expect(await violated("double-barrier", lostSession)).toEqual([]);
   });
+});
+
+test("a configuration goes back only in a new session", async () => {
+  const session = (value: string) => ({ process: "program-1", type: "info", f: "session", value }) as const;
+  const reading = (...between: readonly string[]): HistoryBuilder => {
+    const history = builder().add(session("0x1"));
+    for (const number of [0, 1]) history.invoke("client-0", "write", number).ok("client-0");
+    history.invoke("client-1", "read").ok("client-1", { version: 1, number: 1 });
+    for (const each of between) history.add(session(each));
+    return history.invoke("client-1", "read").ok("client-1", { version: 0, number: 0 });
+  };
+  expect(await violated("configuration", reading())).toEqual(["configuration-order"]);
+  expect(await violated("configuration", reading("0x2"))).toEqual([]);
 });
 
 describe("membership", () => {

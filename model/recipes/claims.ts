@@ -1,4 +1,5 @@
 import type { Event } from "../history/events.ts";
+import { isLongInteger } from "../history/long-integers.ts";
 import { fieldsOf } from "../json.ts";
 import type { EventDraft } from "../sequential/index.ts";
 import { clientOfProgram, type ProgramEvent, programProcess } from "./program-events.ts";
@@ -19,10 +20,13 @@ export function isWaiting(f: string): boolean {
   return f === "lead" || f.startsWith("acquire");
 }
 
+/** A fencing token. As in all histories, an integer that is too long for a number is text. */
+export type Token = number | string;
+
 /** What a client says when it claims to lead, or to hold a lock. A program need not say any of it. */
 export type Claim = {
   /** Its fencing token. */
-  readonly token?: number;
+  readonly token?: Token;
   /** The path of the znode that gives it the role. */
   readonly znode?: string;
   /** Which lock, if there are several. */
@@ -53,7 +57,7 @@ export function clientSessionDraft(
 export function claimOf({ value }: Event): Claim {
   const { token, znode, key, shared } = fieldsOf(value);
   return {
-    ...(typeof token === "number" && { token }),
+    ...((typeof token === "number" || isLongInteger(token)) && { token }),
     ...(typeof znode === "string" && { znode }),
     ...(typeof key === "string" && { key }),
     ...(shared === true && { shared }),
@@ -68,6 +72,11 @@ export interface Tenure extends Claim {
   readonly begin: Event;
   /** Undefined if it lasts until the end of the history. */
   end?: Event;
+}
+
+/** True if a program has said that it has lost its lock, before it was asked to release it. */
+export function wasLost({ end }: Tenure): boolean {
+  return fieldsOf(end?.value)["isLost"] === true;
 }
 
 /**

@@ -56,7 +56,9 @@ export function narrationOf(event: Event, role: WinnerRole): Narration | undefin
     return f === "start" ? undefined : { text: `is asked to ${f === "lead" ? "join" : f}` };
   if (isWaiting(f) && type === "fail") return { text: "has stopped waiting" };
   if (f === "believes")
-    return { text: `is now ${role}${typeof token === "number" ? `, with token ${token}` : ""}` };
+    return {
+      text: `is now ${role}${typeof token === "number" || typeof token === "string" ? `, with token ${token}` : ""}`,
+    };
   if (f === "connect")
     return { text: resumed === true ? "reconnects with the same session" : "opens a session" };
   // `f` comes from a file, and could be a name such as "constructor".

@@ -1,4 +1,12 @@
-import { type Event, isRefusal, type Json, type Operation, pairOperations } from "../../../model/index.ts";
+import {
+  type Event,
+  isRecord,
+  isRefusal,
+  type Json,
+  type Operation,
+  pairOperations,
+} from "../../../model/index.ts";
+import { programOf } from "../../../model/recipes/index.ts";
 import { unknownBlame } from "../../verdicts/blame.ts";
 import { MinHeap } from "../../../model/min-heap.ts";
 import type { Doubt } from "../../verdicts/sentences/index.ts";
@@ -30,12 +38,13 @@ const lateShown = 20;
  */
 export function checkBarriers(events: readonly Event[]): Verdict[] {
   const guarantee = beginCheck("double-barrier");
-  const operations = barrierOperations(events);
+  const isOfPrograms = programOf(events) !== undefined;
+  const operations = barrierOperations(events, isOfPrograms);
 
-  const allDropouts = findDropouts(events, operations);
+  const allDropouts = findDropouts(events, operations, isOfPrograms);
   const sessionAt = sessionStates(events);
 
-  for (const [name, group] of Map.groupBy(operations, ({ invocation }) => barrierName(invocation.value))) {
+  for (const [name, group] of byBarrier(operations)) {
     const entries = group.filter(({ f }) => f === "enter");
     const exits = group.filter(({ f }) => f === "leave");
     const size = inferSize(entries.length > 0 ? entries : exits);
@@ -54,31 +63,54 @@ export function checkBarriers(events: readonly Event[]): Verdict[] {
 
 /**
  * The entries and exits that did not fail. A refused one has begun but not passed, so it loses its
- * completion.
+ * completion. A program refuses with a failure, too.
  */
-function barrierOperations(events: readonly Event[]): Operation[] {
+function barrierOperations(events: readonly Event[], isOfPrograms: boolean): Operation[] {
   const operations: Operation[] = [];
   for (const operation of pairOperations(events)) {
     const { f, completion } = operation;
     if (f !== "enter" && f !== "leave") continue;
-    if (completion?.type === "fail") continue;
-    operations.push(isRefusal(completion?.value) ? { ...operation, completion: undefined } : operation);
+    const hasFailed = completion?.type === "fail";
+    if (hasFailed && !isOfPrograms) continue;
+    const isRefused = hasFailed || isRefusal(completion?.value);
+    operations.push(isRefused ? { ...operation, completion: undefined } : operation);
   }
   return operations;
 }
 
-/** The entries whose znode may be gone before their client leaves. */
-function findDropouts(events: readonly Event[], operations: readonly Operation[]): ReadonlySet<Operation> {
+/** By name. A `leave` without one is about the barrier that its process has entered last. */
+function byBarrier(operations: readonly Operation[]): ReadonlyMap<string, readonly Operation[]> {
+  const entered = new Map<Event["process"], Json>();
+  return Map.groupBy(operations, ({ f, process, invocation: { value } }) => {
+    if (f === "enter") entered.set(process, value);
+    return barrierName(value ?? entered.get(process) ?? null);
+  });
+}
+
+/**
+ * The entries whose znode may be gone before their client leaves. A program tells of a lost session only when
+ * its `leave` does not succeed.
+ */
+function findDropouts(
+  events: readonly Event[],
+  operations: readonly Operation[],
+  isOfPrograms: boolean,
+): ReadonlySet<Operation> {
   const losses = lossesOf(events);
   const dropouts = new Set<Operation>();
   const nextEntryAt = new Map<Event["process"], number>();
-  for (const entry of operations.filter(({ f }) => f === "enter").reverse()) {
-    const { process, invocation, completion } = entry;
+  const failsToLeave = new Set<Event["process"]>();
+  for (const entry of operations.toReversed()) {
+    const { f, process, invocation, completion } = entry;
+    if (f === "leave") {
+      if (isOfPrograms && completion?.type !== "ok") failsToLeave.add(process);
+      continue;
+    }
     const isLost = [process, completion?.session ?? process].some(
       (loser) =>
         (lossAfter(losses, loser, invocation)?.index ?? Infinity) < (nextEntryAt.get(process) ?? Infinity),
     );
-    if (completion?.type !== "ok" || isLost) dropouts.add(entry);
+    if (failsToLeave.delete(process) || completion?.type !== "ok" || isLost) dropouts.add(entry);
     nextEntryAt.set(process, invocation.index);
   }
   return dropouts;
@@ -223,10 +255,8 @@ function returnIndex({ completion }: Operation): number {
 }
 
 function barrierName(value: Json): string {
-  const fields = value as { readonly barrier?: Json } | null;
-  return typeof fields === "object" && fields !== null
-    ? canonicalJson(fields.barrier ?? null)
-    : canonicalJson(value);
+  if (!isRecord(value)) return canonicalJson(value);
+  return canonicalJson(value["barrier"] ?? value["name"] ?? null);
 }
 
 interface BarrierSize {

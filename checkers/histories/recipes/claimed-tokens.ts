@@ -1,5 +1,6 @@
 import type { Event } from "../../../model/index.ts";
-import { claimOf, clientOfProgram } from "../../../model/recipes/index.ts";
+import { compareNumbers } from "../../../model/history/index.ts";
+import { type Token, claimOf, clientOfProgram } from "../../../model/recipes/index.ts";
 import { unknownBlame } from "../../verdicts/blame.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import { beginCheck } from "../../verdicts/checks/index.ts";
@@ -15,10 +16,10 @@ import { countContended } from "./contention.ts";
  */
 export function checkClaimedTokens(events: readonly Event[]): Verdict {
   const guarantee = beginCheck("fencing-tokens");
-  const lastClaimByToken = new Map<number, Event>();
-  let greatestToken = -Infinity;
+  const lastClaimByToken = new Map<Token, Event>();
+  let greatestToken: Token = -Infinity;
   // A client's *floor* is the greatest token that had been claimed when the client last asked for its turn.
-  const floorByClient = new Map<Event["process"], number>();
+  const floorByClient = new Map<Event["process"], Token>();
 
   for (const event of events) {
     const { process, type, f } = event;
@@ -39,7 +40,7 @@ export function checkClaimedTokens(events: readonly Event[]): Verdict {
         with: [earlierClaim],
         blame: unknownBlame,
       });
-    } else if (token < floor) {
+    } else if (compareNumbers(token, floor) < 0) {
       guarantee.broken({
         kind: "falling-token",
         details: { process, token, floor },
@@ -50,7 +51,7 @@ export function checkClaimedTokens(events: readonly Event[]): Verdict {
     }
 
     lastClaimByToken.set(token, event);
-    greatestToken = Math.max(greatestToken, token);
+    if (compareNumbers(token, greatestToken) > 0) greatestToken = token;
   }
   const claims = [...lastClaimByToken.values()];
   guarantee.covered(countContended(claims.map(({ process }) => ({ key: undefined, client: process }))));

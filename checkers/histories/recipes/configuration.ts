@@ -1,5 +1,6 @@
 import { type Event, type Json, pairOperations } from "../../../model/index.ts";
-import { blameOneOf } from "../../verdicts/blame.ts";
+import { clientOfProgram } from "../../../model/recipes/index.ts";
+import { blameOneOf, unknownBlame } from "../../verdicts/blame.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import { beginCheck } from "../../verdicts/checks/index.ts";
 
@@ -32,11 +33,15 @@ export function checkConfiguration(events: readonly Event[]): Verdict[] {
     reads.push(read);
     if (f === "catch-up") caughtUp.push(read);
   }
-  return [checkOrder(reads, written), checkCaughtUp(caughtUp, acknowledgedEvents)];
+  return [checkOrder(reads, written, events), checkCaughtUp(caughtUp, acknowledgedEvents)];
 }
 
 /** `written` has the invocation of each write, by its number. */
-function checkOrder(reads: readonly ConfigurationRead[], written: ReadonlyMap<number, Event>): Verdict {
+function checkOrder(
+  reads: readonly ConfigurationRead[],
+  written: ReadonlyMap<number, Event>,
+  events: readonly Event[],
+): Verdict {
   const order = beginCheck("configuration-order");
   for (const { number, version, event } of reads) {
     order.checked();
@@ -69,8 +74,40 @@ function checkOrder(reads: readonly ConfigurationRead[], written: ReadonlyMap<nu
       blame: blameOneOf([read.event.server, next.event.server]),
     });
   }
+  for (const [earlier, read] of stepsBackOfPrograms(reads, events))
+    order.broken({
+      kind: "configuration-out-of-order",
+      details: { case: "older-configuration", read: read.number, earlier: earlier.number },
+      at: read.event,
+      with: [earlier.event],
+      blame: unknownBlame,
+    });
   order.covered(Math.max(0, new Set(reads.map(({ version }) => version)).size - 1));
   return order.verdict("every value was written, and later versions are later writes", "reads");
+}
+
+/**
+ * The reads of a program that show an older value than its previous one. They have no version that could be out
+ * of order. A later session may be on a server that lags, so only a program's first one is judged.
+ */
+function* stepsBackOfPrograms(
+  reads: readonly ConfigurationRead[],
+  events: readonly Event[],
+): Generator<readonly [ConfigurationRead, ConfigurationRead]> {
+  const granted = events.filter(
+    ({ process, f }) => f === "session" && clientOfProgram(process) !== undefined,
+  );
+  const sessionsOf = Map.groupBy(granted, ({ process }): Event["process"] => clientOfProgram(process)!);
+  const previous = new Map<Event["process"], ConfigurationRead>();
+  for (const read of reads) {
+    const { process, index } = read.event;
+    const [first, ...later] = sessionsOf.get(process) ?? [];
+    if (first === undefined || later.some((each) => each.index < index && each.value !== first.value))
+      continue;
+    const earlier = previous.get(process);
+    if (earlier !== undefined && read.number < earlier.number) yield [earlier, read];
+    previous.set(process, read);
+  }
 }
 
 function checkCaughtUp(

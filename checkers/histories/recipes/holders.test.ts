@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { HistoryBuilder, type Json } from "../../../model/index.ts";
-import { oneLeader, type ProgramEvent } from "../../../model/recipes/index.ts";
+import { exclusion, oneLeader, type ProgramEvent } from "../../../model/recipes/index.ts";
 import { checkClaimedTokens } from "./claimed-tokens.ts";
 import { checkHolders } from "./holders.ts";
 import { outcome } from "./testing/histories.ts";
@@ -147,4 +147,23 @@ describe("fencing tokens", () => {
       evaluate("fencing-tokens", [1, 0, "ask"], [2, 1, "ask"], [3, 1, "believes", 6], [4, 0, "believes", 5]),
     ).toBe("holds");
   });
+});
+
+test("locks that are lost before their release exercise nothing", () => {
+  const claiming = (value: Json) => {
+    const builder = history();
+    for (const process of ["program-0", "program-1"])
+      builder
+        .add({ process, type: "info", f: "believes", value: null })
+        .add({ process, type: "info", f: "believes-no-more", value });
+    return checkHolders(builder.events, exclusion).vacuous;
+  };
+  expect([claiming(null), claiming({ isLost: true })]).toEqual([undefined, true]);
+});
+
+test("tokens of 64 bits are compared exactly", () => {
+  const [low, high] = ["1152921504606846977", "1152921504606846978"] as never[];
+  const tokens = (first?: number, second?: number): string =>
+    evaluate("fencing-tokens", [1, 0, "believes", first], [2, 1, "ask"], [3, 1, "believes", second]);
+  expect([tokens(low, high), tokens(high, low)]).toEqual(["holds", "violated"]);
 });

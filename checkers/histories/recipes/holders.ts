@@ -1,4 +1,5 @@
 import { type Event, parentPath, sessionsProcess } from "../../../model/index.ts";
+import { compareNumbers } from "../../../model/history/index.ts";
 import {
   type Guarantee,
   type Tenure,
@@ -7,13 +8,13 @@ import {
   oneLeader,
   programOf,
   tenuresIn,
+  wasLost,
 } from "../../../model/recipes/index.ts";
 import type { BrokenGuarantee, GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
 import { nsPerMs } from "../../support/time-units.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import { unknownBlame } from "../../verdicts/blame.ts";
 import type { NamedOverlap, RuleReport } from "../../verdicts/sentences/index.ts";
-import { minBy } from "../../support/collections.ts";
 import { ProgramTimeline } from "./program-timeline.ts";
 import { SessionEnds } from "./session-ends.ts";
 import { beginCheck, type CheckName } from "../../verdicts/checks/index.ts";
@@ -32,10 +33,10 @@ export function checkHolders(events: readonly Event[], { name }: Guarantee): Ver
   const guarantee = beginCheck(name as CheckName);
   const tenures = tenuresIn(events);
   guarantee.checked(tenures.length);
-  const claims = tenures.map(({ key, process }): Use => ({
-    key,
-    client: clientOfProgram(process) ?? process,
-  }));
+  // A program that loses each lock at once never overlaps with another, whatever it does.
+  const claims = tenures
+    .filter((tenure) => !wasLost(tenure))
+    .map(({ key, process }): Use => ({ key, client: clientOfProgram(process) ?? process }));
   // A client that waits in vain is a contender too. Claims without a key are all about one role.
   const hasKeys = tenures.some(({ key }) => key !== undefined);
   const requests = events
@@ -192,10 +193,7 @@ function rulesForProgramsWithSessions(timeline: ProgramTimeline, sessionEnds: Se
   return (overlap) => {
     const zombies = tenuresWithSession("ended", overlap, sessionEnds);
     if (zombies.length > 0 && isFenced(overlap, timeline))
-      return checkFence(
-        overlap,
-        minBy(zombies, ({ token }) => token!)!,
-      );
+      return checkFence(overlap, zombies.toSorted((a, b) => compareNumbers(a.token!, b.token!))[0]!);
     if (zombies.length > 0)
       return zombies.flatMap((zombie) => checkLateStepDown(overlap, zombie, timeline) ?? [])[0];
 
@@ -265,7 +263,7 @@ function endsBeforeNextAction(zombie: Tenure, notice: Event, events: readonly Ev
 function checkFence(overlap: RoleOverlap, zombie: Tenure): BrokenGuarantee | undefined {
   const { process, token = 0 } = zombie === overlap.older ? overlap.newer : overlap.older;
   const earlier = zombie.token ?? 0;
-  if (token > earlier) return undefined;
+  if (compareNumbers(token, earlier) > 0) return undefined;
   const details = { case: "falling-fence", process, token, other: zombie.process, earlier } as const;
   return withEvidence(overlap, { kind: "falling-token", details });
 }

@@ -107,7 +107,10 @@ class MembershipCheck {
 
   constructor(events: readonly Event[]) {
     this.#sessionEnds = new SessionEnds(events);
-    this.#operations = pairOperations(events).filter(({ completion }) => completion?.type !== "fail");
+    this.#operations = pairOperations(events).filter(
+      ({ completion }) =>
+        completion?.type !== "fail" && !(completion?.type === "ok" && completion.value === false),
+    );
     this.#members = collectMembers(this.#operations);
     this.#missingMembers = new MissingMembers(this.#members.values());
   }
@@ -125,6 +128,8 @@ class MembershipCheck {
       // This comes last, because `#checkList` needs the time of the session's previous response.
       session.lastResponseTime = completionOf(operation).index;
     }
+    // Without a join, the only possible list is the empty one.
+    if (this.#members.size === 0) this.#guarantee.covered(0);
     return this.#guarantee;
   }
 

@@ -85,10 +85,12 @@ function checkIncreasing(operations: readonly Operation[], { wraps }: UniqueIdsO
   return guarantee.verdict("later ids are greater", "ids");
 }
 
-/** Reads 7, "-7" and "id-0000000007". In the last one, the hyphen is not a sign. */
+/** Reads 7, "-7", "0x7" and "id-0000000007". In the last one, the hyphen is not a sign. */
 function parseId(value: Json): bigint | undefined {
   if (typeof value === "number") return integerOf(value);
-  const digits = typeof value === "string" ? /^-?\d+$|\d+$/.exec(value)?.[0] : undefined;
+  // In "2.1", the end is no counter.
+  if (typeof value !== "string" || /^\d+(\.\d+)+$/.test(value)) return undefined;
+  const digits = /^0x[\da-f]+$|^-?\d+$|\d+$/i.exec(value)?.[0];
   return digits === undefined ? undefined : BigInt(digits);
 }
 

@@ -25,6 +25,7 @@ export interface CollectionDetails {
   "unexpected-queue-element": { element: string };
   "unwritten-configuration": { number: number };
   "configuration-out-of-order": { versions: Pair<number>; numbers: Pair<number> };
+  "older-configuration": { read: number; earlier: number };
   "stale-configuration": { read: number; written: number };
   "replaced-value": { value: string; by: string; staleNs: number };
   "stale-members": { member: Json; reader: number | string };
@@ -68,6 +69,7 @@ export const collectionSentences: Sentences<CollectionDetails> = {
   "unwritten-configuration": ({ number }) => `${number} was read, but never written`,
   "configuration-out-of-order": ({ versions, numbers }) =>
     `version ${versions[0]} is ${numbers[0]}, and version ${versions[1]} is ${numbers[1]}`,
+  "older-configuration": ({ read, earlier }) => `a client has read ${read} after ${earlier}, in one session`,
   "stale-configuration": ({ read, written }) =>
     `${read} is a client's final value, although ${written} was written`,
   "replaced-value": ({ value, by, staleNs }) =>

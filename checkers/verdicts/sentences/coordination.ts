@@ -33,8 +33,8 @@ export interface CoordinationDetails {
   "role-within-session": { overlap: NamedOverlap; afterMs: number; sessionMs: number };
   "unaware-holder": { overlap: NamedOverlap; awakeMs: number; sessionMs: number; isEndless: boolean };
   overtaken: { overlap: NamedOverlap; awakeMs: number; sessionMs: number };
-  "repeated-token": { process: number | string; other: number | string; token: number };
-  "falling-token": { process: number | string; token: number; floor: number };
+  "repeated-token": { process: number | string; other: number | string; token: number | string };
+  "falling-token": { process: number | string; token: number | string; floor: number | string };
   "equal-candidates": { path: string; earlier: string };
   "falling-candidates": { path: string; earlier: string };
   "malformed-tokens": { operation: OperationReference; data: string };

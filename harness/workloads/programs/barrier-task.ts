@@ -1,8 +1,16 @@
 import type { RunContext } from "../../clients/run-context.ts";
 import type { ProgramClient } from "./client.ts";
+import type { ResponseShape } from "./lines.ts";
 import { type ProgramTask, turnRestMs } from "./task.ts";
 
 const pollMs = 50;
+
+/** The value `false` says that the program did not get through. Any other says nothing. */
+const passage: ResponseShape = {
+  expected: "any value",
+  accepts: () => true,
+  read: (value) => (value === false ? false : null),
+};
 
 /*
  * In each *round*, all clients enter and leave one double barrier, whose name is the round's number. A round
@@ -71,13 +79,16 @@ async function enterAndLeave(
   barrier: { readonly barrier: string; readonly size: number },
   workMs: number,
 ): Promise<boolean> {
-  if (client.operation === "leave") return (await client.finish()) !== undefined;
-  const entered = await (client.operation === "enter" ? client.finish() : client.perform("enter", barrier));
-  if (entered === undefined) return false;
+  const passes = async (op: "enter" | "leave"): Promise<boolean> => {
+    const done = await (client.operation === op ? client.finish() : client.perform(op, barrier, passage));
+    return done !== undefined && done.value !== false;
+  };
+  if (client.operation === "leave") return passes("leave");
+  if (!(await passes("enter"))) return false;
   await client.pause(workMs);
   // `perform` would start a new copy, which has not entered and so cannot leave.
   if (!client.isRunning) return false;
-  return (await client.perform("leave", barrier)) !== undefined;
+  return passes("leave");
 }
 
 /** Restarts a program that waits too long at a broken barrier. */

@@ -1,3 +1,4 @@
+import type { Token } from "../../../model/recipes/index.ts";
 import type { NamedNode } from "../nodes/node.ts";
 
 /** What the copies of one client say: that they lead, or hold the lock. Each change goes into the history. */
@@ -29,13 +30,15 @@ export class Claim {
     this.#node.recordEvent("fences");
   }
 
-  set(isHeld: boolean, token?: number): void {
+  /** `isLost`: a lock has ended before its release. */
+  set(isHeld: boolean, token?: Token, isLost: boolean = false): void {
     // A lock may be announced first, and get its token with the response.
     const hasToken = isHeld && token !== undefined;
     if (isHeld === this.#isHeld && !hasToken) return;
     this.#isHeld = isHeld;
     this.#hasSteppedDown ||= !isHeld;
-    this.#node.recordEvent(isHeld ? "believes" : "believes-no-more", hasToken ? { token } : null);
+    if (isHeld) this.#node.recordEvent("believes", hasToken ? { token } : null);
+    else this.#node.recordEvent("believes-no-more", isLost ? { isLost } : null);
   }
 
   /** The copy has died. The event of its death ends its claim. */

@@ -1,6 +1,7 @@
 import { omitUndefined } from "../../../checkers/support/collections.ts";
 import { ConnectionDecoder, Recording } from "../../../clusters/capture/index.ts";
 import { type EventDraft, type Json, type ServerName, nameOfClient } from "../../../model/index.ts";
+import type { Token } from "../../../model/recipes/index.ts";
 import { programProcess } from "../../../model/recipes/index.ts";
 import { ClientOperations } from "../../clients/client-operations.ts";
 import type { Worker } from "../../clients/worker.ts";
@@ -340,13 +341,13 @@ export class ProgramClient extends NamedNode {
     return response;
   }
 
-  #setClaim(isHeld: boolean, token?: number): void {
+  #setClaim(isHeld: boolean, token?: Token, isLost?: boolean): void {
     if (isHeld && token === undefined && this.#claim.reliesOnFencing)
       return this.#program?.fail(
         "it relies on fencing, and made a claim without a token",
         'add a number such as "token": 17 to that line',
       );
-    this.#claim.set(isHeld, token);
+    this.#claim.set(isHeld, token, isLost);
   }
 
   /** Kills the copy. The next operation starts another one. */
@@ -407,9 +408,9 @@ export class ProgramClient extends NamedNode {
     const copy = this.#copy;
     this.#contact.reset();
     return this.#launcher.launch({
-      onEvent: ({ value, token }) => {
+      onEvent: ({ event, value, token }) => {
         // The copy may have regained its lock before it read `release`. Its caller has left by now.
-        if (!this.#isReleasing) this.#setClaim(value, token);
+        if (!this.#isReleasing) this.#setClaim(value, token, event === "lock");
       },
       onExit: (how) => {
         // A copy that was replaced may report its end late.

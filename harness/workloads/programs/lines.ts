@@ -1,5 +1,7 @@
 import { z } from "zod";
-import { type Json, OperationError } from "../../../model/index.ts";
+import { isLongInteger, parseExactJson } from "../../../model/history/index.ts";
+import { type Json, OperationError, isRecord } from "../../../model/index.ts";
+import type { Token } from "../../../model/recipes/index.ts";
 
 /** A request to the program under test: one line of JSON on its standard input. */
 export interface ProgramRequest {
@@ -15,7 +17,7 @@ export interface ProgramResponse {
   readonly value?: Json;
   readonly error?: string;
   /** A fencing token: it increases with each new holder. */
-  readonly token?: number;
+  readonly token?: Token;
   /** In the response to `start`: the program relies on its fencing tokens alone, and may step down late. */
   readonly fencing?: boolean;
 }
@@ -24,7 +26,7 @@ export interface ProgramResponse {
 export interface ProgramNotification {
   readonly event: "leader" | "lock";
   readonly value: boolean;
-  readonly token?: number;
+  readonly token?: Token;
 }
 
 /** What the value of a response must be. */
@@ -36,32 +38,41 @@ export interface ResponseShape {
   read?(value: Json | undefined): Json;
 }
 
+const token = z.union([z.number(), z.string().refine(isLongInteger)]).exactOptional();
+
 const response: z.ZodType<ProgramResponse> = z.object({
   id: z.int(),
   ok: z.boolean().nullable(),
   value: z.json().exactOptional(),
   error: z.string().exactOptional(),
-  token: z.number().exactOptional(),
+  token,
   fencing: z.boolean().exactOptional(),
 });
 
 const event: z.ZodType<ProgramNotification> = z.object({
   event: z.enum(["leader", "lock"]),
   value: z.boolean(),
-  token: z.number().exactOptional(),
+  token,
 });
 
 export const expectedLine: string =
   'a response such as {"id": 1, "ok": true}, or an event such as {"event": "leader", "value": true}';
 
+const unsetFields = ["error", "token", "fencing"];
+
 /** Reads a line that the program wrote; undefined if it is neither a response nor an event. */
 export function parseProgramLine(line: string): ProgramResponse | ProgramNotification | undefined {
   let value: unknown;
   try {
-    value = JSON.parse(line);
+    value = parseExactJson(line);
   } catch {
     return undefined;
   }
+  // Many languages write a field that is not set as null.
+  if (isRecord(value))
+    value = Object.fromEntries(
+      Object.entries(value).filter(([name, field]) => field !== null || !unsetFields.includes(name)),
+    );
   return response.safeParse(value).data ?? event.safeParse(value).data;
 }
 

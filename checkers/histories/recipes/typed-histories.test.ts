@@ -1,0 +1,40 @@
+import { expect, test } from "vitest";
+import { HistoryBuilder, type Json } from "../../../model/index.ts";
+import { checkBarriers } from "./barriers.ts";
+import { checkMembership } from "./membership.ts";
+import { checkUniqueIds } from "./unique-ids.ts";
+
+test("a leave without a name is about the barrier that was entered", () => {
+  const barrier = { barrier: "a", size: 2 };
+  const history = new HistoryBuilder().invoke(0, "enter", barrier).invoke(1, "enter", barrier).ok(0).ok(1);
+  expect(checkBarriers(history.invoke(0, "leave").ok(0).events)).toMatchObject([{ verdict: "violated" }]);
+});
+
+test("barriers with two names do not fill each other", () => {
+  const history = new HistoryBuilder();
+  history.invoke(0, "enter", { name: "a", size: 2 }).invoke(1, "enter", { name: "b", size: 2 }).ok(0).ok(1);
+  expect(checkBarriers(history.events)).toMatchObject([{ verdict: "violated" }]);
+});
+
+test("ids may be hexadecimal, but not versions", () => {
+  const increasing = (...ids: readonly Json[]): string => {
+    const history = new HistoryBuilder();
+    for (const id of ids) history.invoke(0, "generate").ok(0, id);
+    return checkUniqueIds(history.events, { increasing: true })[1]!.verdict;
+  };
+  expect([increasing("0x19", "0xa0"), increasing("0xa0", "0x19")]).toEqual(["holds", "violated"]);
+  expect(() => increasing("2.1", "1.7")).toThrow("has no order");
+});
+
+test("a member whose leave answers false has stayed", () => {
+  const listedAfter = (answer: Json) => {
+    const history = new HistoryBuilder().invoke(0, "join", "a").ok(0).invoke(0, "leave", "a").ok(0, answer);
+    return checkMembership(history.invoke(0, "members").ok(0, ["a"]).events)[0]!.verdict;
+  };
+  expect([listedAfter(false), listedAfter(true)]).toEqual(["holds", "violated"]);
+});
+
+test("a group that nobody has joined is not exercised", () => {
+  const { events } = new HistoryBuilder().invoke(0, "members").ok(0, []);
+  expect(checkMembership(events)).toMatchObject([{ vacuous: true }]);
+});
