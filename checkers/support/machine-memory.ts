@@ -2,9 +2,12 @@ import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { freemem, totalmem } from "node:os";
 
+/** Asking reads files, and a run asks ten times in each virtual second. */
+let machineBytes: number | undefined;
+
 /** The memory of this machine in bytes, or the limit of this process's container if that is lower. */
 export function machineMemory(): number {
-  return Math.min(totalmem(), process.constrainedMemory() || Infinity);
+  return (machineBytes ??= Math.min(totalmem(), process.constrainedMemory() || Infinity));
 }
 
 /** By platform. `freemem` does not count the caches that macOS would give up. */

@@ -107,7 +107,9 @@ function parseRepair(value: JsonObject): AutomaticRepair | undefined {
 
 /** The events of all faults in a history, each with its time in ns. */
 export function faultEvents(history: readonly Event[]): readonly (FaultEvent & { readonly time: number })[] {
-  return history.flatMap((event) => {
+  // `filter` is several times faster than `flatMap`, and a history has few such events.
+  const ofFaults = history.filter(({ process }) => process === faultsProcess);
+  return ofFaults.flatMap((event) => {
     const parsed = parseFaultEvent(event);
     return parsed === undefined ? [] : [{ ...parsed, time: event.time }];
   });
