@@ -34,12 +34,12 @@ export async function expectSameWhenChecked(directory: string): Promise<void> {
   forgetPrinted();
   const code = await main(["check", directory, "--json"]);
   const { checks } = JSON.parse(stdout) as { readonly checks: readonly Verdict[] };
-  // A search reports how long it took.
+  // A search reports how long it took, and on a busy machine another strategy may finish first.
   const comparable = ({ name, verdict, vacuous, detail, issues, violation }: Verdict) => ({
     name,
     verdict,
     vacuous,
-    detail,
+    detail: detail.replace(/was found \(.*?\)/, "was found"),
     issues,
     violation,
   });

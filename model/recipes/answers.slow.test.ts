@@ -19,7 +19,7 @@ test.each([
   ["configuration", { writer: ignoring("writing", "disconnected") }, "NobodyHangs"],
   ["membership", { member: ignoring("member", "command") }, "NoCommandIgnored"],
   ["queue", ignoring("idle", "command"), "NoCommandIgnored"],
-  ["configuration", { writer: ignoring("idle", "command") }, "NoCommandIgnored"],
+  ["configuration", { reader: ignoring("unread", "command") }, "NoCommandIgnored"],
   ["unique-ids", ignoring("given", "command"), "NoCommandIgnored"],
 ])("%s, with a client that does nothing (%#), breaks a property", async (name, changes, property) => {
   const original = models.find((each) => each.name === name)!;

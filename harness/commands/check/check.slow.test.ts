@@ -162,8 +162,8 @@ describe("--as", () => {
   test.each(historyTypes)("$name accepts the example in the help", async ({ name, example, initial }) => {
     const words = ["check", file("example", example.join("\n")), "--as", name];
     if (initial !== undefined) words.push("--initial", initial);
-    // One operation cannot exercise a check that needs a second client.
-    const needsMore = ["lock", "barrier", "ids", "increasing-ids", "election"].includes(name);
+    // One operation cannot exercise a check that needs a second client, or a member.
+    const needsMore = ["lock", "barrier", "ids", "increasing-ids", "election", "membership"].includes(name);
     expect([await main(words), stderr]).toEqual([needsMore ? 2 : 0, ""]);
   });
 
