@@ -44,6 +44,7 @@ describe("a workload may", () => {
   test.each<[string, Parameters<typeof repeating>[0]]>([
     ["overlap the requests of a session", (one) => Promise.all([write(one), write(one)])],
     ["use two sessions at once", (one, other) => Promise.all([write(one), write(other)])],
+    ["read the root by the empty path", (one) => one.perform({ op: "getChildren", path: "" })],
     ["send a check alone", (one) => one.perform({ op: "check", path, version: -1 })],
     [
       "change an ACL that it has sent",

@@ -36,6 +36,11 @@ export function applicationPlanOf(events: readonly Event[]): ApplicationPlan | u
 /** How a command ends that has nothing to complain of. */
 export const succeeded = "exit code 0";
 
+/** True if a signal has ended a command, or the program that its shell has started. */
+export function hasCrashed(how: string | null | undefined): boolean {
+  return /^(SIG\w+|exit code (129|1[3-5]\d))$/.test(how ?? "");
+}
+
 /** True for the exit codes with which a shell says that it cannot find or execute a command. */
 export function cannotExecute(how: string | null | undefined): boolean {
   return how === "exit code 126" || how === "exit code 127";

@@ -76,10 +76,15 @@ export function checkProbedLeaders(events: readonly Event[]): Verdict {
     guarantee.broken({ kind: "two-leaders", details, ...proof, blame: unknownBlame });
   }
   const verdict = guarantee.verdict("the probes showed one node at a time", "terms");
-  const unprobed = events.find(({ type, f }) => type === "info" && f === "unprobed");
-  if (unprobed === undefined || verdict.verdict === "violated") return verdict;
-  const detail = `The probe of ${nameOfProcess(unprobed.process)} never said yes or no. The last one ${String(unprobed.value)}`;
+  const detail = describeSilentProbe(events);
+  if (detail === undefined || verdict.verdict === "violated") return verdict;
   return conclude({ name: oneLeader.name, meaning, cover, failure: undecided(detail), detail, covered: 0 });
+}
+
+function describeSilentProbe(events: readonly Event[]): string | undefined {
+  const unprobed = events.find(({ type, f }) => type === "info" && f === "unprobed");
+  if (unprobed === undefined) return undefined;
+  return `The probe of ${nameOfProcess(unprobed.process)} never said yes or no. The last one ${String(unprobed.value)}`;
 }
 
 /**
@@ -104,8 +109,11 @@ export function checkLeaderReturns(events: readonly Event[]): Verdict {
   const end = events.find(
     ({ process, f }) => process === applicationProcess && ["led", "leaderless"].includes(f),
   );
-  if (end !== undefined) guarantee.checked();
-  if (end?.f === "leaderless")
+  // The node whose probe says nothing may be the leader.
+  const silentProbe = end?.f === "leaderless" ? describeSilentProbe(events) : undefined;
+  if (silentProbe !== undefined) guarantee.notChecked(silentProbe);
+  else if (end !== undefined) guarantee.checked();
+  if (end?.f === "leaderless" && silentProbe === undefined)
     guarantee.broken({
       kind: "no-leader",
       details: { waitedMs: Number(end.value) },

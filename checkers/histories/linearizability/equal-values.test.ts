@@ -61,6 +61,16 @@ test.each<[Json, Json]>([
   expect(verdictOf("priority-queue", taking(greater))).toBe("violated");
 });
 
+test("a set refuses a false that may be its element", () => {
+  expect(() => verdictOf("set", [["add", false, false]])).toThrow("may be the element or a refusal");
+  expect(
+    verdictOf("set", [
+      ["add", false, null],
+      ["read", null, [false]],
+    ]),
+  ).toBe("holds");
+});
+
 test.each<[Step, string]>([
   [["create", { path: "/a", data: "", mode: "persistent-sequential" }], "sequential create"],
   [["setData", { path: "/a", data: 5, version: -1 }], "needs text as data"],

@@ -1,5 +1,5 @@
 import { OperationError, redact } from "../../../model/index.ts";
-import { cannotExecute, succeeded } from "../../../model/history/index.ts";
+import { cannotExecute, hasCrashed, succeeded } from "../../../model/history/index.ts";
 import type { ApplicationNode } from "./application-node.ts";
 import { runBeside } from "./command.ts";
 import type { Environment } from "./launch.ts";
@@ -94,7 +94,7 @@ export class Probe {
       onLines: (text) => (lines = lastLinesOf([...lines, ...redact(text).split("\n")])),
     });
     this.#last = { how, lines };
-    this.#hasAnswered ||= how !== undefined && !this.isBroken;
+    this.#hasAnswered ||= how !== undefined && !this.isBroken && !hasCrashed(how);
     if (how !== succeeded || !this.node.isRunning) return this.#withdraw();
     if (!this.leads) this.node.recordEvent("believes");
     this.#lastSeenNs = askedNs;

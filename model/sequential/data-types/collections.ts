@@ -31,7 +31,7 @@ export function setOfValues(initial: Values = []): SequentialSpecification<Value
     name: "set",
     dataType: "set",
     interpret: (recorded) => withNilAs(recorded, "read", []),
-    refuse: (call) => refusal(call, calls.set) ?? refuseNoList(call),
+    refuse: (call) => refusal(call, calls.set) ?? refuseNoList(call) ?? refuseAmbiguousFalse(call),
     initial: sorted(initial),
     key: (state) => JSON.stringify(state),
     step: stepInPlace(mutableSet),
@@ -46,6 +46,14 @@ export function setOfValues(initial: Values = []): SequentialSpecification<Value
     describeState: (state) => `{${state.map(canonicalJson).join(" ")}}`,
     describeCall,
   };
+}
+
+/** Jepsen's clients repeat the element in their response. */
+function refuseAmbiguousFalse({ f, argument, result }: Call): string | undefined {
+  const isAmbiguous = f !== "contains" && argument === false && result === false;
+  return isAmbiguous
+    ? `${f} false answers false, which may be the element or a refusal; answer nil`
+    : undefined;
 }
 
 function mutableSet(state: Values): MutableObject<Values> {

@@ -13,7 +13,8 @@ interface Entry {
 }
 
 /**
- * A store of strings whose keys are independent of each other. A key that was never written has "", or nil.
+ * A store of strings whose keys are independent of each other. A key that was never written has "", or nil. As
+ * in JSON, the keys 1 and "1" are the same.
  *
  *     put {key, value}
  *     append {key, value}

@@ -98,7 +98,8 @@ export class LaterStats {
     const trace = this.#traceOf(path);
     const last = trace.sightings.at(-1);
     if (last?.stat === stat && last.call.server !== call.server) this.confirmed.add(last.call);
-    if (trace.era === this.#era || path === configPath) return;
+    // A server also stores the root under the empty path, which no write names.
+    if (trace.era === this.#era || path === configPath || path === "") return;
     const counts = countsIn(stat);
     const mismatch = this.#findWrongDate(path, stat, trace) ?? this.#findWrongCount(path, stat, trace);
     if (mismatch !== undefined) this.impossible.set(call, mismatch);
