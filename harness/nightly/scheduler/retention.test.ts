@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import type { RunManifest } from "../../../results/index.ts";
 import { manifest } from "../testing/jobs.ts";
+import { writeNightlyRun } from "./nightly-file.ts";
 import { retain } from "./retention.ts";
 import * as fc from "fast-check";
 
@@ -45,6 +46,18 @@ for (const [name, change] of failing) {
     expect(existsSync(run)).toBe(true);
   });
 }
+
+test.each([
+  [{}, true],
+  [{ keep: { size: "1g" } }, false],
+])("a violation of a nightly run with the plan %j stays beyond the size: %s", (written, stays) => {
+  const [old] = [keep("old", 2, violated), keep("new", 1)];
+  const directory = join(old, "../../../..");
+  const startedAt = new Date(now).toISOString();
+  writeNightlyRun({ directory, zabcheck: "1", name: "test", seed: 1, startedAt, written, jobs: [] } as never);
+  retain(results, "test", { size: 1 }, now);
+  expect(existsSync(old)).toBe(stays);
+});
 
 test("deletes old passing runs, and keeps the results of their nightly runs", () => {
   const [old, young] = [keep("old", 31), keep("young", 29)];

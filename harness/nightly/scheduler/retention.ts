@@ -1,11 +1,12 @@
 import { existsSync, lstatSync, readdirSync, rmSync } from "node:fs";
-import { join } from "node:path";
-import { InputError } from "../../../model/index.ts";
+import { join, sep } from "node:path";
+import { InputError, fieldsOf } from "../../../model/index.ts";
 import { readManifest, runFiles, type Manifest } from "../../../results/index.ts";
 import { isGreen, nightlyFiles, nightlyRunsOfPlan } from "../../../results/nightly/index.ts";
 import { exitOutcome } from "../../io/terminal/known-defects.ts";
 import type { NightlyPlan } from "../plan/plan.ts";
 import { earlierNightlyRuns } from "../summary/earlier-runs.ts";
+import { readNightlyRun } from "./nightly-file.ts";
 
 const dayMs = 86_400_000;
 
@@ -27,7 +28,7 @@ export interface RemovedResults {
 /**
  * Deletes the runs of a plan that are too old, and then more until the rest fits into its size: the least
  * valuable first, and among those the oldest. A violation without a known cause never gets too old, and those
- * of the newest nightly run always stay. So do the journal, logs and summary of every nightly run.
+ * of the newest nightly run, or of one whose plan had no size, always stay. So do the journal, logs and summary of every nightly run.
  * Runs for which `isSpared` is true are neither deleted nor counted towards the size.
  */
 export function retain(
@@ -43,10 +44,12 @@ export function retain(
     .filter(({ directory }) => !isSpared(directory))
     .toSorted((a, b) => a.worth - b.worth || a.startedMs - b.startedMs);
   let remainingBytes = runs.reduce((sum, run) => sum + run.bytes, 0);
+  // Another plan may have the same name, and must not delete the violations of one that keeps them all.
+  const keepingViolations = nightlyRuns.filter((each) => each === nightlyRuns.at(-1) || hasNoSizeLimit(each));
   const removedRuns: StoredRun[] = [];
   for (const run of runs) {
     const isViolated = run.worth === worth.violated;
-    if (isViolated && run.directory.startsWith(nightlyRuns.at(-1)!)) continue;
+    if (isViolated && keepingViolations.some((each) => run.directory.startsWith(each + sep))) continue;
     const tooOld = !isViolated && keep.days !== undefined && nowMs - run.startedMs > keep.days * dayMs;
     const tooLarge = keep.size !== undefined && remainingBytes > keep.size;
     if (!tooOld && !tooLarge) continue;
@@ -55,6 +58,11 @@ export function retain(
     removedRuns.push(run);
   }
   return { runs: removedRuns.length, bytes: removedRuns.reduce((sum, run) => sum + run.bytes, 0) };
+}
+
+function hasNoSizeLimit(nightlyRun: string): boolean {
+  const written = readNightlyRun(nightlyRun)?.written;
+  return written !== undefined && fieldsOf(written["keep"])["size"] === undefined;
 }
 
 /**
