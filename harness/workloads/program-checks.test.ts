@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { checkProgress } from "../../checkers/index.ts";
-import { HistoryBuilder } from "../../model/index.ts";
+import { HistoryBuilder, faultEventDraft } from "../../model/index.ts";
 import { settlingDraft } from "../../model/recipes/index.ts";
 import { findCheckers } from "./checks.ts";
 import { loadWorkload } from "./index.ts";
@@ -62,8 +62,11 @@ describe("double barrier", () => {
       late().fail("client-0"),
       late().info("client-0"),
       late().ok("client-0", false),
-    ])
+    ]) {
+      expect(await violated("double-barrier", lostSession)).toEqual(["double-barrier"]);
+      lostSession.add(faultEventDraft({ family: "expire-client", id: 0, action: "applied" }));
       expect(await violated("double-barrier", lostSession)).toEqual([]);
+    }
   });
 });
 

@@ -12,6 +12,7 @@ import { MinHeap } from "../../../model/min-heap.ts";
 import type { Doubt } from "../../verdicts/sentences/index.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import type { BrokenGuarantee, GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
+import { hasFaults } from "./contention.ts";
 import { SessionEnds, lossAfter, lossesOf, signsOfLife } from "./session-ends.ts";
 import { placeOfEvent } from "../../verdicts/event-names.ts";
 import { beginCheck } from "../../verdicts/checks/index.ts";
@@ -41,7 +42,9 @@ export function checkBarriers(events: readonly Event[]): Verdict[] {
   const isOfPrograms = programOf(events) !== undefined;
   const operations = barrierOperations(events, isOfPrograms);
 
-  const allDropouts = findDropouts(events, operations, isOfPrograms);
+  const mayLoseSessions =
+    isOfPrograms && (hasFaults(events) || events.some(({ f }) => f === "session-expired"));
+  const allDropouts = findDropouts(events, operations, mayLoseSessions);
   const sessionAt = sessionStates(events);
 
   for (const [name, group] of byBarrier(operations)) {
@@ -89,12 +92,12 @@ function byBarrier(operations: readonly Operation[]): ReadonlyMap<string, readon
 
 /**
  * The entries whose znode may be gone before their client leaves. A program tells of a lost session only when
- * its `leave` does not succeed.
+ * its `leave` does not succeed. Without a fault or an expiry, that excuses nobody.
  */
 function findDropouts(
   events: readonly Event[],
   operations: readonly Operation[],
-  isOfPrograms: boolean,
+  mayLoseSessions: boolean,
 ): ReadonlySet<Operation> {
   const losses = lossesOf(events);
   const dropouts = new Set<Operation>();
@@ -103,7 +106,7 @@ function findDropouts(
   for (const entry of operations.toReversed()) {
     const { f, process, invocation, completion } = entry;
     if (f === "leave") {
-      if (isOfPrograms && completion?.type !== "ok") failsToLeave.add(process);
+      if (mayLoseSessions && completion?.type !== "ok") failsToLeave.add(process);
       continue;
     }
     const isLost = [process, completion?.session ?? process].some(
