@@ -186,6 +186,8 @@ export const ensembleKinds = {
   "split-brain": "conduct",
   /** The servers' newest configurations name different voters. */
   "configurations-differ": "conduct",
+  /** A quorum can begin an epoch that another server refuses, because it has accepted a later one. */
+  "epoch-ahead": "conduct",
   /** A client or a log shows a later zxid than any server has. */
   "transactions-forgotten": "data",
   /** The logs show that the ensemble has continued from less than it had. */

@@ -17,6 +17,10 @@ const refuses = (seen: string): string => `client as it has seen zxid 0x${seen} 
 const voters = (ids: string, version = 0): string =>
   `${ids.replaceAll(/\d/g, "server.$&=host\n")}version=${version}`;
 const configured = (ids: string, version = 0): Given => ({ status: { configuration: voters(ids, version) } });
+const withZooCfg = (lines: string): Given => ({
+  disk: { ...disk, configurations: [`dataDir=/data\ndataLogDir=/log\n${lines}`] },
+});
+const accepted = (acceptedEpoch: number): Given => ({ disk: s1([11], { currentEpoch: 1, acceptedEpoch }) });
 const refusing = { disk, log: { 1: refuses("100000002") } };
 const three = { 1: cannotJoin, 2: cannotJoin, 3: cannotJoin };
 
@@ -178,6 +182,17 @@ const rules: { readonly [kind in keyof typeof ensembleKinds]: readonly [Row, Row
     ["one that has joined since", "", { disk: s1([1], { currentEpoch: 1, acceptedEpoch: 1 }) }, {}],
     ["an empty disk", "", { disk: s1([]) }, {}],
     ["logs alone", "", { disk: s1([1], { snapshots: [] }) }, {}],
+    ["by its zoo.cfg", "standalone-server s1 1:1", withZooCfg(""), {}],
+    ["which names only itself", "standalone-server s1 1:1", withZooCfg("server.1=a"), {}],
+    ["but forbids it", "", withZooCfg("server.1=a\nstandaloneEnabled=false"), {}],
+    ["with members", "", withZooCfg(voters("12")), {}],
+    ["with members elsewhere", "", withZooCfg("dynamicConfigFile=/conf/members"), {}],
+    ["while it follows", "standalone-server s1 1:1 (undecided)", { ...withZooCfg(""), ...role("follower") }, {}],
+  ],
+  "epoch-ahead": [
+    ["by two, of a quorum", "epoch-ahead s1 1:1 (undecided)", accepted(3), accepted(1), accepted(1)],
+    ["by one, as after a failed election", "", accepted(2), accepted(1), accepted(1)],
+    ["of a minority", "", accepted(3), accepted(2), accepted(1)],
   ],
   "split-brain": [
     ["by their statuses", "split-brain s1|s2", role("leader"), role("leader")],
@@ -323,6 +338,14 @@ describe.each(Object.entries(rules))("%s", (_, rows) => {
         expected.endsWith("(undecided)") ? ["unknown", undefined] : ["violated", []],
       );
   });
+});
+
+test.each([
+  ["an empty disk", { ...s1([]), id: 3 }, "on the disks, but none is on that of s3."],
+  ["a disk without logs", { ...disk, logs: [], snapshots: [snap(11, [])] }, ", but s3 came without transaction logs."],
+  ["nothing, if all have the data", disk, "transactions on the disks. Service"],
+])("the summary of a sound ensemble names %s", async (_, third, expected) => {
+  expect((await diagnosed([{ disk }, { disk }, { disk: third }])).summary).toContain(expected);
 });
 
 test("each check counts the servers that it examined, and is vacuous without any", async () => {

@@ -181,7 +181,7 @@ function runChecks(examination: Examination, options: DiagnosisOptions): readonl
   const verdicts = [
     checkStarts(servers),
     checkServes(servers, replicas.voters, isOfRun, injectedFaults),
-    checkOneEnsemble(servers),
+    checkOneEnsemble(servers, replicas),
     checkNothingForgotten(servers, replicas.voters, isOfRun),
   ];
   if (disks.length > 0) {

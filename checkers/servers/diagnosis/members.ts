@@ -1,11 +1,13 @@
 import { type Finding, epochOf } from "../../../model/index.ts";
+import { membersIn, parseZooCfg } from "../../../model/zoo-cfg.ts";
 import { maxBy, sumBy } from "../../support/collections.ts";
 import { type MemberConfiguration, parseConfiguration } from "../transaction-logs/index.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import { names } from "../names-of.ts";
 import { initialZxid, newestOf, standaloneEpoch } from "../../support/zxids.ts";
-import type { ExaminedServer } from "./server.ts";
-import { serverCoverage, verdictFromFindings, violationOn } from "./verdicts.ts";
+import type { DiskReplica, Replicas } from "./replicas.ts";
+import { type ExaminedServer, membersNeededBy } from "./server.ts";
+import { serverCoverage, undecidedOn, verdictFromFindings, violationOn } from "./verdicts.ts";
 
 /** Two leaders may overlap for this long, because a deposed one takes up to syncLimit to notice. */
 const twoLeadersMs = 60_000;
@@ -16,7 +18,7 @@ function roleOf({ now }: ExaminedServer): string | undefined {
 }
 
 /** Finds signs that the servers are not one ensemble. Each rule uses the servers whose files show enough. */
-export function checkOneEnsemble(servers: readonly ExaminedServer[]): Verdict {
+export function checkOneEnsemble(servers: readonly ExaminedServer[], replicas: Replicas): Verdict {
   const numbered = servers.filter(({ id }) => id !== undefined);
   const leaders = servers.filter((server) => roleOf(server) === "leader");
   const configured = servers.flatMap((server) => newestConfiguration(server) ?? []);
@@ -30,6 +32,7 @@ export function checkOneEnsemble(servers: readonly ExaminedServer[]): Verdict {
     ...findStandaloneServers(servers),
     ...(rivals.length > 0 ? [splitBrain] : []),
     ...findDifferentVoters(configured),
+    ...findEpochsAhead(replicas),
   ];
 
   const comparedNames = new Set(names([...numbered, ...leaders, ...configured]));
@@ -59,9 +62,38 @@ function findDuplicateIds(servers: readonly ExaminedServer[]): readonly Finding[
 
 function findStandaloneServers(servers: readonly ExaminedServer[]): readonly Finding[] {
   if (servers.length <= 1) return [];
-  return servers
-    .filter((server) => roleOf(server) === "standalone" || hasStandaloneDisk(server))
-    .map((server) => violationOn([server], { kind: "standalone-server", details: { server: server.name } }));
+  return servers.flatMap((server) => {
+    const kind = "standalone-server";
+    if (roleOf(server) === "standalone" || hasStandaloneDisk(server))
+      return violationOn([server], { kind, details: { server: server.name } });
+    if (!hasStandaloneSettings(server)) return [];
+    const report = { kind, details: { case: "starts-standalone", server: server.name } } as const;
+    // A server with a role has started with other settings, so we may have the wrong file.
+    return roleOf(server) === undefined ? violationOn([server], report) : undecidedOn([server.name], report);
+  });
+}
+
+function hasStandaloneSettings({ disk }: ExaminedServer): boolean {
+  const settings = parseZooCfg((disk?.configurations ?? []).join("\n"));
+  // Without dataDir, it is no whole zoo.cfg. And the members may be in a dynamic file that was not given.
+  if (!settings.has("dataDir") || settings.has("dynamicConfigFile")) return false;
+  return membersIn(settings).size < membersNeededBy(settings);
+}
+
+/**
+ * A new epoch is one above those that its quorum has accepted (Leader.getEpochToPropose), and a learner
+ * refuses one below its own (Learner.registerWithLeader). A disk whose current epoch is that far ahead is a
+ * matter of `one-history`.
+ */
+function findEpochsAhead(replicas: Replicas): readonly Finding[] {
+  const acceptedBy = ({ disk, epoch }: DiskReplica): number => disk.acceptedEpoch?.epoch ?? epoch;
+  return replicas.all.flatMap((replica) => {
+    const epoch = acceptedBy(replica);
+    const behind = replicas.all.filter((other) => acceptedBy(other) + 1 < epoch);
+    if (epoch <= replica.epoch || !replicas.isQuorum(behind)) return [];
+    const details = { server: replica.name, epoch, others: names(behind).toSorted() };
+    return undecidedOn([replica.name], { kind: "epoch-ahead", details });
+  });
 }
 
 /** A standalone server writes in epoch 0, and has no epoch file. */

@@ -162,6 +162,11 @@ export function isDecodedAfter({ skimmed = [] }: ServerDisk, zxid: Zxid): boolea
   return skimmed.every(({ runs }) => runs.every(({ to }) => to <= zxid));
 }
 
+/** With fewer members in its settings, a server runs standalone (QuorumPeerConfig.isDistributed). */
+export function membersNeededBy(settings: ReadonlyMap<string, string>): number {
+  return settings.get("standaloneEnabled")?.toLowerCase() === "false" ? 1 : 2;
+}
+
 export function nextRelease(
   server: GivenServer,
   allServers: readonly GivenServer[],

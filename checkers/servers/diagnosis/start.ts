@@ -10,7 +10,7 @@ import {
 import { AclReplay, changesOf } from "../restores/replay.ts";
 import { type LogRuns, fileName, runsOf } from "../transaction-logs/index.ts";
 import { initialZxid, newestOf } from "../../support/zxids.ts";
-import { isDecodedAfter, transactionsAfter } from "./server.ts";
+import { isDecodedAfter, membersNeededBy, transactionsAfter } from "./server.ts";
 import {
   type StartConditions,
   type StartOutlook,
@@ -120,9 +120,8 @@ function checkMembership({
   const members = membersIn(parseZooCfg(dynamicConfiguration ?? allSettings));
   if (id === undefined || members.has(id)) return undefined;
 
-  // With fewer members the server runs standalone, and its id does not matter.
-  const membersMin = parseZooCfg(allSettings).get("standaloneEnabled")?.toLowerCase() === "false" ? 1 : 2;
-  if (members.size < membersMin) return undefined;
+  // The id of a standalone server does not matter.
+  if (members.size < membersNeededBy(parseZooCfg(allSettings))) return undefined;
 
   const wasMember = membersIn(parseZooCfg(allSettings)).has(id);
   if (wasMember) return refuseStart("removed", { reason: "reconfig has removed it from the ensemble" });

@@ -1,9 +1,11 @@
 import type { Finding } from "../../../model/index.ts";
 import { formatCount } from "../../../model/plural.ts";
 import { maxBy, minBy } from "../../support/collections.ts";
+import { initialZxid } from "../../support/zxids.ts";
+import { namesOf } from "../names-of.ts";
 import { describeBriefly, when } from "../../verdicts/sentences/index.ts";
 import { type Verdict, outcomeOf, outcomeOfSeverity } from "../../verdicts/verdict.ts";
-import { type TimedServer, isServingClients } from "./server.ts";
+import { type ExaminedServer, type TimedServer, isServingClients, missingFilesOf } from "./server.ts";
 
 /*
  * Chooses the one sentence with which `diagnose` begins. It takes the checks with the worst verdict, picks
@@ -42,7 +44,7 @@ const columnsMax = 100;
  */
 export function summaryOf(
   checks: readonly Verdict[],
-  servers: readonly TimedServer[],
+  servers: readonly ExaminedServer[],
   observed: string | undefined,
 ): string {
   const outcome = outcomeOf(checks);
@@ -170,14 +172,24 @@ function describeService(servers: readonly TimedServer[]): string {
   return `${subject} served when last seen.`;
 }
 
-function describeHealth(checks: readonly Verdict[], servers: readonly TimedServer[]): string {
+function describeHealth(checks: readonly Verdict[], servers: readonly ExaminedServer[]): string {
   const service = describeService(servers);
   if (servers.every(({ disk }) => disk === undefined))
     return `The given files show nothing wrong, but no disk was given. ${service}`;
   const transactions = checks.find(({ name }) => name === "nothing-missing")?.counts?.["transactions"] ?? 0;
   if (transactions === 0)
     return `The disks have no transaction, as in an ensemble that has had no client. ${service}`;
-  return `Nothing was found wrong in the ${formatCount(transactions)} transactions on the disks. ${service}`;
+  const sound = `Nothing was found wrong in the ${formatCount(transactions)} transactions on the disks`;
+  return inTwoLines(`${sound}${describeAbsentData(servers)}. ${service}`);
+}
+
+/** A minority of such disks breaks no check, but nobody should take them for copies of the data. */
+function describeAbsentData(servers: readonly ExaminedServer[]): string {
+  const withDisks = servers.filter(({ disk }) => disk !== undefined);
+  const empty = withDisks.filter(({ newestZxid }) => newestZxid === initialZxid);
+  if (empty.length > 0) return `, but none is on that of ${namesOf(empty)}`;
+  const withoutLogs = withDisks.filter((server) => missingFilesOf(server)?.part === "dataLogDir");
+  return withoutLogs.length > 0 ? `, but ${namesOf(withoutLogs)} came without transaction logs` : "";
 }
 
 /** Cuts a text so that it fills at most two lines, if they are broken at spaces. */

@@ -33,6 +33,11 @@ test.for<readonly [string, RegExp, ...Given[]]>([
     { log: { 1: "WARN Leader: Odd", 2: serves, 99: "LOOKING", 100: refused } },
   ],
   ["not one of an earlier start", /refused/, logOf("WARN Leader: Odd", starts, "LOOKING", refused)],
+  [
+    "not one that every start logs",
+    /^(?!.*DIGEST)/,
+    logOf(starts, "WARN Using DIGEST-MD5 for quorum authorization", "LOOKING"),
+  ],
   ["not one about clients", /refused/, logOf("LOOKING", refused, "WARN Odd")],
   [
     "what the other end logs",

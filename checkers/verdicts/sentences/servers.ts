@@ -50,6 +50,8 @@ export interface ServerDetails extends Record<LogFindingKind, LogLines> {
   "repeated-outages": Outage & { outages: number; sinceMs: number };
   "duplicate-id": { servers: readonly string[]; id: string };
   "standalone-server": { server: string };
+  "starts-standalone": { server: string };
+  "epoch-ahead": { server: string; epoch: number; others: readonly string[] };
   "split-brain": { servers: readonly string[] };
   "configurations-differ": { groups: readonly { servers: readonly string[]; voters: string }[] };
   "transactions-forgotten": { claim: ZxidClaim; newest: Zxid; isProven: boolean };
@@ -124,6 +126,10 @@ export const serverSentences: Sentences<ServerDetails> = {
     `${outage.server} stopped serving ${times(outage.outages)}${when("since", outage.sinceMs)}, more often than servers started${quoted(outage)}`,
   "duplicate-id": ({ servers, id }) => `${inWords(servers)} have the same id, ${id}`,
   "standalone-server": ({ server }) => `${server} runs standalone, apart from the others`,
+  "starts-standalone": ({ server }) =>
+    `the zoo.cfg of ${server} lists no other server, so it will start standalone, apart from the others`,
+  "epoch-ahead": ({ server, epoch, others }) =>
+    `${server} has accepted epoch ${epoch}, so it cannot join a leader that ${inWords(others)} elect without it`,
   "split-brain": ({ servers }) => `${inWords(servers)} each lead`,
   "configurations-differ": ({ groups }) =>
     "the configurations differ: " +

@@ -17,6 +17,10 @@ const notices: readonly Pattern[] = [
   "Non-optimial configuration",
   "{} is relative. Prepend ",
   "Peer type from servers list",
+  "Invalid autopurge",
+  "The configured ",
+  "SnapCount should be",
+  "Using DIGEST-MD5 for quorum auth",
   /contextPath ends with|^Empty contextPath|has uncovered http methods|ALLOW_ANONYMOUS_LOGIN=yes\. For/,
   // The end of a connection between servers.
   "Send worker leaving",
@@ -64,13 +68,9 @@ const notices: readonly Pattern[] = [
 /** An operator should hear of these, but a run causes them on purpose. */
 const provoked: readonly Pattern[] = [
   // Unusual settings.
-  "Invalid autopurge",
-  "The configured ",
-  "SnapCount should be",
   "Forcing snapshot sync",
   "{}Store.location~ not specified",
-  // SASL between the servers. The admin server is asked while its server does not serve, or without a login.
-  "Using DIGEST-MD5 for quorum auth",
+  // The admin server is asked while its server does not serve, or without a login.
   "This ZooKeeper instance is not currently serving requests for",
   "Auth info is missing for command",
   // A peer is slow, away, or no longer a member.
