@@ -1,16 +1,25 @@
+import type Docker from "dockerode";
 import { filesOf } from "../engine/archive.ts";
 import { type Engine, engineFailure, isMissing } from "../engine/engine.ts";
 import { temporaryLabels } from "../engine/owner.ts";
 import { removeContainer } from "../engine/removal.ts";
 
-/** The id and the labels of an image that the Engine has; undefined if it has none with that name. */
-export async function findImage(
-  engine: Engine,
-  image: string,
-): Promise<{ readonly id: string; readonly labels: Readonly<Record<string, string>> } | undefined> {
+/** An image that the Engine has. */
+export interface LocalImage {
+  readonly id: string;
+  readonly labels: Readonly<Record<string, string>>;
+  /** When it was last built or tagged. */
+  readonly changedMs: number;
+}
+
+/** Undefined if the Engine has no image with that name. */
+export async function findImage(engine: Engine, image: string): Promise<LocalImage | undefined> {
   try {
-    const { Id, Config } = await engine.getImage(image).inspect();
-    return { id: Id, labels: Config.Labels ?? {} };
+    const inspected: Docker.ImageInspectInfo & { readonly Metadata?: { readonly LastTagTime?: string } } =
+      await engine.getImage(image).inspect();
+    const { Id, Config, Created, Metadata } = inspected;
+    const changedMs = Math.max(Date.parse(Created), Date.parse(Metadata?.LastTagTime ?? Created));
+    return { id: Id, labels: Config.Labels ?? {}, changedMs };
   } catch (error) {
     if (isMissing(error)) return undefined;
     throw engineFailure(`look for the image ${image}`, error);

@@ -1,10 +1,11 @@
 import { type Stats, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
+import { connectEngine, findImage } from "../../../clusters/index.ts";
 import { isModule, splitModuleName } from "../../io/terminal/names.ts";
 import { type Job, optionOfJob } from "../plan/job.ts";
 
 /**
- * A file that these jobs use, and that has changed since that time. The verdicts of the jobs that have run
+ * A file or an image that these jobs use, and that has changed since that time. The verdicts of the jobs that have run
  * would then be about other code than that of the rest.
  */
 export async function changedInput(jobs: readonly Job[], sinceMs: number): Promise<string | undefined> {
@@ -15,7 +16,24 @@ export async function changedInput(jobs: readonly Job[], sinceMs: number): Promi
   const builds = new Set(jobs.flatMap((job) => optionOfJob(job, "--distribution") ?? []));
   const modules = new Set(jobs.flatMap((job) => [job.words[1], optionOfJob(job, "--variant")]));
   const imported = await Promise.all([...modules].map(importsOf));
-  return [...files, ...imported.flat(), ...[...builds].flatMap(jarsBelow)].find(hasChanged);
+  const changedFile = [...files, ...imported.flat(), ...[...builds].flatMap(jarsBelow)].find(hasChanged);
+  return changedFile ?? changedImage(jobs, sinceMs);
+}
+
+async function changedImage(jobs: readonly Job[], sinceMs: number): Promise<string | undefined> {
+  const images = new Set(jobs.flatMap(imagesOfJob));
+  // Only the workers of a queue need an Engine. Otherwise, the first job will say that there is none.
+  const engine = images.size === 0 ? undefined : await connectEngine().catch(() => undefined);
+  if (engine === undefined) return undefined;
+  for (const image of images) if (((await findImage(engine, image))?.changedMs ?? 0) > sinceMs) return image;
+  return undefined;
+}
+
+/** The values of `--image a,b`, `--program-image a` and `--node-image n1,n2=a`. */
+function imagesOfJob({ words }: Job): readonly string[] {
+  return words
+    .filter((_, at) => /^--[\w-]*image$/.test(words[at - 1] ?? ""))
+    .flatMap((word) => word.split("=").at(-1)!.split(","));
 }
 
 /** A word may be a path, or a command that has some: `n1,n2=python ./node.py`. */
