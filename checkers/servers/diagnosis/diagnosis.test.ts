@@ -187,7 +187,12 @@ const rules: { readonly [kind in keyof typeof ensembleKinds]: readonly [Row, Row
     ["but forbids it", "", withZooCfg("server.1=a\nstandaloneEnabled=false"), {}],
     ["with members", "", withZooCfg(voters("12")), {}],
     ["with members elsewhere", "", withZooCfg("dynamicConfigFile=/conf/members"), {}],
-    ["while it follows", "standalone-server s1 1:1 (undecided)", { ...withZooCfg(""), ...role("follower") }, {}],
+    [
+      "while it follows",
+      "standalone-server s1 1:1 (undecided)",
+      { ...withZooCfg(""), ...role("follower") },
+      {},
+    ],
   ],
   "epoch-ahead": [
     ["by two, of a quorum", "epoch-ahead s1 1:1 (undecided)", accepted(3), accepted(1), accepted(1)],
@@ -342,7 +347,11 @@ describe.each(Object.entries(rules))("%s", (_, rows) => {
 
 test.each([
   ["an empty disk", { ...s1([]), id: 3 }, "on the disks, but none is on that of s3."],
-  ["a disk without logs", { ...disk, logs: [], snapshots: [snap(11, [])] }, ", but s3 came without transaction logs."],
+  [
+    "a disk without logs",
+    { ...disk, logs: [], snapshots: [snap(11, [])] },
+    ", but s3 came without transaction logs.",
+  ],
   ["nothing, if all have the data", disk, "transactions on the disks. Service"],
 ])("the summary of a sound ensemble names %s", async (_, third, expected) => {
   expect((await diagnosed([{ disk }, { disk }, { disk: third }])).summary).toContain(expected);

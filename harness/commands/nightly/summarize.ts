@@ -33,7 +33,7 @@ export function summarize(
   triageFile: TriageFile = noTriage,
   behaviour?: BehaviourComparison,
 ): NightlySummary {
-  const { startedAt, name, seed } = nightlyRun;
+  const { startedAt, name, seed, plan } = nightlyRun;
   const { starts, ending } = outcome;
   const jobs = outcome.jobs.filter((job) => countsForVerdict(job, outcome.results.get(job.id), behaviour));
   const triage = new Triage(triageFile, startedAt);
@@ -52,7 +52,7 @@ export function summarize(
     if (result === undefined) dropped.push(summarizeJob(job, notRun(job, noTimeLeft), startCount));
     else summaries.push(summarizeJob(job, result, startCount));
   }
-  const undecided = [...openGoals(jobs, results).map(asUndecided), ...undecidedExceptions(behaviour)];
+  const undecided = [...openGoals(plan, jobs, results).map(asUndecided), ...undecidedExceptions(behaviour)];
   const deciding = decidingOutcome({ jobs: summaries, ending, undecided, knownDefects });
   return {
     format: "zabcheck-nightly-summary",

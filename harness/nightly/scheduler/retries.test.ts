@@ -56,9 +56,22 @@ test("a retry keeps what an undecided dimension needs, and has no patches if tha
   ]);
 });
 
+test.each([
+  [{ program: "sh a.sh" }, { program: "sh b.sh" }, ["workload", "fault"]],
+  [{}, { servers: 5 }, ["workload", "fault"]],
+  [{ time: "5s" }, { time: "9s" }, []],
+])("a job with %j leaves open for one with %j: %j", async (one, other, kinds) => {
+  const lock = { workloads: ["lock"], faults: ["kill"], seeds: 1 };
+  const runs = [one, other].map((options) => ({ ...lock, ...options }));
+  const { plan, jobs, results, retries } = await after(runs, holds, unknown);
+  expect(openGoals(plan, jobs, results).map(({ kind }) => kind)).toEqual(kinds);
+  for (const retry of retries) results.set(retry.id, results.get(jobs[0]!.id)!);
+  expect(openGoals(plan, [...jobs, ...retries], results)).toEqual([]);
+});
+
 test("a workload is not decided by another module with its name", async () => {
-  const { jobs, results } = await after([kills], holds, unknown);
-  expect(openGoals(jobs, results)).toEqual([]);
+  const { plan, jobs, results } = await after([kills], holds, unknown);
+  expect(openGoals(plan, jobs, results)).toEqual([]);
   const ofModules = jobs.map((job, at) => ({ ...job, words: job.words.with(1, `./${at}/mine.ts`) }));
-  expect(openGoals(ofModules, results)).toMatchObject([{ kind: "workload", name: "./1/mine.ts" }]);
+  expect(openGoals(plan, ofModules, results)).toMatchObject([{ kind: "workload", name: "./1/mine.ts" }]);
 });

@@ -15,7 +15,7 @@ export function retriesOf(
   results: ReadonlyMap<string, JobResult>,
 ): readonly Job[] {
   if (jobs.some(({ retryOf }) => retryOf !== undefined)) return [];
-  const open = new Set(openGoals(jobs, results));
+  const open = new Set(openGoals(plan, jobs, results));
   return jobs.flatMap((job) => {
     const result = results.get(job.id);
     if (result === undefined || !isWorthRetrying(job, result)) return [];

@@ -4,15 +4,21 @@ import {
   type Undecided,
   isChecked,
 } from "../../../results/nightly/index.ts";
+import { canonicalJson } from "../../../model/key-order.ts";
+import type { Json } from "../../../model/index.ts";
 import { isModule } from "../../io/terminal/names.ts";
 import { dimensions } from "../../run/dimensions/index.ts";
 import { pathPrefix } from "../../run/spec-flags.ts";
+import type { RunOptions } from "../../run/spec.ts";
 import { type Job, dimensionsOfJob, optionOfJob } from "../plan/job.ts";
+import { plannedOptionsOf } from "../plan/jobs-of-plan.ts";
+import type { NightlyPlan } from "../plan/plan.ts";
 
 /*
  * A nightly run passes only if it has decided all that it planned. Each job has some *goals*: its workload,
  * its faults and its dimensions, on its servers. A goal is decided if one job has been checked to its end
- * with it. So a job may stay undecided if others stand in for it.
+ * with it. So a job may stay undecided if others stand in for it. They need the same options in the plan: a
+ * job with another program, or with fewer servers, tests something else.
  */
 
 export interface Goal {
@@ -29,22 +35,47 @@ export interface OpenGoal extends Goal {
 
 /** The goals that no job has decided, in the order of the jobs. A job without a result has no goals. */
 export function openGoals(
+  plan: NightlyPlan,
   jobs: readonly Job[],
   results: ReadonlyMap<string, JobResult>,
 ): readonly OpenGoal[] {
   const goals = new Map<string, Goal & { readonly jobs: Job[] }>();
   const decided = new Set<string>();
-  const keyOf = ({ kind, name, where }: Goal): string => `${kind} ${name} ${where}`;
+  const jobsById = new Map(jobs.map((job) => [job.id, job]));
   for (const job of jobs) {
     const result = results.get(job.id);
     if (result === undefined) continue;
+    const options = optionsKey(plan, jobsById.get(job.retryOf ?? job.id) ?? job);
+    const keyOf = ({ kind, name, where }: Goal): string =>
+      `${kind} ${name} ${where} ${goalsOfBuild.includes(kind) ? "" : options}`;
     const planned = goalsOf(job, result);
     for (const goal of planned)
       goals.getOrInsertComputed(keyOf(goal), () => ({ ...goal, jobs: [] })).jobs.push(job);
     for (const goal of [...planned, ...appliedFaults(job, result)])
       if (decides(job, result, goal)) decided.add(keyOf(goal));
   }
-  return [...goals.values()].filter((goal) => !decided.has(keyOf(goal)));
+  return [...goals].filter(([key]) => !decided.has(key)).map(([, goal]) => goal);
+}
+
+/** A nightly run spreads these over the jobs of a build, whatever their options. */
+const goalsOfBuild: readonly Goal["kind"][] = ["dimension", "no patches"];
+
+/** These are part of a goal, or only say how it is sampled. */
+const samplingOptions: ReadonlySet<string> = new Set<keyof RunOptions>([
+  "release",
+  "faults",
+  "dimensions",
+  "schedule",
+  "path",
+  "patches",
+  "vary",
+  "time",
+  "coverage",
+]);
+
+function optionsKey(plan: NightlyPlan, job: Job): string {
+  const options = Object.entries(plannedOptionsOf(plan, job) ?? {});
+  return canonicalJson(Object.fromEntries(options.filter(([name]) => !samplingOptions.has(name))) as Json);
 }
 
 function goalsOf(job: Job, result: JobResult): readonly Goal[] {
