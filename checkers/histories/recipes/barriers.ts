@@ -47,7 +47,10 @@ export function checkBarriers(events: readonly Event[]): Verdict[] {
   const allDropouts = findDropouts(events, operations, mayLoseSessions);
   const sessionAt = sessionStates(events);
 
-  for (const [name, group] of byBarrier(operations)) {
+  const barriers = [...byBarrier(operations)].flatMap(([name, group]) =>
+    splitAtNewSizes(group).map((part) => [name, part] as const),
+  );
+  for (const [name, group] of barriers) {
     const entries = group.filter(({ f }) => f === "enter");
     const exits = group.filter(({ f }) => f === "leave");
     const size = inferSize(entries.length > 0 ? entries : exits);
@@ -88,6 +91,27 @@ function byBarrier(operations: readonly Operation[]): ReadonlyMap<string, readon
     if (f === "enter") entered.set(process, value);
     return barrierName(value ?? entered.get(process) ?? null);
   });
+}
+
+/** Once everybody has left a barrier, its name may serve one with another size. */
+function splitAtNewSizes(operations: readonly Operation[]): readonly (readonly Operation[])[] {
+  const parts: Operation[][] = [[]];
+  const inside = new Set<Event["process"]>();
+  let lastReturn = -1;
+  let size: number | undefined;
+  for (const operation of operations) {
+    const { f, process, invocation } = operation;
+    if (f === "enter") {
+      const declared = declaredSize(operation) ?? size;
+      const isEmpty = inside.size === 0 && lastReturn < invocation.index;
+      if (isEmpty && size !== undefined && declared !== size) parts.push([]);
+      size = declared;
+      inside.add(process);
+    } else inside.delete(process);
+    lastReturn = Math.max(lastReturn, returnIndex(operation));
+    parts.at(-1)!.push(operation);
+  }
+  return parts;
 }
 
 /**
@@ -262,6 +286,11 @@ function barrierName(value: Json): string {
   return canonicalJson(value["barrier"] ?? value["name"] ?? null);
 }
 
+function declaredSize({ invocation: { value } }: Operation): number | undefined {
+  const size = isRecord(value) ? value["size"] : undefined;
+  return typeof size === "number" && size >= 1 ? size : undefined;
+}
+
 interface BarrierSize {
   readonly size: number;
   /** Why the real size may differ. */
@@ -273,9 +302,7 @@ interface BarrierSize {
  * barrier was used once.
  */
 function inferSize(operations: readonly Operation[]): BarrierSize {
-  const declaredSizes = operations
-    .map(({ invocation }) => (invocation.value as { readonly size?: Json } | null)?.size)
-    .filter((size): size is number => typeof size === "number" && size >= 1);
+  const declaredSizes = operations.flatMap((operation) => declaredSize(operation) ?? []);
   if (declaredSizes.length > 0)
     return { size: declaredSizes.reduce((a, b) => Math.min(a, b)), doubt: undefined };
 

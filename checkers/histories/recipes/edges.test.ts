@@ -224,6 +224,13 @@ testRules("edges", {
     ["a client may have come back", "double-barrier: barrier-passed-early? 2,3", unanswered, enter(2, 3)],
     ["but not from the future", "double-barrier: barrier-passed-early 0,1,2", enter(2, 3), unanswered],
     ["the least size counts", "ok 0", enter(1, 1), enter(2, 2)],
+    [
+      "but not that of a barrier which all have left",
+      "double-barrier: barrier-passed-early 9,10",
+      bothEnter,
+      during(leave(1), leave(2)),
+      during(enter(1, 3), enter(2, 3)),
+    ],
     ["0 and text are no sizes", "double-barrier: barrier-passed-early 0,1,2", enter(1, 0), enter(2, "1")],
   ],
   "members by zxid": [
