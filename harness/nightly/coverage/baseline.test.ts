@@ -31,7 +31,13 @@ function night(day: number, verdict: Outcome, version = "3.9.5"): string {
   const directory = makeNightlyDirectory(results, "test", startedAt, 1);
   const only = job("only", []);
   const result = { ...notRun(only, ""), status: "done", verdict } as const;
-  const nightlyRun = { name: "test", seed: 1, startedAt, jobs: [only] } as unknown as NightlyRun;
+  const nightlyRun = {
+    name: "test",
+    seed: 1,
+    startedAt,
+    plan: { runs: [] },
+    jobs: [only],
+  } as unknown as NightlyRun;
   const outcome = {
     ending: "finished",
     jobs: nightlyRun.jobs,
