@@ -20,14 +20,20 @@ export function findMutants(list: string | undefined): readonly string[] {
 
 /** `word` is a file, a folder, or names built-in mutants. Throws InputError if it names nothing. */
 function filesNamed(word: string): readonly string[] {
-  const entry = statSync(word, { throwIfNoEntry: false });
-  if (entry !== undefined && !entry.isDirectory()) return [resolve(word)];
-  const files = entry === undefined ? builtInNamed(word) : rulesIn(word);
+  const own = filesAt(word);
+  const files = own.length > 0 ? own : builtInNamed(word);
   if (files.length > 0) return files;
   throw new InputError(
     `unknown mutant '${word}'`,
     "expected a .btm file, a folder of them, a built-in one such as m07, or the set real",
   );
+}
+
+/** Empty for a folder without rules, such as one for results, which so hides no built-in name. */
+function filesAt(path: string): readonly string[] {
+  const entry = statSync(path, { throwIfNoEntry: false });
+  if (entry === undefined) return [];
+  return entry.isDirectory() ? rulesIn(path) : [resolve(path)];
 }
 
 /** `word` is the name of a set, which is a folder of built-in mutants, or the beginning of their names. */
@@ -45,7 +51,7 @@ function builtInNamed(word: string): readonly string[] {
  * gives by its path is the user's own choice, and needs no witness.
  */
 export function lackingWitness(list: string | undefined): readonly string[] {
-  const byPath = (list?.split(",") ?? []).filter((word) => existsSync(word)).flatMap(filesNamed);
+  const byPath = (list?.split(",") ?? []).flatMap(filesAt);
   const real = builtInNamed("real");
   return findMutants(list).filter(
     (file) => real.includes(file) && !byPath.includes(file) && !existsSync(witnessFileOf(file)),

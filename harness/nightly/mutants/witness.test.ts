@@ -1,4 +1,4 @@
-import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
@@ -13,6 +13,17 @@ test("every witness is a run in Docker, and belongs to a mutant", () => {
   const witnessed = real.filter((rules) => existsSync(witnessFileOf(rules)));
   expect(witnessed).toHaveLength(readdirSync(folder).filter((name) => name.endsWith(".json")).length);
   for (const rules of witnessed) expect(readWitness(rules)).toMatchObject({ cluster: "docker" });
+});
+
+test("a folder without rules does not hide the set with its name", () => {
+  const [before, own] = [process.cwd(), mkdtempSync(join(tmpdir(), "zabcheck-mutants-"))];
+  onTestFinished(() => {
+    process.chdir(before);
+    rmSync(own, { recursive: true });
+  });
+  process.chdir(own);
+  mkdirSync("real");
+  expect(findMutants("real")).toEqual(real);
 });
 
 test.each([
