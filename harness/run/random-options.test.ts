@@ -31,7 +31,7 @@ test("seeds draw every dimension, every workload and every family of timed fault
   const words = new Set(
     specs.flatMap((spec) => [spec.workload, spec.faults, spec.dimensions].join().split(",")),
   );
-  const families = ["partition", "pause", "kill", "corrupt-log", "failpoints", "targeted"];
+  const families = ["partition", "pause", "kill", "corrupt-log", "failpoints", "targeted", "silent-minority"];
   const wanted = [...dimensions.map(({ name }) => name), ...workloadNames, ...families];
   expect(wanted.filter((name) => !words.has(name))).toEqual([]);
   // A summary would list it among the faults under which a job holds.
@@ -45,7 +45,9 @@ test("the table names only what exists", () => {
   for (const [position, dimension] of dimensions.entries()) {
     const { name, needs = [], excludes = [], workloads = [] } = dimension;
     expect(names.slice(0, position)).toEqual(expect.arrayContaining([...needs]));
-    expect([...names, ...faults, "targeted", "none"]).toEqual(expect.arrayContaining([...excludes]));
+    expect([...names, ...faults, "targeted", "silent-minority", "none"]).toEqual(
+      expect.arrayContaining([...excludes]),
+    );
     expect(workloadNames).toEqual(expect.arrayContaining([...workloads]));
     // `shrink` relies on this when it removes the faults of a dimension.
     expect(effectOf([dimension], 1).faults).toEqual(faults.includes(name) ? [name] : []);

@@ -4,12 +4,18 @@ import { ServedCluster } from "../../clusters/index.ts";
 import { InputError } from "../../model/index.ts";
 import { effectOfRun } from "./dimensions/choose.ts";
 import { drawActions } from "./dimensions/styles.ts";
-import { type ChosenFaults, chooseFaults, drawSchedule, tryFamilies } from "../schedules/choose-faults.ts";
+import {
+  type ChosenFaults,
+  chooseFaults,
+  drawSchedule,
+  silentMinority,
+  tryFamilies,
+} from "../schedules/choose-faults.ts";
 import { type InjectionAction, parseInjection } from "../schedules/failpoints/injection.ts";
 import { failpointFamily } from "../schedules/faults/failpoints.ts";
 import { type Family, kindsOf } from "../schedules/faults/fault-family.ts";
 import { allFamilies } from "../schedules/faults/index.ts";
-import { withLongFaults } from "../schedules/long-faults/draw.ts";
+import { drawMinoritySchedule, withLongFaults } from "../schedules/long-faults/draw.ts";
 import { type Schedule, familiesIn, kindsOfFaults } from "../schedules/schedule.ts";
 import { formatStep } from "../schedules/step-text.ts";
 import { type ScheduleStep, needsInterposer } from "../schedules/step.ts";
@@ -40,6 +46,12 @@ export function faultsOfRun({ faults, vary }: RunSpec): ChosenFaults {
   return vary && choice.families.length > 0 ? { ...choice, isOpen: true } : choice;
 }
 
+/** The groups of faults that have a pace of their own. */
+const drawsOfGroups = new Map<string, typeof drawMinoritySchedule>([
+  ["targeted", drawTargetedSchedule],
+  [silentMinority, drawMinoritySchedule],
+]);
+
 /** Draws a schedule from the seed. Throws InputError if a fault that was chosen by name is not supported. */
 export async function drawServerFaults(
   cluster: Cluster,
@@ -65,12 +77,13 @@ export async function drawServerFaults(
     ...paceOf(cluster, isSearch ? paceBesideSearch : effectOfRun(spec).pace),
     ...(faultLength !== undefined && { holdMs: [faultLength, faultLength] as const }),
   };
-  const draw = spec.faults === "targeted" ? drawTargetedSchedule : drawSchedule;
+  const draw = drawsOfGroups.get(spec.faults) ?? drawSchedule;
   // A search chooses its injections while the servers run.
   const timedFamilies = usableFamilies.filter((family) => family !== failpointFamily);
   const { servers, voters, spares } = cluster;
-  const share = faultLength === undefined ? effectOfRun(spec).longFaultShare : 0;
-  const { faults: drawn } = await draw(spec.seed, timedFamilies, bounds);
+  const usualShare = faultLength === undefined ? effectOfRun(spec).longFaultShare : 0;
+  const share = spec.faults === silentMinority ? 1 : usualShare;
+  const { faults: drawn } = await draw(spec.seed, timedFamilies, bounds, { servers, voters, spares });
   const faults = withLongFaults(drawn, spec.seed, { servers, voters, spares, durationMs: spec.time, share });
   return { families, searchActions, schedule: { faults, steps: [] } };
 }

@@ -4,7 +4,7 @@ import { lookUpByName } from "../io/terminal/named.ts";
 import { type ClientFault, clientFaults } from "./client-faults.ts";
 import { targetedFamilies } from "./faults/targeted.ts";
 import { type Family, kindsOf } from "./faults/fault-family.ts";
-import { allFamilies, families } from "./faults/index.ts";
+import { allFamilies, families, silencingFamilies } from "./faults/index.ts";
 import * as fc from "fast-check";
 import { type Schedule, type TimedFault, targetedFamily, faultsMax } from "./schedule.ts";
 
@@ -23,12 +23,16 @@ export interface ChosenFaults {
  */
 export const breaksDisks = ({ needs }: Family): boolean => mayLoseRecords(needs);
 
+/** With this word in `--faults`, every fault hits a minority and lasts until the others serve. */
+export const silentMinority = "silent-minority";
+
 /** Words that stand for several families. */
 const groups: ReadonlyMap<string, readonly Family[]> = new Map<string, readonly Family[]>([
   ["all", families],
   ["disks", families.filter(breaksDisks)],
   ["all-but-disk", families.filter((family) => !breaksDisks(family))],
   ["targeted", targetedFamilies],
+  [silentMinority, silencingFamilies],
   // A search chooses its own faults, so it needs no family.
   ["systematic", []],
   ["none", []],

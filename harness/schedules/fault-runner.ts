@@ -144,7 +144,9 @@ export class FaultRunner {
     if (family === undefined) return this.#injector.recordSkipped(entry, "no target");
     if (traitsOf(family.needs).isExclusive) return this.#track(this.#queueExclusiveFault(family, entry));
     const timed = { ...family.lasts, ...entry };
-    if (timed.until === undefined) return this.#track(this.#runPlainFault(family, timed));
+    // After a stall, each would hold the schedule while it looks for a leader in vain.
+    const isLong = timed.until !== undefined && this.#longFaults.arePossible;
+    if (!isLong) return this.#track(this.#runPlainFault(family, timed));
     return this.#timetable.holdFor(entry.holdMs, async () => {
       await Promise.allSettled(this.#running);
       if (this.#longFaults.arePossible) await this.#longFaults.awaitHealth();

@@ -92,13 +92,14 @@ Workloads:
 ${workloads.map(({ name, summary }) => `  ${name.padEnd(width)}  ${summary}`).join("\n")}
 
 Groups for --faults (zabcheck faults lists the single ones):
-  all           every fault that works on this machine
-  disks         disk-full, disk-error and corrupt-log
-  all-but-disk  all except those three
-  targeted      faults at chosen moments of the protocol
-  failpoints    faults at calls in the servers' code
-  systematic    a fault at each request of a --program; the default for leader-election, lock,
-                membership and configuration, while other programs get lose-reply
+  all              every fault that works on this machine
+  disks            disk-full, disk-error and corrupt-log
+  all-but-disk     all except those three
+  targeted         faults at chosen moments of the protocol
+  silent-minority  a minority falls silent, each time until the others serve
+  failpoints       faults at calls in the servers' code
+  systematic       a fault at each request of a --program; the default for leader-election, lock,
+                   membership and configuration, while other programs get lose-reply
 With --node, the default is freeze-client,cut-client,kill-client. With --fault-command, it is that.
 
 Examples:

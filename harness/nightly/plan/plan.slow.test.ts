@@ -342,7 +342,8 @@ test.each([1, 2])("nightly run %i of 15 minutes has the essentials, and most dim
     ]),
   );
   const searches = topics.filter((topic) => topic.includes("failpoints"));
-  expect(searches.slice(0, 3).map((topic) => topic.split(" ")[0])).toEqual(["api", "api", "api"]);
+  expect(searches.map((topic) => topic.split(" ")[0])).toEqual(["api", "api"]);
+  expect(topics).toContainEqual(expect.stringContaining("silent-minority"));
   expect(planned.filter(({ topic }) => topic.kind === "run").map(dimensionsOfJob)[0]).toEqual([]);
   expect(new Set(planned.flatMap(dimensionsOfJob)).size).toBeGreaterThan(0.75 * dimensions.length);
   for (const job of planned) expect(specOfJob(plan, job)?.seed).toBe(job.topic.seed);

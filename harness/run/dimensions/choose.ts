@@ -38,8 +38,8 @@ export function drawDimensions(
 ): readonly Dimension[] {
   const faults = faultNamesOf(situation);
   const random = new Random(seed);
-  const isDrawn = ({ name, share, comesWith = [] }: Dimension): boolean =>
-    comesWith.some((family) => faults.includes(family)) || random.fork(`has ${name}`).chance(share);
+  const isDrawn = ({ name, share, shareWith = {} }: Dimension): boolean =>
+    random.fork(`has ${name}`).chance(Math.max(share, ...faults.map((word) => shareWith[word] ?? 0)));
   const isOfUse = ({ notDrawnWith = [] }: Dimension): boolean =>
     !notDrawnWith.some((name) => name === situation.workload || faults.includes(name));
   const drawn = dimensions.filter((each) => isDrawn(each) && isOfUse(each) && isOpen(each));

@@ -14,8 +14,8 @@ export interface Dimension {
   readonly summary: string;
   /** The share of runs that have it, among those that it fits. */
   readonly share: number;
-  /** A run with one of these families of faults always has it. */
-  readonly comesWith?: readonly string[];
+  /** Its share instead, among the runs with such a word in `--faults`. */
+  readonly shareWith?: { readonly [faults: string]: number };
   /** The first release that can run with it. A release ignores a setting that it does not know. */
   readonly since?: string;
   /** The jars that a build needs for it, such as "jetty-server". */

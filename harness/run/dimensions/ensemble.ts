@@ -1,11 +1,15 @@
 import { endsProcess, mayLoseRecords } from "../../../model/index.ts";
+import { silentMinority } from "../../schedules/choose-faults.ts";
 import { plainFamilies } from "../../schedules/faults/index.ts";
 import type { Dimension } from "./dimension.ts";
 
 /** They need the ensemble to stay as they have found it. */
-export const scripted: readonly string[] = ["targeted", "lost-minority"];
+export const scripted: readonly string[] = ["targeted", "lost-minority", silentMinority];
 /** A failpoint is a line in one build, so it means nothing in another. */
 const boundToOneBuild = [...scripted, "failpoints"];
+
+/** For a dimension that changes how the servers use their sockets. A silent peer must meet each way alike. */
+export const changesSockets: Required<Dimension>["shareWith"] = { [silentMinority]: 0.5 };
 
 /** After these, a JVM must start. Quick faults leave it no time, so no server would ever serve. */
 const restarting = plainFamilies
@@ -78,14 +82,6 @@ export const ensembleDimensions: readonly Dimension[] = [
     // A search makes some of its delays long by itself.
     excludes: [...boundToOneBuild, "none"],
     draw: () => ({ longFaultShare: 0.7 }),
-  },
-  {
-    name: "stalled-snap",
-    summary: "every learner is synchronized by SNAP, and some stop reading it until the others serve",
-    share: 0.25,
-    since: "3.5.0",
-    excludes: [...boundToOneBuild, "standalone"],
-    draw: () => ({ faults: ["stalled-snap"] }),
   },
   {
     name: "disk-events",

@@ -1,4 +1,5 @@
 import { createIfAbsent } from "../../clients/create-if-absent.ts";
+import { silentMinority } from "../../schedules/choose-faults.ts";
 import { bulkBytesMax, setUpBulkData, writeBulkData } from "../../workloads/loads/bulk-data.ts";
 import { flood, floodRequestsMax, setUpFloods } from "../../workloads/loads/floods.ts";
 import { idleInPhases } from "../../workloads/loads/idle.ts";
@@ -132,6 +133,7 @@ export const loadDimensions: readonly Dimension[] = [
     name: "small-buffers",
     summary: "the servers' sockets buffer 4 kB, so a thread that sends to a silent peer soon blocks",
     share: 0.8,
+    shareWith: { [silentMinority]: 1 },
     // A slow link would carry only 4 kB in each round trip, and so act as a partition.
     notDrawnWith: ["delay", "loss"],
     draw: () => ({ deployment: { socketBufferBytes: 4096 } }),
@@ -140,6 +142,7 @@ export const loadDimensions: readonly Dimension[] = [
     name: "bulk-data",
     summary: "values of 10 kB through every server, and 120 kB of ACLs in every snapshot, fill those buffers",
     share: 0.9,
+    shareWith: { [silentMinority]: 1 },
     needs: ["small-buffers"],
     excludes: copiesDisks,
     // Without a fault, no peer is silent.

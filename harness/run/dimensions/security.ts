@@ -1,6 +1,7 @@
 import { type Settings, jaasFlag, ownStores } from "../../../clusters/index.ts";
 import { callAdminServers } from "../../clients/admin-commands.ts";
 import type { Dimension } from "./dimension.ts";
+import { changesSockets } from "./ensemble.ts";
 
 /** FIPS mode is the default since 3.9. It forbids DIGEST-MD5, and skips ZooKeeper's check of host names. */
 const withoutFips: Settings = { "fips-mode": false };
@@ -35,6 +36,7 @@ export const securityDimensions: readonly Dimension[] = [
     name: "quorum-tls",
     summary: "servers use TLS between themselves, and verify each other's names; follows-zab is not checked",
     share: 0.12,
+    shareWith: changesSockets,
     isHeavy: true,
     since: "3.5.5",
     // Targeted faults wait for messages, and disk events are compared with them. TLS hides the messages.

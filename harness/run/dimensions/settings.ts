@@ -1,4 +1,5 @@
 import type { Dimension } from "./dimension.ts";
+import { changesSockets } from "./ensemble.ts";
 
 /** Settings of zoo.cfg that choose between pieces of the server's code, or make rare work frequent. */
 export const settingDimensions: readonly Dimension[] = [
@@ -86,6 +87,7 @@ export const settingDimensions: readonly Dimension[] = [
     name: "async-sockets",
     summary: "servers send to each other, and close their sockets, in threads of their own",
     share: 0.2,
+    shareWith: changesSockets,
     draw: () => ({
       settings: {
         "learner.asyncSending": true,
@@ -106,7 +108,7 @@ export const settingDimensions: readonly Dimension[] = [
     summary: "such an attempt takes 30 s, so a server that waits for it exceeds the bound of an outage",
     // After a link heals, the bound includes cnxTimeout. So this would weaken the check in other runs.
     share: 0,
-    comesWith: ["lost-minority"],
+    shareWith: { "lost-minority": 1 },
     excludes: ["standalone", "none", "slow-connects"],
     draw: () => ({ settings: { cnxTimeout: 30_000 } }),
   },

@@ -1,5 +1,5 @@
 import { Random } from "../../../model/index.ts";
-import { breaksDisks, chooseFaults } from "../../schedules/choose-faults.ts";
+import { breaksDisks, chooseFaults, silentMinority } from "../../schedules/choose-faults.ts";
 import type { InjectionAction } from "../../schedules/failpoints/injection.ts";
 import { dockerFamilies } from "../../schedules/faults/index.ts";
 import { workloadNames } from "../../workloads/index.ts";
@@ -31,7 +31,9 @@ const strictWorkloads = ["register", "set", "sessions"];
 /** A search kills servers and breaks disks itself, so only other faults stand beside it. */
 const besideSearch = ["partition", "pause", "loss"];
 
-export const faultStyles: { readonly [name in "quiet" | "failpoints" | "targeted" | "timed"]: FaultStyle } = {
+export const faultStyles: {
+  readonly [name in "quiet" | "failpoints" | "targeted" | "long" | "timed"]: FaultStyle;
+} = {
   // Most defects need no fault. These runs are cheap, and no outage hides a defect in them.
   quiet: {
     summary: "no faults",
@@ -45,7 +47,7 @@ export const faultStyles: { readonly [name in "quiet" | "failpoints" | "targeted
   },
   failpoints: {
     summary: "a search for failpoints with some of its actions, at times beside network faults or pauses",
-    share: 0.35,
+    share: 0.3,
     timeMs: 75_000,
     rate: 400,
     apiShare: 0.85,
@@ -62,9 +64,19 @@ export const faultStyles: { readonly [name in "quiet" | "failpoints" | "targeted
     workloads: strictWorkloads,
     drawFaults: () => "targeted",
   },
+  // A stall needs a silent peer, full buffers and time, all at once. Chance seldom brings them together.
+  long: {
+    summary: "a minority falls silent in every way, each time until the others serve, and is then needed",
+    share: 0.15,
+    timeMs: 60_000,
+    rate: 300,
+    apiShare: 0.4,
+    workloads: strictWorkloads,
+    drawFaults: () => silentMinority,
+  },
   timed: {
     summary: "some families of faults, at random times",
-    share: 0.25,
+    share: 0.15,
     timeMs: 40_000,
     rate: 500,
     apiShare: 0.25,
@@ -99,6 +111,7 @@ export function styleOf(faults: string): FaultStyle {
   const names = chooseFaults(faults).families.map(({ name }) => name);
   if (names.length === 0) return faultStyles.quiet;
   if (names.includes("failpoints")) return faultStyles.failpoints;
+  if (faults === silentMinority) return faultStyles.long;
   return faults === "targeted" ? faultStyles.targeted : faultStyles.timed;
 }
 

@@ -14,7 +14,7 @@ export interface DimensionRun {
 const perRun = { dimensions: 16, heavy: 3, faults: 5 };
 
 /** These are not combined with timed faults here. */
-const loneFaults = ["none", "failpoints", "targeted", "lost-minority"];
+const loneFaults = ["none", "failpoints", "targeted", "lost-minority", "silent-minority"];
 /** A dimension that adds a family also goes through the others. */
 const addedFamilies = effectOf(dimensions, 0).faults;
 const timedFaults = [...new Set([...dockerFamilies.map(({ name }) => name), ...addedFamilies])];
@@ -43,8 +43,8 @@ function withNeeded(names: readonly string[]): readonly string[] {
 /** Every dimension with every family of faults that it fits. Heavy ones are hard to place, and come first. */
 function fittingPairs(): readonly (readonly [dimension: string, fault: string])[] {
   const heavyFirst = dimensions.toSorted((a, b) => Number(b.isHeavy === true) - Number(a.isHeavy === true));
-  return heavyFirst.flatMap(({ name, share, comesWith = [] }) =>
-    (share === 0 ? comesWith : [...loneFaults, ...timedFaults])
+  return heavyFirst.flatMap(({ name, share, shareWith = {} }) =>
+    (share === 0 ? Object.keys(shareWith) : [...loneFaults, ...timedFaults])
       .filter((fault) => fault !== name && fits({ dimensions: withNeeded([name]), faults: [fault] }))
       .map((fault) => [name, fault] as const),
   );

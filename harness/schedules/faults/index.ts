@@ -67,5 +67,8 @@ export const plainFamilies: readonly FaultFamily[] = [
   stalledSnap,
 ];
 
+/** Their victims stop answering without closing a connection, so a peer's thread may wait for them forever. */
+export const silencingFamilies: readonly FaultFamily[] = [partition, pause, move, stalledSnap];
+
 /** Also includes the families that aim at a moment in the protocol, or in the code. */
 export const allFamilies: readonly Family[] = [...plainFamilies, ...targetedFamilies, failpointFamily];

@@ -3,11 +3,13 @@ import { EmbeddedCluster } from "../../../clusters/index.ts";
 import { type FaultEvent, parseFaultEvent } from "../../../model/index.ts";
 import type { FaultContext } from "../../clients/run-context.ts";
 import { FaultRunner } from "../fault-runner.ts";
+import { silencingFamilies } from "../faults/index.ts";
 import { type TimedFault, parseSchedule } from "../schedule.ts";
-import { withLongFaults } from "./draw.ts";
+import { drawMinoritySchedule, withLongFaults } from "./draw.ts";
 
 const pauseLeader = { startMs: 1000, holdMs: 100, family: "pause", plan: { target: "leader" } };
 const long = { ...pauseLeader, until: "others-serve" } as const;
+const anyPace = { holdMs: [1, 1], gapMs: [1, 1] } as const;
 const later = { startMs: 2000, holdMs: 100, family: "kill", plan: { target: "one", first: 0 } };
 
 /** With `stalls`, the servers keep their roles, but answer no write while a fault is in force. */
@@ -50,6 +52,34 @@ test("a stall keeps the fault beyond the bound, once in a run", async () => {
   const { lengthMs } = await perform([long, { ...long, startMs: 9000 }], { stalls: true });
   expect(lengthMs(0)).toBeGreaterThan(30_000);
   expect(lengthMs(1)).toBeCloseTo(100, 0);
+});
+
+test("after a stall, faults that find no target do not wait for each other", async () => {
+  const aimless = { ...long, plan: { target: "nobody" } };
+  const faults = [long, { ...aimless, startMs: 2000 }, { ...aimless, startMs: 3000 }];
+  const { at } = await perform(faults, { stalls: true });
+  expect(at(2, "skipped") - at(1, "skipped")).toBeCloseTo(1000, -2);
+});
+
+test.each([
+  [3, 3],
+  [5, 6],
+])("with %i voters of %i, a silent minority has every family, and only long faults", async (count, all) => {
+  const servers = Array.from({ length: all }, (_, at) => `s${at + 1}`);
+  const members = { servers, voters: servers.slice(0, count), spares: [] };
+  const bounds = { durationMs: 60_000, servers: count, observers: all - count, ...anyPace };
+  for (let seed = 0; seed < 20; seed++) {
+    const drawn = await drawMinoritySchedule(seed, silencingFamilies, bounds, members);
+    const faults = withLongFaults(drawn.faults, seed, { ...members, durationMs: 60_000, share: 1 });
+    expect(new Set(faults.map(({ family }) => family)).size).toBe(silencingFamilies.length);
+    expect(faults.filter(({ until }) => until === undefined)).toEqual([]);
+  }
+});
+
+test("two voters have no minority that could fall silent", async () => {
+  const members = { servers: ["s1", "s2"], voters: ["s1", "s2"], spares: [] };
+  const bounds = { durationMs: 60_000, servers: 2, ...anyPace };
+  expect((await drawMinoritySchedule(1, silencingFamilies, bounds, members)).faults).toEqual([]);
 });
 
 test("a fault that takes the quorum away lasts only its time", async () => {
