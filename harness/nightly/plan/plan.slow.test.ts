@@ -362,6 +362,16 @@ test.each([1, 2, 3])("nightly run %i of 10 minutes leaves little to chance", asy
   expect(drawActions(search.seed)).toEqual(expect.arrayContaining(["delay", "reset"]));
 });
 
+test("the flood that a short nightly run must have is not throttled", async () => {
+  const plan = await parsePlan(await shippedPlans["docker"]!(600_000, 1), "shipped");
+  for (let seed = 0; seed < 12; seed++) {
+    const floods = jobsOf(plan, seed)
+      .map(dimensionsOfJob)
+      .filter((names) => names.includes("floods") && !names.includes("throttling"));
+    expect(floods).not.toEqual([]);
+  }
+});
+
 test("the first job has no patches, nor have some later ones on each build", async () => {
   const { written } = await choosePlan(
     "docker",

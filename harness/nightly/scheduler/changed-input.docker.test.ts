@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from "vitest";
 import { connectEngine, imageOfRelease } from "../../../clusters/index.ts";
-import { dockerForTests } from "../../../clusters/testing/docker.ts";
+import { dockerForTests } from "../../../clusters/testing/index.ts";
 import { defaultRelease } from "../../../model/index.ts";
 import { job } from "../testing/jobs.ts";
 import { changedInput } from "./changed-input.ts";

@@ -28,6 +28,8 @@ export interface Dimension {
   readonly excludes?: readonly string[];
   /** The workloads and faults with which it could leave a run's own checks unexercised. A user may still name it. */
   readonly notDrawnWith?: readonly string[];
+  /** The dimensions that test less beside it. Such a run cannot be the one in which a series must have them. */
+  readonly weakens?: readonly string[];
   /** The check for which it exists. A nightly run has not decided the dimension until a job has exercised that. */
   readonly check?: string;
   /** True if it takes much processor time, or makes a run much longer. A run enables only a few of these. */

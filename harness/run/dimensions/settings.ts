@@ -116,6 +116,8 @@ export const settingDimensions: readonly Dimension[] = [
     name: "throttling",
     summary: "limits that delay requests and count connections, but are too high to refuse a client",
     share: 0.25,
+    // The processors then never hold as many requests as globalOutstandingLimit allows.
+    weakens: ["floods"],
     draw: () => ({
       settings: {
         request_throttle_max_requests: 30,

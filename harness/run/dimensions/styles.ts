@@ -160,7 +160,9 @@ export function fitsTurn(seed: number, { style, isApi, needs }: Turn): boolean {
   const situation = { workload: drawWorkload(seed, style), faults: drawFaults(seed), hasSchedule: false };
   const chosen = drawDimensions(seed, situation, () => true);
   const names = [...chosen.map(({ name }) => name), ...drawActions(seed)];
-  return needs.every((name) => names.includes(name)) && !isSmall(effectOf(chosen, seed).options);
+  const weakened = chosen.flatMap(({ weakens = [] }) => weakens);
+  const hasNeeded = needs.every((name) => names.includes(name) && !weakened.includes(name));
+  return hasNeeded && !isSmall(effectOf(chosen, seed).options);
 }
 
 /** True if a run has too few servers or clients for most races. */
