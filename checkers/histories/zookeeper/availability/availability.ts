@@ -84,8 +84,7 @@ function* outagesIn(
       const ms = lengthMs(parts);
       const isRecovery = wasRefused && isAnswered && parts.at(-1)!.untilNs === last.time;
       // Nearly all waits are the latency of one write, and need no explanation.
-      const delayed = isRecovery || ms > settingsMs ? parts.flatMap(({ group }) => group) : [];
-      const machine = delays.during(parts, new Set(delayed));
+      const machine = delays.during(isRecovery || ms > settingsMs ? parts : []);
       return { since, ms, settingsMs, backoffMs: longestBackoffMs(parts), machine, isRecovery };
     });
     yield [wait, outages];

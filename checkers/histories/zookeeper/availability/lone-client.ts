@@ -29,7 +29,7 @@ export function checkLoneClient(events: readonly Event[], timeouts: EnsembleTime
   for (const [request, end] of requestsIn(loneEvents)) {
     const spans = [{ fromNs: request.time, untilNs: end.time }];
     const ms = lengthMs(spans);
-    const machine = delays.during(spans, timeouts.servers);
+    const machine = delays.during(spans.map((span) => ({ ...span, group: timeouts.servers })));
     const isLate = ms > boundMs + machine.measuredMs;
     if (!isLate && !isResponse(end)) {
       check.notChecked("the connection ended before the bound");

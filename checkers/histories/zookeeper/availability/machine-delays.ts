@@ -30,11 +30,15 @@ export class MachineDelays {
     }
   }
 
-  /** The delay of the server that was held up longest. The others may have waited for it. */
-  during(spans: readonly Span[], servers: Iterable<ServerName>): MachineDelay {
+  /**
+   * The delay of the server that was held up longest. The others may have waited for it, but only while it was
+   * in their `group`. A paused server loses all its time, and excuses nobody.
+   */
+  during(all: readonly (Span & { readonly group: readonly ServerName[] })[]): MachineDelay {
     let measuredMs = 0;
     let possibleMs = 0;
-    for (const server of servers) {
+    for (const server of new Set(all.flatMap(({ group }) => group))) {
+      const spans = all.filter(({ group }) => group.includes(server));
       const parts = spans.flatMap((span) => partsWithin(this.#samples.get(server) ?? [], span));
       // A sample does not say when its loss happened, so as much of it counts as fits.
       const lostMs = sumBy(parts, (part) => Math.min(part.lostMs, lengthMs([part])));
