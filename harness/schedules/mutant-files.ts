@@ -29,7 +29,7 @@ function filesNamed(word: string): readonly string[] {
   );
 }
 
-/** Empty for a folder without rules, such as one for results, which so hides no built-in name. */
+/** Empty for a folder without rules, so that a folder of results cannot hide a built-in name. */
 function filesAt(path: string): readonly string[] {
   const entry = statSync(path, { throwIfNoEntry: false });
   if (entry === undefined) return [];

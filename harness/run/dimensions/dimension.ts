@@ -14,7 +14,7 @@ export interface Dimension {
   readonly summary: string;
   /** The share of runs that have it, among those that it fits. */
   readonly share: number;
-  /** Its share instead, among the runs with such a word in `--faults`. */
+  /** A larger share for the runs that have one of these faults. */
   readonly shareWith?: { readonly [faults: string]: number };
   /** The first release that can run with it. A release ignores a setting that it does not know. */
   readonly since?: string;
@@ -28,7 +28,7 @@ export interface Dimension {
   readonly excludes?: readonly string[];
   /** The workloads and faults with which it could leave a run's own checks unexercised. A user may still name it. */
   readonly notDrawnWith?: readonly string[];
-  /** The dimensions that test less beside it. Such a run cannot be the one in which a series must have them. */
+  /** The dimensions whose checks it weakens. A run with it does not count for them in a style's `firstRuns`. */
   readonly weakens?: readonly string[];
   /** The check for which it exists. A nightly run has not decided the dimension until a job has exercised that. */
   readonly check?: string;

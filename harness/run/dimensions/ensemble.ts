@@ -8,7 +8,7 @@ export const scripted: readonly string[] = ["targeted", "lost-minority", silentM
 /** A failpoint is a line in one build, so it means nothing in another. */
 const boundToOneBuild = [...scripted, "failpoints"];
 
-/** For a dimension that changes how the servers use their sockets. A silent peer must meet each way alike. */
+/** A stall often depends on how the servers use their sockets, so each such setting is on in half of these runs. */
 export const changesSockets: Required<Dimension>["shareWith"] = { [silentMinority]: 0.5 };
 
 /** After these, a JVM must start. Quick faults leave it no time, so no server would ever serve. */

@@ -68,7 +68,7 @@ function hitsMinority(family: string, plan: FaultPlan, members: Members, leader:
 /** Each long fault waits for a healthy ensemble by itself, so the gaps only let the clients work. */
 const minorityPace = { holdMs: [500, 500], gapMs: [1000, 2000] } as const;
 
-/** The faults of `--faults silent-minority`. Each hits a minority, whoever leads, so each can be long. */
+/** Draws only faults that hit a minority, no matter which server is the leader, so that all can be long. */
 export function drawMinoritySchedule(
   seed: number,
   families: readonly Family[],
