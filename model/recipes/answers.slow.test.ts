@@ -27,3 +27,12 @@ test.each([
   const { counterexample } = await explore(definition, { variant: "idle" });
   expect(counterexample?.property).toBe(property);
 });
+
+test("a queue whose consumers find nothing among two elements does not drain", async () => {
+  const queue = models.find(({ name }) => name === "queue")!;
+  const decide = (state: { phase: string }, event: { response?: { children?: readonly string[] } }) =>
+    state.phase === "listing" && event.response?.children?.length === 2 ? rest({ phase: "idle" }) : undefined;
+  const definition = addVariant(queue, "blind", { summary: "overlooks two elements", decide });
+  const { counterexample } = await explore(definition, { variant: "blind", recoverability: true });
+  expect(counterexample?.property).toBe("QueueDrains");
+});

@@ -233,6 +233,13 @@ function build(parameters: Parameters, variant: QueueVariant): Model<unknown> {
       ),
       commandsTakeEffect(),
     ],
+    recoverable: [
+      {
+        name: "QueueDrains",
+        meaning: "It always remains possible that the consumers empty the queue.",
+        to: (now) => childrenOf(now.tree, paths.queue).length === 0,
+      },
+    ],
     witnesses: [
       witness(
         { name: "SomethingIsProcessed", meaning: "An element is processed." },
