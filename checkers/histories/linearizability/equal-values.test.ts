@@ -77,3 +77,12 @@ test.each<[Step, string]>([
 ])("a versioned register refuses %j", (step, message) => {
   expect(() => verdictOf("versioned-register", [step])).toThrow(message);
 });
+
+test("kv takes a number for a key, but not beside the same digits as text", () => {
+  const reading = (key: Json): readonly Step[] => [
+    ["put", { key: 1, value: "a" }],
+    ["get", { key }, { key, value: "a" }],
+  ];
+  expect([verdictOf("kv", reading(1)), verdictOf("kv", reading("2"))]).toEqual(["holds", "violated"]);
+  expect(() => verdictOf("kv", reading("1"))).toThrow('both the keys 1 and "1"');
+});

@@ -1,3 +1,4 @@
+import { InputError } from "../../errors.ts";
 import { fieldsOf, type Json } from "../../json.ts";
 import type { Call, SequentialSpecification } from "../specification.ts";
 import { canonicalJson } from "../../key-order.ts";
@@ -13,8 +14,8 @@ interface Entry {
 }
 
 /**
- * A store of strings whose keys are independent of each other. A key that was never written has "", or nil. As
- * in JSON, the keys 1 and "1" are the same.
+ * A store of strings whose keys are independent of each other. A key that was never written has "", or nil.
+ * A history with both the keys 1 and "1" is refused, because some stores tell them apart and others do not.
  *
  *     put {key, value}
  *     append {key, value}
@@ -25,6 +26,7 @@ export function keyValue(initial: Store = {}): SequentialSpecification<Store> {
   return {
     name: "kv",
     refuse: (call) => refusal(call, ["get", "put", "append"]) ?? refuseMalformedEntry(call),
+    interpret: requireUnambiguousKeys,
     initial,
     key: (state) => JSON.stringify(Object.entries(state).sort(([a], [b]) => (a < b ? -1 : 1))),
     step: stepOfStore,
@@ -41,6 +43,21 @@ export function keyValue(initial: Store = {}): SequentialSpecification<Store> {
     describeState: (state) => JSON.stringify(state),
     describeCall,
   };
+}
+
+/** Returns the calls as they are. Throws InputError. */
+function requireUnambiguousKeys<Recorded extends Call>(calls: readonly Recorded[]): readonly Recorded[] {
+  const isTextByKey = new Map<string, boolean>();
+  for (const { argument } of calls) {
+    const isText = typeof fieldsOf(argument)["key"] === "string";
+    const { key } = entryOf(argument);
+    if (isTextByKey.getOrInsert(key, isText) !== isText)
+      throw new InputError(
+        `kv: the history has both the keys ${key} and ${JSON.stringify(key)}, which may or may not be one key`,
+        "Write them in the same way if they are one key, and rename one if they are two.",
+      );
+  }
+  return calls;
 }
 
 /** The state after a call, or no state if its result is impossible here. */
