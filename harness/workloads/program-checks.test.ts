@@ -13,6 +13,8 @@ const start = {
 } as const;
 const killed = { process: "program-0", type: "info", f: "killed", value: null } as const;
 
+const granted = (process: string, value: string) => ({ process, type: "info", f: "session", value }) as const;
+
 async function violated(workload: string, history: HistoryBuilder): Promise<readonly string[]> {
   const verdicts = await Promise.all(
     findCheckers(await loadWorkload(workload), history.events).checks.map((check) =>
@@ -68,10 +70,30 @@ describe("double barrier", () => {
       expect(await violated("double-barrier", lostSession)).toEqual([]);
     }
   });
+
+  test.each([
+    ["0x1", ["double-barrier"]],
+    ["0x2", []],
+  ])("after a fault, a failed leave and a write of session %s violate %j", async (session, expected) => {
+    const history = builder()
+      .add(granted("program-0", "0x1"))
+      .add(faultEventDraft({ family: "expire-client", id: 0, action: "applied" }))
+      .invoke("client-0", "enter", barrier)
+      .invoke("client-1", "enter", barrier)
+      .ok("client-0")
+      .ok("client-1")
+      .invoke("client-1", "leave", barrier)
+      .ok("client-1")
+      .invoke("client-0", "leave", barrier)
+      .fail("client-0");
+    const write = { process: 0, f: "delete", value: { path: "/a", version: -1 }, session };
+    history.add({ ...write, type: "invoke" }).add({ ...write, type: "ok", zxid: 5 });
+    expect(await violated("double-barrier", history)).toEqual(expected);
+  });
 });
 
 test("a configuration goes back only in a new session", async () => {
-  const session = (value: string) => ({ process: "program-1", type: "info", f: "session", value }) as const;
+  const session = (value: string) => granted("program-1", value);
   const reading = (...between: readonly string[]): HistoryBuilder => {
     const history = builder().add(session("0x1"));
     for (const number of [0, 1]) history.invoke("client-0", "write", number).ok("client-0");
@@ -91,6 +113,35 @@ describe("membership", () => {
   test("a member that stays and is not listed in the end is found", async () => {
     expect(await violated("membership", caughtUp(joined(), "0.0"))).toEqual([]);
     expect(await violated("membership", caughtUp(joined()))).toEqual(["final-members"]);
+  });
+
+  test.each([
+    ["nothing", [], ["membership"]],
+    ["a connection of a third program", [granted("program-2", "0x3")], ["membership"]],
+    ["a connection of the member", [granted("program-0", "0x1")], []],
+    ["a connection of the reader", [granted("program-1", "0x2")], []],
+    [
+      "a request of the reader's other session",
+      [{ process: 1, type: "invoke", f: "getChildren", value: { path: "/" }, session: "0x9" } as const],
+      [],
+    ],
+  ])("a member that vanishes and returns after %s", async (_, between, expected) => {
+    const history = builder()
+      .add(granted("program-0", "0x1"))
+      .add(granted("program-1", "0x9"))
+      .add(granted("program-1", "0x2"))
+      .invoke("client-0", "join", "0.0")
+      .ok("client-0");
+    const list = (...members: readonly string[]) =>
+      history
+        .invoke("client-1", "members")
+        .ok("client-1", members, { session: `list ${history.events.length}` });
+    list("0.0");
+    for (const event of between) history.add(event);
+    list();
+    expect(await violated("membership", list("0.0"))).toEqual(expected);
+    list();
+    expect(await violated("membership", list("0.0"))).toEqual(["membership"]);
   });
 
   test("a member that has returned under its name must be listed, also before the end", async () => {

@@ -13,6 +13,7 @@ import type { Doubt } from "../../verdicts/sentences/index.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import type { BrokenGuarantee, GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
 import { hasFaults } from "./contention.ts";
+import { ProgramSessions } from "./program-sessions.ts";
 import { SessionEnds, lossAfter, lossesOf, signsOfLife } from "./session-ends.ts";
 import { placeOfEvent } from "../../verdicts/event-names.ts";
 import { beginCheck } from "../../verdicts/checks/index.ts";
@@ -25,7 +26,8 @@ const lateShown = 20;
  * before `size` participants have begun to enter (by default, all processes in the history). Nobody leaves
  * before all who entered have begun to leave. In both cases, max(call) <= min(return). O(n log n).
  *
- * An operation that returns `false` has begun, but did not get through.
+ * An operation that returns `false` has begun, but did not get through. Others may count it, but not the next
+ * attempt of its own process.
  *
  * A barrier may be reused, and the history does not say which operations met. So they are assigned to rounds
  * of `size`, greedily: an operation that returns without a round takes those begun operations that return
@@ -42,9 +44,7 @@ export function checkBarriers(events: readonly Event[]): Verdict[] {
   const isOfPrograms = programOf(events) !== undefined;
   const operations = barrierOperations(events, isOfPrograms);
 
-  const mayLoseSessions =
-    isOfPrograms && (hasFaults(events) || events.some(({ f }) => f === "session-expired"));
-  const allDropouts = findDropouts(events, operations, mayLoseSessions);
+  const allDropouts = findDropouts(events, operations, isOfPrograms ? lossTestOf(events) : () => false);
   const sessionAt = sessionStates(events);
 
   const barriers = [...byBarrier(operations)].flatMap(([name, group]) =>
@@ -114,30 +114,48 @@ function splitAtNewSizes(operations: readonly Operation[]): readonly (readonly O
   return parts;
 }
 
+/** Whether the session of an entry may have ended before this exit began. */
+type LossTest = (entry: Operation, exit: Operation) => boolean;
+
 /**
- * The entries whose znode may be gone before their client leaves. A program tells of a lost session only when
- * its `leave` does not succeed. Without a fault or an expiry, that excuses nobody.
+ * A program tells of a lost session only when its `leave` does not succeed. That excuses nobody without a fault
+ * or an expiry, or if the session with which it entered still writes.
  */
+function lossTestOf(events: readonly Event[]): LossTest {
+  const sessions = new ProgramSessions(events);
+  const lastSigns = signsOfLife(events);
+  const hasCause = hasFaults(events) || events.some(({ f }) => f === "session-expired");
+  return (entry, { invocation, completion }) => {
+    if (completion?.type === "ok" || !hasCause) return false;
+    const session = sessions.sessionAt(entry.invocation);
+    return session === undefined || (lastSigns.get(session) ?? -1) < invocation.index;
+  };
+}
+
+/** The entries whose znode may be gone before their client leaves. */
 function findDropouts(
   events: readonly Event[],
   operations: readonly Operation[],
-  mayLoseSessions: boolean,
+  mayBeLost: LossTest,
 ): ReadonlySet<Operation> {
   const losses = lossesOf(events);
   const dropouts = new Set<Operation>();
   const nextEntryAt = new Map<Event["process"], number>();
-  const failsToLeave = new Set<Event["process"]>();
+  const nextExit = new Map<Event["process"], Operation>();
   for (const entry of operations.toReversed()) {
     const { f, process, invocation, completion } = entry;
     if (f === "leave") {
-      if (mayLoseSessions && completion?.type !== "ok") failsToLeave.add(process);
+      nextExit.set(process, entry);
       continue;
     }
     const isLost = [process, completion?.session ?? process].some(
       (loser) =>
         (lossAfter(losses, loser, invocation)?.index ?? Infinity) < (nextEntryAt.get(process) ?? Infinity),
     );
-    if (failsToLeave.delete(process) || completion?.type !== "ok" || isLost) dropouts.add(entry);
+    const exit = nextExit.get(process);
+    if (completion?.type !== "ok" || isLost || (exit !== undefined && mayBeLost(entry, exit)))
+      dropouts.add(entry);
+    nextExit.delete(process);
     nextEntryAt.set(process, invocation.index);
   }
   return dropouts;
@@ -182,7 +200,7 @@ function checkRounds(phase: Phase, guarantee: GuaranteeCheck): void {
   for (const operation of passes.sort((a, b) => returnIndex(a) - returnIndex(b))) {
     if (excused.has(operation)) continue;
     const passIndex = returnIndex(operation);
-    const arrivedCount = arrivals.takeRound(passIndex, phase.size);
+    const arrivedCount = arrivals.takeRound(operation, phase.size);
     if (arrivedCount === "in an earlier round") continue;
 
     const emptyPlaces = phase.size - arrivedCount;
@@ -193,7 +211,12 @@ function checkRounds(phase: Phase, guarantee: GuaranteeCheck): void {
     const expired = latecomers.filter((other) => phase.sessionAt(other, passIndex) === "ended");
     if (emptyPlaces > unusedDropouts + expired.length) {
       const lateInvocations = latecomers.slice(0, lateShown).map(({ invocation }) => invocation);
-      const report = reportEarlyPass(phase, operation, arrivedCount, lateInvocations);
+      // A retry may pass at once, because its first attempt has already met the others.
+      const mayBeRetry =
+        arrivals.processCount >= phase.size &&
+        phase.operations.some((other) => mayBeRetriedBy(other, operation));
+      const doubt = phase.doubt ?? (mayBeRetry ? "unanswered-arrival" : undefined);
+      const report = reportEarlyPass({ ...phase, doubt }, operation, arrivedCount, lateInvocations);
       const silent = latecomers.filter((other) => phase.sessionAt(other, passIndex) !== "alive");
       const isCertain = emptyPlaces > unusedDropouts + silent.length;
       guarantee.broken(isCertain ? report : { ...report, doubt: "unseen-expiry" });
@@ -210,6 +233,8 @@ class Arrivals {
   readonly #operations: readonly Operation[];
   /** The operations that have begun and have no round yet, by their return. */
   readonly #waiting = new MinHeap<Operation>((one, other) => returnIndex(one) - returnIndex(other));
+  /** For each process: the last return of its operations that have begun. */
+  readonly #lastReturns = new Map<Event["process"], number>();
   #begunCount = 0;
 
   constructor(operations: readonly Operation[]) {
@@ -221,19 +246,27 @@ class Arrivals {
     return this.#operations.slice(this.#begunCount);
   }
 
-  /**
-   * Takes the operation that returns at `passIndex` and those that return next. Returns how many there are.
-   */
-  takeRound(passIndex: number, sizeMax: number): number | "in an earlier round" {
+  /** The number of processes that had begun at the last `takeRound`. */
+  get processCount(): number {
+    return this.#lastReturns.size;
+  }
+
+  /** Takes an operation that passes, and those that return next. Returns how many participants there are. */
+  takeRound(pass: Operation, sizeMax: number): number | "in an earlier round" {
+    const passIndex = returnIndex(pass);
     this.#admitUpTo(passIndex);
     // The operations that returned earlier have their rounds. So this one is first in the heap, unless an
     // earlier round has taken it.
     if (this.#waiting.popIf((first) => returnIndex(first) <= passIndex) === undefined)
       return "in an earlier round";
 
-    let count = 1;
-    while (count < sizeMax && this.#waiting.pop() !== undefined) count++;
-    return count;
+    const round = [pass.process];
+    for (let next; round.length < sizeMax && (next = this.#waiting.pop()) !== undefined;)
+      round.push(next.process);
+    if (new Set(round).size === round.length) return round.length;
+    // Another assignment may give this round different processes, but only those that had not passed before.
+    const present = this.#lastReturns.values().filter((index) => index > pass.invocation.index);
+    return present.take(round.length).toArray().length;
   }
 
   #admitUpTo(index: number): void {
@@ -241,20 +274,20 @@ class Arrivals {
       const next = this.#operations[this.#begunCount]!;
       if (next.invocation.index > index) return;
       this.#waiting.push(next);
+      const { process } = next;
+      this.#lastReturns.set(process, Math.max(returnIndex(next), this.#lastReturns.get(process) ?? -1));
       this.#begunCount++;
     }
   }
 }
 
 function reportEarlyPass(
-  { key, operations, size, doubt }: Phase,
+  { key, size, doubt }: Phase,
   operation: Operation,
   arrived: number,
   lateEvents: readonly Event[],
 ): BrokenGuarantee {
   const completion = operation.completion!;
-  // A retry may pass at once, because its unanswered first attempt has already met the others.
-  const mayBeRetry = operations.some((other) => mayBeRetriedBy(other, operation));
   return {
     kind: "barrier-passed-early",
     details: {
@@ -267,7 +300,7 @@ function reportEarlyPass(
     at: completion,
     with: [operation.invocation, ...lateEvents],
     blame: unknownBlame,
-    doubt: doubt ?? (mayBeRetry ? "unanswered-arrival" : undefined),
+    doubt,
   };
 }
 

@@ -4,6 +4,7 @@ import type { Verdict } from "../../verdicts/verdict.ts";
 import type { GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
 import { PrefixSums } from "../../support/prefix-sums.ts";
 import { Member, completionOf } from "./member.ts";
+import { type ReturningMember, membersThatReturn } from "./program-lists.ts";
 import { SessionEnds } from "./session-ends.ts";
 import { placeOfEvent } from "../../verdicts/event-names.ts";
 import { firstAtLeast } from "../../../model/ascending.ts";
@@ -102,12 +103,15 @@ class MembershipCheck {
   readonly #missingMembers: MissingMembers;
   readonly #sessions = new Map<string, Session>();
   readonly #sessionEnds: SessionEnds;
+  readonly #returningMembers: Iterable<ReturningMember>;
   /** The answered joins, each with the time until which its member surely stays. */
   readonly #stays = new Map<Operation, number>();
 
   constructor(events: readonly Event[]) {
     this.#sessionEnds = new SessionEnds(events);
-    this.#operations = pairOperations(events).filter(
+    const operations = pairOperations(events);
+    this.#returningMembers = membersThatReturn(events, operations);
+    this.#operations = operations.filter(
       ({ completion }) =>
         completion?.type !== "fail" && !(completion?.type === "ok" && completion.value === false),
     );
@@ -128,6 +132,9 @@ class MembershipCheck {
       // This comes last, because `#checkList` needs the time of the session's previous response.
       session.lastResponseTime = completionOf(operation).index;
     }
+    // Each operation of a program has a session of its own, so the rules above relate none of its lists.
+    for (const { member, list, previous } of this.#returningMembers)
+      this.#addViolation({ kind: "member-returns", details: { member } }, list, [previous.completion]);
     // Without a join, the only possible list is the empty one.
     if (this.#members.size === 0) this.#guarantee.covered(0);
     return this.#guarantee;

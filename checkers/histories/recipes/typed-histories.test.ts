@@ -16,6 +16,28 @@ test("barriers with two names do not fill each other", () => {
   expect(checkBarriers(history.events)).toMatchObject([{ verdict: "violated" }]);
 });
 
+test.each([
+  [1, "holds"],
+  [0, "violated"],
+])("after a refused enter of process %i, that of process 0 alone is %s", (refused, verdict) => {
+  const barrier = { barrier: "a", size: 2 };
+  const history = new HistoryBuilder().invoke(refused, "enter", barrier).ok(refused, false);
+  expect(checkBarriers(history.invoke(0, "enter", barrier).ok(0, true).events)).toMatchObject([{ verdict }]);
+});
+
+test("a round does not fail because an earlier one took the refused enter that it needs", () => {
+  const barrier = { barrier: "a", size: 2 };
+  for (const refused of [
+    [0, 1],
+    [1, 0],
+  ]) {
+    const history = new HistoryBuilder();
+    for (const process of refused) history.invoke(process, "enter", barrier).ok(process, false);
+    for (const process of [2, 0]) history.invoke(process, "enter", barrier).ok(process, true);
+    expect(checkBarriers(history.events)).toMatchObject([{ verdict: "holds" }]);
+  }
+});
+
 test("ids may be hexadecimal, but not versions", () => {
   const increasing = (...ids: readonly Json[]): string => {
     const history = new HistoryBuilder();

@@ -38,6 +38,7 @@ test.concurrent.for(
       ["takes-any", "missing-final-member", "membership", `${group}, c0 dies`],
       ["takes-any", "missing-final-member", "membership", `${group}, outage`],
       ["stays", "surviving-member", "membership", `${group}, lose delete request 1 of c1, c1 leaves`],
+      ["blinks", "member-returns", "membership", `${group}${", c1 reads".repeat(8)}`],
       ["deaf", "stale-configuration", "configuration", `${followed}, expire c1`],
       [
         "no-reread",

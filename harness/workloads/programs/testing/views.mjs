@@ -5,6 +5,7 @@
 //   gives-up       it abandons a session that it cannot reach; that is no mistake
 //   no-reread      after a lost reply, it does not read again
 //   stays          it does not repeat a delete that was lost
+//   blinks         it answers three lists in four as empty
 // If COUNTER names a file, it numbers the copies of a run, so that one of them can have bad luck:
 //   bad-start=N    that copy exits during `start`
 //   stalls=N       that copy gets no processor for two session timeouts when it joins, and then `forgets`
@@ -21,6 +22,7 @@ const stalls = has(`stalls=${copy}`);
 
 const setting = `${root}/setting`;
 let zk, name, look, view;
+let lists = 0;
 let hasExpired = false;
 let hasLostRead = false;
 let queue = Promise.resolve();
@@ -90,7 +92,7 @@ const requests = {
       const remove = () => zk.remove(`${root}/${value}`);
       await (has("stays") ? remove().catch(() => {}) : persist(remove));
     }),
-  members: () => follow(members),
+  members: () => (has("blinks") && ++lists % 4 !== 0 ? [] : follow(members)),
   write: (value) =>
     persist(async () => {
       await zk.create(setting, 0);
