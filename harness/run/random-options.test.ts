@@ -122,6 +122,7 @@ test.each([
   [{ dimensions: "disk-events", faults: "kill" }, /is for runs without faults/],
   [{ dimensions: "long-faults" }, /needs faults/],
   [{ faults: "upgrade", upgradeFrom: "3.9.5", upgradeTo: "3.9.6" }, /exclude each other/],
+  [{ faults: "silent-minority", servers: 2 }, /needs three voters/],
 ])("refuses %j", (options, message) => {
   expect(() => inDocker("api", options)).toThrow(message);
 });

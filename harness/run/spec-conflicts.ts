@@ -1,6 +1,6 @@
 import { InputError } from "../../model/index.ts";
 import { hasNamedNodes, nodeNamesOf } from "../../results/index.ts";
-import { chooseFaults } from "../schedules/choose-faults.ts";
+import { chooseFaults, silentMinority } from "../schedules/choose-faults.ts";
 import { protocolFaults } from "../schedules/client-faults.ts";
 import { workloadNames } from "../workloads/index.ts";
 import { type RunSpec, hasFailpoints, hasPrograms } from "./spec.ts";
@@ -106,6 +106,13 @@ function refuseFaultConflicts(
     throw new InputError(
       `${spell("faultLength")} does not apply to a run that draws no faults`,
       `add ${spell("faults")}, or leave it out`,
+    );
+
+  // With `vary`, the seed may have drawn it.
+  if (spec.faults === silentMinority && (spec.servers ?? 3) < 3 && !spec.vary)
+    throw new InputError(
+      `${spell("faults")}: ${silentMinority} needs three voters, because fewer have no minority`,
+      `raise ${spell("servers")}, or choose other faults`,
     );
 
   // An open choice, such as "all", leaves out the faults that do not fit.
