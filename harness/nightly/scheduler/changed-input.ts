@@ -3,12 +3,18 @@ import { join } from "node:path";
 import { connectEngine, findImage } from "../../../clusters/index.ts";
 import { isModule, splitModuleName } from "../../io/terminal/names.ts";
 import { type Job, optionOfJob } from "../plan/job.ts";
+import type { NamedImage, NightlyRun } from "./nightly-file.ts";
 
 /**
- * A file or an image that these jobs use, and that has changed since that time. The verdicts of the jobs that have run
+ * A file or an image that its jobs use, and that has changed since a nightly run began. The verdicts of the jobs that have run
  * would then be about other code than that of the rest.
  */
-export async function changedInput(jobs: readonly Job[], sinceMs: number): Promise<string | undefined> {
+export async function changedInput({
+  jobs,
+  startedAt,
+  images = [],
+}: Pick<NightlyRun, "jobs" | "startedAt" | "images">): Promise<string | undefined> {
+  const sinceMs = Date.parse(startedAt);
   // A copy may keep its old mtime, but never its ctime.
   const hasChanged = (file: string): boolean => (statOf(file)?.ctimeMs ?? 0) > sinceMs;
   const named = new Set(jobs.flatMap(({ words }) => words.flatMap(pathsIn)));
@@ -17,16 +23,26 @@ export async function changedInput(jobs: readonly Job[], sinceMs: number): Promi
   const modules = new Set(jobs.flatMap((job) => [job.words[1], optionOfJob(job, "--variant")]));
   const imported = await Promise.all([...modules].map(importsOf));
   const changedFile = [...files, ...imported.flat(), ...[...builds].flatMap(jarsBelow)].find(hasChanged);
-  return changedFile ?? changedImage(jobs, sinceMs);
+  if (changedFile !== undefined) return changedFile;
+  const storedIds = new Map(images.map(({ name, id }) => [name, id]));
+  // A pull changes no time of an image. But one that a job had to pull has no stored id.
+  return (await imagesOf(jobs)).find(({ name, id, changedMs }) =>
+    storedIds.has(name) ? storedIds.get(name) !== id : changedMs > sinceMs,
+  )?.name;
 }
 
-async function changedImage(jobs: readonly Job[], sinceMs: number): Promise<string | undefined> {
-  const images = new Set(jobs.flatMap(imagesOfJob));
-  // Only the workers of a queue need an Engine. Otherwise, the first job will say that there is none.
-  const engine = images.size === 0 ? undefined : await connectEngine().catch(() => undefined);
-  if (engine === undefined) return undefined;
-  for (const image of images) if (((await findImage(engine, image))?.changedMs ?? 0) > sinceMs) return image;
-  return undefined;
+/** The images that these jobs name, as far as the Engine has them. */
+export async function imagesOf(
+  jobs: readonly Job[],
+): Promise<readonly (NamedImage & { readonly changedMs: number })[]> {
+  const names = [...new Set(jobs.flatMap(imagesOfJob))];
+  // Only the workers of a queue need an Engine. A job says itself if it has none, or if its image is wrong.
+  const engine = names.length === 0 ? undefined : await connectEngine().catch(() => undefined);
+  if (engine === undefined) return [];
+  const found = await Promise.all(names.map((name) => findImage(engine, name).catch(() => undefined)));
+  return found.flatMap((image, at) =>
+    image === undefined ? [] : [{ name: names[at]!, id: image.id, changedMs: image.changedMs }],
+  );
 }
 
 /** The values of `--image a,b`, `--program-image a` and `--node-image n1,n2=a`. */

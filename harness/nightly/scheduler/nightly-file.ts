@@ -8,6 +8,11 @@ import { nightlyFiles, topicSchema } from "../../../results/nightly/index.ts";
 import { type Job, jobPurposes } from "../plan/job.ts";
 import type { NightlyPlan, WrittenPlan } from "../plan/plan.ts";
 
+export interface NamedImage {
+  readonly name: string;
+  readonly id: string;
+}
+
 /** A nightly run on disk: one execution of a plan. */
 export interface NightlyRun {
   readonly directory: string;
@@ -17,6 +22,8 @@ export interface NightlyRun {
   readonly seed: number;
   readonly startedAt: string;
   readonly jobs: readonly Job[];
+  /** The images that the jobs name, as they were at the start. */
+  readonly images?: readonly NamedImage[] | undefined;
   readonly zabcheck: string;
 }
 
@@ -52,6 +59,7 @@ const nightlySchema = z.object({
   startedAt: z.iso.datetime(),
   plan: z.record(z.string(), z.json()),
   jobs: z.array(jobSchema),
+  images: z.array(z.object({ name: z.string(), id: z.string() })).optional(),
 });
 
 /** Throws OperationError. */
@@ -63,6 +71,7 @@ export function writeNightlyRun({
   startedAt,
   written,
   jobs,
+  images,
 }: NightlyRun): void {
   const content = {
     format: "zabcheck-nightly",
@@ -73,6 +82,7 @@ export function writeNightlyRun({
     startedAt,
     plan: written,
     jobs,
+    images,
   };
   writeAtomically(
     join(directory, nightlyFiles.nightlyRun),
@@ -91,13 +101,13 @@ export function readNightlyRun(
   const path = join(directory, nightlyFiles.nightlyRun);
   if (!existsSync(path)) return undefined;
   try {
-    const { name, seed, startedAt, jobs, zabcheck, plan } = readStoredFile(
+    const { name, seed, startedAt, jobs, images, zabcheck, plan } = readStoredFile(
       "nightly run",
       path,
       nightlySchema,
       "",
     );
-    return { directory, name, written: plan as WrittenPlan, seed, startedAt, jobs, zabcheck };
+    return { directory, name, written: plan as WrittenPlan, seed, startedAt, jobs, images, zabcheck };
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
     note?.(`the last nightly run is not resumed: ${error.message}`);

@@ -11,7 +11,7 @@ import { parsePlan } from "../plan/parse-plan.ts";
 import type { NightlyPlan, WrittenPlan } from "../plan/plan.ts";
 import { exercisedIn } from "../summary/coverage-gaps.ts";
 import { earlierNightlyRuns } from "../summary/earlier-runs.ts";
-import { changedInput } from "./changed-input.ts";
+import { changedInput, imagesOf } from "./changed-input.ts";
 import { readJournal, type OwnedNightlyState } from "./journal.ts";
 import { type NightlyRun, readNightlyRun, writeNightlyRun } from "./nightly-file.ts";
 import { type Locked, lockDirectory, resumeLocked } from "./lock-directory.ts";
@@ -44,7 +44,7 @@ export async function openNightlyRun(request: NightlyRequest): Promise<OpenNight
   const last = nightlyRunsOfPlan(results, name).at(-1);
   const plan = await parsePlan(written, "the plan");
   const begun = last === undefined || fresh ? undefined : readNightlyRun(last, request.note);
-  const changed = begun && (await changedInput(begun.jobs, Date.parse(begun.startedAt)));
+  const changed = begun && (await changedInput(begun));
   const resumable = (): Omit<OpenNightlyRun, "release"> | undefined => {
     // Only the same plan is resumed. The stored one has no secrets, so ours is redacted for the comparison.
     if (begun === undefined || !isDeepStrictEqual(begun.written, redactData(written))) return undefined;
@@ -84,7 +84,8 @@ async function makeNightlyRun(
   // the same jobs, so it sees only the summaries that existed when it was first used.
   const firstUse = earlier.findIndex((summary) => summary.seed === seed);
   const jobs = jobsOf(plan, seed, exercisedIn(firstUse === -1 ? earlier : earlier.slice(0, firstUse)));
-  const nightlyRun = { directory, name, written, plan, seed, startedAt, jobs, zabcheck: version() };
+  const images = (await imagesOf(jobs)).map((image) => ({ name: image.name, id: image.id }));
+  const nightlyRun = { directory, name, written, plan, seed, startedAt, jobs, images, zabcheck: version() };
   writeNightlyRun(nightlyRun);
   return { nightlyRun, state: undefined, release };
 }
