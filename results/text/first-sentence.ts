@@ -26,7 +26,7 @@ export function headlineOf(verdicts: readonly Verdict[]): string {
     case "known-defect":
       return worst.violation?.summary ?? worst.detail;
     case "unknown":
-      return `Inconclusive${worst.name === "run-coverage" ? "" : ` (${worst.name})`}: ${worst.detail}`;
+      return `Inconclusive${worst.name === "run-coverage" ? "" : ` (${worst.name})`}: ${worst.brief ?? worst.detail}`;
     case "holds": {
       const tested = verdicts.filter(({ vacuous }) => vacuous !== true).length;
       if (tested === 0) return "No property was exercised.";

@@ -16,11 +16,12 @@ export {
   describeTrials,
   describeUnchecked,
   workSentence,
+  endedEarly,
 } from "./run-words.ts";
 export { describeMachineLimits } from "./machine-limits.ts";
 export { describeNotChecked } from "./not-checked.ts";
 export { describeNotExercised } from "./not-exercised.ts";
 export { headlineOf } from "./first-sentence.ts";
-export { describeOnset, exercisedCounts, outageOf, tallyFaults } from "./run-figures.ts";
+export { describeOnset, exercisedCounts, namesOfFaults, outageOf, tallyFaults } from "./run-figures.ts";
 export { hasClock, spacingNs } from "./numbering.ts";
 export { failureLines } from "./ticket.ts";

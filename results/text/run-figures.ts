@@ -95,14 +95,16 @@ function lossFigure(verdicts: readonly Verdict[]): HeadFigure | undefined {
   };
 }
 
+/** The kinds of these faults. All steps of a schedule have one family, so their labels say what they do: "kill s1". */
+export function namesOfFaults(faults: readonly FaultEvidence[]): readonly string[] {
+  return [...new Set(faults.map(({ family, label }) => (family === "step" ? label.split(" ")[0]! : family)))];
+}
+
 const namedFamiliesMax = 4;
 
 function faultFigure({ injected, idle, missing }: FaultTally): HeadFigure {
-  // All steps of a schedule have the family "step". Their labels begin with what they do: "kill s1".
-  const families = new Set(
-    injected.map(({ family, label }) => (family === "step" ? label.split(" ")[0] : family)),
-  );
-  const kinds = families.size > namedFamiliesMax ? `${families.size} kinds` : [...families].join(", ");
+  const names = namesOfFaults(injected);
+  const kinds = names.length > namedFamiliesMax ? `${names.length} kinds` : names.join(", ");
   const notes = [
     injected.length === 0 ? "injected" : `injected (${kinds})`,
     ...(idle.length === 0 ? [] : [`${formatCount(idle.length)} had no visible effect`]),

@@ -48,5 +48,5 @@ test("a pass names both searches, and has the coverage of both", async () => {
 test("a further search that does not finish leaves the property undecided", async () => {
   const interruption = new AbortController();
   const { result } = await exploreCounter(9, { signal: interruption.signal }, () => interruption.abort());
-  expect(result.verdicts).toMatchObject([{ verdict: "unknown" }]);
+  expect(result).toMatchObject({ ending: "interrupted", verdicts: [{ verdict: "unknown" }] });
 });

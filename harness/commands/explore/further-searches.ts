@@ -112,7 +112,14 @@ function combine(main: ExplorationResult, all: readonly ExplorationResult[]): Ex
     ...witness,
     seen: all.some((result) => result.witnesses.some(({ name, seen }) => name === witness.name && seen)),
   }));
-  return { ...main, verdicts: verdicts.length === 0 ? main.verdicts : verdicts, notChecked, witnesses };
+  const ending = all.find((result) => result.ending !== "complete")?.ending ?? "complete";
+  return {
+    ...main,
+    ending,
+    verdicts: verdicts.length === 0 ? main.verdicts : verdicts,
+    notChecked,
+    witnesses,
+  };
 }
 
 /** The verdicts of one property, of which none is a violation. */

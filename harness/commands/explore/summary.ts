@@ -9,6 +9,7 @@ import {
 import type { Incident } from "../../../checkers/verdicts/incidents/index.ts";
 import { type Outcome, type Verdict, isUntested, worst } from "../../../checkers/verdicts/verdict.ts";
 import { inWords, isMeasuring, plural, type Model, type ModelDefinition } from "../../../model/index.ts";
+import { endedEarly } from "../../../results/text/index.ts";
 import { briefVerdictLines } from "../../io/terminal/brief-verdicts.ts";
 import { marked, namesLine } from "../../io/terminal/marked-lines.ts";
 import {
@@ -85,9 +86,12 @@ function describeOutcome(result: ExplorationResult, outcome: Outcome): string {
   const which = result.notChecked.length === 0 ? "property" : "checked property";
   const subject = isHarmless ? `the variant ${result.variant} departs, and breaks no ${which}` : result.model;
   const { searches } = result;
-  if (searches === undefined) return `${subject} within these bounds; explored ${states}`;
+  const end = ending === "interrupted" ? `; ${endedEarly}` : "";
+  if (searches === undefined) return `${subject} within these bounds; explored ${states}${end}`;
+  const complete = searches.filter((search) => search.ending === "complete").length;
+  const count = complete === searches.length ? complete : `${complete} of ${searches.length}`;
   const kinds = [...new Set(searches.map(({ reduction }) => reduction ?? "unreduced"))];
-  return `${subject} within these bounds; ${searches.length} searches (${inWords(kinds)}), in ${seconds.toFixed(1)} s`;
+  return `${subject} within these bounds; ${count} searches (${inWords(kinds)}), in ${seconds.toFixed(1)} s${end}`;
 }
 
 function nextCommand({ explored, directory, commandArguments }: ExplorationView): string {

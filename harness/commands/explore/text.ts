@@ -75,7 +75,14 @@ function statisticsLine(result: ExplorationResult): string {
 }
 
 export function searchLines({ searches = [], parameters }: ExplorationResult): readonly string[] {
-  return searches.flatMap((search) => marked("explored", describeSearch(search, parameters)));
+  // The searches after such an end have run only to leave their properties undecided.
+  const last = searches.findIndex(({ ending }) => ending === "interrupted" || ending === "time");
+  const begun = last === -1 ? searches : searches.slice(0, last + 1);
+  const left = searches.length - begun.length;
+  return [
+    ...begun.flatMap((search) => marked("explored", describeSearch(search, parameters))),
+    ...(left === 0 ? [] : marked("skipped", plural(left, "further search", "further searches"))),
+  ];
 }
 
 /** One path for each property that is broken. */

@@ -9,6 +9,7 @@ import {
   exercisedCounts,
   hasNamedNodes,
   outageOf,
+  namesOfFaults,
   tallyFaults,
 } from "../../../results/index.ts";
 import { namesWithin } from "../../io/terminal/marked-lines.ts";
@@ -59,15 +60,15 @@ export function faultSentences(evidence: RunEvidence | undefined): readonly stri
   }
 
   const sentences = [
-    applied.length === 0 ? "No fault was injected." : `${injected} (${listOf(applied, "family")}).`,
+    applied.length === 0 ? "No fault was injected." : `${injected} (${listOf(namesOfFaults(applied))}).`,
   ];
 
   if (idle.length > 0)
-    sentences.push(`${formatCount(idle.length)} had no visible effect (${listOf(idle, "label")}).`);
+    sentences.push(`${formatCount(idle.length)} had no visible effect (${labelsOf(idle)}).`);
 
   if (missing.length > 0) {
     const subject = plural(missing.length, "fault was", "faults were");
-    sentences.push(`${subject} planned but not injected (${listOf(missing, "label")}).`);
+    sentences.push(`${subject} planned but not injected (${labelsOf(missing)}).`);
   }
   return sentences;
 }
@@ -75,12 +76,15 @@ export function faultSentences(evidence: RunEvidence | undefined): readonly stri
 /** The width of a list of names within a sentence. */
 const listColumns = 60;
 
-function listOf(faults: readonly FaultEvidence[], field: "family" | "label"): string {
-  const names = new Set(faults.map((fault) => fault[field]));
+function listOf(names: readonly string[]): string {
   return namesWithin(
-    [...names].map((name) => ({ name })),
+    names.map((name) => ({ name })),
     listColumns,
   );
+}
+
+function labelsOf(faults: readonly FaultEvidence[]): string {
+  return listOf([...new Set(faults.map(({ label }) => label))]);
 }
 
 /** What the faults did to the ensemble. */
