@@ -253,6 +253,8 @@ largeTest("the search finds what a report cites", async () => {
       "process 2": 100,
       setData: 80,
       "setData /znode-0": 27,
+      'setData /znode-2 "value 305"': 1,
+      'setData data="value 305" → ok': 1,
       "event 613": 1,
     };
     for (const [cited, count] of Object.entries(counts))

@@ -2,6 +2,7 @@ import type { ComponentChild } from "preact";
 import type { ServerMessage } from "../../../../checkers/verdicts/verdict.ts";
 import { blamedServers, sourceOf } from "../../../../model/findings/index.ts";
 import { type Event, nameOfProcess } from "../../../../model/history/index.ts";
+import { fieldsOf } from "../../../../model/json.ts";
 import { formatZxid } from "../../../../model/zxid.ts";
 import { kinds, noRow } from "../../../columns/operation-table.ts";
 import { Data } from "../../common/text.tsx";
@@ -123,6 +124,13 @@ function Step({
   );
 }
 
+/** Of a claim, only its token concerns the reader. */
+function describeArguments(request: Event): string {
+  if (!claimWords.has(request.f)) return describeRequest(request);
+  const { token } = fieldsOf(request.value);
+  return token === undefined ? "" : describeRequest({ ...request, value: { token } });
+}
+
 /** At least one of the two is there. An event that is no operation counts as a request. */
 function StepText({
   request,
@@ -137,7 +145,7 @@ function StepText({
       <b>
         <Data text={claimWords.get(event.f) ?? event.f} />
       </b>{" "}
-      {request === undefined ? null : <Data text={describeRequest(request)} max={160} />}
+      {request === undefined ? null : <Data text={describeArguments(request)} max={160} />}
       {partsOf(event)?.map((part, position) => (
         <div key={position} class="part-of-multi">
           <Data text={describePart(part)} max={160} />

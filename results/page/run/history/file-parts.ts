@@ -1,3 +1,5 @@
+import type { Event } from "../../../../model/history/index.ts";
+
 const lineFeed = 10;
 
 /** The HTTP statuses of a response to a range request. */
@@ -119,4 +121,14 @@ function joined(parts: readonly Uint8Array[]): Uint8Array {
     at += part.length;
   }
   return all;
+}
+
+/** Invalid UTF-8 becomes "\ufffd". A line that is not valid JSON stays text. */
+export function parseEvent(line: Uint8Array): Event | string {
+  const text = new TextDecoder().decode(line);
+  try {
+    return JSON.parse(text) as Event;
+  } catch {
+    return text;
+  }
 }

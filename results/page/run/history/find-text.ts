@@ -1,38 +1,60 @@
 import { firstAtLeast } from "../../../../model/ascending.ts";
 import type { OperationTable } from "../../../columns/operation-table.ts";
-import { chunksOf } from "./file-parts.ts";
+import { type CitedValues, hasCitedValues } from "./cited-values.ts";
+import { chunksOf, parseEvent } from "./file-parts.ts";
 
 /** Each byte becomes one character, so that positions in the text are positions in the file. */
 const bytewise = new TextDecoder("latin1");
+const lineFeed = 0x0a;
 
 /** Where the lines of the operations begin in the file. */
 export type LineOffsets = Pick<OperationTable, "count" | "invokedAt" | "completedAt">;
 
-/** The operations whose request or answer contains this text, as rows in ascending order. */
+/** The operations whose request or answer contains a text or these values, as rows in ascending order. */
 export async function findText(
   url: string,
-  text: string,
+  sought: string | CitedValues,
   offsets: LineOffsets,
 ): Promise<Int32Array<ArrayBuffer>> {
-  // The text as the file has it: with the escapes of JSON, in UTF-8.
-  const wanted = bytewise.decode(new TextEncoder().encode(JSON.stringify(text).slice(1, -1)));
   const lineStarts: number[] = [];
-  let unfinishedLine = "";
+  let unfinishedLine: Uint8Array = new Uint8Array();
   let position = 0;
-  const search = (lines: string): void => {
-    for (const start of matchingLines(lines, wanted)) lineStarts.push(position + start);
-    position += lines.length;
+  const search = (bytes: Uint8Array): void => {
+    const starts =
+      typeof sought === "string"
+        ? matchingLines(bytewise.decode(bytes), asInFile(sought))
+        : linesWithValues(bytes, sought);
+    for (const start of starts) lineStarts.push(position + start);
+    position += bytes.length;
   };
   for await (const chunk of chunksOf(await fetch(url, { cache: "no-cache" }))) {
-    const part = unfinishedLine + bytewise.decode(chunk);
-    const end = part.lastIndexOf("\n") + 1;
-    search(part.slice(0, end));
-    unfinishedLine = part.slice(end);
+    const part = new Uint8Array(unfinishedLine.length + chunk.length);
+    part.set(unfinishedLine);
+    part.set(chunk, unfinishedLine.length);
+    const end = part.lastIndexOf(lineFeed) + 1;
+    search(part.subarray(0, end));
+    unfinishedLine = part.subarray(end);
   }
   search(unfinishedLine);
 
   const rows = lineStarts.map(rowFinder(offsets)).filter((row) => row !== undefined);
   return Int32Array.from(new Set(rows)).sort();
+}
+
+/** With the escapes of JSON, in UTF-8. */
+function asInFile(text: string): string {
+  return bytewise.decode(new TextEncoder().encode(JSON.stringify(text).slice(1, -1)));
+}
+
+/** The starts of the lines that have these values. Only those with the operation's name are parsed. */
+function* linesWithValues(bytes: Uint8Array, cited: CitedValues): Generator<number> {
+  const name = `"${asInFile(cited.f)}"`;
+  let start = 0;
+  for (const line of bytewise.decode(bytes).split("\n")) {
+    const event = line.includes(name) && parseEvent(bytes.subarray(start, start + line.length));
+    if (typeof event === "object" && hasCitedValues(event, cited)) yield start;
+    start += line.length + 1;
+  }
 }
 
 /**

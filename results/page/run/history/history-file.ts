@@ -6,6 +6,7 @@ import type { ElectionOptions } from "../../../../checkers/histories/application
 import type { Finding } from "../../../../model/index.ts";
 import type { Storyboard } from "../../../election/index.ts";
 import type { TreeHistory } from "./changes.ts";
+import type { CitedValues } from "./cited-values.ts";
 import type { HistoryDetails } from "./history.ts";
 import type { NumberedRequest, WorkerResponse, WorkerRequest, WorkerResults } from "./worker-messages.ts";
 
@@ -51,10 +52,13 @@ export class HistoryInWorker implements HistoryDetails {
     return response.event;
   }
 
-  async find(text: string, { count, invokedAt, completedAt }: OperationTable): Promise<Int32Array> {
+  async find(
+    sought: string | CitedValues,
+    { count, invokedAt, completedAt }: OperationTable,
+  ): Promise<Int32Array> {
     // Without `slice`, the worker would get a copy of all columns that share their memory.
     const lines = { count, invokedAt: invokedAt.slice(), completedAt: completedAt.slice() };
-    const response = await this.#ask({ kind: "find", text, lines });
+    const response = await this.#ask({ kind: "find", sought, lines });
     return response.rows;
   }
 

@@ -4,6 +4,7 @@ import type { ElectionOptions } from "../../../../checkers/histories/application
 import type { Finding } from "../../../../model/index.ts";
 import type { Storyboard } from "../../../election/index.ts";
 import type { TreeHistory } from "./changes.ts";
+import type { CitedValues } from "./cited-values.ts";
 import { Scale } from "./scale.ts";
 import { NameList } from "../../../columns/names.ts";
 import { type OperationTable, type ReadHistory, noRow } from "../../../columns/operation-table.ts";
@@ -14,8 +15,8 @@ export interface HistoryDetails {
   events(positions: readonly number[]): Promise<readonly (Event | string)[]>;
   /** The event with this index, whose line begins at the byte `from` or later. Undefined if there is none. */
   seek(index: number, from: number): Promise<Event | undefined>;
-  /** The operations whose request or answer contains a text, as rows in ascending order. */
-  find(text: string, operations: OperationTable): Promise<Int32Array>;
+  /** The operations whose request or answer contains a text or these values, as rows in ascending order. */
+  find(sought: string | CitedValues, operations: OperationTable): Promise<Int32Array>;
   /** What clients saw of the znodes. */
   tree(): Promise<Pick<TreeHistory, "changes" | "watches">>;
   /** The steps that lead to a finding about an election or a lock. */

@@ -10,7 +10,7 @@ import {
 import type { Finding } from "../../../../model/index.ts";
 import { electionStoryboard, type Storyboard } from "../../../election/index.ts";
 import { ObservedTree } from "../tree/from-history.ts";
-import { chunksOf, FileParts, rangeStatus } from "./file-parts.ts";
+import { chunksOf, FileParts, rangeStatus, parseEvent } from "./file-parts.ts";
 import { findText } from "./find-text.ts";
 import type { NumberedRequest, WorkerResponse, WorkerRequest, WorkerResult } from "./worker-messages.ts";
 
@@ -102,16 +102,6 @@ async function readStoryboard(
   return electionStoryboard(events, finding);
 }
 
-/** Invalid UTF-8 becomes "\ufffd". A line that is not valid JSON stays text. */
-function parseEvent(line: Uint8Array): Event | string {
-  const text = new TextDecoder().decode(line);
-  try {
-    return JSON.parse(text) as Event;
-  } catch {
-    return text;
-  }
-}
-
 async function handleRequest(request: WorkerRequest): Promise<WorkerResult> {
   switch (request.kind) {
     case "open":
@@ -136,7 +126,7 @@ async function handleRequest(request: WorkerRequest): Promise<WorkerResult> {
       return { claims: events.filter(({ process }) => /^(?:client|program)-/.test(String(process))) };
     }
     case "find":
-      return { rows: await findText(address, request.text, request.lines) };
+      return { rows: await findText(address, request.sought, request.lines) };
   }
 }
 

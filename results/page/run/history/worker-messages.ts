@@ -3,6 +3,7 @@ import type { ElectionOptions } from "../../../../checkers/histories/application
 import type { Finding } from "../../../../model/index.ts";
 import type { Storyboard } from "../../../election/index.ts";
 import type { TreeHistory } from "./changes.ts";
+import type { CitedValues } from "./cited-values.ts";
 import type { LineOffsets } from "./find-text.ts";
 import type { ReadHistory } from "../../../columns/operation-table.ts";
 
@@ -14,7 +15,7 @@ export type WorkerRequest =
   /** Reads the lines that begin at these bytes. */
   | { readonly kind: "events"; readonly positions: readonly number[] }
   | { readonly kind: "seek"; readonly index: number; readonly from: number }
-  | { readonly kind: "find"; readonly text: string; readonly lines: LineOffsets }
+  | { readonly kind: "find"; readonly sought: string | CitedValues; readonly lines: LineOffsets }
   /** What clients saw of the znodes. */
   | { readonly kind: "tree" }
   | {

@@ -2,6 +2,7 @@ import type { Event } from "../../../../model/history/index.ts";
 import { parseZxid } from "../../../../model/zxid.ts";
 import { noRow } from "../../../columns/operation-table.ts";
 import type { NameList } from "../../../columns/names.ts";
+import { parseCitedValues } from "../history/cited-values.ts";
 import type { History } from "../history/history.ts";
 import { clientName, shortenSession } from "./groups.ts";
 
@@ -20,7 +21,8 @@ export interface Found {
  *     c7, process 11              the operations of that client
  *     4421                        that event, and the text
  *     1:757, zxid 1:757           the responses with that zxid, and the text
- *     setData, setData /a         those operations, and the text
+ *     setData, setData /a "x"     those operations, and the text
+ *     read -> 2                   the same, by their result
  */
 export async function findCited(
   history: History,
@@ -39,7 +41,7 @@ export async function findCited(
   const isName = unit !== undefined || isOfClient !== undefined;
   const withText = new Set(isName ? [] : await history.file.find(typed, operations));
   const zxid = parseZxid(text.replace(/^zxid /, ""));
-  const isOperation = operationTest(history, text);
+  const isOperation = await operationTest(history, text);
 
   const rows: number[] = [];
   for (let row = 0; row < operations.count; row++) {
@@ -65,11 +67,18 @@ function clientTest(
   return (row) => ofProcesses.has(operations.process[row]!) || ofSessions.has(operations.session[row]!);
 }
 
-function operationTest({ operations, functions, keys }: History, text: string): RowTest {
-  const [, name = "", path] = /^(\S+)(?: (.+))?$/s.exec(text) ?? [];
+async function operationTest({ operations, functions, keys, file }: History, text: string): Promise<RowTest> {
+  const [, name = "", rest = ""] = /^([^\s(]+)(.*)$/s.exec(text) ?? [];
   const f = functions.indexOf(name);
-  const key = f === -1 || path === undefined ? undefined : keys.indexOf(path);
-  return (row) => operations.f[row] === f && (key === undefined || operations.key[row] === key);
+  if (f === -1) return () => false;
+  // A path may have spaces, and needs no look into the file.
+  const key = keys.indexOf(rest.trim());
+  if (key !== -1 && rest.trim().startsWith("/"))
+    return (row) => operations.f[row] === f && operations.key[row] === key;
+  const sides = await Promise.all(
+    parseCitedValues(name, rest).map(async (side) => new Set(await file.find(side, operations))),
+  );
+  return (row) => operations.f[row] === f && sides.every((rows) => rows.has(row));
 }
 
 function numbersOf(names: NameList, matches: (name: string) => boolean): ReadonlySet<number> {
