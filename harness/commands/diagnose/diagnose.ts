@@ -24,7 +24,7 @@ import { exitWith, resultsOption, oneOf } from "../../io/terminal/command-line.t
 import { GivenOptions } from "../../io/terminal/given-options.ts";
 import { decidingOutcomes, knownDefectsOption, type KnownDefects } from "../../io/terminal/known-defects.ts";
 import { type Progress, makeProgress } from "../../io/terminal/progress.ts";
-import { addVerbosity, printSummary, type Verbosity } from "../../io/terminal/summary.ts";
+import { addVerbosity, fileLine, printSummary, type Verbosity } from "../../io/terminal/summary.ts";
 import { printVerdictsAsJson } from "../../io/terminal/verdicts.ts";
 import { writeNamedFile } from "../../../results/store/index.ts";
 import { type GivenFiles, gather } from "./given-files.ts";
@@ -224,15 +224,18 @@ function printDiagnosis(diagnosis: Diagnosis, files: GivenFiles, flags: Diagnose
     return printVerdictsAsJson({ verdict, ...diagnosis, servers, filesOfServers, unread: files.unread });
   }
   const verbose = flags.verbose === true || flags.timeline === true;
-  const hint =
-    "next:   add --verbose for the timeline and the znodes that differ, or --report FILE for a page";
+  const page = flags.report === undefined ? ", or --report FILE for a page" : "";
+  const hint = `next:   add --verbose for the timeline and the znodes that differ${page}`;
   const undecided = " prove no violation, but the checks marked unknown need a look";
   const summary = {
     brief: () => briefDiagnosisLines(diagnosis, files),
     full: () => diagnosisLines(diagnosis, files, flags.timeline === true),
     outcome: verdict,
     about: `the files of ${plural(servers.length, "server")}${verdict === "unknown" ? undecided : ""}`,
-    next: verbose ? [] : [hint],
+    next: [
+      ...(flags.report === undefined ? [] : [fileLine("report", flags.report)]),
+      ...(verbose ? [] : [hint]),
+    ],
   };
   printSummary(summary, { ...flags, verbose });
 }

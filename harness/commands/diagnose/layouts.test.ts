@@ -123,6 +123,7 @@ describe("broken ensembles", () => {
         ".",
       ]);
     expect(await main(["diagnose", "--verbose", root, "--report", join(root, "page.html")])).toBe(1);
+    expect(stdout).toContain(`report: ${join(root, "page.html")}`);
     expect(readFileSync(join(root, "page.html"), "utf8")).toContain(
       "but transactions were lost: zk1 refused",
     );

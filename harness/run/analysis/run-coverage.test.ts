@@ -59,13 +59,13 @@ test("holds if operations were answered and faults took effect", () => {
 
 test("is unknown if nothing was answered, apart from the setup and the final reads", () => {
   expect(detailOf(run(3, "info"))).toBe(
-    "unknown: No operation got a response. Increase --time, lower --rate, choose fewer --faults, or use a less busy machine.",
+    "unknown: No operation of the workload got a response. Increase --time, lower --rate, choose fewer --faults, or use a less busy machine.",
   );
   const others = new HistoryBuilder();
   for (const process of [clients, firstFinalProcess(clients)])
     others.invoke(process, "getData", {}).ok(process, {}, { zxid: 1 });
   expect(detailOf({ ...run(0, "ok"), events: others.events })).toBe(
-    "unknown: No operation got a response. Increase --time, lower --rate, choose fewer --faults, or use a less busy machine.",
+    "unknown: No operation of the workload got a response. Increase --time, lower --rate, choose fewer --faults, or use a less busy machine.",
   );
 });
 

@@ -156,7 +156,8 @@ export function lacksResponses({ operations }: HistoryTally): boolean {
 }
 
 function missingResponses(counts: ReadonlyMap<string, Responses>): readonly string[] {
-  if (total(counts, "answered") === 0) return [`No operation got a response. ${lessStressHint}`];
+  if (total(counts, "answered") === 0)
+    return [`No operation of the workload got a response. ${lessStressHint}`];
   const reasons: string[] = [];
   for (const [f, { invoked, answered }] of counts) {
     if (answered > 0 || invoked <= unluckyMax) continue;
