@@ -19,6 +19,10 @@ const nobodyHangs = {
   name: "NobodyHangs",
   meaning: "A client that owes its user an answer has a request or a watch that can bring it.",
 };
+const everyCallReturns = {
+  name: "EveryCallReturns",
+  meaning: "It always remains possible that every client that owes its user an answer gives it.",
+};
 const noCommandIgnored = {
   name: "NoCommandIgnored",
   meaning: "A client that takes a command changes its state, or sends a request.",
@@ -26,28 +30,39 @@ const noCommandIgnored = {
 
 const { invariant, stepProperty } = vocabulary<ServiceState>();
 
-/** Adds NobodyHangs. In the `busyPhases`, a client waits only for the service, and not for other clients. */
+/**
+ * Adds NobodyHangs, and EveryCallReturns for a client that repeats a request or waits for a watch without end. In
+ * the `busyPhases`, a client waits only for the service. A variant may wait for other clients in the `blockingPhases`.
+ */
 export function withAnswers<S extends Value, State extends ServiceState<S>>(
   model: Model<State>,
   participants: Participants<S>,
   busyPhases: readonly string[],
+  blockingPhases: readonly string[] = [],
 ): Model<State> {
+  // A variant may leave the next move to its user.
+  const takesCommands = (now: Now<ServiceState>, client: Client): boolean =>
+    participants.decisions(client).commands(now.client[client] as S).length > 0;
   const isAwake = invariant(nobodyHangs, each(participants.all), (now, client) => {
-    const state = now.client[client];
-    if (!busyPhases.includes(phaseOf(now, client) ?? "")) return vacuous;
-    if (!isQuiet(now, client) || now.watches[client].size > 0) return true;
-    // A variant may leave the next move to its user.
-    return participants.decisions(client).commands(state as S).length > 0;
+    if (![...busyPhases, ...blockingPhases].includes(phaseOf(now, client) ?? "")) return vacuous;
+    return !isQuiet(now, client) || now.watches[client].size > 0 || takesCommands(now, client);
   });
-  const { invariants = [], presentation } = model;
+  const allHaveAnswered = (now: Now<ServiceState>): boolean =>
+    participants.all.members.every(
+      (client) => !busyPhases.includes(phaseOf(now, client) ?? "") || takesCommands(now, client),
+    );
+  const { invariants = [], recoverable = [], presentation } = model;
   return {
     ...model,
     invariants: [...invariants, isAwake as never],
+    recoverable: [...recoverable, { ...everyCallReturns, to: allHaveAnswered as never }],
     presentation: {
       ...presentation,
       finding(breach) {
         if (breach.property === noCommandIgnored.name)
           return { sentence: "A client ignores its user's command" };
+        if (breach.property === everyCallReturns.name)
+          return { sentence: "A client can never finish its user's call" };
         if (breach.property !== nobodyHangs.name) return presentation?.finding?.(breach);
         const client = breach.parameters[0] as Client;
         const phase = phaseOf(breach.now as Now<ServiceState>, client);

@@ -199,7 +199,7 @@ describe("a mistake in a recipe", () => {
       ];
       const broken = Object.values(definition.variants ?? {}).map(({ property }) => property);
       // Their mistakes are no variants: see mistakes.slow.test.ts and answers.slow.test.ts of the models.
-      broken.push("NobodyGivesUp", "NobodyHangs", "NoCommandIgnored");
+      broken.push("NobodyGivesUp", "NobodyHangs", "EveryCallReturns", "NoCommandIgnored", "QueueDrains");
       expect([
         definition.name,
         properties.map(({ name }) => name).filter((name) => !broken.includes(name)),

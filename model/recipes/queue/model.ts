@@ -20,6 +20,7 @@ import {
 } from "../../specification/index.ts";
 import { nodeName, sequenceNumber } from "../../sequential/index.ts";
 import { commandsTakeEffect, withAnswers } from "../answers.ts";
+import type { Decisions } from "../decisions.ts";
 import {
   exploration,
   furtherSearches,
@@ -47,6 +48,7 @@ import {
   elementOf,
   type QueueGuarantee,
   type QueueVariant,
+  type ConsumerCommand,
   type ConsumerState,
   type Delivery,
 } from "./decisions.ts";
@@ -110,6 +112,7 @@ function finding(
     const lost = deleted ?? droppedElement(before, now, all);
     return describeElement(lost, "has left the queue, and nobody will process it");
   }
+  if (property === "QueueDrains") return { sentence: "An element can never leave the queue" };
   // FirstInFirstOut is broken by the element that the last step has processed.
   const late = processedElement(before, now, all);
   return describeElement(late, "is processed after an element that was added later");
@@ -204,12 +207,29 @@ function recordProcessed(next: Queue, client: Client, before: ConsumerState, tak
   next.processed[client] = [...next.processed[client], nodeName(before.element)];
 }
 
+/** The properties tell elements apart by their names, so a name without the tag would look like a duplicate. */
+function withTaggedNames(decisions: Decisions<ConsumerState, ConsumerCommand>): typeof decisions {
+  return {
+    ...decisions,
+    decide(state, event) {
+      const decision = decisions.decide(state, event);
+      const { request } = decision;
+      const isPut = event.type === "command" && event.command === "put";
+      if (isPut && request?.op === "create" && request.sequential && !request.path.includes(event.tag))
+        throw new TypeError(
+          "the variant must keep event.tag in an element's name, because it identifies the element",
+        );
+      return decision;
+    },
+  };
+}
+
 function build(parameters: Parameters, variant: QueueVariant): Model<unknown> {
   const { initial, actions } = serviceOf(parameters);
   const bounds = serviceBounds(parameters);
   const all = clientsOf(bounds, { symmetric: true });
   const { delivery = "at-most-once" } = variant;
-  const decisions = changed(consumerDecisions(paths, delivery), variant);
+  const decisions = withTaggedNames(changed(consumerDecisions(paths, delivery), variant));
   const participants: Participants<ConsumerState> = {
     all,
     decisions: () => decisions,
@@ -255,7 +275,7 @@ function build(parameters: Parameters, variant: QueueVariant): Model<unknown> {
       finding: (breach) => finding(breach, all, delivery),
     },
   };
-  return opaque(withAnswers(model, participants, ["putting", "listing", "deleting", "moving"]));
+  return opaque(withAnswers(model, participants, ["putting", "deleting", "moving"], ["listing"]));
 }
 
 /** A queue of elements, each processed at most once, at least once, or exactly once. */

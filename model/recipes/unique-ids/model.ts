@@ -6,10 +6,12 @@ import {
   vocabulary,
   withVariants,
   nameOf,
+  type Client,
   type Model,
   type ModelDefinition,
   type Parameters,
   type PerClient,
+  type Taken,
 } from "../../specification/index.ts";
 import { commandsTakeEffect, withAnswers } from "../answers.ts";
 import {
@@ -42,6 +44,15 @@ const parent = "/ids";
 const counter = "/counter";
 const { invariant, witness } = vocabulary<Ids>();
 
+/** A variant may also hand out an id without asking the servers, and so without leaving the phase `given`. */
+function recordId(next: Ids, client: Client, before: TakerState, { action }: Taken): void {
+  const now = next.client[client];
+  if (now.phase !== "given" || next.given[client].length >= next.begun[client]) return;
+  const answersAtOnce = action === "Command" && next.request[client] === null;
+  if (before.phase !== "given" || before.id !== now.id || answersAtOnce)
+    next.given[client] = [...next.given[client], now.id];
+}
+
 function build(parameters: Parameters, variant: UniqueIdsVariant): Model<unknown> {
   const { initial, actions } = serviceOf(parameters);
   const bounds = serviceBounds(parameters);
@@ -61,11 +72,7 @@ function build(parameters: Parameters, variant: UniqueIdsVariant): Model<unknown
     recipe: { participants },
     identities: [all],
     initial: [{ ...initial(treeOf(parent, counter), participants), given: table(all, () => []) }],
-    actions: withSideEffects<TakerState, Ids>(actions(participants, bounds), (next, client, before) => {
-      const now = next.client[client];
-      if (now.phase === "given" && before.phase === "taking")
-        next.given[client] = [...next.given[client], now.id];
-    }),
+    actions: withSideEffects<TakerState, Ids>(actions(participants, bounds), recordId),
     invariants: [
       invariant({ name: "Unique", meaning: "No id is given out twice." }, (now) => {
         const ids = all.members.flatMap((client) => now.given[client]);
