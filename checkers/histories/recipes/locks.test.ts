@@ -76,6 +76,21 @@ describe("mutual exclusion", () => {
     expect(outcome(checkLocks(turns(5)), "fencing-tokens")).toBe("violated");
     expect(outcome(checkLocks(turns(4)), "fencing-tokens")).toBe("violated");
   });
+
+  test.each([
+    [6, "ok", "holds"],
+    [5, "ok", "violated"],
+    [3, "ok", "violated"],
+    // It may have got the lock first, and lost it before it heard of it.
+    [3, "fail", "holds"],
+  ] as const)(
+    "a waiter gets the token %i after 5, and its release ends with %s: %s",
+    (fence, end, verdict) => {
+      const waiting = new HistoryBuilder().invoke(0, "acquire").invoke(1, "acquire").ok(0, { fence: 5 });
+      waiting.invoke(0, "release").ok(0).ok(1, { fence }).invoke(1, "release")[end](1);
+      expect(outcome(checkLocks(waiting.events), "fencing-tokens")).toBe(verdict);
+    },
+  );
 });
 
 describe("what people write", () => {

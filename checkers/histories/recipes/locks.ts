@@ -74,7 +74,7 @@ export function checkLocks(
   }
 
   const verdict = guarantee.verdict("no two clients hold conflicting locks at the same time", "acquisitions");
-  return [verdict, ...checkFences(operations)];
+  return [verdict, ...checkFences(operations, holds, events)];
 }
 
 /** By its grant: each hold that begins while another owner has the lock. */
@@ -135,19 +135,26 @@ class Holders {
 }
 
 /** Fencing tokens, if answers have them: a later holder gets a greater token. */
-function checkFences(operations: readonly LockOperation[]): readonly Verdict[] {
+function checkFences(
+  operations: readonly LockOperation[],
+  holds: readonly Hold[],
+  events: readonly Event[],
+): readonly Verdict[] {
   const granted = operations.filter((operation) => isGrant(operation) && operation.fence !== undefined);
   if (granted.length === 0) return [];
 
   const guarantee = beginCheck("fencing-tokens");
   guarantee.covered(countContended(granted.map(useOf)));
+  const confirmed = confirmedGrants(operations, holds, events);
   for (const grants of Map.groupBy(granted, ({ lock }) => lock).values()) {
-    // For each grant: the greatest token among those that had completed before it was requested. Overlapping
-    // requests may get their tokens in either order.
+    // For each grant: the greatest token among those that had completed before it was requested. A response
+    // may arrive after its lock was lost, so the order of responses counts only for a confirmed grant.
     const greatestEarlier = greatestBefore(grants, (one, other) => compareFences(one, other) > 0);
+    const greatestHolder = greatestOfEarlierHolders(grants);
     for (const [position, operation] of grants.entries()) {
       guarantee.checked();
-      const greatest = greatestEarlier[position];
+      const holder = confirmed.has(operation.completion!) ? greatestHolder.get(operation) : undefined;
+      const greatest = greaterOf(greatestEarlier[position], holder);
       if (greatest === undefined) continue;
 
       const order = compareFences(operation, greatest);
@@ -171,6 +178,45 @@ function checkFences(operations: readonly LockOperation[]): readonly Verdict[] {
     }
   }
   return [guarantee.verdict("a client that gets a lock later gets a greater token", "tokens")];
+}
+
+/** The grants whose owner surely had the lock when it heard of it: it released it later, in a live session. */
+function confirmedGrants(
+  operations: readonly LockOperation[],
+  holds: readonly Hold[],
+  events: readonly Event[],
+): ReadonlySet<Event> {
+  const successful = operations.filter(
+    ({ completion, isRefused }) => completion?.type === "ok" && !isRefused,
+  );
+  const invocations = new Set<Event | undefined>(successful.map(({ invocation }) => invocation));
+  const lastSigns = holds.some(({ from }) => from.session !== undefined) ? signsOfLife(events) : undefined;
+  const lives = ({ session, index }: Event): boolean =>
+    session === undefined || (lastSigns!.get(session) ?? -1) > index;
+  return new Set(
+    holds.filter(({ from, end }) => invocations.has(end) && lives(from)).map(({ from }) => from),
+  );
+}
+
+/** For each exclusive grant: the one with the greatest token among those that were answered before it. */
+function greatestOfEarlierHolders(
+  grants: readonly LockOperation[],
+): ReadonlyMap<LockOperation, LockOperation | undefined> {
+  const exclusive = grants.filter(({ mode }) => mode !== "read");
+  const earlier = new Map<LockOperation, LockOperation | undefined>();
+  let greatest: LockOperation | undefined;
+  for (const grant of exclusive.sort((a, b) => a.completion!.index - b.completion!.index)) {
+    earlier.set(grant, greatest);
+    greatest = greaterOf(greatest, grant);
+  }
+  return earlier;
+}
+
+function greaterOf(
+  one: LockOperation | undefined,
+  other: LockOperation | undefined,
+): LockOperation | undefined {
+  return one === undefined || (other !== undefined && compareFences(other, one) > 0) ? other : one;
 }
 
 function useOf({ lock, owner }: Pick<Hold, "lock" | "owner">): Use {
