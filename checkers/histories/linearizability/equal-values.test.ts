@@ -86,3 +86,7 @@ test("kv takes a number for a key, but not beside the same digits as text", () =
   expect([verdictOf("kv", reading(1)), verdictOf("kv", reading("2"))]).toEqual(["holds", "violated"]);
   expect(() => verdictOf("kv", reading("1"))).toThrow('both the keys 1 and "1"');
 });
+
+test("kv refuses a response for another key", () => {
+  expect(() => verdictOf("kv", [["get", { key: "a" }, { key: "b", value: "" }]])).toThrow('for the key "b"');
+});

@@ -1,5 +1,6 @@
 import {
   type Event,
+  EventError,
   isRecord,
   isRefusal,
   type Json,
@@ -8,10 +9,10 @@ import {
 } from "../../../model/index.ts";
 import { programOf } from "../../../model/recipes/index.ts";
 import { unknownBlame } from "../../verdicts/blame.ts";
-import { MinHeap } from "../../../model/min-heap.ts";
 import type { Doubt } from "../../verdicts/sentences/index.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import type { BrokenGuarantee, GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
+import { type Arrival, type Round, Rounds } from "./barrier-rounds.ts";
 import { hasFaults } from "./contention.ts";
 import { ProgramSessions } from "./program-sessions.ts";
 import { SessionEnds, lossAfter, lossesOf, signsOfLife } from "./session-ends.ts";
@@ -26,14 +27,9 @@ const lateShown = 20;
  * before `size` participants have begun to enter (by default, all processes in the history). Nobody leaves
  * before all who entered have begun to leave. In both cases, max(call) <= min(return). O(n log n).
  *
- * An operation that returns `false` has begun, but did not get through. Others may count it, but not the next
- * attempt of its own process.
- *
- * A barrier may be reused, and the history does not say which operations met. So they are assigned to rounds
- * of `size`, greedily: an operation that returns without a round takes those begun operations that return
- * soonest. That is the best choice, because the ones that return later can also fill a later round.
- * For example, with size 2: A, B and C begin, and A returns. It takes B, which returns next. If C then
- * returns before a fourth participant has begun, it has passed too early.
+ * An operation that returns `false` has begun, but did not get through. Others may count it, until its process
+ * tries again. A barrier may be reused, and the history does not say which operations met, so they are assigned
+ * to `Rounds`.
  *
  * Nobody waits for a participant to leave if its `enter` was not answered, or if its process `lost` its
  * session before its next `enter`, because its znode may be gone. The same applies if the session of its
@@ -44,42 +40,33 @@ export function checkBarriers(events: readonly Event[]): Verdict[] {
   const isOfPrograms = programOf(events) !== undefined;
   const operations = barrierOperations(events, isOfPrograms);
 
-  const allDropouts = findDropouts(events, operations, isOfPrograms ? lossTestOf(events) : () => false);
+  const dropouts = findDropouts(events, operations, isOfPrograms ? lossTestOf(events) : () => false);
   const sessionAt = sessionStates(events);
 
-  const barriers = [...byBarrier(operations)].flatMap(([name, group]) =>
-    splitAtNewSizes(group).map((part) => [name, part] as const),
-  );
-  for (const [name, group] of barriers) {
+  for (const [name, group] of byBarrier(operations)) {
     const entries = group.filter(({ f }) => f === "enter");
-    const exits = group.filter(({ f }) => f === "leave");
-    const size = inferSize(entries.length > 0 ? entries : exits);
-    const dropouts = entries.filter((entry) => allDropouts.has(entry)).length;
-
+    const { size, doubt } = inferSize(entries.length > 0 ? entries : group);
+    const { enter, leave } = arrivalsOf(group, size, dropouts);
     // A participant whose znode vanishes lets the others leave sooner, but never enter sooner. So only the
     // exits get excuses.
-    checkRounds(
-      { key: `enter ${name}`, operations: entries, ...size, dropouts: 0, sessionAt: () => "alive" },
-      guarantee,
-    );
-    checkRounds({ key: `leave ${name}`, operations: exits, ...size, dropouts, sessionAt }, guarantee);
+    checkRounds({ key: `enter ${name}`, arrivals: enter, doubt, sessionAt: () => "alive" }, guarantee);
+    checkRounds({ key: `leave ${name}`, arrivals: leave, doubt, sessionAt }, guarantee);
   }
   return [guarantee.verdict("nobody passes a barrier before all have arrived", "barriers")];
 }
 
 /**
- * The entries and exits that did not fail. A refused one has begun but not passed, so it loses its
- * completion. A program refuses with a failure, too.
+ * The entries and exits that did not fail. A refused one has begun but not passed, so it is kept, and
+ * counts as failed. A program refuses with a failure, too.
  */
 function barrierOperations(events: readonly Event[], isOfPrograms: boolean): Operation[] {
   const operations: Operation[] = [];
   for (const operation of pairOperations(events)) {
     const { f, completion } = operation;
     if (f !== "enter" && f !== "leave") continue;
-    const hasFailed = completion?.type === "fail";
-    if (hasFailed && !isOfPrograms) continue;
-    const isRefused = hasFailed || isRefusal(completion?.value);
-    operations.push(isRefused ? { ...operation, completion: undefined } : operation);
+    if (completion?.type === "fail" && !isOfPrograms) continue;
+    const isRefused = completion?.type === "ok" && isRefusal(completion.value);
+    operations.push(isRefused ? { ...operation, completion: { ...completion, type: "fail" } } : operation);
   }
   return operations;
 }
@@ -93,25 +80,56 @@ function byBarrier(operations: readonly Operation[]): ReadonlyMap<string, readon
   });
 }
 
-/** Once everybody has left a barrier, its name may serve one with another size. */
-function splitAtNewSizes(operations: readonly Operation[]): readonly (readonly Operation[])[] {
-  const parts: Operation[][] = [[]];
-  const inside = new Set<Event["process"]>();
-  let lastReturn = -1;
-  let size: number | undefined;
+/** The stays at one barrier, in call order. A dropout counts as waiting at the exit from its entry on. */
+function arrivalsOf(
+  operations: readonly Operation[],
+  usualSize: number,
+  dropouts: ReadonlySet<Operation>,
+): Record<"enter" | "leave", readonly Arrival[]> {
+  const ends = endsOfStays(operations);
+  const enter: Arrival[] = [];
+  const leave: Arrival[] = [];
+  const lastEntries = new Map<Event["process"], Arrival>();
+  // One who is inside with a smaller size has opened the barrier for all.
+  const insideBySize = new Map<number, Set<Event["process"]>>();
   for (const operation of operations) {
-    const { f, process, invocation } = operation;
-    if (f === "enter") {
-      const declared = declaredSize(operation) ?? size;
-      const isEmpty = inside.size === 0 && lastReturn < invocation.index;
-      if (isEmpty && size !== undefined && declared !== size) parts.push([]);
-      size = declared;
-      inside.add(process);
-    } else inside.delete(process);
-    lastReturn = Math.max(lastReturn, returnIndex(operation));
-    parts.at(-1)!.push(operation);
+    const { f, process, invocation, completion } = operation;
+    for (const [size, inside] of insideBySize)
+      if (inside.delete(process) && inside.size === 0) insideBySize.delete(size);
+    const ownSize = declaredSize(operation) ?? usualSize;
+    if (f === "enter" && completion?.type === "ok")
+      insideBySize.getOrInsertComputed(ownSize, () => new Set()).add(process);
+
+    const entry = f === "leave" ? lastEntries.get(process) : undefined;
+    if (entry !== undefined && dropouts.has(entry.operation)) continue;
+    const end = ends.get(operation)!;
+    const arrival: Arrival = {
+      operation,
+      since: entry?.since ?? invocation.index,
+      size: entry?.size ?? Math.min(ownSize, ...insideBySize.keys()),
+      ...(completion?.type === "ok"
+        ? { outcome: "passed", until: completion.index }
+        : { outcome: "not passed", until: end }),
+    };
+    (f === "enter" ? enter : leave).push(arrival);
+    if (f === "enter") lastEntries.set(process, arrival);
+    if (dropouts.has(operation)) leave.push({ ...arrival, outcome: "lost", until: end });
   }
-  return parts;
+  return { enter, leave };
+}
+
+/** For each operation: when its process begins the same again, or has passed the barrier's other side. */
+function endsOfStays(operations: readonly Operation[]): ReadonlyMap<Operation, number> {
+  const ends = new Map<Operation, number>();
+  const next = new Map<Event["process"], Record<string, number>>();
+  for (const operation of operations.toReversed()) {
+    const { f, process, invocation, completion } = operation;
+    const own = next.getOrInsertComputed(process, () => ({}));
+    ends.set(operation, own[f] ?? Infinity);
+    own[f] = invocation.index;
+    if (completion?.type === "ok") own[f === "enter" ? "leave" : "enter"] = completion.index;
+  }
+  return ends;
 }
 
 /** Whether the session of an entry may have ended before this exit began. */
@@ -175,143 +193,63 @@ function sessionStates(events: readonly Event[]): Phase["sessionAt"] {
 }
 
 /** The entries to a barrier, or the exits from it. */
-interface Phase extends BarrierSize {
+interface Phase extends Pick<BarrierSize, "doubt"> {
   readonly key: string;
   /** In call order. */
-  readonly operations: readonly Operation[];
-  /** The number of participants that nobody has to wait for. */
-  readonly dropouts: number;
+  readonly arrivals: readonly Arrival[];
   /** What is known about an operation's session at the event with this index. */
   readonly sessionAt: (operation: Operation, index: number) => "alive" | "ended" | "unknown";
 }
 
-/** Assigns the operations to rounds, and reports the first one that returns before its round is full. */
+/** Reports the first operation that returns before its round is full. */
 function checkRounds(phase: Phase, guarantee: GuaranteeCheck): void {
-  const passes = phase.operations.filter(({ completion }) => completion?.type === "ok");
-  if (passes.length === 0) return;
   // Nobody can pass a barrier for one too early.
-  if (phase.size > 1) guarantee.checked();
+  if (phase.arrivals.some(({ outcome, size }) => outcome === "passed" && size > 1)) guarantee.checked();
 
-  const arrivals = new Arrivals(phase.operations);
-  /** Operations that the others did not wait for. They do not form a round of their own. */
-  const excused = new Set<Operation>();
-  let unusedDropouts = phase.dropouts;
-
-  for (const operation of passes.sort((a, b) => returnIndex(a) - returnIndex(b))) {
-    if (excused.has(operation)) continue;
-    const passIndex = returnIndex(operation);
-    const arrivedCount = arrivals.takeRound(operation, phase.size);
-    if (arrivedCount === "in an earlier round") continue;
-
-    const emptyPlaces = phase.size - arrivedCount;
-    if (emptyPlaces === 0) continue;
-
-    // A dropout, or a latecomer whose session has ended, explains one empty place in one round.
-    const latecomers = arrivals.latecomers.filter((other) => !excused.has(other));
-    const expired = latecomers.filter((other) => phase.sessionAt(other, passIndex) === "ended");
-    if (emptyPlaces > unusedDropouts + expired.length) {
-      const lateInvocations = latecomers.slice(0, lateShown).map(({ invocation }) => invocation);
+  const rounds = new Rounds(phase.arrivals);
+  for (const round of rounds) {
+    const emptyPlaces = Math.max(0, round.size - round.count);
+    // A latecomer whose session has ended explains one empty place in one round.
+    const latecomers = emptyPlaces === 0 ? [] : rounds.latecomers;
+    const states = latecomers.map(({ operation }) => phase.sessionAt(operation, round.pass.until));
+    const expired = latecomers.filter((_, at) => states[at] === "ended");
+    if (emptyPlaces > expired.length) {
       // A retry may pass at once, because its first attempt has already met the others.
-      const mayBeRetry =
-        arrivals.processCount >= phase.size &&
-        phase.operations.some((other) => mayBeRetriedBy(other, operation));
-      const doubt = phase.doubt ?? (mayBeRetry ? "unanswered-arrival" : undefined);
-      const report = reportEarlyPass({ ...phase, doubt }, operation, arrivedCount, lateInvocations);
-      const silent = latecomers.filter((other) => phase.sessionAt(other, passIndex) !== "alive");
-      const isCertain = emptyPlaces > unusedDropouts + silent.length;
-      guarantee.broken(isCertain ? report : { ...report, doubt: "unseen-expiry" });
+      const isRetry = rounds.processCount >= round.size && mayBeRetry(round.pass, phase.arrivals);
+      const isCertain = emptyPlaces > states.filter((state) => state !== "alive").length;
+      const doubt = isCertain
+        ? (phase.doubt ?? (isRetry ? "unanswered-arrival" : undefined))
+        : "unseen-expiry";
+      guarantee.broken({ ...reportEarlyPass(phase.key, round, latecomers), doubt });
       return;
     }
-    guarantee.tolerate("lost participants", emptyPlaces);
-    for (const other of expired.slice(0, emptyPlaces)) excused.add(other);
-    unusedDropouts -= Math.max(0, emptyPlaces - expired.length);
-  }
-}
-
-/** Lets operations arrive in call order, and hands them out in rounds. */
-class Arrivals {
-  readonly #operations: readonly Operation[];
-  /** The operations that have begun and have no round yet, by their return. */
-  readonly #waiting = new MinHeap<Operation>((one, other) => returnIndex(one) - returnIndex(other));
-  /** For each process: the last return of its operations that have begun. */
-  readonly #lastReturns = new Map<Event["process"], number>();
-  #begunCount = 0;
-
-  constructor(operations: readonly Operation[]) {
-    this.#operations = operations;
-  }
-
-  /** The operations that had not begun at the last `takeRound`. */
-  get latecomers(): readonly Operation[] {
-    return this.#operations.slice(this.#begunCount);
-  }
-
-  /** The number of processes that had begun at the last `takeRound`. */
-  get processCount(): number {
-    return this.#lastReturns.size;
-  }
-
-  /** Takes an operation that passes, and those that return next. Returns how many participants there are. */
-  takeRound(pass: Operation, sizeMax: number): number | "in an earlier round" {
-    const passIndex = returnIndex(pass);
-    this.#admitUpTo(passIndex);
-    // The operations that returned earlier have their rounds. So this one is first in the heap, unless an
-    // earlier round has taken it.
-    if (this.#waiting.popIf((first) => returnIndex(first) <= passIndex) === undefined)
-      return "in an earlier round";
-
-    const round = [pass.process];
-    for (let next; round.length < sizeMax && (next = this.#waiting.pop()) !== undefined;)
-      round.push(next.process);
-    if (new Set(round).size === round.length) return round.length;
-    // Another assignment may give this round different processes, but only those that had not passed before.
-    const present = this.#lastReturns.values().filter((index) => index > pass.invocation.index);
-    return present.take(round.length).toArray().length;
-  }
-
-  #admitUpTo(index: number): void {
-    while (this.#begunCount < this.#operations.length) {
-      const next = this.#operations[this.#begunCount]!;
-      if (next.invocation.index > index) return;
-      this.#waiting.push(next);
-      const { process } = next;
-      this.#lastReturns.set(process, Math.max(returnIndex(next), this.#lastReturns.get(process) ?? -1));
-      this.#begunCount++;
-    }
+    guarantee.tolerate("lost participants", round.lostCount + emptyPlaces);
+    for (const latecomer of expired.slice(0, emptyPlaces)) rounds.excuse(latecomer);
   }
 }
 
 function reportEarlyPass(
-  { key, size, doubt }: Phase,
-  operation: Operation,
-  arrived: number,
-  lateEvents: readonly Event[],
+  barrier: string,
+  { pass, count, size }: Round,
+  latecomers: readonly Arrival[],
 ): BrokenGuarantee {
-  const completion = operation.completion!;
+  const { process, invocation, completion } = pass.operation;
   return {
     kind: "barrier-passed-early",
-    details: {
-      process: operation.process,
-      barrier: key,
-      passed: placeOfEvent(completion),
-      there: arrived,
-      size,
-    },
-    at: completion,
-    with: [operation.invocation, ...lateEvents],
+    details: { process, barrier, passed: placeOfEvent(completion!), there: count, size },
+    at: completion!,
+    with: [invocation, ...latecomers.slice(0, lateShown).map(({ operation }) => operation.invocation)],
     blame: unknownBlame,
-    doubt,
   };
 }
 
 /** As in Jepsen, a client whose operation was not answered continues under another process number. */
-function mayBeRetriedBy({ process, completion, invocation }: Operation, next: Operation): boolean {
-  const isUnanswered = completion === undefined || completion.type === "info";
-  return isUnanswered && typeof process === "number" && invocation.index < next.invocation.index;
-}
-
-function returnIndex({ completion }: Operation): number {
-  return completion?.type === "ok" ? completion.index : Infinity;
+function mayBeRetry({ operation }: Arrival, arrivals: readonly Arrival[]): boolean {
+  const { index } = operation.invocation;
+  return arrivals.some(({ operation: { process, invocation, completion }, outcome, until }) => {
+    if (outcome !== "not passed" || typeof process !== "number" || invocation.index > index) return false;
+    return completion?.type !== "fail" || until === index;
+  });
 }
 
 function barrierName(value: Json): string {
@@ -319,9 +257,15 @@ function barrierName(value: Json): string {
   return canonicalJson(value["barrier"] ?? value["name"] ?? null);
 }
 
-function declaredSize({ invocation: { value } }: Operation): number | undefined {
-  const size = isRecord(value) ? value["size"] : undefined;
-  return typeof size === "number" && size >= 1 ? size : undefined;
+/** Throws InputError for a size that is not a positive integer. */
+function declaredSize({ invocation: { value, index } }: Operation): number | undefined {
+  const size = isRecord(value) ? (value["size"] ?? undefined) : undefined;
+  if (size === undefined || (typeof size === "number" && Number.isInteger(size) && size >= 1)) return size;
+  throw new EventError(
+    index,
+    `the size of a barrier is ${JSON.stringify(size)}; expected a positive integer`,
+    "Give the number of participants, without quotes.",
+  );
 }
 
 interface BarrierSize {
@@ -331,7 +275,7 @@ interface BarrierSize {
 }
 
 /**
- * The least size that a call specifies; otherwise the number of processes, which is certain only if the
+ * The size for calls that give none: the least that another gives; otherwise the number of processes, which is certain only if the
  * barrier was used once.
  */
 function inferSize(operations: readonly Operation[]): BarrierSize {

@@ -29,6 +29,8 @@ const enter = (client: number, size: Json = 2): RecipeScript =>
 const leave = (client: number): RecipeScript =>
   call("leave", { barrier: "b", size: 2 }, undefined, by(client));
 const bothEnter = during(enter(1), enter(2));
+const refusedEntry = (client: number): RecipeScript =>
+  call("enter", { barrier: "b", size: 2 }, false, by(client));
 const unanswered = ending("info", call("enter", { barrier: "b", size: 3 }, undefined, { process: 1 }));
 
 const joins = (zxid = 0, member = "a"): RecipeScript => call("join", member, member, by(1, { zxid }));
@@ -221,7 +223,14 @@ testRules("edges", {
       loses(5, one),
       leave(2),
     ],
-    ["a client may have come back", "double-barrier: barrier-passed-early? 2,3", unanswered, enter(2, 3)],
+    [
+      "a client may have come back",
+      "double-barrier: barrier-passed-early? 4,5",
+      ending("info", call("enter", { barrier: "b", size: 2 }, undefined, { process: 1 })),
+      enter(2),
+      enter(3),
+    ],
+    ["but it has met too few", "double-barrier: barrier-passed-early 2,3", unanswered, enter(2, 3)],
     ["but not from the future", "double-barrier: barrier-passed-early 0,1,2", enter(2, 3), unanswered],
     ["the least size counts", "ok 0", enter(1, 1), enter(2, 2)],
     [
@@ -231,7 +240,36 @@ testRules("edges", {
       during(leave(1), leave(2)),
       during(enter(1, 3), enter(2, 3)),
     ],
-    ["0 and text are no sizes", "double-barrier: barrier-passed-early 0,1,2", enter(1, 0), enter(2, "1")],
+    [
+      "an open entry of the next round excuses no exit",
+      "double-barrier: barrier-passed-early 4,5",
+      bothEnter,
+      leave(2),
+      ending("open", enter(1)),
+    ],
+    [
+      "nor does its own refused entry",
+      "double-barrier: barrier-passed-early 6,7",
+      refusedEntry(2),
+      bothEnter,
+      leave(2),
+    ],
+    [
+      "a refused entry ends with the next attempt",
+      "double-barrier: barrier-passed-early 10,11",
+      refusedEntry(2),
+      bothEnter,
+      during(leave(1), leave(2)),
+      enter(3),
+    ],
+    [
+      "one who is lost may leave last",
+      "ok 2; lost participants (1)",
+      bothEnter,
+      loses(2),
+      leave(9),
+      leave(2),
+    ],
   ],
   "members by zxid": [
     checkMembership,

@@ -109,7 +109,7 @@ class MembershipCheck {
 
   constructor(events: readonly Event[]) {
     this.#sessionEnds = new SessionEnds(events);
-    const operations = pairOperations(events);
+    const operations = withNamedLeaves(pairOperations(events));
     this.#returningMembers = membersThatReturn(events, operations);
     this.#operations = operations.filter(
       ({ completion }) =>
@@ -231,6 +231,17 @@ class MembershipCheck {
     this.#sessions.set(name, session);
     return session;
   }
+}
+
+/** A `leave` without a name is about the member that its process has joined last. */
+function withNamedLeaves(operations: readonly Operation[]): readonly Operation[] {
+  const joined = new Map<Event["process"], Json>();
+  return operations.map((operation) => {
+    const { f, process, invocation } = operation;
+    if (f === "join") joined.set(process, invocation.value);
+    if (f !== "leave" || invocation.value !== null) return operation;
+    return { ...operation, invocation: { ...invocation, value: joined.get(process) ?? null } };
+  });
 }
 
 function collectMembers(operations: readonly Operation[]): ReadonlyMap<string, Member> {

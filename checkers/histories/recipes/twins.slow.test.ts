@@ -165,6 +165,48 @@ describe("barriers", () => {
       tally.expectBoth(20);
     },
   );
+
+  /** The same for any size, where a refused entry counts until its process tries again. */
+  function hasRoundsWithRefusals(operations: readonly Operation[], size: number): boolean {
+    const hasPassed = ({ completion }: Operation): boolean => completion!.value !== false;
+    const endOf = (operation: Operation): number => {
+      if (hasPassed(operation)) return completedAt(operation);
+      const later = operations.slice(operations.indexOf(operation) + 1);
+      return later.find(({ process }) => process === operation.process)?.invocation.index ?? Infinity;
+    };
+    const deal = (left: readonly Operation[], round: readonly Operation[]): boolean => {
+      if (round.length === 0 || round.length === size) {
+        const first = left.find(hasPassed);
+        return first === undefined || deal(left.toSpliced(left.indexOf(first), 1), [first]);
+      }
+      const meets = (one: Operation): boolean =>
+        round.every((other) => one.invocation.index < endOf(other) && other.invocation.index < endOf(one));
+      return left.some((next, at) => meets(next) && deal(left.toSpliced(at, 1), [...round, next]));
+    };
+    return deal(operations, []);
+  }
+
+  test.each([2, 3])("with refusals and size %i, the sweep has no false alarm, and misses little", (size) => {
+    const attempts = fc.tuple(fc.nat(3), fc.boolean()).map(([process, response]): ScriptedCall => ({
+      process,
+      f: "enter",
+      value: { barrier: "b", size },
+      ends: "ok",
+      response,
+    }));
+    const counts = { legal: 0, found: 0, missed: 0 };
+    fc.assert(
+      fc.property(histories(attempts, 9), (events) => {
+        const isReported = ["violated", "unknown"].includes(outcome(checkBarriers(events), "double-barrier"));
+        const isLegal = hasRoundsWithRefusals(pairOperations(events), size);
+        expect(isLegal && isReported).toBe(false);
+        counts[isLegal ? "legal" : isReported ? "found" : "missed"]++;
+      }),
+      { numRuns: 1000, seed: 3 },
+    );
+    expect(Math.min(counts.legal, counts.found)).toBeGreaterThan(200);
+    expect(counts.missed).toBeLessThan(counts.found / 20);
+  });
 });
 
 describe("queues", () => {

@@ -60,3 +60,27 @@ test("a group that nobody has joined is not exercised", () => {
   const { events } = new HistoryBuilder().invoke(0, "members").ok(0, []);
   expect(checkMembership(events)).toMatchObject([{ vacuous: true }]);
 });
+
+test.each([
+  [[0, 1, 2], "holds"],
+  [[0, 1], "violated"],
+])("a larger size counts while the last exit is still open: %j", (processes, verdict) => {
+  const sized = (size: number) => ({ barrier: "a", size });
+  const history = new HistoryBuilder().invoke(0, "enter", sized(2)).invoke(9, "enter", sized(2)).ok(0).ok(9);
+  history.invoke(0, "leave").invoke(9, "leave").ok(0);
+  for (const process of processes) history.invoke(process, "enter", sized(3));
+  for (const process of [9, ...processes]) history.ok(process);
+  expect(checkBarriers(history.events)).toMatchObject([{ verdict }]);
+});
+
+test.each([0, "3", 1.5])("%j is not the size of a barrier", (size) => {
+  const { events } = new HistoryBuilder().invoke(0, "enter", { barrier: "a", size }).ok(0);
+  expect(() => checkBarriers(events)).toThrow("expected a positive integer");
+});
+
+test("a leave without a name is about the member that joined", () => {
+  const history = new HistoryBuilder().invoke(0, "join", "a").ok(0).invoke(0, "leave").ok(0);
+  expect(checkMembership(history.invoke(0, "members").ok(0, ["a"]).events)).toMatchObject([
+    { verdict: "violated" },
+  ]);
+});

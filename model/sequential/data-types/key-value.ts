@@ -118,6 +118,9 @@ function refuseMalformedEntry(call: Call): string | undefined {
 
   // A get has its text in the response, which is undefined if it was not answered.
   const entry = call.f === "get" ? call.result : call.argument;
+  const answeredKey = fieldsOf(entry)["key"] ?? null;
+  if (answeredKey !== null && entryOf(entry!).key !== entryOf(call.argument).key)
+    return `get ${entryOf(call.argument).key} is answered for the key ${JSON.stringify(answeredKey)}`;
   if (entry === undefined || typeof fieldsOf(entry)["value"] === "string") return undefined;
   if (call.f === "get" && (entry === null || fieldsOf(entry)["value"] === null)) return undefined;
   return `${call.f} needs {key, value} with a text for value, not ${JSON.stringify(entry)}`;
