@@ -12,6 +12,9 @@ interface Case {
   readonly options?: RunOptions;
   readonly failure?: Error;
   readonly stockStarts?: boolean;
+  /** The patches that did not fit the build, and those without which the stock release does not start. */
+  readonly unfit?: readonly string[];
+  readonly stockNeeds?: RegExp;
   readonly buildStartsLater?: boolean;
 }
 
@@ -22,10 +25,12 @@ async function verdictOf(given: Case): Promise<string | undefined> {
     stockStarts = true,
     buildStartsLater = false,
   } = given;
-  const run = { spec: parseRunSpec("register", { cluster: "docker", ...options }) } as PreparedRun;
+  const cluster = { build: { patches: { loaded: [], unfit: given.unfit?.map((name) => ({ name })) ?? [] } } };
+  const run = { spec: parseRunSpec("register", { cluster: "docker", ...options }), cluster } as PreparedRun;
   const verdict = await blameFailedStart(run, failure, noProgress, new AbortController().signal, {
     baselineOf: async () => "3.9.5",
-    starts: async (_, { image }) => (image === undefined ? stockStarts : buildStartsLater),
+    starts: async (_, { image, patches }) =>
+      image === undefined ? stockStarts && (given.stockNeeds?.test(patches!) ?? true) : buildStartsLater,
   });
   return verdict?.verdict;
 }
@@ -42,3 +47,12 @@ test.each<[string, Case]>([
 ])("the build is not blamed if %s", async (_, given) => {
   expect(await verdictOf(given)).toBeUndefined();
 });
+
+test.each(["all", "kept-ack,old-master-address"])(
+  "of the patches %s, the stock release gets only those that fit the build",
+  async (patches) => {
+    const given = { options: { image: "mine", patches }, stockNeeds: /^all$|old-master-address/ };
+    expect(await verdictOf({ ...given, unfit: ["kept-ack"] })).toBe("violated");
+    expect(await verdictOf({ ...given, unfit: ["old-master-address"] })).toBeUndefined();
+  },
+);

@@ -7,6 +7,7 @@ import { type Progress, noProgress } from "../io/terminal/progress.ts";
 import { type PreparedRun, prepareRun } from "./prepare.ts";
 import { isFailureOfServers } from "./recovery.ts";
 import type { RunSpec } from "./spec.ts";
+import { onStockRelease } from "./stock-control.ts";
 import { declared } from "../../checkers/verdicts/checks/index.ts";
 
 /** What `blameFailedStart` does in Docker. */
@@ -19,7 +20,7 @@ export interface StartTrials {
 
 /**
  * The verdict on a user's build whose servers did not start; undefined if the settings or the machine may be
- * the cause. The build is at fault only if its stock release starts with the same settings, and the build then
+ * the cause. The build is at fault only if its stock release starts with the same settings and patches, and the build then
  * fails again. One failure would not do, because a machine's load changes.
  */
 export async function blameFailedStart(
@@ -35,8 +36,7 @@ export async function blameFailedStart(
   try {
     const release = await baselineOf(run);
     progress.phase(`the build did not start: trying ${release}`);
-    if (!(await starts(run, { ...spec, image: undefined, distribution: undefined, release })))
-      return undefined;
+    if (!(await starts(run, onStockRelease(spec, release, run.cluster.build?.patches)))) return undefined;
     progress.phase("trying the build again");
     if (signal.aborted || (await starts(run, spec))) return undefined;
     return {

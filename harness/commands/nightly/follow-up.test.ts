@@ -1,10 +1,12 @@
 import { expect, test } from "vitest";
 import { parseRunSpec } from "../../run/parse-spec.ts";
+import { onStockRelease } from "../../run/stock-control.ts";
 import { runJob } from "../../nightly/plan/make-job.ts";
 import { notRun } from "../../nightly/scheduler/job-result.ts";
 import { compareWithBaseline } from "./follow-up.ts";
 
-const spec = parseRunSpec("api", { cluster: "docker", image: "my/zookeeper", vary: true, seed: 7 });
+const planned = parseRunSpec("api", { cluster: "docker", image: "my/zookeeper", vary: true, seed: 7 });
+const spec = onStockRelease(planned, "3.9.6", undefined);
 
 const incident = { title: "wrong mtime", checks: ["responses"] };
 

@@ -1,7 +1,9 @@
+import type { LoadedPatches } from "../../../model/index.ts";
 import type { FailureGroup, JobFailure, JobResult } from "../../../results/nightly/index.ts";
 import { readSchedule } from "../../run/option-files.ts";
 import { flagsOfRun } from "../../run/spec-flags.ts";
 import { type RunSpec, clusterKindOf, hasFailpoints } from "../../run/spec.ts";
+import { onStockRelease } from "../../run/stock-control.ts";
 import { secretOptions } from "../../run/stored-spec.ts";
 import { formatDuration } from "../../io/terminal/command-line.ts";
 import { ownCommand } from "../../io/terminal/own-command.ts";
@@ -34,6 +36,7 @@ interface Violation {
   readonly job: Job;
   readonly spec: RunSpec;
   readonly directory: string;
+  readonly patches: LoadedPatches | undefined;
   readonly incident: FailureGroup;
   /** Its place among the failures of the nightly run, from 1. */
   readonly number: number;
@@ -74,7 +77,16 @@ function firstViolation(nightlyRun: NightlyRun, group: FailureGroup, number: num
   const run = newestRun(nightlyRun.directory, job);
   if (run?.manifest.kind !== "run") return undefined;
   const spec = specOfJob(nightlyRun.plan, job);
-  return spec && { job, spec, directory: run.directory, incident: group, number };
+  return (
+    spec && {
+      job,
+      spec,
+      directory: run.directory,
+      patches: run.manifest.build?.patches,
+      incident: group,
+      number,
+    }
+  );
 }
 
 async function investigate(
@@ -89,7 +101,8 @@ async function investigate(
   const found: { baseline?: string; shrunk?: string } = {};
   if (baseline !== undefined && clusterKindOf(spec) === "docker") {
     note(`${title} in ${job.id}: baseline`);
-    found.baseline = await compareWithBaseline(job, withInjections(violation), baseline, incident, perform);
+    const stock = onStockRelease(withInjections(violation), baseline, violation.patches);
+    found.baseline = await compareWithBaseline(job, stock, baseline, incident, perform);
   }
 
   // Keep the time of one run in reserve, so that the search's last run can end before the deadline.
@@ -108,7 +121,7 @@ function withInjections({ spec, directory }: Violation): RunSpec {
   return hasFailpoints(spec) ? { ...spec, schedule: readSchedule(directory) } : spec;
 }
 
-/** The sentence that says whether the stock release has the same incident. */
+/** The sentence that says whether the stock release has the same incident. `spec` is the job on that release. */
 export async function compareWithBaseline(
   job: Job,
   spec: RunSpec,
@@ -118,9 +131,6 @@ export async function compareWithBaseline(
 ): Promise<string> {
   const stock = runJob(job.topic.name, {
     ...spec,
-    release,
-    image: undefined,
-    distribution: undefined,
     // The baseline cannot be upgraded from itself, so it takes the release before.
     upgradeFrom: undefined,
     fixed: undefined,
