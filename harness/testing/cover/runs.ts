@@ -89,6 +89,7 @@ export const runCases: CoverCases = {
     trial: async (stockStarts) => {
       const prepared = {
         spec: parseRunSpec("register", { cluster: "docker", image: "mine" }),
+        cluster: {},
       } as PreparedRun;
       const failure = new OperationError("no-quorum", "no server joined a quorum", "");
       const verdict = await blameFailedStart(prepared, failure, noProgress, new AbortController().signal, {
