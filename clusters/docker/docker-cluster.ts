@@ -32,11 +32,11 @@ import type {
 } from "../cluster-parts.ts";
 import type { CopiedState, Failpoints } from "../failpoints.ts";
 import { inParallel } from "./all.ts";
-import { buildOf } from "./build.ts";
+import { buildOf } from "./builds/build.ts";
 import { ensembleSettings, timingOf } from "./configuration/configuration.ts";
-import { type EnsembleBuild, prepareBuild } from "./ensemble-build.ts";
-import { Ensemble } from "./ensemble.ts";
-import { FaultProbes } from "./fault-probes.ts";
+import { type EnsembleBuild, prepareBuild } from "./builds/ensemble-build.ts";
+import { Ensemble } from "./ensemble/ensemble.ts";
+import { FaultProbes } from "./faults/fault-probes.ts";
 import { hindranceIn } from "./faults/hindrance.ts";
 import { diskFaultHits, faultEntries, hasHeld, hasReached } from "./faults/index.ts";
 import { repairAll } from "./faults/repair.ts";

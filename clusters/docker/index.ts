@@ -3,7 +3,7 @@ export { packagePath } from "./data-files.ts";
 export { createDockerCluster, type DockerCluster } from "./docker-cluster.ts";
 export { connectEngine } from "./engine/engine.ts";
 export { probePartitions } from "./faults/packets.ts";
-export { jaasFlag } from "./credentials.ts";
+export { jaasFlag } from "./access/credentials.ts";
 export type { Deployment } from "./configuration/deployment.ts";
 export type { RandomSetup } from "./options.ts";
 export { buildHasZooCfg, librariesMissingInBuild, releasesOf } from "./images/of-ensemble.ts";
@@ -48,5 +48,5 @@ export {
 export { releaseOfJars } from "./images/class-path.ts";
 export type { Engine } from "./engine/engine.ts";
 export { type EngineResources, engineResources } from "./engine/engine.ts";
-export { prepareImages, releaseToUpgradeFrom } from "./prepare-images.ts";
+export { prepareImages, releaseToUpgradeFrom } from "./builds/prepare-images.ts";
 export { tryLock } from "./engine/lock.ts";

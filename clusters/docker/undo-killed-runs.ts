@@ -1,5 +1,5 @@
 import { type Engine, engineFailure } from "./engine/engine.ts";
-import { openSteps, type UndoEntry } from "./undo-journal.ts";
+import { openSteps, type UndoEntry } from "./faults/undo-journal.ts";
 import { processorLimit } from "./server/docker-server.ts";
 import { findPacketFilter, openFilter, tableOf } from "./network/packet-filter.ts";
 import { Shell } from "./engine/shell.ts";

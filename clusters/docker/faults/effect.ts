@@ -13,7 +13,7 @@ import type { Deployment, Grouping } from "../configuration/deployment.ts";
 import type { Disks } from "../server/disks.ts";
 import type { DockerServer } from "../server/docker-server.ts";
 import type { Engine } from "../engine/engine.ts";
-import type { UndoEntry } from "../undo-journal.ts";
+import type { UndoEntry } from "./undo-journal.ts";
 
 /** The ensemble, as faults use it. */
 export interface DockerEnsemble {

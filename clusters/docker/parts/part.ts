@@ -3,8 +3,8 @@ import type { AddressBook } from "../network/address-book.ts";
 import type { FilesByPath } from "../engine/container-files.ts";
 import type { MemberPlan } from "../engine/containers.ts";
 import type { DockerServer } from "../server/docker-server.ts";
-import type { EnsembleBuild } from "../ensemble-build.ts";
-import type { Entrance } from "../entrance.ts";
+import type { EnsembleBuild } from "../builds/ensemble-build.ts";
+import type { Entrance } from "../access/entrance.ts";
 import type { DockerEnsemble, Preparation } from "../faults/index.ts";
 
 /** What a part may use of its ensemble. */

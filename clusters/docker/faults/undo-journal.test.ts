@@ -2,7 +2,7 @@ import { appendFileSync, mkdtempSync, rmSync, truncateSync, statSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import type { Fault } from "../../model/fault.ts";
+import type { Fault } from "../../../model/fault.ts";
 import { openSteps, UndoJournal, type UndoEntry } from "./undo-journal.ts";
 
 let folder: string;

@@ -1,10 +1,10 @@
-import { compareReleases, defaultRelease, releaseBefore } from "../../model/index.ts";
-import type { ProgressListener } from "../host-tools/tool.ts";
-import { jacocoImage } from "./coverage/index.ts";
-import { connectEngine } from "./engine/engine.ts";
-import { imagesOf, releasesOf } from "./images/of-ensemble.ts";
-import { imageOfRelease } from "./images/server-image.ts";
-import type { DockerClusterOptions } from "./options.ts";
+import { compareReleases, defaultRelease, releaseBefore } from "../../../model/index.ts";
+import type { ProgressListener } from "../../host-tools/tool.ts";
+import { jacocoImage } from "../coverage/index.ts";
+import { connectEngine } from "../engine/engine.ts";
+import { imagesOf, releasesOf } from "../images/of-ensemble.ts";
+import { imageOfRelease } from "../images/server-image.ts";
+import type { DockerClusterOptions } from "../options.ts";
 
 type WantedImages = Pick<
   DockerClusterOptions,

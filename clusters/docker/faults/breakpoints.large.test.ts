@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import type { Breakpoint } from "../../model/index.ts";
-import { dockerForTests } from "../testing/index.ts";
-import { createDockerCluster } from "./docker-cluster.ts";
+import type { Breakpoint } from "../../../model/index.ts";
+import { dockerForTests } from "../../testing/index.ts";
+import { createDockerCluster } from "../docker-cluster.ts";
 
 const docker = await dockerForTests();
 

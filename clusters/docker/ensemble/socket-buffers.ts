@@ -1,7 +1,7 @@
-import type { ProgressListener } from "../host-tools/tool.ts";
-import type { Sysctls } from "./engine/containers.ts";
-import type { ProbeEnvironment } from "./faults/index.ts";
-import { tryOut } from "./engine/try-out.ts";
+import type { ProgressListener } from "../../host-tools/tool.ts";
+import type { Sysctls } from "../engine/containers.ts";
+import type { ProbeEnvironment } from "../faults/index.ts";
+import { tryOut } from "../engine/try-out.ts";
 
 /**
  * The sysctls that give a server's sockets the buffers of its deployment. If the Engine refuses them, this

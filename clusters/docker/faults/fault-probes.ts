@@ -1,6 +1,6 @@
-import type { FaultKind } from "../../model/fault.ts";
-import type { Support } from "../cluster.ts";
-import { type ProbeEnvironment, faultEntries } from "./faults/index.ts";
+import type { FaultKind } from "../../../model/fault.ts";
+import type { Support } from "../../cluster.ts";
+import { type ProbeEnvironment, faultEntries } from "./index.ts";
 
 /** Tries a fault in a temporary container. Returns the reason if this machine cannot inject it. */
 type Probe = (environment: ProbeEnvironment) => Promise<string | undefined>;

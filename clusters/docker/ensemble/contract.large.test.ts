@@ -1,7 +1,7 @@
 import { describe } from "vitest";
-import { clusterContract } from "../testing/contract.ts";
-import { createDockerCluster } from "./docker-cluster.ts";
-import { dockerForTests } from "../testing/docker.ts";
+import { clusterContract } from "../../testing/contract.ts";
+import { createDockerCluster } from "../docker-cluster.ts";
+import { dockerForTests } from "../../testing/docker.ts";
 
 const docker = await dockerForTests();
 

@@ -1,16 +1,16 @@
 import { existsSync, readFileSync } from "node:fs";
 import { basename, isAbsolute } from "node:path";
-import { prometheusArtifact } from "./images/class-path.ts";
-import { librariesMissingIn } from "./images/libraries.ts";
-import { InputError } from "../../model/errors.ts";
-import { learnSecrets } from "../../model/secrets.ts";
-import type { ServerBuild } from "../cluster-parts.ts";
-import { type Settings, ensembleSettings, jvmFlagsWith, ownStores } from "./configuration/configuration.ts";
-import type { Engine } from "./engine/engine.ts";
-import { breakpointRules, bytemanBootFlag, bytemanFlag } from "./faults/index.ts";
-import { firstCounterIn, firstCounterRules } from "./configuration/first-counter.ts";
-import { settingsOfImage } from "./images/own-settings.ts";
-import type { DockerClusterOptions } from "./options.ts";
+import { prometheusArtifact } from "../images/class-path.ts";
+import { librariesMissingIn } from "../images/libraries.ts";
+import { InputError } from "../../../model/errors.ts";
+import { learnSecrets } from "../../../model/secrets.ts";
+import type { ServerBuild } from "../../cluster-parts.ts";
+import { type Settings, ensembleSettings, jvmFlagsWith, ownStores } from "../configuration/configuration.ts";
+import type { Engine } from "../engine/engine.ts";
+import { breakpointRules, bytemanBootFlag, bytemanFlag } from "../faults/index.ts";
+import { firstCounterIn, firstCounterRules } from "../configuration/first-counter.ts";
+import { settingsOfImage } from "../images/own-settings.ts";
+import type { DockerClusterOptions } from "../options.ts";
 
 /**
  * Completes the options with settings from all sources, and prints those that the user may not expect.

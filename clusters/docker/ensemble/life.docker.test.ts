@@ -1,18 +1,18 @@
 import { once } from "node:events";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { largeSuite, largeTest } from "../../model/testing/index.ts";
-import { OperationError } from "../../model/index.ts";
-import { containersOf, inside, tracesOf } from "../testing/docker-driver.ts";
-import { dockerForTests } from "../testing/docker.ts";
-import { startOtherRun } from "../testing/killed-run.ts";
-import { createDockerCluster, type DockerCluster } from "./docker-cluster.ts";
-import { connectEngine, type Engine } from "./engine/engine.ts";
-import type { DockerClusterOptions } from "./options.ts";
-import { buildImage } from "./images/build-image.ts";
-import { imageOfRelease } from "./images/server-image.ts";
-import { dockerfileStageImage } from "./images/tools-image.ts";
-import { runLabel } from "./engine/owner.ts";
-import { sweep } from "./undo-killed-runs.ts";
+import { largeSuite, largeTest } from "../../../model/testing/index.ts";
+import { OperationError } from "../../../model/index.ts";
+import { containersOf, inside, tracesOf } from "../../testing/docker-driver.ts";
+import { dockerForTests } from "../../testing/docker.ts";
+import { startOtherRun } from "../../testing/killed-run.ts";
+import { createDockerCluster, type DockerCluster } from "../docker-cluster.ts";
+import { connectEngine, type Engine } from "../engine/engine.ts";
+import type { DockerClusterOptions } from "../options.ts";
+import { buildImage } from "../images/build-image.ts";
+import { imageOfRelease } from "../images/server-image.ts";
+import { dockerfileStageImage } from "../images/tools-image.ts";
+import { runLabel } from "../engine/owner.ts";
+import { sweep } from "../undo-killed-runs.ts";
 
 const docker = await dockerForTests();
 

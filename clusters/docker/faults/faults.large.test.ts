@@ -1,10 +1,10 @@
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
-import { ContainerFiles } from "./engine/container-files.ts";
-import { createDockerCluster, type DockerCluster } from "./docker-cluster.ts";
-import { connectEngine } from "./engine/engine.ts";
-import { dockerForTests } from "../testing/docker.ts";
-import { runLabel } from "./engine/owner.ts";
-import { followerOf, inside, logOf, membersOf, read, until, write } from "../testing/docker-driver.ts";
+import { ContainerFiles } from "../engine/container-files.ts";
+import { createDockerCluster, type DockerCluster } from "../docker-cluster.ts";
+import { connectEngine } from "../engine/engine.ts";
+import { dockerForTests } from "../../testing/docker.ts";
+import { runLabel } from "../engine/owner.ts";
+import { followerOf, inside, logOf, membersOf, read, until, write } from "../../testing/docker-driver.ts";
 
 const docker = await dockerForTests();
 const timeoutMs = 90_000;

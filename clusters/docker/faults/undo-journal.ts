@@ -1,7 +1,7 @@
 import { closeSync, fsyncSync, openSync, readFileSync, appendFileSync } from "node:fs";
 import { join } from "node:path";
 import { z } from "zod";
-import type { Fault } from "../../model/fault.ts";
+import type { Fault } from "../../../model/fault.ts";
 
 /**
  * Undo steps are written down before a fault is applied, so that the next process can undo the faults of a

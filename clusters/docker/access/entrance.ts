@@ -1,18 +1,18 @@
-import { OperationError, type ServerName, assert } from "../../model/index.ts";
-import type { ClusterClient, ConnectOptions, ConnectResult } from "../cluster.ts";
-import type { ClockReading, Endpoint } from "../cluster-parts.ts";
-import type { ConnectionOptions } from "../protocol/connection.ts";
-import { connectToServer, dialectOf, type ServerStatus } from "../protocol/index.ts";
-import type { Tunnel } from "../tunnel/tunnel.ts";
-import { clientPort } from "./configuration/configuration.ts";
+import { OperationError, type ServerName, assert } from "../../../model/index.ts";
+import type { ClusterClient, ConnectOptions, ConnectResult } from "../../cluster.ts";
+import type { ClockReading, Endpoint } from "../../cluster-parts.ts";
+import type { ConnectionOptions } from "../../protocol/connection.ts";
+import { connectToServer, dialectOf, type ServerStatus } from "../../protocol/index.ts";
+import type { Tunnel } from "../../tunnel/tunnel.ts";
+import { clientPort } from "../configuration/configuration.ts";
 import type { Credentials } from "./credentials.ts";
-import type { DockerServer } from "./server/docker-server.ts";
-import type { Engine } from "./engine/engine.ts";
-import { HandshakeLimit } from "./network/handshake-limit.ts";
-import type { DockerClusterOptions } from "./options.ts";
-import { temporaryLabels } from "./engine/owner.ts";
-import { statusOf } from "./server/quorum.ts";
-import { type TunnelContainer, startTunnelContainer } from "./engine/tunnel-container.ts";
+import type { DockerServer } from "../server/docker-server.ts";
+import type { Engine } from "../engine/engine.ts";
+import { HandshakeLimit } from "../network/handshake-limit.ts";
+import type { DockerClusterOptions } from "../options.ts";
+import { temporaryLabels } from "../engine/owner.ts";
+import { statusOf } from "../server/quorum.ts";
+import { type TunnelContainer, startTunnelContainer } from "../engine/tunnel-container.ts";
 
 const adminPortDefault = 8080;
 

@@ -5,15 +5,15 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from "vitest";
-import { largeSuite, largeTest } from "../../model/testing/index.ts";
-import type { Link } from "../../model/fault.ts";
-import type { ServerName } from "../../model/server-names.ts";
-import type { ZnodeRequest } from "../../model/index.ts";
-import { askAnother } from "./configuration/administrator.ts";
-import { createDockerCluster, type DockerCluster } from "./docker-cluster.ts";
-import { Ensemble } from "./ensemble.ts";
-import { connectEngine } from "./engine/engine.ts";
-import { dockerForTests } from "../testing/docker.ts";
+import { largeSuite, largeTest } from "../../../model/testing/index.ts";
+import type { Link } from "../../../model/fault.ts";
+import type { ServerName } from "../../../model/server-names.ts";
+import type { ZnodeRequest } from "../../../model/index.ts";
+import { askAnother } from "../configuration/administrator.ts";
+import { createDockerCluster, type DockerCluster } from "../docker-cluster.ts";
+import { Ensemble } from "../ensemble/ensemble.ts";
+import { connectEngine } from "../engine/engine.ts";
+import { dockerForTests } from "../../testing/docker.ts";
 import {
   ask,
   connect,
@@ -26,7 +26,7 @@ import {
   read,
   until,
   write,
-} from "../testing/docker-driver.ts";
+} from "../../testing/docker-driver.ts";
 
 const docker = await dockerForTests();
 

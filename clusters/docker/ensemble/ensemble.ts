@@ -1,42 +1,42 @@
 import { randomBytes } from "node:crypto";
-import { serversOf, silences } from "../../model/fault.ts";
+import { serversOf, silences } from "../../../model/fault.ts";
 import {
   type AutomaticRepair,
   InputError,
   OperationError,
   describeSubstitution,
   serverName,
-} from "../../model/index.ts";
-import type { ServerName } from "../../model/server-names.ts";
-import type { Clock, ConnectOptions, ConnectResult, ServerRole } from "../cluster.ts";
-import { realClock } from "../real-clock.ts";
-import { AddressBook } from "./network/address-book.ts";
-import { addAddresses, publishNames } from "./server/addressing.ts";
-import { askAnother } from "./configuration/administrator.ts";
-import { inParallel } from "./all.ts";
-import { type Settings, ensembleSettings } from "./configuration/configuration.ts";
-import type { Jacoco } from "./coverage/index.ts";
-import { makeCredentials } from "./credentials.ts";
-import type { Deployment } from "./configuration/deployment.ts";
-import type { DockerServer } from "./server/docker-server.ts";
-import type { Engine } from "./engine/engine.ts";
-import type { EnsembleBuild } from "./ensemble-build.ts";
-import { ensembleVersion } from "./configuration/ensemble-version.ts";
-import { Entrance } from "./entrance.ts";
-import { FaultControl } from "./fault-control.ts";
-import type { DockerEnsemble, Preparation, ProbeEnvironment } from "./faults/index.ts";
-import { type Images, releaseOfImage } from "./images/of-ensemble.ts";
-import type { DockerClusterOptions } from "./options.ts";
-import { temporaryLabels } from "./engine/owner.ts";
-import { type DockerPart, type DockerParts, type EnsembleCore, partsOf } from "./parts/index.ts";
-import type { FittedPatches } from "./patches/patch-rules.ts";
+} from "../../../model/index.ts";
+import type { ServerName } from "../../../model/server-names.ts";
+import type { Clock, ConnectOptions, ConnectResult, ServerRole } from "../../cluster.ts";
+import { realClock } from "../../real-clock.ts";
+import { AddressBook } from "../network/address-book.ts";
+import { addAddresses, publishNames } from "../server/addressing.ts";
+import { askAnother } from "../configuration/administrator.ts";
+import { inParallel } from "../all.ts";
+import { type Settings, ensembleSettings } from "../configuration/configuration.ts";
+import type { Jacoco } from "../coverage/index.ts";
+import { makeCredentials } from "../access/credentials.ts";
+import type { Deployment } from "../configuration/deployment.ts";
+import type { DockerServer } from "../server/docker-server.ts";
+import type { Engine } from "../engine/engine.ts";
+import type { EnsembleBuild } from "../builds/ensemble-build.ts";
+import { ensembleVersion } from "../configuration/ensemble-version.ts";
+import { Entrance } from "../access/entrance.ts";
+import { FaultControl } from "../faults/fault-control.ts";
+import type { DockerEnsemble, Preparation, ProbeEnvironment } from "../faults/index.ts";
+import { type Images, releaseOfImage } from "../images/of-ensemble.ts";
+import type { DockerClusterOptions } from "../options.ts";
+import { temporaryLabels } from "../engine/owner.ts";
+import { type DockerPart, type DockerParts, type EnsembleCore, partsOf } from "../parts/index.ts";
+import type { FittedPatches } from "../patches/patch-rules.ts";
 import { planMembers } from "./plans.ts";
-import { type QuorumView, awaitQuorum, awaitServing, statusesOf } from "./server/quorum.ts";
-import { removeNetwork } from "./engine/removal.ts";
-import { makeScratch, removeScratch } from "./engine/scratch.ts";
-import { startInOrder } from "./server/start-order.ts";
-import { type Subnet, createNetwork } from "./engine/subnet.ts";
-import { UndoJournal } from "./undo-journal.ts";
+import { type QuorumView, awaitQuorum, awaitServing, statusesOf } from "../server/quorum.ts";
+import { removeNetwork } from "../engine/removal.ts";
+import { makeScratch, removeScratch } from "../engine/scratch.ts";
+import { startInOrder } from "../server/start-order.ts";
+import { type Subnet, createNetwork } from "../engine/subnet.ts";
+import { UndoJournal } from "../faults/undo-journal.ts";
 
 const startTimeoutDefaultMs = 60_000;
 

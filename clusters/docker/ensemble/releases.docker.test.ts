@@ -2,14 +2,14 @@ import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { largeRows, largeTest } from "../../model/testing/index.ts";
-import { OperationError } from "../../model/index.ts";
-import type { ClusterClient, Cluster } from "../cluster.ts";
-import type { FaultKind } from "../../model/fault.ts";
-import type { ServerName } from "../../model/server-names.ts";
-import { createDockerCluster } from "./docker-cluster.ts";
-import { dockerForTests } from "../testing/docker.ts";
-import type { DockerClusterOptions } from "./options.ts";
+import { largeRows, largeTest } from "../../../model/testing/index.ts";
+import { OperationError } from "../../../model/index.ts";
+import type { ClusterClient, Cluster } from "../../cluster.ts";
+import type { FaultKind } from "../../../model/fault.ts";
+import type { ServerName } from "../../../model/server-names.ts";
+import { createDockerCluster } from "../docker-cluster.ts";
+import { dockerForTests } from "../../testing/docker.ts";
+import type { DockerClusterOptions } from "../options.ts";
 
 const docker = await dockerForTests();
 

@@ -1,14 +1,14 @@
 /* The keys and passwords of one ensemble. They exist only in memory and in its containers. */
 import { randomBytes } from "node:crypto";
 import { type ConnectionOptions as TlsOptions, createSecureContext } from "node:tls";
-import { type AuthId, OperationError, learnSecrets } from "../../model/index.ts";
-import { filesOf } from "./engine/archive.ts";
-import { ownStores } from "./configuration/configuration.ts";
-import { toolText } from "./data-files.ts";
-import type { Deployment } from "./configuration/deployment.ts";
-import type { ProbeEnvironment } from "./faults/index.ts";
-import { type Subnet, addressIn } from "./engine/subnet.ts";
-import { tryOut } from "./engine/try-out.ts";
+import { type AuthId, OperationError, learnSecrets } from "../../../model/index.ts";
+import { filesOf } from "../engine/archive.ts";
+import { ownStores } from "../configuration/configuration.ts";
+import { toolText } from "../data-files.ts";
+import type { Deployment } from "../configuration/deployment.ts";
+import type { ProbeEnvironment } from "../faults/index.ts";
+import { type Subnet, addressIn } from "../engine/subnet.ts";
+import { tryOut } from "../engine/try-out.ts";
 
 /** The servers need this flag with `hasClientSasl` and `hasQuorumSasl`. */
 export const jaasFlag = "-Djava.security.auth.login.config=/conf/jaas.conf";

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { dockerForTests } from "../testing/docker.ts";
-import { connectEngine } from "./engine/engine.ts";
-import { dockerfileStageImage } from "./images/tools-image.ts";
-import { temporaryLabels } from "./engine/owner.ts";
+import { dockerForTests } from "../../testing/docker.ts";
+import { connectEngine } from "../engine/engine.ts";
+import { dockerfileStageImage } from "../images/tools-image.ts";
+import { temporaryLabels } from "../engine/owner.ts";
 import { bufferSysctls } from "./socket-buffers.ts";
 
 const docker = await dockerForTests();

@@ -1,10 +1,10 @@
-import { OperationError } from "../../model/index.ts";
-import type { AppliedFault } from "../cluster.ts";
-import { type Fault, serversOf } from "../../model/fault.ts";
-import type { ServerName } from "../../model/server-names.ts";
-import { inParallel } from "./all.ts";
-import { faultEntries, type DockerEnsemble, mechanismsInOrder } from "./faults/index.ts";
-import { lifecycle } from "./faults/lifecycle.ts";
+import { OperationError } from "../../../model/index.ts";
+import type { AppliedFault } from "../../cluster.ts";
+import { type Fault, serversOf } from "../../../model/fault.ts";
+import type { ServerName } from "../../../model/server-names.ts";
+import { inParallel } from "../all.ts";
+import { faultEntries, type DockerEnsemble, mechanismsInOrder } from "./index.ts";
+import { lifecycle } from "./lifecycle.ts";
 import type { UndoJournal, UndoEntry } from "./undo-journal.ts";
 
 /** A fault from the moment at which it is in the journal. */

@@ -1,14 +1,14 @@
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
-import type { Fault, FaultKind } from "../../model/fault.ts";
-import { Random } from "../../model/random.ts";
-import { testSeed } from "../../model/testing/index.ts";
-import { connectEngine } from "./engine/engine.ts";
-import { dockerForTests } from "../testing/docker.ts";
-import { startOtherRun } from "../testing/killed-run.ts";
-import { sweep } from "./undo-killed-runs.ts";
-import { containersOf, tracesOf } from "../testing/docker-driver.ts";
+import type { Fault, FaultKind } from "../../../model/fault.ts";
+import { Random } from "../../../model/random.ts";
+import { testSeed } from "../../../model/testing/index.ts";
+import { connectEngine } from "../engine/engine.ts";
+import { dockerForTests } from "../../testing/docker.ts";
+import { startOtherRun } from "../../testing/killed-run.ts";
+import { sweep } from "../undo-killed-runs.ts";
+import { containersOf, tracesOf } from "../../testing/docker-driver.ts";
 
 const docker = await dockerForTests();
 

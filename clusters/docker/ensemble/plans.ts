@@ -1,23 +1,23 @@
-import { initialTree } from "../../model/index.ts";
-import type { ServerName } from "../../model/server-names.ts";
-import { snapshotOf } from "../protocol/index.ts";
-import type { AddressBook } from "./network/address-book.ts";
-import { hostNameFiles, hostNameFlags } from "./server/addressing.ts";
-import { inParallel } from "./all.ts";
-import { archiveOf } from "./engine/archive.ts";
-import { keyStoresOf } from "./build.ts";
+import { initialTree } from "../../../model/index.ts";
+import type { ServerName } from "../../../model/server-names.ts";
+import { snapshotOf } from "../../protocol/index.ts";
+import type { AddressBook } from "../network/address-book.ts";
+import { hostNameFiles, hostNameFlags } from "../server/addressing.ts";
+import { inParallel } from "../all.ts";
+import { archiveOf } from "../engine/archive.ts";
+import { keyStoresOf } from "../builds/build.ts";
 import {
   configurationOf,
   dynamicConfigurationOf,
   type Peer,
   type Settings,
-} from "./configuration/configuration.ts";
-import type { MemberPlan } from "./engine/containers.ts";
-import type { Credentials } from "./credentials.ts";
-import { toolText } from "./data-files.ts";
-import { DockerServer } from "./server/docker-server.ts";
-import { firstCounterFiles, firstCounterIn } from "./configuration/first-counter.ts";
-import type { Engine } from "./engine/engine.ts";
+} from "../configuration/configuration.ts";
+import type { MemberPlan } from "../engine/containers.ts";
+import type { Credentials } from "../access/credentials.ts";
+import { toolText } from "../data-files.ts";
+import { DockerServer } from "../server/docker-server.ts";
+import { firstCounterFiles, firstCounterIn } from "../configuration/first-counter.ts";
+import type { Engine } from "../engine/engine.ts";
 import {
   bytemanRulesFile,
   falseClockEnvironment,
@@ -25,10 +25,10 @@ import {
   falseClockUser,
   type ProbeEnvironment,
   type Preparation,
-} from "./faults/index.ts";
-import { serverTools } from "./images/tools-image.ts";
-import type { DockerClusterOptions } from "./options.ts";
-import type { DockerPart, ServerAdditions } from "./parts/index.ts";
+} from "../faults/index.ts";
+import { serverTools } from "../images/tools-image.ts";
+import type { DockerClusterOptions } from "../options.ts";
+import type { DockerPart, ServerAdditions } from "../parts/index.ts";
 import { bufferSysctls } from "./socket-buffers.ts";
 
 const memoryBytesDefault = 768 * 2 ** 20;
