@@ -1,12 +1,14 @@
+import { searchIndex } from "../../../model/ascending.ts";
 import type { Event, Operation } from "../../../model/index.ts";
-import { MinHeap } from "../../../model/min-heap.ts";
+import { maxBy, minBy } from "../../support/collections.ts";
 
 /** One participant's stay at the entry or the exit of a barrier. Times are indexes of events. */
 export interface Arrival {
   readonly operation: Operation;
-  /** From its invocation until this time, the others may count it. */
+  /** The others may count it between these times. */
+  readonly from: number;
   readonly until: number;
-  /** It has met no participant whose stay had ended by this time. */
+  /** When its participant began to enter. */
   readonly since: number;
   /** How many participants it waits for. */
   readonly size: number;
@@ -14,121 +16,169 @@ export interface Arrival {
   readonly outcome: "passed" | "not passed" | "lost";
 }
 
-/** The participants with whom an arrival has passed. */
-export interface Round {
+/** The first arrival for which no assignment has a full round. */
+export interface EarlyPass {
   readonly pass: Arrival;
   readonly size: number;
+  /** How many had arrived, at most. */
   readonly count: number;
-  /** How many of those are lost. */
+}
+
+export type Rounds =
+  | { readonly earlyPass: EarlyPass; readonly isUndecided?: boolean }
+  | { readonly lostCount: number };
+
+/** What one assignment leaves: the arrivals that are there and have no round, by their ends. */
+interface Assignment {
+  readonly passing: readonly Arrival[];
+  /** They have not passed, so they may fill a place, but need none. */
+  readonly spares: readonly Arrival[];
+  /** The places that it has filled with lost participants. */
   readonly lostCount: number;
 }
 
 /**
- * Assigns arrivals to rounds, greedily: one that passes without a round takes those that have begun and end
- * soonest. That is the best choice, because the others can also fill a later round. For example, with size 2:
- * A, B and C begin, and A returns. It takes B, which returns next. If C then returns before a fourth
+ * Assigns arrivals to rounds. There can be too many assignments to keep. A sweep that drops some still proves
+ * a pass, and one that merges them still proves an early one. Each of `widths` is tried until one of them does.
+ */
+export function assignRounds(arrivals: readonly Arrival[], widths: readonly number[] = [1, 8, 64]): Rounds {
+  const [width = 1, ...wider] = widths;
+  const dropping = sweep(arrivals, (all) => all.slice(0, width));
+  if ("lostCount" in dropping) return dropping;
+  const merging = sweep(arrivals, (all) => (all.length > width ? [merged(all)] : all));
+  if ("earlyPass" in merging) return merging;
+  return wider.length > 0 ? assignRounds(arrivals, wider) : { ...dropping, isUndecided: true };
+}
+
+/**
+ * Goes through the ends of the arrivals. A round can wait until its first member ends, and
+ * then best takes those that end soonest, because the others can also fill a later round. For example, with
+ * size 2: A, B and C begin, and A returns. It takes B, which returns next. If C then returns before a fourth
  * participant has begun, it has passed too early.
  *
- * An arrival that has not passed is a spare: it may fill a place, but needs none. If a round takes a spare
- * in place of one that passes, either choice may be right, so that one becomes a spare. Sound, and complete
- * if no process tries again after an arrival that has not passed. O(n log n).
+ * The only choice is how many spares a round takes. Without spares there is just one assignment.
  */
-export class Rounds {
-  /** In call order. */
-  readonly #arrivals: readonly Arrival[];
-  readonly #passing = new MinHeap<Arrival>(byEnd);
-  readonly #spares = new MinHeap<Arrival>(byEnd);
-  /** Those that need no round of their own. */
-  readonly #placed = new Set<Arrival>();
-  /** For each process: the end of its last stay that has begun. */
-  readonly #lastEnds = new Map<Event["process"], number>();
-  #begunCount = 0;
-
-  constructor(arrivals: readonly Arrival[]) {
-    this.#arrivals = arrivals;
-  }
-
-  /** The rounds in the order of their first return. One whose count is below its size was passed too early. */
-  *[Symbol.iterator](): Generator<Round> {
-    const passes = this.#arrivals.filter(({ outcome }) => outcome === "passed").sort(byEnd);
-    // For each pass: the least `since` of it and the later ones. No round can use a spare that ends by then.
-    const horizons = passes.map(({ since }) => since);
-    for (let at = passes.length - 2; at >= 0; at--) horizons[at] = Math.min(horizons[at]!, horizons[at + 1]!);
-
-    for (const [at, pass] of passes.entries()) {
-      if (this.#placed.has(pass)) continue;
-      this.#admitUpTo(pass.until);
-      while (this.#spares.popIf(({ until }) => until <= horizons[at]!) !== undefined);
-      yield this.#takeRound();
-    }
-  }
-
-  /** Those that had not begun when the last round was passed, and are not excused. */
-  get latecomers(): readonly Arrival[] {
-    const later = this.#arrivals.slice(this.#begunCount);
-    return later.filter((each) => each.outcome !== "lost" && !this.#placed.has(each));
-  }
-
-  /** The number of processes that had begun when the last round was passed. */
-  get processCount(): number {
-    return this.#lastEnds.size;
-  }
-
-  /** Counts a latecomer to the last round. */
-  excuse(latecomer: Arrival): void {
-    this.#placed.add(latecomer);
-  }
-
-  #admitUpTo(time: number): void {
-    for (; this.#begunCount < this.#arrivals.length; this.#begunCount++) {
-      const next = this.#arrivals[this.#begunCount]!;
-      const { process, invocation } = next.operation;
-      if (invocation.index > time) return;
-      if (!this.#placed.has(next)) (next.outcome === "passed" ? this.#passing : this.#spares).push(next);
-      this.#lastEnds.set(process, next.until);
-    }
-  }
-
-  #takeRound(): Round {
-    // All that returned earlier have their rounds.
-    const pass = this.#passing.pop()!;
-    const others: Arrival[] = [];
-    let { size } = pass;
-    for (let next; others.length < size - 1 && (next = this.#passing.pop()) !== undefined;) {
-      others.push(next);
-      this.#placed.add(next);
-      // The participant with the least size opens the barrier for all.
-      size = Math.min(size, next.size);
-    }
-
-    const spares: Arrival[] = [];
-    while (others.length + spares.length < size - 1) {
-      const spare = this.#spares.pop();
-      if (spare === undefined) break;
-      spares.push(spare);
-    }
-    for (let last = others.at(-1); last !== undefined; last = others.at(-1)) {
-      const { until } = last;
-      const spare = this.#spares.popIf((first) => first.until < until);
-      if (spare === undefined) break;
-      others.pop();
-      this.#spares.push(last);
-      // It was not needed, so it does not count as lost.
-      spares.push({ ...spare, outcome: "not passed" });
-    }
-
-    const lostCount = spares.filter(({ outcome }) => outcome === "lost").length;
-    return { pass, size, count: this.#countProcesses([pass, ...others, ...spares]), lostCount };
-  }
-
+function sweep(
+  arrivals: readonly Arrival[],
+  narrow: (all: readonly Assignment[]) => readonly Assignment[],
+): Rounds {
+  const beginnings = arrivals.toSorted((one, other) => one.from - other.from);
+  const lastEnds = new Map<Event["process"], number>();
   /** If a round has a process twice, another assignment may give it any other process that was there. */
-  #countProcesses(round: readonly Arrival[]): number {
+  const countProcesses = (round: readonly Arrival[]): number => {
     if (new Set(round.map(({ operation }) => operation.process)).size === round.length) return round.length;
-    const present = this.#lastEnds.values().filter((until) => until > round[0]!.since);
+    const present = lastEnds.values().filter((until) => until > round[0]!.since);
     return present.take(round.length).toArray().length;
+  };
+
+  let assignments: readonly Assignment[] = [{ passing: [], spares: [], lostCount: 0 }];
+  let begunCount = 0;
+  for (const ending of arrivals.filter(({ until }) => until < Infinity).sort(byEnd)) {
+    for (; (beginnings[begunCount]?.from ?? Infinity) < ending.until; begunCount++) {
+      const next = beginnings[begunCount]!;
+      lastEnds.set(next.operation.process, next.until);
+      assignments = assignments.map((assignment) => admit(assignment, next));
+    }
+    const following = undominated(
+      assignments.flatMap((assignment) => [...choicesAt(ending, assignment, countProcesses)]),
+    );
+    if (following.length === 0) {
+      const rounds = assignments.map((assignment) => fullestRound(assignment, ending.until, countProcesses));
+      return { earlyPass: { ...maxBy(rounds, ({ count }) => count)!, pass: ending } };
+    }
+    assignments = narrow(following);
+  }
+  return { lostCount: minBy(assignments, ({ lostCount }) => lostCount)!.lostCount };
+}
+
+type CountProcesses = (round: readonly Arrival[]) => number;
+
+function admit(assignment: Assignment, arrival: Arrival): Assignment {
+  const kind = arrival.outcome === "passed" ? "passing" : "spares";
+  const place = searchIndex(assignment[kind], (other) => byEnd(other, arrival) > 0);
+  return { ...assignment, [kind]: assignment[kind].toSpliced(place, 0, arrival) };
+}
+
+/** What may follow when this arrival ends. The choices with fewer spares come first. */
+function* choicesAt(
+  ending: Arrival,
+  before: Assignment,
+  countProcesses: CountProcesses,
+): Generator<Assignment> {
+  const { passing, spares } = before;
+  const isSpare = spares[0] === ending;
+  if (!isSpare && passing[0] !== ending) return yield before;
+  if (isSpare) yield { ...before, spares: spares.slice(1) };
+
+  const sizes = sizesOf(passing);
+  for (let count = sizes.length; count > 0; count--) {
+    const spareCount = Math.max(0, sizes[count - 1]! - count);
+    if (spareCount > spares.length) return;
+    if (isSpare && spareCount === 0) continue;
+    const round = [...passing.slice(0, count), ...spares.slice(0, spareCount)];
+    if (countProcesses(round) < sizes[count - 1]!) continue;
+    yield {
+      passing: passing.slice(count),
+      spares: spares.slice(spareCount),
+      lostCount: before.lostCount + round.filter((each) => !hasBegun(each, ending.until)).length,
+    };
   }
 }
 
+/** The size of a round with the first one, two, ... of these, until it is full. The least size opens it for all. */
+function sizesOf(passing: readonly Arrival[]): readonly number[] {
+  const sizes: number[] = [];
+  for (const { size } of passing) {
+    sizes.push(Math.min(size, sizes.at(-1) ?? size));
+    if (sizes.length >= sizes.at(-1)!) break;
+  }
+  return sizes;
+}
+
+function fullestRound(
+  { passing, spares }: Assignment,
+  time: number,
+  countProcesses: CountProcesses,
+): Pick<EarlyPass, "size" | "count"> {
+  const size = sizesOf(passing).at(-1)!;
+  const there = [...passing, ...spares].filter(({ operation }) => operation.invocation.index < time);
+  return { size, count: countProcesses(there.slice(0, size)) };
+}
+
+const hasBegun = ({ outcome, operation }: Arrival, time: number): boolean =>
+  outcome !== "lost" && operation.invocation.index < time;
+
+/** Of those that leave the same arrivals to pass, one with more spares, or longer ones, can do all that another can. */
+function undominated(assignments: readonly Assignment[]): readonly Assignment[] {
+  if (assignments.length < 2) return assignments;
+  const hasAllOf = ({ spares }: Assignment, other: Assignment): boolean =>
+    other.spares.length <= spares.length &&
+    other.spares.every(({ until }, at) => until <= spares.at(at - other.spares.length)!.until);
+  const groups = Map.groupBy(assignments, ({ passing }) => passing.map(({ until }) => until).join());
+  return [...groups.values()].flatMap((group) =>
+    group.reduce<Assignment[]>(
+      (kept, next) =>
+        kept.some((one) => hasAllOf(one, next))
+          ? kept
+          : [...kept.filter((one) => !hasAllOf(next, one)), next],
+      [],
+    ),
+  );
+}
+
+/** Allows all that any of them does: an arrival that only some have left becomes a spare. */
+function merged(all: readonly Assignment[]): Assignment {
+  const passing = all.map((one) => new Set(one.passing)).reduce((one, other) => one.intersection(other));
+  const left = new Set(all.flatMap((one) => [...one.passing, ...one.spares]));
+  return {
+    passing: [...passing].sort(byEnd),
+    spares: [...left.difference(passing)].sort(byEnd),
+    lostCount: 0,
+  };
+}
+
+/** Of two that end together, one that has passed comes first. */
 function byEnd(one: Arrival, other: Arrival): number {
-  return one.until === other.until ? 0 : one.until - other.until;
+  if (one.until !== other.until) return one.until - other.until;
+  return Number(other.outcome === "passed") - Number(one.outcome === "passed") || one.from - other.from;
 }

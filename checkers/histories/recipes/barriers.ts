@@ -12,24 +12,25 @@ import { unknownBlame } from "../../verdicts/blame.ts";
 import type { Doubt } from "../../verdicts/sentences/index.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import type { BrokenGuarantee, GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
-import { type Arrival, type Round, Rounds } from "./barrier-rounds.ts";
+import { type Arrival, assignRounds, type EarlyPass } from "./barrier-rounds.ts";
 import { hasFaults } from "./contention.ts";
 import { ProgramSessions } from "./program-sessions.ts";
 import { SessionEnds, lossAfter, lossesOf, signsOfLife } from "./session-ends.ts";
 import { placeOfEvent } from "../../verdicts/event-names.ts";
 import { beginCheck } from "../../verdicts/checks/index.ts";
 import { canonicalJson } from "../../../model/key-order.ts";
+import { searchIndex } from "../../../model/ascending.ts";
 
 const lateShown = 20;
 
 /**
  * Double barriers: `enter` and `leave` with `value` = the barrier's name or {barrier, size}. Nobody enters
  * before `size` participants have begun to enter (by default, all processes in the history). Nobody leaves
- * before all who entered have begun to leave. In both cases, max(call) <= min(return). O(n log n).
+ * before all who entered have begun to leave. In both cases, max(call) <= min(return).
  *
  * An operation that returns `false` has begun, but did not get through. Others may count it, until its process
  * tries again. A barrier may be reused, and the history does not say which operations met, so they are assigned
- * to `Rounds`.
+ * to rounds. A participant may leave as another process, as with a pool of threads.
  *
  * Nobody waits for a participant to leave if its `enter` was not answered, or if its process `lost` its
  * session before its next `enter`, because its znode may be gone. The same applies if the session of its
@@ -41,7 +42,7 @@ export function checkBarriers(events: readonly Event[]): Verdict[] {
   const operations = barrierOperations(events, isOfPrograms);
 
   const dropouts = findDropouts(events, operations, isOfPrograms ? lossTestOf(events) : () => false);
-  const sessionAt = sessionStates(events);
+  const excuse = excuseBySessions(events);
 
   for (const [name, group] of byBarrier(operations)) {
     const entries = group.filter(({ f }) => f === "enter");
@@ -49,8 +50,8 @@ export function checkBarriers(events: readonly Event[]): Verdict[] {
     const { enter, leave } = arrivalsOf(group, size, dropouts);
     // A participant whose znode vanishes lets the others leave sooner, but never enter sooner. So only the
     // exits get excuses.
-    checkRounds({ key: `enter ${name}`, arrivals: enter, doubt, sessionAt: () => "alive" }, guarantee);
-    checkRounds({ key: `leave ${name}`, arrivals: leave, doubt, sessionAt }, guarantee);
+    checkRounds({ key: `enter ${name}`, arrivals: enter, doubt }, guarantee);
+    checkRounds({ key: `leave ${name}`, arrivals: withLongerSpares(leave), doubt, excuse }, guarantee);
   }
   return [guarantee.verdict("nobody passes a barrier before all have arrived", "barriers")];
 }
@@ -105,6 +106,7 @@ function arrivalsOf(
     const end = ends.get(operation)!;
     const arrival: Arrival = {
       operation,
+      from: invocation.index,
       since: entry?.since ?? invocation.index,
       size: entry?.size ?? Math.min(ownSize, ...insideBySize.keys()),
       ...(completion?.type === "ok"
@@ -116,6 +118,20 @@ function arrivalsOf(
     if (dropouts.has(operation)) leave.push({ ...arrival, outcome: "lost", until: end });
   }
   return { enter, leave };
+}
+
+/** Who has begun to leave, or is lost, holds up nobody who had entered by the end of that stay. */
+function withLongerSpares(exits: readonly Arrival[]): readonly Arrival[] {
+  const passes = exits
+    .filter(({ outcome }) => outcome === "passed")
+    .sort((one, other) => one.since - other.since);
+  const lastReturns = [0];
+  for (const { until } of passes) lastReturns.push(Math.max(until, lastReturns.at(-1)!));
+  return exits.map((exit) => {
+    if (exit.outcome === "passed") return exit;
+    const enteredCount = searchIndex(passes, ({ since }) => since >= exit.until);
+    return { ...exit, until: Math.max(exit.until, lastReturns[enteredCount]!) };
+  });
 }
 
 /** For each operation: when its process begins the same again, or has passed the barrier's other side. */
@@ -179,16 +195,21 @@ function findDropouts(
   return dropouts;
 }
 
-function sessionStates(events: readonly Event[]): Phase["sessionAt"] {
+/** Lets the others count an exit from its session's last sign of life on: if that has ended, or if it may have. */
+type Excuse = (exit: Arrival, session: "ended" | "unknown") => Arrival;
+
+function excuseBySessions(events: readonly Event[]): Excuse {
   // These read the whole history, so they are made only if somebody is late.
   let lastSigns: ReadonlyMap<string, number> | undefined;
   let ends: SessionEnds | undefined;
-  return ({ invocation: { session } }, index) => {
-    if (session === undefined) return "alive";
+  return (exit, state) => {
+    const { session } = exit.operation.invocation;
+    if (session === undefined) return exit;
     lastSigns ??= signsOfLife(events);
-    if ((lastSigns.get(session) ?? -1) > index) return "alive";
     ends ??= new SessionEnds(events);
-    return ends.endOf(session) === Infinity ? "unknown" : "ended";
+    if (state === "ended" && ends.endOf(session) === Infinity) return exit;
+    const entered = exit.since < exit.from ? exit.since : -1;
+    return { ...exit, from: Math.min(exit.from, Math.max(entered, lastSigns.get(session) ?? -1)) };
   };
 }
 
@@ -197,42 +218,42 @@ interface Phase extends Pick<BarrierSize, "doubt"> {
   readonly key: string;
   /** In call order. */
   readonly arrivals: readonly Arrival[];
-  /** What is known about an operation's session at the event with this index. */
-  readonly sessionAt: (operation: Operation, index: number) => "alive" | "ended" | "unknown";
+  readonly excuse?: Excuse;
 }
 
 /** Reports the first operation that returns before its round is full. */
 function checkRounds(phase: Phase, guarantee: GuaranteeCheck): void {
+  const { arrivals, excuse } = phase;
   // Nobody can pass a barrier for one too early.
-  if (phase.arrivals.some(({ outcome, size }) => outcome === "passed" && size > 1)) guarantee.checked();
+  if (arrivals.some(({ outcome, size }) => outcome === "passed" && size > 1)) guarantee.checked();
 
-  const rounds = new Rounds(phase.arrivals);
-  for (const round of rounds) {
-    const emptyPlaces = Math.max(0, round.size - round.count);
-    // A latecomer whose session has ended explains one empty place in one round.
-    const latecomers = emptyPlaces === 0 ? [] : rounds.latecomers;
-    const states = latecomers.map(({ operation }) => phase.sessionAt(operation, round.pass.until));
-    const expired = latecomers.filter((_, at) => states[at] === "ended");
-    if (emptyPlaces > expired.length) {
-      // A retry may pass at once, because its first attempt has already met the others.
-      const isRetry = rounds.processCount >= round.size && mayBeRetry(round.pass, phase.arrivals);
-      const isCertain = emptyPlaces > states.filter((state) => state !== "alive").length;
-      const doubt = isCertain
-        ? (phase.doubt ?? (isRetry ? "unanswered-arrival" : undefined))
-        : "unseen-expiry";
-      guarantee.broken({ ...reportEarlyPass(phase.key, round, latecomers), doubt });
-      return;
-    }
-    guarantee.tolerate("lost participants", round.lostCount + emptyPlaces);
-    for (const latecomer of expired.slice(0, emptyPlaces)) rounds.excuse(latecomer);
-  }
+  let rounds = assignRounds(arrivals);
+  if ("earlyPass" in rounds && excuse) rounds = assignRounds(arrivals.map((exit) => excuse(exit, "ended")));
+  if ("lostCount" in rounds) return guarantee.tolerate("lost participants", rounds.lostCount);
+
+  const atBest = excuse ? assignRounds(arrivals.map((exit) => excuse(exit, "unknown"))) : rounds;
+  guarantee.broken(
+    "earlyPass" in atBest
+      ? {
+          ...reportEarlyPass(phase, atBest.earlyPass),
+          doubt: atBest.isUndecided ? "many-rounds" : doubtAbout(phase, atBest.earlyPass),
+        }
+      : { ...reportEarlyPass(phase, rounds.earlyPass), doubt: "unseen-expiry" },
+  );
+}
+
+function doubtAbout({ arrivals, doubt }: Phase, { pass, size }: EarlyPass): Doubt | undefined {
+  if (doubt !== undefined) return doubt;
+  const begun = arrivals.filter(({ from }) => from < pass.until).map(({ operation }) => operation.process);
+  // A retry may pass at once, because its first attempt has already met the others.
+  return new Set(begun).size >= size && mayBeRetry(pass, arrivals) ? "unanswered-arrival" : undefined;
 }
 
 function reportEarlyPass(
-  barrier: string,
-  { pass, count, size }: Round,
-  latecomers: readonly Arrival[],
+  { key: barrier, arrivals }: Phase,
+  { pass, count, size }: EarlyPass,
 ): BrokenGuarantee {
+  const latecomers = arrivals.filter(({ from, outcome }) => from > pass.until && outcome !== "lost");
   const { process, invocation, completion } = pass.operation;
   return {
     kind: "barrier-passed-early",

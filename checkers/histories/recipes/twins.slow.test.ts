@@ -186,32 +186,28 @@ describe("barriers", () => {
     return deal(operations, []);
   }
 
-  test.each([2, 3])(
-    "with refusals and size %i, the sweep has no false alarm, and misses little",
-    async (size) => {
-      const attempts = fc.tuple(fc.nat(3), fc.boolean()).map(([process, response]): ScriptedCall => ({
-        process,
-        f: "enter",
-        value: { barrier: "b", size },
-        ends: "ok",
-        response,
-      }));
-      const counts = { legal: 0, found: 0, missed: 0 };
-      await fc.assert(
-        fc.property(histories(attempts, 9), (events) => {
-          const isReported = ["violated", "unknown"].includes(
-            outcome(checkBarriers(events), "double-barrier"),
-          );
-          const isLegal = hasRoundsWithRefusals(pairOperations(events), size);
-          expect(isLegal && isReported).toBe(false);
-          counts[isLegal ? "legal" : isReported ? "found" : "missed"]++;
-        }),
-        { numRuns: 1000, seed: 3 },
-      );
-      expect(Math.min(counts.legal, counts.found)).toBeGreaterThan(200);
-      expect(counts.missed).toBeLessThan(counts.found / 20);
-    },
-  );
+  test.each([2, 3])("with refusals and size %i, the sweep agrees with trying all rounds", async (size) => {
+    const attempts = fc.tuple(fc.nat(3), fc.boolean()).map(([process, response]): ScriptedCall => ({
+      process,
+      f: "enter",
+      value: { barrier: "b", size },
+      ends: "ok",
+      response,
+    }));
+    const tally = new Tally();
+    await fc.assert(
+      fc.property(histories(attempts, 12), (events) => {
+        const fast = outcome(checkBarriers(events), "double-barrier");
+        // A retry is doubted.
+        tally.compare(
+          fast === "unknown" ? "violated" : fast,
+          hasRoundsWithRefusals(pairOperations(events), size),
+        );
+      }),
+      { numRuns: 1500, seed: 3 },
+    );
+    tally.expectBoth(200);
+  });
 });
 
 describe("queues", () => {

@@ -20,6 +20,7 @@ type AppliedWrite = { write: WriteReference; shownBy: OperationReference; zxid: 
 type PlainDoubt =
   | "unanswered-arrival"
   | "reused-barrier"
+  | "many-rounds"
   | "unknown-settings"
   | "unseen-partition"
   | "unneeded-session"
@@ -57,6 +58,7 @@ export type RangeExample = {
 const doubts: { readonly [doubt in PlainDoubt]: string } = {
   "unanswered-arrival": "its client may have been there before, in an operation that was not answered",
   "reused-barrier": "the barrier was reused, and no size is given",
+  "many-rounds": "the refused operations allow too many ways to form rounds, so not all were tried",
   "unseen-partition":
     "that is too early, unless its server was cut off from the leader or somebody else closed it",
   "unneeded-session": "a part of it is stuck, unless it no longer needs that session",
