@@ -31,7 +31,12 @@ const says = (second: number, program: number, f: string, value: Json = null): R
 const started = says(0, 0, "program", { command: "x", sessionMs: 4000 });
 const holds = (second: number, program: number): RecipeScript => says(second, program, "believes");
 const ends = (second: number, program = 0): RecipeScript => says(second, program, "believes-no-more");
-const token = (number: number): RecipeScript => says(0, 0, "believes", { token: number });
+const next = (program, f, value): RecipeScript => [{ process: `program-${program}`, type: "info", f, value }];
+const token = (number: number, program = 0): RecipeScript => next(program, "believes", { token: number });
+/** Client 0 asks, and another one claims the token 2 first. */
+const waited = [...says(0, 0, "session", "0x1"), ...call("acquire").toSpliced(1, 0, ...token(2, 1))];
+const writesIn = (session: string): RecipeScript =>
+  call("setData", { path: "/a", data: "", version: -1 }, undefined, { process: 1, session, zxid: 9 });
 
 /** Events 0 to 11 set up an election. Candidate 1 has the token 5, and candidate 2 has 6. */
 function elected(...steps: readonly Move[]): RecipeScript {
@@ -201,14 +206,23 @@ const rules: Record<RecipeKind, RecipeRule> = {
   ],
   "repeated-token": [
     checkClaimedTokens,
-    ["the same", "fencing-tokens: repeated-token 0,1", token(1), says(0, 1, "believes", { token: 1 })],
+    ["the same", "fencing-tokens: repeated-token 0,1", token(1), token(1, 1)],
     ["the same client again", "ok 2", token(1), token(1)],
-    ["another", "ok 2", token(1), token(2), says(0, 0, "other", { token: 1 })],
+    ["another", "ok 2", token(1), token(2), next(0, "other", { token: 1 })],
   ],
   "falling-token": [
     checkClaimedTokens,
     ["it asked later", "fencing-tokens: falling-token 0,3", token(2), call("acquire"), token(1)],
     ["it asked before", "ok 2", call("acquire").toSpliced(1, 0, ...token(2)), call("other"), token(1)],
+    [
+      "it waited in a session that lives on",
+      "fencing-tokens: falling-token 2,4",
+      waited,
+      token(1),
+      writesIn("0x1"),
+    ],
+    ["that session may have ended", "ok 2", waited, token(1)],
+    ["it has another session by now", "ok 2", waited, next(0, "session", "0x2"), token(1), writesIn("0x2")],
   ],
   "overlapping-writers": [
     (events) => checkGuardWriters(events, (path) => path === guardPath),

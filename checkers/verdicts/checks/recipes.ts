@@ -129,7 +129,7 @@ export const recipeChecks: { readonly [name in RecipeCheck]: CheckRow } = {
     advice: "use more --clients, or increase --time",
   },
   "fencing-tokens": {
-    meaning: "A client that asks later for leadership, or gets the lock later, gets a greater fencing token.",
+    meaning: "A client that leads or gets the lock later gets a greater fencing token.",
     source: "fencing",
     evidence: "the holders' tokens",
     cover: "tokens of two clients",

@@ -94,7 +94,7 @@ export const coordinationSentences: Sentences<CoordinationDetails> = {
   "repeated-token": ({ process, other, token }) =>
     `${nameOfProcess(process)} and ${nameOfProcess(other)} have the same fencing token ${token}`,
   "falling-token": ({ process, token, floor }) =>
-    `${nameOfProcess(process)} got the fencing token ${token}, although it asked after ${floor} was issued`,
+    `${nameOfProcess(process)} got the fencing token ${token}, although its turn came after that of ${floor}`,
   "equal-candidates": ({ path, earlier }) =>
     `${path} and ${earlier} have the same number: both can be the lowest`,
   "falling-candidates": ({ path, earlier }) =>
