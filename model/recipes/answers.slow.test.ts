@@ -10,7 +10,15 @@ const ignoring = (phase: string, type: string) => ({
     state.phase === phase && event.type === type ? rest(state) : undefined,
 });
 
+/** A reader that neither reads nor takes a command once its session has expired. */
+const ending = {
+  commands: (state) => (state.hasEnded ? [] : undefined),
+  decide: (_, event) => (event.type === "expired" ? rest({ phase: "unread", hasEnded: true }) : undefined),
+};
+
 test.each([
+  ["membership", { consumer: ending }, "NobodyHangs"],
+  ["configuration", { reader: ending }, "NobodyHangs"],
   ["lock", ignoring("releasing", "response"), "NobodyHangs"],
   ["leader-election", ignoring("leaving", "response"), "NobodyHangs"],
   ["queue", ignoring("listing", "disconnected"), "NobodyHangs"],

@@ -111,7 +111,7 @@ function build(parameters: Parameters, variant: ConfigurationVariant): Model<unk
       finding,
     },
   };
-  return opaque(withAnswers(model, participants, ["writing", "creating", "reading", "looking"]));
+  return opaque(withAnswers(model, participants, ["writing", "creating", "reading", "looking"], ["unread"]));
 }
 
 function properties(writer: Client, readers: IdentitySet<Client>): Properties<Configuration> {
