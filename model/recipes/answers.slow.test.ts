@@ -54,6 +54,13 @@ const retrying = (phase: string) => ({
 });
 const looksAgain = (state, event) =>
   state.phase === "looking" && event.type === "response" ? send(state, event.request) : undefined;
+const waitsForNothing = {
+  ...ending,
+  decide: (state, { type }) =>
+    type === "expired" || state.hasEnded
+      ? send({ phase: "unread", hasEnded: true }, { op: "exists", path: "/never", watch: false, sync: false })
+      : undefined,
+};
 const nextId = (step: number) => (state, event) =>
   state.phase === "given" && event.type === "command" ? rest({ ...state, id: state.id + step }) : undefined;
 
@@ -62,6 +69,7 @@ test.each([
   ["membership", { member: retrying("joining") }, "EveryCallReturns"],
   ["membership", { member: retrying("leaving") }, "EveryCallReturns"],
   ["configuration", { reader: { decide: looksAgain } }, "EveryCallReturns"],
+  ["membership", { consumer: waitsForNothing }, "EveryCallReturns"],
   ["unique-ids", { decide: nextId(1) }, "Unique"],
   ["unique-ids", { decide: nextId(0) }, "Unique"],
 ])(

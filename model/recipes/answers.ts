@@ -32,7 +32,7 @@ const { invariant, stepProperty } = vocabulary<ServiceState>();
 
 /**
  * Adds NobodyHangs, and EveryCallReturns for a client that repeats a request or waits for a watch without end. In
- * the `busyPhases`, a client waits only for the service. In the `blockingPhases`, it may wait for other clients or its user.
+ * the `busyPhases`, a client waits only for the service or its user. A variant may wait for other clients in the `blockingPhases`.
  */
 export function withAnswers<S extends Value, State extends ServiceState<S>>(
   model: Model<State>,

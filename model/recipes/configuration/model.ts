@@ -111,7 +111,7 @@ function build(parameters: Parameters, variant: ConfigurationVariant): Model<unk
       finding,
     },
   };
-  return opaque(withAnswers(model, participants, ["writing", "creating", "reading", "looking"], ["unread"]));
+  return opaque(withAnswers(model, participants, ["writing", "creating", "unread", "reading", "looking"]));
 }
 
 function properties(writer: Client, readers: IdentitySet<Client>): Properties<Configuration> {

@@ -108,7 +108,7 @@ function build(parameters: Parameters, variant: MembershipVariant): Model<unknow
       finding: (breach) => finding(breach, consumer),
     },
   };
-  return opaque(withAnswers(model, participants, ["joining", "leaving", "reading"], ["unread"]));
+  return opaque(withAnswers(model, participants, ["joining", "leaving", "unread", "reading"]));
 }
 
 function finding(
