@@ -46,8 +46,9 @@ export function checkBarriers(events: readonly Event[]): Verdict[] {
 
   for (const [name, group] of byBarrier(operations)) {
     const entries = group.filter(({ f }) => f === "enter");
-    const { size, doubt } = inferSize(entries.length > 0 ? entries : group);
+    const { size, doubt: ofSize } = inferSize(entries.length > 0 ? entries : group);
     const { enter, leave } = arrivalsOf(group, size, dropouts);
+    const doubt = ofSize ?? (hasMixedSizes(enter, size) ? "mixed-sizes" : undefined);
     // A participant whose znode vanishes lets the others leave sooner, but never enter sooner. So only the
     // exits get excuses.
     checkRounds({ key: `enter ${name}`, arrivals: enter, doubt }, guarantee);
@@ -118,6 +119,17 @@ function arrivalsOf(
     if (dropouts.has(operation)) leave.push({ ...arrival, outcome: "lost", until: end });
   }
   return { enter, leave };
+}
+
+/** Whether participants that may have met wait for different numbers. Then a round can have any of them. */
+function hasMixedSizes(entries: readonly Arrival[], usualSize: number): boolean {
+  const lastEnds = new Map<number, number>();
+  for (const { operation, since, until, size } of entries) {
+    if (size !== (declaredSize(operation) ?? usualSize)) return true;
+    if (lastEnds.entries().some(([other, end]) => other !== size && end > since)) return true;
+    lastEnds.set(size, Math.max(until, lastEnds.get(size) ?? 0));
+  }
+  return false;
 }
 
 /** Who has begun to leave, or is lost, holds up nobody who had entered by the end of that stay. */

@@ -72,9 +72,7 @@ function sessionTestOf(events: readonly Event[]): (request: Event, claim: Event)
   return (request, claim) => {
     sessions ??= new ProgramSessions(events);
     lastSigns ??= signsOfLife(events);
-    const session = sessions.sessionAt(request);
-    if (session === undefined || session !== sessions.sessionAt({ ...claim, process: request.process }))
-      return false;
-    return (lastSigns.get(session) ?? -1) > claim.index;
+    const session = sessions.onlySession(request, claim.index);
+    return session !== undefined && (lastSigns.get(session) ?? -1) > claim.index;
   };
 }

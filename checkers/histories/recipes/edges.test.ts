@@ -232,6 +232,11 @@ testRules("edges", {
     ],
     ["but it has met too few", "double-barrier: barrier-passed-early 2,3", unanswered, enter(2, 3)],
     ["but not from the future", "double-barrier: barrier-passed-early 0,1,2", enter(2, 3), unanswered],
+    [
+      "two sizes in one round",
+      "double-barrier: barrier-passed-early? 3,4",
+      during(enter(1, 2), enter(2, 3), enter(3, 3)),
+    ],
     ["the least size counts", "ok 0", enter(1, 1), enter(2, 2)],
     [
       "but not that of a barrier which all have left",

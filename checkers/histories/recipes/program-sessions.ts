@@ -35,6 +35,14 @@ export class ProgramSessions {
     return sessions[firstAtLeast(indexes, index) - 1];
   }
 
+  /** The session of the program behind a client's event, if it uses no other one until this index. */
+  onlySession(event: Event, to: number): string | undefined {
+    const { indexes = [], sessions = [] } = this.#changes.get(event.process) ?? {};
+    const later = sessions.slice(firstAtLeast(indexes, event.index), firstAtLeast(indexes, to));
+    const session = this.sessionAt(event);
+    return later.every((other) => other === session) ? session : undefined;
+  }
+
   /** How often a client's program has connected, or changed its session, between two indexes. */
   countChanges(client: Client, from: number, to: number): number {
     const { indexes = [] } = this.#changes.get(client) ?? {};

@@ -36,7 +36,10 @@ const token = (number: number, program = 0): RecipeScript => next(program, "beli
 /** Client 0 asks, and another one claims the token 2 first. */
 const waited = [...says(0, 0, "session", "0x1"), ...call("acquire").toSpliced(1, 0, ...token(2, 1))];
 const writesIn = (session: string): RecipeScript =>
-  call("setData", { path: "/a", data: "", version: -1 }, undefined, { process: 1, session, zxid: 9 });
+  call("setData", { path: "/a", data: "", version: -1 }, undefined, { process: 1, zxid: 9 }).map((event) => ({
+    ...event,
+    session,
+  }));
 
 /** Events 0 to 11 set up an election. Candidate 1 has the token 5, and candidate 2 has 6. */
 function elected(...steps: readonly Move[]): RecipeScript {
@@ -218,6 +221,15 @@ const rules: Record<RecipeKind, RecipeRule> = {
       "it waited in a session that lives on",
       "fencing-tokens: falling-token 2,4",
       waited,
+      token(1),
+      writesIn("0x1"),
+    ],
+    [
+      "it has used two",
+      "ok 2",
+      waited,
+      next(0, "session", "0x2"),
+      writesIn("0x1"),
       token(1),
       writesIn("0x1"),
     ],

@@ -21,6 +21,7 @@ type PlainDoubt =
   | "unanswered-arrival"
   | "reused-barrier"
   | "many-rounds"
+  | "mixed-sizes"
   | "unknown-settings"
   | "unseen-partition"
   | "unneeded-session"
@@ -58,6 +59,7 @@ export type RangeExample = {
 const doubts: { readonly [doubt in PlainDoubt]: string } = {
   "unanswered-arrival": "its client may have been there before, in an operation that was not answered",
   "reused-barrier": "the barrier was reused, and no size is given",
+  "mixed-sizes": "its participants give different sizes",
   "many-rounds": "the refused operations allow too many ways to form rounds, so not all were tried",
   "unseen-partition":
     "that is too early, unless its server was cut off from the leader or somebody else closed it",
