@@ -203,3 +203,10 @@ test.for<readonly [Tolerance, count: number, inside: Change, outside: Change]>([
   });
   expect(checkRunCoverage({ ...run(3, "ok"), ...outside }).verdict).toBe("unknown");
 });
+
+test("the faults after an interrupt are not tolerated ones", () => {
+  const interrupted = { ...twoKills("applied"), schedule: of(kill, kill, kill), interrupted: true };
+  expect(checkRunCoverage({ ...run(3, "ok"), ...interrupted }).tolerated).toEqual({
+    "faults without effect": 1,
+  });
+});

@@ -84,7 +84,9 @@ export function checkRunCoverage(run: RunCoverageInput): Verdict {
   const { search } = run;
   const unanswered = [...operations.values()].filter((kind) => kind.answered === 0);
   tolerated.add("kinds of operation without a response", unanswered.length);
-  tolerated.add("faults without effect", planned.length - applied);
+  // An interrupted run has not come to its later faults.
+  const tried = run.interrupted ? planned.filter(({ id }) => faults.has(id)) : planned;
+  tolerated.add("faults without effect", tried.length - applied);
   tolerated.add(
     "trials that missed their packet",
     search === undefined ? 0 : search.singles.missed + search.pairs.missed,
