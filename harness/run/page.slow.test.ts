@@ -74,6 +74,8 @@ largeTest("the page of a system names its nodes, who led when, and what they wro
   const { directory } = JSON.parse(stdout) as { readonly directory: string };
   await served({ hash: `#/run/${relative(store, directory)}` }, async ({ page, text, flaws }) => {
     expect(await text("both led")).toMatch(/(left|right) and (left|right) both led .* 'freeze node \1'/);
+    const [, sent] = / sent (\d+ operations)/.exec(await text("What ran"))!;
+    await text(`${sent}, and`);
     await page.getByRole("tab", { name: "Application" }).click();
     await text("What the nodes wrote");
     expect(await page.innerText("#observations")).toMatch(/(left|right) and (left|right)\s+[\d.]+\s+[\d.]+/);

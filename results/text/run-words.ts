@@ -19,24 +19,27 @@ export function duration(ms: number): string {
  * "10 clients sent 2,686 operations to 3 servers in 30 s." The time is the one that the workload took, not
  * its limit.
  */
-export function workSentence({
-  clients,
-  operations,
-  cluster,
-  stoppedNs,
-  durationMs,
-  spec,
-  evidence,
-  verdicts,
-}: RunManifest): string {
+export function workSentence(manifest: RunManifest): string {
+  const { clients, cluster, stoppedNs, durationMs, spec, evidence } = manifest;
   const who = sendersOf(spec, clients);
-  // Our own clients work beside an application, and only this verdict counts without them.
-  const theirs = verdicts.find(({ name }) => name === "run-coverage")?.counts?.["operations"];
-  const sent = hasApplication(spec) ? (theirs ?? operations) : operations;
+  const sent = countSent(manifest);
   const servers = plural(cluster.servers.length, cluster.kind === "embedded" ? "simulated server" : "server");
   const time = duration(stoppedNs === undefined ? durationMs : stoppedNs / 1e6);
   const isVirtual = cluster.kind === "embedded" && !hasApplication(spec) && evidence?.hasPrograms !== true;
   return `${who} sent ${plural(sent, "operation")} to ${servers} in ${time}${isVirtual ? " of virtual time" : ""}.`;
+}
+
+/** "32 operations, and 6 of zabcheck's own": all that the history has. */
+export function describeOperations(manifest: RunManifest): string {
+  const sent = countSent(manifest);
+  const ours = manifest.operations - sent;
+  return plural(sent, "operation") + (ours > 0 ? `, and ${formatCount(ours)} of zabcheck's own` : "");
+}
+
+function countSent({ spec, operations, verdicts }: RunManifest): number {
+  // Our own clients work beside an application, and only this verdict counts without them.
+  const theirs = verdicts.find(({ name }) => name === "run-coverage")?.counts?.["operations"];
+  return hasApplication(spec) ? (theirs ?? operations) : operations;
 }
 
 function sendersOf(spec: RunManifest["spec"], clients: number): string {

@@ -92,7 +92,11 @@ async function expectSameFigures({ page, text }: Seen, printed: string, director
   const work = /\d+ clients sent .*? of virtual time\./.exec(printed)![0];
   if (await page.getByRole("tab", { name: "Counterexample" }).isVisible())
     await page.getByRole("tab", { name: "Timeline" }).click();
-  await text(work);
+  const [, holding] = /All (\d+) properties/.exec(await text(work)) ?? [];
+  if (holding !== undefined) {
+    const names = await page.locator(".tested div", { hasText: "Holds in" }).locator("dd").innerText();
+    expect(names.split(", ")).toHaveLength(Number(holding));
+  }
   const shown = (await page.innerText(".figures")).replaceAll(/\s+/g, " ");
   const valuesIn = (all: string, figure: RegExp): string | undefined =>
     figure.exec(all)?.slice(1).join(" ").trim().replace("No", "0");

@@ -107,6 +107,18 @@ test("a search blocks no step, can be cancelled, and ends with its path", async 
   });
 });
 
+largeTest("a search ends when the reader leaves its page", async () => {
+  await served({ hash: "#/explore/zab?p.servers=5" }, async ({ page, go }) => {
+    await page.getByLabel("what to look for").selectOption("Agreement");
+    const started = page.waitForEvent("worker");
+    await page.getByRole("button", { name: "Find" }).click();
+    const ended = (await started).waitForEvent("close");
+    await go("#/");
+    await ended;
+    expect(new URL(page.url()).hash).toBe("#/");
+  });
+});
+
 test("the goal of a temporal property is found", async () => {
   await served(
     { hash: "#/explore/leader-election?p.clients=1&p.sessions-expire=0" },

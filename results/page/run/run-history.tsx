@@ -1,5 +1,6 @@
 import type { ComponentChild } from "preact";
 import { plural } from "../../../model/plural.ts";
+import { describeOperations } from "../../text/run-words.ts";
 import { size } from "../common/format.ts";
 import { Show, useLoaded } from "../common/loading.tsx";
 import { Problem } from "../common/problem.tsx";
@@ -73,6 +74,12 @@ export function RunHistory({ incident, ...props }: RunHistoryProps): ComponentCh
   );
 }
 
+/** The manifest's count is final only when the run has been checked. */
+function countOperations(history: History, manifest: RunProps["files"]["manifest"]): string {
+  const isChecked = manifest !== undefined && manifest.outcome !== null;
+  return isChecked ? describeOperations(manifest) : plural(history.operations.count, "operation");
+}
+
 function Panes({ tested, ...run }: RunProps & Pick<RunHistoryProps, "tested">): ComponentChild {
   const {
     history,
@@ -83,9 +90,6 @@ function Panes({ tested, ...run }: RunProps & Pick<RunHistoryProps, "tested">): 
   const view = useTimelineView(run);
   // `marked` has the operations of the proof, and `shades` the periods of the faults.
   const { clients, servers, marked, selected, shades, window } = view;
-  // The manifest's count is final only when the run has been checked.
-  const operations =
-    manifest === undefined || manifest.outcome === null ? history.operations.count : manifest.operations;
 
   return (
     <>
@@ -109,7 +113,7 @@ function Panes({ tested, ...run }: RunProps & Pick<RunHistoryProps, "tested">): 
             <BandList {...view} bands={[...view.bands, ...view.bandsBelow]} />
           )}
           <p class="note">
-            {plural(operations, "operation")}, {size(read.bytes)}
+            {countOperations(history, manifest)}, {size(read.bytes)}
           </p>
         </section>
       </div>

@@ -18,8 +18,6 @@ export function Tested({ verdicts, manifest, notes }: TestedProps): ComponentChi
   const namesWith = (outcome: string): string =>
     verdicts
       .filter((verdict) => verdict.verdict === outcome && !untested.includes(verdict))
-      // This check only says that the run has tested something.
-      .filter(({ name, verdict }) => name !== "run-coverage" || verdict !== "holds")
       .map(({ name }) => name)
       .join(", ");
   const hasNoFaults = manifest?.evidence?.faults.every(({ outcome }) => outcome !== "applied") === true;
