@@ -329,6 +329,19 @@ test.each([1, 3, 5])("the plan docker of %i minutes has only jobs that fit", asy
   expect(jobs.reduce((sum, { expectedMs }) => sum + expectedMs, 0)).toBeLessThanOrEqual(minutes * 60_000);
 });
 
+test.each([2, 3, 5, 8, 12])(
+  "a night of %i minutes requires no more than half of its time",
+  async (minutes) => {
+    const written = await shippedPlans["docker"]!(minutes * 60_000, 1);
+    const runs = written.runs.filter(({ workloads }) => workloads !== undefined);
+    const required = jobsOf(await parsePlan({ ...written, runs }, "shipped"), 1);
+    expect(required.length).toBeGreaterThan(0);
+    expect(required.reduce((sum, { expectedMs }) => sum + expectedMs, 0)).toBeLessThanOrEqual(
+      minutes * 30_000,
+    );
+  },
+);
+
 test.each([1, 2])("nightly run %i of 15 minutes has the essentials, and most dimensions", async (seed) => {
   const plan = await parsePlan(await shippedPlans["docker"]!(900_000, 1), "shipped");
   const planned = jobsOf(plan, seed);

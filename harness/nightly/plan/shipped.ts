@@ -83,6 +83,9 @@ const essentialRuns = [
   { workloads: ["register"], faults: ["truncation"], dimensions: "none" },
 ];
 
+/** One that finds no time makes the nightly run `unknown`, and two cores can take this many times as long as expected. */
+const essentialsMargin = 2;
+
 /**
  * As many runs as fit into the time (an hour by default). The seed of each draws its workload, its faults
  * and its dimensions (harness/run/dimensions).
@@ -98,11 +101,10 @@ async function dockerPlan(
   const pathJobMs = pathMs + dockerOverheadMs;
   const paths = releases.includes(defaultRelease) ? pathRuns((pathShare * allMs) / pathJobMs) : [];
   const releaseMs = (allMs - explorationsMs - paths.length * pathJobMs) / releases.length;
-  // A plan with more jobs than fit would end inconclusive.
   const essentials = essentialRuns.filter(
-    (_, i) => i === 0 || expectedMsOf(essentialRuns.slice(0, i + 1)) <= releaseMs,
+    (_, i) => i === 0 || essentialsMargin * expectedMsOf(essentialRuns.slice(0, i + 1)) <= releaseMs,
   );
-  const seeds = randomRunsWithin(releaseMs - expectedMsOf(essentialRuns));
+  const seeds = randomRunsWithin(releaseMs - expectedMsOf(essentials));
   const varied = { releases, cluster: "docker", vary: true };
   return {
     name: "docker",
