@@ -50,6 +50,34 @@ export function assignRounds(arrivals: readonly Arrival[], widths: readonly numb
   return wider.length > 0 ? assignRounds(arrivals, wider) : { ...dropping, isUndecided: true };
 }
 
+/** Each arrival that has not passed costs a sweep of all that overlap with it. */
+const overlappingMax = 100;
+
+/** Of these arrivals in call order, those that have not passed, and for which no assignment has a place. */
+export function inNoRound(arrivals: readonly Arrival[]): readonly Arrival[] {
+  return overlapping(arrivals).flatMap((group) => {
+    const spares = group.filter(({ outcome }) => outcome !== "passed");
+    if (spares.length === 0 || group.length > overlappingMax || "earlyPass" in assignRounds(group)) return [];
+    return spares.filter((spare) => {
+      const until = Math.min(spare.until, Number.MAX_SAFE_INTEGER);
+      const rounds = assignRounds(group.with(group.indexOf(spare), { ...spare, outcome: "passed", until }));
+      return "earlyPass" in rounds && !rounds.isUndecided;
+    });
+  });
+}
+
+/** Splits the arrivals wherever nobody waits. No round spans such a time. */
+function overlapping(arrivals: readonly Arrival[]): readonly (readonly Arrival[])[] {
+  const groups: Arrival[][] = [];
+  let end = -1;
+  for (const arrival of arrivals) {
+    if (arrival.from >= end) groups.push([]);
+    groups.at(-1)!.push(arrival);
+    end = Math.max(end, arrival.until);
+  }
+  return groups;
+}
+
 /**
  * Goes through the ends of the arrivals. A round can wait until its first member ends, and
  * then best takes those that end soonest, because the others can also fill a later round. For example, with

@@ -12,7 +12,7 @@ import { unknownBlame } from "../../verdicts/blame.ts";
 import type { Doubt } from "../../verdicts/sentences/index.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import type { BrokenGuarantee, GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
-import { type Arrival, assignRounds, type EarlyPass } from "./barrier-rounds.ts";
+import { type Arrival, assignRounds, type EarlyPass, inNoRound } from "./barrier-rounds.ts";
 import { hasFaults } from "./contention.ts";
 import { ProgramSessions } from "./program-sessions.ts";
 import { SessionEnds, lossAfter, lossesOf, signsOfLife } from "./session-ends.ts";
@@ -82,7 +82,7 @@ function byBarrier(operations: readonly Operation[]): ReadonlyMap<string, readon
   });
 }
 
-/** The stays at one barrier, in call order. A dropout counts as waiting at the exit from its entry on. */
+/** The stays at one barrier, in call order. A dropout that a round can have waits at the exit from its entry on. */
 function arrivalsOf(
   operations: readonly Operation[],
   usualSize: number,
@@ -118,7 +118,11 @@ function arrivalsOf(
     if (f === "enter") lastEntries.set(process, arrival);
     if (dropouts.has(operation)) leave.push({ ...arrival, outcome: "lost", until: end });
   }
-  return { enter, leave };
+  const unmet = new Set(inNoRound(enter).map(({ operation }) => operation));
+  // After a timeout, a client may leave as another process, although it never got in.
+  const counts = ({ operation }: Arrival): boolean =>
+    !unmet.has(operation) || operation.completion?.type === "info";
+  return { enter, leave: leave.filter(counts) };
 }
 
 /** Whether participants that may have met wait for different numbers. Then a round can have any of them. */

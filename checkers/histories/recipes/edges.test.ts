@@ -260,6 +260,24 @@ testRules("edges", {
       leave(2),
     ],
     [
+      "nor one beside a full round",
+      "double-barrier: barrier-passed-early 6,7",
+      during(enter(1), enter(2), refusedEntry(3)),
+      leave(2),
+    ],
+    [
+      "but one that the round needs",
+      "ok 2; lost participants (1)",
+      during(enter(2), refusedEntry(3)),
+      leave(2),
+    ],
+    [
+      "a client may leave after an entry that timed out",
+      "ok 1; lost participants (1)",
+      ending("info", call("enter", { barrier: "b", size: 2 }, undefined, { process: 1 })),
+      leave(2),
+    ],
+    [
       "a refused entry ends with the next attempt",
       "double-barrier: barrier-passed-early 10,11",
       refusedEntry(2),

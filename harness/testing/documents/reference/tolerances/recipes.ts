@@ -21,7 +21,7 @@ export const recipeTolerances: Record<RecipeTolerance, ToleranceRow> = {
     checks: "double-barrier",
     reason: "A participant's znode goes with its session.",
     bound:
-      "One place in one round, for a refused or unanswered entry, a loss before its next entry, or a session that ends without another write.",
+      "One place in one round, for a refused or unanswered entry, a loss before its next entry, or a session that ends without another write. A refused or open entry must fit into a round, unless more than 100 entries overlap.",
     tests: ["checkers/histories/recipes/edges.test.ts", "it has expired", "nothing shows its expiry"],
   },
   "missing members": {
