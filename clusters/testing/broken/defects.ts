@@ -34,7 +34,7 @@ export type BrokenKind =
 /** What a `BrokenEnsemble` can do wrong, each with the workload that meets it best. s1 leads. */
 export const brokenKinds: Readonly<Record<BrokenKind, readonly [workload: string, what: string]>> = {
   // Elections.
-  "lose-one-write": ["set", "an election loses the last write"],
+  "lose-one-write": ["set", "an election loses the last acknowledged create"],
   "rollback-new-epoch": ["register", "an election loses the last ten transactions"],
   "rollback-same-epoch": ["register", "the same, and their zxids are used again"],
   "split-same-epoch": ["register", "s3 forks for good, and both sides use the same zxids"],

@@ -74,7 +74,11 @@ export class BrokenEnsemble {
     const { log, zxid } = this.#leader;
     const [s1, s2, s3] = this.#replicas as readonly [BrokenReplica, BrokenReplica, BrokenReplica];
     defect.isAwake = true;
-    const lastWrite = log.findLastIndex(({ body }) => body.type === "create");
+    // A write that no client has heard of may be lost.
+    const applied = Math.min(s1.zxid, s2.zxid, s3.zxid);
+    const lastWrite = log.findLastIndex(
+      ({ header, body }) => body.type === "create" && header.zxid <= applied,
+    );
     if (!this.#hasDefect) this.#elect(log, epoch(2));
     if (defect.actsAs("lose-one-write")) this.#elect(log.slice(0, lastWrite), epoch(2));
     if (defect.actsAs("rollback-new-epoch")) this.#elect(log.slice(0, -10), epoch(2));
