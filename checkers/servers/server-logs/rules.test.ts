@@ -267,6 +267,11 @@ test.each<readonly [Cause, string, boolean]>([
   ["reconfiguration", "My id 12 not in the peer list", false],
   ["reconfiguration", "/conf/zoo.cfg.tmp (Permission denied)", false],
   ["reconfiguration", "setLastSeenQuorumVerifier called with stale config", true],
+  [
+    "reconfiguration",
+    'java.lang.NullPointerException: Cannot read field "addr" because "leaderServer" is null at Follower.followLeader',
+    true,
+  ],
   ["shutdown", "java.lang.Exception: shutdown Follower", true],
   ["shutdown", "java.lang.InterruptedException", true],
   ["shutdown", "java.util.concurrent.RejectedExecutionException", true],

@@ -65,6 +65,12 @@ const rows: readonly (readonly [Cause, ...Pattern[]])[] = [
     /\/zoo\.cfg\S* \(Permission denied\)/,
     "setLastSeenQuorumVerifier called with stale config",
   ],
+  // A vote with a newer configuration restarts the election, which sets the proposed leader to -1. An
+  // election that is just ending returns that leader. The server fails to find it, and looks again.
+  [
+    "reconfiguration",
+    /^java\.lang\.NullPointerException: .*"leaderServer" is null at Follower\.followLeader\b/,
+  ],
   // A standalone server accepts a client or a four-letter word before it has a database, and then fails to
   // forget that connection.
   [
