@@ -12,7 +12,9 @@ const results = mkdtempSync(join(tmpdir(), "zabcheck-loads-"));
 afterAll(() => rmSync(results, { recursive: true, force: true }));
 
 test.for(workloadNames)("%s is conclusive with the fewest and the most clients", async (name) => {
-  for (const clients of soloWorkloads.includes(name) ? [1, 2, 50] : [2, 50]) {
+  // The barrier's clients form two groups, and each needs two members.
+  const few = name === "double-barrier" ? 4 : 2;
+  for (const clients of soloWorkloads.includes(name) ? [1, few, 50] : [few, 50]) {
     const { verdicts } = await trial(name, { clients, time: "12s", rate: 150, faults: "kill,partition" });
     expect(verdicts.filter(({ verdict }) => verdict !== "holds")).toEqual([]);
   }
