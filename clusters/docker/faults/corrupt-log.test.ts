@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import type { Transaction } from "../../../model/index.ts";
 import { logFile } from "../../protocol/disk/testing/index.ts";
 import { bufferSource, readLog } from "../../protocol/index.ts";
-import { damagedLog } from "./corrupt-log.ts";
+import { corruptLog, damagedLog } from "./corrupt-log.ts";
 
 const transaction = (zxid: number): Transaction => ({
   header: { session: "0x1", cxid: zxid, zxid, timeMs: 0 },
@@ -48,4 +48,32 @@ test("a flipped bit is a single bit, in the record in the middle", async () => {
 test("a log without records is not damaged, because nobody would notice", () => {
   expect(damagedLog(logFile([], 500), "torn")).toBeUndefined();
   expect(damagedLog(logFile([], 500), "flipped")).toBeUndefined();
+});
+
+test("a server that takes a minute to reject its damaged log gets the old one back", async () => {
+  const original = logFile([1, 2, 3].map(transaction));
+  let [log, running] = [original, true];
+  const member = {
+    name: "s1",
+    plan: {},
+    state: async () => ({ running }),
+    stopServer: async () => (running = false),
+    startServer: async () => (running = true),
+    namesItself: async () => true,
+    files: { readData: async () => ({ "log.1": log }), write: async (files) => (log = files["log.1"]) },
+  };
+  const ensemble = {
+    member: () => member,
+    inForce: () => [],
+    inTurn: (work) => work(),
+    async awaitServing(_, timeoutMs) {
+      running = timeoutMs < 60_000;
+      return running ? "silent" : "ended";
+    },
+  };
+  const fault = { kind: "corrupt-log", servers: ["s1"], damage: "flipped" };
+  await corruptLog.inject(fault, ensemble);
+  expect(log).not.toEqual(original);
+  await corruptLog.revert(fault, ensemble);
+  expect([log, running]).toEqual([original, true]);
 });

@@ -5,7 +5,13 @@ import type { ServerName } from "../../../model/server-names.ts";
 import { bufferSource, readLog, zxidOfLog } from "../../protocol/index.ts";
 import type { DockerServer } from "../server/docker-server.ts";
 import { type DockerEnsemble, type FaultEntry } from "./effect.ts";
-import { restart, servingMsMax, startDead } from "./repair.ts";
+import { restart, startDead } from "./repair.ts";
+
+/**
+ * How long a server may take to serve with its damaged log, or to exit. One that exits only after the undo
+ * stays dead, and is blamed. A busy machine needs more than 20 s.
+ */
+const readingMsMax = 120_000;
 
 /** The original files of each server. */
 const copies = new WeakMap<DockerServer, Readonly<Record<string, Buffer>>>();
@@ -28,7 +34,7 @@ export const corruptLog: FaultEntry = {
     for (const server of fault.servers) {
       await restart(server, ensemble, { whileDown: (member) => damageLog(member, fault.damage, ensemble) });
     }
-    for (const server of fault.servers) await ensemble.awaitServing(server, servingMsMax);
+    for (const server of fault.servers) await ensemble.awaitServing(server, readingMsMax);
   },
 
   /**
