@@ -24,6 +24,23 @@ test("a sweep that has left assignments out is undecided", () => {
   expect(assignRounds(arrivals, [1])).toMatchObject({ earlyPass: { pass: arrivals[0] }, isUndecided: true });
 });
 
+test("a sweep that has left groups out proves no early pass", () => {
+  const exits = [
+    [0, 3],
+    [3, 3],
+    [2, 2],
+    [0, 0],
+    [2, 2],
+    [3, 3],
+  ];
+  const arrivals = stays(...exits.map((_, at) => ["passed", at, 10 + at])).map((one, at) => ({
+    ...one,
+    exit: exits[at],
+  }));
+  expect(assignRounds(arrivals)).toEqual({ lostCount: 0 });
+  expect(assignRounds(arrivals, [1]).isUndecided).toBe(true);
+});
+
 test("a refused arrival is in no round if its retry must meet the only other one", () => {
   const arrivals = stays(["passed", 0, 4], ["not passed", 1, 3], ["passed", 3, 5]);
   expect(inNoRound(arrivals)).toEqual([arrivals[1]]);

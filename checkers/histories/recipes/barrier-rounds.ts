@@ -14,14 +14,16 @@ export interface Arrival {
   readonly size: number;
   /** Only one that has passed needs a round. One that is lost stands in for the exit of its participant. */
   readonly outcome: "passed" | "not passed" | "lost";
+  /** Of an entry: the first and the last moment at which its round can leave. By default, any. */
+  readonly exit?: readonly [first: number, last: number];
 }
 
 /** The first arrival for which no assignment has a full round. */
 export interface EarlyPass {
   readonly pass: Arrival;
   readonly size: number;
-  /** How many had arrived, at most. */
-  readonly count: number;
+  /** How many had arrived, at most. Absent if enough had, but not those of its round. */
+  readonly count?: number;
 }
 
 export type Rounds =
@@ -43,9 +45,9 @@ interface Assignment {
  */
 export function assignRounds(arrivals: readonly Arrival[], widths: readonly number[] = [1, 8, 64]): Rounds {
   const [width = 1, ...wider] = widths;
-  const dropping = sweep(arrivals, (all) => all.slice(0, width));
+  const dropping = sweep(arrivals, width, "drop");
   if ("lostCount" in dropping) return dropping;
-  const merging = sweep(arrivals, (all) => (all.length > width ? [merged(all)] : all));
+  const merging = sweep(arrivals, width, "merge");
   if ("earlyPass" in merging) return merging;
   return wider.length > 0 ? assignRounds(arrivals, wider) : { ...dropping, isUndecided: true };
 }
@@ -84,12 +86,10 @@ function overlapping(arrivals: readonly Arrival[]): readonly (readonly Arrival[]
  * size 2: A, B and C begin, and A returns. It takes B, which returns next. If C then returns before a fourth
  * participant has begun, it has passed too early.
  *
- * The only choice is how many spares a round takes. Without spares there is just one assignment.
+ * A round chooses how many spares it takes, and among arrivals with different exits. Without either there is
+ * just one assignment.
  */
-function sweep(
-  arrivals: readonly Arrival[],
-  narrow: (all: readonly Assignment[]) => readonly Assignment[],
-): Rounds {
+function sweep(arrivals: readonly Arrival[], width: number, excess: "drop" | "merge"): Rounds {
   const beginnings = arrivals.toSorted((one, other) => one.from - other.from);
   const lastEnds = new Map<Event["process"], number>();
   /** If a round has a process twice, another assignment may give it any other process that was there. */
@@ -108,18 +108,28 @@ function sweep(
       assignments = assignments.map((assignment) => admit(assignment, next));
     }
     const following = undominated(
-      assignments.flatMap((assignment) => [...choicesAt(ending, assignment, countProcesses)]),
+      assignments.flatMap((assignment) => [
+        ...choicesAt(ending, assignment, { countProcesses, width, excess }),
+      ]),
     );
     if (following.length === 0) {
       const rounds = assignments.map((assignment) => fullestRound(assignment, ending.until, countProcesses));
       return { earlyPass: { ...maxBy(rounds, ({ count }) => count)!, pass: ending } };
     }
-    assignments = narrow(following);
+    const isMerged = following.length > width && excess === "merge";
+    assignments = isMerged ? [merged(following)] : following.slice(0, width);
   }
   return { lostCount: minBy(assignments, ({ lostCount }) => lostCount)!.lostCount };
 }
 
 type CountProcesses = (round: readonly Arrival[]) => number;
+
+interface Sweep {
+  readonly countProcesses: CountProcesses;
+  /** How many assignments it keeps, and what it does with more. */
+  readonly width: number;
+  readonly excess: "drop" | "merge";
+}
 
 function admit(assignment: Assignment, arrival: Arrival): Assignment {
   const kind = arrival.outcome === "passed" ? "passing" : "spares";
@@ -131,7 +141,7 @@ function admit(assignment: Assignment, arrival: Arrival): Assignment {
 function* choicesAt(
   ending: Arrival,
   before: Assignment,
-  countProcesses: CountProcesses,
+  { countProcesses, width, excess }: Sweep,
 ): Generator<Assignment> {
   const { passing, spares } = before;
   const isSpare = spares[0] === ending;
@@ -143,13 +153,55 @@ function* choicesAt(
     const spareCount = Math.max(0, sizes[count - 1]! - count);
     if (spareCount > spares.length) return;
     if (isSpare && spareCount === 0) continue;
-    const round = [...passing.slice(0, count), ...spares.slice(0, spareCount)];
-    if (countProcesses(round) < sizes[count - 1]!) continue;
-    yield {
-      passing: passing.slice(count),
-      spares: spares.slice(spareCount),
-      lostCount: before.lostCount + round.filter((each) => !hasBegun(each, ending.until)).length,
-    };
+    const groups = leavingTogether(passing, count, !isSpare)
+      .take(width + 1)
+      .toArray();
+    if (groups.length > width && excess === "merge") {
+      const others = [...passing, ...spares].filter((other) => other !== ending);
+      return yield { passing: [], spares: others.sort(byEnd), lostCount: 0 };
+    }
+    for (const group of groups) {
+      const round = [...group, ...spares.slice(0, spareCount)];
+      if (countProcesses(round) < sizes[count - 1]!) continue;
+      const members = new Set(group);
+      yield {
+        passing: passing.filter((other) => !members.has(other)),
+        spares: spares.slice(spareCount),
+        lostCount: before.lostCount + round.filter((each) => !hasBegun(each, ending.until)).length,
+      };
+    }
+  }
+}
+
+/** The groups of `count` whose exits share a moment. A round mostly leaves at its last, so those come first. */
+function* leavingTogether(
+  passing: readonly Arrival[],
+  count: number,
+  needsFirst: boolean,
+): Generator<readonly Arrival[]> {
+  if (passing[0]!.exit === undefined) return yield passing.slice(0, count);
+  const alike = [...Map.groupBy(passing, ({ exit }) => exit!.join()).values()];
+  const moments = new Set(passing.map(({ exit }) => exit![0]).sort((one, other) => other - one));
+  for (const moment of moments) {
+    const able = alike.filter(([one]) => one!.exit![0] <= moment && moment <= one!.exit![1]);
+    if (needsFirst && able[0] !== alike[0]) continue;
+    for (const group of prefixesOf(able, count)) {
+      if (needsFirst && group[0] !== passing[0]) break;
+      yield group;
+    }
+  }
+}
+
+/** All ways to take `count` items from the beginnings of these lists, with most from the first lists first. */
+function* prefixesOf<Item>(lists: readonly (readonly Item[])[], count: number): Generator<readonly Item[]> {
+  if (count === 0) return yield [];
+  let restCount = lists.reduce((sum, { length }) => sum + length, 0);
+  for (const [at, list] of lists.entries()) {
+    if (restCount < count) return;
+    restCount -= list.length;
+    for (let taken = Math.min(count, list.length); taken > 0 && taken + restCount >= count; taken--)
+      for (const rest of prefixesOf(lists.slice(at + 1), count - taken))
+        yield [...list.slice(0, taken), ...rest];
   }
 }
 
@@ -167,7 +219,7 @@ function fullestRound(
   { passing, spares }: Assignment,
   time: number,
   countProcesses: CountProcesses,
-): Pick<EarlyPass, "size" | "count"> {
+): Required<Pick<EarlyPass, "size" | "count">> {
   const size = sizesOf(passing).at(-1)!;
   const there = [...passing, ...spares].filter(({ operation }) => operation.invocation.index < time);
   return { size, count: countProcesses(there.slice(0, size)) };

@@ -12,14 +12,15 @@ import { unknownBlame } from "../../verdicts/blame.ts";
 import type { Doubt } from "../../verdicts/sentences/index.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import type { BrokenGuarantee, GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
-import { type Arrival, assignRounds, type EarlyPass, inNoRound } from "./barrier-rounds.ts";
+import { assignExits } from "./barrier-exits.ts";
+import { type Arrival, assignRounds, type EarlyPass, inNoRound, type Rounds } from "./barrier-rounds.ts";
 import { hasFaults } from "./contention.ts";
 import { ProgramSessions } from "./program-sessions.ts";
 import { SessionEnds, lossAfter, lossesOf, signsOfLife } from "./session-ends.ts";
 import { placeOfEvent } from "../../verdicts/event-names.ts";
 import { beginCheck } from "../../verdicts/checks/index.ts";
 import { canonicalJson } from "../../../model/key-order.ts";
-import { searchIndex } from "../../../model/ascending.ts";
+import { firstAtLeast, searchIndex } from "../../../model/ascending.ts";
 
 const lateShown = 20;
 
@@ -30,7 +31,8 @@ const lateShown = 20;
  *
  * An operation that returns `false` has begun, but did not get through. Others may count it, until its process
  * tries again. A barrier may be reused, and the history does not say which operations met, so they are assigned
- * to rounds. A participant may leave as another process, as with a pool of threads.
+ * to rounds. If each process leaves only after it has entered, those who enter together must leave together.
+ * Otherwise a participant may leave as another process, as with a pool of threads.
  *
  * Nobody waits for a participant to leave if its `enter` was not answered, or if its process `lost` its
  * session before its next `enter`, because its znode may be gone. The same applies if the session of its
@@ -48,11 +50,13 @@ export function checkBarriers(events: readonly Event[]): Verdict[] {
     const entries = group.filter(({ f }) => f === "enter");
     const { size, doubt: ofSize } = inferSize(entries.length > 0 ? entries : group);
     const { enter, leave } = arrivalsOf(group, size, dropouts);
-    const doubt = ofSize ?? (hasMixedSizes(enter, size) ? "mixed-sizes" : undefined);
+    const isMixed = hasMixedSizes(enter, size);
+    const doubt = ofSize ?? (isMixed ? "mixed-sizes" : undefined);
     // A participant whose znode vanishes lets the others leave sooner, but never enter sooner. So only the
     // exits get excuses.
     checkRounds({ key: `enter ${name}`, arrivals: enter, doubt }, guarantee);
-    checkRounds({ key: `leave ${name}`, arrivals: withLongerSpares(leave), doubt, excuse }, guarantee);
+    const exits = { key: `leave ${name}`, arrivals: withLongerSpares(leave), doubt, excuse };
+    checkRounds(isMixed ? exits : { ...exits, entries: enter }, guarantee);
   }
   return [guarantee.verdict("nobody passes a barrier before all have arrived", "barriers")];
 }
@@ -235,19 +239,23 @@ interface Phase extends Pick<BarrierSize, "doubt"> {
   /** In call order. */
   readonly arrivals: readonly Arrival[];
   readonly excuse?: Excuse;
+  /** Of exits: the entries whose rounds they must keep. */
+  readonly entries?: readonly Arrival[];
 }
 
 /** Reports the first operation that returns before its round is full. */
 function checkRounds(phase: Phase, guarantee: GuaranteeCheck): void {
-  const { arrivals, excuse } = phase;
+  const { arrivals, excuse, entries } = phase;
+  const assign = (all: readonly Arrival[]): Rounds =>
+    entries ? assignExits(all, entries) : assignRounds(all);
   // Nobody can pass a barrier for one too early.
   if (arrivals.some(({ outcome, size }) => outcome === "passed" && size > 1)) guarantee.checked();
 
-  let rounds = assignRounds(arrivals);
-  if ("earlyPass" in rounds && excuse) rounds = assignRounds(arrivals.map((exit) => excuse(exit, "ended")));
+  let rounds = assign(arrivals);
+  if ("earlyPass" in rounds && excuse) rounds = assign(arrivals.map((exit) => excuse(exit, "ended")));
   if ("lostCount" in rounds) return guarantee.tolerate("lost participants", rounds.lostCount);
 
-  const atBest = excuse ? assignRounds(arrivals.map((exit) => excuse(exit, "unknown"))) : rounds;
+  const atBest = excuse ? assign(arrivals.map((exit) => excuse(exit, "unknown"))) : rounds;
   guarantee.broken(
     "earlyPass" in atBest
       ? {
@@ -258,11 +266,17 @@ function checkRounds(phase: Phase, guarantee: GuaranteeCheck): void {
   );
 }
 
-function doubtAbout({ arrivals, doubt }: Phase, { pass, size }: EarlyPass): Doubt | undefined {
+function doubtAbout(
+  { arrivals, doubt, entries = [] }: Phase,
+  { pass, size, count }: EarlyPass,
+): Doubt | undefined {
   if (doubt !== undefined) return doubt;
   const begun = arrivals.filter(({ from }) => from < pass.until).map(({ operation }) => operation.process);
   // A retry may pass at once, because its first attempt has already met the others.
-  return new Set(begun).size >= size && mayBeRetry(pass, arrivals) ? "unanswered-arrival" : undefined;
+  const isRetry = new Set(begun).size >= size && mayHaveRetry([pass], arrivals);
+  // It then seems to have entered with a later round.
+  const inside = entries.filter(({ outcome, from }) => outcome === "passed" && from < pass.until);
+  return isRetry || (count === undefined && mayHaveRetry(inside, entries)) ? "unanswered-arrival" : undefined;
 }
 
 function reportEarlyPass(
@@ -281,11 +295,12 @@ function reportEarlyPass(
 }
 
 /** As in Jepsen, a client whose operation was not answered continues under another process number. */
-function mayBeRetry({ operation }: Arrival, arrivals: readonly Arrival[]): boolean {
-  const { index } = operation.invocation;
+function mayHaveRetry(passes: readonly Arrival[], arrivals: readonly Arrival[]): boolean {
+  const calls = passes.map(({ operation }) => operation.invocation.index);
   return arrivals.some(({ operation: { process, invocation, completion }, outcome, until }) => {
-    if (outcome !== "not passed" || typeof process !== "number" || invocation.index > index) return false;
-    return completion?.type !== "fail" || until === index;
+    if (outcome !== "not passed" || typeof process !== "number") return false;
+    if (completion?.type === "fail") return calls[firstAtLeast(calls, until)] === until;
+    return invocation.index <= (calls.at(-1) ?? -1);
   });
 }
 

@@ -19,7 +19,8 @@ export interface CoordinationDetails {
     process: number | string;
     barrier: string;
     passed: EventPlace;
-    there: number;
+    /** Absent if enough had arrived, but not those of its round. */
+    there?: number | undefined;
     size: number;
   };
   "overlapping-writers": { write: OperationReference; token: number; earlier: number };
@@ -66,7 +67,10 @@ export interface CoordinationDetails {
 /** Their sentences. */
 export const coordinationSentences: Sentences<CoordinationDetails> = {
   "barrier-passed-early": ({ process, barrier, passed, there, size }) =>
-    `${nameOfProcess(process)} passed ${barrier} at ${eventName(passed)}, when only ${there} of ${size} had arrived`,
+    `${nameOfProcess(process)} passed ${barrier} at ${eventName(passed)}, ` +
+    (there === undefined
+      ? "before all who had entered with it had arrived"
+      : `when only ${there} of ${size} had arrived`),
   "overlapping-writers": ({ write, token, earlier }) =>
     `${nameOf(write)} has fencing token ${token}, but follows a write with token ${earlier}, as if both clients held the lock`,
   "write-under-read-lock": ({ read, version, earlier }) =>

@@ -60,7 +60,7 @@ const doubts: { readonly [doubt in PlainDoubt]: string } = {
   "unanswered-arrival": "its client may have been there before, in an operation that was not answered",
   "reused-barrier": "the barrier was reused, and no size is given",
   "mixed-sizes": "its participants give different sizes",
-  "many-rounds": "the refused operations allow too many ways to form rounds, so not all were tried",
+  "many-rounds": "there are too many ways to form rounds, so not all were tried",
   "unseen-partition":
     "that is too early, unless its server was cut off from the leader or somebody else closed it",
   "unneeded-session": "a part of it is stuck, unless it no longer needs that session",
