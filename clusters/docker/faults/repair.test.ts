@@ -132,7 +132,9 @@ test.each([
     const now = vi.spyOn(performance, "now").mockImplementation(() => nowMs);
     onTestFinished(() => now.mockRestore());
     const ensemble = {
-      inForce: () => (nowMs < 1000 * faultSeconds ? [{ kind: "kill", servers: ["s2"] }] : []),
+      // The fault is being undone, which restarts its server.
+      inForce: () => [],
+      unfinished: () => [{ kind: "upgrade" }, ...(nowMs < 1000 * faultSeconds ? [{ kind: "reconfig" }] : [])],
       // Each look at the servers takes 20 s, or a minute while the fault lasts.
       roles: async () => {
         nowMs += nowMs + 60_000 < 1000 * faultSeconds ? 60_000 : 20_000;

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Fault, serversOf, traitsOf } from "../../../model/fault.ts";
+import { type Fault, serversOf } from "../../../model/fault.ts";
 import type { ServerName } from "../../../model/server-names.ts";
 import { OperationError, type Zxid, inWords, knownRefusal } from "../../../model/index.ts";
 import { readSnapshot, zxidOfLog, zxidOfSnapshot, zxidOfUnrenamedSnapshot } from "../../protocol/index.ts";
@@ -115,6 +115,8 @@ export async function restartAndRepair(fault: Fault, ensemble: DockerEnsemble): 
 
 /** How long a rolling restart waits for all servers: after the last other fault, and in all. */
 const allServingMs = { afterFaults: 45_000, max: 180_000 };
+/** These wait in the same way, so they would only prolong each other. */
+const rollingKinds: readonly Fault["kind"][] = ["rolling-restart", "upgrade"];
 
 /**
  * Restarts servers one after the other, like an operator. Each restart begins when all servers serve. Ends
@@ -156,7 +158,7 @@ function notRestarted(server: ServerName, silent: readonly ServerName[]): Operat
 
 /**
  * Waits until every server of the ensemble serves. Returns those that are still not serving at the time
- * limit. Other faults may keep one server after the other down, so their time does not count.
+ * limit. Other faults and their undos may keep one server after the other down, so their time does not count.
  */
 async function awaitAllServing(
   ensemble: DockerEnsemble,
@@ -167,7 +169,7 @@ async function awaitAllServing(
   for (;;) {
     const silent = await silentServers(ensemble);
     const nowMs = performance.now();
-    if (ensemble.inForce().some(({ kind }) => traitsOf(kind).process !== "restarted")) lastFaultMs = nowMs;
+    if (ensemble.unfinished().some(({ kind }) => !rollingKinds.includes(kind))) lastFaultMs = nowMs;
     const deadlineMs = Math.min(lastFaultMs + allServingMs.afterFaults, startMs + allServingMs.max);
     if (silent.length === 0 || nowMs >= deadlineMs || !isWanted()) return silent;
     await sleep(pollMs);
