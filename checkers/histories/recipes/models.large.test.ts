@@ -5,8 +5,6 @@ import { buildModel, explore } from "../../models/exploration/index.ts";
 import { sayings } from "./testing/models.ts";
 import { exchangeIdentities } from "./testing/models-symmetry.ts";
 
-const slowMs = 600_000;
-
 const subjects = recipeModels.flatMap((definition) =>
   [undefined, ...Object.keys(definition.variants ?? {})].map((variant) => ({
     name: `${definition.name} ${variant ?? "recipe"}`,
@@ -24,22 +22,18 @@ describe("a recipe that is correct except for its herd effect", () => {
   const herds = subjects.filter(
     ({ definition, variant }) => definition.variants?.[variant ?? ""]?.property === "NoHerd",
   );
-  it.each(herds)(
-    "$name is right under failures, too",
-    { timeout: slowMs },
-    async ({ definition, variant }) => {
-      const parameters = { clients: 3, "sessions-expire": 1, "connection-losses": 1, "allow-herd": true };
-      const result = await explore(definition, {
-        ...(variant === undefined ? {} : { variant }),
-        parameters,
-        symmetry: true,
-        recoverability: true,
-        liveness: false,
-      });
-      expect(result.ending).toBe("complete");
-      expect(result.verdicts.filter(({ verdict }) => verdict !== "holds")).toEqual([]);
-    },
-  );
+  it.each(herds)("$name is right under failures, too", async ({ definition, variant }) => {
+    const parameters = { clients: 3, "sessions-expire": 1, "connection-losses": 1, "allow-herd": true };
+    const result = await explore(definition, {
+      ...(variant === undefined ? {} : { variant }),
+      parameters,
+      symmetry: true,
+      recoverability: true,
+      liveness: false,
+    });
+    expect(result.ending).toBe("complete");
+    expect(result.verdicts.filter(({ verdict }) => verdict !== "holds")).toEqual([]);
+  });
 });
 
 describe("symmetry", () => {
@@ -59,7 +53,6 @@ describe("symmetry", () => {
 
   it.each(subjects)(
     "gives $name the same verdicts as the full state space",
-    { timeout: slowMs },
     async ({ definition, variant }) => {
       const bounds = { clients: 3, "sessions-expire": 1, "connection-losses": 1 };
       const once = Object.keys(definition.parameters).filter((name) =>
@@ -73,24 +66,20 @@ describe("symmetry", () => {
 });
 
 describe("the service's reductions", () => {
-  it.each(subjects)(
-    "agree with the plain service on $name",
-    { timeout: slowMs },
-    async ({ definition, variant }) => {
-      for (const [expiries, losses] of [
-        [1, 0],
-        [0, 1],
-        [1, 1],
-      ] as const) {
-        const bounds = {
-          clients: 2,
-          "sessions-expire": expiries,
-          "connection-losses": losses,
-          ...standingTwice(definition),
-        };
-        const said = await sayings(definition, variant, bounds);
-        expect(said).toEqual(await sayings(definition, variant, { ...bounds, unreduced: true }));
-      }
-    },
-  );
+  it.each(subjects)("agree with the plain service on $name", async ({ definition, variant }) => {
+    for (const [expiries, losses] of [
+      [1, 0],
+      [0, 1],
+      [1, 1],
+    ] as const) {
+      const bounds = {
+        clients: 2,
+        "sessions-expire": expiries,
+        "connection-losses": losses,
+        ...standingTwice(definition),
+      };
+      const said = await sayings(definition, variant, bounds);
+      expect(said).toEqual(await sayings(definition, variant, { ...bounds, unreduced: true }));
+    }
+  });
 });

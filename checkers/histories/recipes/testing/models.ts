@@ -1,7 +1,7 @@
-import { type ModelDefinition, type Parameters, withProperties } from "../../../../model/index.ts";
-import { buildModel, explore } from "../../../models/exploration/index.ts";
+import type { ModelDefinition, Parameters } from "../../../../model/index.ts";
+import { buildModel, exploreEach } from "../../../models/exploration/index.ts";
 
-/** The verdict on each property, each explored by itself. */
+/** The verdict on each property, whatever the others are. */
 export async function sayings(
   definition: ModelDefinition,
   variant: string | undefined,
@@ -14,15 +14,10 @@ export async function sayings(
     ...(model.stepProperties ?? []),
     ...(model.recoverable ?? []),
   ];
-  const said: string[] = [];
-  for (const { name } of properties) {
-    const { verdicts } = await explore(
-      withProperties(model, (each) => each === name),
-      { symmetry, recoverability: true },
-    );
-    said.push(
-      ...verdicts.map(({ verdict, vacuous }) => `${name}: ${vacuous === true ? "vacuous" : verdict}`),
-    );
-  }
-  return said;
+  const { verdicts } = await exploreEach(model, {
+    properties: properties.map(({ name }) => name),
+    symmetry,
+    recoverability: true,
+  });
+  return verdicts.map(({ name, verdict, vacuous }) => `${name}: ${vacuous === true ? "vacuous" : verdict}`);
 }
