@@ -166,11 +166,11 @@ const harmful: readonly (readonly [words: string, variant: string, expected: Reg
     'consumer: { decide: (s, e) => (e.type === "disconnected" ? rest(s) : undefined) }',
     /ListIsRight .*has sent no request/,
   ],
-  ["leader-election --clients 2", "commands: () => []", /unknown +OneLeader.*not tested/],
+  ["leader-election --clients 2", "commands: () => []", /unknown +OneLeader.*not exercised with the variant/],
   [
     "leader-election --clients 1 --sessions-expire 0",
     'commands: ({ phase }) => (phase === "out" ? ["join"] : [])',
-    /unknown +NoHerd +not exercised with the variant/,
+    /unknown .*NoHerd +not exercised with the variant/,
   ],
   [
     "zab --failures 1 --property PrimaryIntegrity",
