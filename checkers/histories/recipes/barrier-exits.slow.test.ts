@@ -60,7 +60,7 @@ test.each([
         const { stays, verdict } = played(size, [...beginnings, ...moves]);
         expect(verdict.verdict === "holds").toBe(hasRounds(stays, size));
         if (verdict.verdict === "holds") seen.holds++;
-        if (verdict.detail.includes("who had entered with it")) seen.mixedRounds++;
+        if (verdict.findings?.some(({ details }) => details.there === undefined)) seen.mixedRounds++;
       }),
       { numRuns: 1200, seed: 3 },
     );
@@ -97,7 +97,7 @@ test("a retry may have entered with the round of its first attempt", () => {
   const moves = [...steps("011"), [0, true], ...steps("0202 343 0101")];
   expect(played(2, moves).verdict).toMatchObject({
     verdict: "unknown",
-    detail: expect.stringContaining("who had entered with it"),
+    findings: [{ details: { there: undefined } }],
   });
 });
 
