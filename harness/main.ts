@@ -2,6 +2,7 @@ import { Command } from "commander";
 import { InputError } from "../model/errors.ts";
 import { learnSecrets } from "../model/secrets.ts";
 import { hintOfNames } from "./io/terminal/names.ts";
+import { refuseHarmfulOutputs } from "./io/terminal/output-option.ts";
 import { exitCodeOfCommand } from "./io/terminal/run-command.ts";
 import { version } from "./io/terminal/version.ts";
 import { throwsWrongUsage } from "./io/terminal/wrong-usage.ts";
@@ -141,6 +142,7 @@ export async function makeProgram(
     // Otherwise `run --version 3.8.4` would print our own version, and exit with 0.
     .enablePositionalOptions()
     .helpCommand(false)
+    .hook("preAction", (_, command) => refuseHarmfulOutputs(command))
     .addHelpText(
       "after",
       `

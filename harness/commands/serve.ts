@@ -18,6 +18,7 @@ import {
 import { integerBetween, resultsOption, print } from "../io/terminal/command-line.ts";
 import { GivenOptions } from "../io/terminal/given-options.ts";
 import { withInterruption } from "../io/terminal/interruption.ts";
+import { OutputOption } from "../io/terminal/output-option.ts";
 import { unusablePort } from "../io/terminal/ports.ts";
 import { version } from "../io/terminal/version.ts";
 
@@ -49,7 +50,13 @@ export function defineServe(command: Command): void {
       integerBetween(0, 65_535),
       4182,
     )
-    .option("--static <folder>", "write the page and the results as files for any web server, and end")
+    .addOption(
+      new OutputOption(
+        "--static",
+        "site",
+        "write the page and the results as files for any web server, and end",
+      ),
+    )
     .addHelpText("after", "\nThe server answers only to programs on this machine, and never writes.")
     .action(serveCommand);
 }

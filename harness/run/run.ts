@@ -1,6 +1,7 @@
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import { resolve } from "node:path";
 import { readHistory, storedVerdict } from "../../checkers/index.ts";
+import { obstacleAt } from "../../checkers/support/outputs.ts";
 import { checkedToEnd } from "../../checkers/verdicts/verdict.ts";
 import { filesBelow, thisOwner, type Cluster } from "../../clusters/index.ts";
 import { formatVersions } from "../../model/formats/index.ts";
@@ -87,7 +88,10 @@ export async function performRun(request: PreparedRun, environment: RunEnvironme
 
     if (report) {
       progress.phase("writing the report");
-      await renderRun(directory.path);
+      // A user's process may have written a file of that name, which must not cost the run its verdict.
+      const obstacle = obstacleAt(directory.file("report"), "report");
+      if (obstacle === undefined) await renderRun(directory.path);
+      else warningsTo(directory)(`no report was written: report.html ${obstacle}`);
     }
     return { directory: directory.path, history: directory.file("history"), manifest: directory.manifest };
   } finally {

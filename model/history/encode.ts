@@ -26,12 +26,16 @@ export interface DeclaredType {
   readonly initial?: Json | undefined;
 }
 
+/** What has written a history to a file of the user's. Only the same source may overwrite that file. */
+export type HistoryWriter = "model" | "capture" | "embedded";
+
 /** The first line, with its line feed. */
-export function encodeHeader(partial?: Partiality, type?: DeclaredType): string {
+export function encodeHeader(partial?: Partiality, type?: DeclaredType, source?: HistoryWriter): string {
   // JSON leaves out the fields that are undefined.
   const header = {
     format: historyFormat,
     version: historyVersion,
+    source,
     as: type?.as,
     initial: type?.initial,
     partial: partial === undefined ? undefined : true,

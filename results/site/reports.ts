@@ -4,7 +4,8 @@ import { gzipSync } from "node:zlib";
 import { pathLines } from "../../checkers/models/exploration/index.ts";
 import type { Observation } from "../../checkers/histories/applications/index.ts";
 import { chunksOf } from "../../checkers/histories/readers/index.ts";
-import { worst, type Verdict } from "../../checkers/verdicts/verdict.ts";
+import { refuseOverwrite } from "../../checkers/support/outputs.ts";
+import type { Outcome, Verdict } from "../../checkers/verdicts/verdict.ts";
 import { type Event, encodeEvent, encodeHeader } from "../../model/history/index.ts";
 import { redact, redactData } from "../../model/secrets.ts";
 import { columnFile, encodeColumns } from "../columns/column-file.ts";
@@ -28,11 +29,13 @@ const largeHistoryBytes = 16_000_000;
 
 /**
  * Writes the report.html of a run or an exploration, which is the page with its data inside, and returns its
- * path. Also works for killed runs. Throws InputError if the directory contains none.
+ * path. Also works for killed runs. Throws InputError if the directory contains none, or if its report.html is
+ * not zabcheck's.
  */
 export async function renderRun(directory: string): Promise<string> {
   const manifest = readManifest(directory);
   const path = join(directory, runFiles.report);
+  refuseOverwrite(path, "report");
   const text = isExploration(directory) ? textOfExploration(directory) : textOfRun(manifest);
   const history = join(directory, runFiles.history);
   if ((statSync(history, { throwIfNoEntry: false })?.size ?? 0) >= largeHistoryBytes)
@@ -77,6 +80,8 @@ function textOfExploration(directory: string): string {
 export interface CheckedHistory {
   /** The name of the file. */
   readonly title: string;
+  /** The verdict of the command that writes the page. */
+  readonly outcome: Outcome;
   /** Sentences about the history and how it was read. */
   readonly notes: readonly string[];
   readonly verdicts: readonly Verdict[];
@@ -87,6 +92,7 @@ export interface CheckedHistory {
   /** What follows the headline for readers without scripts. By default, the verdicts give it. */
   readonly failures?: readonly string[];
   readonly numbering?: CheckedFile["numbering"];
+  readonly allFiles?: CheckedFile["allFiles"];
   readonly diagnosis?: CheckedFile["diagnosis"];
   /** More files of the entry, by their paths. */
   readonly files?: { readonly [path: string]: string };
@@ -100,11 +106,13 @@ export function renderHistory(checkedHistory: CheckedHistory): string {
   const { events, files = {}, ...description } = checkedHistory;
   const {
     title,
+    outcome,
     notes,
     verdicts,
     observations,
     diagnosis,
     numbering,
+    allFiles,
     headline = headlineOf(verdicts),
     failures = failureLines(verdicts),
   } = redactData(description);
@@ -114,11 +122,11 @@ export function renderHistory(checkedHistory: CheckedHistory): string {
     state: "ended",
     title,
     headline,
-    outcome: worst(verdicts.map(({ verdict }) => verdict)),
+    outcome,
     startedAt: "",
     endedAt: null,
   };
-  const facts: CheckedFile = { verdicts, notes, observations, diagnosis, numbering };
+  const facts: CheckedFile = { verdicts, notes, observations, diagnosis, numbering, allFiles };
   const data = storeWithOneEntry(entry, filesOfHistory(facts, events, files));
   const text = [title, ...notes, "", headline, ...failures].join("\n");
   return inlinedDocument(readPageFiles(), data, { title, text });

@@ -1,5 +1,6 @@
-import { constants, copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync } from "node:fs";
+import { constants, copyFileSync, mkdirSync } from "node:fs";
 import { dirname, join, resolve, sep } from "node:path";
+import { refuseOverwrite } from "../../checkers/support/outputs.ts";
 import { writeAtomically } from "../store/index.ts";
 import { InputError } from "../../model/index.ts";
 import { unwritable } from "../store/folders.ts";
@@ -15,9 +16,7 @@ export function writeSite(reader: StoreReader, folder: string, page: PageFiles =
   if (`${target}${sep}`.startsWith(reader.root + sep)) {
     throw new InputError(`${folder}: is inside the results folder`, "choose a folder outside");
   }
-  if (existsSync(target) && readdirSync(target).length > 0 && !holdsOurSite(target)) {
-    throw new InputError(`${folder}: holds other files`, "choose a new or an empty folder");
-  }
+  refuseOverwrite(folder, "site");
   const write = (path: string, text: string): void => {
     mkdirSync(dirname(join(target, path)), { recursive: true });
     writeAtomically(join(target, path), text);
@@ -44,15 +43,5 @@ export function writeSite(reader: StoreReader, folder: string, page: PageFiles =
     for (const { id } of index.entries) copy(id);
   } catch (error) {
     throw unwritable(target, error);
-  }
-}
-
-/** Other sites have an index.json, too. So the folder must also have the document that `writeSite` writes. */
-function holdsOurSite(folder: string): boolean {
-  if (!existsSync(join(folder, "index.json"))) return false;
-  try {
-    return readFileSync(join(folder, "index.html"), "utf8").includes('<html lang="en" data-holder="files">');
-  } catch {
-    return false;
   }
 }

@@ -1,4 +1,4 @@
-import { mkdirSync, readlinkSync, renameSync, rmSync, symlinkSync } from "node:fs";
+import { lstatSync, mkdirSync, readlinkSync, renameSync, rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { OperationError, messageOf } from "../../model/index.ts";
 
@@ -25,6 +25,8 @@ export function makeNew(folder: string, name: string): string {
 export function pointTo(link: string, target: string): void {
   const draft = `${link}.${process.pid}.tmp`;
   try {
+    // A file or a folder with this name is the user's.
+    if (lstatSync(link, { throwIfNoEntry: false })?.isSymbolicLink() === false) return;
     symlinkSync(target, draft);
     renameSync(draft, link);
   } catch {

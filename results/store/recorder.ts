@@ -4,9 +4,11 @@ import {
   encodeHeader,
   type DeclaredType,
   type Event,
+  type HistoryWriter,
   type Partiality,
 } from "../../model/index.ts";
 import { whileWriting } from "./folders.ts";
+import type { AtomicFile } from "./write-file.ts";
 
 /** An event without its index, which the recorder adds. */
 export type Recorded = Omit<Event, "index">;
@@ -25,6 +27,7 @@ const batchEventsMax = 256;
 export class HistoryRecorder {
   readonly path: string;
   readonly #descriptor: number;
+  readonly #hint: string;
   readonly #writesThrough: boolean;
   /** The events and bytes that the file has. */
   #writtenEvents = 0;
@@ -33,16 +36,21 @@ export class HistoryRecorder {
   #pendingEvents = 0;
   #closed = false;
 
-  /** Throws OperationError if the file cannot be created. Does not overwrite an existing file. */
+  /**
+   * Throws OperationError if the file cannot be created. Does not overwrite an existing file. One that is
+   * open already stays its caller's to close.
+   */
   constructor(
-    path: string,
+    file: string | AtomicFile,
     through: boolean,
-    { partial, type }: { partial?: Partiality; type?: DeclaredType } = {},
+    { partial, type, source }: { partial?: Partiality; type?: DeclaredType; source?: HistoryWriter } = {},
   ) {
-    this.path = path;
+    const isOpen = typeof file !== "string";
+    this.path = isOpen ? file.path : file;
+    this.#hint = isOpen ? file.hint : "free disk space or choose another folder with --results DIR";
     this.#writesThrough = through;
-    this.#descriptor = this.#attempt(() => openSync(path, "ax"));
-    this.#write(encodeHeader(partial, type));
+    this.#descriptor = isOpen ? file.descriptor : this.#attempt(() => openSync(file, "ax"));
+    this.#write(encodeHeader(partial, type, source));
   }
 
   append(recorded: Recorded): Event {
@@ -86,6 +94,6 @@ export class HistoryRecorder {
   }
 
   #attempt<T>(step: () => T): T {
-    return whileWriting(this.path, "free disk space or choose another folder with --results DIR", step);
+    return whileWriting(this.path, this.#hint, step);
   }
 }

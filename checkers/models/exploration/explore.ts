@@ -1,4 +1,5 @@
 import { rmSync } from "node:fs";
+import { refuseOverwrite } from "../../support/outputs.ts";
 import { InputError, messageOf } from "../../../model/errors.ts";
 import { equal, type Model, type ModelDefinition } from "../../../model/specification/index.ts";
 import { enterCall, leaveCall } from "../running-calls.ts";
@@ -109,6 +110,7 @@ async function exploreWithTableDepths(
   const model = { ...selectProperties(fullModel, options.properties), [tableDepths]: depths };
   checkOptions({ ...options, model });
 
+  if (options.checkpoint !== undefined) refuseOverwrite(options.checkpoint, "checkpoint");
   const spill = options.spill === undefined ? null : makeSpillFolder(options.spill);
   try {
     const result = await runSearch(subject, model, options, spill);

@@ -1,17 +1,16 @@
-import { closeSync, openSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
 import { printNote } from "../../io/terminal/command-line.ts";
 import { isPipe } from "../../../checkers/histories/readers/index.ts";
 import { describeFinding } from "../../../checkers/verdicts/sentences/index.ts";
 import { disguisedPath, newDataDisguise, newDisguise } from "../../../clusters/index.ts";
-import { type Finding, InputError, OperationError, encodeEvent, encodeHeader } from "../../../model/index.ts";
+import { type Finding, InputError } from "../../../model/index.ts";
+import { HistoryRecorder, openOutput } from "../../../results/store/index.ts";
 import { withInterruption } from "../../io/terminal/interruption.ts";
 import { checkDecoded, checkHandshakes } from "./capture-account.ts";
 import { CaptureInput, capturesIn } from "./capture-input.ts";
-import type { FileOutcome } from "./file-outcome.ts";
+import type { CheckedInput } from "./file-outcome.ts";
 import { type CheckFlags, needsAllEvents } from "./flags.ts";
 import { hashedPathsError } from "./given-logs.ts";
-import { writeHistoryPage } from "./history-page.ts";
 import { windowEvents } from "./memory.ts";
 import { WindowCheck } from "./window-check.ts";
 import { outcomeOf } from "../../../checkers/verdicts/verdict.ts";
@@ -30,7 +29,7 @@ const tickMs = 500;
  * Checks the packet captures of one ensemble while it reads them. Throws InputError if none has ZooKeeper's
  * traffic, and OperationError if the history cannot be written.
  */
-export async function checkCaptures(files: readonly string[], flags: CheckFlags): Promise<FileOutcome> {
+export async function checkCaptures(files: readonly string[], flags: CheckFlags): Promise<CheckedInput> {
   const began = performance.now();
   const captures = await capturesIn([...new Set(files)]);
   const file = files.join(", ");
@@ -52,29 +51,27 @@ export async function checkCaptures(files: readonly string[], flags: CheckFlags)
     onViolation: isLive ? announce : undefined,
   });
 
-  const history = flags.history === undefined ? undefined : new PartialFile(flags.history);
+  using historyFile = flags.history === undefined ? undefined : openOutput(flags.history, "captureHistory");
+  const header = { partial: { hasOneClock }, source: "capture" } as const;
+  const history = historyFile && new HistoryRecorder(historyFile, false, header);
   let hasResponses = false;
   const input = new CaptureInput(captures, { disguise, disguiseName, servers: flags.servers }, (event) => {
     hasResponses ||= event.zxid !== undefined;
-    history?.append(encodeEvent(event));
+    history?.append(event);
     check.add(event);
   });
 
-  try {
-    history?.append(encodeHeader({ hasOneClock }));
-    const deadlineMs = flags.given.has("--time") ? began + flags.time : Infinity;
-    await readUntilStopped(input, deadlineMs, () => {
-      if (!isLive) return;
-      input.flush();
-      check.preview();
-    });
-    // Handshakes without any response are still ZooKeeper's traffic. `checkHandshakes` reports on them.
-    if (!hasResponses && input.account.unansweredHandshakes === 0) throw noTrafficError(file, input);
-    history?.complete();
-  } finally {
-    history?.close();
-  }
-  return buildOutcome(file, input, check, flags, began);
+  const deadlineMs = flags.given.has("--time") ? began + flags.time : Infinity;
+  await readUntilStopped(input, deadlineMs, () => {
+    if (!isLive) return;
+    input.flush();
+    check.preview();
+  });
+  // Handshakes without any response are still ZooKeeper's traffic. `checkHandshakes` reports on them.
+  if (!hasResponses && input.account.unansweredHandshakes === 0) throw noTrafficError(file, input);
+  history?.flush();
+  historyFile?.commit();
+  return buildOutcome(file, input, check, began);
 }
 
 function refuseOptions(files: readonly string[], flags: CheckFlags): void {
@@ -128,13 +125,7 @@ function noTrafficError(file: string, { account, warnings }: CaptureInput): Inpu
   );
 }
 
-async function buildOutcome(
-  file: string,
-  input: CaptureInput,
-  check: WindowCheck,
-  { report }: CheckFlags,
-  beganMs: number,
-): Promise<FileOutcome> {
+function buildOutcome(file: string, input: CaptureInput, check: WindowCheck, beganMs: number): CheckedInput {
   const { events, observations, windowSeconds, withoutEvidence, ...checked } = check.end(file);
   const checks = [
     checkDecoded(input.account, input.unfinishedFiles),
@@ -146,11 +137,6 @@ async function buildOutcome(
   const { operations, seconds } = check;
   // Reading and checking alternate, so the time for reading is whatever the checks have not used.
   const readSeconds = (performance.now() - beganMs) / 1000 - seconds;
-  if (report !== undefined)
-    await writeHistoryPage(report, { file, format: "pcap", events }, checks, warnings, {
-      observations,
-      withoutEvidence,
-    });
   return {
     file,
     format: "pcap",
@@ -163,52 +149,6 @@ async function buildOutcome(
     withoutEvidence,
     observations,
     windowSeconds,
+    shown: () => ({ file, format: "pcap", events }),
   };
-}
-
-const textCharactersMax = 1 << 20;
-
-/** A file that gets its name in `complete`. Always call `close` last, which removes an incomplete file. */
-class PartialFile {
-  readonly #path: string;
-  readonly #descriptor: number;
-  #text = "";
-
-  constructor(path: string) {
-    this.#path = path;
-    this.#descriptor = withWriteError(path, () => openSync(`${path}.partial`, "w"));
-  }
-
-  append(text: string): void {
-    this.#text += text;
-    if (this.#text.length >= textCharactersMax) this.#flush();
-  }
-
-  complete(): void {
-    this.#flush();
-    withWriteError(this.#path, () => renameSync(`${this.#path}.partial`, this.#path));
-  }
-
-  close(): void {
-    closeSync(this.#descriptor);
-    rmSync(`${this.#path}.partial`, { force: true });
-  }
-
-  #flush(): void {
-    withWriteError(this.#path, () => writeFileSync(this.#descriptor, this.#text));
-    this.#text = "";
-  }
-}
-
-function withWriteError<Result>(path: string, write: () => Result): Result {
-  try {
-    return write();
-  } catch (error) {
-    throw new OperationError(
-      "unwritable",
-      `the history ${path} cannot be written`,
-      "free some space, or choose another place with --history",
-      error,
-    );
-  }
 }

@@ -9,7 +9,7 @@ import { withLargerHeap } from "../../io/terminal/larger-heap.ts";
 import { printSummary } from "../../io/terminal/summary.ts";
 import { printVerdictsAsJson } from "../../io/terminal/verdicts.ts";
 import { checkFile } from "./check-file.ts";
-import type { FileOutcome } from "./file-outcome.ts";
+import type { CheckedInput, FileOutcome, ShownHistory } from "./file-outcome.ts";
 import type { CheckFlags } from "./flags.ts";
 import { neededHeapBytes } from "./memory.ts";
 import { checkTerminalSummary } from "./summary.ts";
@@ -38,7 +38,12 @@ export async function checkFiles(
     return;
   }
 
-  const { checked, failureCode } = await checkEach(files, flags);
+  const { checked, reported, failureCode } = await checkEach(files, flags);
+  if (reported !== undefined) {
+    // The page's code is imported only now, so that a check without a report starts fast.
+    const { writeHistoryPage } = await import("./history-page.ts");
+    writeHistoryPage(flags.report!, reported, checked);
+  }
   if (flags.json === true) printOutcomesAsJson(checked);
   else printSummary(checkTerminalSummary(checked, flags, words), flags);
 
@@ -51,6 +56,8 @@ export async function checkFiles(
 
 interface CheckedFiles {
   readonly checked: FileOutcome[];
+  /** With `--report`: the last of the files with the worst verdict. */
+  readonly reported: CheckedInput | undefined;
   /** The exit code for the first file that could not be checked. */
   readonly failureCode: number | undefined;
 }
@@ -62,13 +69,15 @@ async function checkEach(files: readonly string[], flags: CheckFlags): Promise<C
   const captures = await capturesAmong(files, flags);
   // All captures together make one history. Only the first stays in the list, and its turn checks them all.
   const inputs = files.filter((file) => !captures.slice(1).includes(file));
+  let reported: CheckedInput | undefined;
   for (const file of inputs) {
+    let input: CheckedInput;
     try {
       if (captures.includes(file)) {
         const { checkCaptures } = await import("./check-captures.ts");
-        checked.push(await checkCaptures(captures, flags));
+        input = await checkCaptures(captures, flags);
       } else {
-        checked.push(await checkFile(file, flags));
+        input = await checkFile(file, flags);
       }
     } catch (error) {
       const isExpected = error instanceof InputError || error instanceof OperationError;
@@ -76,10 +85,15 @@ async function checkEach(files: readonly string[], flags: CheckFlags): Promise<C
       failureCode ??= error instanceof InputError ? exitCodes.usage : exitCodes.internal;
       complain(error.message, error.hint);
       const nothing = { seconds: 0, readSeconds: 0, operations: 0, warnings: [], checks: [] };
-      checked.push({ file, verdict: "unknown", error: error.message, ...nothing });
+      const shown = (): ShownHistory => ({ file, format: "zabcheck", events: [] });
+      input = { file, verdict: "unknown", error: error.message, ...nothing, shown };
     }
+    const { shown: _, ...outcome } = input;
+    checked.push(outcome);
+    const isWorst = worst([input.verdict, reported?.verdict ?? "holds"]) === input.verdict;
+    if (flags.report !== undefined && isWorst) reported = input;
   }
-  return { checked, failureCode };
+  return { checked, reported, failureCode };
 }
 
 function printOutcomesAsJson(files: readonly FileOutcome[]): void {

@@ -4,17 +4,16 @@ import { checkEvidence } from "../../../checkers/evidence/index.ts";
 import { storedVerdict } from "../../../checkers/verdicts/verdict.ts";
 import { InputError } from "../../../model/errors.ts";
 import { gatherEvidence } from "./file-evidence.ts";
-import type { FileOutcome } from "./file-outcome.ts";
+import type { CheckedInput, FileOutcome } from "./file-outcome.ts";
 import type { CheckFlags } from "./flags.ts";
 import { type HistoryFile, openHistory } from "./history-file.ts";
-import { assumedTypeLine, initialLine } from "./initial-value.ts";
 import { namesItsType } from "./resolve-type.ts";
 import { workloadOfRun } from "./run-beside.ts";
 
 /**
  * Checks one history, or the directory of a run. Each way of checking loads its code only when it is used.
  */
-export async function checkFile(file: string, flags: CheckFlags): Promise<FileOutcome> {
+export async function checkFile(file: string, flags: CheckFlags): Promise<CheckedInput> {
   // With one of these options, only the history in a run's directory is checked, like any other file.
   const asksForHistory = flags.as !== undefined || flags.initial !== undefined;
   if (isRunDirectory(file) && !asksForHistory) {
@@ -35,7 +34,11 @@ export async function checkFile(file: string, flags: CheckFlags): Promise<FileOu
   try {
     const { format, operations } = input;
     const read = input.file === file ? {} : { read: input.file };
-    return { file, ...read, format, readSeconds, operations, ...(await checkHistory(input, flags)) };
+    const shown: CheckedInput["shown"] = () => {
+      const { table, ...history } = input.loaded!;
+      return { ...history, events: table.select() };
+    };
+    return { file, ...read, format, readSeconds, operations, ...(await checkHistory(input, flags)), shown };
   } catch (error) {
     throw input.explain(error);
   }
@@ -53,15 +56,6 @@ async function checkHistory(input: HistoryFile, flags: CheckFlags): Promise<Chec
     checked = await checkAsAssumedType(input, flags, (as) => checkAsNamed(input, { ...flags, as }));
   }
   const seconds = (performance.now() - startMs) / 1000;
-  if (flags.report !== undefined) {
-    const { writeHistoryPage } = await import("./history-page.ts");
-    const { checks, warnings, initial, assumedType } = checked;
-    const notes = [...warnings];
-    if (assumedType !== undefined) notes.push(assumedTypeLine(assumedType));
-    if (initial !== undefined) notes.push(initialLine(initial, input.format));
-    const { table, ...history } = input.loaded!;
-    await writeHistoryPage(flags.report, { ...history, events: table.select() }, checks, notes, checked);
-  }
   return { ...checked, seconds };
 }
 

@@ -5,12 +5,11 @@ import { RunDirectory, hasApplication, renderRun } from "../../../results/index.
 import { type RunAnalysis, analyzeRun, saveAnalysis } from "../../run/analysis/analyze-run.ts";
 import { loadWorkload, workloadNames } from "../../workloads/index.ts";
 import type { Workload } from "../../workloads/workload.ts";
-import type { FileOutcome } from "./file-outcome.ts";
+import type { CheckedInput } from "./file-outcome.ts";
 import { type CheckFlags, electionOptions, searchOptions } from "./flags.ts";
-import { writeHistoryPage } from "./history-page.ts";
 
 /** Checks a stored run as the run itself did. Throws InputError if the directory does not hold one. */
-export async function checkRun(directory: string, flags: CheckFlags): Promise<FileOutcome> {
+export async function checkRun(directory: string, flags: CheckFlags): Promise<CheckedInput> {
   flags.given.refuse([...searchOptions, "--format", "--logs", "--clock-error"], "a stored run");
   const run = RunDirectory.open(directory);
   if (!hasApplication(run.manifest.spec)) flags.given.refuse(electionOptions, "a run without --app");
@@ -35,7 +34,6 @@ export async function checkRun(directory: string, flags: CheckFlags): Promise<Fi
     saveAnalysis(run, analysis);
     await renderRun(directory);
   }
-  if (flags.report !== undefined) await writeHistoryPage(flags.report, history, checks, warnings, analysis);
   return {
     file: directory,
     read: history.file,
@@ -48,6 +46,7 @@ export async function checkRun(directory: string, flags: CheckFlags): Promise<Fi
     checks,
     withoutEvidence,
     observations,
+    shown: () => history,
   };
 }
 

@@ -1,4 +1,4 @@
-import type { Format, Outcome, Verdict, Observation } from "../../../checkers/index.ts";
+import type { FileHistory, Format, Outcome, Verdict, Observation } from "../../../checkers/index.ts";
 import type { InitialValue } from "./initial-value.ts";
 
 /** The outcome for one file. */
@@ -24,4 +24,12 @@ export interface FileOutcome {
   /** The checks of ZooKeeper that did not run, for lack of their evidence. */
   readonly withoutEvidence?: readonly string[] | undefined;
   readonly observations?: readonly Observation[] | undefined;
+}
+
+export type ShownHistory = Pick<FileHistory, "file" | "format" | "events" | "lineOf">;
+
+/** An outcome with the history that a report would draw. It keeps all events in memory. */
+export interface CheckedInput extends FileOutcome {
+  /** Call it only with `--report`, without which the events may have stayed in their file. */
+  readonly shown: () => ShownHistory;
 }

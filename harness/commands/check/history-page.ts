@@ -1,9 +1,17 @@
-import type { FileHistory, Verdict } from "../../../checkers/index.ts";
+import type { FileHistory, Observation, Verdict } from "../../../checkers/index.ts";
+import { byWeight } from "../../../checkers/verdicts/verdict.ts";
 import type { Event, Finding } from "../../../model/index.ts";
 import { plural } from "../../../model/plural.ts";
-import type { FileOutcome } from "./file-outcome.ts";
-
-type ShownHistory = Pick<FileHistory, "file" | "format" | "events" | "lineOf">;
+import {
+  failureLines,
+  hasClock,
+  headlineOf,
+  renderHistory,
+  spacingNs,
+  writeOutput,
+} from "../../../results/index.ts";
+import type { CheckedInput, FileOutcome, ShownHistory } from "./file-outcome.ts";
+import { assumedTypeLine, initialLine } from "./initial-value.ts";
 
 /**
  * Maps an event's index to its line in the file. Undefined unless the lines increase from event to event. In
@@ -60,19 +68,18 @@ function placedFinding(finding: Finding, { numberOf, timeOf }: Placement, events
   return { ...placed, timeNs: timeOf(shown.index) };
 }
 
-/** Writes an HTML page about a checked history. Throws OperationError if it cannot be written. */
-export async function writeHistoryPage(
-  path: string,
-  history: ShownHistory,
-  verdicts: readonly Verdict[],
-  notes: readonly string[],
-  { observations, withoutEvidence = [] }: Pick<FileOutcome, "observations" | "withoutEvidence"> = {},
-): Promise<void> {
-  // The page's code is imported only now, so that a check without a report starts fast.
-  const { failureLines, hasClock, headlineOf, renderHistory, spacingNs, writeNamedFile } =
-    await import("../../../results/index.ts");
+/**
+ * Writes an HTML page about the history that has decided the command's verdict, and names the verdicts of
+ * `all` files. Throws OperationError if it cannot be written.
+ */
+export function writeHistoryPage(path: string, input: CheckedInput, all: readonly FileOutcome[]): void {
+  const { checks: verdicts, observations, withoutEvidence = [], assumedType, initial, format, error } = input;
+  const history = input.shown();
   const { events } = history;
-  const facts = [`${plural(events.length, "event")}, ${history.format}`, ...notes];
+  const facts = [...input.warnings];
+  if (error === undefined) facts.unshift(`${plural(events.length, "event")}, ${history.format}`);
+  if (assumedType !== undefined) facts.push(assumedTypeLine(assumedType));
+  if (initial !== undefined && format !== undefined) facts.push(initialLine(initial, format));
   if (withoutEvidence.length > 0)
     facts.push(`Not checked, for lack of evidence: ${withoutEvidence.join(", ")}`);
   const lineOf = lineNumbers(history);
@@ -87,19 +94,38 @@ export async function writeHistoryPage(
       : (index: number): number => (numberOf(index) - firstDrawn) * spacingNs;
   const placement = { numberOf, timeOf };
 
+  // No text may name a time that is only drawn.
+  const headline = error === undefined ? headlineOf(verdicts) : `Not checked: ${error}`;
+  const holding = all.filter(({ verdict }) => verdict === "holds").length;
+  const isAlone = all.length === 1;
+
   const page = renderHistory({
-    title: history.file,
+    title: isAlone ? history.file : `${history.file} and ${plural(all.length - 1, "other file")}`,
+    outcome: input.verdict,
     observations,
+    allFiles: isAlone ? undefined : tableOfFiles(all),
     numbering: {
       unit: lineOf === undefined ? "event" : "line",
       ...(firstDrawn !== undefined && { firstDrawn }),
     },
     notes: facts.map((note) => `${note}.`),
-    // No text may name a time that is only drawn.
-    headline: headlineOf(verdicts),
-    failures: failureLines(verdicts),
+    headline: isAlone ? headline : `${holding} of ${all.length} files hold. In ${history.file}: ${headline}`,
+    failures: [
+      ...failureLines(verdicts),
+      ...(isAlone ? [] : all.map(({ file, verdict }) => `${file}: ${verdict}`)),
+    ],
     verdicts: verdicts.map((verdict) => placedVerdict(verdict, placement, events)),
     events: events.map((event) => placedEvent(event, placement)),
   });
-  writeNamedFile(path, page);
+  writeOutput(path, "report", page);
+}
+
+function tableOfFiles(all: readonly FileOutcome[]): Observation {
+  const worstFirst = all.toSorted((a, b) => byWeight.indexOf(a.verdict) - byWeight.indexOf(b.verdict));
+  return {
+    name: "Checked files",
+    summary: "The rest of this page is about one of them. For another, check it alone with --report.",
+    columns: ["file", "verdict", "result"],
+    rows: worstFirst.map(({ file, verdict, checks, error }) => [file, verdict, error ?? headlineOf(checks)]),
+  };
 }

@@ -10,6 +10,7 @@ import {
 } from "../../io/terminal/command-line.ts";
 import { GivenOptions } from "../../io/terminal/given-options.ts";
 import { knownDefectsOption } from "../../io/terminal/known-defects.ts";
+import { OutputOption } from "../../io/terminal/output-option.ts";
 import { addShortHelp } from "../../io/terminal/short-help.ts";
 import { addVerbosity } from "../../io/terminal/summary.ts";
 import { workloadNames } from "../../workloads/index.ts";
@@ -40,7 +41,13 @@ export function defineCheck(command: Command): void {
     .addOption(knownDefectsOption())
     .addOption(resultsOption())
     .option("--json", "print one JSON object")
-    .option("--report <file>", "write an HTML report about the (last) history");
+    .addOption(
+      new OutputOption(
+        "--report",
+        "report",
+        "write an HTML report; of several histories, it draws the worst",
+      ),
+    );
   addVerbosity(command);
   addShortHelp(command, { common: commonFlags, short: () => shortHelp, full: () => `\n${help()}` });
   command.action(async (files: readonly string[], flags: Omit<CheckFlags, "given">) => {
@@ -122,7 +129,7 @@ function addCaptureOptions(command: Command): void {
       "for captures: how many events are checked together (default: as many as fit into memory)",
       parseWindow,
     )
-    .option("--history <file>", "write the history that captures show")
+    .addOption(new OutputOption("--history", "captureHistory", "write the history that captures show"))
     .option("--keep-data", "do not replace the data of captured znodes by hashes")
     .option("--hash-paths", "also replace the names of captured znodes by hashes");
 }

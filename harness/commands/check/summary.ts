@@ -1,4 +1,5 @@
 import { dirname } from "node:path";
+import { obstacleAt } from "../../../checkers/support/outputs.ts";
 import { worst, type Verdict } from "../../../checkers/verdicts/verdict.ts";
 import { plural } from "../../../model/plural.ts";
 import { cut, formatEvent } from "../../../results/text/index.ts";
@@ -105,7 +106,9 @@ function nextSteps(
     lines.push("hint:   a capture alone misses many faults; add --logs with a copy of a server's data");
   if (flags.report !== undefined) lines.push(fileLine("report", flags.report));
   const options = suggestOptions(onlyFile, flags);
-  if (options.length > 0) lines.push(...commandLines(commandOf(...words, ...options)));
+  // Whatever follows "--" is a file.
+  const end = words.includes("--") ? words.indexOf("--") : words.length;
+  if (options.length > 0) lines.push(...commandLines(commandOf(...words.toSpliced(end, 0, ...options))));
   return lines;
 }
 
@@ -113,7 +116,7 @@ function nextSteps(
 function suggestOptions(onlyFile: FileOutcome | undefined, flags: CheckFlags): readonly string[] {
   const fitting = onlyFile?.initial?.fitting;
   if (fitting !== undefined) return ["--initial", JSON.stringify(fitting)];
-  if (onlyFile?.verdict === "violated" && flags.report === undefined) return ["--report", "report.html"];
+  if (onlyFile?.verdict === "violated" && flags.report === undefined) return ["--report", freeReportName()];
 
   const conflictingFlags = [flags.election, flags.hashPaths, flags.save];
   const canAddElection = conflictingFlags.every((flag) => flag === undefined) && !flags.given.has("--window");
@@ -121,6 +124,11 @@ function suggestOptions(onlyFile: FileOutcome | undefined, flags: CheckFlags): r
   if (canAddElection && electionOptions !== undefined) return electionOptions;
 
   return flags.verbose === true ? [] : ["--verbose"];
+}
+
+/** The user may have a report.html of another kind, which `--report` would refuse. */
+function freeReportName(): string {
+  return obstacleAt("report.html", "report") === undefined ? "report.html" : "zabcheck-report.html";
 }
 
 function factLines(outcome: FileOutcome): readonly string[] {

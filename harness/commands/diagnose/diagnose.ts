@@ -23,10 +23,11 @@ import { tryCleanup } from "../../io/terminal/cleanup.ts";
 import { exitWith, resultsOption, oneOf } from "../../io/terminal/command-line.ts";
 import { GivenOptions } from "../../io/terminal/given-options.ts";
 import { decidingOutcomes, knownDefectsOption, type KnownDefects } from "../../io/terminal/known-defects.ts";
+import { OutputOption } from "../../io/terminal/output-option.ts";
 import { type Progress, makeProgress } from "../../io/terminal/progress.ts";
 import { addVerbosity, fileLine, printSummary, type Verbosity } from "../../io/terminal/summary.ts";
 import { printVerdictsAsJson } from "../../io/terminal/verdicts.ts";
-import { writeNamedFile } from "../../../results/store/index.ts";
+import { writeOutput } from "../../../results/store/index.ts";
 import { type GivenFiles, gather } from "./given-files.ts";
 import { restoreCopies } from "./restore.ts";
 import { briefDiagnosisLines, diagnosisLines } from "./text.ts";
@@ -59,7 +60,13 @@ export function defineDiagnose(command: Command): void {
     )
     .option("--restore", "let a real server of that release restore a copy of every snapshot (needs Docker)")
     .option("--timeline", "like --verbose, with every event of the logs")
-    .option("--report <file>", "write an HTML page with the timeline and the znodes at any zxid")
+    .addOption(
+      new OutputOption(
+        "--report",
+        "report",
+        "write an HTML page with the timeline and the znodes at any zxid",
+      ),
+    )
     .option("--history <file>", "a history of the clients; every acknowledged write must be on a quorum")
     .option(
       "--voters <list>",
@@ -132,7 +139,7 @@ async function diagnoseCommand(
     printDiagnosis(diagnosis, files, flags);
     if (flags.report !== undefined) {
       const { diagnosisPage } = await import("./page.ts");
-      writeNamedFile(flags.report, diagnosisPage(diagnosis, files.servers, paths.join(" ")));
+      writeOutput(flags.report, "report", diagnosisPage(diagnosis, files.servers, paths.join(" ")));
     }
     exitWith(worst(decidingOutcomes(outcomes, flags.knownDefects)));
   } finally {

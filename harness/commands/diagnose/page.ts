@@ -1,4 +1,4 @@
-import type { Diagnosis, GivenServer } from "../../../checkers/index.ts";
+import { type Diagnosis, type GivenServer, outcomeOf } from "../../../checkers/index.ts";
 import { describeFinding } from "../../../checkers/verdicts/sentences/index.ts";
 import { renderHistory } from "../../../results/index.ts";
 import { readableLogs } from "../../run/analysis/readable-log.ts";
@@ -26,6 +26,7 @@ export function diagnosisPage(diagnosis: Diagnosis, servers: readonly GivenServe
   ];
   return renderHistory({
     title,
+    outcome: outcomeOf(checks),
     headline: summary,
     notes: cautions(diagnosis),
     verdicts: checks,

@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createServer } from "node:net";
@@ -164,6 +164,20 @@ test("--record writes a history with pipelined requests, which check accepts", a
   await ended;
   expect(await main(["check", file, "--as", "zookeeper"])).toBe(0);
   expect(stdout).toMatch(/reads show the tree at their zxid: 1 read\b/);
-  expect(await main(["embedded", "--port", "0", "--record", file])).toBe(64);
+
+  // A second recording replaces the first, but only if its ensemble starts.
+  const recorded = readFileSync(file, "utf8");
+  stdout = "";
+  const second = await start("--record", join(folder, "second.jsonl"));
+  expect(await main(["embedded", "--port", String(second.ports[0]), "--record", file])).toBe(70);
+  expect(readFileSync(file, "utf8")).toBe(recorded);
+  process.emit("SIGINT");
+  await second.ended;
+  stdout = "";
+  const third = await start("--record", file);
+  expect(readFileSync(file, "utf8").split("\n")).toHaveLength(2);
+  process.emit("SIGINT");
+  expect(await third.ended).toBe(0);
+  expect(readdirSync(folder)).toHaveLength(2);
   rmSync(folder, { recursive: true });
 });

@@ -1,13 +1,13 @@
 import { randomBytes } from "node:crypto";
-import { existsSync } from "node:fs";
 import type { Command } from "commander";
 import { ServedCluster } from "../../../clusters/index.ts";
-import { type EventDraft, InputError } from "../../../model/index.ts";
-import type { HistoryRecorder } from "../../../results/index.ts";
+import type { EventDraft } from "../../../model/index.ts";
+import type { AtomicFile, HistoryRecorder } from "../../../results/index.ts";
 import { RequestedFaults } from "../../schedules/requested-faults.ts";
 import { SeenMessages } from "../../schedules/seen-messages.ts";
 import { printNote, integerBetween, parseSeed, printJson, print } from "../../io/terminal/command-line.ts";
 import { withInterruption } from "../../io/terminal/interruption.ts";
+import { OutputOption } from "../../io/terminal/output-option.ts";
 import { unusablePort } from "../../io/terminal/ports.ts";
 import { type ControlServer, serveControl } from "./control-server.ts";
 
@@ -49,7 +49,13 @@ export function defineEmbedded(command: Command): void {
       "apply random faults, such as partition,kill,lose-reply (see zabcheck faults --cluster embedded)",
     )
     .option("--seed <number>", "seed of the random faults (default: a random one, printed)", parseSeed)
-    .option("--record <file>", "write the history of all clients, for zabcheck check FILE")
+    .addOption(
+      new OutputOption(
+        "--record",
+        "embeddedHistory",
+        "write the history of all clients, for zabcheck check FILE",
+      ),
+    )
     .option("--json", "print the addresses as one JSON object")
     .addHelpText(
       "after",
@@ -71,8 +77,9 @@ All of it: docs/embedded.md`,
 /** `zabcheck embedded`. Serves until the user ends it. Throws OperationError if a port cannot be used. */
 async function embeddedCommand(flags: EmbeddedFlags): Promise<void> {
   const seed = flags.seed ?? randomBytes(4).readUInt32BE();
-  const recorder = await recorderFor(flags.record);
-  const cluster = makeServedCluster(flags, seed, recorder);
+  const recording = flags.record === undefined ? undefined : await openRecording(flags.record);
+  using recordFile = recording?.file;
+  const cluster = makeServedCluster(flags, seed, recording?.recorder);
   const seenMessages = new SeenMessages(cluster);
   await withPortError("--port", flags.port, () => cluster.start());
   const faults = new RequestedFaults(cluster, seenMessages);
@@ -82,6 +89,8 @@ async function embeddedCommand(flags: EmbeddedFlags): Promise<void> {
       serveControl(faults, flags.control),
     );
     try {
+      // An earlier recording stays if the ensemble cannot start.
+      recordFile?.commit();
       await withInterruption(
         (interruption) => {
           // A caller may stop the command as soon as it has read the addresses.
@@ -111,14 +120,13 @@ function makeServedCluster(
   return cluster;
 }
 
-/** The recorder writes each event at once, so it needs no closing. Its code is loaded only for `--record`. */
-async function recorderFor(file: string | undefined): Promise<HistoryRecorder | undefined> {
-  if (file === undefined) return undefined;
-  if (existsSync(file))
-    throw new InputError(`--record: ${file} exists already`, "delete it, or choose another name");
-  const results = await import("../../../results/index.ts");
+/** The recorder writes each event at once. Its code is loaded only for `--record`. */
+async function openRecording(path: string): Promise<{ file: AtomicFile; recorder: HistoryRecorder }> {
+  const { HistoryRecorder, openOutput } = await import("../../../results/store/index.ts");
+  const file = openOutput(path, "embeddedHistory");
   const writesAtOnce = true;
-  return new results.HistoryRecorder(file, writesAtOnce, { type: { as: "zookeeper" } });
+  const header = { type: { as: "zookeeper" }, source: "embedded" } as const;
+  return { file, recorder: new HistoryRecorder(file, writesAtOnce, header) };
 }
 
 async function withPortError<T>(option: string, port: number, listen: () => Promise<T>): Promise<T> {

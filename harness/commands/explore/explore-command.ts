@@ -14,6 +14,7 @@ import { describeProgress, type ExplorationLog, ProgressMeter } from "../../../r
 import { exitWith } from "../../io/terminal/command-line.ts";
 import { withInterruption } from "../../io/terminal/interruption.ts";
 import { hintOfNames } from "../../io/terminal/names.ts";
+import { refuseHarmfulOutputs } from "../../io/terminal/output-option.ts";
 import { makeProgress } from "../../io/terminal/progress.ts";
 import { printSummary } from "../../io/terminal/summary.ts";
 import { throwsWrongUsage } from "../../io/terminal/wrong-usage.ts";
@@ -67,6 +68,7 @@ async function parseRequest(name: string, rest: readonly string[]): Promise<Expl
   const command = commandFor(name, named.definition);
   command.parse(rest, { from: "user" });
   refuseIgnored(command);
+  refuseHarmfulOutputs(command);
   const flags = command.opts<Flags>();
   const foundModel = await withVariantFile(named, flags.variant);
   const { definition } = foundModel;

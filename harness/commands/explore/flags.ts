@@ -9,6 +9,7 @@ import {
 } from "../../io/terminal/command-line.ts";
 import { GivenOptions } from "../../io/terminal/given-options.ts";
 import { hintOfNames, isModule } from "../../io/terminal/names.ts";
+import { OutputOption } from "../../io/terminal/output-option.ts";
 import { addShortHelp } from "../../io/terminal/short-help.ts";
 import { addVerbosity, type Verbosity, wrap } from "../../io/terminal/summary.ts";
 import { throwsWrongUsage } from "../../io/terminal/wrong-usage.ts";
@@ -187,7 +188,11 @@ function addSearchOptions(command: Command): void {
       "continue on disk, in this folder, when the memory is full; 8 bytes per state stay in memory",
     )
     .option("--time <duration>", "time limit: 1h", parseDurationMs)
-    .option("--checkpoint <folder>", "write checkpoints to this folder, between levels")
+    .addOption(
+      new OutputOption("--checkpoint", "checkpoint", "write checkpoints to this folder, between levels", {
+        continues: "--resume",
+      }),
+    )
     .option("--resume <folder>", "continue from the checkpoint in this folder")
     .option(
       "--simulate",
@@ -212,18 +217,33 @@ function addOutputOptions(command: Command): void {
       "show its value in every state: 'now.log[s1].length'; can be repeated",
       appendValue,
     )
-    .option(
-      "--trace <file>",
-      "write a counterexample to this file, and in Apalache's format next to it (.itf.json)",
+    .addOption(
+      new OutputOption(
+        "--trace",
+        "trace",
+        "write a counterexample to this file, and in Apalache's format next to it (.itf.json)",
+        { outputsOf: traceFiles },
+      ),
     )
-    .option(
-      "--history <file>",
-      "write what clients see in the counterexample, or else, in some models, in a random walk, for zabcheck check",
+    .addOption(
+      new OutputOption(
+        "--history",
+        "modelHistory",
+        "write what clients see in the counterexample, or else, in some models, in a random walk, for zabcheck check",
+      ),
     )
-    .option("--dot <file>", "write the graph of states to this file, for Graphviz")
+    .addOption(new OutputOption("--dot", "graph", "write the graph of states to this file, for Graphviz"))
     .addOption(resultsOption("where explorations are kept"))
     .option("--no-keep", "do not keep it")
     .option("--json", "print one JSON object");
+}
+
+/** "x.json" gets our format and "x.itf.json" Apalache's. If `path` is the latter, only that one is written. */
+export function traceFiles(
+  path: string,
+): readonly { readonly path: string; readonly kind: "trace" | "itf" }[] {
+  const itf = { path: path.replace(/(\.itf)?(\.json)?$/, ".itf.json"), kind: "itf" } as const;
+  return itf.path === path ? [itf] : [{ path, kind: "trace" }, itf];
 }
 
 function appendValue(text: string, before: readonly string[] = []): readonly string[] {

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { writeNamedFile } from "../../../results/store/index.ts";
+import { writeOutput } from "../../../results/store/index.ts";
 import type { Counterexample, ExplorationResult } from "../../../checkers/models/exploration/index.ts";
 import type { HistoryExample, HistoryExploration } from "../../../checkers/models/model-histories/index.ts";
 import {
@@ -63,7 +63,11 @@ export function writeHistories(files: readonly HistoryFile[]): void {
 
 /** Writes a history that names its type, so that `zabcheck check` needs no option. Throws OperationError. */
 export function writeHistory(path: string, events: readonly Event[], type: DeclaredType): void {
-  writeNamedFile(path, encodeHeader(undefined, type) + events.map(encodeEvent).join(""));
+  writeOutput(
+    path,
+    "modelHistory",
+    encodeHeader(undefined, type, "model") + events.map(encodeEvent).join(""),
+  );
 }
 
 /**

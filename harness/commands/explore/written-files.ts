@@ -1,4 +1,4 @@
-import { writeNamedFile } from "../../../results/store/index.ts";
+import { writeOutput } from "../../../results/store/index.ts";
 import {
   decodePath,
   dotOf,
@@ -10,7 +10,7 @@ import {
 import { type Model, eventsOf, formatCount, plural } from "../../../model/index.ts";
 import { type Recipe, scriptOf } from "../../../model/recipes/index.ts";
 import { commandLines, commandOf } from "../../io/terminal/summary.ts";
-import type { Flags } from "./flags.ts";
+import { type Flags, traceFiles } from "./flags.ts";
 import { violatingExample, writeHistory, type ShownExploration, withItsGuarantees } from "./histories.ts";
 import { traceFor, type FoundModel } from "./load-model.ts";
 
@@ -48,7 +48,7 @@ export async function writeFiles(
 
 function writeGraph(model: Model<unknown>, { counterexample }: ExplorationResult, file: string): string {
   const { text, states, complete } = dotOf(model, counterexample, dotStatesMax);
-  write(file, text);
+  writeOutput(file, "graph", `${text}\n`);
   return `graph: ${file}, ${complete ? "all" : "the first"} ${formatCount(states)} states`;
 }
 
@@ -109,18 +109,11 @@ function drawOneWalk(model: Model<unknown>, { seed, depth }: Flags): Counterexam
   return walksOf(model, { count: 1, seed, depthMax: depth ?? walkStepsMax })[0];
 }
 
-/** Writes "x.json" in our format and "x.itf.json" in Apalache's. If `file` is the latter, only that one. */
 function writeTrace(found: FoundModel, model: Model<unknown>, path: Counterexample, file: string): string {
   const trace = traceFor(found, model, path);
-  const itf = file.replace(/(\.itf)?(\.json)?$/, ".itf.json");
-  if (itf !== file) write(file, JSON.stringify(trace, null, 1));
-  write(itf, JSON.stringify(itfOf(trace), null, 1));
-  const steps = plural(path.steps.length, "step");
-  return itf === file
-    ? `trace: ${itf}, ${steps}`
-    : `trace: ${file} (zabcheck replay), ${itf} (Apalache's form), ${steps}`;
-}
-
-function write(file: string, text: string): void {
-  writeNamedFile(file, `${text}\n`);
+  const files = traceFiles(file);
+  for (const { path: name, kind } of files)
+    writeOutput(name, kind, `${JSON.stringify(kind === "itf" ? itfOf(trace) : trace, null, 1)}\n`);
+  const names = files.length === 1 ? file : `${file} (zabcheck replay), ${files[1]!.path} (Apalache's form)`;
+  return `trace: ${names}, ${plural(path.steps.length, "step")}`;
 }

@@ -111,12 +111,13 @@ largeTest("disks whose collection has not finished are not compared", () => {
 
 test("a report that cannot be written leaves the previous one, and a link to a report stays a link", () => {
   save("history.jsonl", ours.map(sorted).join("\n"));
-  save("page.html", "the previous page");
+  const previous = '<!doctype html>\n<html lang="en" data-holder="inlined">the previous page';
+  save("page.html", previous);
   symlinkSync("page.html", join(folder, "link.html"));
   expect(zabcheck("check history.jsonl --report link.html", 100).status).toBe(70);
-  expect(readFileSync(join(folder, "page.html"), "utf8")).toBe("the previous page");
+  expect(readFileSync(join(folder, "page.html"), "utf8")).toBe(previous);
   expect(zabcheck("check history.jsonl --report link.html").status).toBe(1);
-  expect(readFileSync(join(folder, "page.html"), "utf8")).toContain("<html");
+  expect(readFileSync(join(folder, "page.html"), "utf8")).toContain("</html>");
   expect(readdirSync(folder).toSorted()).toEqual(["history.jsonl", "link.html", "page.html"]);
 });
 

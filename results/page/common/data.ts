@@ -76,6 +76,8 @@ export interface CheckedFile {
   readonly notes: readonly string[];
   readonly observations?: readonly Observation[] | undefined;
   readonly numbering?: Numbering | undefined;
+  /** If several files were checked together: the verdict of each. */
+  readonly allFiles?: Observation | undefined;
   /** Present for `zabcheck diagnose`, whose history is empty. */
   readonly diagnosis?: DiagnosisView | undefined;
 }

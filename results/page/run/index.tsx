@@ -32,7 +32,7 @@ import { Exercised } from "./facts/exercised.tsx";
 import { Figures } from "./facts/figures.tsx";
 import { Logs } from "./facts/logs.tsx";
 import { NodeOutput } from "./facts/node-output.tsx";
-import { Observations } from "./facts/observations.tsx";
+import { Observations, Table } from "./facts/observations.tsx";
 import { OtherRuns } from "./facts/other-runs.tsx";
 import { Tested } from "./facts/tested.tsx";
 import { Scale } from "./history/scale.ts";
@@ -119,6 +119,7 @@ function RunWithHistoryFile(props: ContentProps): ComponentChild {
   const opened = useRunHistory(listing, numberingOf(facts));
   const logs = useLogPictures(listing);
   const observations = "observations" in facts ? (facts.observations ?? []) : [];
+  const allFiles = isCheckedFile(facts) ? facts.allFiles : undefined;
   const nodes = manifest === undefined ? [] : nodeNamesOf(manifest.spec);
   const timeline = (): ComponentChild => <TimelineTab {...props} files={files} opened={opened} logs={logs} />;
   // `Tabs` skips each entry that is false.
@@ -152,6 +153,16 @@ function RunWithHistoryFile(props: ContentProps): ComponentChild {
                   {(history) => <NodeOutput listing={listing} names={nodes} history={history} />}
                 </WithHistory>
               )}
+            </>
+          ),
+        },
+        allFiles !== undefined && {
+          name: "checked",
+          title: allFiles.name,
+          content: () => (
+            <>
+              <p>{allFiles.summary}</p>
+              <Table table={allFiles} />
             </>
           ),
         },

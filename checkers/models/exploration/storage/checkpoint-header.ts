@@ -53,13 +53,6 @@ export function readCheckpointHeader(directory: string, identity: ExplorationIde
   return header;
 }
 
-/** Throws InputError if a checkpoint in this folder would replace a file that is not ours. */
-export function refuseForeignHeader(directory: string): void {
-  const path = join(directory, headerName);
-  if (existsSync(path) && !readFileSync(path, "utf8").includes(`"${format}"`))
-    throw new InputError(`${path}: is not a checkpoint, and would be replaced`, "choose another folder");
-}
-
 function parseHeader(path: string): CheckpointHeader {
   const hint = "expected a folder from --checkpoint";
   let content: Partial<CheckpointHeader> | null;

@@ -47,7 +47,5 @@ it("neither deletes nor replaces the user's files in its folder", async () => {
   expect(existsSync(join(checkpoint, "level-1-notes"))).toBe(true);
 
   writeFileSync(join(checkpoint, "checkpoint.json"), "{}");
-  await expect(explore(dieHard, { checkpoint })).rejects.toThrow(
-    "is not a checkpoint, and would be replaced",
-  );
+  await expect(explore(dieHard, { checkpoint })).rejects.toThrow("is not a checkpoint that zabcheck wrote");
 });

@@ -8,7 +8,6 @@ import {
   format,
   headerName,
   levelFolderPattern,
-  refuseForeignHeader,
   type CheckpointHeader,
   type CheckpointPart,
 } from "./checkpoint-header.ts";
@@ -50,7 +49,6 @@ export class Checkpoints {
     this.#memory = memory;
     this.#control = new ControlBlock(memory.control);
     this.#options = options;
-    refuseForeignHeader(options.directory);
   }
 
   /** Writes a checkpoint if it is time. Call it while all workers wait. Throws OperationError. */
