@@ -1,3 +1,4 @@
+import { unexplained } from "../verdicts/conclude.ts";
 import { messageOf } from "../../model/errors.ts";
 import type { Event, EventTable } from "../../model/history/index.ts";
 import type * as attribution from "../servers/attribution/index.ts";
@@ -124,7 +125,8 @@ function verdictsOf(
 
 /** One broken checker must not cost a run its other verdicts. */
 export function failedCheck(name: string, error: unknown): Verdict {
-  return { name, verdict: "unknown", detail: `The checker failed: ${messageOf(error)}` };
+  const { failure, findings } = unexplained(`The checker failed: ${messageOf(error)}`);
+  return { name, ...failure, findings };
 }
 
 /** Known defects are blamed only now, because a finding of one check can explain those of another. */

@@ -84,6 +84,15 @@ export function undecided(detail: string): Failure {
   return { verdict: "unknown", detail };
 }
 
+/** The fields of a check that cannot tell because of something that it has seen, and that no rule names. */
+export function unexplained(text: string): {
+  readonly failure: Failure;
+  readonly findings: readonly Finding[];
+} {
+  const finding = { kind: "other", severity: "undecided", blame: { oneOf: [] }, events: [] } as const;
+  return { failure: undecided(text), findings: [{ ...finding, details: { text } }] };
+}
+
 /** The verdict of a check that is another check of some derived input, with its own cover condition. */
 export function concludeAs(declaration: Declaration, inner: Verdict, covered: number): Verdict {
   const { verdict, vacuous: _, violation, detail, ...figures } = inner;

@@ -11,7 +11,7 @@ import {
   cachedFolder,
 } from "../../clusters/index.ts";
 import { OperationError } from "../../model/index.ts";
-import { shellQuote } from "../io/terminal/command-line.ts";
+import { shellQuote } from "../../model/command-words.ts";
 
 /*
  * Command lines for the programs in examples/, each with one version of its library. They throw

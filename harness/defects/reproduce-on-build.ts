@@ -3,7 +3,7 @@ import { type ServerDefect, defectIdsIn, hasDefect } from "../../model/index.ts"
 import { parseRunSpec } from "../run/parse-spec.ts";
 import { prepareRun } from "../run/prepare.ts";
 import { performRun } from "../run/run.ts";
-import { shellQuote } from "../io/terminal/command-line.ts";
+import { shellQuote } from "../../model/command-words.ts";
 import { type MeasuredPresence, isClean, presenceIn } from "./presence.ts";
 import { reportOf } from "./report.ts";
 import { type ReproduceOptions, storeReproduction } from "./reproduce.ts";

@@ -11,7 +11,7 @@ import {
   writeAtomically,
 } from "../../results/index.ts";
 import type { RunEnvironment } from "../run/run.ts";
-import { shellQuote } from "../io/terminal/command-line.ts";
+import { shellQuote } from "../../model/command-words.ts";
 import { hostOf } from "../io/terminal/host.ts";
 import { version } from "../io/terminal/version.ts";
 import { reportOf } from "./report.ts";

@@ -1,4 +1,11 @@
-import { type Verdict, declared, conclude, undecided, type CheckReport } from "../../checkers/index.ts";
+import {
+  type Verdict,
+  declared,
+  conclude,
+  undecided,
+  unexplained,
+  type CheckReport,
+} from "../../checkers/index.ts";
 import { describeFinding, type RuleReport } from "../../checkers/verdicts/sentences/index.ts";
 import { nsPerMs } from "../../checkers/support/time-units.ts";
 import type { Cluster } from "../../clusters/index.ts";
@@ -102,8 +109,10 @@ async function healAndRead(
   for (const server of readableServers) {
     if (!(await readThrough(server, request, context))) silent.push(server);
   }
-  if (silent.length > 0)
-    return inconclusive(`No final read succeeded on ${silent.join(", ")}: see the server logs.`);
+  if (silent.length > 0) {
+    const detail = `No final read succeeded on ${silent.join(", ")}: see the server logs.`;
+    return { ...unexplained(detail), detail };
+  }
 
   // Faults also delay the packets of a user's program, so its waits say nothing about the servers.
   const outage = spec.program === undefined ? describeOutage(context) : "";

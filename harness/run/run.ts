@@ -31,10 +31,9 @@ import { type CheckingOptions, analyzeRun, saveAnalysis } from "./analysis/analy
 import { pictureOfLogs, withRealNames } from "./analysis/log-picture.ts";
 import { writeReadableLogs } from "./analysis/readable-log.ts";
 import { tryCleanup } from "../io/terminal/cleanup.ts";
-import { shellQuote } from "../io/terminal/command-line.ts";
+import { shellQuote, isModule } from "../../model/command-words.ts";
 import { hostOf } from "../io/terminal/host.ts";
 import { variantFileWords } from "../io/terminal/consent.ts";
-import { isModule } from "../io/terminal/names.ts";
 import type { Progress } from "../io/terminal/progress.ts";
 import { version } from "../io/terminal/version.ts";
 import { workloadNames } from "../workloads/index.ts";

@@ -3,7 +3,7 @@ import { omitUndefined } from "../../checkers/support/collections.ts";
 import { InputError, type JsonObject, fieldsOf, locatingErrors, redactData } from "../../model/index.ts";
 import { type RunManifest, runFiles } from "../../results/index.ts";
 import { missingVariant, refuseVariantFile, requireConsent } from "../io/terminal/consent.ts";
-import { isModule } from "../io/terminal/names.ts";
+import { isModule } from "../../model/command-words.ts";
 import { flagOfOption, parseRunSpec, refuseRedacted, runOptions } from "./parse-spec.ts";
 import type { RunOptionName, RunOptions, RunSpec } from "./spec.ts";
 

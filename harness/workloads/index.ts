@@ -1,5 +1,6 @@
 import { InputError } from "../../model/errors.ts";
-import { hintOfNames, isModule } from "../io/terminal/names.ts";
+import { hintOfNames } from "../io/terminal/names.ts";
+import { isModule } from "../../model/command-words.ts";
 import type { BuiltInWorkload } from "./workload.ts";
 
 /**

@@ -54,9 +54,10 @@ export function failuresOf(
 function failuresOfJob(result: JobResult, ending: NightlyEnding): readonly JobFailure[] {
   const { status, failed } = result;
   if (status === "done") return failed;
-  // The summary reports the early end once, and not for each job. A violation still counts.
+  // The summary reports the early end once, and not for each job. What a job has seen still counts.
   const endedWithNightlyRun = ending !== "finished" && (status === "not run" || status === "ended early");
-  if (endedWithNightlyRun) return failed.filter(({ verdict }) => verdict !== "unknown");
+  if (endedWithNightlyRun)
+    return failed.filter(({ verdict, isSymptom }) => verdict !== "unknown" || isSymptom);
   return [...failed, { title: status, verdict: "unknown", summary: describeStatus(result) }];
 }
 

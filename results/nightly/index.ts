@@ -14,6 +14,7 @@ export {
   notCovered,
   headline,
   headlineSoFar,
+  isBrokenOff,
   isChecked,
   isGreen,
   isInconclusive,

@@ -20,6 +20,8 @@ export interface PlannedNightlyRun {
   readonly seed: number;
   readonly startedAt: string;
   readonly jobs: readonly PlannedJob[];
+  /** The command that resumes it. */
+  readonly resume?: string | undefined;
 }
 
 /**

@@ -64,6 +64,7 @@ const plannedNightlySchema: z.ZodType<PlannedNightlyRun> = z.object({
   seed: z.int().nonnegative(),
   startedAt: z.iso.datetime(),
   jobs: z.array(z.object({ id: z.string(), topic: topicSchema, expectedMs: z.number() })),
+  resume: z.string().optional(),
 });
 
 const hint = "delete it, or run the plan again";

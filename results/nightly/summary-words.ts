@@ -7,6 +7,7 @@ import { describeSubstitution } from "../../model/releases.ts";
 import { describeMachineLimits } from "../text/machine-limits.ts";
 import type { NightlyState } from "./journal.ts";
 import type {
+  AcceptedFailure,
   FailureGroup,
   JobFailure,
   JobResult,
@@ -47,7 +48,7 @@ export function headlineSoFar(total: number, { results, underWay }: NightlyState
   const done = `${results.size} of ${total} ${total === 1 ? "job is" : "jobs are"} done`;
   const counts = [done, ...failedCounts([...results.values()])].join(", ");
   if (isAlive) return `${counts}; ${underWay.size} ${underWay.size === 1 ? "is" : "are"} running.`;
-  return `The nightly run was killed: ${counts}. Run the same command again to resume it.`;
+  return `The nightly run was killed: ${counts}. It can be resumed.`;
 }
 
 /** True if a job has ended, and each of its checks has decided. */
@@ -165,23 +166,30 @@ export function describeFailure(failure: JobFailure): string | undefined {
   return clauses.length === 0 ? undefined : clauses.join("; ");
 }
 
-/** How to accept one incident: a sentence, and its entries as JSON. Undefined for any other failure. */
+/** How to accept these failures: a sentence, and their entries as JSON. Undefined if none can be accepted. */
 export function triageAdvice(
   { triage }: NightlySummary,
-  { title, verdict, places }: FailureGroup,
+  ...failures: readonly FailureGroup[]
 ): { sentence: string; entries: string } | undefined {
-  const entries = (triage?.suggested ?? []).filter(
-    (entry) =>
-      entry.incident === title &&
-      places.some(({ name, where }) => entry.on === where && (entry.in ?? name) === name),
-  );
-  if (triage === undefined || verdict !== "violated" || entries.length === 0) return undefined;
+  const offered = failures.filter(({ verdict }) => verdict !== "known-defect");
+  const isFor = (entry: AcceptedFailure, { title, places }: FailureGroup): boolean =>
+    entry.incident === title &&
+    places.some(({ name, where }) => entry.on === where && isSameName(entry.in ?? name, name));
+  const entries = (triage?.suggested ?? []).filter((entry) => offered.some((each) => isFor(entry, each)));
+  if (triage === undefined || entries.length === 0) return undefined;
   const lines = entries.map((entry) => JSON.stringify(entry)).join(",\n");
+  const what = new Set(entries.map(({ incident }) => incident)).size === 1 ? "only this" : "these";
   return {
-    sentence: `To accept only this for a while, name your issue, and add to ${triage.file}:`,
-    // It must be valid in a new file, and within the list of an old one.
+    sentence: `To accept ${what} for a while, name your issue, and add to ${triage.file}:`,
     entries: entries.length === 1 ? lines : `[${lines}]`,
   };
+}
+
+/** An entry names a user's files relative to the triage file, and a job by their absolute paths. */
+function isSameName(inEntry: string, ofJob: string): boolean {
+  return (
+    inEntry.split("./").every((part) => ofJob.includes(part)) && (inEntry.includes("./") || inEntry === ofJob)
+  );
 }
 
 /**
@@ -242,9 +250,9 @@ function endingSentence({ ending, jobs, dropped = [] }: NightlySummary): string 
     case "out of time":
       return ` The plan's time was up: ${jobsLeft}.`;
     case "ended early":
-      return ` It was ended early: ${jobsLeft}. Run the same command again to resume it.`;
+      return ` It was ended early: ${jobsLeft}. It can be resumed.`;
     case "the disk is full":
-      return ` The disk is full: ${jobsLeft}. Free some space and run the same command again to resume it.`;
+      return ` The disk is full: ${jobsLeft}. Free some space, and resume it.`;
   }
 }
 

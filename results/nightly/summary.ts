@@ -54,11 +54,11 @@ export interface NightlySummary {
    */
   readonly recoveries?: readonly NightlyRecoveries[];
   readonly triage?: TriageReport;
-  /** The command that runs the plan again with the same seeds. */
+  /** The command that resumes the nightly run if it has not ended, or else runs it again with the same seeds. */
   readonly command: string;
 }
 
-/** A workload, a kind of fault or a dimension whose jobs have all ended undecided. */
+/** A workload, a kind of fault or a dimension whose jobs have all ended undecided, or a symptom's cause. */
 export interface Undecided {
   /** "the fault partition on zookeeper 3.9.5". */
   readonly name: string;
@@ -184,6 +184,10 @@ export interface JobFailure {
   readonly checks?: readonly string[];
   /** The kinds of its findings. */
   readonly findings?: readonly string[];
+  /** True if its findings are undecided, but show something. No other job can stand in for it. */
+  readonly isSymptom?: true;
+  /** What a stock release did with the same job, in a sentence. Absent if that was not tried. */
+  readonly baseline?: string;
   /** True if its findings were not grouped into incidents. It may then stand for several, under other titles. */
   readonly isUngrouped?: true;
   /** For an incident of a run: the faults that may have brought it about, as "partition,power-cut" or "none". */
@@ -207,8 +211,6 @@ export interface FailureGroup extends JobFailure {
   /** True if no earlier nightly run has had it on these servers. */
   readonly isNew: boolean;
   readonly jobs: readonly FailedJob[];
-  /** What a stock release did with the first job, in one sentence; absent without `--baseline`. */
-  readonly baseline?: string;
   /** The command of a smaller run that fails in the same way, if the nightly run had time to find one. */
   readonly shrunk?: string;
   /** The most suspicious first. Absent unless it is an incident on a build with known changes. */

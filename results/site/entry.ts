@@ -3,6 +3,7 @@ import { basename, join } from "node:path";
 import { hasNamedNodes, nodeNamesOf } from "../store/application.ts";
 import { messageOf } from "../../model/errors.ts";
 import { fieldsOf } from "../../model/json.ts";
+import { isModule, shellQuote } from "../../model/command-words.ts";
 import { progressFile } from "../exploration/exploration-log.ts";
 import { nightlyFiles } from "../nightly/nightly-directory.ts";
 import type { Entry, EntryState } from "../page/common/data.ts";
@@ -70,10 +71,21 @@ function describeRun(directory: string, id: string, isAlive: IsAlive): Entry {
     title: titleOf(manifest),
     setup: setupOf(manifest),
     headline: describeState(manifest, state),
+    next: state === "killed" ? nextAfterKill(manifest, directory) : undefined,
     outcome: displayedOutcome(manifest),
     startedAt,
     endedAt,
   };
+}
+
+/** What a run has recorded can still be checked. Anything else has to start again. */
+function nextAfterKill(manifest: Manifest, directory: string): Entry["next"] {
+  if (manifest.kind !== "run" || !existsSync(join(directory, runFiles.history)))
+    return manifest.command === null ? undefined : { purpose: "To run it again", command: manifest.command };
+  // `check` executes a user's module only if the command line names it.
+  const { workload } = manifest.spec;
+  const words = ["zabcheck", "check", directory, ...(isModule(workload) ? ["--workload", workload] : [])];
+  return { purpose: "To check what it has recorded", command: words.map(shellQuote).join(" ") };
 }
 
 function displayedOutcome(manifest: Manifest): Entry["outcome"] {

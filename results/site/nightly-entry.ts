@@ -5,6 +5,7 @@ import type { Json } from "../../model/index.ts";
 import {
   headline,
   headlineSoFar,
+  isBrokenOff,
   journalLines,
   nightlyFiles,
   readPlannedNightlyRun,
@@ -36,6 +37,8 @@ export function describeNightlyRun(directory: string, id: string, isAlive: IsAli
     !state.finished &&
     state.owner !== undefined &&
     (isAlive(state.owner) ?? wasWrittenRecently(join(directory, nightlyFiles.journal)));
+  const { resume } = nightlyRun;
+  const resuming = resume === undefined ? undefined : { purpose: "To resume it", command: resume };
   const summary = isRunning ? undefined : readSummary(directory);
   // A nightly run that was resumed and then killed has an old summary.
   if (summary !== undefined && summary.endedAt >= state.lastAt) {
@@ -44,6 +47,7 @@ export function describeNightlyRun(directory: string, id: string, isAlive: IsAli
       ...common,
       state: ending === "finished" || ending === "out of time" ? "ended" : "interrupted",
       headline: headline(summary),
+      next: isBrokenOff(ending) ? resuming : undefined,
       outcome: verdict,
       endedAt,
     };
@@ -52,6 +56,7 @@ export function describeNightlyRun(directory: string, id: string, isAlive: IsAli
     ...common,
     state: isRunning ? "going on" : "killed",
     headline: headlineSoFar(nightlyRun.jobs.length, state, isRunning),
+    next: isRunning || state.finished ? undefined : resuming,
     outcome: outcomeSoFar(nightlyRun, state),
     endedAt: null,
   };

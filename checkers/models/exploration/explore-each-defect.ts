@@ -2,6 +2,7 @@ import type { ModelDefinition } from "../../../model/index.ts";
 import { omitUndefined } from "../../support/collections.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import { withDefects } from "./defects-behind.ts";
+import { exploreEach } from "./explore-each.ts";
 import { explore } from "./explore.ts";
 import type { Counterexample } from "./findings/counterexample.ts";
 import type { ExplorationResult } from "./findings/result.ts";
@@ -10,7 +11,7 @@ import { afterSpending, type ExplorationOptions } from "./options.ts";
 
 /**
  * Continues after a violation, with the known defect behind it patched, and finds a shortest counterexample
- * for each defect. Ends when nothing is violated any more, or with a violation that no known defect explains.
+ * for each defect. After a violation that no known defect explains, it continues without that property.
  * The counts are those of the last exploration.
  */
 export async function exploreEachDefect(
@@ -39,12 +40,21 @@ export async function exploreEachDefect(
 
     const [defectToPatch] = defects;
     if (defectToPatch === undefined || options.signal?.aborted === true) {
+      // No patch removes this violation, so the other properties are decided without its property.
+      const properties = result.verdicts
+        .map(({ name }) => name)
+        .filter((name) => name !== counterexample?.property);
+      const left = { ...afterSpending(options, performance.now() - startMs), parameters, properties };
+      const rest = counterexample === null ? result : await exploreEach(definition, left);
+      const latest = (verdict: Verdict): Verdict =>
+        rest.verdicts.find(({ name }) => name === verdict.name) ?? verdict;
       return {
-        ...result,
+        ...rest,
         parameters: initialParameters,
-        verdicts: result.verdicts.map((last) => overallVerdict(last, violatedVerdicts)),
+        verdicts: result.verdicts.map((last) => overallVerdict(latest(last), violatedVerdicts)),
+        notChecked: rest.notChecked.filter(({ name }) => name !== counterexample?.property),
         counterexample: counterexamples[0] ?? null,
-        counterexamples,
+        counterexamples: [...counterexamples, ...(rest.counterexamples ?? [])],
       };
     }
     // These are the current parameters with one more patch, so the earlier patches stay.

@@ -16,7 +16,7 @@ import { validateMessages, type ValidationOptions } from "./validation.ts";
 import { parseZxid } from "./zxids.ts";
 import { type LearnerConnection, collectLinks } from "./links.ts";
 import { declared } from "../../verdicts/checks/index.ts";
-import { conclude, undecided } from "../../verdicts/conclude.ts";
+import { conclude, unexplained } from "../../verdicts/conclude.ts";
 
 /** What is known about an ensemble besides its messages. */
 export interface ConformanceOptions extends ValidationOptions {
@@ -81,7 +81,7 @@ export function checkConformance(events: readonly MessageEvent[], options: Confo
     return conclude({ ...report, failure, findings, messages: messagesAround(sorted, deviation, zeroMs) });
   }
   const isUndecoded = sorted.some(({ action }) => action === "undecoded");
-  return conclude({ ...report, failure: isUndecoded ? undecided(detail) : undefined });
+  return conclude({ ...report, ...(isUndecoded && unexplained(detail)) });
 }
 
 interface Phases {

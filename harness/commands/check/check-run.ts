@@ -1,7 +1,8 @@
 import { type Outcome, type Verdict, readHistory } from "../../../checkers/index.ts";
 import { livenessOf, ownerSchema } from "../../../clusters/index.ts";
-import { InputError } from "../../../model/index.ts";
+import { InputError, messageOf } from "../../../model/index.ts";
 import { RunDirectory, hasApplication, renderRun } from "../../../results/index.ts";
+import { isModule } from "../../../model/command-words.ts";
 import { type RunAnalysis, analyzeRun, saveAnalysis } from "../../run/analysis/analyze-run.ts";
 import { loadWorkload, workloadNames } from "../../workloads/index.ts";
 import type { Workload } from "../../workloads/workload.ts";
@@ -29,10 +30,20 @@ export async function checkRun(directory: string, flags: CheckFlags): Promise<Ch
   const warnings = [...history.warnings, ...analysis.warnings];
   const readSeconds = (checkStartMs - readStartMs) / 1000;
   const seconds = (performance.now() - checkStartMs) / 1000;
+  const save = (): Promise<string> => {
+    saveAnalysis(run, analysis);
+    return renderRun(directory);
+  };
   if (flags.save === true) {
     refuseLossOfViolations(run, analysis);
-    saveAnalysis(run, analysis);
-    await renderRun(directory);
+    await save();
+  } else if (completesKilledRun(run, flags)) {
+    try {
+      await save();
+    } catch (error) {
+      // The folder may be somebody else's, and the check must still give its verdict.
+      warnings.push(`the run's page does not get these verdicts: ${messageOf(error)}`);
+    }
   }
   return {
     file: directory,
@@ -48,6 +59,13 @@ export async function checkRun(directory: string, flags: CheckFlags): Promise<Ch
     observations,
     shown: () => history,
   };
+}
+
+/** True if the run has no verdicts, and this check gives those that it would have stored itself. */
+function completesKilledRun(run: RunDirectory, { workload, election }: CheckFlags): boolean {
+  const { outcome, spec } = run.manifest;
+  const hasOwnChecks = isModule(spec.workload) === (workload !== undefined) && election === undefined;
+  return outcome === null && hasOwnChecks && !isInProgress(run);
 }
 
 /** If a run has lost evidence, its stored verdict may be all that is left of a violation. */

@@ -37,7 +37,7 @@ export function defineCheck(command: Command): void {
   addCaptureOptions(command);
   command
     .optionsGroup("Output:")
-    .option("--save", "store the verdicts in the run's manifest and report, as for a run that was killed")
+    .option("--save", "replace the verdicts in the run's manifest and report (a killed run gets them anyway)")
     .addOption(knownDefectsOption())
     .addOption(resultsOption())
     .option("--json", "print one JSON object")

@@ -8,7 +8,8 @@ import {
   resultsOption,
 } from "../../io/terminal/command-line.ts";
 import { GivenOptions } from "../../io/terminal/given-options.ts";
-import { hintOfNames, isModule } from "../../io/terminal/names.ts";
+import { hintOfNames } from "../../io/terminal/names.ts";
+import { isModule } from "../../../model/command-words.ts";
 import { OutputOption } from "../../io/terminal/output-option.ts";
 import { addShortHelp } from "../../io/terminal/short-help.ts";
 import { addVerbosity, type Verbosity, wrap } from "../../io/terminal/summary.ts";

@@ -13,7 +13,7 @@ import {
   type SearchSummary,
 } from "../../../checkers/models/exploration/index.ts";
 import { omitUndefined } from "../../../checkers/support/collections.ts";
-import type { Verdict } from "../../../checkers/verdicts/verdict.ts";
+import { type Verdict, fromTheWorst } from "../../../checkers/verdicts/verdict.ts";
 import type { Model, ModelDefinition, Parameters } from "../../../model/index.ts";
 import type { ShownExploration } from "./histories.ts";
 
@@ -46,11 +46,13 @@ export function namesIn(model: Model<unknown>): readonly string[] {
 /**
  * Runs the searches within one time limit. The first one with a counterexample is the result, so its
  * parameters may differ from those that the user gave. Otherwise the verdicts and the coverage are combined.
+ * If it `continues`, the later searches add their verdicts to that result, but not their paths.
  */
 export async function searchAll(
   searches: readonly Search[],
   options: ExplorationOptions,
   run: (model: Model<unknown>, options: ExplorationOptions) => Promise<ShownExploration>,
+  continues: boolean = false,
 ): Promise<ShownExploration> {
   const startMs = performance.now();
   const [first, ...further] = searches as readonly [Search, ...Search[]];
@@ -58,24 +60,24 @@ export async function searchAll(
     ...options,
     ...(first.parameters && { parameters: first.parameters }),
   });
-  const isPass =
-    main.result.ending === "complete" &&
-    main.result.mode === "breadth-first" &&
-    main.result.counterexample === null;
-  if (!isPass || further.length === 0) return main;
+  const endsHere = ({ result }: ShownExploration): boolean => result.counterexample !== null && !continues;
+  const isComplete = main.result.ending === "complete" && main.result.mode === "breadth-first";
+  if (!isComplete || endsHere(main) || further.length === 0) return main;
 
+  let shown = main;
   const results = [main.result];
   for (const [index, search] of further.entries()) {
     const phase = `search ${index + 2} of ${searches.length}`;
     const left = inPhase(phase, afterSpending(options, performance.now() - startMs));
     const explored = await run(search.model, optionsOf(search, left));
-    if (explored.result.counterexample !== null) return explored;
+    if (endsHere(explored)) return explored;
+    if (shown.result.counterexample === null && explored.result.counterexample !== null) shown = explored;
     // What only this search leaves out, the user has not switched off.
     results.push(search.isSafetyOnly === true ? { ...explored.result, notChecked: [] } : explored.result);
   }
   const summaries = results.map((result, at) => summaryOf(searches[at]!.model, result));
   const seconds = (performance.now() - startMs) / 1000;
-  return { ...main, result: { ...combine(main.result, results), searches: summaries, seconds } };
+  return { ...shown, result: { ...combine(shown.result, results), searches: summaries, seconds } };
 }
 
 /** A further search is small, so it needs none of the options that make a large one possible. */
@@ -122,10 +124,10 @@ function combine(main: ExplorationResult, all: readonly ExplorationResult[]): Ex
   };
 }
 
-/** The verdicts of one property, of which none is a violation. */
+/** The verdicts of one property. */
 function combineVerdicts(verdicts: readonly Verdict[]): Verdict {
-  const undecided = verdicts.find(({ verdict }) => verdict !== "holds");
-  if (undecided !== undefined) return undecided;
+  const [worst] = fromTheWorst(verdicts);
+  if (worst!.verdict !== "holds") return worst!;
   const exercised = verdicts.find(({ vacuous }) => vacuous !== true) ?? verdicts[0]!;
   return { ...exercised, detail: verdicts.map(({ detail }) => detail).join(". Also: ") };
 }

@@ -7,7 +7,7 @@ import { omitUndefined } from "../../../checkers/support/collections.ts";
 import { thisOwner } from "../../../clusters/process-owner.ts";
 import { equal, type Model } from "../../../model/index.ts";
 import { ExplorationLog, renderRun, storeExploration, type KeptExploration } from "../../../results/index.ts";
-import { shellQuote } from "../../io/terminal/command-line.ts";
+import { shellQuote } from "../../../model/command-words.ts";
 import { hostOf } from "../../io/terminal/host.ts";
 import { version } from "../../io/terminal/version.ts";
 import type { Flags } from "./flags.ts";

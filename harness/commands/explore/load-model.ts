@@ -11,7 +11,8 @@ import { InputError, type Model, type ModelDefinition } from "../../../model/ind
 import { models } from "../../../model/registry.ts";
 import { importModule } from "../../io/files/import-module.ts";
 import type { VariantFile } from "../../io/files/variant-file.ts";
-import { hintOfNames, isModule, splitModuleName } from "../../io/terminal/names.ts";
+import { hintOfNames, splitModuleName } from "../../io/terminal/names.ts";
+import { isModule } from "../../../model/command-words.ts";
 
 /** A definition, and where to load it from again. */
 export interface FoundModel {

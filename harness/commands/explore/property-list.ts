@@ -44,7 +44,7 @@ function whyLeftOut(definition: ModelDefinition, model: Model<unknown>, name: st
 }
 
 /**
- * Adds the properties that a result without a counterexample does not mention: as skipped if the user has
+ * Adds the properties that a result does not mention: as skipped if the user has
  * left them out, and otherwise as `unknown`. `selected` has those of `--property`.
  */
 export function withAllProperties(

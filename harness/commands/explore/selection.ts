@@ -54,10 +54,13 @@ export async function exploreSelected(
     (search) => property === undefined || namesIn(search.model).some((name) => property.includes(name)),
   );
   const startMs = performance.now();
-  const searched = await searchAll(searches, options, (each, own) =>
-    exploreProperties(definition, each, flags, own),
+  const searched = await searchAll(
+    searches,
+    options,
+    (each, own) => exploreProperties(definition, each, flags, own),
+    flags.continue,
   );
-  if (searched.result.counterexample !== null) return searched;
+  if (searched.result.counterexample !== null && flags.continue !== true) return searched;
 
   const all = withAllProperties(definition, model, searched.result, property);
   const explored = { ...searched, result: withAdditionsExercised(model, all, property === undefined) };

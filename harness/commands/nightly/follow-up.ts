@@ -1,18 +1,17 @@
 import type { LoadedPatches } from "../../../model/index.ts";
 import type { FailureGroup, JobFailure, JobResult } from "../../../results/nightly/index.ts";
-import { readSchedule } from "../../run/option-files.ts";
 import { flagsOfRun } from "../../run/spec-flags.ts";
-import { type RunSpec, clusterKindOf, hasFailpoints } from "../../run/spec.ts";
-import { onStockRelease } from "../../run/stock-control.ts";
+import { type RunSpec, clusterKindOf } from "../../run/spec.ts";
 import { secretOptions } from "../../run/stored-spec.ts";
 import { formatDuration } from "../../io/terminal/command-line.ts";
 import { ownCommand } from "../../io/terminal/own-command.ts";
 import type { Job } from "../../nightly/plan/job.ts";
-import { specOfJob } from "../../nightly/plan/jobs-of-plan.ts";
 import { jobId, runJob } from "../../nightly/plan/make-job.ts";
 import { doJob } from "../../nightly/scheduler/do-job.ts";
 import { newestRun, replayCommand } from "../../nightly/scheduler/job-files.ts";
 import type { NightlyRun } from "../../nightly/scheduler/nightly-file.ts";
+import { onBaseline, specToRepeat } from "../../nightly/steering/repetitions.ts";
+import { baselineRuns } from "../../nightly/steering/symptoms.ts";
 
 export interface FollowUpOptions {
   /** The release that repeats each failure. */
@@ -23,8 +22,6 @@ export interface FollowUpOptions {
   readonly note: (line: string) => void;
 }
 
-/** Real servers do not repeat a run exactly, so one pass proves little. */
-const baselineRuns = 3;
 /** A search on real servers needs a few runs to find anything. */
 const shrinkingMsMin = 180_000;
 const shrinkingMsMax = 1_800_000;
@@ -74,9 +71,11 @@ export async function followUp(
 function firstViolation(nightlyRun: NightlyRun, group: FailureGroup, number: number): Violation | undefined {
   const job = nightlyRun.jobs.find(({ id }) => id === group.jobs[0]?.id);
   if (job?.topic.kind !== "run" || group.verdict !== "violated") return undefined;
+  // It has had its runs on the baseline, and `shrink` looks only for violations.
+  if (group.isSymptom === true) return undefined;
   const run = newestRun(nightlyRun.directory, job);
   if (run?.manifest.kind !== "run") return undefined;
-  const spec = specOfJob(nightlyRun.plan, job);
+  const spec = specToRepeat(nightlyRun, job);
   return (
     spec && {
       job,
@@ -101,7 +100,7 @@ async function investigate(
   const found: { baseline?: string; shrunk?: string } = {};
   if (baseline !== undefined && clusterKindOf(spec) === "docker") {
     note(`${title} in ${job.id}: baseline`);
-    const stock = onStockRelease(withInjections(violation), baseline, violation.patches);
+    const stock = onBaseline(spec, baseline, violation.patches);
     found.baseline = await compareWithBaseline(job, stock, baseline, incident, perform);
   }
 
@@ -116,11 +115,6 @@ async function investigate(
   return found;
 }
 
-/** A seed does not repeat what a search for failpoints has injected. The run's schedule does. */
-function withInjections({ spec, directory }: Violation): RunSpec {
-  return hasFailpoints(spec) ? { ...spec, schedule: readSchedule(directory) } : spec;
-}
-
 /** The sentence that says whether the stock release has the same incident. `spec` is the job on that release. */
 export async function compareWithBaseline(
   job: Job,
@@ -129,13 +123,7 @@ export async function compareWithBaseline(
   { title, checks = [] }: Pick<JobFailure, "title" | "checks">,
   perform: (job: Job) => Promise<JobResult>,
 ): Promise<string> {
-  const stock = runJob(job.topic.name, {
-    ...spec,
-    // The baseline cannot be upgraded from itself, so it takes the release before.
-    upgradeFrom: undefined,
-    fixed: undefined,
-    mutant: undefined,
-  });
+  const stock = runJob(job.topic.name, spec);
   let doubt: string | undefined;
   for (let run = 1; run <= baselineRuns; run++) {
     const { status, detail, failed } = await perform({

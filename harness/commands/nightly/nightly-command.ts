@@ -1,6 +1,11 @@
 import { existsSync } from "node:fs";
 import { InputError, plural, redact, redactData } from "../../../model/index.ts";
-import { verdictsOf, type NightlySummary } from "../../../results/nightly/index.ts";
+import {
+  type JobResult,
+  isBrokenOff,
+  verdictsOf,
+  type NightlySummary,
+} from "../../../results/nightly/index.ts";
 import { type RunOptions, clusterKindOf } from "../../run/spec.ts";
 import { tryCleanup } from "../../io/terminal/cleanup.ts";
 import { print, printNote } from "../../io/terminal/command-line.ts";
@@ -12,6 +17,7 @@ import { ownCommand } from "../../io/terminal/own-command.ts";
 import { commandOf, printSummary, type Verbosity } from "../../io/terminal/summary.ts";
 import { printVerdictsAsJson } from "../../io/terminal/verdicts.ts";
 import { type Sources, readSources } from "../../nightly/coverage/sources.ts";
+import type { Job } from "../../nightly/plan/job.ts";
 import { parsePlan } from "../../nightly/plan/parse-plan.ts";
 import { formatPlan } from "../../nightly/plan/plan-file.ts";
 import type { NightlyPlan } from "../../nightly/plan/plan.ts";
@@ -26,7 +32,7 @@ import { retriesOf } from "../../nightly/scheduler/retries.ts";
 import { Steering } from "../../nightly/steering/steering.ts";
 import { earlierNightlyRuns } from "../../nightly/summary/earlier-runs.ts";
 import { nightlyTerminalSummary } from "../../nightly/summary/text.ts";
-import { type TriageFile, readTriage } from "../../nightly/summary/triage.ts";
+import { type TriageFile, afterTriage, readTriage } from "../../nightly/summary/triage.ts";
 import { checkExplorations } from "./check-explorations.ts";
 import { type PlanFlags, choosePlan } from "./choose-plan.ts";
 import { completeSummary } from "./complete-summary.ts";
@@ -99,9 +105,16 @@ export async function nightlyCommand(
   try {
     const capacity = await capacityFor(nightlyRun, flags);
     const display = await announce(nightlyRun, state, capacity, flags);
-    const command = repeatCommand(planName, nightlyRun.seed, capacity, flags, given);
-    const input = { command, triage, sources, capacity };
-    const summary = await executePlan(nightlyRun, state, display, input, flags);
+    const command = commandOfNight(planName, nightlyRun.seed, capacity, flags, given);
+    const resumable = { ...nightlyRun, resume: command };
+    writeNightlyRun(resumable);
+    const summary = await executePlan(
+      resumable,
+      state,
+      display,
+      { command, triage, sources, capacity },
+      flags,
+    );
     printResult(summary, nightlyRun, flags);
     process.exitCode = exitCodeOfNightlyRun(summary);
   } finally {
@@ -156,8 +169,8 @@ function printResult(summary: NightlySummary, { directory }: NightlyRun, flags: 
   else printSummary(nightlyTerminalSummary(summary, directory, flags), flags);
 }
 
-/** The command that runs the same jobs again. */
-function repeatCommand(
+/** The command that resumes this nightly run. Once that has ended, it runs the same jobs again. */
+function commandOfNight(
   planName: string,
   seed: number,
   { processors }: Capacity,
@@ -169,7 +182,7 @@ function repeatCommand(
   // The size of the plan `docker` depends on the number of processors, so the command has to fix it.
   const usesAllProcessors = flags.processors === undefined && flags.queue === undefined;
   if (planName === "docker" && usesAllProcessors) words.push("--processors", String(processors));
-  return commandOf("nightly", planName, ...words.map(redact), "--fresh", "--seed", String(seed));
+  return commandOf("nightly", planName, ...words.map(redact), "--seed", String(seed));
 }
 
 /** The options that matter only when jobs run. */
@@ -236,7 +249,7 @@ function refuseIgnored(
 /** What a nightly run needs besides its jobs. */
 interface ExecutionInput {
   readonly capacity: Capacity;
-  /** The command that repeats this nightly run. */
+  /** The command that resumes this nightly run. */
   readonly command: string;
   readonly triage: TriageFile;
   readonly sources: Sources | undefined;
@@ -265,13 +278,15 @@ async function executePlan(
     const deadlineMs = performance.now() + (budgetMs ?? 0);
     const setup = { nightlyRun, state, makeRoom, executor, capacity, budgetMs, observer: display };
     const steering = new Steering(nightlyRun, { baseline, earlier, note });
+    const triaged = (all: readonly Job[], ended: ReadonlyMap<string, JobResult>): typeof ended =>
+      afterTriage(triage, nightlyRun.startedAt, all, ended);
     const jobs = withInterruption(
       (interruption) =>
         runJobs({
           ...setup,
           interruption,
-          retries: (all, ended) => retriesOf(plan, all, ended),
-          steer: (all, ended) => steering.furtherJobs(all, ended),
+          retries: (all, ended) => retriesOf(plan, all, triaged(all, ended)),
+          steer: (all, ended) => steering.furtherJobs(all, triaged(all, ended)),
           storeJobs: (all) => writeNightlyRun({ ...nightlyRun, jobs: all }),
         }),
       note,
@@ -284,7 +299,18 @@ async function executePlan(
     const earlierSummaries = earlier.map(({ summary }) => summary);
     const behaviour = await steering.comparison(outcome.results);
     const { knownDefects } = flags;
-    const first = summarize(nightlyRun, outcome, earlierSummaries, command, knownDefects, triage, behaviour);
+    // A later nightly run with this seed may be unfinished, and must not be resumed in its place.
+    const again = isBrokenOff(outcome.ending) ? command : `${command} --fresh`;
+    const first = summarize(
+      nightlyRun,
+      outcome,
+      earlierSummaries,
+      again,
+      knownDefects,
+      triage,
+      behaviour,
+      baseline,
+    );
     const summary = await completeSummary(
       withAllJobs,
       first,

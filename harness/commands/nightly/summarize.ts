@@ -9,6 +9,7 @@ import {
   isInconclusive,
   nightlyRunBefore,
   type BehaviourComparison,
+  type JobFailure,
   type JobResult,
   type JobSummary,
   type NightlySummary,
@@ -20,7 +21,8 @@ import { noTimeLeft, notRun } from "../../nightly/scheduler/job-result.ts";
 import type { NightlyRunOutcome } from "../../nightly/scheduler/job-scheduler.ts";
 import type { NightlyRun } from "../../nightly/scheduler/nightly-file.ts";
 import { coverageOf } from "../../nightly/summary/coverage.ts";
-import { Triage, type TriageFile, noTriage } from "../../nightly/summary/triage.ts";
+import { type SymptomOutcome, isOnBaseline, judgeSymptoms } from "../../nightly/steering/symptoms.ts";
+import { Triage, type TriageFile, afterTriage, noTriage } from "../../nightly/summary/triage.ts";
 import { asUndecided, openGoals, undecidedExceptions } from "../../nightly/summary/undecided.ts";
 
 /** Summarises a nightly run and compares it with earlier ones. `command` repeats it. */
@@ -32,15 +34,24 @@ export function summarize(
   knownDefects: KnownDefects = "fail",
   triageFile: TriageFile = noTriage,
   behaviour?: BehaviourComparison,
+  baseline?: string,
 ): NightlySummary {
   const { startedAt, name, seed, plan } = nightlyRun;
   const { starts, ending } = outcome;
   const jobs = outcome.jobs.filter((job) => countsForVerdict(job, outcome.results.get(job.id), behaviour));
   const triage = new Triage(triageFile, startedAt);
   const results = new Map<string, JobResult>();
+  const symptoms = judgeSymptoms(
+    outcome.jobs,
+    afterTriage(triageFile, startedAt, outcome.jobs, outcome.results),
+    baseline,
+  );
   for (const { id, topic } of jobs) {
     const result = outcome.results.get(id);
-    if (result !== undefined) results.set(id, triage.apply(topic, result));
+    const own = symptoms.filter((symptom) => symptom.jobs.includes(id));
+    const isHarmless = (title: string): boolean =>
+      own.some((symptom) => symptom.title === title && symptom.conclusion === "harmless");
+    if (result !== undefined) results.set(id, triage.apply(topic, withConclusions(result, own), isHarmless));
   }
   const before = nightlyRunBefore(earlierSummaries);
   const failures = failuresOf(jobs, results, startedAt, earlierSummaries, ending);
@@ -52,7 +63,13 @@ export function summarize(
     if (result === undefined) dropped.push(summarizeJob(job, notRun(job, noTimeLeft), startCount));
     else summaries.push(summarizeJob(job, result, startCount));
   }
-  const undecided = [...openGoals(plan, jobs, results).map(asUndecided), ...undecidedExceptions(behaviour)];
+  const undecided = [
+    ...symptoms
+      .filter(({ conclusion }) => conclusion === "open")
+      .map(({ title, where, jobs: ids }) => ({ name: `why ${where} shows ${title}`, jobs: ids })),
+    ...openGoals(plan, jobs, results).map(asUndecided),
+    ...undecidedExceptions(behaviour),
+  ];
   const deciding = decidingOutcome({ jobs: summaries, ending, undecided, knownDefects });
   return {
     format: "zabcheck-nightly-summary",
@@ -80,16 +97,25 @@ export function summarize(
   };
 }
 
-/** The jobs of the comparison only observe. One on the build counts if it has met a violation or a new exception. */
+/** The jobs of the comparison only observe. One on the build counts if it has seen something. */
 function countsForVerdict(
-  { id, purpose }: Job,
+  job: Job,
   result: JobResult | undefined,
   behaviour: BehaviourComparison | undefined,
 ): boolean {
-  if (purpose !== "observe build") return purpose !== "observe baseline";
-  return (
-    result?.verdict === "violated" || behaviour?.exceptions.some(({ jobs }) => jobs.includes(id)) === true
-  );
+  if (job.purpose !== "observe build") return !isOnBaseline(job);
+  const hasSeen = result?.failed.some(({ verdict, isSymptom }) => verdict === "violated" || isSymptom);
+  return hasSeen === true || behaviour?.exceptions.some(({ jobs }) => jobs.includes(job.id)) === true;
+}
+
+/** A symptom that only the build shows is an incident. */
+function withConclusions(result: JobResult, symptoms: readonly SymptomOutcome[]): JobResult {
+  const failed = result.failed.map((failure): JobFailure => {
+    const { conclusion, sentence } = symptoms.find(({ title }) => title === failure.title) ?? {};
+    if (failure.isSymptom !== true || sentence === undefined) return failure;
+    return { ...failure, baseline: sentence, ...(conclusion === "regression" && { verdict: "violated" }) };
+  });
+  return { ...result, failed, verdict: worst([result.verdict, ...failed.map(({ verdict }) => verdict)]) };
 }
 
 /** So many fit into one line of a terminal. */

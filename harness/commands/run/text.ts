@@ -12,7 +12,7 @@ import {
 } from "../../io/terminal/brief-verdicts.ts";
 import { marked, noMark } from "../../io/terminal/marked-lines.ts";
 import { variantFileWords } from "../../io/terminal/consent.ts";
-import { isModule } from "../../io/terminal/names.ts";
+import { isModule } from "../../../model/command-words.ts";
 import {
   commandLines,
   commandOf,

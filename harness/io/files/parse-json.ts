@@ -16,9 +16,19 @@ interface Container {
  * line and column, also for a repeated key: one of its values would be lost. `where` names the source.
  */
 export function parseJson(text: string, where: string, hint: string): unknown {
+  return parse(text, where, hint, false);
+}
+
+/** The same for any number of values in a row. The items of a list need no commas either. */
+export function parseJsonSequence(text: string, where: string, hint: string): readonly unknown[] {
+  return parse(`[\n${text}\n]`, where, hint, true) as unknown[];
+}
+
+function parse(text: string, where: string, hint: string, isSequence: boolean): unknown {
+  const firstLine = isSequence ? 0 : 1;
   const open: Container[] = [{ values: new Map() }];
   const refuse = (line: number, column: number, problem: string): never => {
-    throw new InputError(`${where}:${line + 1}:${column + 1}: ${problem}`, hint);
+    throw new InputError(`${where}:${line + firstLine}:${column + 1}: ${problem}`, hint);
   };
   const begin = (_offset: number, _length: number, line: number, column: number): void => {
     if (open.length > jsonDepthMax)
@@ -43,6 +53,8 @@ export function parseJson(text: string, where: string, hint: string): unknown {
       onObjectEnd: () => add(Object.fromEntries(open.pop()!.values)),
       onArrayEnd: () => add([...open.pop()!.values.values()]),
       onError(error, _offset, _length, line, column) {
+        const isInList = open.at(-1)!.key === undefined;
+        if (isSequence && isInList && printParseErrorCode(error) === "CommaExpected") return;
         // "CommaExpected" becomes "comma expected".
         const reason = printParseErrorCode(error).replaceAll(/([a-z])([A-Z])/g, "$1 $2");
         refuse(line, column, `is not valid JSON: ${reason.toLowerCase()}`);

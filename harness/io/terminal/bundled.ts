@@ -1,4 +1,4 @@
-import { isModule } from "./names.ts";
+import { isModule } from "../../../model/command-words.ts";
 
 /**
  * For each command that the bundle can serve: whether an argument rules that out. The bundle starts faster.

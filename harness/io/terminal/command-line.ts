@@ -71,12 +71,6 @@ export function formatDuration(ms: number): string {
   return ms % 1000 === 0 ? `${ms / 1000}s` : `${ms}ms`;
 }
 
-/** An argument, quoted for a shell if necessary. */
-export function shellQuote(word: string): string {
-  // Nothing can be escaped inside single quotes, so it's becomes 'it'\''s'.
-  return /^[\w.,:/=@+-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
-}
-
 const sizeUnitsBytes = unitsOf({ "k kb kib": 2 ** 10, "m mb mib": 2 ** 20, "g gb gib": 2 ** 30 });
 
 /** Converts "512m" or "4g" to bytes. Must be more than 0. */

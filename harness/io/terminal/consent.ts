@@ -2,8 +2,8 @@ import { createInterface } from "node:readline";
 import { Option } from "commander";
 import { InputError } from "../../../model/errors.ts";
 import { redact } from "../../../model/secrets.ts";
-import { printNote, shellQuote } from "./command-line.ts";
-import { isModule } from "./names.ts";
+import { printNote } from "./command-line.ts";
+import { shellQuote, isModule } from "../../../model/command-words.ts";
 
 /** The help of `--yes`, for the commands that repeat what a file describes. */
 export const consentHelp = "do not ask before executing, reading or connecting to what the file names";

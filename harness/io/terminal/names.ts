@@ -64,8 +64,3 @@ export function splitModuleName(name: string): {
   const [, file = name, wanted] = /^(.*)#([^#/\\.]*)$/.exec(name) ?? [];
   return { file, wanted };
 }
-
-/** Whether a word names a module, such as `./my-model.js`, rather than something built in. */
-export function isModule(word: string): boolean {
-  return /[./\\]/.test(word) && !word.startsWith("-");
-}

@@ -1,7 +1,8 @@
 import { relative, resolve } from "node:path";
 import { type Command, Option } from "commander";
 import type { Outcome } from "../../../checkers/index.ts";
-import { print, shellQuote } from "./command-line.ts";
+import { print } from "./command-line.ts";
+import { shellQuote } from "../../../model/command-words.ts";
 
 /** What a command prints at its end, in this order: what happened, the verdict, and what to do next. */
 export interface TerminalSummary {

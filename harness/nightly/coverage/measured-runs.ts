@@ -1,5 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { chunksOf } from "../../../checkers/histories/readers/index.ts";
 import {
   ExecutionData,
   type ProbedMethod,
@@ -15,6 +16,7 @@ import type { Job } from "../plan/job.ts";
 import { newestRun } from "../scheduler/job-files.ts";
 import type { NightlyRun } from "../scheduler/nightly-file.ts";
 import { keyOf } from "./shares.ts";
+import { frameOf } from "./tested-changes.ts";
 
 /** A job whose servers had JaCoCo. Its directory has all that is needed, wherever and whenever it ran. */
 export interface MeasuredRun {
@@ -39,7 +41,28 @@ export function measuredRunOf(nightlyRun: string, job: Job): MeasuredRun | undef
 
 /** The keys of those of these methods that have run. */
 export function methodsReachedBy(run: MeasuredRun, methods: readonly ProbedMethod[]): readonly string[] {
-  return sumOf([run], []).executed(methods).map(keyOf);
+  const executed = new Set(sumOf([run], []).executed(methods));
+  // JaCoCo misses a method whose first line throws.
+  const logged = new Set(loggedFrames(run).map((frame) => frame.split(":")[0]));
+  return methods.filter((method) => executed.has(method) || logged.has(frameOf(method))).map(keyOf);
+}
+
+const framePattern = /\bat org\.apache\.(?:[a-z]\w*\.)+([\w$]+\.[\w$<>]+)\(\w+\.java:(\d+)\)/g;
+/** So much of a chunk's end is read again with the next one, so that no frame is cut. */
+const frameLengthMax = 1000;
+
+/** The frames of all stack traces in the logs of a run's servers, as "Learner.connectToLeader:312". */
+export function loggedFrames({ directory, manifest }: MeasuredRun): readonly string[] {
+  const frames = new Set<string>();
+  const logs = manifest.cluster.servers.map((name) => join(directory, runFiles.servers, name, "server.log"));
+  for (const log of logs.filter(existsSync)) {
+    let text = "";
+    for (const chunk of chunksOf(log)) {
+      text = text.slice(-frameLengthMax) + Buffer.from(chunk).toString("latin1");
+      for (const [, method, line] of text.matchAll(framePattern)) frames.add(`${method}:${line}`);
+    }
+  }
+  return [...frames];
 }
 
 export function jarsOf({ directory }: Pick<MeasuredRun, "directory">): string {

@@ -1,7 +1,7 @@
 import { cpSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { join, posix } from "node:path";
 import { writeAtomically } from "../../../results/store/index.ts";
-import { incidentsOf } from "../../../checkers/index.ts";
+import { incidentsOf, symptomsOf } from "../../../checkers/verdicts/incidents/index.ts";
 import {
   type ChangedMethod,
   type ClassCoverage,
@@ -20,7 +20,7 @@ import {
   nightlyFiles,
 } from "../../../results/nightly/index.ts";
 import { flagsOfRun } from "../../run/spec-flags.ts";
-import { shellQuote } from "../../io/terminal/command-line.ts";
+import { shellQuote } from "../../../model/command-words.ts";
 import { recipeOf } from "../plan/job.ts";
 import { specOfJob } from "../plan/jobs-of-plan.ts";
 import { jobId } from "../plan/make-job.ts";
@@ -40,6 +40,7 @@ import {
   appliedFaults,
   executionDataOf,
   jarsOf,
+  loggedFrames,
   methodsReachedBy,
   runsByBuild,
 } from "./measured-runs.ts";
@@ -131,7 +132,7 @@ async function reportBuild(
       differences.kind === "compared"
         ? {
             ...differences,
-            changed: testedChanges(changed, report, stacks),
+            changed: testedChanges(changed, report, stacks, runs.flatMap(loggedFrames)),
             removed: differences.removed.map(frameOf),
           }
         : differences,
@@ -190,7 +191,10 @@ async function withSuspects(
   for (const failure of failures) {
     const failed = failure.jobs.flatMap(({ id }) => runs.filter(({ job }) => job.id === id));
     const [first] = failed;
-    const incident = incidentsOf(first?.manifest.verdicts ?? []).find(({ title }) => title === failure.title);
+    const candidates = (failure.isSymptom === true ? symptomsOf : incidentsOf)(
+      first?.manifest.verdicts ?? [],
+    );
+    const incident = candidates.find(({ title }) => title === failure.title);
     if (failure.verdict !== "violated" || first?.job.id !== failure.jobs[0]?.id || !first || !incident) {
       result.push(failure);
       continue;
@@ -202,7 +206,12 @@ async function withSuspects(
     ]);
     const faults = appliedFaults(first.manifest);
     const suspects = suspectsOf(changed, { incident, faults, onItsServers, failing, passing, earlier });
-    result.push({ ...failure, suspects, ...bisectCommand(nightlyRun, first) });
+    // `replay --bisect` looks only for violations.
+    result.push({
+      ...failure,
+      suspects,
+      ...(failure.isSymptom !== true && bisectCommand(nightlyRun, first)),
+    });
   }
   return result;
 }

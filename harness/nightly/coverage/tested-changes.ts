@@ -40,11 +40,15 @@ export function executionOf(method: ChangedMethod, report: readonly ClassCoverag
   return { hasRun, lines: lines.map((hasLineRun) => hasLineRun && hasRun) };
 }
 
-/** What has become of the changed methods. `stacks` has one for each fault. Server code comes first. */
+/**
+ * What has become of the changed methods. `stacks` has one for each fault, and `logged` the frames in the
+ * servers' logs. Server code comes first.
+ */
 export function testedChanges(
   changed: readonly ChangedMethod[],
   report: readonly ClassCoverage[],
   stacks: readonly (readonly string[])[],
+  logged: readonly string[] = [],
 ): readonly TestedChange[] {
   const isOfServer = ({ className }: MethodId): number => Number(className.includes("/server/"));
   return changed
@@ -53,12 +57,16 @@ export function testedChanges(
       const execution = executionOf(method, report);
       if (execution === undefined) return [];
       const interruptions = stacks.filter((stack) => isOnStack(method, stack)).length;
+      const [covered, total] = [execution.lines.filter(Boolean).length, execution.lines.length];
+      const thrown = method.changedLines.filter((line) =>
+        logged.includes(`${frameOf(method)}:${line}`),
+      ).length;
       return {
         name: nameOf(method),
         isNew: method.isNew,
-        // A kill inside a method can come before JaCoCo has told us of it.
-        hasRun: execution.hasRun || interruptions > 0,
-        changedLines: { covered: execution.lines.filter(Boolean).length, total: execution.lines.length },
+        // A kill inside a method can come before JaCoCo has told us of it, and it misses a line that throws.
+        hasRun: execution.hasRun || interruptions > 0 || isOnStack(method, logged),
+        changedLines: { covered: Math.max(covered, Math.min(thrown, total)), total },
         interruptions,
       };
     });

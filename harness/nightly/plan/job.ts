@@ -1,7 +1,7 @@
 import { sumBy } from "../../../checkers/support/collections.ts";
 import { redact } from "../../../model/secrets.ts";
 import type { PlannedJob } from "../../../results/nightly/index.ts";
-import { shellQuote } from "../../io/terminal/command-line.ts";
+import { shellQuote } from "../../../model/command-words.ts";
 
 /** One run, exploration or reproduction of a plan. It is plain JSON, so that it can be stored and sent. */
 export interface Job extends PlannedJob {
@@ -21,6 +21,8 @@ export interface Job extends PlannedJob {
   readonly overrides?: RunOverrides;
   /** The id of the job that has left undecided what this one tries again. */
   readonly retryOf?: string;
+  /** The id of the job whose symptom this one looks for. */
+  readonly repeats?: string;
   /** Why the nightly run has added it. Absent for the jobs of the plan, and for their retries. */
   readonly purpose?: JobPurpose;
 }
@@ -29,8 +31,16 @@ export interface Job extends PlannedJob {
  * - `reach`: it has run a changed method in an earlier nightly run.
  * - `observe build`, `observe baseline`: it records what the servers do, for the comparison of the two.
  * - `hold`: it holds a blocking call that only the build makes.
+ * - `repeat`, `repeat on baseline`: it shows whether a symptom returns, and whether a stock release has it.
  */
-export const jobPurposes = ["reach", "observe build", "observe baseline", "hold"] as const;
+export const jobPurposes = [
+  "reach",
+  "observe build",
+  "observe baseline",
+  "hold",
+  "repeat",
+  "repeat on baseline",
+] as const;
 export type JobPurpose = (typeof jobPurposes)[number];
 
 /** The expected time of those of these jobs that the plan has asked for. */

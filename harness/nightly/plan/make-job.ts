@@ -117,6 +117,9 @@ export function explorationJob(
   const seeding = simulate === true && seed === undefined ? ["--seed", String(nightlySeed)] : [];
   const id = jobId("explore", basename(model), ...words.map((word) => word.replace(/^--/, "")));
   const budgets = ["--time", formatDuration(time), "--memory", sizeWord(memory)];
+  // The triage file may accept the first violation, and the other properties must then be decided.
+  const hasChosen = ["continue", "show", "checkpoint", "resume"].some((name) => name in options);
+  const continuing = hasChosen ? [] : ["--continue"];
   const memoryBytes = memory + explorationMargin.bytes;
   return {
     id: id.slice(0, idLengthMax),
@@ -127,7 +130,7 @@ export function explorationJob(
       faults: "",
       seed: null,
     },
-    words: ["explore", model, ...words, ...seeding, ...budgets],
+    words: ["explore", model, ...words, ...seeding, ...continuing, ...budgets],
     expectedMs: time,
     limitMs: limit ?? 2 * time + explorationMargin.ms,
     graceMs: graceMs.inProcess,

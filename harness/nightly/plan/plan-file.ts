@@ -4,7 +4,8 @@ import { readStored } from "../../../model/formats/index.ts";
 import { type Json, isRecord } from "../../../model/index.ts";
 import { readJsonFile } from "../../io/files/json-file.ts";
 import { printNote } from "../../io/terminal/command-line.ts";
-import { isModule, splitModuleName } from "../../io/terminal/names.ts";
+import { splitModuleName } from "../../io/terminal/names.ts";
+import { isModule } from "../../../model/command-words.ts";
 import { parsePlan, planHint } from "./parse-plan.ts";
 import type { WrittenPlan } from "./plan.ts";
 

@@ -186,7 +186,18 @@ test("a plan is every combination of workloads, releases, faults and seeds, a ro
   expect(expanded).toHaveLength(1 + 2 * 2 * 2 * 2);
   expect(expanded[0]).toMatchObject({
     id: "explore-zab-servers-2-symmetry",
-    words: ["explore", "zab", "--servers", "2", "--symmetry", "--time", "5s", "--memory", "1024m"],
+    words: [
+      "explore",
+      "zab",
+      "--servers",
+      "2",
+      "--symmetry",
+      "--continue",
+      "--time",
+      "5s",
+      "--memory",
+      "1024m",
+    ],
   });
   expect(expanded.slice(1).map(({ topic }) => topic.seed)).toEqual([
     ...Array(8).fill(7),

@@ -1,7 +1,8 @@
 import { type Stats, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { connectEngine, findImage } from "../../../clusters/index.ts";
-import { isModule, splitModuleName } from "../../io/terminal/names.ts";
+import { splitModuleName } from "../../io/terminal/names.ts";
+import { isModule } from "../../../model/command-words.ts";
 import { type Job, optionOfJob } from "../plan/job.ts";
 import type { NamedImage, NightlyRun } from "./nightly-file.ts";
 

@@ -87,7 +87,7 @@ test.each<readonly [string, readonly Verdict[], readonly string[]]>([
   [
     "keeps an open question",
     [{ ...explained, findings: [known, { ...fresh, severity: "undecided" }] }],
-    ["ZOOKEEPER-4394 known-defect", "reads unknown"],
+    ["wrong read unknown", "ZOOKEEPER-4394 known-defect"],
   ],
 ])("a job %s", async (title, verdicts, failed) => {
   const [job] = jobsOf(

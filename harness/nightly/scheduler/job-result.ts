@@ -4,6 +4,8 @@ import {
   describeSighting,
   incidentsOf,
   isBareVerdict,
+  isSymptom,
+  symptomsOf,
 } from "../../../checkers/verdicts/incidents/index.ts";
 import { worst, type Outcome, type Verdict } from "../../../checkers/verdicts/verdict.ts";
 import { omitUndefined } from "../../../checkers/support/collections.ts";
@@ -145,19 +147,30 @@ function buildResult(
   });
 }
 
-/** The new incidents in their order, and then the known defects and the undecided properties. */
+/** The new incidents in their order, the symptoms, and then the known defects and the undecided properties. */
 export function failuresIn(run: KeptRun, interpreted: readonly Verdict[]): readonly JobFailure[] {
   const violated = interpreted.filter(({ verdict }) => verdict === "violated").map(({ name }) => name);
   const incidents = incidentsOf(run.manifest.verdicts);
   const unexplained = incidents.filter(
     ({ verdict, checks }) => verdict === "violated" && checks.some((check) => violated.includes(check)),
   );
+  // A check with a violation has only that to report: its other findings may be the consequences.
+  const undecided = interpreted.filter(({ verdict }) => verdict === "unknown").map(({ name }) => name);
+  const withSymptoms = run.manifest.verdicts.filter(
+    ({ name, findings = [] }) => undecided.includes(name) && findings.some(isSymptom),
+  );
+  const symptoms = symptomsOf(withSymptoms).map((symptom): JobFailure => ({
+    ...asFailure(symptom, run),
+    verdict: "unknown",
+    isSymptom: true,
+  }));
   const others = interpreted.flatMap(({ name, verdict, detail }): readonly JobFailure[] => {
     if (verdict === "holds" || verdict === "violated") return [];
+    if (withSymptoms.some((each) => each.name === name)) return [];
     const checks = incidents.find(({ title }) => title === name && verdict === "known-defect")?.checks;
     return [omitUndefined({ title: name, verdict, summary: shortened(detail), checks })];
   });
-  return [...unexplained.map((incident) => asFailure(incident, run)), ...others];
+  return [...unexplained.map((incident) => asFailure(incident, run)), ...symptoms, ...others];
 }
 
 function asFailure(incident: Incident, { manifest, directory }: KeptRun): JobFailure {
@@ -213,8 +226,9 @@ function withPassedWalks(
   verdicts: readonly Verdict[],
 ): readonly Verdict[] {
   if (!words.includes("--simulate") || status !== "done") return verdicts;
-  if (verdicts.length === 0 || verdicts.some(({ verdict }) => verdict === "violated")) return verdicts;
-  return [{ name: "random-walks", verdict: "holds", detail: "no walk broke a property" }];
+  const violated = verdicts.filter(({ verdict }) => verdict === "violated");
+  if (verdicts.length === 0 || (violated.length > 0 && !words.includes("--continue"))) return verdicts;
+  return [...violated, { name: "random-walks", verdict: "holds", detail: "no walk broke another property" }];
 }
 
 /** The length of a verdict's text in the summary. The run's report has all of it. */

@@ -44,7 +44,7 @@ export interface JobSchedulerOptions {
   readonly makeRoom: () => void;
   /** Called once, when no other job is left to start. Returns the jobs to add. */
   readonly retries: (jobs: readonly Job[], results: ReadonlyMap<string, JobResult>) => readonly Job[];
-  /** Called when jobs have ended, one call at a time. Returns the jobs to add, which go first. */
+  /** Called when jobs have ended, one call at a time. Returns the jobs to add. */
   readonly steer?: (jobs: readonly Job[], results: ReadonlyMap<string, JobResult>) => Promise<readonly Job[]>;
   /** Stores the list of jobs, before an added one runs. */
   readonly storeJobs: (jobs: readonly Job[]) => void;
@@ -214,9 +214,9 @@ class JobScheduler {
     }
   }
 
-  /** A plan that fills its time leaves none for retries. */
-  #mayRunOver({ retryOf }: Job): boolean {
-    return retryOf !== undefined && this.#options.nightlyRun.plan.fillsTime === true;
+  /** A plan that fills its time leaves none for retries and repetitions. */
+  #mayRunOver({ retryOf, repeats }: Job): boolean {
+    return (retryOf ?? repeats) !== undefined && this.#options.nightlyRun.plan.fillsTime === true;
   }
 
   /** False if there are none, or if they have been queued before. */
@@ -244,7 +244,11 @@ class JobScheduler {
     if (jobs.length === 0) return;
     this.#jobs = [...this.#jobs, ...jobs];
     this.#options.storeJobs(this.#jobs);
-    this.#waiting.unshift(...jobs.map((job) => ({ job, notBeforeMs: 0 })));
+    for (const job of jobs.toReversed()) {
+      // Unless a plan only fills its time, it owes each of its own jobs, so a repetition must not take theirs.
+      const isLast = job.repeats !== undefined && this.#options.nightlyRun.plan.fillsTime !== true;
+      this.#waiting.splice(isLast ? Infinity : 0, 0, { job, notBeforeMs: 0 });
+    }
   }
 
   /** How many times longer than expected the jobs so far have taken; at least 1. */

@@ -25,6 +25,8 @@ export interface NightlyRun {
   /** The images that the jobs name, as they were at the start. */
   readonly images?: readonly NamedImage[] | undefined;
   readonly zabcheck: string;
+  /** The command that resumes it, for the page of one that was killed. */
+  readonly resume?: string;
 }
 
 export const jobSchema: z.ZodType<Job> = z.object({
@@ -47,6 +49,7 @@ export const jobSchema: z.ZodType<Job> = z.object({
     })
     .exactOptional(),
   retryOf: z.string().exactOptional(),
+  repeats: z.string().exactOptional(),
   purpose: z.enum(jobPurposes).exactOptional(),
 });
 
@@ -72,6 +75,7 @@ export function writeNightlyRun({
   written,
   jobs,
   images,
+  resume,
 }: NightlyRun): void {
   const content = {
     format: "zabcheck-nightly",
@@ -83,6 +87,7 @@ export function writeNightlyRun({
     plan: written,
     jobs,
     images,
+    resume,
   };
   writeAtomically(
     join(directory, nightlyFiles.nightlyRun),

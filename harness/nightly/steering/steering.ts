@@ -12,11 +12,13 @@ import { plannedOptionsOf } from "../plan/jobs-of-plan.ts";
 import type { NightlyRun } from "../scheduler/nightly-file.ts";
 import { type ComparedBuilds, type ObservedRun, compareBuilds, readObservation } from "./comparison.ts";
 import { nextReachingJob } from "./reaching-jobs.ts";
+import { jobOfRepetition } from "./repetitions.ts";
+import { judgeSymptoms } from "./symptoms.ts";
 
 type SteeringOptions = Omit<CodeOptions, "sources">;
 
 /**
- * Adds jobs to a nightly run while it runs, by what its build has changed. It keeps nothing that the stored runs
+ * Adds jobs to a nightly run while it runs, by its symptoms and by what its build has changed. It keeps nothing that the stored runs
  * do not show, so a resumed nightly run continues where it was.
  */
 export class Steering {
@@ -38,8 +40,30 @@ export class Steering {
     this.#options = options;
   }
 
-  /** Never throws: after an error, the plan runs as it is. */
+  /** `results` are those after triage. */
   async furtherJobs(jobs: readonly Job[], results: ReadonlyMap<string, JobResult>): Promise<readonly Job[]> {
+    return [...this.#repetitions(jobs, results), ...(await this.#jobsForChanges(jobs, results))];
+  }
+
+  #repetitions(jobs: readonly Job[], results: ReadonlyMap<string, JobResult>): readonly Job[] {
+    const { baseline, note } = this.#options;
+    const added: Job[] = [];
+    for (const { title, needed } of judgeSymptoms(jobs, results, baseline)) {
+      for (const repetition of needed.filter(({ id }) => ![...jobs, ...added].some((job) => job.id === id))) {
+        const job = jobOfRepetition(this.#nightlyRun, repetition, results.get(repetition.of.id)?.patches);
+        if (job === undefined) continue;
+        note(`nothing explains ${title}: adding ${job.id}`);
+        added.push(job);
+      }
+    }
+    return added;
+  }
+
+  /** Never throws: after an error, the plan runs as it is. */
+  async #jobsForChanges(
+    jobs: readonly Job[],
+    results: ReadonlyMap<string, JobResult>,
+  ): Promise<readonly Job[]> {
     // Any other plan needs its time for its own jobs.
     if (this.#nightlyRun.plan.fillsTime !== true || this.#hasFailed) return [];
     try {

@@ -14,6 +14,7 @@ import {
   type CoverageCell,
   type FailureGroup,
   headline,
+  isBrokenOff,
   recoveryTable,
   remarksOn,
   triageAdvice,
@@ -61,7 +62,9 @@ export function markdownOf(summary: NightlySummary): string {
   const gaps = notCovered(coverage);
   if (gaps.length > 0) blocks.push(notCoveredList(gaps));
   const command = inlineCode(summary.command);
-  blocks.push(`<sub>${startedAt}, seed ${seed}, ${countsOf(summary)}. Reproduce: ${command}</sub>`);
+  blocks.push(
+    `<sub>${startedAt}, seed ${seed}, ${countsOf(summary)}. ${isBrokenOff(summary.ending) ? "Resume" : "Reproduce"}: ${command}</sub>`,
+  );
   return printable(`${blocks.join("\n\n")}\n\n`);
 }
 

@@ -11,6 +11,7 @@ import {
   describeFailpoints,
   type FailureGroup,
   headline,
+  isBrokenOff,
   recoverySentences,
   remarksOn,
   triageAdvice,
@@ -32,6 +33,9 @@ import { verdictMarks } from "../../io/terminal/verdicts.ts";
 
 /** The number of failures that are spelled out without `--verbose`. The page has all of them. */
 const failuresMax = 3;
+
+/** With more triage entries, only those of the first failure are offered without `--verbose`. */
+const entriesMax = 6;
 
 /** The number of methods or packages that a sentence names without `--verbose`. */
 const namesMax = 5;
@@ -57,7 +61,7 @@ export function nightlyTerminalSummary(
       ...codeLines(summary, directory, verbose === true ? Infinity : namesMax),
       ...behaviourLines(summary, verbose === true ? Infinity : differencesMax),
       fileLine("report", join(directory, nightlyFiles.page)),
-      ...commandLines(nextCommand(summary, directory)),
+      ...nextLines(summary, directory),
     ],
   };
 }
@@ -91,12 +95,18 @@ function behaviourLines({ behaviour }: NightlySummary, differencesShown: number)
   return sentences.flatMap((sentence, at) => wrap(at === 0 ? head : " ".repeat(head.length), sentence));
 }
 
-function adviceLines(summary: NightlySummary, failure: FailureGroup): readonly string[] {
-  const advice = triageAdvice(summary, failure);
+function adviceLines(summary: NightlySummary, ...failures: readonly FailureGroup[]): readonly string[] {
+  const advice = triageAdvice(summary, ...failures);
   if (advice === undefined) return [];
   // An entry breaks only between its values, so that it can be pasted.
   const pieces = advice.entries.match(/.{1,86}(?:(?<!\\)",|}[,\]]?$)|.+/gm)!;
   return [...marked(noMark, advice.sentence), ...pieces.map((line) => `${indent}  ${line}`)];
+}
+
+function nextLines(summary: NightlySummary, directory: string): readonly string[] {
+  if (!isBrokenOff(summary.ending)) return commandLines(nextCommand(summary, directory));
+  if (summary.verdict !== "violated") return commandLines(summary.command);
+  return [...commandLines(summary.command, "resume: "), ...commandLines(nextCommand(summary, directory))];
 }
 
 /** The command that repeats the first failure. Without a failure, the one that shows all results. */
@@ -166,16 +176,15 @@ function briefLines(summary: NightlySummary): readonly string[] {
   lines.push(...namesLine("skipped", "not covered yet: ", distinctNames(notCovered(coverage))));
   lines.push(...namesLine("gone", "", failureLabels(gone)));
 
-  for (const [position, failure] of failures.slice(0, failuresMax).entries()) {
+  for (const [position, failure] of failures.slice(0, failuresMax).entries())
     lines.push(...linesOfFailure(failure, position === 0));
-    if (position === 0) lines.push(...adviceLines(summary, failure));
-  }
   // The remaining failures are only named, on one line for each outcome.
   for (const outcome of ["violated", "unknown", "known-defect"] as const) {
     const remaining = failures.slice(failuresMax).filter(({ verdict }) => verdict === outcome);
     lines.push(...namesLine(verdictMarks[outcome], "also: ", failureLabels(remaining)));
   }
-  return lines;
+  const isFew = (summary.triage?.suggested.length ?? 0) <= entriesMax;
+  return [...lines, ...adviceLines(summary, ...(isFew ? failures : failures.slice(0, 1)))];
 }
 
 /** A later incident names fewer suspects. One that may follow from another has only one line of evidence. */
@@ -187,7 +196,7 @@ function linesOfFailure(failure: FailureGroup, isFirst: boolean): readonly strin
     ...marked(verdictMarks[verdict], headingOf(failure)),
     ...(seen === undefined ? [] : marked(noMark, seen, { linesMax: 2 })),
     ...marked(noMark, summary, { linesMax: mayFollow === undefined ? 2 : 1 }),
-    ...(baseline === undefined ? [] : marked(noMark, baseline, { linesMax: 1 })),
+    ...(baseline === undefined ? [] : marked(noMark, baseline, { linesMax: 2 })),
     ...(suspects === undefined
       ? []
       : marked(noMark, withNames(suspects, isFirst ? namesMax : 1), { linesMax: 5 })),

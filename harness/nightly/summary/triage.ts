@@ -9,12 +9,15 @@ import type {
   JobFailure,
   JobResult,
   JobTopic,
+  PlannedJob,
   TriageReport,
 } from "../../../results/nightly/index.ts";
-import { fields, firstIssue, readJsonFile, readTextFile } from "../../io/files/json-file.ts";
+import { fields, firstIssue, readTextFile } from "../../io/files/json-file.ts";
+import { parseJsonSequence } from "../../io/files/parse-json.ts";
 
 const defaultFile = "zabcheck-triage.json";
 const hint = "expected a list of entries as in docs/triage.md";
+const placeholder = "YOUR-ISSUE";
 const suggestedMs = 30 * 86_400_000;
 
 const text = z.string().min(1);
@@ -54,8 +57,8 @@ export function readTriage(given: string | undefined): TriageFile {
   const patches: string[] = [];
   const notes: string[] = [];
   const positions = new Map<AcceptedFailure, number>();
-  // A summary prints one entry, or a list of them. Either may be the whole file, or a part of its list.
-  const list = [readJsonFile(file, hint)].flat(2);
+  // A summary prints one entry, or a list of them. Users paste them one after the other, or into a list.
+  const list = parseJsonSequence(readTextFile(file, hint), file, hint).flat(2);
   for (const [at, written] of parse(z.array(z.looseObject({})), list, file).entries()) {
     const where = `${file}: entry ${at + 1}`;
     const note = (sentence: string): void => void notes.push(`${where}: ${sentence}.`);
@@ -65,8 +68,22 @@ export function readTriage(given: string | undefined): TriageFile {
       else positions.set(parse(acceptedSchema, entry, where), at);
     }
   }
+  if (positions.keys().some(({ issue }) => issue === placeholder))
+    notes.push(`${file}: replace ${placeholder} by the name of your issue.`);
   for (const path of patches) readTextFile(path, `${file} names it as a patch`);
   return { file, accepted: [...positions.keys()], patches, positions, notes };
+}
+
+/** The results as they count under a triage file. */
+export function afterTriage(
+  file: TriageFile,
+  startedAt: string,
+  jobs: readonly PlannedJob[],
+  results: ReadonlyMap<string, JobResult>,
+): ReadonlyMap<string, JobResult> {
+  const triage = new Triage(file, startedAt);
+  const topics = new Map(jobs.map(({ id, topic }) => [id, topic]));
+  return new Map(results.entries().map(([id, result]) => [id, triage.apply(topics.get(id)!, result)]));
 }
 
 /** Applies a triage file to the jobs of one nightly run. */
@@ -83,17 +100,22 @@ export class Triage {
     this.#current = file.accepted.filter(({ until }) => dayOf(Date.parse(startedAt)) <= until);
   }
 
-  /** An accepted incident becomes a known defect, named after the issue. */
-  apply(topic: JobTopic, result: JobResult): JobResult {
-    if (!result.failed.some(({ verdict }) => verdict === "violated")) return result;
-    const failed = result.failed.map((failure) => this.#applyTo(topic, failure));
+  /** An accepted incident or symptom becomes a known defect, named after the issue. */
+  apply(
+    topic: JobTopic,
+    result: JobResult,
+    needsNoEntry: (title: string) => boolean = () => false,
+  ): JobResult {
+    const failed = result.failed.map((failure) => this.#applyTo(topic, failure, needsNoEntry(failure.title)));
+    const isAccepted = failed.some(({ accepts }) => accepts !== undefined);
+    if (!isAccepted && !failed.some(({ verdict }) => verdict === "violated")) return result;
     // No failure is better than a known defect, so the job can never come to hold.
     return { ...result, failed, verdict: worst(["known-defect", ...failed.map(({ verdict }) => verdict)]) };
   }
 
-  #applyTo(topic: JobTopic, failure: JobFailure): JobFailure {
-    const { title, verdict, summary, faults, checks = [] } = failure;
-    if (verdict !== "violated") return failure;
+  #applyTo(topic: JobTopic, failure: JobFailure, needsNoEntry: boolean): JobFailure {
+    const { title, verdict, summary, faults, isSymptom, checks = [] } = failure;
+    if (verdict !== "violated" && isSymptom !== true) return failure;
     const entry = this.#current.find(
       (each) =>
         each.incident === title &&
@@ -102,7 +124,7 @@ export class Triage {
         (each.faults ?? faults) === faults,
     );
     if (entry === undefined) {
-      this.#unaccepted.push({ topic, failure });
+      if (!needsNoEntry) this.#unaccepted.push({ topic, failure });
       return failure;
     }
     this.#matched.add(entry);
@@ -138,7 +160,7 @@ export class Triage {
       // A bug of the servers has one title in all workloads.
       ...(topic.kind !== "run" && { in: this.#relativeName(topic) }),
       ...(faults !== undefined && !withoutFaults.has(`${title} ${topic.where}`) && { faults }),
-      issue: "YOUR-ISSUE",
+      issue: placeholder,
       until: dayOf(Date.parse(this.#startedAt) + suggestedMs),
     }));
     const suggested = [...new Map(entries.map((entry) => [JSON.stringify(entry), entry])).values()];

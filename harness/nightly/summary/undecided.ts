@@ -6,7 +6,7 @@ import {
 } from "../../../results/nightly/index.ts";
 import { canonicalJson } from "../../../model/key-order.ts";
 import type { Json } from "../../../model/index.ts";
-import { isModule } from "../../io/terminal/names.ts";
+import { isModule } from "../../../model/command-words.ts";
 import { dimensions } from "../../run/dimensions/index.ts";
 import { pathPrefix } from "../../run/spec-flags.ts";
 import type { RunOptions } from "../../run/spec.ts";

@@ -31,7 +31,7 @@ import {
   runFiles,
 } from "../../../results/index.ts";
 import { scheduleOfRun, scriptedClientsIn } from "../../schedules/schedule.ts";
-import { isModule } from "../../io/terminal/names.ts";
+import { isModule } from "../../../model/command-words.ts";
 import { type Progress, noProgress } from "../../io/terminal/progress.ts";
 import { asApplication } from "../../workloads/application.ts";
 import { loadWorkload } from "../../workloads/index.ts";

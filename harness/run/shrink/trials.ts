@@ -7,7 +7,7 @@ import { withOnlyDimensions } from "../random-options.ts";
 import { prepareRun } from "../prepare.ts";
 import { performRun } from "../run.ts";
 import type { RunSpec } from "../spec.ts";
-import { shellQuote } from "../../io/terminal/command-line.ts";
+import { shellQuote } from "../../../model/command-words.ts";
 import { noProgress } from "../../io/terminal/progress.ts";
 import { effective, sizeOf, type Candidate } from "./candidate.ts";
 

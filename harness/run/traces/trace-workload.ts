@@ -24,7 +24,7 @@ import { formatStep } from "../../schedules/step-text.ts";
 import { readJsonFile } from "../../io/files/json-file.ts";
 import { cannotPerformAdditions, missingVariant, refuseVariantFile } from "../../io/terminal/consent.ts";
 import { lookUpByName } from "../../io/terminal/named.ts";
-import { isModule } from "../../io/terminal/names.ts";
+import { isModule } from "../../../model/command-words.ts";
 import { runCheck } from "../../workloads/checks.ts";
 import { loadWorkload } from "../../workloads/index.ts";
 import type { Check, BuiltInWorkload } from "../../workloads/workload.ts";

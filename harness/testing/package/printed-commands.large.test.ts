@@ -2,38 +2,16 @@
 import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { dirname, join, resolve } from "node:path";
-import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { join } from "node:path";
+import { afterAll, expect, onTestFinished, test } from "vitest";
 import { readManifest, readRunManifest } from "../../../results/index.ts";
 import { headline, nightlyFiles, notCovered, readSummary } from "../../../results/nightly/index.ts";
-import { type Child, startProcess } from "../../../results/testing/index.ts";
-import { installed } from "../index.ts";
+import { after, shellIn } from "./shell.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "zabcheck printed-"));
-let binaries = "";
-beforeAll(async () => {
-  binaries = dirname((await installed()).zabcheck);
-});
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const { start, paste, directoryIn } = await shellIn(folder);
 
-function start(command: string): Child {
-  return startProcess("sh", ["-c", `PATH="${binaries}:$PATH"; exec ${command}`], folder);
-}
-
-async function paste(command: string, expectedCode: number): Promise<string> {
-  const { code, stdout, stderr } = await start(command).ended;
-  expect(code, `${command}\n${stdout}${stderr}`).toBe(expectedCode);
-  return stdout;
-}
-
-/** What follows this label, with its continuation lines. */
-function after(label: string, output: string): string {
-  const found = new RegExp(String.raw`^ *${label}: +((?:.*\\\n)*.*)`, "m").exec(output);
-  expect(found, `${label} in\n${output}`).not.toBeNull();
-  return found![1]!;
-}
-
-const directoryIn = (output: string): string => dirname(resolve(folder, after("report", output)));
 const historyIn = (directory: string): string => readFileSync(join(directory, "history.jsonl"), "utf8");
 const verdictsIn = (output: string): unknown => output.match(/^(?:holds|VIOLATED|unknown) .*/gm);
 

@@ -35,6 +35,8 @@ export interface Entry {
   readonly setup?: string;
   /** One sentence that says what happened. */
   readonly headline: string;
+  /** The command that completes an entry which has not reached its end, and what it does. */
+  readonly next?: { readonly purpose: string; readonly command: string } | undefined;
   /** Null if nothing was checked. */
   readonly outcome: Outcome | null;
   /** ISO 8601; "" if unknown. */

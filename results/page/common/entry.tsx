@@ -2,6 +2,7 @@ import type { ComponentChild } from "preact";
 import { useEffect } from "preact/hooks";
 import type { Outcome } from "../../../checkers/verdicts/verdict.ts";
 import { endedEarly } from "../../text/run-words.ts";
+import { CommandLine } from "./command.tsx";
 import type { Entry, EntryState, Listing } from "./data.ts";
 import { moment, size } from "./format.ts";
 import { Show, useLoaded } from "./loading.tsx";
@@ -104,18 +105,26 @@ export function EntryHead({
   readonly children?: ComponentChild;
 }): ComponentChild {
   return (
-    <Head badge={<EntryBadge entry={entry} />} headline={entry.headline}>
-      <b>
-        <Data text={entry.title} />
-      </b>
-      {entry.setup === undefined || entry.setup === "" ? null : (
-        <span>
-          <Data text={entry.setup} max={160} />
-        </span>
+    <>
+      <Head badge={<EntryBadge entry={entry} />} headline={entry.headline}>
+        <b>
+          <Data text={entry.title} />
+        </b>
+        {entry.setup === undefined || entry.setup === "" ? null : (
+          <span>
+            <Data text={entry.setup} max={160} />
+          </span>
+        )}
+        {children}
+        {entry.startedAt === "" ? null : <span>{moment(entry.startedAt)}</span>}
+      </Head>
+      {entry.next === undefined ? null : (
+        <section id="next">
+          <p class="note">{entry.next.purpose}:</p>
+          <CommandLine command={entry.next.command} />
+        </section>
       )}
-      {children}
-      {entry.startedAt === "" ? null : <span>{moment(entry.startedAt)}</span>}
-    </Head>
+    </>
   );
 }
 

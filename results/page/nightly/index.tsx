@@ -103,7 +103,7 @@ function Details(props: TabProps): ComponentChild {
 
 function Overview({ listing, parameters, nightlyRun }: TabProps): ComponentChild {
   const { jobs, summary } = nightlyRun;
-  const running = jobs.filter(({ state }) => state === "running");
+  const running = jobs.filter(({ state }) => state === "running" || state === "killed");
   const ended = summary ?? { jobs: jobs.flatMap(({ result }) => result ?? []) };
   const patches = describePatches(ended);
 
@@ -112,7 +112,7 @@ function Overview({ listing, parameters, nightlyRun }: TabProps): ComponentChild
       <div class="outcomes">
         {running.length === 0 ? null : (
           <section id="running">
-            <h2>{listing.entry.state === "going on" ? "Running now" : "Interrupted"}</h2>
+            <h2>{listing.entry.state === "going on" ? "Running now" : "Killed"}</h2>
             <Jobs jobs={running} listing={listing} />
           </section>
         )}
@@ -157,7 +157,7 @@ function RepeatAndFiles({ listing, nightlyRun: { summary, seed, zabcheck } }: Ta
           </span>
         </h2>
         {summary === null ? (
-          <p>The same command resumes a nightly run that has not ended.</p>
+          <p>Its own command, without --fresh, resumes a nightly run that has not ended.</p>
         ) : (
           <CommandLine command={summary.command} />
         )}

@@ -16,7 +16,7 @@ export function Jobs({
 }): ComponentChild {
   // `byWeight` lists the outcomes from the worst. Jobs that still wait have no result, and come last.
   const rank = ({ state, result }: ShownJob): number => {
-    if (state === "running") return -1;
+    if (state === "running" || state === "killed") return -1;
     return result === null ? byWeight.length : byWeight.indexOf(result.verdict);
   };
   return (

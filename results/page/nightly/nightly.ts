@@ -9,7 +9,7 @@ import { store } from "../common/store.ts";
 export interface ShownJob {
   readonly id: string;
   readonly topic: JobTopic;
-  readonly state: "done" | "running" | "waiting";
+  readonly state: "done" | "running" | "killed" | "waiting";
   readonly result: JobSummary | null;
 }
 
@@ -48,7 +48,7 @@ export async function loadNightlyRun({ entry }: Listing): Promise<ShownNightlyRu
 
 /** A nightly run without a summary: its plan, and what its journal says so far. */
 async function loadJournal(
-  { id, startedAt }: Entry,
+  { id, startedAt, state }: Entry,
   earlier: readonly EarlierNightlyRun[],
 ): Promise<ShownNightlyRun> {
   const [plannedRun, journal] = await Promise.all([
@@ -61,7 +61,8 @@ async function loadJournal(
   const jobs = plannedRun.jobs.map(({ id, topic }): ShownJob => {
     const result = results.get(id);
     if (result === undefined) {
-      return { id, topic, state: underWay.has(id) ? "running" : "waiting", result: null };
+      const begun = state === "going on" ? "running" : "killed";
+      return { id, topic, state: underWay.has(id) ? begun : "waiting", result: null };
     }
     return { id, topic, state: "done", result: { id, topic, ...result, starts: starts.get(id) ?? 0 } };
   });
