@@ -1,11 +1,6 @@
 import { existsSync } from "node:fs";
 import { InputError, plural, redact, redactData } from "../../../model/index.ts";
-import {
-  type JobResult,
-  isBrokenOff,
-  verdictsOf,
-  type NightlySummary,
-} from "../../../results/nightly/index.ts";
+import { type JobResult, verdictsOf, type NightlySummary } from "../../../results/nightly/index.ts";
 import { type RunOptions, clusterKindOf } from "../../run/spec.ts";
 import { tryCleanup } from "../../io/terminal/cleanup.ts";
 import { print, printNote } from "../../io/terminal/command-line.ts";
@@ -106,10 +101,8 @@ export async function nightlyCommand(
     const capacity = await capacityFor(nightlyRun, flags);
     const display = await announce(nightlyRun, state, capacity, flags);
     const command = commandOfNight(planName, nightlyRun.seed, capacity, flags, given);
-    const resumable = { ...nightlyRun, resume: command };
-    writeNightlyRun(resumable);
     const summary = await executePlan(
-      resumable,
+      nightlyRun,
       state,
       display,
       { command, triage, sources, capacity },
@@ -267,17 +260,20 @@ async function executePlan(
   flags: NightlyFlags,
 ): Promise<NightlySummary> {
   const { plan, name } = nightlyRun;
-  const { results, baseline } = flags;
+  const { results, baseline, knownDefects } = flags;
   const { note } = display;
   const makeRoom = (): void => deleteEarlierRuns(nightlyRun, results, display);
+  const storeJobs = (jobs: readonly Job[]): void => writeNightlyRun({ ...nightlyRun, jobs, resume: command });
   try {
+    storeJobs(nightlyRun.jobs);
     const earlier = earlierNightlyRuns(results, nightlyRun, note);
     const budgetMs = flags.time ?? plan.time;
     const { executor, close } = await chooseExecutor(nightlyRun, flags, display);
     // Without a time limit, no time counts as left over, so the follow-up below shrinks nothing.
     const deadlineMs = performance.now() + (budgetMs ?? 0);
     const setup = { nightlyRun, state, makeRoom, executor, capacity, budgetMs, observer: display };
-    const steering = new Steering(nightlyRun, { baseline, earlier, note });
+    const context = { baseline, sources, earlier, note };
+    const steering = new Steering(nightlyRun, context);
     const triaged = (all: readonly Job[], ended: ReadonlyMap<string, JobResult>): typeof ended =>
       afterTriage(triage, nightlyRun.startedAt, all, ended);
     const jobs = withInterruption(
@@ -287,7 +283,7 @@ async function executePlan(
           interruption,
           retries: (all, ended) => retriesOf(plan, all, triaged(all, ended)),
           steer: (all, ended) => steering.furtherJobs(all, triaged(all, ended)),
-          storeJobs: (all) => writeNightlyRun({ ...nightlyRun, jobs: all }),
+          storeJobs,
         }),
       note,
     );
@@ -295,28 +291,16 @@ async function executePlan(
     await Promise.allSettled([jobs]);
     await tryCleanup(close, note);
     const outcome = await jobs;
-    const withAllJobs = { ...nightlyRun, jobs: outcome.jobs };
-    const earlierSummaries = earlier.map(({ summary }) => summary);
-    const behaviour = await steering.comparison(outcome.results);
-    const { knownDefects } = flags;
-    // A later nightly run with this seed may be unfinished, and must not be resumed in its place.
-    const again = isBrokenOff(outcome.ending) ? command : `${command} --fresh`;
-    const first = summarize(
-      nightlyRun,
-      outcome,
-      earlierSummaries,
-      again,
+    const first = summarize(nightlyRun, outcome, {
+      earlier: earlier.map(({ summary }) => summary),
+      command,
       knownDefects,
       triage,
-      behaviour,
+      behaviour: await steering.comparison(outcome.results),
       baseline,
-    );
-    const summary = await completeSummary(
-      withAllJobs,
-      first,
-      { baseline, sources, earlier, note },
-      deadlineMs,
-    );
+    });
+    const withAllJobs = { ...nightlyRun, jobs: outcome.jobs };
+    const summary = await completeSummary(withAllJobs, first, context, deadlineMs);
     await tryCleanup(() => {
       retainCoverage(results, nightlyRun, plan.keep);
       const { runs } = retain(results, name, plan.keep, Date.now());

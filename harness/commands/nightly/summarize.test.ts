@@ -67,19 +67,8 @@ function nightlyRun(
     results: new Map(results.flatMap(([each, result]) => (result === undefined ? [] : [[each.id, result]]))),
     starts: new Map(results.map(([each]) => [each.id, 1])),
   };
-  const summary = summarize(
-    of,
-    outcome,
-    earlier,
-    "plan.json",
-    knownDefects,
-    {
-      file: "t.json",
-      accepted,
-      patches: [],
-    },
-    behaviour,
-  );
+  const triage = { file: "t.json", accepted, patches: [] };
+  const summary = summarize(of, outcome, { earlier, command: "plan.json", knownDefects, triage, behaviour });
   expect(nightlySummarySchema.safeParse(summary).error).toBeUndefined();
   return summary;
 }

@@ -6,6 +6,7 @@ import {
   failsNightlyRun,
   failuresOf,
   goneSince,
+  isBrokenOff,
   isInconclusive,
   nightlyRunBefore,
   type BehaviourComparison,
@@ -13,6 +14,8 @@ import {
   type JobResult,
   type JobSummary,
   type NightlySummary,
+  type TriageReport,
+  type Undecided,
 } from "../../../results/nightly/index.ts";
 import type { KnownDefects } from "../../io/terminal/known-defects.ts";
 import { version } from "../../io/terminal/version.ts";
@@ -25,34 +28,29 @@ import { type SymptomOutcome, isOnBaseline, judgeSymptoms } from "../../nightly/
 import { Triage, type TriageFile, afterTriage, noTriage } from "../../nightly/summary/triage.ts";
 import { asUndecided, openGoals, undecidedExceptions } from "../../nightly/summary/undecided.ts";
 
-/** Summarises a nightly run and compares it with earlier ones. `command` repeats it. */
+export interface SummaryOptions {
+  /** The oldest first. */
+  readonly earlier: readonly NightlySummary[];
+  /** It resumes the nightly run. */
+  readonly command: string;
+  readonly knownDefects?: KnownDefects | undefined;
+  readonly triage?: TriageFile;
+  readonly behaviour?: BehaviourComparison | undefined;
+  /** The release of `--baseline`. */
+  readonly baseline?: string | undefined;
+}
+
+/** Summarises a nightly run and compares it with earlier ones. */
 export function summarize(
   nightlyRun: NightlyRun,
   outcome: NightlyRunOutcome,
-  earlierSummaries: readonly NightlySummary[],
-  command: string,
-  knownDefects: KnownDefects = "fail",
-  triageFile: TriageFile = noTriage,
-  behaviour?: BehaviourComparison,
-  baseline?: string,
+  options: SummaryOptions,
 ): NightlySummary {
+  const { earlier: earlierSummaries, command, knownDefects = "fail", behaviour } = options;
   const { startedAt, name, seed, plan } = nightlyRun;
   const { starts, ending } = outcome;
   const jobs = outcome.jobs.filter((job) => countsForVerdict(job, outcome.results.get(job.id), behaviour));
-  const triage = new Triage(triageFile, startedAt);
-  const results = new Map<string, JobResult>();
-  const symptoms = judgeSymptoms(
-    outcome.jobs,
-    afterTriage(triageFile, startedAt, outcome.jobs, outcome.results),
-    baseline,
-  );
-  for (const { id, topic } of jobs) {
-    const result = outcome.results.get(id);
-    const own = symptoms.filter((symptom) => symptom.jobs.includes(id));
-    const isHarmless = (title: string): boolean =>
-      own.some((symptom) => symptom.title === title && symptom.conclusion === "harmless");
-    if (result !== undefined) results.set(id, triage.apply(topic, withConclusions(result, own), isHarmless));
-  }
+  const { results, openSymptoms, triage } = judgeJobs(jobs, outcome, startedAt, options);
   const before = nightlyRunBefore(earlierSummaries);
   const failures = failuresOf(jobs, results, startedAt, earlierSummaries, ending);
   const summaries: JobSummary[] = [];
@@ -64,9 +62,7 @@ export function summarize(
     else summaries.push(summarizeJob(job, result, startCount));
   }
   const undecided = [
-    ...symptoms
-      .filter(({ conclusion }) => conclusion === "open")
-      .map(({ title, where, jobs: ids }) => ({ name: `why ${where} shows ${title}`, jobs: ids })),
+    ...openSymptoms,
     ...openGoals(plan, jobs, results).map(asUndecided),
     ...undecidedExceptions(behaviour),
   ];
@@ -92,9 +88,37 @@ export function summarize(
     coverage: coverageOf(jobs, results, earlierSummaries),
     ...(behaviour && { behaviour }),
     ...recoveriesOf(results, startedAt, earlierSummaries),
-    triage: triage.report(),
-    command,
+    triage,
+    // A later nightly run with this seed may be unfinished, and must not be resumed in place of a repetition.
+    command: isBrokenOff(ending) ? command : `${command} --fresh`,
   };
+}
+
+/** The results of these jobs, after their symptoms' repetitions and after triage. */
+function judgeJobs(
+  jobs: readonly Job[],
+  outcome: NightlyRunOutcome,
+  startedAt: string,
+  { triage: file = noTriage, baseline }: SummaryOptions,
+): { results: ReadonlyMap<string, JobResult>; openSymptoms: readonly Undecided[]; triage: TriageReport } {
+  const symptoms = judgeSymptoms(
+    outcome.jobs,
+    afterTriage(file, startedAt, outcome.jobs, outcome.results),
+    baseline,
+  );
+  const triage = new Triage(file, startedAt);
+  const results = new Map<string, JobResult>();
+  for (const { id, topic } of jobs) {
+    const result = outcome.results.get(id);
+    const own = symptoms.filter((symptom) => symptom.jobs.includes(id));
+    const isHarmless = (title: string): boolean =>
+      own.some((symptom) => symptom.title === title && symptom.conclusion === "harmless");
+    if (result !== undefined) results.set(id, triage.apply(topic, withConclusions(result, own), isHarmless));
+  }
+  const openSymptoms = symptoms
+    .filter(({ conclusion }) => conclusion === "open")
+    .map(({ title, where, jobs: ids }) => ({ name: `why ${where} shows ${title}`, jobs: ids }));
+  return { results, openSymptoms, triage: triage.report() };
 }
 
 /** The jobs of the comparison only observe. One on the build counts if it has seen something. */

@@ -62,7 +62,12 @@ async function night(build: object, sees: (job: Job) => Verdict | false, triage 
     jobs.push(...(await steering.furtherJobs(jobs, afterTriage(triage, startedAt, jobs, results))));
   }
   const outcome = { ending: "finished", jobs, results, starts: new Map() } as const;
-  const summary = summarize(nightlyRun, outcome, [], "", "report", triage);
+  const summary = summarize(nightlyRun, outcome, {
+    earlier: [],
+    command: "",
+    knownDefects: "report",
+    triage,
+  });
   return { summary, outcome: decidingOutcome(summary), added: jobs.filter(({ purpose }) => purpose) };
 }
 

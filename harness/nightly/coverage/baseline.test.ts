@@ -55,7 +55,10 @@ function night(day: number, verdict: Outcome, version = "3.9.5"): string {
     unreached: [],
     comparison,
   };
-  const summary = { ...summarize(nightlyRun, outcome, [], "", "report"), code: [code] };
+  const summary = {
+    ...summarize(nightlyRun, outcome, { earlier: [], command: "", knownDefects: "report" }),
+    code: [code],
+  };
   writeFileSync(join(directory, "summary.json"), JSON.stringify(summary));
   return jarsOf(join(directory, folder), version);
 }

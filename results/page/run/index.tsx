@@ -119,7 +119,6 @@ function RunWithHistoryFile(props: ContentProps): ComponentChild {
   const opened = useRunHistory(listing, numberingOf(facts));
   const logs = useLogPictures(listing);
   const observations = "observations" in facts ? (facts.observations ?? []) : [];
-  const allFiles = isCheckedFile(facts) ? facts.allFiles : undefined;
   const nodes = manifest === undefined ? [] : nodeNamesOf(manifest.spec);
   const timeline = (): ComponentChild => <TimelineTab {...props} files={files} opened={opened} logs={logs} />;
   // `Tabs` skips each entry that is false.
@@ -156,16 +155,7 @@ function RunWithHistoryFile(props: ContentProps): ComponentChild {
             </>
           ),
         },
-        allFiles !== undefined && {
-          name: "checked",
-          title: allFiles.name,
-          content: () => (
-            <>
-              <p>{allFiles.summary}</p>
-              <Table table={allFiles} />
-            </>
-          ),
-        },
+        checkedFilesTab(facts),
         logs !== undefined && { name: "logs", title: "Disks", content: () => <Logs logs={logs} /> },
         exercisedTab(opened, files),
         filesTab(listing, facts),
@@ -201,6 +191,19 @@ function counterexampleTab(
       </WithHistory>
     ),
   };
+}
+
+/** False unless several files were checked together. */
+function checkedFilesTab(facts: Facts): Tab | false {
+  const table = isCheckedFile(facts) ? facts.allFiles : undefined;
+  if (table === undefined) return false;
+  const content = (): ComponentChild => (
+    <>
+      <p>{table.summary}</p>
+      <Table table={table} />
+    </>
+  );
+  return { name: "checked", title: table.name, content };
 }
 
 /** What the faults did, and the latency of the operations. False if the run has neither. */
