@@ -11,6 +11,7 @@ export * from "./interposer/index.ts";
 export { livenessOf, type Owner, ownerSchema, thisOwner } from "./process-owner.ts";
 export * from "./protocol/index.ts";
 export * from "./serving/index.ts";
+export { isFromThisUser, ownerOfPeer } from "./socket-owner.ts";
 export { clientCommand, type System, systems } from "./systems/index.ts";
 
 export { cacheDirectory, cachedFolder } from "./host-tools/cache.ts";
