@@ -12,6 +12,7 @@ import { findRun } from "../../results/index.ts";
 import { type Child, startProcess } from "../../results/testing/index.ts";
 import { main } from "../main.ts";
 import { installed } from "../testing/index.ts";
+import { asUser, stranger } from "../../clusters/testing/index.ts";
 import { catchPrinted, expectSameWhenChecked, forgetPrinted, stderr, stdout } from "../testing/printed.ts";
 import { parseListen } from "./connected.ts";
 
@@ -72,14 +73,16 @@ async function freePort(): Promise<number> {
 }
 
 /** Starts the installed command with --listen, after the shell command `limits`. */
-async function listening(serverPort: number, limits = ":"): Promise<Child & { readonly port: number }> {
+async function listening(
+  server: number | readonly string[],
+  limits = ":",
+): Promise<Child & { readonly port: number }> {
   const port = await freePort();
   const { zabcheck } = await installed();
   const words = [
     zabcheck,
     "run",
-    "--connect",
-    `127.0.0.1:${serverPort}`,
+    ...(typeof server === "number" ? ["--connect", `127.0.0.1:${server}`] : server),
     "--listen",
     `${port}`,
     "--results",
@@ -140,6 +143,16 @@ test("an application is recorded over TLS, and a client beside the relay causes 
   const directory = findRun("latest", results);
   await expectSameWhenChecked(directory);
   expect(await main(["check", join(directory, "history.jsonl")]), stdout + stderr).toBe(0);
+});
+
+test("--listen with a port lends the keys only to the user", async () => {
+  const relay = await listening(await behindTls(await ensemble()));
+  const srvr = ["-c", `exec 3<>/dev/tcp/127.0.0.1/${relay.port}; printf srvr >&3; cat <&3`];
+  const [sudo, ...change] = asUser(stranger);
+  expect((await startProcess(sudo, [...change, "bash", ...srvr]).ended).stdout).toBe("");
+  expect((await startProcess("bash", srvr).ended).stdout).toContain("Mode: ");
+  relay.process.kill("SIGINT");
+  expect((await relay.ended).stderr).toContain(`refused a connection: it is from user ${stranger}`);
 });
 
 test("a program reaches an ensemble that accepts only TLS", async () => {

@@ -62,6 +62,7 @@ export function prepareClients(
     system,
     directed: isDirected ? directedDriver : undefined,
     options,
+    note,
   });
 }
 

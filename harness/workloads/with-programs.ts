@@ -55,6 +55,8 @@ export interface ProgramClients {
   readonly directed?: ((task: ProgramTask) => CopyDriver | undefined) | undefined;
   /** The texts of `--option name=value`. */
   readonly options: Readonly<Record<string, string>>;
+  /** Tells the user something at once. */
+  readonly note?: (line: string) => void;
 }
 
 /**
@@ -153,13 +155,14 @@ function openClient(
   givenClients: ProgramClients,
   { keepMs, ...settings }: ProgramOptions,
 ): Promise<ProgramClient> {
-  const { image } = givenClients;
+  const { image, note } = givenClients;
   const { cluster } = worker.context;
   const system = systemOfBuiltInClient(givenClients);
   return ProgramClient.open(worker, {
     command,
     path: `${cluster.folder ?? ""}${path}`,
     keepMs,
+    note,
     endpoints: cluster.endpoints?.() ?? new Map(),
     ...omitUndefined({ image, system: system && { name: system.name, settings } }),
   });

@@ -157,7 +157,7 @@ export class ApplicationNode extends NamedNode {
     return new OperationError(
       "program",
       `${who} ${what}${last === undefined ? "" : `; it last wrote ${JSON.stringify(last)}`}`,
-      `let it connect to $ZABCHECK_SERVERS; all that it wrote is in ${this.#log.path}`,
+      `${this.network.admission.firstRefusal ?? "let it connect to $ZABCHECK_SERVERS"}; all that it wrote is in ${this.#log.path}`,
     );
   }
 

@@ -64,7 +64,7 @@ export class ApplicationRelay {
       // The same process numbers as for our own workers (`RunContext.successor`).
       processes: { first: node, step: nodes + 1 },
     });
-    const options = { listen, isTransparent: splitsPackets !== true };
+    const options = { listen, isTransparent: splitsPackets !== true, note };
     const record = (server: ServerName): ConnectionRecorder => this.#recorderFor(server, recording);
     const network = await ClientNetwork.open(this.#servers, record, options);
     this.#networks.push(network);
@@ -73,6 +73,11 @@ export class ApplicationRelay {
     if (listen?.every(({ host }) => isLoopback(host)) === false)
       note("warning: anyone who connects to these ports acts with your address and your TLS keys");
     return network;
+  }
+
+  /** Opens ports that record nothing. Throws like `open`. */
+  openUnrecorded(): Promise<ClientNetwork> {
+    return ClientNetwork.open(this.#servers, undefined, { isTransparent: true, note: this.#options.note });
   }
 
   get hasStoppedRecording(): boolean {

@@ -7,7 +7,7 @@ import type { RunContext } from "../../clients/run-context.ts";
 import { leaderTarget } from "../../schedules/client-faults.ts";
 import { ApplicationNode, type NodeDefinition, startMs } from "./application-node.ts";
 import type { ApplicationRelay } from "./application-relay.ts";
-import { ClientNetwork } from "./client-network.ts";
+import type { ClientNetwork } from "./client-network.ts";
 import { runBeside } from "./command.ts";
 import { electionOwner } from "./election-owner.ts";
 import { type Environment, type NodeHost, createHost } from "./launch.ts";
@@ -107,8 +107,7 @@ export class Application {
       const network = await this.#relay.open(number, (event) => this.#nodes[number]?.observe(event));
       this.#nodes.push(new ApplicationNode(definition, network, context, this.#folder));
     }
-    const endpoints = context.cluster.endpoints?.() ?? new Map();
-    this.#directNetwork = await ClientNetwork.open(endpoints, undefined, { isTransparent: true });
+    this.#directNetwork = await this.#relay.openUnrecorded();
     if (nodes.filter(({ image }) => image !== undefined).length > 1)
       this.#containerNetwork = await createProgramNetwork();
   }

@@ -12,7 +12,8 @@ import {
   xidOf,
 } from "../../../clusters/protocol/index.ts";
 import type { ServerName } from "../../../model/index.ts";
-import { unusablePort } from "../../io/terminal/ports.ts";
+import { isLoopback, unusablePort } from "../../io/terminal/ports.ts";
+import { Admission } from "./admission.ts";
 
 type Side = "client" | "server";
 const sides = ["client", "server"] as const;
@@ -30,6 +31,8 @@ export interface NetworkOptions {
    * stream.
    */
   readonly isTransparent?: boolean;
+  /** Tells the user at once why a connection was refused. */
+  readonly note?: ((line: string) => void) | undefined;
 }
 
 /** A client's connection, and the connection that forwards it to the server. */
@@ -60,7 +63,7 @@ export type PacketAction = "pass" | "lose" | "delay" | "lag";
 /**
  * The network of one client. The client connects to one loopback port per server, and its bytes are forwarded
  * to that server, with TLS if it needs that. This cuts off one client, without privileges, and leaves the
- * others connected.
+ * others connected. A loopback port that adds TLS keys serves only whom `Admission` lets in.
  *
  * There are three kinds of faults. `cut` stalls all bytes until `heal`. `disconnect` closes and refuses
  * connections until `resume`. An interceptor loses a single packet, or delays it until `resume`.
@@ -69,6 +72,7 @@ export class ClientNetwork {
   readonly #listeners: Server[] = [];
   readonly #addresses: Endpoint[] = [];
   readonly #isTransparent: boolean;
+  readonly admission: Admission;
   /** Sockets whose link has ended, while they send their last bytes. */
   readonly #draining = new Set<Socket>();
   readonly #links = new Set<Link>();
@@ -86,7 +90,8 @@ export class ClientNetwork {
   #isCut = false;
   #isRefusing = false;
 
-  private constructor(isTransparent: boolean) {
+  private constructor(isTransparent: boolean, admission: Admission) {
+    this.admission = admission;
     this.#isTransparent = isTransparent;
   }
 
@@ -94,15 +99,19 @@ export class ClientNetwork {
   static async open(
     endpoints: ReadonlyMap<ServerName, Endpoint>,
     record?: (server: ServerName) => ConnectionRecorder,
-    { listen: wanted, isTransparent = false }: NetworkOptions = {},
+    { listen: wanted, isTransparent = false, note }: NetworkOptions = {},
   ): Promise<ClientNetwork> {
-    const network = new ClientNetwork(isTransparent);
+    const network = new ClientNetwork(isTransparent, new Admission(note));
     for (const [position, [server, endpoint]] of [...endpoints].entries()) {
-      const listener = createServer({ allowHalfOpen: isTransparent }, (client) =>
-        network.#accept(client, endpoint, record?.(server)),
-      );
-      network.#listeners.push(listener);
       const { host, port } = wanted?.[position] ?? { host: "127.0.0.1", port: 0 };
+      // Any other address is the user's choice to let everybody in.
+      const isGuarded = endpoint.tls !== undefined && isLoopback(host);
+      const listener = createServer({ allowHalfOpen: isTransparent, pauseOnConnect: true }, (client) => {
+        const accept = (): void => network.#accept(client, endpoint, record?.(server));
+        if (isGuarded) void network.admission.admit(client, accept);
+        else accept();
+      });
+      network.#listeners.push(listener);
       try {
         network.#addresses.push({ host, port: await listen(listener, host, port) });
       } catch (error) {
@@ -262,6 +271,7 @@ export class ClientNetwork {
       else this.#end(link, side);
     });
     if (this.#isCut) from.pause();
+    else from.resume();
   }
 
   /**

@@ -1,11 +1,19 @@
 import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
-import { randomInt } from "node:crypto";
+import { randomInt, randomUUID } from "node:crypto";
 import { existsSync, readFileSync, readdirSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 
 /** A process that hangs in the kernel ignores SIGKILL. */
 const killRoundsMax = 100;
 const killPauseMs = 10;
+const groupPollMs = 100;
+
+/*
+ * Any user can read a mark and copy it. These two prove that a process is a node's: nobody can join the
+ * group of another session, or read the variables of another user's process.
+ */
+const nodeGroups = new Set<number>();
+const nodeSecret = randomUUID();
 
 /**
  * A daemon leaves its group and its parent, so it is recognised by a number that it inherits. That is in the
@@ -24,8 +32,47 @@ export function spawnMarked(
 ): ChildProcessWithoutNullStreams {
   // The option is -w in dash, and -x in bash.
   const script = `{ ulimit -S -w ${mark} || ulimit -S -x ${mark}; } 2>/dev/null; exec sh -c "$1"`;
-  const env = { ...process.env, ...environment, [`ZABCHECK_PROCESS_${mark}`]: "1" };
-  return spawn("sh", ["-c", script, "sh", line], { detached: true, env });
+  const env = {
+    ...process.env,
+    ...environment,
+    [`ZABCHECK_PROCESS_${mark}`]: "1",
+    ZABCHECK_SECRET: nodeSecret,
+  };
+  const child = spawn("sh", ["-c", script, "sh", line], { detached: true, env });
+  if (child.pid !== undefined) nodeGroups.add(child.pid);
+  return child.once("exit", () => forgetWhenEmpty(child.pid!));
+}
+
+/** The number of an empty group can go to anybody's next process. */
+function forgetWhenEmpty(group: number): void {
+  try {
+    process.kill(-group, 0);
+  } catch (error) {
+    // With EPERM, its members have changed to another user.
+    if ((error as NodeJS.ErrnoException).code === "ESRCH") return void nodeGroups.delete(group);
+  }
+  setTimeout(forgetWhenEmpty, groupPollMs, group).unref();
+}
+
+export interface UserProcess {
+  readonly id: number;
+  /** True if it stems from a command of `spawnMarked`. */
+  readonly isOfNode: boolean;
+}
+
+/** The living processes that can create a socket as this user. There are none without /proc. */
+export function processesOfUser(uid: number): readonly UserProcess[] {
+  const all = livingProcesses();
+  const ofNodes = withDescendants(
+    all,
+    ({ id, group }) => nodeGroups.has(group) || readOfProcess(id, "environ").includes(nodeSecret),
+  );
+  // The real, effective, saved and file system uid.
+  const uidsOf = (id: number): readonly string[] =>
+    /^Uid:\t(.*)$/m.exec(readOfProcess(id, "status"))?.[1]!.split("\t") ?? [];
+  return all
+    .filter(({ id }) => uidsOf(id).includes(String(uid)))
+    .map(({ id }) => ({ id, isOfNode: ofNodes.has(id) }));
 }
 
 /** Starts a script whose input ends when this process dies, for any reason. Returns that input. */
@@ -104,13 +151,7 @@ export class ProcessTree {
 
   /** The living processes of the group, those that `isMarked` accepts, and the descendants of both. */
   #members(isMarked: (id: number) => boolean): readonly number[] {
-    const all = livingProcesses();
-    const members = new Set(
-      all.filter(({ id, group }) => group === this.#group || isMarked(id)).map(({ id }) => id),
-    );
-    // The loop also visits the ids that it adds.
-    for (const member of members) for (const { id, parent } of all) if (parent === member) members.add(id);
-    return [...members];
+    return [...withDescendants(livingProcesses(), ({ id, group }) => group === this.#group || isMarked(id))];
   }
 
   #signal(name: NodeJS.Signals, others: readonly number[] = []): void {
@@ -124,7 +165,24 @@ export class ProcessTree {
   }
 }
 
-function livingProcesses(): readonly { id: number; parent: number; group: number }[] {
+interface LivingProcess {
+  readonly id: number;
+  readonly parent: number;
+  readonly group: number;
+}
+
+/** The ids of the processes that `isRoot` accepts, and of their descendants. */
+function withDescendants(
+  all: readonly LivingProcess[],
+  isRoot: (each: LivingProcess) => boolean,
+): Set<number> {
+  const members = new Set(all.filter(isRoot).map(({ id }) => id));
+  // The loop also visits the ids that it adds.
+  for (const member of members) for (const { id, parent } of all) if (parent === member) members.add(id);
+  return members;
+}
+
+function livingProcesses(): readonly LivingProcess[] {
   const ids = existsSync("/proc") ? readdirSync("/proc").map(Number).filter(Number.isInteger) : [];
   return ids.flatMap((id) => {
     // The name comes before these fields. It is in parentheses, and may contain some itself (proc(5)).
@@ -135,7 +193,7 @@ function livingProcesses(): readonly { id: number; parent: number; group: number
 }
 
 /** Empty if the process has ended, or belongs to somebody else. */
-function readOfProcess(id: number, file: "stat" | "environ" | "limits"): string {
+function readOfProcess(id: number, file: "stat" | "status" | "environ" | "limits"): string {
   try {
     return readFileSync(`/proc/${id}/${file}`, "latin1");
   } catch {

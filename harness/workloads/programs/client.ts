@@ -123,6 +123,7 @@ export class ProgramClient extends NamedNode {
     const network = await ClientNetwork.open(
       options.endpoints,
       context.cluster.has("znodes") ? record : undefined,
+      { note: options.note },
     );
     const client = new ProgramClient(worker, options, network);
     return client;

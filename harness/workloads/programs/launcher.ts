@@ -18,6 +18,8 @@ export interface ProgramClientOptions {
   readonly endpoints: ReadonlyMap<ServerName, Endpoint>;
   /** How long a client holds an exclusive resource, or stays a candidate; 0 for a random time. */
   readonly keepMs: number;
+  /** Tells the user something at once. */
+  readonly note?: ((line: string) => void) | undefined;
 }
 
 /** How long a program may take to connect for the first time. A JVM on a busy machine needs a while. */
@@ -133,7 +135,7 @@ export class ProgramLauncher {
       this.#failure ??= new OperationError(
         "program",
         `'${this.#options.command}' ${what} after ${startMs / 1000} s, when it was sent {"id": 1, "op": "start"}`,
-        "see docs/programs.md",
+        this.#network.admission.firstRefusal ?? "see docs/programs.md",
       );
     }
     return response;
