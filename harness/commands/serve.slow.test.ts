@@ -1,10 +1,12 @@
 import { once } from "node:events";
-import { existsSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect } from "vitest";
+import { expect, onTestFinished } from "vitest";
 import { beginNightlyRun, pageTests, type Seen } from "../../results/page/testing/index.ts";
 import { startProcess } from "../../results/testing/index.ts";
 import { installed } from "../testing/index.ts";
+import { asUser, stranger } from "../../clusters/testing/index.ts";
 
 const { zabcheck } = await installed();
 const { store, opened, test } = pageTests();
@@ -29,6 +31,40 @@ test("serve begins with the nightly run that it is given", () => {
   nightlyRun.finish();
   return serve(join(store, "nightly-release", "latest"), async ({ text }) => {
     expect(await text("Nothing has failed")).toContain("25 of 25 jobs hold");
+  });
+});
+
+test("--open lets in the user's browser, and nobody who reads its arguments", async () => {
+  const bin = mkdtempSync(join(tmpdir(), "zabcheck-opener-"));
+  onTestFinished(() => rmSync(bin, { recursive: true }));
+  writeFileSync(join(bin, "xdg-open"), `#!/bin/sh\necho "$@" >${bin}/arguments`, { mode: 0o755 });
+  writeFileSync(join(bin, "arguments"), "");
+  const words = [zabcheck, "serve", "--results", store, "--port", "0", "--open"];
+  const server = startProcess("env", [`PATH=${bin}:${process.env["PATH"]}`, ...words]);
+  onTestFinished(() => void server.process.kill());
+  const printed = new URL(String(await once(server.process.stdout!, "data")));
+  await expect.poll(() => readFileSync(join(bin, "arguments"), "utf8")).toMatch(/\n$/);
+  const ticket = readFileSync(join(bin, "arguments"), "utf8").trim();
+  expect(ticket).not.toContain(printed.pathname);
+
+  const [program, ...change] = asUser(stranger);
+  const request = `fetch("${ticket}").then(({ status }) => console.log(status + ""))`;
+  const refused = await startProcess(program, [...change, process.execPath, "-e", request], "/").ended;
+  expect(refused.stdout, refused.stderr).toBe("403\n");
+
+  await opened(`${ticket}#/explore`, async ({ page, text }) => {
+    await text("leader-election");
+    const link = page.url();
+    expect(link).toBe(`${printed.origin}/#/explore`);
+    await page.reload();
+    await text("leader-election");
+    expect(await page.context().cookies()).toEqual([]);
+    // Another browser has no token, until it opens the printed address.
+    await opened(link, async (other) => {
+      await other.text("Open the whole address that zabcheck serve has printed");
+      await (await other.page.context().newPage()).goto(printed.href);
+      await other.text("leader-election");
+    });
   });
 });
 

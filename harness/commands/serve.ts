@@ -3,7 +3,7 @@ import { existsSync, realpathSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import type { Command } from "commander";
 import { InputError } from "../../model/errors.ts";
-import { livenessOf, ownerSchema } from "../../clusters/index.ts";
+import { isFromThisUser, livenessOf, ownerSchema } from "../../clusters/index.ts";
 import type { Json } from "../../model/index.ts";
 import { findRun, renderRun } from "../../results/index.ts";
 import { nightlyFiles } from "../../results/nightly/index.ts";
@@ -50,7 +50,10 @@ export function defineServe(command: Command): void {
       4182,
     )
     .option("--static <folder>", "write the page and the results as files for any web server, and end")
-    .addHelpText("after", "\nThe server answers only to programs on this machine, and never writes.")
+    .addHelpText(
+      "after",
+      "\nThe server answers only on this machine, to those who have the secret token in the printed\naddress. It never writes.",
+    )
     .action(serveCommand);
 }
 
@@ -88,7 +91,10 @@ async function serveCommand(run: string | undefined, flags: ServeFlags, command:
     throw unusablePort(flags.port, "--port", error);
   }
   const entry = directory === undefined ? undefined : reader.listing(relative(results, directory))?.entry;
-  show(`${server.url}${entry === undefined ? "" : hrefOfEntry(entry)}`);
+  const view = entry === undefined ? "" : hrefOfEntry(entry);
+  print(`${server.url}${view}`);
+  // Every user can read the arguments of a browser, so they must not have the token.
+  if (flags.open === true) openInBrowser(`${server.ticketUrl(isFromThisUser)}${view}`);
   await waitForInterruption();
   await server.close();
 }

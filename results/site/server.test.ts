@@ -34,8 +34,15 @@ interface Reply {
   readonly body: Buffer;
 }
 
-/** Sends the path as it is. `fetch` would remove "..". */
+const rootOf = (url: string): string => new URL(url).pathname.slice(0, -1);
+
+/** Sends the path after the token. */
 function ask(path: string, headers: { [name: string]: string } = {}, method = "GET"): Promise<Reply> {
+  return send(rootOf(server.url) + path, headers, method);
+}
+
+/** Sends the path as it is. `fetch` would remove "..". */
+function send(path: string, headers: { [name: string]: string } = {}, method = "GET"): Promise<Reply> {
   const { hostname: host, port } = new URL(server.url);
   return new Promise((resolve, reject) => {
     const asked = request({ host, port, path, headers, method }, (response) => {
@@ -56,6 +63,55 @@ test("serves the page and the files of the store, byte by byte", async () => {
   expect((await ask(inRun("history.jsonl"))).body).toEqual(Buffer.from([0x61, 0xff, 0x62]));
   const end = await ask(inRun("history.jsonl"), { range: "bytes=1-" });
   expect([end.status, end.headers["content-range"], end.body.length]).toEqual([206, "bytes 1-2/3", 2]);
+});
+
+const routes = [
+  "/",
+  "/app.js",
+  "/app.css",
+  "/index.json",
+  "/listing/register/a%23b%252e.json",
+  inRun("history.jsonl"),
+];
+
+test.each(routes)("%s needs this server's token", async (path) => {
+  const other = await servePage(new StoreReader(store, "0.1.0"), { page: { script: "", style: "" } });
+  await other.close();
+  const root = rootOf(server.url);
+  for (const wrong of ["", rootOf(other.url), root.slice(0, -1), `${root}0`, `/x/..${root}`]) {
+    const { status, headers, body } = await send(wrong + path);
+    expect([status, headers["etag"]]).toEqual([403, undefined]);
+    expect(String(body)).toMatch(/^Open the whole address that zabcheck serve has printed[^/]*$/);
+    expect((await send(wrong + path, {}, "HEAD")).status).toBe(403);
+  }
+  const { status, headers } = await ask(path);
+  expect([status, headers["referrer-policy"], headers["set-cookie"]]).toEqual([
+    200,
+    "no-referrer",
+    undefined,
+  ]);
+});
+
+test("the address may lack its last slash", async () => {
+  expect((await ask("")).headers["location"]).toBe(`${rootOf(server.url)}/`);
+});
+
+test("a ticket leads to the token once, and only for the user", async () => {
+  let isUser = false;
+  const ticket = `${rootOf(server.ticketUrl(async () => isUser))}/`;
+  expect((await send(ticket)).status).toBe(403);
+  isUser = true;
+  expect((await send(ticket)).headers["location"]).toBe(`${rootOf(server.url)}/`);
+  expect((await send(ticket)).status).toBe(403);
+});
+
+test("a stored page cannot learn the token from its address", async () => {
+  const address = String((await ask(inRun("page.html"))).headers["location"]);
+  expect(address).not.toContain(rootOf(server.url));
+  expect(String((await send(address)).body)).toContain("<script>");
+  for (const path of [...routes, inRun("other.html")])
+    expect((await send(address.replace(inRun("page.html"), path))).status).toBe(403);
+  expect((await ask(inRun("page.htm%6c"))).headers["content-type"]).toMatch(/^text\/plain/);
 });
 
 test.each([
@@ -92,7 +148,7 @@ test.each([
 });
 
 test("files of the store cannot act as part of the page", async () => {
-  const { headers } = await ask(inRun("page.html"));
+  const { headers } = await send(String((await ask(inRun("page.html"))).headers["location"]));
   expect(headers["content-security-policy"]).toMatch(/^sandbox allow-scripts/);
   expect(headers["content-security-policy"]).not.toContain("allow-same-origin");
   const other = await ask(inRun("manifest.json"));

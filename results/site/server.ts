@@ -4,39 +4,43 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { AddressInfo } from "node:net";
 import { messageOf } from "../../model/errors.ts";
 import { addresses } from "../page/common/data.ts";
+import { Access, type UserCheck, isStoredPage } from "./access.ts";
 import { readPageFiles, servedDocument, servedPolicy, type PageFiles } from "./page-files.ts";
 import type { StoreReader } from "./store-reader.ts";
 
 /** A running server. */
 export interface PageServer {
-  /** "http://127.0.0.1:4182/". */
+  /** "http://127.0.0.1:4182/TOKEN/". Whoever knows it sees the results. */
   readonly url: string;
+  /** An address that may show in `ps`. It leads to `url` once, for a connection that passes the check. */
+  ticketUrl(isUser: UserCheck): string;
   close(): Promise<void>;
 }
 
 /**
- * Serves the page and the store on the loopback interface. It serves only requests that name it as their
- * host, so another site cannot read results through a name that resolves here. Port 0 picks a free port.
- * Throws the error from `listen` if the port is taken.
+ * Serves the page and the store on the loopback interface, to those who know its token. It serves only
+ * requests that name it as their host, so another site cannot reach it through a name that resolves here.
+ * Port 0 picks a free port. Throws the error from `listen` if the port is taken.
  */
 export async function servePage(
   reader: StoreReader,
   { port = 0, page = readPageFiles() }: { readonly port?: number; readonly page?: PageFiles } = {},
 ): Promise<PageServer> {
+  const access = new Access();
   const server = createServer((request, response) => {
-    try {
-      handleRequest({ reader, page, server }, request, response);
-    } catch (error) {
+    handleRequest({ reader, page, server, access }, request, response).catch((error: unknown) => {
       if (!response.headersSent) sendText(response, 500, messageOf(error));
       else response.destroy();
-    }
+    });
   });
   await new Promise<void>((resolve, reject) => {
     server.once("error", reject);
     server.listen(port, "127.0.0.1", resolve);
   });
+  const origin = `http://127.0.0.1:${portOf(server)}`;
   return {
-    url: `http://127.0.0.1:${portOf(server)}/`,
+    url: `${origin}/${access.token}/`,
+    ticketUrl: (isUser) => `${origin}/${access.newTicket(isUser)}/`,
     async close() {
       await new Promise((resolve) => {
         server.close(resolve);
@@ -51,6 +55,7 @@ interface Served {
   readonly reader: StoreReader;
   readonly page: PageFiles;
   readonly server: Server;
+  readonly access: Access;
 }
 
 function portOf(server: Server): number {
@@ -58,18 +63,18 @@ function portOf(server: Server): number {
 }
 
 /**
- * Checks the host and the method, and responds to these addresses:
+ * Checks the host, the method and the token, and responds to these addresses after the token:
  *
  *     /, /app.js, /app.css    the page
  *     /index.json             the list of entries
  *     /listing/<id>.json      one entry, and the names of its files
  *     /store/<id>/<path>      a file of an entry
  */
-function handleRequest(
-  { reader, page, server }: Served,
+async function handleRequest(
+  { reader, page, server, access }: Served,
   request: IncomingMessage,
   response: ServerResponse,
-): void {
+): Promise<void> {
   response.setHeader("x-content-type-options", "nosniff");
   response.setHeader("cross-origin-resource-policy", "same-origin");
   response.setHeader("referrer-policy", "no-referrer");
@@ -82,7 +87,8 @@ function handleRequest(
   if (request.method !== "GET" && request.method !== "HEAD")
     return sendText(response, 405, "Only GET is allowed.");
 
-  const [path = ""] = (request.url ?? "").split("?", 1);
+  const path = await access.admit(request, response);
+  if (path === undefined) return;
   const segments = decodeSegments(path);
   if (segments === undefined) return sendText(response, 400, "Not a valid address.");
   const [first = "", ...rest] = segments;
@@ -106,7 +112,7 @@ function handleRequest(
   }
   const file = first === "store" ? reader.file(name) : undefined;
   if (file === undefined) return sendText(response, 404, "There is nothing here.");
-  sendFile(file, request, response);
+  sendFile(file, isStoredPage(path), request, response);
 }
 
 /** ["store", "a b"] for "/store/a%20b"; undefined if the path is not valid. `StoreReader` refuses "..". */
@@ -140,11 +146,10 @@ function sendJson(response: ServerResponse, value: object): void {
  * Sends a file of the store, or its end from a position (`range: bytes=100-`). Files may contain anything, so
  * the browser shows them as text; a report may run its scripts, but without access to this server.
  */
-function sendFile(path: string, request: IncomingMessage, response: ServerResponse): void {
+function sendFile(path: string, isPage: boolean, request: IncomingMessage, response: ServerResponse): void {
   // `path` has no links left. O_NOFOLLOW refuses a file that has been replaced by a link since.
   const descriptor = openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW);
   const { size } = fstatSync(descriptor);
-  const isPage = path.endsWith(".html");
   response.setHeader(
     "content-security-policy",
     isPage ? "sandbox allow-scripts allow-popups" : "default-src 'none'; sandbox",

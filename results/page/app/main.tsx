@@ -45,12 +45,14 @@ function Page(): ComponentChild {
   );
 }
 
-/** Says when the server is gone. The page reconnects automatically. */
+/** Says when the server is gone. A new one has another token. */
 function Connection(): ComponentChild {
   const [isLost, setLost] = useState(false);
   useEffect(() => store.followConnection(setLost), []);
   return isLost ? (
-    <span class="lost">zabcheck serve does not respond. This page continues when it runs again.</span>
+    <span class="lost">
+      zabcheck serve does not respond. To continue, open the address that it prints next.
+    </span>
   ) : null;
 }
 

@@ -111,6 +111,9 @@ export const addresses = {
   file: (id: string, path: string): string => `store/${encodePath(id)}/${encodePath(path)}`,
 } as const;
 
+/** Where a browser keeps the token of `zabcheck serve`, in its `localStorage`. */
+export const tokenStorageKey = "zabcheck-token";
+
 /** The number of earlier nightly runs that a nightly run is shown with. */
 const nightlyRunsMax = 13;
 

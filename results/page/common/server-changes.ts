@@ -2,12 +2,12 @@
  * Follows the changes of what `zabcheck serve` shows. The page polls, because a browser opens at most six
  * connections to one server for all its tabs together, and a stream of events would hold one for each tab.
  */
-import { addresses, indexId } from "./data.ts";
 
 const pollMs = 700;
 
 /** The index, or the listing of an entry. */
 interface Followed {
+  readonly url: string;
   readonly subscribers: Set<() => void>;
   /** The ETag that its subscribers know; undefined before the first response. */
   version?: string;
@@ -20,8 +20,8 @@ let isPolling = false;
 let isLost = false;
 
 /** See `Store.follow`. */
-export function followServer(id: string, changed: () => void): () => void {
-  const part = followed.get(id) ?? { subscribers: new Set() };
+export function followServer(id: string, url: string, changed: () => void): () => void {
+  const part = followed.get(id) ?? { url, subscribers: new Set() };
   followed.set(id, part);
   part.subscribers.add(changed);
   if (!isPolling) void pollWhileFollowed();
@@ -52,7 +52,7 @@ async function pollWhileFollowed(): Promise<void> {
   isPolling = true;
   while (followed.size > 0) {
     await new Promise((resolve) => setTimeout(resolve, pollMs));
-    const polls = await Promise.allSettled([...followed].map(([id, part]) => poll(id, part)));
+    const polls = await Promise.allSettled([...followed.values()].map(poll));
     const wasLost = isLost;
     isLost = polls.some(({ status }) => status === "rejected");
     if (isLost !== wasLost) for (const changed of connectionSubscribers) changed(isLost);
@@ -60,9 +60,10 @@ async function pollWhileFollowed(): Promise<void> {
   isPolling = false;
 }
 
-async function poll(id: string, part: Followed): Promise<void> {
-  const address = id === indexId ? addresses.index : addresses.listing(id);
-  const version = versionOf(await fetch(address, { method: "HEAD", cache: "no-store" }));
+async function poll(part: Followed): Promise<void> {
+  const response = await fetch(part.url, { method: "HEAD", cache: "no-store" });
+  if (response.status === 403) throw new Error("the server has a new token");
+  const version = versionOf(response);
   // A load that failed while the server was gone is repeated, too.
   if (version === part.version && !isLost) return;
   part.version = version;

@@ -10,6 +10,7 @@ import {
   indexId,
 } from "./data.ts";
 import { followConnection, followServer, noteLoaded } from "./server-changes.ts";
+import { storeToken } from "./token.ts";
 
 /** Access to the results, from any source (see `data.ts`). */
 export interface Store {
@@ -53,7 +54,10 @@ export const store: Store = openStore();
 function openStore(): Store {
   const inlined = document.querySelector("#inlined-data");
   if (inlined !== null) return inlinedStore(JSON.parse(inlined.textContent ?? "") as InlinedData);
-  return remoteStore(document.documentElement.dataset["holder"] === "served");
+  const isServed = document.documentElement.dataset["holder"] === "served";
+  const root = document.baseURI;
+  if (isServed) storeToken();
+  return remoteStore(root, isServed);
 }
 
 /** The methods that read a whole file. Every source builds them from its own `url`. */
@@ -93,6 +97,8 @@ async function get(url: string, name: string, init?: RequestInit): Promise<Respo
     );
   }
   if (response.ok) return response;
+  if (response.status === 403 && store.kind === "served")
+    throw new Error(`${name} cannot be loaded. Open the new address that zabcheck serve has printed.`);
   throw new Error(
     response.status === 404
       ? `${name} does not exist in this store.`
@@ -101,11 +107,12 @@ async function get(url: string, name: string, init?: RequestInit): Promise<Respo
 }
 
 /** The store of `zabcheck serve`, or of a folder of files on any web server. Both have the same addresses. */
-function remoteStore(isServed: boolean): Store {
+function remoteStore(root: string, isServed: boolean): Store {
   const fresh: RequestInit = { cache: "no-cache" };
-  const url: Store["url"] = async (id, path) => new URL(addresses.file(id, path), document.baseURI).href;
+  const at = (address: string): string => new URL(address, root).href;
+  const url: Store["url"] = async (id, path) => at(addresses.file(id, path));
   const load = async <T>(id: string, address: string, name: string): Promise<T> => {
-    const response = await get(address, name, fresh);
+    const response = await get(at(address), name, fresh);
     noteLoaded(id, response);
     return response.json() as Promise<T>;
   };
@@ -121,13 +128,16 @@ function remoteStore(isServed: boolean): Store {
       // If the file has not grown, a range from its end gets status 416. So this starts one byte earlier.
       const rangeStart = Math.max(0, from - 1);
       const headers = { range: `bytes=${rangeStart}-` };
-      const response = await get(addresses.file(id, path), path, { ...fresh, headers });
+      const response = await get(await url(id, path), path, { ...fresh, headers });
       const bytes = new Uint8Array(await response.arrayBuffer());
       // A server that ignores ranges sends the whole file.
       const isPartial = response.status === 206;
       return bytes.subarray(isPartial ? from - rangeStart : from);
     },
-    follow: isServed ? followServer : followNothing,
+    follow: isServed
+      ? (id, changed) =>
+          followServer(id, at(id === indexId ? addresses.index : addresses.listing(id)), changed)
+      : followNothing,
     followConnection: isServed ? followConnection : followNothing,
   };
 }

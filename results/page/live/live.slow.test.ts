@@ -67,7 +67,7 @@ test("follows an exploration, and says so if it was killed", async () => {
   });
 });
 
-largeTest("the page stays open and continues after zabcheck serve was restarted", async () => {
+largeTest("the page stays open and continues once the address of a restarted server is opened", async () => {
   const run = RunDirectory.create(
     store,
     manifestFor({ status: "running", endedAt: null, outcome: null, verdicts: [] }),

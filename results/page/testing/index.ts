@@ -47,7 +47,7 @@ export interface Seen {
 
 /** Extra abilities for a test of the served page. */
 export interface SeenServed extends Seen {
-  /** Stops the server, does something, and starts a server at the same address. The page stays open. */
+  /** Stops the server, does something, and starts one on the same port, whose address another tab opens. */
   restart(meanwhile: () => Promise<void>): Promise<void>;
 }
 
@@ -116,7 +116,15 @@ export function pageTests(): PageTests {
     hasBrowser,
     async served(how, body) {
       await withLiveServer(reader, files!, (url, restart) =>
-        look(url, how, (seen) => body({ ...seen, restart })),
+        look(url, how, (seen) =>
+          body({
+            ...seen,
+            async restart(meanwhile) {
+              const newUrl = await restart(meanwhile);
+              await (await seen.page.context().newPage()).goto(newUrl);
+            },
+          }),
+        ),
       );
     },
     async written(how, body) {
@@ -179,7 +187,8 @@ async function openPage(
       },
       flaws: (...evidence) => flawsOf(page, evidence),
       async go(to) {
-        await page.goto(url + to);
+        // The served page has removed the token from its address. With it, the page would load again.
+        await page.goto(new URL(to, page.url()).href);
       },
     });
     expect(complaints).toEqual([]);
@@ -193,14 +202,15 @@ async function openPage(
 async function withLiveServer(
   reader: StoreReader,
   files: PageFiles,
-  use: (url: string, restart: SeenServed["restart"]) => Promise<void>,
+  use: (url: string, restart: (meanwhile: () => Promise<void>) => Promise<string>) => Promise<void>,
 ): Promise<void> {
   let server = await servePage(reader, { page: files });
-  const restart = async (meanwhile: () => Promise<void>): Promise<void> => {
+  const restart = async (meanwhile: () => Promise<void>): Promise<string> => {
     const port = Number(new URL(server.url).port);
     await server.close();
     await meanwhile();
     server = await servePage(reader, { page: files, port });
+    return server.url;
   };
   try {
     await use(server.url, restart);
