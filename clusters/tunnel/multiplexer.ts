@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { type Server, connect, createServer } from "node:net";
+import { type Server, type Socket, connect, createServer } from "node:net";
 import type { Readable, Writable } from "node:stream";
 import type { Endpoint } from "../cluster-parts.ts";
 import { Channel, type FrameType, frameBytesMax, frameTypes, splice } from "./channel.ts";
@@ -47,9 +47,18 @@ export class Multiplexer {
     return channel;
   }
 
-  /** Listens at an address of this end, and leads each connection to `target`. */
-  async listen(ownPort: number, target: Endpoint, address: string = loopback): Promise<Server> {
-    const server = createServer((socket) => splice(socket, this.dial(target)));
+  /** Listens at an address of this end, and leads each connection that `admits` accepts to `target`. */
+  async listen(
+    ownPort: number,
+    target: Endpoint,
+    address: string = loopback,
+    admits: (socket: Socket) => Promise<boolean> = async () => true,
+  ): Promise<Server> {
+    const accept = async (socket: Socket): Promise<void> => {
+      if (await admits(socket.on("error", () => socket.destroy()))) splice(socket, this.dial(target));
+      else socket.destroy();
+    };
+    const server = createServer({ pauseOnConnect: true }, (socket) => void accept(socket));
     await once(server.listen(ownPort, address), "listening");
     return server;
   }

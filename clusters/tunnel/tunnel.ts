@@ -3,6 +3,7 @@ import type { Duplex, Readable, Writable } from "node:stream";
 import { OperationError } from "../../model/index.ts";
 import { bundleProgram } from "../bundle-program.ts";
 import type { ClockReading, Endpoint } from "../cluster-parts.ts";
+import { isFromThisUser } from "../socket-owner.ts";
 import { clockPort, measureClocks } from "./clocks.ts";
 import { Multiplexer, deliver, loopback } from "./multiplexer.ts";
 
@@ -78,9 +79,17 @@ export class Tunnel {
     return this.#multiplexer.dial(target);
   }
 
-  /** Returns a port of our loopback that leads to `target` in the same way. */
-  async forward(target: Endpoint): Promise<Endpoint> {
-    const listener = await this.#multiplexer.listen(0, target);
+  /** Returns a port of our loopback that leads to `target` in the same way. A private one refuses other users. */
+  async forward(
+    target: Endpoint,
+    { isPrivate = false }: { readonly isPrivate?: boolean } = {},
+  ): Promise<Endpoint> {
+    const listener = await this.#multiplexer.listen(
+      0,
+      target,
+      loopback,
+      isPrivate ? isFromThisUser : undefined,
+    );
     this.#listeners.push(listener);
     return { host: loopback, port: (listener.address() as AddressInfo).port, address: target.host };
   }

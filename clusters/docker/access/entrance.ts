@@ -77,8 +77,11 @@ export class Entrance {
     const { system } = this.#options;
     const client = await tunnel.forward({ host, port: system?.port ?? clientPort });
     const others = new Map<number, Endpoint>();
-    for (const port of system?.otherPorts ?? [this.#securePort, this.#adminPort])
-      if (port !== undefined) others.set(port, await tunnel.forward({ host, port }));
+    for (const port of system?.otherPorts ?? [this.#securePort, this.#adminPort]) {
+      // An admin server shows all settings to anybody who asks, and these may have the user's passwords.
+      const isPrivate = port === this.#adminPort;
+      if (port !== undefined) others.set(port, await tunnel.forward({ host, port }, { isPrivate }));
+    }
     return { client, others };
   }
 

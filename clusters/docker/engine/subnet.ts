@@ -2,7 +2,7 @@ import { randomInt } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { networkInterfaces } from "node:os";
 import { InputError, OperationError } from "../../../model/index.ts";
-import { type Engine, engineFailure, reasonOf } from "./engine.ts";
+import { type Engine, engineFailure, isPodman, reasonOf } from "./engine.ts";
 
 /** A range of IPv4 addresses: its first address as a number, and the number of fixed leading bits. */
 export interface Subnet {
@@ -113,6 +113,8 @@ export interface NetworkOptions {
   readonly labels: Record<string, string>;
   /** "10.1.2.0/24", to use exactly this one. */
   readonly subnet?: string;
+  /** True if the Engine's host must get no address on it, so that its users cannot reach the containers. */
+  readonly excludesHost?: boolean;
 }
 
 /**
@@ -168,10 +170,13 @@ function requireFreeSubnet(text: string, usedSubnets: readonly Subnet[]): Subnet
 }
 
 async function create(engine: Engine, options: NetworkOptions, subnet: Subnet): Promise<string> {
+  // The option is Docker's own.
+  const excludesHost = options.excludesHost === true && !(await isPodman(engine));
   const network = await engine.createNetwork({
     Name: options.name,
     Driver: "bridge",
     Internal: true,
+    ...(excludesHost && { Options: { "com.docker.network.bridge.inhibit_ipv4": "true" } }),
     Labels: options.labels,
     IPAM: { Driver: "default", Config: [{ Subnet: showSubnet(subnet), Gateway: addressIn(subnet, 1) }] },
   });

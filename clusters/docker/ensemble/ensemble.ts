@@ -202,7 +202,9 @@ export class Ensemble implements EnsembleCore {
     let subnet: Subnet | undefined;
     const makeNetwork = async (): Promise<void> => {
       const wanted = options.subnet === undefined ? {} : { subnet: options.subnet };
-      ({ subnet } = await createNetwork(engine, { name: network, labels, ...wanted }));
+      // An admin server shows the passwords in its settings. It runs unless it is switched off.
+      const excludesHost = String(this.settings["admin.enableServer"]) !== "false";
+      ({ subnet } = await createNetwork(engine, { name: network, labels, excludesHost, ...wanted }));
     };
     const parts = this.#allParts;
     await inParallel([makeNetwork, ...parts.map((part) => async () => part.create?.())], (step) => step());
