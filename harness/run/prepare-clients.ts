@@ -63,6 +63,7 @@ export function prepareClients(
     system,
     directed: isDirected ? directedDriver : undefined,
     options,
+    note,
   });
 }
 
