@@ -6,7 +6,12 @@ import { exploreSelected } from "./selection.ts";
 const { action, invariant, witness } = vocabulary<{ count: number }>();
 
 /** It counts to 4, in steps of two unless it is unreduced. */
-function exploreCounter(forbidden: number, options: ExplorationOptions = {}, onSingleStep = (): void => {}) {
+function exploreCounter(
+  forbidden: number,
+  options: ExplorationOptions = {},
+  onSingleStep = (): void => {},
+  flags = {},
+) {
   const definition: ModelDefinition = {
     kind: "model",
     name: "counter",
@@ -30,12 +35,19 @@ function exploreCounter(forbidden: number, options: ExplorationOptions = {}, onS
         witnesses: [witness("Odd", ({ count }) => count === 1)],
       }),
   };
-  return exploreSelected(definition, buildModel(definition, {}), {}, options);
+  return exploreSelected(definition, buildModel(definition, {}), flags, options);
 }
 
 test("a violation that the reduction hides is reported with the parameters that show it", async () => {
   const { result } = await exploreCounter(3);
   expect(result).toMatchObject({ parameters: { unreduced: true }, verdicts: [{ verdict: "violated" }] });
+});
+
+test("--continue makes the further search also after a violation", async () => {
+  expect((await exploreCounter(2)).result.searches).toBeUndefined();
+  const { result } = await exploreCounter(2, {}, undefined, { continue: true });
+  expect(result).toMatchObject({ parameters: { unreduced: false }, verdicts: [{ verdict: "violated" }] });
+  expect(result.searches).toMatchObject([{ distinct: 3 }, { distinct: 5 }]);
 });
 
 test("a pass names both searches, and has the coverage of both", async () => {

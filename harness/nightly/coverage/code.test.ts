@@ -1,8 +1,12 @@
+import { mkdirSync, mkdtempDisposableSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { classOf } from "../../../clusters/testing/index.ts";
 import type { ChangedMethod, ClassCoverage } from "../../../clusters/index.ts";
 import { type BuildComparison, describeCode, withNames } from "../../../results/nightly/index.ts";
 import { listedOrNot } from "./baseline.ts";
+import { loggedFrames } from "./measured-runs.ts";
 import { reachedIn, sharesOf } from "./shares.ts";
 import { type IncidentCoverage, suspectsOf } from "./suspects.ts";
 import { testedChanges } from "./tested-changes.ts";
@@ -70,6 +74,18 @@ describe("the summary", () => {
 
   test("takes a fault's stack for proof that a method ran, but not that of an overload", () => {
     expect(compared(reportOf(), ["Tree.a:10", "Tree.b:99"])[0]).toMatch(/^3 of 4 .*: Tree\.b:21, /);
+  });
+
+  test("a method that always throws has run, as the servers' logs show", () => {
+    using run = mkdtempDisposableSync(join(tmpdir(), "zabcheck-frames-"));
+    mkdirSync(join(run.path, "servers/s1"), { recursive: true });
+    writeFileSync(
+      join(run.path, "servers/s1/server.log"),
+      "java.lang.IllegalStateException\n\tat org.apache.zookeeper.server.Tree.b(Tree.java:21)\n",
+    );
+    const logged = loggedFrames({ directory: run.path, manifest: { cluster: { servers: ["s1", "s2"] } } });
+    const thatRan = testedChanges(changed, reportOf(), [], logged).filter(({ hasRun }) => hasRun);
+    expect(thatRan).toMatchObject([{ name: "Tree.b:21", changedLines: { covered: 1, total: 1 } }]);
   });
 
   test("shows the whole build if nothing has changed", () => {

@@ -126,10 +126,11 @@ const linesMax = 20;
 function expectOneScreen(output: string): void {
   const lines = output.trimEnd().split("\n");
   expect(lines.filter(({ length }) => length > columnsMax)).toEqual([]);
-  // A counterexample shows all its steps, however many they are.
+  // A counterexample shows all its steps, and a list to paste has all its entries.
   const others = lines
     .join("\n")
     .replaceAll(/^( +)\d+\. .*\n(?:\1 {3,}\S.*\n)*/gm, "")
+    .replaceAll(/^ +\{"incident".*\n.*\}[,\]]\n/gm, "")
     .split("\n");
   expect(others.length, output).toBeLessThanOrEqual(linesMax);
 }
