@@ -114,6 +114,42 @@ export const messageKinds = {
   "unsynced-ack": "conduct",
 } as const;
 
+/** In an episode of one server among modelled peers. */
+export const episodeKinds = {
+  /** The server sends another packet than the next one that the model allows. */
+  "wrong-packet": "conduct",
+  /** The right packet or vote has a wrong field. */
+  "wrong-field": "conduct",
+  /** It closes a connection without a reason. */
+  "hangs-up": "conduct",
+  /** It does not do what it must do next. */
+  "no-answer": "conduct",
+  /** Its process ends, or does not start. */
+  exits: "conduct",
+  /** It sends another vote than the model, or ends an election without a quorum. */
+  "wrong-vote": "conduct",
+  /** It votes with another history than its files hold. */
+  "vote-differs-from-files": "conduct",
+  /** As a leader, it would leave a learner with another history than its own. */
+  "wrong-sync": "conduct",
+  /** As a leader, it has a learner truncate a committed transaction. */
+  "truncates-committed": "conduct",
+  /** It acknowledges, or counts itself for, something that is not in its files. */
+  "sent-before-written": "conduct",
+  /** A power cut would lose something that it has acknowledged. */
+  "files-not-synced": "conduct",
+  /** After a term, its files lack something that it has acknowledged, or have an epoch without its history. */
+  "files-lose-too-much": "conduct",
+  /** Its files keep what it had to truncate. */
+  "files-keep-too-much": "conduct",
+  /** Its files hold no history at all: they have a hole, or a wrong record or snapshot. */
+  "files-inconsistent": "conduct",
+  /** Its client gets a wrong response, or one that comes too early. */
+  "wrong-response": "conduct",
+} as const;
+
+export type EpisodeFindingKind = keyof typeof episodeKinds;
+
 /** In what a server logs as text. */
 export const logKinds = {
   /** An error that is neither routine nor the effect of a fault. */

@@ -76,7 +76,11 @@ export function syncFollower(
  * `Leader.startForwarding`: the packets for what the leader has not applied. An observer gets only what is
  * committed.
  */
-export function startForwarding(leader: Leading, lastSeenZxid: Zxid, isObserver: boolean): readonly Packet[] {
+export function startForwarding(
+  leader: Pick<Leading, "toBeApplied"> & { readonly outstandingProposals: readonly { readonly zxid: Zxid }[] },
+  lastSeenZxid: Zxid,
+  isObserver: boolean,
+): readonly Packet[] {
   const committed = leader.toBeApplied.flatMap(proposalAndCommit);
   const outstanding = leader.outstandingProposals.map(({ zxid }): Packet => ({ type: "PROPOSAL", zxid }));
   return [...committed, ...(isObserver ? [] : outstanding)].filter(({ zxid }) => zxid > lastSeenZxid);

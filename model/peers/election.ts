@@ -1,0 +1,131 @@
+import { type Election, type Ensemble, isQuorum, meet, ownVote } from "./ensemble.ts";
+import type { Id } from "./history.ts";
+import { awaitElection, currentNotification, expectBroadcast, expectVote, initialVote, isVoter, look } from "./look.ts";
+import { type Ballot, type Notification, beats, isSameVote } from "./messages.ts";
+import { follow, lead } from "./terms.ts";
+
+/*
+ * What the tested server must do with a vote (`FastLeaderElection`). Differs: the model fast-leader-election
+ * has neither observers nor configurations, and believes a leader without a quorum.
+ */
+
+function update({ tested }: Ensemble, change: Partial<Election>): void {
+  tested.election = { ...tested.election, ...change };
+}
+
+function meetVote(ensemble: Ensemble, event: string): void {
+  const { setup, tested } = ensemble;
+  const size = tested.configuration.voters.length === 5 ? "five" : "three";
+  const who = setup.isOld === true ? "votes among peers of 3.4" : `votes among ${size}`;
+  meet(ensemble, isVoter(ensemble) ? who : "seeks a leader to observe", event);
+}
+
+/** A peer sends a notification to the tested server. */
+export async function notify(ensemble: Ensemble, peer: Id, notification: Notification): Promise<void> {
+  const { server, setup, tested, members } = ensemble;
+  const { ballot, link } = members[setup.tested]!;
+  const { election, configuration } = tested;
+  await server.notify(peer, setup.tested, notification);
+  if (ballot === null && notification.configuration.version > configuration.version)
+    return learnConfiguration(ensemble, notification);
+
+  if (ballot !== null || !isVoter(ensemble, peer)) {
+    const state = ballot === null ? "LOOKING" : link === null ? "LEADING" : "FOLLOWING";
+    const round = isVoter(ensemble, peer) ? tested.lastBallot.round : election.round;
+    await expectVote(ensemble, peer, { ...tested.lastBallot, round, state, configuration });
+    return meet(ensemble, `answers ${isVoter(ensemble, peer) ? "a voter" : "an observer"} with ${state}`);
+  }
+  if (notification.state === "LOOKING" && notification.round < election.round)
+    await expectVote(ensemble, peer, currentNotification(ensemble));
+  if (election.hasQuorum) {
+    const isBetter = beats(notification, election.vote);
+    meetVote(ensemble, `${isBetter ? "a better" : "no better"} vote comes after a quorum`);
+    if (!isBetter) return awaitElection(ensemble, [peer]);
+    update(ensemble, { hasQuorum: false });
+  }
+  if (notification.state === "LOOKING") await countLooking(ensemble, peer, notification);
+  else await countDecided(ensemble, peer, notification);
+}
+
+async function countLooking(ensemble: Ensemble, peer: Id, notification: Notification): Promise<void> {
+  const { tested, setup } = ensemble;
+  const { round, leader, zxid, epoch } = notification;
+  if (round < tested.election.round) {
+    meetVote(ensemble, "a vote of an earlier round");
+    return awaitElection(ensemble, [peer]);
+  }
+  const isLater = round > tested.election.round;
+  if (isLater) update(ensemble, { round, vote: initialVote(ensemble), received: {} });
+  const { vote } = tested.election;
+  const isBetter = beats(notification, vote);
+  const reason = epoch !== vote.epoch ? "epoch" : zxid !== vote.zxid ? "zxid" : "id";
+  const kind = isSameVote(notification, vote) ? "the same vote" : `a ${isBetter ? "better" : "worse"} ${reason}`;
+  if (isBetter) update(ensemble, { vote: { leader, zxid, epoch } });
+  if (isBetter || isLater) await expectBroadcast(ensemble);
+  update(ensemble, { received: { ...tested.election.received, [peer]: notification } });
+  countVotes(ensemble);
+  meetVote(ensemble, isLater ? `${kind} in a later round` : `${kind} ${tested.election.hasQuorum ? "makes a" : "makes no"} quorum`);
+  await awaitElection(ensemble, isBetter || isLater ? [peer, setup.tested] : [peer]);
+}
+
+function countVotes(ensemble: Ensemble): void {
+  const { election, configuration } = ensemble.tested;
+  const agrees = (id: Id): boolean => id in election.received && isSameVote(election.received[id]!, election.vote);
+  update(ensemble, { hasQuorum: isQuorum(configuration.voters, agrees) });
+}
+
+/** A peer that has a leader says so. A quorum must agree, and the leader itself must say that it leads. */
+async function countDecided(ensemble: Ensemble, peer: Id, notification: Notification): Promise<void> {
+  const { tested, setup } = ensemble;
+  const { leader, epoch, round } = notification;
+  const isThisRound = round === tested.election.round;
+  if (isThisRound) update(ensemble, { received: { ...tested.election.received, [peer]: notification } });
+  update(ensemble, { outOfElection: { ...tested.election.outOfElection, [peer]: notification } });
+
+  const agrees = (vote?: Notification): boolean =>
+    vote?.leader === leader && vote.epoch === epoch && (vote.state !== "LOOKING" || vote.zxid === notification.zxid);
+  const { received, outOfElection } = tested.election;
+  const quorums = [...(isThisRound ? [received] : []), outOfElection].filter((votes) =>
+    isQuorum(tested.configuration.voters, (id) => agrees(votes[id])),
+  );
+  if (quorums.some((votes) => (leader === setup.tested ? isThisRound : votes[leader]?.state === "LEADING"))) {
+    meetVote(ensemble, `${notification.state} ends the election`);
+    update(ensemble, { round });
+    return endElection(ensemble, { leader, zxid: notification.zxid, epoch, round });
+  }
+  meetVote(ensemble, quorums.length > 0 ? "a quorum lacks its leader" : `${notification.state} makes no quorum`);
+  await awaitElection(ensemble, [peer]);
+}
+
+/** No vote comes in time. With a quorum that ends the election, and otherwise the server repeats its vote. */
+export async function timeOutElection(ensemble: Ensemble): Promise<void> {
+  const { vote, round, hasQuorum } = ensemble.tested.election;
+  await ensemble.server.timeOut("election");
+  meetVote(ensemble, `a timeout ${hasQuorum ? "with" : "without"} a quorum`);
+  if (hasQuorum) return endElection(ensemble, { ...vote, round });
+  await expectBroadcast(ensemble);
+  countVotes(ensemble);
+  await awaitElection(ensemble, [ensemble.setup.tested]);
+}
+
+async function endElection(ensemble: Ensemble, ballot: Ballot): Promise<void> {
+  const { setup, tested, members } = ensemble;
+  const { leader } = ballot;
+  tested.lastBallot = ballot;
+  if (leader === setup.tested) return lead(ensemble, leader, ballot);
+  // The winner has seen the same quorum, unless it has moved on.
+  if (members[leader]!.ballot === null && isSameVote(ownVote(ensemble, leader), ballot))
+    await lead(ensemble, leader, ballot);
+  await follow(ensemble, setup.tested, ballot);
+}
+
+/** The server has missed a reconfig. It takes the new configuration from a vote, and starts its election again. */
+async function learnConfiguration(ensemble: Ensemble, { configuration }: Notification): Promise<void> {
+  const { server, tested, setup } = ensemble;
+  await server.restartsElection(configuration);
+  await server.timeOut("election");
+  tested.configuration = configuration;
+  meet(ensemble, "learns of a new configuration from a vote");
+  await look(ensemble, 1, [tested.confirmed], tested.confirmed);
+  tested.lastBallot = { ...ownVote(ensemble, setup.tested), round: 0 };
+}

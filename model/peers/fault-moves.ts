@@ -1,0 +1,157 @@
+import { makeZxid } from "../zookeeper/zxid.ts";
+import { type Ensemble, type Link, diskOf, isQuorum, leads, linksOf, meet, progressOf, termOf } from "./ensemble.ts";
+import { allowedDisks, requireFiles } from "./files.ts";
+import type { Id } from "./history.ts";
+import { countOwnAcks } from "./leader.ts";
+import { acknowledge } from "./learner.ts";
+import { isOfTested } from "./link-moves.ts";
+import { awaitHandler, expectPacket } from "./links.ts";
+import { closed } from "./messages.ts";
+import { type Move, move } from "./move.ts";
+import { leave, prepareEnd, resumeApplying } from "./terms.ts";
+import type { Fault, Gate } from "./tested-server.ts";
+
+/** Links break, time passes, servers crash, and the tested server's threads are slow. */
+export function* faultMoves(ensemble: Ensemble): Generator<Move> {
+  const { ids, members, setup } = ensemble;
+  for (const id of ids) {
+    const { link, ballot } = members[id]!;
+    if (link !== null) yield* faultsOfLink(ensemble, link);
+    if (id === setup.tested) continue;
+    if (ballot === null) yield* restartsOf(ensemble, id);
+    else if (link === null) {
+      const weight = hasQuorum(ensemble, id) ? 0.6 : 1.5;
+      yield move(`s${id} stops leading`, weight, (next) => leave(next, id, "link breaks"));
+    }
+  }
+  if (leads(ensemble, setup.tested)) yield* timeoutsOfLeader(ensemble);
+  yield* faultsOfTested(ensemble);
+  if (members[setup.tested]!.ballot !== null) yield* gates(ensemble);
+}
+
+function hasQuorum(ensemble: Ensemble, leader: Id): boolean {
+  return isQuorum(ensemble.configuration.voters, (id) => id === leader || ensemble.members[id]!.link?.leader === leader);
+}
+
+function* faultsOfLink(ensemble: Ensemble, link: Link): Generator<Move> {
+  const { learner, leader, phase } = link;
+  const isOnStage = isOfTested(ensemble, link);
+  const weight = isOnStage && phase !== "handshake" ? 0.7 : 0.2;
+  yield move(`the link of s${learner} breaks`, weight, (next) => leave(next, learner, "link breaks"));
+
+  // A leader reads nothing from a learner while it waits for a quorum of its answer.
+  const progress = progressOf(ensemble, link);
+  const awaits = termOf(ensemble, leader)!.awaits;
+  const reads = learner === ensemble.setup.tested || (progress !== "connected" && progress !== awaits);
+  if (!isOnStage || !reads) return;
+  const limit = (learner === ensemble.setup.tested ? phase === "broadcast" : progress === "ACK-LD") ? "syncLimit" : "initLimit";
+  yield move(`the link of s${learner} is silent`, 0.1, async (next) => {
+    if (learner === next.setup.tested) await prepareEnd(next, "timeout");
+    await next.server.silence(link, limit);
+    await expectPacket(next, next.members[learner]!.link!, closed);
+    await leave(next, learner, "timeout");
+  });
+}
+
+/** What a peer can send as DIFF depends on its last start. */
+function* restartsOf({ members }: Ensemble, id: Id): Generator<Move> {
+  yield move(`s${id} restarts from a snapshot`, 0.4, async (next) => {
+    const { length } = diskOf(next, id).history;
+    Object.assign(next.members[id]!, { snapshot: length, uncached: length });
+  });
+  if (members[id]!.epochStart + members[id]!.uncached === 0) return;
+  const fromLog = async (next: Ensemble): Promise<void> => void Object.assign(next.members[id]!, { epochStart: 0, snapshot: 0, uncached: 0 });
+  yield move(`s${id} restarts from its log`, 0.4, fromLog, false);
+}
+
+function* timeoutsOfLeader(ensemble: Ensemble): Generator<Move> {
+  const { tested: id } = ensemble.setup;
+  const isEstablished = termOf(ensemble, id)?.awaits === "ACK";
+  const isWanted = hasQuorum(ensemble, id);
+  yield move(`no learner answers s${id} in time`, isEstablished || isWanted ? 0.3 : 0.8, async (next) => {
+    await prepareEnd(next, "timeout");
+    await next.server.timeOut("leader");
+    await leave(next, id, "timeout");
+  });
+  if (!isEstablished) return;
+  yield move(`s${id} checks its quorum`, isWanted ? 0.4 : 2, async (next) => {
+    meet(next, `leads among ${next.configuration.voters.length}`, `a tick ${isWanted ? "with" : "without"} a quorum`);
+    if (isWanted) return tick(next, id);
+    await prepareEnd(next, "timeout");
+    await next.server.tickOut();
+    await leave(next, id, "timeout");
+  });
+}
+
+/** A leader pings twice in a tick, and checks its quorum once. Its learners answer just in time. */
+async function tick(ensemble: Ensemble, leader: Id): Promise<void> {
+  const { server, members } = ensemble;
+  const links = linksOf(ensemble, leader).filter(({ sync }) => sync !== undefined);
+  const { history, currentEpoch } = diskOf(ensemble, leader);
+  const zxid = Math.max(history.zxid, makeZxid(currentEpoch, 0));
+  for (const isLate of [true, false]) {
+    for (const link of links.filter(({ phase }) => phase === "broadcast")) {
+      const { session, state } = members[link.learner]!.client;
+      if (!isLate) server.pass(link, link.learner, { type: "PING", zxid, ...(state === "connected" && session !== null && { session }) });
+      await awaitHandler(ensemble, link);
+    }
+    await server.tick(isLate);
+    for (const link of links) await expectPacket(ensemble, link, { type: "PING", zxid });
+  }
+}
+
+/** Enough for the longest sequence of writes: a snapshot, a log and an epoch. */
+const diskSteps = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 12];
+
+function* faultsOfTested(ensemble: Ensemble): Generator<Move> {
+  const { setup, tested, members } = ensemble;
+  const id = setup.tested;
+  const { ballot, link } = members[id]!;
+  if (tested.armed !== null) return;
+  const weight = ballot === null ? 0.1 : 0.15;
+  yield move(`s${id} crashes`, weight, (next) => leave(next, id, "crash"));
+  yield move(`s${id} loses its power`, weight, (next) => leave(next, id, "power cut"));
+  yield move(`s${id} purges old files`, 0.05, purge, false);
+  if (ballot === null && !tested.election.hasQuorum) return;
+
+  const isSyncing = link?.toLearner.some(({ type }) => type === "NEWLEADER") === true;
+  const faults: readonly Fault[] = tested.gate === "apply" ? ["crash", "power cut"] : ["crash", "power cut", "disk error"];
+  for (const fault of faults)
+    for (const step of diskSteps) {
+      const arm = async (next: Ensemble): Promise<void> => {
+        next.tested.armed = fault;
+        await next.server.arm(fault, step);
+      };
+      yield move(`s${id} gets a ${fault} at disk step ${step}`, isSyncing ? 0.08 : 0.008, arm, step === 2);
+    }
+}
+
+async function purge(ensemble: Ensemble): Promise<void> {
+  await ensemble.server.purge();
+  await requireFiles(ensemble, allowedDisks(ensemble), "files-lose-too-much");
+}
+
+const gateWords: Readonly<Record<Gate, string>> = { append: "logging", sync: "syncing its log", apply: "applying" };
+
+function* gates({ setup: { tested: id }, tested, members }: Ensemble): Generator<Move> {
+  if (tested.gate !== null) return yield move(`s${id} continues ${gateWords[tested.gate]}`, 0.6, release);
+  const mayStopApplying = tested.armed !== "disk error" && !members[id]!.client.pending.some(({ kind }) => kind === "sync");
+  for (const gate of ["append", "sync", ...(mayStopApplying ? (["apply"] as const) : [])] as const) {
+    const hold = async (next: Ensemble): Promise<void> => {
+      next.tested.gate = gate;
+      await next.server.hold(gate);
+    };
+    yield move(`s${id} stops ${gateWords[gate]}`, gate === "sync" ? 0.1 : 0.25, hold, gate !== "sync");
+  }
+}
+
+async function release(ensemble: Ensemble): Promise<void> {
+  const { server, setup, tested, members } = ensemble;
+  const { link, applied } = members[setup.tested]!;
+  if (tested.gate === "apply") return resumeApplying(ensemble);
+  await server.release();
+  tested.gate = null;
+  if (applied === null) return;
+  if (link === null) await countOwnAcks(ensemble, setup.tested);
+  else await acknowledge(ensemble, link);
+}

@@ -1,0 +1,69 @@
+import type { MessageType } from "../quorum/index.ts";
+import { type Zxid, describeZxid } from "../zookeeper/zxid.ts";
+import type { Id, Request } from "./history.ts";
+
+/** Who votes. Its version is the zxid of the reconfig. */
+export interface Configuration {
+  readonly version: Zxid;
+  readonly voters: readonly Id[];
+}
+
+/** `QuorumPacket`. CLOSED stands for the end of the connection. */
+export interface Packet {
+  readonly type: Exclude<MessageType, "GREETING" | "NOTIFICATION"> | "CLOSED";
+  /** -1 if it names none. */
+  readonly zxid: Zxid;
+  /** ACKEPOCH: the learner's current epoch, or -1 if it makes no promise. */
+  readonly epoch?: number;
+  /** FOLLOWERINFO, OBSERVERINFO and NEWLEADER. */
+  readonly configuration?: Configuration;
+  readonly request?: Request;
+  /** REVALIDATE, and the answer to a PING. */
+  readonly session?: number;
+  /** The answer to REVALIDATE. */
+  readonly isValid?: boolean;
+}
+
+export const closed: Packet = { type: "CLOSED", zxid: -1 };
+
+export interface Vote {
+  readonly leader: Id;
+  readonly zxid: Zxid;
+  readonly epoch: number;
+}
+
+/** An observer's own vote, which every other one beats. */
+export const noVote: Vote = { leader: -1, zxid: -1, epoch: -1 };
+
+export interface Ballot extends Vote {
+  readonly round: number;
+}
+
+/** `FastLeaderElection.Notification` */
+export interface Notification extends Ballot {
+  readonly state: "LOOKING" | "FOLLOWING" | "LEADING" | "OBSERVING";
+  readonly configuration: Configuration;
+}
+
+/** `FastLeaderElection.totalOrderPredicate` */
+export function beats(vote: Vote, other: Vote): boolean {
+  return (vote.epoch - other.epoch || vote.zxid - other.zxid || vote.leader - other.leader) > 0;
+}
+
+export function isSameVote(vote: Vote, other: Vote): boolean {
+  return !beats(vote, other) && !beats(other, vote);
+}
+
+/** "ACK 2:1" */
+export function describePacket({ type, zxid, epoch, request }: Packet): string {
+  if (type === "CLOSED") return "the end of the connection";
+  if (request !== undefined) return `${type} ${request.kind}`;
+  const promise = epoch === undefined ? "" : epoch < 0 ? " without a promise" : ` with epoch ${epoch}`;
+  return zxid < 0 ? type : `${type} ${describeZxid(zxid)}${promise}`;
+}
+
+/** "LOOKING for s3 with 2:1 and epoch 2, in round 1" */
+export function describeNotification({ state, leader, zxid, epoch, round }: Notification): string {
+  const vote = leader < 0 ? "nobody" : `s${leader} with ${describeZxid(zxid)} and epoch ${epoch}`;
+  return `${state} for ${vote}, in round ${round}`;
+}

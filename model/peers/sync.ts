@@ -1,0 +1,142 @@
+import { codeOf } from "../zookeeper/code.ts";
+import { defaultRelease } from "../releases.ts";
+import { startForwarding, syncFollower } from "../zookeeper/learner-handler.ts";
+import { type Zxid, describeZxid, isStartOfEpoch, makeZxid } from "../zookeeper/zxid.ts";
+import { type Ensemble, type Link, type SyncFacts, at, committedAt, diskOf, meet, termOf } from "./ensemble.ts";
+import { type History, commonPrefix, contains, emptyHistory, longestPrefix, since, zxidsOf } from "./history.ts";
+import { enqueue, send, unexpected } from "./links.ts";
+import { type Packet, describePacket } from "./messages.ts";
+import { Deviation } from "./tested-server.ts";
+
+/*
+ * In model/zab, NEWLEADER carries the leader's history. ZooKeeper sends it as DIFF, TRUNC or SNAP, with
+ * proposals and commits. A peer chooses among them as the model zookeeper does. The tested server may choose
+ * any that leaves the learner with its history.
+ */
+
+const codeOfPeers = codeOf(defaultRelease);
+const commitLogCountDefault = 500;
+
+/** The leader synchronizes a learner. False if the tested server makes it wait. */
+export async function synchronize(ensemble: Ensemble, link: Link): Promise<boolean> {
+  const { setup, server, code, members } = ensemble;
+  const { leader, peerLastZxid = 0 } = link;
+  const own = ensemble.histories.get(peerLastZxid)!;
+  const proposed = diskOf(ensemble, leader).history;
+  const committed = committedAt(ensemble, leader);
+  // A leader need not truncate what it has not applied. It may wait until it has.
+  const mayWait = leader === setup.tested && contains(proposed, own) && !contains(members[leader]!.applied ?? proposed, own);
+  if (mayWait && !(await server.synchronizes(link, !code.fixed("kept-ack")))) {
+    meet(ensemble, "leads a follower", "makes it wait, because it has more than is applied");
+    return false;
+  }
+
+  const planned = plan(ensemble, link, peerLastZxid);
+  const packets = leader === setup.tested ? await receiveSync(ensemble, link, own, planned) : planned;
+  const [first] = packets as readonly [Packet];
+  enqueue(link, leader, ...packets);
+  const isOpen = committed !== proposed && !link.isObserver;
+  link.sync = {
+    mode: first.type,
+    committed: committed.zxid,
+    leader: termOf(ensemble, leader)!.awaits === "ACK" ? "established" : "new",
+    logs: peerLastZxid > 0 && isStartOfEpoch(peerLastZxid) ? "at an epoch's start" : relationOf(own, committed),
+    open: isOpen ? "open proposals" : "nothing open",
+  };
+  if (first.type === "TRUNC") truncate(ensemble, link, ensemble.histories.get(first.zxid)!);
+  // Open proposals may also follow NEWLEADER.
+  const sent = packets.findLast(({ type }) => type === "PROPOSAL")?.zxid ?? (first.type === "DIFF" ? own.zxid : 0);
+  for (const { zxid } of isOpen ? since(committed, proposed) : [])
+    if (zxid > sent) await send(ensemble, link, leader, { type: "PROPOSAL", zxid });
+  return true;
+}
+
+function relationOf(own: History, history: History): SyncFacts["logs"] {
+  if (own === history) return "the same";
+  if (own === emptyHistory) return "empty";
+  if (contains(history, own)) return "behind";
+  return contains(own, history) ? "ahead" : "diverged";
+}
+
+/** `LearnerHandler.run`, from `syncFollower` to NEWLEADER. */
+function plan(ensemble: Ensemble, { leader, isObserver }: Link, peerLastZxid: Zxid): readonly Packet[] {
+  const { setup, members, configuration } = ensemble;
+  const member = members[leader]!;
+  const { history: proposed, acceptedEpoch } = diskOf(ensemble, leader);
+  const committed = committedAt(ensemble, leader);
+  const applied = member.applied ?? committed;
+  const database = {
+    lastProcessedZxid: Math.max(applied.zxid, member.epochStart),
+    committedLog: zxidsOf(applied)
+      .slice(member.uncached)
+      .slice(-(setup.commitLogCount ?? commitLogCountDefault)),
+    dataTree: [],
+  };
+  const constants = { code: leader === setup.tested ? ensemble.code : codeOfPeers, bounds: { logSync: 0 } };
+  const { packets, currentZxid } = syncFollower(constants, database, { log: [] }, peerLastZxid);
+  const toBeApplied = since(applied, committed).map(({ zxid }) => zxid);
+  const rest = startForwarding({ toBeApplied, outstandingProposals: since(committed, proposed) }, currentZxid, isObserver);
+  const newLeader: Packet = { type: "NEWLEADER", zxid: makeZxid(acceptedEpoch, 0), configuration };
+  return [...[...packets, ...rest].map(({ type, zxid }) => ({ type, zxid })), newLeader];
+}
+
+/** The tested leader's packets up to NEWLEADER, for a learner that has `own`. Throws Deviation. */
+async function receiveSync(ensemble: Ensemble, link: Link, own: History, planned: readonly Packet[]): Promise<readonly Packet[]> {
+  const { server, histories, configuration } = ensemble;
+  const committed = committedAt(ensemble, link.leader);
+  const proposed = link.isObserver ? committed : diskOf(ensemble, link.leader).history;
+  const newLeader = planned.at(-1)!;
+  const packets: Packet[] = [];
+  const next = async (): Promise<Packet> => {
+    packets.push(await server.receive(link, { ...(planned[packets.length] ?? newLeader), configuration }));
+    return packets.at(-1)!;
+  };
+
+  let received = baseAfter(ensemble, await next(), own, committed, proposed);
+  let told = commonPrefix(received, committed);
+  for (;;) {
+    const allowed = [
+      ...since(received, proposed).slice(0, 1).map(({ zxid }): Packet => ({ type: "PROPOSAL", zxid })),
+      ...since(told, commonPrefix(received, committed)).slice(0, 1).map(({ zxid }): Packet => ({ type: "COMMIT", zxid })),
+      ...(told === committed ? [newLeader] : []),
+    ];
+    const packet = await next();
+    if (!allowed.some(({ type, zxid }) => type === packet.type && zxid === packet.zxid)) {
+      const words = allowed.map(describePacket).join(" or ");
+      throw packet.type === "CLOSED" ? unexpected(packet, words) : new Deviation("wrong-sync", describePacket(packet), words);
+    }
+    if (packet.type === "NEWLEADER") return packets;
+    if (packet.type === "PROPOSAL") received = histories.get(packet.zxid)!;
+    else told = histories.get(packet.zxid)!;
+  }
+}
+
+/** What a learner with `own` has after the tested leader's first packet. Throws Deviation. */
+function baseAfter({ histories }: Ensemble, first: Packet, own: History, committed: History, proposed: History): History {
+  if (!["DIFF", "TRUNC", "SNAP"].includes(first.type)) throw unexpected(first, "DIFF, TRUNC or SNAP");
+  const saw = `${describePacket(first)} for a learner with ${describeZxid(own.zxid)}`;
+  const named = histories.get(first.zxid);
+  if (named === undefined || !contains(committed, named))
+    throw new Deviation("wrong-sync", saw, `a committed zxid, up to ${describeZxid(committed.zxid)}`);
+  if (first.type === "SNAP") return named;
+
+  const shared = commonPrefix(own, proposed);
+  const base = first.type === "DIFF" ? own : longestPrefix(own, ({ zxid }) => zxid <= first.zxid);
+  const allowed = `SNAP, or ${shared === own ? "DIFF" : `TRUNC ${describeZxid(shared.zxid)}`}`;
+  if (!contains(shared, base) || (first.type === "TRUNC" && base !== named)) throw new Deviation("wrong-sync", saw, allowed);
+  if (!contains(base, commonPrefix(own, committed))) throw new Deviation("truncates-committed", saw, allowed);
+  return base;
+}
+
+/**
+ * The learner's acknowledgements of truncated proposals do not count any more. A peer obeys the tested server
+ * at once. Differs: model/zab never truncates what a leader still counts.
+ */
+function truncate(ensemble: Ensemble, { leader, learner }: Link, base: History): void {
+  const { zab, setup } = ensemble;
+  const term = termOf(ensemble, leader)!;
+  if (leader === setup.tested) zab.log[at(learner)] = base.log;
+  if (term.awaits !== "ACK") return;
+  const open = term.open.map((proposal) => ({ ...proposal, acks: proposal.acks.without(at(learner)) }));
+  zab.term[at(leader)] = { ...term, open };
+}
