@@ -124,7 +124,8 @@ function programOptions(
     AttachStdin: true,
     AttachStdout: true,
     AttachStderr: true,
-    HostConfig: { NetworkMode: `container:${side}`, Init: true },
+    // We read its output ourselves. The Engine would keep a second copy, without a limit.
+    HostConfig: { NetworkMode: `container:${side}`, Init: true, LogConfig: { Type: "none", Config: {} } },
   };
 }
 

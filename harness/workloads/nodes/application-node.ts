@@ -115,16 +115,8 @@ export class ApplicationNode extends NamedNode {
     this.#exit = undefined;
     this.#hasEnded = false;
     for (const output of [handle.stdout, handle.stderr])
-      readWholeLines(output, (lines) => this.#store(lines));
+      readWholeLines(output, (lines) => this.#log.append(lines));
     this.#watching = this.#watch(handle);
-  }
-
-  #store(lines: string): void {
-    try {
-      this.#log.append(lines);
-    } catch {
-      // The node matters more than its log.
-    }
   }
 
   async #watch(handle: ProcessHandle): Promise<void> {

@@ -3,6 +3,7 @@ import type { Endpoint } from "../../../clusters/cluster-parts.ts";
 import { OperationError, type ServerName, nameOfClient } from "../../../model/index.ts";
 import type { Worker } from "../../clients/worker.ts";
 import { ClientNetwork } from "../nodes/client-network.ts";
+import { OutputLog } from "../nodes/output-log.ts";
 import type { ProgramResponse } from "./lines.ts";
 import { ProgramProcess, type ProgramProcessOptions } from "./program.ts";
 
@@ -44,6 +45,8 @@ export class ProgramLauncher {
   readonly #worker: Worker;
   readonly #options: ProgramClientOptions;
   readonly #network: ClientNetwork;
+  /** All copies share it, so that restarts stay within its limit. */
+  readonly #transcript: OutputLog;
   #hasStarted = false;
   /** True until the latest copy has answered `start`. */
   #isStarting = false;
@@ -58,6 +61,9 @@ export class ProgramLauncher {
     this.#worker = worker;
     this.#options = options;
     this.#network = network;
+    const { context, number } = worker;
+    const path = join(dirname(context.recorder.path), `${nameOfClient(number)}.txt`);
+    this.#transcript = new OutputLog(path, () => context.now());
   }
 
   /** True once any copy has started. From then on, the exit of a copy is no longer an error. */
@@ -70,7 +76,6 @@ export class ProgramLauncher {
   }
 
   launch({ onEvent, onExit }: CopyListener): Promise<ProgramProcess> {
-    const { context, number } = this.#worker;
     const { command, image } = this.#options;
     const container = image === undefined ? {} : { image, ports: this.#network.ports };
     this.#isStarting = true;
@@ -78,8 +83,7 @@ export class ProgramLauncher {
       command,
       ...container,
       environment: this.#environment(),
-      transcript: join(dirname(context.recorder.path), `${nameOfClient(number)}.txt`),
-      now: () => context.now(),
+      transcript: this.#transcript,
       onEvent,
       onFailure: (error, exit) => {
         if (exit !== undefined && this.#isStarting && ++this.#badStarts <= badStartsMax) return onExit();

@@ -1,10 +1,11 @@
-import { mkdtempSync, readFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { connectEngine, imageOfRelease } from "../../../clusters/index.ts";
 import { dockerForTests } from "../../../clusters/testing/index.ts";
 import type { OperationError } from "../../../model/index.ts";
+import { OutputLog } from "../nodes/output-log.ts";
 import type { ProgramNotification } from "./lines.ts";
 import { ProgramProcess } from "./program.ts";
 
@@ -24,8 +25,7 @@ async function start(script: string, image?: string): Promise<Started> {
     command: script,
     ...(image === undefined ? {} : { image }),
     environment: {},
-    transcript,
-    now: () => 0,
+    transcript: new OutputLog(transcript, () => 0),
     onEvent: (event) => events.push(event),
     onFailure: (error) => fail(error),
   });
@@ -51,7 +51,6 @@ test.each([
   ],
   ["a flood", 'yes \'{"event": "leader", "value": true}\'', /it wrote more than 10000 lines in a second/],
   ["a line without end", "tr '\\0' x < /dev/zero", /it wrote a line of over a million characters/],
-  ["errors without end", "yes retrying >&2", /it logged more than 64 MiB/],
   ["why it ends", "echo no module >&2; exit 1", /exit code 1, and its last error was "no module"/],
   ["no more", "exit 3", /it ended with exit code 3/],
 ])("a program that writes %s is ended, and named", async (_, script, message) => {
@@ -63,6 +62,17 @@ test.each([
   expect(hint).toContain("c0.txt");
   expect(await response).toBeUndefined();
   await program.close();
+});
+
+test("it still answers after a flood of errors, of which the first and the last are kept", async () => {
+  const flood = `echo first; yes ${"retrying".repeat(100)} | head -n 20000; echo last`;
+  const { program, transcript } = await start(`{ ${flood}; } >&2; ${echo}`);
+  expect(await program.request("start")).toMatchObject({ ok: true });
+  await program.close();
+  const text = readFileSync(transcript, "utf8");
+  rmSync(transcript);
+  expect(text.match(/first|dropped|last/g)).toEqual(["first", "dropped", "last"]);
+  expect(text.length).toBeLessThan(13 * 2 ** 20);
 });
 
 test("nothing that it has started outlives it", async () => {

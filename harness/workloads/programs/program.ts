@@ -1,6 +1,6 @@
 import { OperationError, type Json } from "../../../model/index.ts";
 import { type ProcessHandle, type LaunchOptions, launchOnce, shutDown } from "../nodes/launch.ts";
-import { OutputLog } from "../nodes/output-log.ts";
+import type { OutputLog } from "../nodes/output-log.ts";
 import {
   expectedLine,
   isProgramNotification,
@@ -19,18 +19,11 @@ const linesPerSecondMax = 10_000;
 const shutdownGraceMs = 3_000;
 /** How much of a wrong line a message shows. */
 const shownMax = 120;
-/**
- * How much one copy may write to standard error. A program that logs in an endless loop must not fill the
- * disk.
- */
-const transcriptMebibytesMax = 64;
 
 export interface ProgramProcessOptions extends LaunchOptions {
   readonly command: string;
-  /** A file that records everything the program writes and everything it was sent. */
-  readonly transcript: string;
-  /** The time of the history in ns, with which each line of the transcript begins. */
-  readonly now: () => number;
+  /** Gets everything the program writes and everything it was sent. */
+  readonly transcript: OutputLog;
   readonly onEvent: (event: ProgramNotification) => void;
   /**
    * Called once if the program ends without being asked to, or breaks the contract. `exit` is "exit code 1".
@@ -57,7 +50,6 @@ export class ProgramProcess {
   >();
   #requests = 0;
   #partialLine = "";
-  #stderrCharacters = 0;
   #lastError: string | undefined;
   #rateWindow = { begunMs: 0, lines: 0 };
   /** "ending" after `close`, `kill` or a failure. The process may still exist. */
@@ -66,7 +58,7 @@ export class ProgramProcess {
   private constructor(options: ProgramProcessOptions, child: ProcessHandle) {
     this.#options = options;
     this.#process = child;
-    this.#transcript = new OutputLog(options.transcript, options.now);
+    this.#transcript = options.transcript;
     // A write to a program that has exited fails. The exit itself is reported below.
     child.stdin.on("error", () => {});
     child.stdout.setEncoding("utf8").on("data", (text: string) => this.#readStdout(text));
@@ -101,7 +93,7 @@ export class ProgramProcess {
           resolve(response);
         },
       });
-      this.#appendToTranscript(`> ${line}`);
+      this.#transcript.append(`> ${line}`);
       this.#process.stdin.write(line);
     });
   }
@@ -134,35 +126,18 @@ export class ProgramProcess {
   }
 
   #readStderr(lines: string): void {
-    this.#stderrCharacters += lines.length;
-    if (this.#stderrCharacters <= transcriptMebibytesMax * 2 ** 20) {
-      this.#appendToTranscript(lines);
-      if (lines.trim() !== "") this.#lastError = this.#transcript.lastLines.at(-1)?.slice(-shownMax);
-      return;
-    }
-    this.fail(
-      `it logged more than ${transcriptMebibytesMax} MiB${this.#describeLastError()}`,
-      "let it log less",
-    );
+    this.#transcript.append(lines);
+    if (lines.trim() !== "") this.#lastError = this.#transcript.lastLines.at(-1)?.slice(-shownMax);
   }
 
   #describeLastError(): string {
     return this.#lastError === undefined ? "" : `, and its last error was ${JSON.stringify(this.#lastError)}`;
   }
 
-  #appendToTranscript(text: string): void {
-    try {
-      this.#transcript.append(text);
-    } catch (error) {
-      this.fail(`its output cannot be stored: ${String(error)}`, "free some disk space");
-    }
-  }
-
   /** Stops the exchange of lines, and resolves all open requests to undefined. */
   #beginEnding(): void {
-    // This must come first. If the transcript cannot be written, `fail` would otherwise call us again.
     this.#phase = "ending";
-    this.#appendToTranscript(this.#partialLine);
+    this.#transcript.append(this.#partialLine);
     this.#partialLine = "";
     for (const { resolve } of this.#waiting.values()) resolve(undefined);
     this.#waiting.clear();
@@ -172,7 +147,7 @@ export class ProgramProcess {
     if (this.#phase === "ending") return;
     const lines = (this.#partialLine + text).split("\n");
     this.#partialLine = lines.pop() ?? "";
-    this.#appendToTranscript(lines.join("\n"));
+    this.#transcript.append(lines.join("\n"));
     if (this.#partialLine.length > lineMax)
       return this.fail("it wrote a line of over a million characters", protocolHint);
     for (const line of lines) {
@@ -213,7 +188,7 @@ export class ProgramProcess {
     const error = new OperationError(
       "program",
       `'${command}' failed: ${what}`,
-      `${hint}; all that it wrote is in ${transcript}`,
+      `${hint}; all that it wrote is in ${transcript.path}`,
     );
     onFailure(error, exit);
   }

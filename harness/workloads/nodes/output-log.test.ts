@@ -1,0 +1,44 @@
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import * as fc from "fast-check";
+import { afterAll, expect, test } from "vitest";
+import { OutputLog } from "./output-log.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "zabcheck-output-"));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+test("a log keeps whole lines of both its ends, and counts the bytes between them", () => {
+  const keptBytes = 100;
+  const batches = fc.array(fc.array(fc.nat(12), { minLength: 1, maxLength: 4 }), { size: "medium" });
+  let cutLogs = 0;
+  const check = (lengths: number[][]): void => {
+    const path = join(folder, "c0.txt");
+    rmSync(path, { force: true });
+    const log = new OutputLog(path, undefined, keptBytes);
+    const texts = [[0], ...lengths].map((batch, at) => batch.map((n) => `${at} ${"é".repeat(n)}\n`).join(""));
+    for (const text of texts) log.append(text);
+
+    const [whole, stored] = [texts.join(""), readFileSync(path, "utf8")];
+    const [head = "", dropped, tail = ""] = stored.split(/^zabcheck dropped ([\d,]+) bytes.*\n/m);
+    if (dropped === undefined) expect(stored).toBe(whole);
+    else {
+      cutLogs++;
+      expect(whole.startsWith(head) && whole.endsWith(`\n${tail}`)).toBe(true);
+      expect(Buffer.byteLength(head + tail) + Number(dropped.replace(",", ""))).toBe(
+        Buffer.byteLength(whole),
+      );
+      expect(Buffer.byteLength(head)).toBeGreaterThanOrEqual(keptBytes);
+      expect(Buffer.byteLength(tail)).toBeGreaterThan(keptBytes / 2);
+    }
+    expect(Buffer.byteLength(stored)).toBeLessThan(5 * keptBytes);
+  };
+  fc.assert(fc.property(batches, check), { seed: 1, numRuns: 40 });
+  expect(cutLogs).toBeGreaterThan(10);
+});
+
+test("a log that cannot be written still knows its last lines", () => {
+  const log = new OutputLog(join(folder, "missing", "c0.txt"));
+  log.append("no route\n");
+  expect(log.lastLines).toEqual(["no route"]);
+});
