@@ -1,18 +1,24 @@
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { freemem, totalmem } from "node:os";
+import { cgroupMemory } from "./cgroup-memory.ts";
 
 /** Asking reads files, and a run asks ten times in each virtual second. */
 let machineBytes: number | undefined;
 
-/** The memory of this machine in bytes, or the limit of this process's container if that is lower. */
+/** The memory of this machine in bytes, or the limit of this process's cgroups if that is lower. */
 export function machineMemory(): number {
-  return (machineBytes ??= Math.min(totalmem(), process.constrainedMemory() || Infinity));
+  return (machineBytes ??= Math.min(
+    totalmem(),
+    process.constrainedMemory() || Infinity,
+    cgroupMemory().limitBytes,
+  ));
 }
 
 /** By platform. `freemem` does not count the caches that macOS would give up. */
 const readers: { readonly [platform in NodeJS.Platform]?: () => number } = {
-  linux: () => availableInMeminfo(readFileSync("/proc/meminfo", "utf8")),
+  linux: () =>
+    Math.min(availableInMeminfo(readFileSync("/proc/meminfo", "utf8")), cgroupMemory().availableBytes),
   darwin: () => availableInVmStat(execFileSync("/usr/bin/vm_stat", { encoding: "utf8" })),
 };
 

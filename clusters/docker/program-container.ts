@@ -31,6 +31,8 @@ export interface ProgramContainer {
   pause(this: void): Promise<void>;
   unpause(this: void): Promise<void>;
   kill(signal: "SIGKILL" | "SIGTERM"): Promise<void>;
+  /** The memory that it holds, with its side container. */
+  residentBytes(this: void): Promise<number>;
   remove(this: void): Promise<void>;
 }
 
@@ -106,8 +108,15 @@ export async function createProgramContainer(program: ContainerProgram): Promise
     kill: async (signal) => {
       await container.kill({ signal });
     },
+    residentBytes: async () => (await memoryOf(container)) + (await memoryOf(engine.getContainer(side.id))),
     remove,
   };
+}
+
+/** Without the cache of files, as in `docker stats`. A container that has stopped reports nothing. */
+async function memoryOf(container: Container): Promise<number> {
+  const { usage = 0, stats } = (await container.stats({ stream: false, "one-shot": true })).memory_stats;
+  return usage - (stats?.inactive_file ?? 0);
 }
 
 function programOptions(

@@ -8,7 +8,8 @@ import { readPlan } from "../../nightly/plan/plan-file.ts";
 import type { WrittenPlan } from "../../nightly/plan/plan.ts";
 import { shippedPlans } from "../../nightly/plan/shipped.ts";
 import type { QueueAddress } from "../../nightly/queue/address.ts";
-import { capacityOf, ensemblesAtOnce } from "../../nightly/scheduler/capacity.ts";
+import { capacityOf } from "../../run/capacity.ts";
+import { ensemblesAtOnce } from "../../nightly/scheduler/capacity.ts";
 
 /** The options of `zabcheck nightly` that shape its plan. */
 export interface PlanFlags {

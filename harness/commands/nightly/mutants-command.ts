@@ -1,4 +1,5 @@
-import { capacityOf, ensemblesAtOnce } from "../../nightly/scheduler/capacity.ts";
+import { capacityOf } from "../../run/capacity.ts";
+import { ensemblesAtOnce } from "../../nightly/scheduler/capacity.ts";
 import { fieldsOf, plural } from "../../../model/index.ts";
 import { print, printNote } from "../../io/terminal/command-line.ts";
 import { exitCodeOf } from "../../io/terminal/exit-codes.ts";

@@ -23,7 +23,8 @@ import {
 } from "../../nightly/queue/orders.ts";
 import { offerFolder } from "../../nightly/queue/transfer.ts";
 import { doJob } from "../../nightly/scheduler/do-job.ts";
-import { type Capacity, capacityOf, describeCapacity } from "../../nightly/scheduler/capacity.ts";
+import { type Capacity, capacityOf } from "../../run/capacity.ts";
+import { describeCapacity } from "../../nightly/scheduler/capacity.ts";
 import { nextJob } from "../../nightly/scheduler/next-job.ts";
 import { lineOf } from "./display.ts";
 

@@ -5,7 +5,8 @@ import { availableParallelism } from "node:os";
 import { afterEach, expect, onTestFinished, test, vi } from "vitest";
 import { parseRunSpec } from "../../run/parse-spec.ts";
 import { runJob } from "../plan/make-job.ts";
-import { capacityOf, ensemblesAtOnce, requireFit } from "./capacity.ts";
+import { capacityOf } from "../../run/capacity.ts";
+import { ensemblesAtOnce, requireFit } from "./capacity.ts";
 import { nextJob } from "./next-job.ts";
 
 afterEach(() => vi.unstubAllEnvs());

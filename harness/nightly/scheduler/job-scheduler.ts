@@ -10,7 +10,7 @@ import { freeBytes, freeBytesMin, Reserve } from "./disk-space.ts";
 import type { JobExecutor } from "./job-executor.ts";
 import { noTimeLeft, notRun, resultOfOrphan, type JobOutcome } from "./job-result.ts";
 import { Journal, type OwnedJournalLine, type OwnedNightlyState } from "./journal.ts";
-import type { Capacity } from "./capacity.ts";
+import type { Capacity } from "../../run/capacity.ts";
 import { nextJob } from "./next-job.ts";
 import type { NightlyRun } from "./nightly-file.ts";
 

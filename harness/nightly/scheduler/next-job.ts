@@ -1,6 +1,6 @@
 import type { Job } from "../plan/job.ts";
 import { containerBytesOf } from "../plan/make-job.ts";
-import type { Capacity } from "./capacity.ts";
+import type { Capacity } from "../../run/capacity.ts";
 
 /**
  * The first waiting job that fits beside the running ones. If nothing runs, any job may start, however large

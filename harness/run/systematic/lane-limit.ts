@@ -1,10 +1,8 @@
 import { availableParallelism } from "node:os";
-import { availableMemory } from "../../../checkers/support/machine-memory.ts";
+import type { LaneMemory } from "./lane-memory.ts";
 
 /** Trials mostly wait, for a reconnection or a timeout, so a processor can serve several lanes. */
 const lanesMax = Math.min(24, 10 * availableParallelism());
-/** No lane is added with less available memory. */
-const freeBytesMin = 2 ** 31;
 /**
  * If timers are this late, no lane is added, and half of the lanes end. An overloaded machine lets sessions
  * expire, and every trial look stuck.
@@ -19,14 +17,20 @@ const lagSmoothing = 0.1;
 const adjustmentMs = 5000;
 
 /**
- * How many lanes the machine can bear, judged by how late its timers are. As in TCP, an overload halves the
- * limit, which then grows slowly. Starts are expensive, so new lanes would otherwise prolong the overload.
+ * How many lanes the machine can bear, judged by its memory and by how late its timers are. As in TCP, an
+ * overload halves the limit, which then grows slowly. Starts are expensive, so new lanes would otherwise
+ * prolong the overload.
  */
 export class LaneLimit {
+  readonly #memory: Pick<LaneMemory, "lanesMax">;
   /** A moving average of how late timers are. */
   #lagMs = 0;
   #limit = lanesMax;
   #adjustedMs = -Infinity;
+
+  constructor(memory: Pick<LaneMemory, "lanesMax">) {
+    this.#memory = memory;
+  }
 
   addLag(lateMs: number, activeLanes: number): void {
     this.#lagMs += lagSmoothing * (lateMs - this.#lagMs);
@@ -42,10 +46,11 @@ export class LaneLimit {
 
   allowsAnother(activeLanes: number): boolean {
     if (activeLanes === 0) return true;
-    return activeLanes < this.#limit && this.#lagMs < lagMs.full && availableMemory() > freeBytesMin;
+    return !this.isExceededBy(activeLanes + 1) && this.#lagMs < lagMs.full;
   }
 
   isExceededBy(activeLanes: number): boolean {
-    return activeLanes > this.#limit;
+    // The memory of one lane is kept for the copies of a first turn, or of a fresh run.
+    return activeLanes > Math.min(this.#limit, Math.max(1, this.#memory.lanesMax - 1));
   }
 }

@@ -22,6 +22,8 @@ export interface Investigated {
   isAborted(): boolean;
   /** True if its time is up, or it has given up. */
   isOutOfTime(): boolean;
+  /** True if the copies of a fresh run fit into memory. */
+  hasRoom(): boolean;
   /** Takes the steps in an ordinary run, with new servers and copies. */
   repeat(trial: FaultTrial, steps: readonly ProgramStep[]): Promise<RunResult>;
 }
@@ -60,8 +62,9 @@ export class Failures {
     return this.#confirmed.values().next().value;
   }
 
-  get isConfirming(): boolean {
-    return this.#confirming.size > 0;
+  /** How many fresh runs are in progress. */
+  get freshRuns(): number {
+    return this.#confirming.size;
   }
 
   get all(): readonly SearchFailure[] {
@@ -124,7 +127,8 @@ export class Failures {
 
   #mustWait(kinds: readonly string[]): boolean {
     if (this.#confirmedAmong(kinds) !== undefined) return false;
-    const isFull = this.#confirming.size >= (this.#run.spec.continue ? confirmationsMax : 1);
+    const allowsSeveral = this.#run.spec.continue && this.#search.hasRoom();
+    const isFull = this.freshRuns >= (allowsSeveral ? confirmationsMax : 1);
     return isFull || kinds.some((kind) => this.#confirming.has(kind));
   }
 

@@ -1,7 +1,7 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { type Verdict, checkExits } from "../../../checkers/index.ts";
-import { omitUndefined } from "../../../checkers/support/collections.ts";
+import { omitUndefined, sumBy } from "../../../checkers/support/collections.ts";
 import { nsPerMs } from "../../../checkers/support/time-units.ts";
 import { type Event, OperationError, fieldsOf } from "../../../model/index.ts";
 import { HistoryRecorder, type Recorded, type SearchRecord, runFiles } from "../../../results/index.ts";
@@ -144,6 +144,12 @@ export class Lane {
 
   get startingCopies(): number {
     return this.#clients.filter(({ isRunning, isReady }) => isRunning && !isReady).length;
+  }
+
+  /** The memory that its copies hold, with their children. */
+  async residentBytes(): Promise<number> {
+    const sizes = await Promise.all(this.#clients.map(async ({ running }) => running?.residentBytes()));
+    return sumBy(sizes, (bytes = 0) => bytes);
   }
 
   async #createZnode(): Promise<void> {

@@ -13,7 +13,9 @@ import { type FaultTrial, noMoreFaults, withOneMoreFault } from "./trials.ts";
 import { tryCleanup } from "../../io/terminal/cleanup.ts";
 import { noProgress } from "../../io/terminal/progress.ts";
 import { analyzeRun, saveAnalysis } from "../analysis/analyze-run.ts";
+import { capacityOf } from "../capacity.ts";
 import { LaneLimit } from "./lane-limit.ts";
+import { LaneMemory } from "./lane-memory.ts";
 import { type PreparedRun, prepareRun } from "../prepare.ts";
 import { type RunEnvironment, type RunResult, performRun, warningsTo } from "../run.ts";
 import { wasDisturbed } from "./search-disturbance.ts";
@@ -67,7 +69,8 @@ type TrialEnd = TrialOutcome | "failed" | "disturbed";
 export async function runOrSearch(run: PreparedRun, environment: RunEnvironment): Promise<RunResult> {
   if (run.spec.faults !== "systematic") return performRun(run, environment);
   try {
-    return await new Search(run, environment).perform();
+    const memory = new LaneMemory(await capacityOf({}, run.spec.programImage !== undefined));
+    return await new Search(run, environment, memory).perform();
   } catch (error) {
     await tryCleanup(() => run.cluster.stop(), environment.progress.note);
     throw error;
@@ -85,8 +88,11 @@ class Search {
   readonly #environment: RunEnvironment;
   readonly #folder = mkdtempSync(join(tmpdir(), "zabcheck-search-"));
   readonly #queue = new TrialQueue();
-  readonly #lanes: Lane[] = [];
-  readonly #laneLimit = new LaneLimit();
+  /** The lanes that are not closed yet, including those of first turns. */
+  readonly #lanes = new Set<Lane>();
+  #lanesMade = 0;
+  readonly #memory: LaneMemory;
+  readonly #laneLimit: LaneLimit;
   /** When the first lane was ready, by `performance.now()`. */
   #startMs: number | undefined;
   #sums = noSums;
@@ -106,20 +112,23 @@ class Search {
   readonly #missedByLevel: TrialCounts = { scenarios: 0, singles: 0, pairs: 0 };
   /** Trials that a lane has taken from the queue, and still plays or investigates. */
   #activeTrials = 0;
-  /** Lanes that are not closed yet. `#lanes` also has the closed ones. */
+  /** The number of `#lanes` without those of first turns. */
   #activeLanes = 0;
   /** Starts are expensive. While copies start, no lane is added, and no first turn begins. */
   #startingLanes = 0;
   /** The first error that a lane has thrown. It ends the search. */
   #laneError: { readonly error: unknown } | undefined;
 
-  constructor(run: PreparedRun, environment: RunEnvironment) {
+  constructor(run: PreparedRun, environment: RunEnvironment, memory: LaneMemory) {
     this.#run = run;
+    this.#memory = memory;
+    this.#laneLimit = new LaneLimit(memory);
     this.#environment = environment;
     this.#warmUp = warmUpOf(run);
     this.#failures = new Failures(run, {
       isAborted: () => this.#isAborted,
       isOutOfTime: () => this.#isOutOfTime,
+      hasRoom: () => this.#hasRoom,
       repeat: (trial, steps) => this.#repeat(trial, steps),
     });
   }
@@ -202,6 +211,7 @@ class Search {
    */
   async #runLanes(): Promise<void> {
     while (!this.#isOver || this.#activeLanes > 0) {
+      void this.#memory.measureIfDue(this.#lanes);
       if (this.#shouldAddLane()) this.#addLane();
       if (this.#isAborted) for (const lane of this.#lanes) lane.stop();
       this.#environment.progress.update(
@@ -216,10 +226,16 @@ class Search {
     }
   }
 
+  /** True if the copies of another first turn or fresh run fit into memory. The first always do. */
+  get #hasRoom(): boolean {
+    const groups = this.#lanes.size + this.#failures.freshRuns;
+    return groups <= this.#activeLanes || groups < this.#memory.lanesMax;
+  }
+
   #mayBeginTrial(): boolean {
     const starting = sumBy(this.#lanes, ({ startingCopies }) => startingCopies);
     // A confirmation probably ends the search, so it gets the machine.
-    const isPaused = this.#failures.isConfirming && !this.#run.spec.continue;
+    const isPaused = this.#failures.freshRuns > 0 && !this.#run.spec.continue;
     return !isPaused && (this.#activeTrials === 0 || starting <= startingMax);
   }
 
@@ -238,12 +254,13 @@ class Search {
 
   /** Starts copies below a new znode, and ends them after `use`. Undefined if they did not start. */
   async #withLane<T>(copies: number, use: (lane: Lane) => Promise<T>): Promise<T | undefined> {
-    const lane = new Lane(this.#run, this.#folder, this.#lanes.length);
-    this.#lanes.push(lane);
+    const lane = new Lane(this.#run, this.#folder, this.#lanesMade++);
+    this.#lanes.add(lane);
     try {
       return (await this.#start(lane, copies)) ? await use(lane) : undefined;
     } finally {
       await tryCleanup(() => lane.close(), this.#warn);
+      this.#lanes.delete(lane);
     }
   }
 
@@ -252,6 +269,7 @@ class Search {
     this.#startingLanes++;
     try {
       await lane.start(copies);
+      await this.#memory.measure(this.#lanes);
       this.#startMs ??= performance.now();
       return true;
     } catch (error) {
@@ -267,7 +285,7 @@ class Search {
   /** Lets a new lane play trials until it fails, the search is over, or the machine is overloaded. */
   async #runLane(lane: Lane): Promise<void> {
     const isPossible = ({ isFirstTurn = false }: FaultTrial): boolean =>
-      !isFirstTurn || (this.#startingLanes === 0 && !this.#shouldAddLane());
+      !isFirstTurn || (this.#startingLanes === 0 && !this.#shouldAddLane() && this.#hasRoom);
     let isUsable = await this.#warmUpLane(lane);
     while (isUsable && !this.#isOver && !this.#laneLimit.isExceededBy(this.#activeLanes)) {
       const trial = this.#mayBeginTrial() ? this.#queue.next(isPossible) : undefined;

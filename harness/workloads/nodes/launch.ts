@@ -26,6 +26,8 @@ export interface ProcessHandle extends RunningCommand {
   thaw(): void;
   /** Sends SIGTERM. */
   terminate(): void;
+  /** The memory that it holds, with the processes that it has started. */
+  residentBytes(): Promise<number>;
 }
 
 export interface LaunchOptions {
@@ -89,6 +91,7 @@ function containerHost(container: ProgramContainer): NodeHost {
         freeze: () => void inTurn(container.pause),
         thaw: () => void inTurn(container.unpause),
         terminate: () => void inTurn(() => container.kill("SIGTERM")),
+        residentBytes: container.residentBytes,
         kill: () => inTurn(() => container.kill("SIGKILL")).then(() => running.ended.then(ignore)),
       };
     },
@@ -113,6 +116,7 @@ function localHost(command: string, environment: Environment): NodeHost {
         freeze: () => tree?.freeze(),
         thaw: () => tree?.thaw(),
         terminate: () => tree?.terminate(),
+        residentBytes: async () => tree?.residentBytes() ?? 0,
         kill: async () => tree?.kill(),
       };
     },

@@ -27,6 +27,20 @@ async function idsIn(output: NodeJS.ReadableStream): Promise<readonly string[]> 
 }
 
 describe.skipIf(!existsSync("/proc/self/stat"))("the processes of a node", () => {
+  test("its memory includes that of a child in a session of its own", async () => {
+    const child = "globalThis.kept = Buffer.alloc(2 ** 26, 1); console.log(); process.stdin.resume()";
+    const handle = await launchOnce({
+      command: `setsid -w ${process.execPath} -e '${child}'`,
+      environment: {},
+    });
+    await idsIn(handle.stdout);
+    const bytes = await handle.residentBytes();
+    await handle.kill();
+    expect(bytes).toBeGreaterThan(2 ** 26);
+    expect(bytes).toBeLessThan(2 ** 28);
+    expect(await handle.residentBytes()).toBe(0);
+  });
+
   test("a freeze spares its daemons, and a kill does not", async () => {
     const handle = await launchOnce({ command: family, environment: {} });
     const ids = await idsIn(handle.stdout);

@@ -1,7 +1,9 @@
-import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
+import { type ChildProcessWithoutNullStreams, execFile, spawn } from "node:child_process";
 import { randomInt } from "node:crypto";
 import { existsSync, readFileSync, readdirSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
+import { promisify } from "node:util";
+import { sumBy } from "../../../checkers/support/collections.ts";
 
 /** A process that hangs in the kernel ignores SIGKILL. */
 const killRoundsMax = 100;
@@ -75,6 +77,13 @@ export class ProcessTree {
     this.#frozen = [];
   }
 
+  /** The memory that the command and its descendants hold. */
+  async residentBytes(): Promise<number> {
+    const all = await sizedProcesses();
+    const members = new Set(this.#members(() => false, all));
+    return sumBy(all, ({ id, bytes }) => (members.has(id) ? bytes() : 0));
+  }
+
   /** Asks the group to end. Its members know best how to end the others. */
   terminate(): void {
     this.#signal("SIGTERM");
@@ -103,8 +112,7 @@ export class ProcessTree {
   }
 
   /** The living processes of the group, those that `isMarked` accepts, and the descendants of both. */
-  #members(isMarked: (id: number) => boolean): readonly number[] {
-    const all = livingProcesses();
+  #members(isMarked: (id: number) => boolean, all = livingProcesses()): readonly number[] {
     const members = new Set(
       all.filter(({ id, group }) => group === this.#group || isMarked(id)).map(({ id }) => id),
     );
@@ -124,7 +132,38 @@ export class ProcessTree {
   }
 }
 
-function livingProcesses(): readonly { id: number; parent: number; group: number }[] {
+interface LivingProcess {
+  readonly id: number;
+  readonly parent: number;
+  readonly group: number;
+}
+
+type SizedProcess = LivingProcess & { readonly bytes: () => number };
+
+let pendingList: Promise<readonly SizedProcess[]> | undefined;
+
+/** Trees that are measured at the same moment share one list. */
+function sizedProcesses(): Promise<readonly SizedProcess[]> {
+  return (pendingList ??= listWithSizes().finally(() => (pendingList = undefined)));
+}
+
+async function listWithSizes(): Promise<readonly SizedProcess[]> {
+  // Pages of files are left out: copies share them, and Linux counts them as available.
+  const anonymousBytes = (id: number): number =>
+    1024 * Number(/^RssAnon:\s+(\d+) kB/m.exec(readOfProcess(id, "status"))?.[1] ?? 0);
+  if (existsSync("/proc"))
+    return livingProcesses().map((each) => ({ ...each, bytes: () => anonymousBytes(each.id) }));
+
+  const { stdout } = await promisify(execFile)("ps", ["-A", "-o", "pid,ppid,pgid,rss"]);
+  return Array.from(stdout.matchAll(/(\d+) +(\d+) +(\d+) +(\d+)/g), ([, id, parent, group, kibibytes]) => ({
+    id: Number(id),
+    parent: Number(parent),
+    group: Number(group),
+    bytes: () => 1024 * Number(kibibytes),
+  }));
+}
+
+function livingProcesses(): readonly LivingProcess[] {
   const ids = existsSync("/proc") ? readdirSync("/proc").map(Number).filter(Number.isInteger) : [];
   return ids.flatMap((id) => {
     // The name comes before these fields. It is in parentheses, and may contain some itself (proc(5)).
@@ -135,7 +174,7 @@ function livingProcesses(): readonly { id: number; parent: number; group: number
 }
 
 /** Empty if the process has ended, or belongs to somebody else. */
-function readOfProcess(id: number, file: "stat" | "environ" | "limits"): string {
+function readOfProcess(id: number, file: "stat" | "status" | "environ" | "limits"): string {
   try {
     return readFileSync(`/proc/${id}/${file}`, "latin1");
   } catch {

@@ -143,7 +143,7 @@ export class ProgramClient extends NamedNode {
     return this.#launcher.hasStarted;
   }
 
-  protected get running(): ProgramProcess | undefined {
+  get running(): ProgramProcess | undefined {
     return this.#program;
   }
 

@@ -96,6 +96,7 @@ test.skipIf(docker.reason !== undefined)(
     const image = await imageOfRelease(engine, "3.9.5", () => {});
     const { program, transcript } = await start(echo, image);
     expect(await program.request("start")).toEqual({ id: 1, ok: true, value: 7 });
+    expect(await program.residentBytes()).toBeGreaterThan(0);
     program.freeze();
     await expect.poll(states).toEqual(["paused", "running"]);
     program.thaw();

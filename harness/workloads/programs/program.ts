@@ -103,6 +103,11 @@ export class ProgramProcess {
     return this.#waiting.values().next().value?.line;
   }
 
+  /** 0 if it cannot be measured, for example because it has just ended. */
+  residentBytes(): Promise<number> {
+    return this.#process.residentBytes().catch(() => 0);
+  }
+
   freeze(): void {
     this.#process.freeze();
   }
