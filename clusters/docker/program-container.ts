@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { type Duplex, PassThrough, type Readable } from "node:stream";
-import type { Container, ContainerCreateOptions } from "dockerode";
+import type { Container, ContainerCreateOptions, MemoryStats } from "dockerode";
 import { attach } from "./engine/attach.ts";
 import type { ProgressListener } from "../host-tools/tool.ts";
 import { connectEngine, type Engine, engineFailure, streamingEngine } from "./engine/engine.ts";
@@ -115,7 +115,8 @@ export async function createProgramContainer(program: ContainerProgram): Promise
 
 /** Without the cache of files, as in `docker stats`. A container that has stopped reports nothing. */
 async function memoryOf(container: Container): Promise<number> {
-  const { usage = 0, stats } = (await container.stats({ stream: false, "one-shot": true })).memory_stats;
+  const response = await container.stats({ stream: false, "one-shot": true });
+  const { usage = 0, stats }: Partial<MemoryStats> = response.memory_stats;
   return usage - (stats?.inactive_file ?? 0);
 }
 

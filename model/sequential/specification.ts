@@ -80,6 +80,7 @@ export interface SequentialSpecification<State> {
   beginnings?(calls: readonly TimedCall[]): readonly SequentialSpecification<unknown>[];
   /**
    * The states that may follow. Several where the specification is nondeterministic, empty where impossible.
+   * A checker may terminate a call that takes long, and repeat it.
    */
   step(state: State, call: Call): readonly State[];
   /** A string that is equal for equal states only. */

@@ -139,7 +139,7 @@ test("if the search has no time, a specialised algorithm orders what comes befor
   expect(
     new Oracle(fifoQueue(), 0)
       .longest(crowd("enqueue", "dequeue"), 7)
-      .map((order) => order.toSorted((a, b) => a - b)),
+      .map(({ order }) => order.toSorted((a, b) => a - b)),
   ).toEqual([[0, 1, 2, 3, 4, 5, 6]]);
 });
 

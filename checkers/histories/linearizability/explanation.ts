@@ -1,5 +1,6 @@
 import type { SequentialSpecification } from "../../../model/index.ts";
 import { maxBy } from "../../support/collections.ts";
+import { Watchdog } from "../../support/watchdog.ts";
 import type { DetailsOf, NamedCall } from "../../verdicts/sentences/index.ts";
 import { type MinimalFailure, decidingUnanswered, minimise } from "./minimise.ts";
 import type { ViolatedFinding } from "./object-check.ts";
@@ -12,7 +13,8 @@ import {
 } from "./operations.ts";
 import { Oracle, startingAt, upTo } from "./oracle.ts";
 import { findStaleRead } from "./specialised/index.ts";
-import { confirmImpossible, statesAfter } from "./verify.ts";
+import type { CheckLimits } from "./turns.ts";
+import { confirmImpossible, statesAfter, type Witness } from "./verify.ts";
 import { placeOfEvent } from "../../verdicts/event-names.ts";
 
 /** Why a history of one object is not linearizable. */
@@ -50,7 +52,7 @@ export interface Explanation {
 
 export interface Linearization {
   readonly order: readonly RecordedOperation[];
-  /** The states that it may end in, in words. */
+  /** The state that it ends in, in words. */
   readonly state: string;
 }
 
@@ -63,16 +65,17 @@ interface ViolatedObject<State> {
 
 /** The time for the explanations of one check. The violations are certain without them. */
 export interface ExplanationTime {
+  readonly limits: CheckLimits;
   readonly eachMs: number;
   /** What is left of the check's limit. It is not a deadline, because explanations may be read much later. */
   leftMs: number;
 }
 
 /** An explanation asks several questions, each of which can be as hard as the check was. */
-export function explanationTime(startMs: number, deadline: number, objects: number): ExplanationTime {
+export function explanationTime(startMs: number, limits: CheckLimits, objects: number): ExplanationTime {
   const nowMs = performance.now();
   const checkMs = (nowMs - startMs) / objects;
-  return { eachMs: Math.max(2000, 10 * checkMs), leftMs: deadline - nowMs };
+  return { limits, eachMs: Math.max(2000, 10 * checkMs), leftMs: limits.deadline - nowMs };
 }
 
 /** The verifier has no clock. Each of its steps looks at all operations, and this bounds the product. */
@@ -97,8 +100,21 @@ export function explain<State>(
   time: ExplanationTime,
 ): Explanation {
   const startMs = performance.now();
-  const oracle = new Oracle(object.specification, startMs + Math.min(time.eachMs, time.leftMs));
-  const explanation = explainWith(oracle, object, finding);
+  const { specification, operations } = object;
+  const watchdog = new Watchdog({
+    ...time.limits,
+    deadline: startMs + time.leftMs,
+    operations: operations.length,
+  });
+  let explanation: Explanation | undefined;
+  const attempt = (): void => {
+    const deadline = Math.min(performance.now() + time.eachMs, watchdog.deadline);
+    explanation = explainWith(new Oracle(specification, deadline), object, finding);
+  };
+  let mayTry = time.leftMs > 0;
+  while (mayTry) mayTry = watchdog.run(attempt) === "interrupted";
+  // An oracle without time does not search.
+  explanation ??= explainWith(new Oracle(specification, -Infinity), object, finding);
   time.leftMs -= performance.now() - startMs;
   return explanation;
 }
@@ -124,7 +140,7 @@ function explainWith<State>(
   const confirmed = failure === undefined ? "undecided" : confirmFrom(from, minimal, oracle);
 
   const states = from.map((state) => describeState(state, specification));
-  const longestOrders = oracle.isOutOfTime ? [] : oracle.longest(prefix, earliest).map(operationsAt);
+  const longest = oracle.isOutOfTime ? [] : oracle.longest(prefix, earliest);
   const open = new Set([...prefix.keys()].filter((index) => !isAnswered(operations[index]!)));
   const unanswered = operationsAt(
     failure === undefined || timedOut !== undefined
@@ -150,7 +166,7 @@ function explainWith<State>(
     concurrent: operationsAt(
       [...operations.keys()].filter((index) => index !== earliest && overlaps(operations[index]!)),
     ),
-    longest: longestOrders.map((order) => linearizationOf(order, specification)),
+    longest: longest.map(({ order, states }) => linearizationOf(operationsAt(order), states, specification)),
     minimal,
     unanswered,
     from: states,
@@ -283,9 +299,10 @@ function findFirstFailing(count: number, hint: number, fails: (position: number)
 
 function linearizationOf<State>(
   order: readonly RecordedOperation[],
+  chosenStates: Witness["states"],
   specification: SequentialSpecification<State>,
 ): Linearization {
-  const states = statesAfter(order, specification);
+  const states = statesAfter(order, chosenStates, specification);
   return { order, state: states.map((state) => describeState(state, specification)).join(" or ") };
 }
 

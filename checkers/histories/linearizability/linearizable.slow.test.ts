@@ -10,7 +10,8 @@ import {
 } from "../../../model/index.ts";
 import { linearizable } from "./linearizable.ts";
 import { compareSpecialised, compareWithSlowTwin } from "./testing/twin-comparison.ts";
-import { confirmImpossible, refuteOrder } from "./verify.ts";
+import { refuteOrder } from "./testing/refute-order.ts";
+import { confirmImpossible } from "./verify.ts";
 import { operationsOf } from "./operations.ts";
 
 /** Events from rows [time, process, type, f, value]. */

@@ -1,11 +1,11 @@
 import { type Event, EventTable, type SequentialSpecification } from "../../../model/index.ts";
-import type { ObjectFinding } from "./object-check.ts";
-import { type KeyedObject, splitIntoObjects } from "./objects.ts";
+import { splitIntoObjects } from "./objects.ts";
 import { type Locate, PairedHistory } from "./operations.ts";
+import { type CheckLimits, decideAll } from "./turns.ts";
 import { buildVerdict, type LinearizabilityVerdict } from "./verdicts.ts";
 
 export interface LinearizabilityOptions {
-  /** Time for the whole check and its explanations, in ms; 5 minutes by default. */
+  /** Time for the whole check and its explanations, in ms; 5 minutes by default. It also ends a running `step`. */
   readonly timeMs?: number;
   /** Bytes that the search may hold, approximately; 2 GiB by default. */
   readonly memoryBytes?: number;
@@ -60,76 +60,33 @@ export function linearizable<State>(
   specification: SequentialSpecification<State>,
   options: LinearizabilityOptions = {},
 ): LinearizabilityVerdict {
-  return linearizableTable(EventTable.of(events), specification, options);
+  return check(EventTable.of(events), specification, options, limitsOf(options, { isOwnCode: false }));
 }
 
-/** Like `linearizable`, for events in columns. */
+/** Like `linearizable`, for events in columns and one of our own specifications. */
 export function linearizableTable<State>(
   events: EventTable,
   specification: SequentialSpecification<State>,
   options: LinearizabilityOptions,
 ): LinearizabilityVerdict {
+  return check(events, specification, options, limitsOf(options, { isOwnCode: true }));
+}
+
+function check<State>(
+  events: EventTable,
+  specification: SequentialSpecification<State>,
+  options: LinearizabilityOptions,
+  limits: CheckLimits,
+): LinearizabilityVerdict {
   const split = splitIntoObjects(new PairedHistory(events, options.locate), specification, options);
   const startMs = performance.now();
-  const deadline = startMs + (options.timeMs ?? timeMsDefault);
-  return buildVerdict(split, decideAll(split.objects, deadline, options), { startMs, deadline });
+  return buildVerdict(split, decideAll(split.objects, limits), startMs, limits);
 }
 
-/** The default limits of a check: its time in ms, and the bytes that it may hold. */
-export const timeMsDefault: number = 300_000;
-export const memoryBytesDefault: number = 2 ** 31;
-
-/**
- * An object's first time slice, in ms. It doubles in each round, so that a hard object does not block the
- * others.
- */
-const firstTurnMs = 100;
-
-/**
- * Checks the objects in rounds of growing time slices, and returns the latest finding of each. Without
- * `allKeys`, the first violation ends the check. An object that has had no turn by then has no finding.
- */
-export function decideAll<State>(
-  objects: readonly KeyedObject<State>[],
-  deadline: number,
-  options: LinearizabilityOptions,
-  roundsMax: number = Infinity,
-): (ObjectFinding | undefined)[] {
-  const memoryBytes = options.memoryBytes ?? memoryBytesDefault;
-  const findings: (ObjectFinding | undefined)[] = objects.map(() => undefined);
-  // Small objects are decided even without time, but many of them must not add up.
-  const finalDeadline = Math.max(deadline, performance.now() + firstTurnMs);
-  let pending = objects.map((object, index) => ({ object, index }));
-
-  for (let round = 0; pending.length > 0 && round < roundsMax; round++) {
-    const turnMs = firstTurnMs * 2 ** round;
-    // An undecided search keeps its memory between its turns, so all pending objects share the limit.
-    const bytesMax = memoryBytes / pending.length;
-    for (const { object, index } of pending) {
-      const nowMs = performance.now();
-      const turn = { deadline: Math.min(deadline, nowMs + turnMs), finalDeadline, bytesMax };
-      const finding = nowMs > finalDeadline ? (findings[index] ?? notBegun) : object.run(turn);
-      findings[index] = finding;
-      if (finding.verdict === "violated" && options.allKeys !== true) return findings;
-    }
-
-    // An object that lacked memory gets a larger share once others are decided. If all lacked memory, their
-    // shares stay the same, and another round cannot help.
-    const isStuck = pending.every(({ index }) => lacksMemory(findings[index]));
-    if (performance.now() >= deadline || isStuck) break;
-    pending = pending.filter(({ index }) => findings[index]?.verdict === "unknown");
-  }
-  return findings;
-}
-
-const notBegun: ObjectFinding = {
-  verdict: "unknown",
-  ranOut: "time",
-  passed: 0,
-  configurations: 0,
-  algorithm: { name: "none", source: "" },
-};
-
-function lacksMemory(finding: ObjectFinding | undefined): boolean {
-  return finding?.verdict === "unknown" && finding.ranOut === "memory";
+/** The limits of a check that begins now. */
+export function limitsOf(
+  { timeMs = 300_000, memoryBytes = 2 ** 31, allKeys = false }: LinearizabilityOptions,
+  { isOwnCode }: Pick<CheckLimits, "isOwnCode">,
+): CheckLimits {
+  return { deadline: performance.now() + timeMs, bytesMax: memoryBytes, allKeys, isOwnCode };
 }

@@ -1,11 +1,11 @@
 import type { SequentialSpecification } from "../../../model/index.ts";
 import type { TimedOperation } from "./operations.ts";
-import { buildProblem } from "./problem.ts";
+import { buildProblem, renumbered } from "./problem.ts";
 import { Search, type SearchResult } from "./search.ts";
 import type { Budget } from "./strategy.ts";
 import { decideSpecialised, type Algorithm } from "./specialised/index.ts";
 import { TimelyAttempt } from "./timely.ts";
-import { outOfTime, refuteOrder } from "./verify.ts";
+import { verify, type Witness } from "./verify.ts";
 
 /** The result for one object: one key, or the whole history if it can't be split. */
 export type ObjectFinding = LinearizedFinding | ViolatedFinding | UndecidedFinding;
@@ -49,12 +49,13 @@ const timelyAlgorithm: Algorithm = { ...searchAlgorithm, name: "search with time
  * Where a check stands between two calls of `run`. If the initial state is unknown, each state that it may be
  * is a *beginning*, and has a check of its own.
  *
- *     new ──> searching ──> decided      a specialised algorithm goes from new straight to decided
+ *     new ──> searching ──> verifying ──> decided      a specialised algorithm skips the search
  *     trying-beginnings ──> decided
  */
 type Phase =
   | { readonly kind: "new" }
   | Searching
+  | Verifying
   | { readonly kind: "trying-beginnings"; readonly unrefuted: readonly ObjectCheck<unknown>[] }
   | { readonly kind: "decided"; readonly finding: ObjectFinding };
 
@@ -67,11 +68,18 @@ interface Searching {
   readonly indexes: Int32Array;
 }
 
+interface Verifying {
+  readonly kind: "verifying";
+  readonly verification: ReturnType<typeof verify>;
+  /** The result, unless the verifier refutes it. */
+  readonly finding: LinearizedFinding;
+}
+
 /** One turn of a check. */
 export interface Turn extends Budget {
   /**
-   * The end of the whole check, if that is later than `deadline`. The specialised algorithms and the verifier
-   * cannot be resumed, so only this interrupts them.
+   * The end of the whole check, if that is later than `deadline`. The specialised algorithms cannot be resumed,
+   * so only this interrupts them.
    */
   readonly finalDeadline?: number;
 }
@@ -113,6 +121,8 @@ export class ObjectCheck<State> {
         return this.#start(budget);
       case "searching":
         return this.#runSearch(phase, budget);
+      case "verifying":
+        return this.#runVerifier(phase, budget);
       case "trying-beginnings":
         return this.#tryBeginnings(phase.unrefuted, budget);
       case "decided":
@@ -122,9 +132,23 @@ export class ObjectCheck<State> {
 
   /** Gives the specialised algorithms their one try. If they do not decide, it starts the search. */
   #start(budget: Required<Turn>): ObjectFinding {
-    const finding = this.#useSpecialised ? this.#runSpecialised(budget.finalDeadline) : undefined;
-    if (finding !== undefined) return finding;
+    const { specification, operations } = this;
+    const decided = this.#useSpecialised
+      ? decideSpecialised(specification, operations, budget.finalDeadline)
+      : undefined;
+    if (decided === undefined) return this.#startSearch(budget);
+    const { decision } = decided;
+    // Only the name and the source are copied, because a worker thread cannot send the function `decide`.
+    const origin = {
+      algorithm: { name: decided.algorithm.name, source: decided.algorithm.source },
+      configurations: 0,
+    };
+    return decision.verdict === "violated"
+      ? { ...decision, ...origin }
+      : this.#startVerifier(decision, origin, budget);
+  }
 
+  #startSearch(budget: Required<Turn>): ObjectFinding {
     const { problem, indexes } = buildProblem(this.operations, this.specification);
     const searching: Searching = {
       kind: "searching",
@@ -161,62 +185,46 @@ export class ObjectCheck<State> {
     return { verdict: "violated", algorithm, configurations };
   }
 
-  /**
-   * The result of a specialised algorithm; undefined if none applies or the verifier rejects its
-   * linearization.
-   */
-  #runSpecialised(deadline: number): ObjectFinding | undefined {
-    const decided = decideSpecialised(this.specification, this.operations, deadline);
-    if (decided === undefined) return undefined;
-    const { decision } = decided;
-    // Only the name and the source are copied, because a worker thread cannot send the function `decide`.
-    const algorithm = { name: decided.algorithm.name, source: decided.algorithm.source };
-    if (decision.verdict === "violated") return { ...decision, algorithm, configurations: 0 };
-    const finding = this.#verify(decision.order, { algorithm, configurations: 0 }, deadline);
-    return "refutation" in finding ? undefined : finding;
-  }
-
   #runSearch({ search, attempt, indexes }: Searching, budget: Required<Turn>): ObjectFinding {
     for (;;) {
-      const order = attempt?.run(search.expansions, budget);
-      if (order !== undefined)
-        return this.#verified(order, { algorithm: timelyAlgorithm, configurations: 0 }, budget.finalDeadline);
+      const witness = attempt?.run(search.expansions, budget);
+      if (witness !== undefined)
+        return this.#startVerifier(witness, { algorithm: timelyAlgorithm, configurations: 0 }, budget);
       const result = search.runRound(budget);
-      if (result !== undefined) return this.#findingOf(result, indexes, budget.finalDeadline);
+      if (result !== undefined) return this.#findingOf(result, indexes, budget);
     }
   }
 
-  /** An independent verifier checks every order. */
-  #verify(
-    order: readonly number[],
-    origin: FindingOrigin,
-    deadline: number,
-  ): LinearizedFinding | UndecidedFinding | { readonly refutation: string } {
-    const refutation = refuteOrder(this.operations, order, this.specification, deadline);
-    if (refutation === outOfTime) return { verdict: "unknown", ranOut: "time", passed: 0, ...origin };
-    return refutation === undefined ? { verdict: "holds", order, ...origin } : { refutation };
-  }
-
-  /** If the verifier rejects an order of the search, the search has a bug. */
-  #verified(order: readonly number[], origin: FindingOrigin, deadline: number): ObjectFinding {
-    const finding = this.#verify(order, origin, deadline);
-    if (!("refutation" in finding)) return finding;
-    throw new Error(
-      `the search for ${this.specification.name} found no linearization: ${finding.refutation}`,
-    );
-  }
-
-  #findingOf(result: SearchResult, indexes: Int32Array, deadline: number): ObjectFinding {
+  #findingOf(result: SearchResult, indexes: Int32Array, budget: Required<Turn>): ObjectFinding {
     const common = { algorithm: searchAlgorithm, configurations: result.configurations };
-    if (result.outcome === "holds")
-      return this.#verified(
-        result.order.map((at) => indexes[at]!),
-        common,
-        deadline,
-      );
+    if (result.outcome === "holds") return this.#startVerifier(renumbered(result, indexes), common, budget);
     if (result.outcome === "unknown")
       return { verdict: "unknown", ranOut: result.reason, passed: result.level, ...common };
     const unexplained = indexes[result.unexplained]!;
     return { verdict: "violated", unexplained, ...common };
+  }
+
+  /** An independent verifier checks every order. */
+  #startVerifier(witness: Witness, origin: FindingOrigin, budget: Required<Turn>): ObjectFinding {
+    const verifying: Verifying = {
+      kind: "verifying",
+      verification: verify(this.operations, witness, this.specification),
+      finding: { verdict: "holds", order: witness.order, ...origin },
+    };
+    this.#phase = verifying;
+    return this.#runVerifier(verifying, budget);
+  }
+
+  #runVerifier({ verification, finding }: Verifying, budget: Required<Turn>): ObjectFinding {
+    const { algorithm, configurations } = finding;
+    let step = verification.next();
+    for (; step.done !== true; step = verification.next()) {
+      if (performance.now() > budget.deadline)
+        return { verdict: "unknown", ranOut: "time", passed: 0, algorithm, configurations };
+    }
+    if (step.value === undefined) return finding;
+    // The search takes over from a specialised algorithm. If its own order is wrong, it has a bug.
+    if (algorithm !== searchAlgorithm && algorithm !== timelyAlgorithm) return this.#startSearch(budget);
+    throw new Error(`the search for ${this.specification.name} found no linearization: ${step.value}`);
   }
 }

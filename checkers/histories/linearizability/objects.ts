@@ -54,6 +54,12 @@ export class KeyedObject<State> {
     if (finding.verdict !== "unknown") [this.#decision, this.#check] = [finding, undefined];
     return finding;
   }
+
+  /** Drops the check's data. Its next turn begins again, unless this gives it a last finding. */
+  abandon(lastFinding: ObjectFinding | undefined): void {
+    this.#check = undefined;
+    this.#decision ??= lastFinding;
+  }
 }
 
 /** The operations of one key. It is undefined for the only part of a history that was not split. */

@@ -1,8 +1,9 @@
 import type { SequentialSpecification } from "../../../model/index.ts";
 import type { TimedOperation } from "./operations.ts";
-import { buildProblem } from "./problem.ts";
+import { buildProblem, renumbered } from "./problem.ts";
 import { Search, type SearchResult } from "./search.ts";
 import { decideSpecialised } from "./specialised/index.ts";
+import type { Witness } from "./verify.ts";
 
 /** One hard question must leave time for the others. */
 const questionShare = 0.2;
@@ -82,15 +83,15 @@ export class Oracle<State> {
    * Linearizations of the operations before a completion that can't be explained, as indexes; none when the
    * time ran out.
    */
-  longest(operations: readonly TimedOperation[], earliest: number): readonly (readonly number[])[] {
+  longest(operations: readonly TimedOperation[], earliest: number): readonly Witness[] {
     const { result, indexes } = this.#search(operations, this.specification, { exact: true });
-    if (result.outcome === "violated") return result.longest.map((order) => order.map((at) => indexes[at]!));
+    if (result.outcome === "violated") return result.longest().map((each) => renumbered(each, indexes));
     // The search gave no orders. A specialised checker may find one if that operation need not have happened.
     const explained = operations.map((operation, index) =>
       index === earliest ? { ...operation, return: Infinity } : operation,
     );
     const decision = decideSpecialised(this.specification, explained, this.#deadline)?.decision;
-    return decision?.verdict === "holds" ? [decision.order] : [];
+    return decision?.verdict === "holds" ? [{ order: decision.order }] : [];
   }
 
   #search(

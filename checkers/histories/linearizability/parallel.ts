@@ -2,10 +2,11 @@ import { availableParallelism } from "node:os";
 import type { Worker } from "node:worker_threads";
 import type { EventTable, Json, SequentialSpecification } from "../../../model/index.ts";
 import { moduleFile } from "../../../model/module-file.ts";
-import { decideAll, memoryBytesDefault, timeMsDefault, type LinearizabilityOptions } from "./linearizable.ts";
+import { limitsOf, type LinearizabilityOptions } from "./linearizable.ts";
 import type { ObjectFinding } from "./object-check.ts";
 import { splitIntoObjects } from "./objects.ts";
 import { PairedHistory, type TimedOperation } from "./operations.ts";
+import { decideAll } from "./turns.ts";
 import { buildVerdict, type LinearizabilityVerdict } from "./verdicts.ts";
 
 /** What a worker is asked to decide. The specification is passed by name, because functions can't be sent. */
@@ -14,7 +15,8 @@ export interface WorkerTask {
   readonly initial: Json | undefined;
   readonly operations: readonly TimedOperation[];
   readonly useSpecialised: boolean;
-  readonly timeMs: number;
+  /** The deadline in ms since the epoch, because a thread may have its own origin of time. */
+  readonly endsAtMs: number;
   readonly bytesMax: number;
 }
 
@@ -30,21 +32,22 @@ export async function linearizableInParallel<State>(
   options: LinearizabilityOptions = {},
 ): Promise<LinearizabilityVerdict> {
   const startMs = performance.now();
-  const deadline = startMs + (options.timeMs ?? timeMsDefault);
+  const limits = limitsOf(options, { isOwnCode: true });
+  const { deadline, allKeys } = limits;
   const split = splitIntoObjects(new PairedHistory(events, options.locate), specification, options);
   const { objects } = split;
   const verdictOf = (found: readonly (ObjectFinding | undefined)[]): LinearizabilityVerdict =>
-    buildVerdict(split, found, { startMs, deadline });
+    buildVerdict(split, found, startMs, limits);
   // One short round on this thread decides the easy objects.
   const roundsMax = 1;
-  const findings = decideAll(objects, deadline, options, roundsMax);
+  const findings = decideAll(objects, limits, roundsMax);
   const undecided = objectsToContinue(findings, options);
-  if (undecided.length === 0) return verdictOf(findings);
+  if (undecided.length === 0 || performance.now() >= deadline) return verdictOf(findings);
 
   const workerCount = Math.min(undecided.length, availableParallelism());
   if (workerCount < 2) {
     // Each check continues where the short round stopped, or repeats its decision.
-    return verdictOf(decideAll(objects, deadline, options));
+    return verdictOf(decideAll(objects, limits));
   }
 
   const taskFor = (object: number): WorkerTask => ({
@@ -52,12 +55,11 @@ export async function linearizableInParallel<State>(
     initial: named.initial,
     operations: objects[object]!.operations(),
     useSpecialised: options.algorithm !== "search",
-    timeMs: Math.max(0, deadline - performance.now()),
-    bytesMax: (options.memoryBytes ?? memoryBytesDefault) / workerCount,
+    endsAtMs: Date.now() + deadline - performance.now(),
+    bytesMax: limits.bytesMax / workerCount,
   });
-  const allKeys = options.allKeys === true;
   const file = moduleFile("./parallel-worker", import.meta.url);
-  const fromWorkers = await decideInWorkers(undecided, { file, workerCount, taskFor, allKeys });
+  const fromWorkers = await decideInWorkers(undecided, { file, workerCount, taskFor, allKeys, deadline });
   const latestFindings = findings.map((finding, object) => fromWorkers.get(object) ?? finding);
   return verdictOf(latestFindings);
 }
@@ -74,7 +76,8 @@ function objectsToContinue(
 interface WorkerPlan {
   readonly file: URL;
   readonly workerCount: number;
-  /** Called when a worker begins an object, so that the task has the time that is left then. */
+  /** No object begins after it. */
+  readonly deadline: number;
   readonly taskFor: (object: number) => WorkerTask;
   /** False if the first violation stops all workers. */
   readonly allKeys: boolean;
@@ -86,7 +89,7 @@ interface WorkerPlan {
  */
 async function decideInWorkers(
   objects: readonly number[],
-  { file, workerCount, taskFor, allKeys }: WorkerPlan,
+  { file, workerCount, taskFor, allKeys, deadline }: WorkerPlan,
 ): Promise<ReadonlyMap<number, ObjectFinding>> {
   // A check that needs no worker does not load this module.
   const { Worker } = await import("node:worker_threads");
@@ -104,6 +107,7 @@ async function decideInWorkers(
       if (finding === undefined) return;
       findings.set(object, finding);
       if (finding.verdict === "violated" && !allKeys) await stopAll();
+      if (performance.now() >= deadline) return;
     }
   };
 

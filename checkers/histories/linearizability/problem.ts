@@ -1,6 +1,7 @@
 import type { Call, Json, SequentialSpecification } from "../../../model/index.ts";
 import { insertByReturn, isAnswered, type TimedOperation } from "./operations.ts";
 import { StateTable } from "./state-table.ts";
+import type { Witness } from "./verify.ts";
 
 /**
  * One object's operations, laid out for the search.
@@ -19,6 +20,8 @@ import { StateTable } from "./state-table.ts";
  */
 export interface Problem<State> {
   readonly transitions: StateTable<State>;
+  /** True if the states are those of `restrictedTo`, and not those of the given specification. */
+  readonly isRestricted: boolean;
   readonly levels: readonly HistoryLevel[];
   /** The number of 32-bit words that the slots need. */
   readonly slotWords: number;
@@ -92,6 +95,11 @@ export interface NumberedProblem {
   readonly indexes: Int32Array;
 }
 
+/** The same witness, with the original indexes of its operations. */
+export function renumbered(witness: Witness, indexes: NumberedProblem["indexes"]): Witness {
+  return { ...witness, order: witness.order.map((at) => indexes[at]!) };
+}
+
 /** Lays out operations, which must be in call order. Unanswered reads have no effect and are left out. */
 export function buildProblem<State>(
   allOperations: readonly ProblemOperation[],
@@ -120,7 +128,8 @@ export function buildProblem<State>(
   const restricted =
     specification.restrictedTo?.(operations) ?? (specification as SequentialSpecification<unknown>);
   const transitions = new StateTable(restricted, classes.calls);
-  return { problem: { transitions, ...builder.finish() }, indexes: Int32Array.from(originalIndexes) };
+  const problem = { transitions, isRestricted: restricted !== specification, ...builder.finish() };
+  return { problem, indexes: Int32Array.from(originalIndexes) };
 }
 
 function lastReturnOf(operations: readonly TimedOperation[]): number {
@@ -159,7 +168,7 @@ class LevelBuilder {
     }
   }
 
-  finish(): Omit<Problem<unknown>, "transitions"> {
+  finish(): Omit<Problem<unknown>, "transitions" | "isRestricted"> {
     while (this.#open.length > 0) this.#endLevel();
     const slotWords = Math.max(1, Math.ceil(this.#slotCount / 32));
     return {

@@ -1,6 +1,7 @@
 import { noConfiguration, type Configurations } from "./configurations.ts";
 import type { Problem, SearchMove, UnansweredClass } from "./problem.ts";
 import { SuccessorBuilder, type LinearizationReplay } from "./successor.ts";
+import { anyState, type Witness } from "./verify.ts";
 
 /** The `moveId` of a configuration that was reached without linearizing anything. */
 export const noMove = -1;
@@ -27,12 +28,13 @@ export class SearchPaths<State> {
    * write that is overwritten unseen. So the path is replayed, and the builder puts these into
    * `replay.order`.
    */
-  linearizationOf(last: number): number[] {
+  linearizationOf(last: number): Witness {
     const path = this.#pathTo(last);
     const moveIds = new Set(path.map((configuration) => this.#store.move(configuration)));
     const takeMember = memberDispenser();
     const replay: LinearizationReplay = {
       order: [],
+      states: new Map(),
       moveIds,
       operationFor: (move) => (move.kind === "answered" ? move.index : takeMember(move)!.operation),
     };
@@ -44,7 +46,13 @@ export class SearchPaths<State> {
       if (move === undefined) builder.pass();
       else builder.apply(move, this.#store.state(configuration));
     }
-    return replay.order;
+    const { order } = replay;
+    const { transitions, isRestricted } = this.#problem;
+    if (isRestricted) return { order };
+    // A read keeps the state, and an overwrite forgets it.
+    const stateOf = (id: number | undefined): unknown =>
+      id === undefined ? anyState : transitions.states[id];
+    return { order, states: order.map((_, place) => stateOf(replay.states.get(place))) };
   }
 
   /** The classes of unanswered operations that a path uses more often than they were called by then. */
@@ -64,20 +72,20 @@ export class SearchPaths<State> {
   }
 
   /** The longest linearizations that reach a level, one for each of a few states. */
-  longestAt(level: number): number[][] {
+  longestAt(level: number): Witness[] {
     const store = this.#store;
-    const longestByState = new Map<number, number[]>();
+    const longestByState = new Map<number, Witness>();
     for (let configuration = store.size - 1; configuration >= 0; configuration--) {
       if (store.level(configuration) !== level) continue;
       const state = store.state(configuration);
       const longest = longestByState.get(state);
       if (longest === undefined && longestByState.size >= longestMax) continue;
 
-      const order = this.linearizationOf(configuration);
-      if (longest === undefined || order.length > longest.length) longestByState.set(state, order);
+      const witness = this.linearizationOf(configuration);
+      if (witness.order.length > (longest?.order.length ?? -1)) longestByState.set(state, witness);
       if (store.size - configuration > longestCandidatesMax) break;
     }
-    return [...longestByState.values()].sort((a, b) => b.length - a.length);
+    return [...longestByState.values()].sort((a, b) => b.order.length - a.order.length);
   }
 
   /** The states of the object that the search has reached at each level. */

@@ -7,14 +7,14 @@ import {
   type TurnResult,
 } from "./strategy.ts";
 import { DepthFirstAgenda, BreadthFirstAgenda } from "./agenda.ts";
+import type { Witness } from "./verify.ts";
 
 /** The number of configurations that a strategy may expand in its first turn. Each later turn doubles it. */
 const firstTurn = 2_000;
 
-interface SearchSuccess {
+/** Its order has indexes into the problem's operations. */
+interface SearchSuccess extends Witness {
   readonly outcome: "holds";
-  /** A linearization, as indexes into the problem's operations. */
-  readonly order: readonly number[];
 }
 
 /** How a search has ended, and how many configurations it has visited. */
@@ -52,6 +52,8 @@ export class Search {
   #mayStopCounting: boolean;
   /** The number of configurations that a strategy may expand in its next turn. */
   #turnBudget: number;
+  /** What each strategy has expanded in earlier rounds. A turn that was interrupted continues after that. */
+  #spentByEach: number = 0;
   /** The number of configurations that were visited before the last restart. */
   #configurationsBefore: number = 0;
   #expansions: number = 0;
@@ -83,6 +85,7 @@ export class Search {
     const { strategy, result } = this.#takeTurns(budget);
     if (result.outcome === "turn-over") {
       this.#expansions += 2 * this.#turnBudget;
+      this.#spentByEach += this.#turnBudget;
       if (this.#mayStopCounting) this.#restartWithoutCounting();
       else this.#turnBudget *= 2;
       return undefined;
@@ -93,7 +96,7 @@ export class Search {
 
     const overusedClasses = strategy.overusedClasses(result.goal);
     if (overusedClasses.length === 0) {
-      return { outcome: "holds", order: strategy.linearizationOf(result.goal), configurations };
+      return { outcome: "holds", ...strategy.linearizationOf(result.goal), configurations };
     }
     for (const overused of overusedClasses) this.#uncountedClasses.delete(overused);
     this.#restart();
@@ -102,7 +105,9 @@ export class Search {
 
   /** Gives each strategy one turn, until one has a result. */
   #takeTurns(budget: Budget): { strategy: SearchStrategy<unknown>; result: TurnResult } {
-    const result = this.#depthFirst.run(this.#turnBudget, budget);
+    const continueTurn = (strategy: SearchStrategy<unknown>): TurnResult =>
+      strategy.run(this.#spentByEach + this.#turnBudget - strategy.expansions, budget);
+    const result = continueTurn(this.#depthFirst);
     if (result.outcome !== "turn-over") return { strategy: this.#depthFirst, result };
 
     this.#breadthFirst ??= new SearchStrategy(
@@ -110,7 +115,7 @@ export class Search {
       new BreadthFirstAgenda(),
       this.#uncountedClasses,
     );
-    return { strategy: this.#breadthFirst, result: this.#breadthFirst.run(this.#turnBudget, budget) };
+    return { strategy: this.#breadthFirst, result: continueTurn(this.#breadthFirst) };
   }
 
   #restartWithoutCounting(): void {
@@ -126,5 +131,6 @@ export class Search {
     this.#depthFirst = new SearchStrategy(this.#problem, new DepthFirstAgenda(), this.#uncountedClasses);
     this.#breadthFirst = undefined;
     this.#turnBudget = firstTurn;
+    this.#spentByEach = 0;
   }
 }

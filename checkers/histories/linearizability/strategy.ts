@@ -7,6 +7,7 @@ import { SuccessorBuilder } from "./successor.ts";
 import { Usefulness } from "./usefulness.ts";
 import { nothingUsed, UsedSets } from "./used-sets.ts";
 import type { Agenda } from "./agenda.ts";
+import type { Witness } from "./verify.ts";
 
 /*
  * The search for a linearization goes through a history's completions in order. Its terms:
@@ -35,8 +36,8 @@ export interface SearchRefutation {
   readonly outcome: "violated";
   /** The operation whose completion no configuration has passed. An earlier one may be unexplainable, too. */
   readonly unexplained: number;
-  /** The longest linearizations found up to there, one for each state. */
-  readonly longest: readonly (readonly number[])[];
+  /** Collects the longest linearizations found up to there, one for each state. */
+  readonly longest: () => readonly Witness[];
   /** Collects the states that the strategy has visited at each level. */
   readonly statesByLevel: () => ReadonlyMap<number, ReadonlySet<unknown>>;
 }
@@ -56,8 +57,6 @@ export type TurnResult =
   | SearchRefutation
   | SearchInterruption;
 
-const expansionsPerBudgetCheck = 256;
-
 /**
  * Explores configurations in the order of an agenda, until one has passed all completions. This class chooses
  * the moves that are worth trying, and `SuccessorBuilder` computes where they lead.
@@ -73,6 +72,7 @@ export class SearchStrategy<State> {
   readonly #usefulness: Usefulness<State>;
   readonly #builder: SuccessorBuilder<State>;
   #deepestLevel: number = 0;
+  #expansions: number = 0;
   /** A configuration that has passed all completions. */
   #goal: number | undefined;
 
@@ -102,6 +102,11 @@ export class SearchStrategy<State> {
     return this.#store.size;
   }
 
+  /** How much of its turns it has used. */
+  get expansions(): number {
+    return this.#expansions;
+  }
+
   /** The most completions that a configuration has passed. */
   get deepestLevel(): number {
     return this.#deepestLevel;
@@ -112,23 +117,23 @@ export class SearchStrategy<State> {
     for (let remaining = turn; remaining > 0; remaining--) {
       if (this.#goal !== undefined) return { outcome: "found-goal", goal: this.#goal };
 
+      this.#expansions++;
       const configuration = this.#agenda.pop();
       if (configuration === noConfiguration) return this.#refute();
       // A better configuration was found while this one waited on the agenda.
       if (this.#store.isDominated(configuration)) continue;
       this.#expand(configuration);
 
-      if (remaining % expansionsPerBudgetCheck === 0) {
-        if (performance.now() > budget.deadline) return this.#giveUp("time");
-        if (this.#store.bytes + this.#problem.transitions.bytes > budget.bytesMax)
-          return this.#giveUp("memory");
-      }
+      if (this.#goal !== undefined) continue;
+      if (performance.now() > budget.deadline) return this.#giveUp("time");
+      if (this.#store.bytes + this.#problem.transitions.bytes > budget.bytesMax)
+        return this.#giveUp("memory");
     }
     return { outcome: "turn-over" };
   }
 
   /** The operations on the path to a goal. They are a linearization unless the path overuses a class. */
-  linearizationOf(goal: number): number[] {
+  linearizationOf(goal: number): Witness {
     return this.#paths.linearizationOf(goal);
   }
 
@@ -249,7 +254,8 @@ export class SearchStrategy<State> {
 
   #refute(): SearchRefutation {
     // Without counting, a path may use operations that do not exist, so none is shown.
-    const longest = this.#uncountedClasses.size === 0 ? this.#paths.longestAt(this.#deepestLevel) : [];
+    const longest = (): readonly Witness[] =>
+      this.#uncountedClasses.size === 0 ? this.#paths.longestAt(this.#deepestLevel) : [];
     const unexplained = this.#problem.levels[this.#deepestLevel]!.completing.index;
     return { outcome: "violated", unexplained, longest, statesByLevel: () => this.#paths.statesByLevel() };
   }

@@ -21,6 +21,8 @@ import { impossible } from "./state-table.ts";
 export interface LinearizationReplay {
   /** The operations linearized so far. */
   readonly order: number[];
+  /** By place in `order`: the state that a move has led to. */
+  readonly states: Map<number, number>;
   /** All moves of the path. Such an operation gets its place from its move, not when it is overwritten. */
   readonly moveIds: ReadonlySet<number>;
   /** The operation that a move stands for this time. */
@@ -74,6 +76,7 @@ export class SuccessorBuilder<State> {
 
     // In the linearization, the overwritten operations come before the move, and the reads after it.
     if (move.call.isOverwrite) this.#dischargeOverwritten(open);
+    this.#replay?.states.set(this.#replay.order.length, state);
     this.#replay?.order.push(this.#replay.operationFor(move));
     if (row.state !== state) {
       row.state = state;

@@ -9,7 +9,7 @@ import { drawFrom, draws, randomHistory, randomTypes } from "./testing/random-hi
 import { isLinearizableSlowly } from "./testing/slow-twin.ts";
 import { specifications } from "./testing/twin-comparison.ts";
 import { TimelyAttempt, withDeadlines } from "./timely.ts";
-import { refuteOrder } from "./verify.ts";
+import { refuteOrder } from "./testing/refute-order.ts";
 
 const unlimited = { deadline: Infinity, bytesMax: Infinity };
 
@@ -35,12 +35,13 @@ test("the attempt finds a linearization exactly if the slow twin finds one withi
     const timely = withDeadlines(operations, specification, grace);
     if (!timely.some(({ isOptional }) => isOptional)) return;
 
-    const order = new TimelyAttempt(operations, specification, [grace]).run(Infinity, unlimited);
+    const { order, states } =
+      new TimelyAttempt(operations, specification, [grace]).run(Infinity, unlimited) ?? {};
     const exists = subsetsOf(timely).some((subset) => isLinearizableSlowly(subset, specification));
     expect(order !== undefined).toBe(exists);
     outcomes[exists ? "found" : "none"]++;
     if (order === undefined) return;
-    expect(refuteOrder(operations, order, specification)).toBeUndefined();
+    expect(refuteOrder(operations, order, specification, states)).toBeUndefined();
     expect(isLinearizableSlowly(operations, specification)).toBe(true);
   });
   await fc.assert(property, { numRuns: sized(600, 50_000) });
@@ -54,7 +55,7 @@ test("a late effect needs a longer grace, and one after the longest is left to t
     return history.invoke(1, "read").ok(1, [1]);
   };
   const attempt = (reads: number): readonly number[] | undefined =>
-    new TimelyAttempt(operationsOf(historyWith(reads).events), setOfValues()).run(Infinity, unlimited);
+    new TimelyAttempt(operationsOf(historyWith(reads).events), setOfValues()).run(Infinity, unlimited)?.order;
   expect(attempt(256)).toHaveLength(258);
   expect(attempt(257)).toBeUndefined();
   expect(linearizable(historyWith(257).events, setOfValues()).verdict).toBe("holds");

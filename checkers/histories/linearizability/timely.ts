@@ -2,8 +2,9 @@ import type { SequentialSpecification } from "../../../model/index.ts";
 import { searchIndex } from "../../../model/ascending.ts";
 import { DepthFirstAgenda } from "./agenda.ts";
 import { isAnswered, type TimedOperation } from "./operations.ts";
-import { buildProblem, type ProblemOperation } from "./problem.ts";
+import { buildProblem, type ProblemOperation, renumbered } from "./problem.ts";
 import { type Budget, SearchStrategy } from "./strategy.ts";
+import type { Witness } from "./verify.ts";
 
 /** How many operations may be invoked between a timeout and its effect. They are tried in this order. */
 const graces: readonly number[] = [0, 8, 16, 32, 64, 128, 256];
@@ -43,16 +44,15 @@ export class TimelyAttempt<State> {
 
   /**
    * Continues while it makes progress, or has not used its share of `searchExpansions`. Returns a
-   * linearization as indexes of the operations, or undefined if it has none yet.
+   * linearization, or undefined if it has none yet.
    */
-  run(searchExpansions: number, budget: Budget): readonly number[] | undefined {
+  run(searchExpansions: number, budget: Budget): Witness | undefined {
     while (this.#isAllowed(searchExpansions)) {
       this.#current ??= this.#startNextGrace();
       if (this.#current === undefined) return undefined;
       const { strategy, indexes } = this.#current;
       const result = strategy.run(expansionsPerTurn, budget);
-      if (result.outcome === "found-goal")
-        return strategy.linearizationOf(result.goal).map((at) => indexes[at]!);
+      if (result.outcome === "found-goal") return renumbered(strategy.linearizationOf(result.goal), indexes);
 
       if (result.outcome === "turn-over") continue;
       if (result.outcome === "unknown" && result.reason === "time") return undefined;

@@ -1,9 +1,10 @@
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { type Event, EventTable, HistoryBuilder, keyValue } from "../../../model/index.ts";
-import { type LinearizabilityOptions, decideAll } from "./linearizable.ts";
+import type { LinearizabilityOptions } from "./linearizable.ts";
 import type { KeyedObject } from "./objects.ts";
 import { linearizableInParallel } from "./parallel.ts";
 import type { Budget } from "./strategy.ts";
+import { decideAll } from "./turns.ts";
 
 /* How the objects of a history share time, memory and threads. The tests own the clock. */
 
@@ -24,9 +25,10 @@ function turnsOf(scripts: readonly string[], options: LinearizabilityOptions, ro
         ? { verdict: "unknown", ranOut: result }
         : { verdict: result };
     };
-    return { run } as unknown as KeyedObject<unknown>;
+    return { run, invocations: [] } as unknown as KeyedObject<unknown>;
   });
-  decideAll(objects, 1000, { memoryBytes: 60, ...options }, roundsMax);
+  const limits = { deadline: 1000, bytesMax: 60, allKeys: options.allKeys === true };
+  decideAll(objects, { ...limits, isOwnCode: true, sliceMs: Infinity }, roundsMax);
   return turns.join(", ");
 }
 
@@ -49,7 +51,7 @@ test.for<readonly [string, readonly string[], string, LinearizabilityOptions?, n
 
 describe("objects that their first turn does not decide", () => {
   /**
-   * A long key has enough operations for the search to look at the clock. A wrong one ends with a value that
+   * A long key looks at the clock often enough to use up its turn. A wrong one ends with a value that
    * nobody wrote.
    */
   function historyOf(keys: readonly string[]): readonly Event[] {
@@ -71,7 +73,7 @@ describe("objects that their first turn does not decide", () => {
     [["long", "long", "wrong"], true, "holds holds violated"],
   ])("%j, all keys: %s", async ([keys, allKeys, verdicts]) => {
     let now = 0;
-    vi.spyOn(performance, "now").mockImplementation(() => (now += 150));
+    vi.spyOn(performance, "now").mockImplementation(() => (now += 1));
     const named = { name: "kv", initial: undefined };
     const { objects } = await linearizableInParallel(EventTable.of(historyOf(keys)), keyValue(), named, {
       allKeys,

@@ -168,7 +168,7 @@ describe("limits", () => {
   });
 
   test("in parallel too, a violation ends the check, and memory is limited", async () => {
-    using _clock = hastyClock(150);
+    using _clock = hastyClock(1);
     const counts = async (initial: number, options: LinearizabilityOptions) =>
       (
         await linearizableInParallel(
@@ -183,7 +183,7 @@ describe("limits", () => {
   });
 
   test("keys take turns until they are decided, or the time is up", () => {
-    using _clock = hastyClock(150);
+    using _clock = hastyClock(1);
     expect(linearizable(hard("a", "b"), counter, keyed).counts).toMatchObject({ violated: 2 });
     expect(linearizable(hard("a", "b"), counter, { ...keyed, timeMs: 500 }).counts).toMatchObject({
       undecided: 2,
@@ -193,7 +193,7 @@ describe("limits", () => {
   test.each([[["a"]], [["a", "b", "c"]]])(
     "the keys %j are decided after their first turn, in parallel",
     async (keys) => {
-      using _clock = hastyClock(150);
+      using _clock = hastyClock(1);
       const { counts } = await linearizableInParallel(
         EventTable.of(hard(...keys)),
         counter,

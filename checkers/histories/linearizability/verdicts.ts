@@ -9,6 +9,7 @@ import { explain, explanationTime, type Explanation, type ExplanationTime } from
 import type { ObjectFinding } from "./object-check.ts";
 import type { KeyedObject, SplitHistory } from "./objects.ts";
 import { isAnswered, type RecordedOperation, type TimedOperation } from "./operations.ts";
+import type { CheckLimits } from "./turns.ts";
 import { type CheckReport, conclude, undecided } from "../../verdicts/conclude.ts";
 import { linearizabilityChecks } from "../../verdicts/checks/linearizability.ts";
 
@@ -53,16 +54,17 @@ export interface LinearizabilityVerdict extends Verdict {
 
 /**
  * Turns the finding of each object into the verdict on a history. A finding is undefined if the check ended
- * before it reached that object. Explanations share the time up to `deadline`.
+ * before it reached that object. Explanations share the time up to the deadline.
  */
 export function buildVerdict<State>(
   split: SplitHistory<State>,
   findings: readonly (ObjectFinding | undefined)[],
-  { startMs, deadline }: { readonly startMs: number; readonly deadline: number },
+  startMs: number,
+  limits: CheckLimits,
 ): LinearizabilityVerdict {
   const { history, specification, objects, covered } = split;
   const operations = history.invocations.length;
-  const time = explanationTime(startMs, deadline, objects.length);
+  const time = explanationTime(startMs, limits, objects.length);
   const verdicts = objects.map((object, index) => objectVerdict(split, object, findings[index], time));
   const detail = describeObjects(specification.name, verdicts, operations);
   const failed = (["violated", "unknown"] as const).find((outcome) =>

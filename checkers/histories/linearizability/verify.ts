@@ -1,5 +1,4 @@
 import { type Call, mutableObjectOf, type SequentialSpecification } from "../../../model/index.ts";
-import { isOverdue } from "./deadline.ts";
 
 /**
  * The independent verifier: small enough to be read in one go, and free of the search's code. It works on the
@@ -12,24 +11,33 @@ export interface VerifiedOperation extends Call {
   readonly return: number;
 }
 
-/** The verifier has neither accepted nor refuted the order. */
-export const outOfTime = "the time ran out";
+/** In `Witness.states`: any state that can follow will do. */
+export const anyState: unique symbol = Symbol("any state");
+
+/** What an algorithm claims to be a linearization. */
+export interface Witness {
+  /** Indexes of the operations. */
+  readonly order: readonly number[];
+  /**
+   * For each of them, the state that the algorithm chose after it. Without these, the verifier must follow all
+   * possible states, and a nondeterministic specification can have exponentially many.
+   */
+  readonly states?: readonly unknown[] | undefined;
+}
 
 /**
- * Why an order is not a linearization of the operations; undefined when it is one. `order` holds indexes.
- * Returns `outOfTime` when `performance.now()` passes the deadline.
+ * Returns why the witness is not a linearization of the operations; undefined when it is one. It yields after
+ * each operation, so that its caller can look at the clock.
  */
-export function refuteOrder<State>(
+export function* verify<State>(
   operations: readonly VerifiedOperation[],
-  order: readonly number[],
+  { order, states }: Witness,
   specification: SequentialSpecification<State>,
-  deadline: number = Infinity,
-): string | undefined {
+): Generator<void, string | undefined> {
   const placed = new Uint8Array(operations.length);
-  const object = replayOf(specification);
+  const object = replayOf(specification, states);
   let latestCall = -Infinity;
   for (let place = 0; place < order.length; place++) {
-    if (isOverdue(place, deadline)) return outOfTime;
     const at = order[place]!;
     const operation = operations[at];
     if (operation === undefined || placed[at] === 1)
@@ -40,6 +48,7 @@ export function refuteOrder<State>(
       return `operation ${at} comes after one that began when it had returned`;
     latestCall = Math.max(latestCall, operation.call);
     if (!object.apply(operation)) return `operation ${at} is impossible in its place`;
+    yield;
   }
   const missing = operations.findIndex(
     (operation, index) => operation.return !== Infinity && placed[index] === 0,
@@ -50,9 +59,10 @@ export function refuteOrder<State>(
 /** The states in which a sequence of calls may end. It must be possible. */
 export function statesAfter<State>(
   calls: readonly Call[],
+  chosenStates: Witness["states"],
   specification: SequentialSpecification<State>,
 ): readonly State[] {
-  const object = replayOf(specification);
+  const object = replayOf(specification, chosenStates);
   for (const call of calls) object.apply(call);
   return object.states();
 }
@@ -65,18 +75,39 @@ interface Replay<State> {
 }
 
 /** A collection is changed in place. Copying it for each call would take quadratic time. */
-function replayOf<State>(specification: SequentialSpecification<State>): Replay<State> {
+function replayOf<State>(
+  specification: SequentialSpecification<State>,
+  chosenStates: Witness["states"],
+): Replay<State> {
   const object = mutableObjectOf(specification);
   if (object !== undefined) return { apply: (call) => object.apply(call), states: () => [object.snapshot()] };
 
   let states: readonly State[] = [specification.initial];
+  let place = 0;
   return {
     apply(call) {
-      states = successorStates(states, call, specification);
+      states =
+        chosenStates === undefined
+          ? successorStates(states, call, specification)
+          : chosenSuccessor(states[0] as State, call, chosenStates[place++], specification);
       return states.length > 0;
     },
     states: () => states,
   };
+}
+
+/** The successor that equals `chosen`, or none. The replay continues with the specification's own state. */
+function chosenSuccessor<State>(
+  state: State,
+  { f, argument, result }: Call,
+  chosen: unknown,
+  specification: SequentialSpecification<State>,
+): readonly State[] {
+  const successors = specification.step(state, { f, argument, result });
+  if (chosen === anyState) return successors.slice(0, 1);
+  const key = specification.key(chosen as State);
+  const at = successors.findIndex((successor) => specification.key(successor) === key);
+  return at === -1 ? [] : [successors[at] as State];
 }
 
 type SearchResult = "impossible" | "possible" | "undecided";

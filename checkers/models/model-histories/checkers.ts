@@ -1,5 +1,5 @@
-import { specificationNamed, type Event, type HistoryGuarantee } from "../../../model/index.ts";
-import { linearizable } from "../../histories/linearizability/index.ts";
+import { EventTable, specificationNamed, type Event, type HistoryGuarantee } from "../../../model/index.ts";
+import { linearizableTable } from "../../histories/linearizability/index.ts";
 import { checkLeadership, namedChecks, type NamedCheck } from "../../histories/recipes/index.ts";
 import { type Verdict, worst } from "../../verdicts/verdict.ts";
 import { checkZookeeper, checksRequest } from "../../histories/zookeeper/index.ts";
@@ -47,7 +47,7 @@ function checkOf(guarantee: HistoryGuarantee): Checker {
     return (events) => selectVerdict(guarantee, cachedVerdicts(namedCheck, events));
 
   const dataType = specificationNamed(guarantee.as, guarantee.initial);
-  return (events) => linearizable(events, dataType);
+  return (events) => linearizableTable(EventTable.of(events), dataType, {});
 }
 
 /** The verdict that the guarantee names, or the worst one if it names none. */

@@ -8,7 +8,7 @@ import { OutputLog } from "./output-log.ts";
 const folder = mkdtempSync(join(tmpdir(), "zabcheck-output-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-test("a log keeps whole lines of both its ends, and counts the bytes between them", () => {
+test("a log keeps whole lines of both its ends, and counts the bytes between them", async () => {
   const keptBytes = 100;
   const batches = fc.array(fc.array(fc.nat(12), { minLength: 1, maxLength: 4 }), { size: "medium" });
   let cutLogs = 0;
@@ -33,7 +33,7 @@ test("a log keeps whole lines of both its ends, and counts the bytes between the
     }
     expect(Buffer.byteLength(stored)).toBeLessThan(5 * keptBytes);
   };
-  fc.assert(fc.property(batches, check), { seed: 1, numRuns: 40 });
+  await fc.assert(fc.property(batches, check), { seed: 1, numRuns: 40 });
   expect(cutLogs).toBeGreaterThan(10);
 });
 

@@ -12,7 +12,7 @@ import { operationsOf } from "../operations.ts";
 import { upTo } from "../oracle.ts";
 import { familyOf } from "../testing/families.ts";
 import { searchPlainly } from "../testing/plain-search.ts";
-import { refuteOrder } from "../verify.ts";
+import { refuteOrder } from "../testing/refute-order.ts";
 import { growingList } from "./growing-list.ts";
 import { growingSet } from "./growing-set.ts";
 import { decideSpecialised } from "./index.ts";

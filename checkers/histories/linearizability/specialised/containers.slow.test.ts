@@ -6,7 +6,7 @@ import { operationsOf } from "../operations.ts";
 import { upTo } from "../oracle.ts";
 import { searchPlainly } from "../testing/plain-search.ts";
 import { drawFrom, draws, simulatedHistory, simulatedTypes } from "../testing/random-histories.ts";
-import { refuteOrder } from "../verify.ts";
+import { refuteOrder } from "../testing/refute-order.ts";
 import { MinimumTree } from "./minimum-tree.ts";
 import { distinctPriorityQueue } from "./priority-queue.ts";
 import { distinctStack } from "./stack.ts";

@@ -1,5 +1,4 @@
 import { Random } from "../../../../model/random.ts";
-import { isOverdue } from "../deadline.ts";
 import type { SpecialisedDecision } from "./algorithm.ts";
 
 /** Something that is put in order step by step. */
@@ -82,7 +81,7 @@ function searchOneRound<Step>(
     if (ordering.isComplete) return "complete";
     const node = path.at(-1);
     if (node === undefined) return "impossible";
-    if (isOverdue(spent, deadline)) return "out-of-time";
+    if (performance.now() > deadline) return "out-of-time";
 
     if (node.triedCount === node.steps.length) {
       deadEnds.add(node.key);

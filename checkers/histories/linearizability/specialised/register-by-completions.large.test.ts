@@ -3,7 +3,7 @@ import { casRegister } from "../../../../model/index.ts";
 import { operationsOf } from "../operations.ts";
 import { drawFrom, randomHistory, simulatedHistory } from "../testing/random-histories.ts";
 import { isLinearizableSlowly } from "../testing/slow-twin.ts";
-import { refuteOrder } from "../verify.ts";
+import { refuteOrder } from "../testing/refute-order.ts";
 import { registerByCompletions } from "./register-by-completions.ts";
 import { chains, mismatchesFail, working } from "../testing/registers.ts";
 

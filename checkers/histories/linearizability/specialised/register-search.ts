@@ -1,4 +1,3 @@
-import { isOverdue } from "../deadline.ts";
 import { isAnswered } from "../operations.ts";
 import { BucketQueue } from "./bucket-queue.ts";
 import {
@@ -87,10 +86,9 @@ export class RegisterSearch {
 
     let deepestLevel = 0;
     let patience = patienceMax(levels.length);
-    let steps = 0;
     for (let id = this.#agenda.pop(); id !== undefined; id = this.#agenda.pop()) {
       if (patience === 0 || this.#visited.size > configurationsMax(levels.length)) return undefined;
-      if (isOverdue(steps++, deadline)) return undefined;
+      if (performance.now() > deadline) return undefined;
 
       const configuration = this.#visited.get(id);
       if (configuration.level === levels.length) return { outcome: "holds", moves: this.#movesTo(id) };

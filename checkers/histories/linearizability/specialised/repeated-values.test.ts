@@ -3,7 +3,7 @@ import { operationsOf } from "../operations.ts";
 import { drawFrom, simulatedHistory, type SimulatedType } from "../testing/random-histories.ts";
 import { repeatingTypes } from "../testing/repeating-types.ts";
 import { isLinearizableSlowly } from "../testing/slow-twin.ts";
-import { refuteOrder } from "../verify.ts";
+import { refuteOrder } from "../testing/refute-order.ts";
 import { decideSpecialised } from "./index.ts";
 
 test.each(["queue", "growing set", "append-list"])(

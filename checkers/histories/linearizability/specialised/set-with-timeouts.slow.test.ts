@@ -4,7 +4,7 @@ import { linearizable } from "../linearizable.ts";
 import { operationsOf } from "../operations.ts";
 import { familyOf } from "../testing/families.ts";
 import { isLinearizableSlowly } from "../testing/slow-twin.ts";
-import { refuteOrder } from "../verify.ts";
+import { refuteOrder } from "../testing/refute-order.ts";
 import { setWithTimeouts } from "./set-with-timeouts.ts";
 
 test("each order that it finds is a linearization, by the verifier and by the slow twin", () => {

@@ -84,5 +84,5 @@ function search(
   const strategy = new SearchStrategy(problem, new DepthFirstAgenda(), new Set());
   const result = strategy.run(expansionsPerOperation * (sorted.length + 1), { deadline, bytesMax: Infinity });
   if (result.outcome !== "found-goal") return undefined;
-  return strategy.linearizationOf(result.goal).map((at) => sorted[indexes[at]!]!);
+  return strategy.linearizationOf(result.goal).order.map((at) => sorted[indexes[at]!]!);
 }
