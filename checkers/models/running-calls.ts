@@ -1,4 +1,5 @@
 import { getEnvironmentData, setEnvironmentData, threadId } from "node:worker_threads";
+import { runUntil, type terminated } from "../support/watchdog.ts";
 
 /*
  * Tracks which function of a model each thread runs. A thread that is caught in an endless loop cannot report
@@ -11,7 +12,7 @@ const threadsMax = 256;
 const nameMax = 60;
 
 /** The offsets of the 32-bit words in a `ThreadSlot`. The name takes one word for each character. */
-const offsets = { ticks: 0, depth: 1, nameLength: 2, name: 3 } as const;
+const offsets = { ticks: 0, depth: 1, hasDeadline: 2, nameLength: 3, name: 4 } as const;
 const wordsPerThread = offsets.name + nameMax;
 
 /** The word after those of all threads: 1 if they should end. */
@@ -35,6 +36,22 @@ class ThreadSlot {
 
   get isInCall(): boolean {
     return this.#words[offsets.depth] !== 0;
+  }
+
+  /** True while the thread terminates its calls at the deadline by itself. */
+  get hasDeadline(): boolean {
+    return this.#words[offsets.hasDeadline] === 1;
+  }
+
+  /** A call that is terminated never leaves, so the depth is restored afterwards. */
+  withDeadline<T>(work: () => T): T {
+    const before = this.#words.slice(offsets.depth, offsets.hasDeadline + 1);
+    this.#words[offsets.hasDeadline] = 1;
+    try {
+      return work();
+    } finally {
+      this.#words.set(before, offsets.depth);
+    }
   }
 
   /** The name of the call that began last. */
@@ -66,6 +83,8 @@ class ThreadSlot {
 export interface RunningCall {
   readonly name: string;
   readonly sinceMs: number;
+  /** True if it ends at the deadline without help. */
+  readonly hasDeadline: boolean;
 }
 
 /** Watches threads from outside. */
@@ -89,12 +108,12 @@ export function watchThreads(): ThreadWatch {
   const running = (nowMs: number): RunningCall | undefined => {
     let longest: RunningCall | undefined;
     for (const thread of threads) {
-      const { ticks, isInCall } = thread.slot;
+      const { ticks, isInCall, hasDeadline } = thread.slot;
       if (ticks !== thread.lastTicks || !isInCall) {
         thread.lastTicks = ticks;
         thread.lastProgressMs = nowMs;
       } else if (longest === undefined || thread.lastProgressMs < longest.sinceMs) {
-        longest = { name: thread.slot.name, sinceMs: thread.lastProgressMs };
+        longest = { name: thread.slot.name, sinceMs: thread.lastProgressMs, hasDeadline };
       }
     }
     return longest;
@@ -110,6 +129,12 @@ const ownSlot = sharedWords && new ThreadSlot(sharedWords, threadId % threadsMax
 /** Whether the user has interrupted the command. */
 export function isEnding(): boolean {
   return sharedWords !== undefined && Atomics.load(sharedWords, endFlagOffset) === 1;
+}
+
+/** `runUntil` for work that calls the functions of a model. */
+export function runModelUntil<T>(deadline: number, work: () => T): T | typeof terminated {
+  const run = (): T | typeof terminated => runUntil(deadline, work);
+  return ownSlot === undefined ? run() : ownSlot.withDeadline(run);
 }
 
 /** Notes that a function of a model is called. `leaveCall` must follow. */

@@ -1,5 +1,5 @@
 import { ModelError } from "../../../model/specification/index.ts";
-import { afterSpending, inPhase, memoryMax, type ExplorationOptions } from "./options.ts";
+import { inPhase, memoryMax, type TimedOptions } from "./options.ts";
 import { BreadthFirst } from "./search/breadth-first.ts";
 import { Program } from "./search/program.ts";
 import { symmetriesOf } from "./states/symmetry.ts";
@@ -30,7 +30,7 @@ const processorMaxMs = 60_000;
  */
 export async function auditAllIfCheap(
   firstSearch: ExploredSpace,
-  options: ExplorationOptions,
+  options: TimedOptions,
 ): Promise<BreadthFirst | undefined> {
   const values = makeValueLog();
   const view = options.view === true;
@@ -43,6 +43,7 @@ export async function auditAllIfCheap(
     workers: 1,
     memoryBytesMax: memoryMax(options),
     spill: null,
+    deadline: options.deadline,
     depthMax: Number.POSITIVE_INFINITY,
   });
 
@@ -54,7 +55,7 @@ export async function auditAllIfCheap(
   };
   const { control } = search;
 
-  const left = inPhase("auditing every state", afterSpending(options, firstSearch.elapsedMs));
+  const left = inPhase("auditing every state", options);
   const stopWatching = watch(search, memory, left);
   try {
     // No state is audited as a whole until it is expanded, but the invariants of the initial ones are.
@@ -62,6 +63,7 @@ export async function auditAllIfCheap(
     await search.run(() => giveUpIfCostly(control.auditedStates.value, program.auditor.stateWork));
   } finally {
     stopWatching();
+    search.close();
   }
 
   // The first search was complete, so the second one must find nothing new. A view is the exception: it
@@ -74,6 +76,6 @@ export async function auditAllIfCheap(
   if (!search.control.isStopped) return search;
 
   // The caller finishes the audit of a search that it gets. It does not get this one, so we finish it here.
-  program.auditor.finish();
+  program.auditor.finish(options.deadline);
   return undefined;
 }

@@ -26,7 +26,7 @@ export async function defectsBehind(
   definition: ModelDefinition,
   parameters: Parameters,
   counterexample: Counterexample,
-  options: Pick<ExplorationOptions, "symmetry" | "signal" | "timeMs">,
+  options: Pick<ExplorationOptions, "symmetry" | "signal" | "deadline">,
 ): Promise<readonly PatchableIssue[] | undefined> {
   const { kind, property, length } = counterexample;
   if (definition.defects === undefined || (kind !== "invariant" && kind !== "step")) return undefined;
@@ -37,6 +37,7 @@ export async function defectsBehind(
 
   const decisive: PatchableIssue[] = [];
   for (const defect of candidates) {
+    if (performance.now() > (options.deadline ?? Infinity)) return candidates;
     const { verdicts, ending } = await explore(definition, {
       ...options,
       parameters: defect.patched,
@@ -56,7 +57,7 @@ export async function defectsBehind(
 export async function withDefects(
   definition: ModelDefinition,
   result: ExplorationResult,
-  options: Pick<ExplorationOptions, "signal" | "timeMs">,
+  options: Pick<ExplorationOptions, "signal" | "deadline">,
 ): Promise<{ readonly result: ExplorationResult; readonly defects: readonly PatchableIssue[] }> {
   const { counterexample, parameters, symmetry } = result;
   if (counterexample === null) return { result, defects: [] };

@@ -6,7 +6,7 @@ import { explore } from "./explore.ts";
 import type { Counterexample } from "./findings/counterexample.ts";
 import type { ExplorationResult } from "./findings/result.ts";
 import { completeParameters } from "./input/parameters.ts";
-import { afterSpending, type ExplorationOptions } from "./options.ts";
+import { withDeadline, type ExplorationOptions } from "./options.ts";
 
 /**
  * Continues after a violation, with the known defect behind it patched, and finds a shortest counterexample
@@ -18,18 +18,17 @@ export async function exploreEachDefect(
   options: ExplorationOptions,
 ): Promise<ExplorationResult> {
   const initialParameters = completeParameters(definition, options.parameters ?? {}, options.variant);
-  const startMs = performance.now();
+  const timed = withDeadline(options);
+  const { signal, deadline } = timed;
   const counterexamples: Counterexample[] = [];
   const violatedVerdicts: Verdict[] = [];
   let parameters = initialParameters;
   for (;;) {
-    const withTimeLeft = afterSpending(options, performance.now() - startMs);
-    const unattributed = await explore(definition, { ...withTimeLeft, parameters });
-    const { signal, timeMs } = afterSpending(options, performance.now() - startMs);
+    const unattributed = await explore(definition, { ...timed, parameters });
     const { result, defects } = await withDefects(
       definition,
       unattributed,
-      omitUndefined({ signal, timeMs }),
+      omitUndefined({ signal, deadline }),
     );
     const { counterexample } = result;
     if (counterexample !== null) {

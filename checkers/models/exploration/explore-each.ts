@@ -5,7 +5,7 @@ import { buildModel, explore } from "./explore.ts";
 import type { Counterexample } from "./findings/counterexample.ts";
 import type { ExplorationResult } from "./findings/result.ts";
 import { propertiesOf } from "./input/select-properties.ts";
-import { afterSpending, type ExplorationOptions } from "./options.ts";
+import { withDeadline, type ExplorationOptions } from "./options.ts";
 
 /** What the explorations so far have found, in the order in which they found it. */
 interface Violations {
@@ -24,13 +24,13 @@ export async function exploreEach(
 ): Promise<ExplorationResult> {
   const model = "kind" in subject ? buildModel(subject, options) : subject;
   const properties = options.properties ?? propertiesOf(model);
-  const startMs = performance.now();
+  const timed = withDeadline(options);
   const found: Violations = { verdicts: [], counterexamples: [] };
 
   for (;;) {
     const hasFoundDeadlock = found.counterexamples.some(({ kind }) => kind === "deadlock");
     const result = await explore(subject, {
-      ...afterSpending(options, performance.now() - startMs),
+      ...timed,
       deadlock: options.deadlock === true && !hasFoundDeadlock,
       properties: properties.filter((name) => !isViolated(name, found)),
     });

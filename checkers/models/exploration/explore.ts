@@ -10,7 +10,14 @@ import { chosenViolation, summarise } from "./findings/summary.ts";
 import { checkDefinition, checkModel } from "./input/check-model.ts";
 import { checkVariant, completeParameters } from "./input/parameters.ts";
 import { propertiesOf, selectProperties } from "./input/select-properties.ts";
-import { afterSpending, checkOptions, memoryMax, workersOf, type ExplorationOptions } from "./options.ts";
+import {
+  checkOptions,
+  memoryMax,
+  withDeadline,
+  workersOf,
+  type ExplorationOptions,
+  type TimedOptions,
+} from "./options.ts";
 import { BreadthFirst, frontierShare, type SearchOptions } from "./search/breadth-first.ts";
 import { runWorkers, type ModelReference } from "./search/run-workers.ts";
 import type { ViolatingStep } from "./search/expansion.ts";
@@ -18,7 +25,7 @@ import { Program } from "./search/program.ts";
 import { Simulation } from "./search/simulation.ts";
 import { depthsAvoiding, tableDepths, tableDepthsOf, type TableDepths } from "./states/layout.ts";
 import { symmetriesOf } from "./states/symmetry.ts";
-import { makeValueLog } from "./states/value-log.ts";
+import { makeValueLog, unlockValueLog } from "./states/value-log.ts";
 import { blameModel } from "./steps/attempt.ts";
 import { placeOfError, placeOfFunction } from "./steps/source-place.ts";
 import { Checkpoints } from "./storage/checkpoint.ts";
@@ -57,8 +64,9 @@ export async function explore(
   subject: ModelDefinition | Model<unknown>,
   options: ExplorationOptions = {},
 ): Promise<ExplorationResult> {
+  const timed = withDeadline(options);
   try {
-    return await continueToHarm(subject, options, await exploreWithTableDepths(subject, options));
+    return await continueToHarm(subject, timed, await exploreWithTableDepths(subject, timed));
   } catch (error) {
     throw blameModel(subject.name, error, options.variantModule && options.variant);
   }
@@ -70,7 +78,7 @@ export async function explore(
  */
 async function continueToHarm(
   subject: ModelDefinition | Model<unknown>,
-  options: ExplorationOptions,
+  options: TimedOptions,
   first: ExplorationResult,
 ): Promise<ExplorationResult> {
   if (first.counterexample?.kind !== "invariant") return first;
@@ -82,7 +90,7 @@ async function continueToHarm(
     .filter((name) => !lemmas.includes(name));
   if (!lemmas.includes(first.counterexample.property) || properties.length === 0) return first;
 
-  const { checkpoint: _checkpoint, resume: _resume, ...rest } = afterSpending(options, first.seconds * 1000);
+  const { checkpoint: _checkpoint, resume: _resume, ...rest } = options;
   const second = await exploreWithTableDepths(subject, { ...rest, properties });
   if (second.counterexample === null) return first;
   const verdicts = first.verdicts.map((old) => second.verdicts.find(({ name }) => name === old.name) ?? old);
@@ -96,10 +104,9 @@ async function continueToHarm(
  */
 async function exploreWithTableDepths(
   subject: ModelDefinition | Model<unknown>,
-  userOptions: ExplorationOptions,
+  userOptions: TimedOptions,
   depths: TableDepths = {},
 ): Promise<ExplorationResult> {
-  const startMs = performance.now();
   const isDefinition = "kind" in subject;
   const fullModel = isDefinition ? buildModel(subject, userOptions) : subject;
   checkModel(fullModel);
@@ -120,11 +127,7 @@ async function exploreWithTableDepths(
     // A checkpoint does not record the depths, so with checkpoints they cannot change.
     const usesCheckpoints = (options.checkpoint ?? options.resume) !== undefined;
     if (equal(lowerDepths, depths) || usesCheckpoints) throw error;
-    return await exploreWithTableDepths(
-      subject,
-      afterSpending(userOptions, performance.now() - startMs),
-      lowerDepths,
-    );
+    return await exploreWithTableDepths(subject, userOptions, lowerDepths);
   } finally {
     if (spill !== null) rmSync(spill, { recursive: true, force: true });
   }
@@ -147,7 +150,7 @@ interface Settings {
   readonly audit: "sample" | "all";
 }
 
-function settingsOf(options: ExplorationOptions): Settings {
+function settingsOf(options: TimedOptions): Settings {
   return {
     view: options.view === true,
     symmetry: options.symmetry === true,
@@ -160,7 +163,7 @@ function settingsOf(options: ExplorationOptions): Settings {
 async function runSearch(
   subject: ModelDefinition | Model<unknown>,
   model: Model<unknown>,
-  options: ExplorationOptions,
+  options: TimedOptions,
   spill: string | null,
 ): Promise<ExplorationResult> {
   const { view, symmetry, deadlock, workers, audit } = settingsOf(options);
@@ -219,10 +222,7 @@ function checkpointsIn(directory: string | undefined, setup: SearchSetup): Check
   return new Checkpoints(memory, { directory, identity: identity(), spill, secondsBefore });
 }
 
-async function searchBreadthFirst(
-  setup: SearchSetup,
-  options: ExplorationOptions,
-): Promise<ExplorationResult> {
+async function searchBreadthFirst(setup: SearchSetup, options: TimedOptions): Promise<ExplorationResult> {
   const { program, memory, threads, spill, secondsBefore } = setup;
   const started = performance.now();
   const checkpoints = checkpointsIn(options.checkpoint, setup);
@@ -234,6 +234,7 @@ async function searchBreadthFirst(
     workers,
     memoryBytesMax: memoryMax(options),
     spill,
+    deadline: options.deadline,
     depthMax: options.depthMax ?? Number.POSITIVE_INFINITY,
     betweenLevels: (frontier) => checkpoints?.consider(frontier, (performance.now() - started) / 1000),
   };
@@ -260,15 +261,14 @@ async function searchBreadthFirst(
   const seconds = secondsBefore + (performance.now() - started) / 1000;
   mainSearch.visited.refresh(); // Workers may have grown the shared table.
   // Reads values that only workers have met. They are needed only to show what was found.
-  if (findings.length > 0) program.catchUp();
+  if (findings.length > 0 && threads.kind === "workers") program.catchUp();
   const { visited, frontier, parentBytes } = mainSearch;
   const { unexpandedCount } = frontier;
   return conclude(options, {
     program,
     memory,
     visited,
-    elapsedMs: performance.now() - started,
-    violation: chosenViolation(program, memory, findings, unexpandedCount),
+    violation: chosenViolation(program, memory, findings, unexpandedCount, options.deadline),
     seconds,
     unexpanded: unexpandedCount,
     visitedBytes: visited.bytes + parentBytes,
@@ -284,20 +284,17 @@ interface FinishedSearch extends Pick<
   readonly program: Program;
   readonly memory: SharedMemory;
   readonly visited: ExploredSpace["visited"];
-  /** Unlike `seconds`, this leaves out the time before a resumed checkpoint. */
-  readonly elapsedMs: number;
 }
 
 /** Completes the audit, checks the graph of all states, and builds the result. */
-async function conclude(options: ExplorationOptions, search: FinishedSearch): Promise<ExplorationResult> {
-  const { program, memory, visited, elapsedMs, ...searchResult } = search;
+async function conclude(options: TimedOptions, search: FinishedSearch): Promise<ExplorationResult> {
+  const { program, memory, visited, ...searchResult } = search;
   const { view, symmetry, deadlock, workers } = settingsOf(options);
-  const { mode = "breadth-first" } = options;
+  const { mode = "breadth-first", deadline } = options;
   const control = new ControlBlock(memory.control);
   const explored: ExploredSpace = {
     program,
     visited,
-    elapsedMs,
     depth: control.level.value,
     isComplete: !control.isStopped,
     isInMemory: control.runsOnDisk.value === 0,
@@ -305,9 +302,9 @@ async function conclude(options: ExplorationOptions, search: FinishedSearch): Pr
 
   const audited = await completeAudit(explored, control, options);
   const checkedResults = await checkWholeGraph(audited, options);
-  program.auditor.finish();
+  program.auditor.finish(deadline);
   // A repeated search has its own program, and so its own auditor with checks left to finish.
-  if (audited.program !== program) audited.program.auditor.finish();
+  if (audited.program !== program) audited.program.auditor.finish(deadline);
   return summarise({
     program,
     memory,
@@ -316,6 +313,7 @@ async function conclude(options: ExplorationOptions, search: FinishedSearch): Pr
     symmetry,
     deadlock,
     workers,
+    deadline,
     ...searchResult,
     ...checkedResults,
   });
@@ -328,7 +326,7 @@ async function conclude(options: ExplorationOptions, search: FinishedSearch): Pr
 async function completeAudit(
   explored: ExploredSpace,
   control: ControlBlock,
-  options: ExplorationOptions,
+  options: TimedOptions,
 ): Promise<ExploredSpace> {
   const { isComplete, isInMemory, visited, program } = explored;
   if (options.audit !== undefined || options.mode === "simulation") return explored;
@@ -338,12 +336,10 @@ async function completeAudit(
   const hasOwnCode = (options.module ?? options.variantModule) !== undefined;
   if (!hasOwnCode && (await isBuiltIn(program.model.name))) return explored;
 
-  const startMs = performance.now();
   const repeated = await auditAllIfCheap(explored, options);
-  const elapsedMs = explored.elapsedMs + performance.now() - startMs;
-  if (repeated === undefined) return { ...explored, elapsedMs };
+  if (repeated === undefined) return explored;
   control.auditedStates.value = repeated.control.auditedStates.value;
-  return { ...explored, program: repeated.program, visited: repeated.visited, elapsedMs };
+  return { ...explored, program: repeated.program, visited: repeated.visited };
 }
 
 /** The default length of a random walk, in steps. */
@@ -353,14 +349,18 @@ const walksMaxDefault = 1000;
 async function simulate(
   program: Program,
   memory: SharedMemory,
-  options: ExplorationOptions,
+  options: TimedOptions,
 ): Promise<ExplorationResult> {
-  const { depthMax = walkStepsMax, seed = 0 } = options;
+  const { depthMax = walkStepsMax, seed = 0, deadline } = options;
   const { deadlock } = settingsOf(options);
   // A time limit replaces the default number of walks.
-  const walksMax =
-    options.walksMax ?? (options.timeMs === undefined ? walksMaxDefault : Number.POSITIVE_INFINITY);
-  const search = new Simulation(program, memory, { deadlock, depthMax, memoryBytesMax: memoryMax(options) });
+  const walksMax = options.walksMax ?? (deadline === Infinity ? walksMaxDefault : Number.POSITIVE_INFINITY);
+  const search = new Simulation(program, memory, {
+    deadlock,
+    deadline,
+    depthMax,
+    memoryBytesMax: memoryMax(options),
+  });
   const stopWatching = watch(search, memory, options);
   const startMs = performance.now();
   await search.run(seed, walksMax).finally(stopWatching);
@@ -370,8 +370,7 @@ async function simulate(
     program,
     memory,
     visited,
-    elapsedMs,
-    violation: finding && (await shortenPath(program.model, finding, options.signal)),
+    violation: finding && (await shortenPath(program.model, finding, options)),
     seconds: elapsedMs / 1000,
     unexpanded: 0,
     visitedBytes: visited.bytes,
@@ -457,7 +456,7 @@ interface WorkerSetup extends SearchSetup {
 async function searchInWorkers(
   mainSearch: BreadthFirst,
   setup: WorkerSetup,
-  options: ExplorationOptions,
+  options: TimedOptions,
 ): Promise<readonly ViolatingStep[]> {
   // The initial states alone can end the search, for example if one of them breaks an invariant.
   if (mainSearch.control.isDone) return mainSearch.findings;
@@ -471,6 +470,7 @@ async function searchInWorkers(
     worker,
     memoryBytesMax,
     depthMax,
+    endsAtMs: performance.timeOrigin + options.deadline,
     spill,
     checkpoint:
       directory === undefined
@@ -478,5 +478,7 @@ async function searchInWorkers(
         : { directory, identity: setup.identity(), secondsBefore: setup.secondsBefore },
   }));
   const reports = await runWorkers(orders);
+  // A worker that was terminated may have held the lock.
+  unlockValueLog(setup.memory.values);
   return [...mainSearch.findings, ...reports.flatMap(({ findings }) => findings)];
 }

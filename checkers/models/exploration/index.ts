@@ -27,7 +27,7 @@ export { propertiesOf } from "./input/select-properties.ts";
 export { checkDefinition } from "./input/check-model.ts";
 export { noProperty } from "./findings/verdicts.ts";
 export * from "./findings/walks.ts";
-export { afterSpending, inPhase, type ExplorationOptions, type ExplorationProgress } from "./options.ts";
+export { inPhase, withDeadline, type ExplorationOptions, type ExplorationProgress } from "./options.ts";
 export * from "./input/parameters.ts";
 export * from "./findings/result.ts";
 export * from "./states/show-value.ts";

@@ -186,8 +186,8 @@ describe("a temporal property is checked soundly", () => {
       audit: "none",
     });
     const visited = undefined as never;
-    const explored = { program, visited, depth: 1, isComplete: true, isInMemory: false, elapsedMs: 0 };
-    expect(await checkWholeGraph(explored, {})).toMatchObject({
+    const explored = { program, visited, depth: 1, isComplete: true, isInMemory: false };
+    expect(await checkWholeGraph(explored, { deadline: Infinity })).toMatchObject({
       temporalResults: [{ reason: expect.stringContaining("the states did not fit into memory") }],
     });
   });

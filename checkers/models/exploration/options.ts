@@ -54,7 +54,10 @@ export interface ExplorationOptions {
   readonly workers?: number;
   /** A memory limit; by default half of the machine's memory. If it is reached, the result is `unknown`. */
   readonly memoryBytesMax?: number;
+  /** A time limit. If it is reached, the result is `unknown`. */
   readonly timeMs?: number;
+  /** Like `timeMs`, but as a value of `performance.now()`, so that several explorations can share it. */
+  readonly deadline?: number;
   /** Write checkpoints to this folder, between levels. */
   readonly checkpoint?: string;
   /** Continue from the checkpoint in this folder. */
@@ -102,11 +105,16 @@ export function checkOptions({
     throw new InputError(`the model ${model.name} has no ghost variables`, "leave out --view");
 }
 
-/** The options for a further search, which has only the time that is left. */
-export function afterSpending(options: ExplorationOptions, spentMs: number): ExplorationOptions {
-  return options.timeMs === undefined
-    ? options
-    : { ...options, timeMs: Math.max(1, options.timeMs - spentMs) };
+/** Options whose time has begun to run. */
+export type TimedOptions = ExplorationOptions & { readonly deadline: number };
+
+/** Turns `timeMs` into a deadline, which all searches with the returned options share. */
+export function withDeadline({
+  timeMs = Infinity,
+  deadline = Infinity,
+  ...rest
+}: ExplorationOptions): TimedOptions {
+  return { ...rest, deadline: Math.min(deadline, performance.now() + timeMs) };
 }
 
 /** The options for a later part of the work, whose progress has this name. */

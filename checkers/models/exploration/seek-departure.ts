@@ -38,7 +38,7 @@ export async function seekDeparture(
   variant: Model<unknown>,
   options: Pick<
     ExplorationOptions,
-    "symmetry" | "timeMs" | "memoryBytesMax" | "spill" | "signal" | "onProgress"
+    "symmetry" | "deadline" | "memoryBytesMax" | "spill" | "signal" | "onProgress"
   >,
 ): Promise<DepartureSearch> {
   const original = variant.original!();

@@ -5,21 +5,17 @@ import { ControlBlock } from "./storage/control.ts";
 import type { SharedMemory } from "./storage/shared-memory.ts";
 
 export const progressMs = 250;
-/** Almost 25 days. Node fires a timer with a longer delay at once. */
-const timerMaxMs = 2 ** 31 - 1;
 
 /**
- * Ends the search when its time is up or the user interrupts it, and reports progress. Returns a function
+ * Ends the search when the user interrupts it, and reports progress. Returns a function
  * that stops watching.
  */
 export function watch(
   search: BreadthFirst | Sequential,
   memory: SharedMemory,
-  { timeMs, signal, onProgress }: ExplorationOptions,
+  { signal, onProgress }: ExplorationOptions,
 ): () => void {
   const control = new ControlBlock(memory.control);
-  const timer =
-    timeMs === undefined ? undefined : setTimeout(() => search.stop("time"), Math.min(timeMs, timerMaxMs));
   const abort = (): void => search.stop("interrupted");
   if (signal?.aborted === true) abort();
   signal?.addEventListener("abort", abort);
@@ -34,7 +30,6 @@ export function watch(
   const progressTimer = onProgress === undefined ? undefined : setInterval(report, progressMs);
 
   return () => {
-    clearTimeout(timer);
     clearInterval(progressTimer);
     signal?.removeEventListener("abort", abort);
   };

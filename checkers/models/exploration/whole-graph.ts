@@ -1,12 +1,13 @@
 import type { Model } from "../../../model/index.ts";
 import { formatCount } from "../../../model/plural.ts";
-import { isEnding } from "../running-calls.ts";
+import { terminated } from "../../support/watchdog.ts";
+import { isEnding, runModelUntil } from "../running-calls.ts";
 import type { GraphResults, TemporalResult, WhyUnchecked } from "./findings/ended.ts";
 import { conditionsOf } from "./graph/fairness.ts";
 import { checkTemporalProperty } from "./graph/temporal-properties.ts";
 import { checkRecoverable } from "./graph/recoverability.ts";
 import { StateGraph, Uncheckable } from "./graph/state-graph.ts";
-import { memoryMax, type ExplorationOptions, afterSpending, inPhase } from "./options.ts";
+import { memoryMax, type TimedOptions, inPhase } from "./options.ts";
 import { BreadthFirst } from "./search/breadth-first.ts";
 import { Program } from "./search/program.ts";
 import { makeValueLog } from "./states/value-log.ts";
@@ -33,8 +34,6 @@ export interface ExploredSpace {
   /** Whether all states were explored. */
   readonly isComplete: boolean;
   readonly isInMemory: boolean;
-  /** How long the exploration has taken. */
-  readonly elapsedMs: number;
 }
 
 /**
@@ -54,6 +53,8 @@ const assumedOrbitMax = 6;
 /** By default, the search of the unreduced states is not even tried if their estimate is above this. */
 const estimatedStatesMax = 2 * statesMax;
 
+const timeWasUp = "the time was up; raise --time";
+
 /** The option that switches a kind of property on or off. */
 type Switch = "recoverability" | "liveness";
 
@@ -61,10 +62,7 @@ type Switch = "recoverability" | "liveness";
  * Checks what needs the graph of all states. Each `recoverable` and each temporal property gets one result,
  * in their order.
  */
-export async function checkWholeGraph(
-  explored: ExploredSpace,
-  options: ExplorationOptions,
-): Promise<GraphResults> {
+export async function checkWholeGraph(explored: ExploredSpace, options: TimedOptions): Promise<GraphResults> {
   const { program, visited } = explored;
   const { recoverable = [] } = program.model;
   const throwIfStopped = makeStopCheck(explored, options);
@@ -75,7 +73,7 @@ export async function checkWholeGraph(
   const recoveries = recoverable.map(
     (each) =>
       whyUnchecked("recoverability", explored, options) ??
-      unlessUncheckable(() => checkRecoverable(graph(), each)),
+      unlessUncheckable(options.deadline, () => checkRecoverable(graph(), each)),
   );
   const temporalResults = await checkTemporalProperties(explored, options, graph, throwIfStopped);
 
@@ -92,7 +90,7 @@ export async function checkWholeGraph(
  */
 async function checkTemporalProperties(
   explored: ExploredSpace,
-  options: ExplorationOptions,
+  options: TimedOptions,
   exploredGraph: () => StateGraph,
   throwIfStopped: () => void,
 ): Promise<GraphResults["temporalResults"]> {
@@ -102,16 +100,16 @@ async function checkTemporalProperties(
   if (unchecked !== undefined) return temporalProperties.map(() => unchecked);
 
   const isReduced = explored.program.fingerprints.permutations.length > 1 || options.view === true;
-  if (!isReduced) return checkOnGraph(explored.program, exploredGraph, "first-search");
+  if (!isReduced) return checkOnGraph(explored.program, exploredGraph, "first-search", options.deadline);
 
   const unreduced = await exploreUnreduced(explored, options);
   if ("why" in unreduced) return temporalProperties.map(() => unreduced);
   const { program, visited } = unreduced;
   const unreducedGraph = (): StateGraph =>
     new StateGraph(program, visited, memoryMax(options), throwIfStopped);
-  const results = checkOnGraph(program, unreducedGraph, "second-search");
+  const results = checkOnGraph(program, unreducedGraph, "second-search", options.deadline);
   // The second search has its own auditor. The caller finishes that of the first.
-  program.auditor.finish();
+  program.auditor.finish(options.deadline);
   return results;
 }
 
@@ -120,6 +118,7 @@ function checkOnGraph(
   program: Program,
   buildGraph: () => StateGraph,
   origin: "first-search" | "second-search",
+  deadline: number,
 ): GraphResults["temporalResults"] {
   const { temporalProperties = [], fairness = [] } = program.model;
   const prepare = once(() => {
@@ -129,7 +128,7 @@ function checkOnGraph(
     return { graph, conditions: conditionsOf(fairness, program.transitions.instances) };
   });
   return temporalProperties.map((property) =>
-    unlessUncheckable((): TemporalResult => {
+    unlessUncheckable(deadline, (): TemporalResult => {
       const { graph, conditions } = prepare();
       return {
         ...checkTemporalProperty(graph, conditions, property),
@@ -143,7 +142,7 @@ function checkOnGraph(
 function whyUnchecked(
   option: Switch,
   { visited, isComplete, isInMemory }: ExploredSpace,
-  options: ExplorationOptions,
+  options: TimedOptions,
 ): WhyUnchecked | undefined {
   if (options[option] === false) return { why: "switched off", option };
   if (!isComplete) return { why: "incomplete" };
@@ -162,10 +161,9 @@ function tooMany(option: Switch, how: "" | " without a view" | " without symmetr
  * reports progress, because no timer runs while the graph is checked.
  */
 function makeStopCheck(
-  { elapsedMs, visited, depth }: ExploredSpace,
-  { timeMs, signal, onProgress }: ExplorationOptions,
+  { visited, depth }: ExploredSpace,
+  { deadline, signal, onProgress }: TimedOptions,
 ): () => void {
-  const endMs = performance.now() + (timeMs ?? Number.POSITIVE_INFINITY) - elapsedMs;
   let reportedAtMs = performance.now();
   return () => {
     if (performance.now() - reportedAtMs > progressMs) {
@@ -180,14 +178,14 @@ function makeStopCheck(
     }
     if (isEnding() || signal?.aborted === true)
       throw new Uncheckable("a signal, such as Ctrl-C, stopped zabcheck");
-    if (performance.now() > endMs) throw new Uncheckable("the time was up; raise --time");
+    if (performance.now() > deadline) throw new Uncheckable(timeWasUp);
   };
 }
 
 /** Explores all states once more, without symmetry and without a view. */
 async function exploreUnreduced(
   explored: ExploredSpace,
-  options: ExplorationOptions,
+  options: TimedOptions,
 ): Promise<ExploredSpace | WhyUnchecked> {
   const how = options.view === true ? " without a view" : " without symmetry";
   const orbit = Math.min(explored.program.fingerprints.permutations.length, assumedOrbitMax);
@@ -205,6 +203,7 @@ async function exploreUnreduced(
     workers: 1,
     memoryBytesMax: memoryMax(options),
     spill: null,
+    deadline: options.deadline,
     depthMax: Number.POSITIVE_INFINITY,
     betweenLevels: () => {
       // Any reason would do. It is never shown, because `isTooLarge` is asked again below.
@@ -212,7 +211,7 @@ async function exploreUnreduced(
     },
   });
 
-  const left = inPhase(`for liveness${how}`, afterSpending(options, explored.elapsedMs));
+  const left = inPhase(`for liveness${how}`, options);
   const stopWatching = watch(search, memory, left);
   try {
     await search.begin();
@@ -229,7 +228,7 @@ async function exploreUnreduced(
 function unreducedProgram(
   model: Model<unknown>,
   values: SharedArrayBuffer,
-  { audit }: ExplorationOptions,
+  { audit }: TimedOptions,
 ): Program {
   // The first search has checked these already.
   const withoutSafety: Model<unknown> = { ...model, invariants: [], stepProperties: [], witnesses: [] };
@@ -250,9 +249,10 @@ function once<T>(compute: () => T): () => T {
   };
 }
 
-function unlessUncheckable<T>(evaluate: () => T): T | WhyUnchecked {
+function unlessUncheckable<T>(deadline: number, evaluate: () => T): T | WhyUnchecked {
   try {
-    return evaluate();
+    const result = performance.now() > deadline ? terminated : runModelUntil(deadline, evaluate);
+    return result === terminated ? { why: "impossible", reason: timeWasUp } : result;
   } catch (error) {
     if (error instanceof Uncheckable) return { why: "impossible", reason: error.message };
     throw error;

@@ -12,6 +12,7 @@ import {
   decodeValue,
   describeBounds,
   explore,
+  withDeadline,
   type Counterexample,
   type ExplorationOptions,
   type ExplorationResult,
@@ -79,9 +80,10 @@ export interface HistoryExploration {
  */
 export async function exploreHistories(
   model: Model<unknown>,
-  { seeksAnomalies = true, ...options }: ExplorationOptions & { readonly seeksAnomalies?: boolean } = {},
+  { seeksAnomalies = true, ...given }: ExplorationOptions & { readonly seeksAnomalies?: boolean } = {},
   search: (model: Model<unknown>, options: ExplorationOptions) => Promise<ExplorationResult> = explore,
 ): Promise<HistoryExploration> {
+  const options = withDeadline(given);
   const { history } = model;
   if (history === undefined)
     throw new InputError(`the model ${model.name} records no history`, "explore it without its histories");
@@ -105,7 +107,8 @@ export async function exploreHistories(
     const { guarantee, anomalous } = tally.result;
     const broken = paths.find((path) => path?.property === guarantee.name);
     if (broken) examples.push(exampleOf(model, guarantee, "violation", broken));
-    const odd = anomalous > 0 && seeksAnomalies ? await findAnomaly(model, tally, options) : null;
+    const maySeek = seeksAnomalies && performance.now() < options.deadline;
+    const odd = anomalous > 0 && maySeek ? await findAnomaly(model, tally, options) : null;
     if (odd !== null) examples.push(exampleOf(model, guarantee, "anomaly", odd));
   }
 

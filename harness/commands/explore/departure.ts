@@ -1,5 +1,4 @@
 import {
-  afterSpending,
   decide,
   describeBounds,
   seekDeparture,
@@ -44,15 +43,11 @@ async function firstDeparture(
   models: readonly Model<unknown>[],
   options: ExplorationOptions,
 ): Promise<Pick<ShownExploration, "departure"> & { readonly ending?: string }> {
-  const startMs = performance.now();
+  const { symmetry, deadline, memoryBytesMax, spill, signal, onProgress } = options;
   for (const model of models) {
-    const { symmetry, timeMs, memoryBytesMax, spill, signal, onProgress } = afterSpending(
-      options,
-      performance.now() - startMs,
-    );
     const search = await seekDeparture(
       model,
-      omitUndefined({ symmetry, timeMs, memoryBytesMax, spill, signal, onProgress }),
+      omitUndefined({ symmetry, deadline, memoryBytesMax, spill, signal, onProgress }),
     );
     if ("path" in search) return { departure: { model, path: search.path } };
     if (search.ending !== "complete") return { ending: search.ending };

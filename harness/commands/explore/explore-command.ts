@@ -36,9 +36,13 @@ import { writeFiles } from "./written-files.ts";
 
 /**
  * Runs `zabcheck explore`. The options depend on the model's parameters, so the model must be named first,
- * and the other words are parsed only after it is loaded. Throws InputError.
+ * and the other words are parsed only after it is loaded. With `hasFilledHeap`, it only reports that memory
+ * has run out. Throws InputError.
  */
-export async function exploreCommand(words: readonly string[]): Promise<void> {
+export async function exploreCommand(
+  words: readonly string[],
+  hasFilledHeap: boolean = false,
+): Promise<void> {
   const [name, ...rest] = words;
   const wantsJsonList = name === "--json" && rest.length === 0;
   if (name === undefined || wantsJsonList) return listModels(wantsJsonList);
@@ -48,7 +52,7 @@ export async function exploreCommand(words: readonly string[]): Promise<void> {
     throw new InputError(`expected a model before '${name}'`, "such as: zabcheck explore zab --servers 3");
   }
   try {
-    await exploreAndReport(await parseRequest(name, rest));
+    await exploreAndReport(await parseRequest(name, rest), hasFilledHeap);
   } catch (error) {
     throw blameModel(name, error);
   }
@@ -80,7 +84,7 @@ async function parseRequest(name: string, rest: readonly string[]): Promise<Expl
   return { foundModel, flags, choice, parameters, model, watch, commandArguments: [name, ...rest] };
 }
 
-async function exploreAndReport(request: ExplorationRequest): Promise<void> {
+async function exploreAndReport(request: ExplorationRequest, hasFilledHeap: boolean): Promise<void> {
   const { foundModel, flags, choice, commandArguments } = request;
   const { definition } = foundModel;
 
@@ -89,7 +93,13 @@ async function exploreAndReport(request: ExplorationRequest): Promise<void> {
   const store = flags.keep
     ? (await import("./keep.ts")).startStoring(foundModel, flags, commandArguments)
     : undefined;
-  const searched = await withKnownDefects(definition, await exploreWithProgress(request, store?.log));
+  const deadline = performance.now() + (flags.time ?? Infinity);
+  const limits = { deadline, ...(hasFilledHeap && { memoryBytesMax: 0 }) };
+  const searched = await withKnownDefects(
+    definition,
+    await exploreWithProgress(request, limits, store?.log),
+    deadline,
+  );
   // A further search may have found the counterexample.
   const { parameters } = searched.result;
   const model =
@@ -99,7 +109,7 @@ async function exploreAndReport(request: ExplorationRequest): Promise<void> {
   const explored = { ...searched, result: withSentences(model, searched.result) };
   const labels = labelSteps(model, explored.result);
   const writtenFileLines = await writeFiles(foundModel, model, explored, flags);
-  const directory = (await store?.finish(model, explored)) ?? null;
+  const directory = (await store?.finish(model, explored, deadline)) ?? null;
 
   if (flags.json === true)
     printVerdictsAsJson(outputOf(explored, labels, (path) => explain(model, path), directory));
@@ -139,6 +149,7 @@ function detailsToShow(
 
 async function exploreWithProgress(
   request: ExplorationRequest,
+  limits: { readonly deadline: number; readonly memoryBytesMax?: number },
   log: ExplorationLog | undefined,
 ): Promise<ShownExploration> {
   const { foundModel, flags } = request;
@@ -149,9 +160,13 @@ async function exploreWithProgress(
   const startMs = performance.now();
   // The built-in models are finite, and random walks need no end.
   const mayGrow = (foundModel.module ?? foundModel.variantFile ?? null) !== null && flags.simulate !== true;
-  const growth = mayGrow ? new GrowthNote(request.model, progress.note) : undefined;
+  const growth =
+    mayGrow && limits.memoryBytesMax !== 0
+      ? new GrowthNote(request.model, limits.deadline, progress.note)
+      : undefined;
   const options: ExplorationOptions = {
     ...engineOptions(request),
+    ...limits,
     onProgress(now) {
       const elapsedMs = performance.now() - startMs;
       const line = meter.measure(now, elapsedMs);
@@ -214,7 +229,6 @@ function engineOptions({ foundModel, flags, parameters }: ExplorationRequest): E
     seed: flags.seed,
     audit: flags.audit,
     memoryBytesMax: flags.memory === undefined ? undefined : memoryLeft(flags.memory),
-    timeMs: flags.time,
     depthMax: flags.depth,
     walksMax: flags.walks,
     checkpoint: flags.checkpoint,

@@ -3,7 +3,6 @@
  * searches (`ModelDefinition.furtherSearches`). A property holds only if it holds in each search that has it.
  */
 import {
-  afterSpending,
   buildModel,
   inPhase,
   noProperty,
@@ -44,7 +43,7 @@ export function namesIn(model: Model<unknown>): readonly string[] {
 }
 
 /**
- * Runs the searches within one time limit. The first one with a counterexample is the result, so its
+ * Runs the searches within one deadline. The first one with a counterexample is the result, so its
  * parameters may differ from those that the user gave. Otherwise the verdicts and the coverage are combined.
  */
 export async function searchAll(
@@ -67,8 +66,7 @@ export async function searchAll(
   const results = [main.result];
   for (const [index, search] of further.entries()) {
     const phase = `search ${index + 2} of ${searches.length}`;
-    const left = inPhase(phase, afterSpending(options, performance.now() - startMs));
-    const explored = await run(search.model, optionsOf(search, left));
+    const explored = await run(search.model, optionsOf(search, inPhase(phase, options)));
     if (explored.result.counterexample !== null) return explored;
     // What only this search leaves out, the user has not switched off.
     results.push(search.isSafetyOnly === true ? { ...explored.result, notChecked: [] } : explored.result);

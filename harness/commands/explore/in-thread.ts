@@ -11,6 +11,8 @@ import { supervisedVariable, withInterruption } from "../../io/terminal/interrup
 export interface ThreadInput {
   readonly words: readonly string[];
   readonly terminal: { readonly isTTY: boolean; readonly columns: number };
+  /** True if an earlier thread has died of a full heap. */
+  readonly hasFilledHeap: boolean;
 }
 
 /** What the thread sends: its output, and last its exit code. */
@@ -20,22 +22,38 @@ export type ThreadOutput =
 
 /** How long a function of the model may still run after the exploration should have ended. */
 const graceMs = 2000;
+/** A call that has taken this long when the time is up gets a note. */
+const suspiciousMs = 500;
 const pollMs = 100;
+const loopHint = "look for an endless loop in it";
 
 /**
  * Runs `zabcheck explore` in a separate thread, and resolves to its exit code. This lets the main thread
  * handle signals and the time limit while a model function runs. Throws InputError if that function still
- * does not return.
+ * does not return, and the search cannot terminate it.
  */
 export async function exploreInThread(words: readonly string[]): Promise<number> {
+  try {
+    return await runThread(words, false);
+  } catch (error) {
+    if (!(error instanceof OperationError && error.code === "memory")) throw error;
+    process.stderr.write(
+      `${words[0]}: one of its functions has filled the heap, so the search's counts are lost\n`,
+    );
+    return runThread(words, true);
+  }
+}
+
+async function runThread(words: readonly string[], hasFilledHeap: boolean): Promise<number> {
   const threads = watchThreads();
   const { isTTY, columns } = process.stderr;
   const { [supervisedVariable]: _, ...env } = process.env;
   const terminal = { isTTY: isTTY === true, columns: columns ?? 80 };
-  const input: ThreadInput = { words, terminal };
+  const input: ThreadInput = { words, terminal, hasFilledHeap };
   const thread = new Worker(moduleFile("./thread", import.meta.url), { workerData: input, env });
 
   let endAtMs = performance.now() + parseTimeLimit(words);
+  let hasNoted = false;
   let watchdog: NodeJS.Timeout | undefined;
   const supervise = (interruption: AbortSignal): Promise<number> => {
     interruption.addEventListener("abort", () => {
@@ -47,10 +65,17 @@ export async function exploreInThread(words: readonly string[]): Promise<number>
       watchdog = setInterval(() => {
         const call = threads.running(performance.now());
         if (call === undefined) return;
+        if (call.hasDeadline && !interruption.aborted) {
+          if (hasNoted || performance.now() < Math.max(endAtMs, call.sinceMs + suspiciousMs)) return;
+          hasNoted = true;
+          return void process.stderr.write(
+            `${words[0]}: ${call.name} does not return in time; ${loopHint}\n`,
+          );
+        }
         // A call that has begun after the end still gets its whole grace period.
         const overdueAtMs = Math.max(endAtMs, call.sinceMs) + graceMs;
         if (performance.now() < overdueAtMs) return;
-        reject(new InputError(`${words[0]}: ${call.name} does not return`, "look for an endless loop in it"));
+        reject(new InputError(`${words[0]}: ${call.name} does not return`, loopHint));
       }, pollMs);
     });
     return Promise.race([relayOutput(thread, words[0]!), stuck]);

@@ -3,6 +3,8 @@ import {
   type ExplorationResult,
   describePath,
 } from "../../../checkers/models/exploration/index.ts";
+import { runModelUntil } from "../../../checkers/models/running-calls.ts";
+import { terminated } from "../../../checkers/support/watchdog.ts";
 import { omitUndefined } from "../../../checkers/support/collections.ts";
 import { thisOwner } from "../../../clusters/process-owner.ts";
 import { equal, type Model } from "../../../model/index.ts";
@@ -26,7 +28,7 @@ import { sampleWalk } from "./written-files.ts";
 export interface ExplorationStore {
   readonly log: ExplorationLog;
   /** Stores the result with its report, and returns the directory. */
-  finish(model: Model<unknown>, explored: ShownExploration): Promise<string>;
+  finish(model: Model<unknown>, explored: ShownExploration, deadline: number): Promise<string>;
 }
 
 /** Call it when the exploration starts. `words` are the arguments after `zabcheck explore`. */
@@ -44,7 +46,10 @@ export function startStoring(found: FoundModel, flags: Flags, words: readonly st
     writer: { ...thisOwner() },
   });
   const started = { found, flags, startedAt, command, log };
-  return { log, finish: (model, explored) => storeResult({ ...started, model }, explored) };
+  return {
+    log,
+    finish: (model, explored, deadline) => storeResult({ ...started, model, deadline }, explored),
+  };
 }
 
 /** What is known about an exploration besides its result. */
@@ -52,6 +57,7 @@ interface StartedExploration {
   readonly found: FoundModel;
   readonly model: Model<unknown>;
   readonly flags: Flags;
+  readonly deadline: number;
   readonly startedAt: string;
   readonly command: string;
   readonly log: ExplorationLog;
@@ -88,11 +94,16 @@ async function storeResult(started: StartedExploration, explored: ShownExplorati
 
 /** The paths that the report shows besides the first counterexample. */
 function otherPaths(
-  { model, flags }: StartedExploration,
-  { counterexample, counterexamples }: ExplorationResult,
+  { model, flags, deadline }: StartedExploration,
+  { counterexample, counterexamples, ending }: ExplorationResult,
 ): readonly Counterexample[] {
   // A simulation that broke nothing shows one of its walks instead.
-  if (flags.simulate === true && counterexample === null) return sampleWalk(model, flags);
+  if (flags.simulate === true && counterexample === null && ending !== "memory") {
+    const walks = runModelUntil(Math.max(deadline, performance.now()), () =>
+      sampleWalk(model, flags, deadline),
+    );
+    return walks === terminated ? [] : walks;
+  }
   return (counterexamples ?? []).filter(({ property }) => property !== counterexample?.property);
 }
 

@@ -26,19 +26,22 @@ import type { ShownExploration } from "./histories.ts";
  * the other defects to `with`.
  */
 
-/** The minimum time allowed for finding the defect behind a violation. */
+/** The time for finding the defect behind a violation, unless the search took longer, or `--time` ends. */
 const timeMinMs = 20_000;
 
 /** Names the known defects behind a violation, if the model knows any and they are not named yet. */
 export async function withKnownDefects(
   definition: ModelDefinition,
   explored: ShownExploration,
+  deadline: number,
 ): Promise<ShownExploration> {
   const { counterexample, seconds } = explored.result;
   if (counterexample === null || counterexample.issues !== undefined) return explored;
   const explorationMs = 1000 * seconds;
   const timeMs = Math.max(timeMinMs, 2 * explorationMs);
-  const { result } = await withDefects(definition, explored.result, { timeMs });
+  const { result } = await withDefects(definition, explored.result, {
+    deadline: Math.min(deadline, performance.now() + timeMs),
+  });
   return { ...explored, result };
 }
 

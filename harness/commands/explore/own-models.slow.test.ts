@@ -296,7 +296,6 @@ describe("an endless loop ends", () => {
   test.each(
     sampled(
       [
-        ["in an action, with the time", "action", ["--time", "1s"], undefined, "Count does not return"],
         ["in a property, with SIGTERM", "property", [], "SIGTERM", "Small does not return"],
         ["in an action of two workers, with Ctrl-C", "action", ["--processors", "2"], "SIGINT", "Count does"],
       ] as const,
@@ -305,12 +304,40 @@ describe("an endless loop ends", () => {
   )("%s", async (_, where, words, signal, message) => {
     write("endless.js", spinning[where]);
     const child = startProcess(command, ["explore", "./endless.js", "--no-keep", ...words], folder);
-    if (signal !== undefined) signalOnArrival(child.process, signal);
+    signalOnArrival(child.process, signal);
     const { code, stdout, stderr } = await child.ended;
     expect({ code, stdout }, stderr).toEqual({ code: 64, stdout: "" });
     expect(stderr).toContain(`./endless.js: ${message}`);
   });
 });
+
+largeTest("the time ends an endless loop, which is named", async () => {
+  write("endless.js", spinning.action);
+  const { code, stderr } = await startProcess(
+    command,
+    ["explore", "./endless.js", "--no-keep", "--time", "2s"],
+    folder,
+  ).ended;
+  expect(code, stderr).toBe(2);
+  expect(stderr).toContain("./endless.js: Count does not return in time");
+});
+
+test.each(sampled([[[]], [["--simulate"]], [["--processors", "2"]]], ([words]) => words!.length === 0))(
+  "an action that fills the heap leaves the verdict unknown: %j",
+  async (words) => {
+    write(
+      "hungry.js",
+      counter().replace("return disabled", "for (const all = []; ; ) all.push(Array(1e4).fill(0))"),
+    );
+    const { code, stdout, stderr } = await startProcess(
+      process.execPath,
+      ["--max-old-space-size=100", command, "explore", "./hungry.js", "--json", ...words],
+      folder,
+    ).ended;
+    expect(code, stderr).toBe(2);
+    expect(JSON.parse(stdout)).toMatchObject({ verdict: "unknown", ending: "memory" });
+  },
+);
 
 /** A model with (size + 1)^3 states. */
 const box = (size: number): string => `const { action, invariant } = require("zabcheck/model").vocabulary();

@@ -1,5 +1,4 @@
 import {
-  afterSpending,
   decide,
   inPhase,
   explore,
@@ -53,7 +52,6 @@ export async function exploreSelected(
   const searches = possible.filter(
     (search) => property === undefined || namesIn(search.model).some((name) => property.includes(name)),
   );
-  const startMs = performance.now();
   const searched = await searchAll(searches, options, (each, own) =>
     exploreProperties(definition, each, flags, own),
   );
@@ -64,10 +62,8 @@ export async function exploreSelected(
   const hasPassed = explored.result.verdicts.every(({ verdict }) => verdict === "holds");
   const onlyAsks = model.added?.changesSteps === false && model.added.properties.length > 0;
   if (model.variant === undefined || !hasPassed || onlyAsks) return explored;
-  const left = (phase: string): ExplorationOptions =>
-    inPhase(phase, afterSpending(options, performance.now() - startMs));
   const models = searches.map((search) => search.model);
-  const departed = await withDeparture(explored, models, left("seeking the variant's departure"));
+  const departed = await withDeparture(explored, models, inPhase("seeking the variant's departure", options));
   if (departed.departure === undefined) return departed;
 
   const witnesses = property === undefined ? missedWitnesses(model, departed.result) : [];
@@ -75,7 +71,7 @@ export async function exploreSelected(
     definition,
     departed.result,
     { parameters: model.parameters, witnesses },
-    left("exploring without the variant"),
+    inPhase("exploring without the variant", options),
     (each, names, own) => exploreProperties(definition, each, { property: names }, own),
   );
   return { ...departed, result };

@@ -6,7 +6,7 @@ import type { ThreadInput, ThreadOutput } from "./in-thread.ts";
 /**
  * The thread of `exploreInThread`: runs the command, and reports its exit code once everything is printed.
  */
-const { words, terminal } = workerData as ThreadInput;
+const { words, terminal, hasFilledHeap } = workerData as ThreadInput;
 
 function send(message: ThreadOutput): void {
   parentPort?.postMessage(message);
@@ -34,6 +34,6 @@ process.on("unhandledRejection", (reason) => {
 });
 
 const code = await exitCodeOfCommand(async () =>
-  (await import("./explore-command.ts")).exploreCommand(words),
+  (await import("./explore-command.ts")).exploreCommand(words, hasFilledHeap),
 );
 send({ kind: "exit", code });

@@ -95,9 +95,10 @@ async function writePathHistory(model: Model<unknown>, path: Counterexample, fil
 export function sampleWalk(
   model: Model<unknown>,
   { seed, depth = walkStepsMax }: Flags,
+  deadline: number,
 ): readonly Counterexample[] {
   try {
-    return walksOf(model, { count: 1, seed, depthMax: Math.min(depth, walkStepsMax) });
+    return walksOf(model, { count: 1, seed, depthMax: Math.min(depth, walkStepsMax), deadline });
   } catch {
     // The model may fail in a state that the simulation did not reach. The simulation's result must not be
     // lost.

@@ -18,6 +18,8 @@ export interface EndedExploration extends GraphResults {
   readonly deadlock: boolean;
   readonly workers: number;
   readonly seconds: number;
+  /** Work that only improves a counterexample ends here. */
+  readonly deadline: number;
   readonly unexpanded: number;
   readonly visitedBytes: number;
   readonly frontierBytes: number;

@@ -1,6 +1,7 @@
 import { ModelError, Random, type Model } from "../../../../model/index.ts";
 import { deadlockName } from "../input/check-model.ts";
-import { makeYielder } from "../search/yielding.ts";
+import type { ExplorationOptions } from "../options.ts";
+import { runInSlices } from "../search/slices.ts";
 import type { StatePath } from "../search/paths.ts";
 import { drawWeights } from "../search/swarm.ts";
 import type { Row } from "../states/layout.ts";
@@ -45,7 +46,7 @@ const deadlock: ViolatedProperty = { kind: "deadlock", property: deadlockName };
  * Shortens a path to a violation, such as a random walk. It removes steps as long as a property still breaks.
  * Then it searches breadth-first near the path. If there are too many states for that, it replaces single
  * steps, tries walks that vary the path, and then new walks. Each shorter path starts this again, until
- * nothing helps or `signal` is aborted.
+ * nothing helps, the time is up, or `signal` is aborted.
  *
  * The result need not be the shortest. It may break another property, because one defect often breaks
  * several, and some of them sooner.
@@ -53,7 +54,7 @@ const deadlock: ViolatedProperty = { kind: "deadlock", property: deadlockName };
 export async function shortenPath(
   model: Model<unknown>,
   violation: ViolatedProperty & { readonly path: StatePath },
-  signal?: AbortSignal,
+  { signal, deadline = Infinity }: Pick<ExplorationOptions, "signal" | "deadline"> = {},
 ): Promise<ViolatedProperty & { readonly path: StatePath }> {
   const stepper = new Stepper(model);
   const { transitions } = stepper.program;
@@ -65,11 +66,11 @@ export async function shortenPath(
     stepper,
     stepper.program.rowOf(model.initial[path.initial]),
     { kind, property, instances },
-    signal,
+    () => signal?.aborted === true || performance.now() > deadline,
   );
 
   try {
-    await shortening.run();
+    await runInSlices(shortening.run(), deadline);
   } catch (error) {
     // The model may fail in a state that the walk did not reach. The counterexample must not be lost.
     if (!(error instanceof ModelError)) throw error;
@@ -87,17 +88,16 @@ class Shortening {
   readonly #stepper: Stepper;
   readonly #start: Row;
   readonly #seeksDeadlock: boolean;
-  readonly #signal: AbortSignal | undefined;
-  readonly #yieldIfDue: () => Promise<void> = makeYielder();
+  readonly #mustEnd: () => boolean;
   readonly #random: Random = new Random(0);
   #stepsTried = 0;
 
-  constructor(stepper: Stepper, start: Row, path: FailingPath, signal: AbortSignal | undefined) {
+  constructor(stepper: Stepper, start: Row, path: FailingPath, mustEnd: () => boolean) {
     this.#stepper = stepper;
     this.#start = start;
     this.best = path;
     this.#seeksDeadlock = path.kind === "deadlock";
-    this.#signal = signal;
+    this.#mustEnd = mustEnd;
   }
 
   #bestLength(): number {
@@ -105,10 +105,10 @@ class Shortening {
   }
 
   #mayContinue(): boolean {
-    return this.#stepsTried < stepsMax && this.#signal?.aborted !== true;
+    return this.#stepsTried < stepsMax && !this.#mustEnd();
   }
 
-  async run(): Promise<void> {
+  *run(): Generator<void> {
     const { program } = this.#stepper;
     // `Stepper.findViolation` requires that the state before a step has been checked.
     program.predicates.check(program.idsOf(this.#start));
@@ -116,16 +116,16 @@ class Shortening {
     let path: FailingPath | undefined = this.best;
     while (path !== undefined) {
       this.best = this.#withoutNeedlessSteps(path);
-      path = await this.#findShorter();
+      path = yield* this.#findShorter();
     }
   }
 
   /** Allows ever more detours from the best path. When that gets too expensive, it only samples. */
-  async #findShorter(): Promise<FailingPath | undefined> {
+  *#findShorter(): Generator<void, FailingPath | undefined> {
     for (let detours = 0; detours < this.#bestLength(); detours++) {
-      await this.#yieldIfDue();
+      yield;
       const found = this.#searchNear(detours);
-      if (found === "over budget") return this.#findByReplacing() ?? this.#findByWalks();
+      if (found === "over budget") return this.#findByReplacing() ?? (yield* this.#findByWalks());
       if (found !== undefined) return found;
     }
     return undefined;
@@ -174,17 +174,17 @@ class Shortening {
    * Looks for another way to the defect. Variations of a path reach the defect often, but they seldom leave
    * that path's scenario. So walks from the initial state get a budget of their own.
    */
-  async #findByWalks(): Promise<FailingPath | undefined> {
+  *#findByWalks(): Generator<void, FailingPath | undefined> {
     const vary = (path: readonly number[]): readonly PlannedStep[] =>
       this.#random.chance(0.5) ? this.#mutate(path) : this.#branchOff(path);
     const restart = (): readonly PlannedStep[] => this.#continueAtRandom([]);
-    return (await this.#tryWalks(vary)) ?? (await this.#tryWalks(restart));
+    return (yield* this.#tryWalks(vary)) ?? (yield* this.#tryWalks(restart));
   }
 
   /** Plans each walk from the last path that has reached the defect, even if that path was not shorter. */
-  async #tryWalks(
+  *#tryWalks(
     planFrom: (path: readonly number[]) => readonly PlannedStep[],
-  ): Promise<FailingPath | undefined> {
+  ): Generator<void, FailingPath | undefined> {
     const end = this.#stepsTried + walkStepsMax;
     let current = this.best.instances;
     while (this.#stepsTried < end && this.#mayContinue()) {
@@ -194,7 +194,7 @@ class Shortening {
         if (path.instances.length < this.#bestLength()) return path;
         current = path.instances;
       }
-      await this.#yieldIfDue();
+      yield;
     }
     return undefined;
   }

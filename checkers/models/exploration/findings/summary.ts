@@ -7,6 +7,8 @@ import {
   type Now,
 } from "../../../../model/index.ts";
 import { omitUndefined } from "../../../support/collections.ts";
+import { terminated } from "../../../support/watchdog.ts";
+import { runModelUntil } from "../../running-calls.ts";
 import { witnessFlag } from "../properties/property-flags.ts";
 import { comparesByIdentity } from "../search/auditor.ts";
 import type { ViolatingStep } from "../search/expansion.ts";
@@ -114,6 +116,7 @@ export function chosenViolation(
   memory: SharedMemory,
   findings: readonly ViolatingStep[],
   unexpanded: number,
+  deadline: number,
 ): ViolatingPath | undefined {
   const finding = firstToReport(program.model, findings);
   if (finding === undefined) return undefined;
@@ -124,7 +127,9 @@ export function chosenViolation(
 
   // In a small search, an equally short path that is easier to read replaces the one that was found.
   const isSmall = expandedStates <= fewestSwitchesStatesMax;
-  const simplerPath = isSmall ? fewestSwitches(program.model, finding, stateCount) : undefined;
+  const simplerPath = isSmall
+    ? ifInTime(deadline, () => fewestSwitches(program.model, finding, stateCount))
+    : undefined;
   return { kind: finding.kind, property: finding.property, path: simplerPath ?? originalPath };
 }
 
@@ -161,6 +166,11 @@ function pathToViolation(program: Program, parents: ParentLinks, { pathEnd }: Vi
 /**
  * The counterexample of the violation, or else of the first `recoverable` or temporal property that fails.
  */
+function ifInTime<T>(deadline: number, work: () => T): T | undefined {
+  const result = performance.now() > deadline ? terminated : runModelUntil(deadline, work);
+  return result === terminated ? undefined : result;
+}
+
 function counterexampleOf(endedExploration: EndedExploration): Counterexample | null {
   return (
     safetyCounterexample(endedExploration) ??
@@ -183,6 +193,7 @@ function safetyCounterexample({
 function trapCounterexample({
   program: { layout, model },
   recoveries,
+  deadline,
 }: EndedExploration): Counterexample | null {
   const isHidden = (component: number): boolean => layout.components[component]!.variable.isHidden;
   for (const recovery of recoveries) {
@@ -191,11 +202,14 @@ function trapCounterexample({
     // A view merges states that differ in a hidden variable, so a trap that depends on one may not be real.
     if (recovery.reads.some(isHidden)) continue;
     const { initial, steps } = replayPath(model, recovery.trap.path);
-    const inTrap = intoTrap(model, steps.at(-1)?.state ?? initial);
+    const inTrap = ifInTime(deadline, () => intoTrap(model, steps.at(-1)?.state ?? initial));
     return {
-      ...buildCounterexample(layout, recovery.name, "recoverable", initial, [...steps, ...inTrap.steps]),
+      ...buildCounterexample(layout, recovery.name, "recoverable", initial, [
+        ...steps,
+        ...(inTrap?.steps ?? []),
+      ]),
       length: steps.length + 1,
-      trap: inTrap.end,
+      trap: inTrap?.end ?? "cut",
     };
   }
   return null;

@@ -16,13 +16,21 @@ const drawnEach = 20;
 /** Stands for the action before a walk's first one. So a new first action counts as a new pair. */
 const noAction = "";
 
+interface WalkOptions {
+  readonly count: number;
+  readonly seed: number;
+  readonly depthMax: number;
+  /** After it, only the first walk is drawn. */
+  readonly deadline?: number;
+}
+
 /**
  * Different random walks through a model. It draws many,
  * and greedily keeps those that cover the most new pairs of consecutive actions.
  */
 export function walksOf(
   model: Model<unknown>,
-  { count, seed, depthMax }: { readonly count: number; readonly seed: number; readonly depthMax: number },
+  { count, seed, depthMax, deadline = Infinity }: WalkOptions,
 ): readonly Counterexample[] {
   const random = new Random(seed);
   const distinctWalks = new Map<string, Walk>();
@@ -30,6 +38,7 @@ export function walksOf(
     const walk = drawWalk(model, random, depthMax);
     const key = walk.steps.map(({ action, parameters }) => canonical([action.name, ...parameters])).join();
     distinctWalks.set(key, walk);
+    if (performance.now() > deadline) break;
   }
 
   const candidates = new Set(distinctWalks.values());

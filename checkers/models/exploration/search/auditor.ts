@@ -1,4 +1,5 @@
 import { OperationError } from "../../../../model/errors.ts";
+import { runModelUntil } from "../../running-calls.ts";
 import { Random } from "../../../../model/random.ts";
 import {
   ModelError,
@@ -188,9 +189,9 @@ export class Auditor {
     this.#fieldOrders.noteVaries(pairs);
   }
 
-  /** The last checks, when the search has ended. */
-  finish(): void {
-    this.#throwOrNote(this.#audit.finish());
+  /** The last checks, when the search has ended. Like all of the audit, they are a sample, as time allows. */
+  finish(deadline: number): void {
+    runModelUntil(deadline, () => this.#throwOrNote(this.#audit.finish()));
     this.#fieldOrders.checkAllPairs();
   }
 

@@ -1,6 +1,6 @@
 import { assert } from "../../../../model/errors.ts";
 import { awaitBarrier } from "./barrier.ts";
-import { makeYielder } from "./yielding.ts";
+import { runInSlices } from "./slices.ts";
 import { Coverage } from "../storage/coverage.ts";
 import { batchMax, Expansion, type ViolatingStep } from "./expansion.ts";
 import { chunkIntsFor, Frontier } from "../storage/frontier.ts";
@@ -22,6 +22,8 @@ export interface SearchOptions {
   readonly memoryBytesMax: number;
   /** The folder for what does not fit into memory; null if the search should end then. */
   readonly spill: string | null;
+  /** `performance.now()` at which to stop. */
+  readonly deadline: number;
   /** Levels beyond this one are not explored. */
   readonly depthMax: number;
   /** Called at the end of each level but the last, while all workers wait. */
@@ -38,6 +40,8 @@ const initialChunk = 256;
 
 /** The memory that a worker takes for the runtime, beside its heap and its tables. */
 const workerBytes = 2 ** 25;
+
+class ChunkTooLarge extends Error {}
 
 /**
  * One worker's part of a breadth-first search. All workers share the table of visited states, the frontier,
@@ -95,24 +99,24 @@ export class BreadthFirst {
    * Adds the initial states as the first level, and lets other code run now and then. One worker does this
    * before the others start.
    */
-  async begin(afterChunk?: () => void): Promise<void> {
+  begin(afterChunk?: () => void): Promise<void> {
+    return this.#perform(this.#addInitialStates(), afterChunk);
+  }
+
+  *#addInitialStates(): Generator<void> {
     const { initial } = this.program.model;
-    const yieldIfDue = makeYielder();
-    const mayContinue = async (): Promise<boolean> => {
-      afterChunk?.();
-      await yieldIfDue();
-      return !this.control.isStopped;
-    };
     const endsChunk = (index: number): boolean => index > 0 && index % initialChunk === 0;
 
     // Packing a state can widen the format of rows. So all are packed once before the first one is stored.
     for (const [index, state] of initial.entries()) {
-      if (endsChunk(index) && !(await mayContinue())) return this.#endLevel();
+      if (endsChunk(index)) yield;
+      if (endsChunk(index) && this.control.isStopped) return this.#endLevel();
       this.program.rowOf(state);
     }
 
     for (const [index, state] of initial.entries()) {
-      if (endsChunk(index) && !(await mayContinue())) break;
+      if (endsChunk(index)) yield;
+      if (endsChunk(index) && this.control.isStopped) break;
       const row = this.program.rowOf(state);
       try {
         if (!this.#expansion.addInitial(row, index)) this.stop("memory");
@@ -126,19 +130,25 @@ export class BreadthFirst {
     this.#endLevel();
   }
 
-  /** Explores on the calling thread, and lets other code run now and then. For one worker. */
-  async run(afterChunk?: () => void): Promise<void> {
-    const yieldIfDue = makeYielder();
-    while (!this.control.isDone) {
-      this.#step();
-      afterChunk?.();
-      await yieldIfDue();
-    }
+  /** Explores until all workers are done, and lets other code run now and then. */
+  run(afterChunk?: () => void): Promise<void> {
+    return this.#perform(this.#steps(), afterChunk);
   }
 
-  /** Explores until all workers are done. */
-  runInWorker(): void {
-    while (!this.control.isDone) this.#step();
+  *#steps(): Generator<void> {
+    while (!this.control.isDone) yield this.#step();
+  }
+
+  /** Looks at the clock after each chunk. If a chunk is terminated, only the counts and `findings` stay valid. */
+  async #perform(chunks: Generator<void>, afterChunk?: () => void): Promise<void> {
+    const { deadline } = this.#options;
+    const timedChunks = chunks.map(() => {
+      afterChunk?.();
+      if (!this.control.isDone && performance.now() > deadline) this.stop("time");
+    });
+    if (await runInSlices(timedChunks, deadline)) return;
+    this.stop("time");
+    this.control.markDone();
   }
 
   /** Closes its files. */
@@ -164,7 +174,7 @@ export class BreadthFirst {
     }
 
     this.program.catchUp();
-    this.#heaps.sample();
+    this.#heaps.measure();
     const hasMemory = !this.#heaps.isFull && !this.program.store.isFull;
     const wasExpanded = hasMemory && this.#expand(chunk);
     if (!wasExpanded) this.stop("memory");
@@ -180,15 +190,27 @@ export class BreadthFirst {
     }
     this.#expandedCount += this.frontier.pool.headers.get(chunk).rowCount;
 
+    this.program.transitions.checkMemory = this.#throwIfChunkTooLarge;
     try {
       return this.#expansion.expand(chunk);
     } catch (error) {
+      if (error instanceof ChunkTooLarge) return false;
       const { currentState } = this.#expansion;
       throw locateError(error, this.program, () =>
         pathTo(this.program, parentLinksIn(this.#memory.parents), currentState),
       );
+    } finally {
+      this.program.transitions.checkMemory = undefined;
     }
   }
+
+  /** The steps and the values of a single chunk can fill the memory, and cannot go to disk. */
+  readonly #throwIfChunkTooLarge = (): void => {
+    if (!this.#heaps.sample()) return;
+    const { workers, memoryBytesMax } = this.#options;
+    const bytes = this.#heaps.bytes + workers * (this.program.bytes + this.#expansion.stepBytes);
+    if (this.#heaps.isFull || bytes > memoryBytesMax) throw new ChunkTooLarge();
+  };
 
   /** Waits for all workers, at the end of a level or because one needs a larger table. */
   #synchronize(): void {

@@ -127,6 +127,11 @@ export class Expansion {
     return true;
   }
 
+  /** What the steps that were found in the current chunk take, with their successors' fingerprints. */
+  get stepBytes(): number {
+    return this.#finder.count * Int32Array.BYTES_PER_ELEMENT * (4 + this.#program.fingerprints.width);
+  }
+
   /** Hands over the current chunk of the next level. */
   finish(): void {
     this.#nextLevel.finish();

@@ -3,6 +3,7 @@ import { moduleFile } from "../../../../model/module-file.ts";
 import { OperationError, type OperationErrorCode } from "../../../../model/errors.ts";
 import { ModelError, type Parameters } from "../../../../model/specification/index.ts";
 import type { TableDepths } from "../states/layout.ts";
+import { ControlBlock } from "../storage/control.ts";
 import type { ExplorationIdentity } from "../storage/exploration-identity.ts";
 import type { SharedMemory } from "../storage/shared-memory.ts";
 import type { AuditScope } from "./auditor.ts";
@@ -34,6 +35,8 @@ export interface WorkerOrder {
   readonly workers: number;
   readonly memoryBytesMax: number;
   readonly depthMax: number;
+  /** The deadline in ms since the epoch, because a thread may have its own origin of time. */
+  readonly endsAtMs: number;
   readonly spill: string | null;
   /** Where to write checkpoints, what they belong to, and the seconds spent before this run. */
   readonly checkpoint: {
@@ -73,7 +76,7 @@ export type WorkerFailure =
 /** The only message that a worker sends. */
 export type WorkerReport = DoneReport | WorkerFailure;
 
-/** Runs the workers until all have reported. Throws ModelError if the model fails in one of them. */
+/** Runs the workers until all have reported, or one has filled its heap. Throws ModelError if the model fails in one of them. */
 export async function runWorkers(orders: readonly WorkerOrder[]): Promise<DoneReport[]> {
   const threads = orders.map(
     (order) => new Worker(moduleFile("./worker", import.meta.url), { workerData: order, stderr: false }),
@@ -82,7 +85,9 @@ export async function runWorkers(orders: readonly WorkerOrder[]): Promise<DoneRe
     return await Promise.all(threads.map(reportOf));
   } catch (error) {
     await Promise.all(threads.map((thread) => thread.terminate()));
-    throw error;
+    if ((error as NodeJS.ErrnoException | undefined)?.code !== "ERR_WORKER_OUT_OF_MEMORY") throw error;
+    new ControlBlock(orders[0]!.memory.control).stop("memory");
+    return [];
   }
 }
 

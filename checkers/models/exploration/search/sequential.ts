@@ -1,6 +1,5 @@
 import { deadlockName } from "../input/check-model.ts";
 import { Coverage } from "../storage/coverage.ts";
-import { makeYielder } from "./yielding.ts";
 import type { ViolatingStep } from "./expansion.ts";
 import { leastFingerprint } from "../states/fingerprints.ts";
 import { Heaps } from "../storage/heap-limit.ts";
@@ -16,6 +15,8 @@ import type { Row } from "../states/layout.ts";
 export interface SequentialOptions {
   readonly deadlock: boolean;
   readonly memoryBytesMax: number;
+  /** `performance.now()` at which to stop. */
+  readonly deadline: number;
   /** The largest number of steps in a path. */
   readonly depthMax: number;
 }
@@ -56,7 +57,6 @@ export abstract class Sequential {
   depth = 0;
   readonly #coverage: Coverage;
   readonly #finder: StepFinder;
-  protected readonly yieldIfDue: () => Promise<void> = makeYielder();
 
   constructor(program: Program, memory: SharedMemory, options: SequentialOptions) {
     this.program = program;

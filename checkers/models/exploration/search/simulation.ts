@@ -1,5 +1,6 @@
 import { Random } from "../../../../model/random.ts";
 import { Sequential, type PathNode } from "./sequential.ts";
+import { runInSlices } from "./slices.ts";
 import { drawStep, drawWeights } from "./swarm.ts";
 
 /** Random walks, each with its own weights (see `drawWeights`). */
@@ -7,6 +8,13 @@ export class Simulation extends Sequential {
   walks = 0;
 
   async run(seed: number, walksMax: number): Promise<void> {
+    const hasEnded = await runInSlices(this.#takeWalks(seed, walksMax), this.options.deadline);
+    // Walks never show that all states were explored, so they must not end as `complete`. If the search has
+    // stopped already, its first reason stays.
+    this.stop(hasEnded ? "depth" : "time");
+  }
+
+  *#takeWalks(seed: number, walksMax: number): Generator<void> {
     const random = new Random(seed);
     const { actions, initial } = this.program.model;
     while (this.walks < walksMax && !this.stopped) {
@@ -14,11 +22,9 @@ export class Simulation extends Sequential {
       const weights = drawWeights(actions, random);
       const start = this.startPath(random.below(initial.length));
       if (start !== undefined) this.#walk(start, weights, random);
-      await this.yieldIfDue();
+      if (performance.now() > this.options.deadline) this.stop("time");
+      yield;
     }
-    // Walks never show that all states were explored, so they must not end as `complete`. If the search has
-    // stopped already, its first reason stays.
-    this.stop("depth");
   }
 
   /** Takes random steps until none can be drawn, one leaves the constraint, or the walk is long enough. */

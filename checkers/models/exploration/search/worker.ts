@@ -59,9 +59,10 @@ async function work(order: WorkerOrder): Promise<WorkerReport> {
     checkpoint === null ? undefined : new Checkpoints(order.memory, { ...checkpoint, spill: order.spill });
   const betweenLevels = (frontier: Frontier): void =>
     checkpoints?.consider(frontier, (performance.now() - started) / 1000);
-  const search = new BreadthFirst(program, order.memory, { ...order, betweenLevels });
-  search.runInWorker();
-  program.auditor.finish();
+  const deadline = order.endsAtMs - performance.timeOrigin;
+  const search = new BreadthFirst(program, order.memory, { ...order, deadline, betweenLevels });
+  await search.run();
+  program.auditor.finish(deadline);
   return { type: "done", findings: search.findings };
 }
 

@@ -33,8 +33,13 @@ export function logBytes(log: SharedArrayBuffer): Uint8Array {
 
 /** Makes a log usable after `logBytes` of this length were copied into it. */
 export function reopenValueLog(log: SharedArrayBuffer, bytes: number): void {
-  unlock(headerOf(log), header.lock);
+  unlockValueLog(log);
   headerOf(log)[header.end] = bytes / intBytes;
+}
+
+/** Call it only while no other thread uses the log. */
+export function unlockValueLog(log: SharedArrayBuffer): void {
+  unlock(headerOf(log), header.lock);
 }
 
 function headerOf(log: SharedArrayBuffer): Int32Array {

@@ -52,6 +52,7 @@ export class StepFinder implements EnabledSteps {
     for (let row = 0; row < count; row++) {
       this.#rowStart = firstOffset + row * stride;
       transitions.suspects.row = row;
+      transitions.checkMemory?.();
       if (actions === "direct") transitions.forEachDirectEffect(rows, this.#rowStart, this.#add);
       else transitions.forEachRememberedEffect(rows, this.#rowStart, this.#add);
     }

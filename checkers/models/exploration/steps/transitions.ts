@@ -107,6 +107,8 @@ const none: readonly number[] = [];
  * - For single steps, as in a random walk, call `candidatesIn` and then `effectOf` for some candidates.
  */
 export class Transitions {
+  /** Called before an action runs, and before the steps of a row are found. It may throw. */
+  checkMemory: (() => void) | undefined;
   readonly instances: Instance[] = [];
   readonly effects: Effects;
   readonly suspects: Suspects = new Suspects();
@@ -322,6 +324,7 @@ export class Transitions {
   #run(instance: number, mode: RunMode): number {
     const { action, actionIndex, parameters } = this.instances[instance]!;
     const recorder = this.#recorder;
+    this.checkMemory?.();
     enterCall(action.name);
     try {
       const taken = isTaken(recorder.evaluateEffect(this.#ids, action, parameters));

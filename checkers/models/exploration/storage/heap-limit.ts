@@ -1,4 +1,5 @@
 import { getHeapStatistics } from "node:v8";
+import { oldSpaceBytesMax } from "../../../support/watchdog.ts";
 import type { ControlBlock } from "./control.ts";
 
 /** If a heap is fuller than this, the exploration ends. Otherwise the runtime would end the process. */
@@ -17,7 +18,7 @@ export class Heaps {
   constructor(control: ControlBlock, { worker }: { worker: number }) {
     this.#kibibytesByWorker = control.heapKibibytes;
     this.#worker = worker;
-    this.#measure();
+    this.measure();
   }
 
   /** The size of all heaps together. */
@@ -27,14 +28,14 @@ export class Heaps {
 
   /** Measures the heap now and then. Call it often. Returns true if it has measured. */
   sample(): boolean {
-    if (++this.#calls % callsPerMeasurement !== 0) return false;
-    this.#measure();
+    if (this.#calls++ % callsPerMeasurement !== 0) return false;
+    this.measure();
     return true;
   }
 
-  #measure(): void {
-    const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
-    this.#kibibytesByWorker[this.#worker] = used / 1024;
-    this.isFull = used > fullShare * limit;
+  measure(): void {
+    const heap = getHeapStatistics();
+    this.#kibibytesByWorker[this.#worker] = heap.used_heap_size / 1024;
+    this.isFull = heap.used_heap_size > fullShare * oldSpaceBytesMax(heap);
   }
 }
