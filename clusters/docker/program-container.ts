@@ -116,8 +116,8 @@ export async function createProgramContainer(program: ContainerProgram): Promise
 /** Without the cache of files, as in `docker stats`. A container that has stopped reports nothing. */
 async function memoryOf(container: Container): Promise<number> {
   const response = await container.stats({ stream: false, "one-shot": true });
-  const { usage = 0, stats }: Partial<MemoryStats> = response.memory_stats;
-  return usage - (stats?.inactive_file ?? 0);
+  const { usage, stats }: Partial<MemoryStats> = response.memory_stats;
+  return (usage ?? 0) - (stats?.inactive_file ?? 0);
 }
 
 function programOptions(

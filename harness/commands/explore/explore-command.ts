@@ -20,6 +20,7 @@ import { throwsWrongUsage } from "../../io/terminal/wrong-usage.ts";
 import { printVerdictsAsJson } from "../../io/terminal/verdicts.ts";
 import { commandFor, type Flags, refuseIgnored } from "./flags.ts";
 import type { ShownExploration } from "./histories.ts";
+import type { ThreadInput } from "./in-thread.ts";
 import { chooseDefect, withKnownDefects } from "./known-defects.ts";
 import { listModels } from "./list-models.ts";
 import { loadModel, withVariantFile, type FoundModel } from "./load-model.ts";
@@ -34,6 +35,11 @@ import { watchOf } from "./watched.ts";
 import { type ViolationReason, whyBroken } from "./why-broken.ts";
 import { writeFiles } from "./written-files.ts";
 
+/** `--time` includes the loading of the model, but that leaves the search at least this long. */
+const searchMsMin = 500;
+
+type Start = Pick<ThreadInput, "startedAtMs" | "hasFilledHeap">;
+
 /**
  * Runs `zabcheck explore`. The options depend on the model's parameters, so the model must be named first,
  * and the other words are parsed only after it is loaded. With `hasFilledHeap`, it only reports that memory
@@ -41,7 +47,7 @@ import { writeFiles } from "./written-files.ts";
  */
 export async function exploreCommand(
   words: readonly string[],
-  hasFilledHeap: boolean = false,
+  start: Start = { startedAtMs: Date.now(), hasFilledHeap: false },
 ): Promise<void> {
   const [name, ...rest] = words;
   const wantsJsonList = name === "--json" && rest.length === 0;
@@ -52,7 +58,7 @@ export async function exploreCommand(
     throw new InputError(`expected a model before '${name}'`, "such as: zabcheck explore zab --servers 3");
   }
   try {
-    await exploreAndReport(await parseRequest(name, rest), hasFilledHeap);
+    await exploreAndReport(await parseRequest(name, rest), start);
   } catch (error) {
     throw blameModel(name, error);
   }
@@ -84,7 +90,10 @@ async function parseRequest(name: string, rest: readonly string[]): Promise<Expl
   return { foundModel, flags, choice, parameters, model, watch, commandArguments: [name, ...rest] };
 }
 
-async function exploreAndReport(request: ExplorationRequest, hasFilledHeap: boolean): Promise<void> {
+async function exploreAndReport(
+  request: ExplorationRequest,
+  { startedAtMs, hasFilledHeap }: Start,
+): Promise<void> {
   const { foundModel, flags, choice, commandArguments } = request;
   const { definition } = foundModel;
 
@@ -93,7 +102,9 @@ async function exploreAndReport(request: ExplorationRequest, hasFilledHeap: bool
   const store = flags.keep
     ? (await import("./keep.ts")).startStoring(foundModel, flags, commandArguments)
     : undefined;
-  const deadline = performance.now() + (flags.time ?? Infinity);
+  const { time = Infinity } = flags;
+  const deadline =
+    performance.now() + Math.max(time - (Date.now() - startedAtMs), Math.min(time, searchMsMin));
   const limits = { deadline, ...(hasFilledHeap && { memoryBytesMax: 0 }) };
   const searched = await withKnownDefects(
     definition,

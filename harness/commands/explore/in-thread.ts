@@ -11,6 +11,8 @@ import { supervisedVariable, withInterruption } from "../../io/terminal/interrup
 export interface ThreadInput {
   readonly words: readonly string[];
   readonly terminal: { readonly isTTY: boolean; readonly columns: number };
+  /** When the command began, in ms since the epoch. */
+  readonly startedAtMs: number;
   /** True if an earlier thread has died of a full heap. */
   readonly hasFilledHeap: boolean;
 }
@@ -49,7 +51,7 @@ async function runThread(words: readonly string[], hasFilledHeap: boolean): Prom
   const { isTTY, columns } = process.stderr;
   const { [supervisedVariable]: _, ...env } = process.env;
   const terminal = { isTTY: isTTY === true, columns: columns ?? 80 };
-  const input: ThreadInput = { words, terminal, hasFilledHeap };
+  const input: ThreadInput = { words, terminal, startedAtMs: Date.now(), hasFilledHeap };
   const thread = new Worker(moduleFile("./thread", import.meta.url), { workerData: input, env });
 
   let endAtMs = performance.now() + parseTimeLimit(words);

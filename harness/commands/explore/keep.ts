@@ -1,5 +1,6 @@
 import {
   type Counterexample,
+  type DescribedPath,
   type ExplorationResult,
   describePath,
 } from "../../../checkers/models/exploration/index.ts";
@@ -71,7 +72,7 @@ async function storeResult(started: StartedExploration, explored: ShownExplorati
   const fullModel = await withItsGuarantees(model);
   const trace = counterexample === null ? null : traceFor(found, fullModel, counterexample);
   const described = counterexample === null ? undefined : describePath(fullModel, counterexample);
-  const others = otherPaths(started, result).map((path) => describePath(fullModel, path));
+  const others = otherPaths(started, result, (path) => describePath(fullModel, path));
   if (departure !== undefined) others.push(describePath(departure.model, departure.path));
 
   const keptExploration: KeptExploration = {
@@ -92,19 +93,20 @@ async function storeResult(started: StartedExploration, explored: ShownExplorati
   return directory;
 }
 
+/** How long after `--time` the report's walk may be drawn and described. */
+const lateWalkMs = 250;
+
 /** The paths that the report shows besides the first counterexample. */
 function otherPaths(
   { model, flags, deadline }: StartedExploration,
-  { counterexample, counterexamples, ending }: ExplorationResult,
-): readonly Counterexample[] {
+  { counterexample, counterexamples = [], ending }: ExplorationResult,
+  describe: (path: Counterexample) => DescribedPath,
+): DescribedPath[] {
+  if (flags.simulate !== true || counterexample !== null || ending === "memory")
+    return counterexamples.filter(({ property }) => property !== counterexample?.property).map(describe);
   // A simulation that broke nothing shows one of its walks instead.
-  if (flags.simulate === true && counterexample === null && ending !== "memory") {
-    const walks = runModelUntil(Math.max(deadline, performance.now()), () =>
-      sampleWalk(model, flags, deadline),
-    );
-    return walks === terminated ? [] : walks;
-  }
-  return (counterexamples ?? []).filter(({ property }) => property !== counterexample?.property);
+  const walks = runModelUntil(deadline + lateWalkMs, () => sampleWalk(model, flags, deadline).map(describe));
+  return walks === terminated ? [] : walks;
 }
 
 function aboutModel(

@@ -315,7 +315,7 @@ largeTest("the time ends an endless loop, which is named", async () => {
   write("endless.js", spinning.action);
   const { code, stderr } = await startProcess(
     command,
-    ["explore", "./endless.js", "--no-keep", "--time", "2s"],
+    ["explore", "./endless.js", "--no-keep", "--time", "4s"],
     folder,
   ).ended;
   expect(code, stderr).toBe(2);

@@ -6,7 +6,7 @@ import type { ThreadInput, ThreadOutput } from "./in-thread.ts";
 /**
  * The thread of `exploreInThread`: runs the command, and reports its exit code once everything is printed.
  */
-const { words, terminal, hasFilledHeap } = workerData as ThreadInput;
+const input = workerData as ThreadInput;
 
 function send(message: ThreadOutput): void {
   parentPort?.postMessage(message);
@@ -20,7 +20,7 @@ for (const stream of ["stdout", "stderr"] as const) {
     return true;
   };
 }
-Object.assign(process.stderr, terminal);
+Object.assign(process.stderr, input.terminal);
 
 const onSignal = (signal: NodeJS.Signals): void => {
   // If there is no listener yet, there is nothing to shut down gracefully.
@@ -34,6 +34,6 @@ process.on("unhandledRejection", (reason) => {
 });
 
 const code = await exitCodeOfCommand(async () =>
-  (await import("./explore-command.ts")).exploreCommand(words, hasFilledHeap),
+  (await import("./explore-command.ts")).exploreCommand(input.words, input),
 );
 send({ kind: "exit", code });

@@ -1,7 +1,6 @@
 import { cpSync, mkdtempSync, rmSync } from "node:fs";
 import { availableParallelism, tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { readHistory } from "../../../checkers/index.ts";
 import { sumBy } from "../../../checkers/support/collections.ts";
 import { OperationError, messageOf, plural } from "../../../model/index.ts";
 import { RunDirectory, type SearchRecord, renderRun } from "../../../results/index.ts";
@@ -11,14 +10,13 @@ import { scenariosFor } from "./plans.ts";
 import { type TrialCounts, TrialQueue, levelOf } from "./trial-queue.ts";
 import { type FaultTrial, noMoreFaults, withOneMoreFault } from "./trials.ts";
 import { tryCleanup } from "../../io/terminal/cleanup.ts";
-import { noProgress } from "../../io/terminal/progress.ts";
 import { analyzeRun, saveAnalysis } from "../analysis/analyze-run.ts";
 import { capacityOf } from "../capacity.ts";
+import { attemptsMax, runAfresh } from "./fresh-run.ts";
 import { LaneLimit } from "./lane-limit.ts";
 import { LaneMemory } from "./lane-memory.ts";
-import { type PreparedRun, prepareRun } from "../prepare.ts";
+import type { PreparedRun } from "../prepare.ts";
 import { type RunEnvironment, type RunResult, performRun, warningsTo } from "../run.ts";
-import { wasDisturbed } from "./search-disturbance.ts";
 import { Failures, unconfirmedMax } from "./search-failures.ts";
 import { Lane, type TrialOutcome, addSums, noSums, planOf } from "./search-lane.ts";
 
@@ -43,11 +41,6 @@ import { Lane, type TrialOutcome, addSums, noSums, planOf } from "./search-lane.
 const pollMs = 50;
 /** No trial begins while more copies start. They would starve the others, whose sessions then expire too. */
 const startingMax = 2 * availableParallelism();
-/** A bound for the run of one trial, which ends with its last step. */
-const trialMsMax = 600_000;
-
-/** How often a trial is played if the packet for its fault does not come, or if the machine disturbs it. */
-const attemptsMax = 3;
 /** How many lanes may fail to start, once the program has shown that it can. */
 const failedLanesMax = 3;
 
@@ -152,7 +145,9 @@ class Search {
 
     progress.phase("writing the report");
     const trial = failure?.trial ?? scenarios[0]!;
-    const result = failure?.run ?? (await this.#runAfresh(trial, trial.steps, this.#triedByLevel));
+    const result =
+      failure?.run ??
+      (await runAfresh(this.#run, this.#environment, trial.steps, this.#summary(trial, this.#triedByLevel)));
     return this.#store(result, trial);
   }
 
@@ -357,38 +352,7 @@ class Search {
     // If this run becomes the result, its own trial counts as tried.
     const tried = { ...this.#triedByLevel };
     tried[levelOf(trial)]++;
-    return this.#runAfresh(trial, steps, tried);
-  }
-
-  /**
-   * Takes the steps in an ordinary run, with new servers and copies. Its manifest describes the search. A run
-   * that the machine disturbed, and that does not hold, is repeated.
-   */
-  async #runAfresh(
-    trial: FaultTrial,
-    steps: readonly ProgramStep[],
-    triedCounts: TrialCounts,
-  ): Promise<RunResult> {
-    const { spec, workload } = this.#run;
-    const schedule = { faults: [], steps: [...steps, { do: "end" } as const] };
-    // The warm-up names no copy, and uses all of them. Other steps need only the copies that they name.
-    const clients = steps[0] === planOf(this.#run).lastStep ? spec.clients : copiesIn(steps);
-    const fixed = { faults: "none", pairs: undefined, continue: false, schedule, clients, time: trialMsMax };
-    const search = this.#summary(trial, triedCounts);
-    for (let attempt = 1; ; attempt++) {
-      const run = await prepareRun({ ...spec, ...fixed }, noProgress, { workload });
-      const result = await performRun(run, {
-        ...this.#environment,
-        progress: noProgress,
-        report: false,
-        search,
-      });
-      if (result.manifest.outcome === "holds" || attempt === attemptsMax || this.#environment.signal.aborted)
-        return result;
-      const { events } = await readHistory(result.history, "zabcheck");
-      if (!wasDisturbed(events, steps, { sessionMs: spec.sessionTimeout })) return result;
-      RunDirectory.open(result.directory).discard();
-    }
+    return runAfresh(this.#run, this.#environment, steps, this.#summary(trial, tried));
   }
 
   /** For each level, how many trials were tried, and how many the queue knows of. */
