@@ -1,8 +1,11 @@
 import {
   type Counterexample,
+  type DescribedPath,
   type ExplorationResult,
   describePath,
 } from "../../../checkers/models/exploration/index.ts";
+import { runModelUntil } from "../../../checkers/models/running-calls.ts";
+import { terminated } from "../../../checkers/support/watchdog.ts";
 import { omitUndefined } from "../../../checkers/support/collections.ts";
 import { thisOwner } from "../../../clusters/process-owner.ts";
 import { equal, type Model } from "../../../model/index.ts";
@@ -26,7 +29,7 @@ import { sampleWalk } from "./written-files.ts";
 export interface ExplorationStore {
   readonly log: ExplorationLog;
   /** Stores the result with its report, and returns the directory. */
-  finish(model: Model<unknown>, explored: ShownExploration): Promise<string>;
+  finish(model: Model<unknown>, explored: ShownExploration, deadline: number): Promise<string>;
 }
 
 /** Call it when the exploration starts. `words` are the arguments after `zabcheck explore`. */
@@ -44,7 +47,10 @@ export function startStoring(found: FoundModel, flags: Flags, words: readonly st
     writer: { ...thisOwner() },
   });
   const started = { found, flags, startedAt, command, log };
-  return { log, finish: (model, explored) => storeResult({ ...started, model }, explored) };
+  return {
+    log,
+    finish: (model, explored, deadline) => storeResult({ ...started, model, deadline }, explored),
+  };
 }
 
 /** What is known about an exploration besides its result. */
@@ -52,6 +58,7 @@ interface StartedExploration {
   readonly found: FoundModel;
   readonly model: Model<unknown>;
   readonly flags: Flags;
+  readonly deadline: number;
   readonly startedAt: string;
   readonly command: string;
   readonly log: ExplorationLog;
@@ -65,7 +72,7 @@ async function storeResult(started: StartedExploration, explored: ShownExplorati
   const fullModel = await withItsGuarantees(model);
   const trace = counterexample === null ? null : traceFor(found, fullModel, counterexample);
   const described = counterexample === null ? undefined : describePath(fullModel, counterexample);
-  const others = otherPaths(started, result).map((path) => describePath(fullModel, path));
+  const others = otherPaths(started, result, (path) => describePath(fullModel, path));
   if (departure !== undefined) others.push(describePath(departure.model, departure.path));
 
   const keptExploration: KeptExploration = {
@@ -86,14 +93,20 @@ async function storeResult(started: StartedExploration, explored: ShownExplorati
   return directory;
 }
 
+/** How long after `--time` the report's walk may be drawn and described. */
+const lateWalkMs = 250;
+
 /** The paths that the report shows besides the first counterexample. */
 function otherPaths(
-  { model, flags }: StartedExploration,
-  { counterexample, counterexamples }: ExplorationResult,
-): readonly Counterexample[] {
+  { model, flags, deadline }: StartedExploration,
+  { counterexample, counterexamples = [], ending }: ExplorationResult,
+  describe: (path: Counterexample) => DescribedPath,
+): DescribedPath[] {
+  if (flags.simulate !== true || counterexample !== null || ending === "memory")
+    return counterexamples.filter(({ property }) => property !== counterexample?.property).map(describe);
   // A simulation that broke nothing shows one of its walks instead.
-  if (flags.simulate === true && counterexample === null) return sampleWalk(model, flags);
-  return (counterexamples ?? []).filter(({ property }) => property !== counterexample?.property);
+  const walks = runModelUntil(deadline + lateWalkMs, () => sampleWalk(model, flags, deadline).map(describe));
+  return walks === terminated ? [] : walks;
 }
 
 function aboutModel(
