@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { type Duplex, PassThrough, type Readable } from "node:stream";
-import type { Container, ContainerCreateOptions } from "dockerode";
+import type { Container, ContainerCreateOptions, MemoryStats } from "dockerode";
 import { attach } from "./engine/attach.ts";
 import type { ProgressListener } from "../host-tools/tool.ts";
 import { connectEngine, type Engine, engineFailure, streamingEngine } from "./engine/engine.ts";
@@ -31,6 +31,8 @@ export interface ProgramContainer {
   pause(this: void): Promise<void>;
   unpause(this: void): Promise<void>;
   kill(signal: "SIGKILL" | "SIGTERM"): Promise<void>;
+  /** The memory that it holds, with its side container. */
+  residentBytes(this: void): Promise<number>;
   remove(this: void): Promise<void>;
 }
 
@@ -106,8 +108,16 @@ export async function createProgramContainer(program: ContainerProgram): Promise
     kill: async (signal) => {
       await container.kill({ signal });
     },
+    residentBytes: async () => (await memoryOf(container)) + (await memoryOf(engine.getContainer(side.id))),
     remove,
   };
+}
+
+/** Without the cache of files, as in `docker stats`. A container that has stopped reports nothing. */
+async function memoryOf(container: Container): Promise<number> {
+  const response = await container.stats({ stream: false, "one-shot": true });
+  const { usage, stats }: Partial<MemoryStats> = response.memory_stats;
+  return (usage ?? 0) - (stats?.inactive_file ?? 0);
 }
 
 function programOptions(
@@ -124,7 +134,8 @@ function programOptions(
     AttachStdin: true,
     AttachStdout: true,
     AttachStderr: true,
-    HostConfig: { NetworkMode: `container:${side}`, Init: true },
+    // We read its output ourselves. The Engine would keep a second copy, without a limit.
+    HostConfig: { NetworkMode: `container:${side}`, Init: true, LogConfig: { Type: "none", Config: {} } },
   };
 }
 

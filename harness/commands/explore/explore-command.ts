@@ -21,6 +21,7 @@ import { throwsWrongUsage } from "../../io/terminal/wrong-usage.ts";
 import { printVerdictsAsJson } from "../../io/terminal/verdicts.ts";
 import { commandFor, type Flags, refuseIgnored } from "./flags.ts";
 import type { ShownExploration } from "./histories.ts";
+import type { ThreadInput } from "./in-thread.ts";
 import { chooseDefect, withKnownDefects } from "./known-defects.ts";
 import { listModels } from "./list-models.ts";
 import { loadModel, withVariantFile, type FoundModel } from "./load-model.ts";
@@ -35,11 +36,20 @@ import { watchOf } from "./watched.ts";
 import { type ViolationReason, whyBroken } from "./why-broken.ts";
 import { writeFiles } from "./written-files.ts";
 
+/** `--time` includes the loading of the model, but that leaves the search at least this long. */
+const searchMsMin = 500;
+
+type Start = Pick<ThreadInput, "startedAtMs" | "hasFilledHeap">;
+
 /**
  * Runs `zabcheck explore`. The options depend on the model's parameters, so the model must be named first,
- * and the other words are parsed only after it is loaded. Throws InputError.
+ * and the other words are parsed only after it is loaded. With `hasFilledHeap`, it only reports that memory
+ * has run out. Throws InputError.
  */
-export async function exploreCommand(words: readonly string[]): Promise<void> {
+export async function exploreCommand(
+  words: readonly string[],
+  start: Start = { startedAtMs: Date.now(), hasFilledHeap: false },
+): Promise<void> {
   const [name, ...rest] = words;
   const wantsJsonList = name === "--json" && rest.length === 0;
   if (name === undefined || wantsJsonList) return listModels(wantsJsonList);
@@ -49,7 +59,7 @@ export async function exploreCommand(words: readonly string[]): Promise<void> {
     throw new InputError(`expected a model before '${name}'`, "such as: zabcheck explore zab --servers 3");
   }
   try {
-    await exploreAndReport(await parseRequest(name, rest));
+    await exploreAndReport(await parseRequest(name, rest), start);
   } catch (error) {
     throw blameModel(name, error);
   }
@@ -82,7 +92,10 @@ async function parseRequest(name: string, rest: readonly string[]): Promise<Expl
   return { foundModel, flags, choice, parameters, model, watch, commandArguments: [name, ...rest] };
 }
 
-async function exploreAndReport(request: ExplorationRequest): Promise<void> {
+async function exploreAndReport(
+  request: ExplorationRequest,
+  { startedAtMs, hasFilledHeap }: Start,
+): Promise<void> {
   const { foundModel, flags, choice, commandArguments } = request;
   const { definition } = foundModel;
 
@@ -91,7 +104,15 @@ async function exploreAndReport(request: ExplorationRequest): Promise<void> {
   const store = flags.keep
     ? (await import("./keep.ts")).startStoring(foundModel, flags, commandArguments)
     : undefined;
-  const searched = await withKnownDefects(definition, await exploreWithProgress(request, store?.log));
+  const { time = Infinity } = flags;
+  const deadline =
+    performance.now() + Math.max(time - (Date.now() - startedAtMs), Math.min(time, searchMsMin));
+  const limits = { deadline, ...(hasFilledHeap && { memoryBytesMax: 0 }) };
+  const searched = await withKnownDefects(
+    definition,
+    await exploreWithProgress(request, limits, store?.log),
+    deadline,
+  );
   // A further search may have found the counterexample.
   const { parameters } = searched.result;
   const model =
@@ -101,7 +122,7 @@ async function exploreAndReport(request: ExplorationRequest): Promise<void> {
   const explored = { ...searched, result: withSentences(model, searched.result) };
   const labels = labelSteps(model, explored.result);
   const writtenFileLines = await writeFiles(foundModel, model, explored, flags);
-  const directory = (await store?.finish(model, explored)) ?? null;
+  const directory = (await store?.finish(model, explored, deadline)) ?? null;
 
   if (flags.json === true)
     printVerdictsAsJson(outputOf(explored, labels, (path) => explain(model, path), directory));
@@ -141,6 +162,7 @@ function detailsToShow(
 
 async function exploreWithProgress(
   request: ExplorationRequest,
+  limits: { readonly deadline: number; readonly memoryBytesMax?: number },
   log: ExplorationLog | undefined,
 ): Promise<ShownExploration> {
   const { foundModel, flags } = request;
@@ -151,9 +173,13 @@ async function exploreWithProgress(
   const startMs = performance.now();
   // The built-in models are finite, and random walks need no end.
   const mayGrow = (foundModel.module ?? foundModel.variantFile ?? null) !== null && flags.simulate !== true;
-  const growth = mayGrow ? new GrowthNote(request.model, progress.note) : undefined;
+  const growth =
+    mayGrow && limits.memoryBytesMax !== 0
+      ? new GrowthNote(request.model, limits.deadline, progress.note)
+      : undefined;
   const options: ExplorationOptions = {
     ...engineOptions(request),
+    ...limits,
     onProgress(now) {
       const elapsedMs = performance.now() - startMs;
       const line = meter.measure(now, elapsedMs);
@@ -216,7 +242,6 @@ function engineOptions({ foundModel, flags, parameters }: ExplorationRequest): E
     seed: flags.seed,
     audit: flags.audit,
     memoryBytesMax: flags.memory === undefined ? undefined : memoryLeft(flags.memory),
-    timeMs: flags.time,
     depthMax: flags.depth,
     walksMax: flags.walks,
     checkpoint: flags.checkpoint,

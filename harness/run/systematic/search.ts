@@ -1,7 +1,6 @@
 import { cpSync, mkdtempSync, rmSync } from "node:fs";
 import { availableParallelism, tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { readHistory } from "../../../checkers/index.ts";
 import { sumBy } from "../../../checkers/support/collections.ts";
 import { OperationError, messageOf, plural } from "../../../model/index.ts";
 import { RunDirectory, type SearchRecord, renderRun } from "../../../results/index.ts";
@@ -11,12 +10,13 @@ import { scenariosFor } from "./plans.ts";
 import { type TrialCounts, TrialQueue, levelOf } from "./trial-queue.ts";
 import { type FaultTrial, noMoreFaults, withOneMoreFault } from "./trials.ts";
 import { tryCleanup } from "../../io/terminal/cleanup.ts";
-import { noProgress } from "../../io/terminal/progress.ts";
 import { analyzeRun, saveAnalysis } from "../analysis/analyze-run.ts";
+import { capacityOf } from "../capacity.ts";
+import { attemptsMax, runAfresh } from "./fresh-run.ts";
 import { LaneLimit } from "./lane-limit.ts";
-import { type PreparedRun, prepareRun } from "../prepare.ts";
+import { LaneMemory } from "./lane-memory.ts";
+import type { PreparedRun } from "../prepare.ts";
 import { type RunEnvironment, type RunResult, performRun, warningsTo } from "../run.ts";
-import { wasDisturbed } from "./search-disturbance.ts";
 import { Failures, unconfirmedMax } from "./search-failures.ts";
 import { Lane, type TrialOutcome, addSums, noSums, planOf } from "./search-lane.ts";
 
@@ -41,11 +41,6 @@ import { Lane, type TrialOutcome, addSums, noSums, planOf } from "./search-lane.
 const pollMs = 50;
 /** No trial begins while more copies start. They would starve the others, whose sessions then expire too. */
 const startingMax = 2 * availableParallelism();
-/** A bound for the run of one trial, which ends with its last step. */
-const trialMsMax = 600_000;
-
-/** How often a trial is played if the packet for its fault does not come, or if the machine disturbs it. */
-const attemptsMax = 3;
 /** How many lanes may fail to start, once the program has shown that it can. */
 const failedLanesMax = 3;
 
@@ -67,7 +62,8 @@ type TrialEnd = TrialOutcome | "failed" | "disturbed";
 export async function runOrSearch(run: PreparedRun, environment: RunEnvironment): Promise<RunResult> {
   if (run.spec.faults !== "systematic") return performRun(run, environment);
   try {
-    return await new Search(run, environment).perform();
+    const memory = new LaneMemory(await capacityOf({}, run.spec.programImage !== undefined));
+    return await new Search(run, environment, memory).perform();
   } catch (error) {
     await tryCleanup(() => run.cluster.stop(), environment.progress.note);
     throw error;
@@ -85,8 +81,11 @@ class Search {
   readonly #environment: RunEnvironment;
   readonly #folder = mkdtempSync(join(tmpdir(), "zabcheck-search-"));
   readonly #queue = new TrialQueue();
-  readonly #lanes: Lane[] = [];
-  readonly #laneLimit = new LaneLimit();
+  /** The lanes that are not closed yet, including those of first turns. */
+  readonly #lanes = new Set<Lane>();
+  #lanesMade = 0;
+  readonly #memory: LaneMemory;
+  readonly #laneLimit: LaneLimit;
   /** When the first lane was ready, by `performance.now()`. */
   #startMs: number | undefined;
   #sums = noSums;
@@ -106,20 +105,23 @@ class Search {
   readonly #missedByLevel: TrialCounts = { scenarios: 0, singles: 0, pairs: 0 };
   /** Trials that a lane has taken from the queue, and still plays or investigates. */
   #activeTrials = 0;
-  /** Lanes that are not closed yet. `#lanes` also has the closed ones. */
+  /** The number of `#lanes` without those of first turns. */
   #activeLanes = 0;
   /** Starts are expensive. While copies start, no lane is added, and no first turn begins. */
   #startingLanes = 0;
   /** The first error that a lane has thrown. It ends the search. */
   #laneError: { readonly error: unknown } | undefined;
 
-  constructor(run: PreparedRun, environment: RunEnvironment) {
+  constructor(run: PreparedRun, environment: RunEnvironment, memory: LaneMemory) {
     this.#run = run;
+    this.#memory = memory;
+    this.#laneLimit = new LaneLimit(memory);
     this.#environment = environment;
     this.#warmUp = warmUpOf(run);
     this.#failures = new Failures(run, {
       isAborted: () => this.#isAborted,
       isOutOfTime: () => this.#isOutOfTime,
+      hasRoom: () => this.#hasRoom,
       repeat: (trial, steps) => this.#repeat(trial, steps),
     });
   }
@@ -143,7 +145,9 @@ class Search {
 
     progress.phase("writing the report");
     const trial = failure?.trial ?? scenarios[0]!;
-    const result = failure?.run ?? (await this.#runAfresh(trial, trial.steps, this.#triedByLevel));
+    const result =
+      failure?.run ??
+      (await runAfresh(this.#run, this.#environment, trial.steps, this.#summary(trial, this.#triedByLevel)));
     return this.#store(result, trial);
   }
 
@@ -202,6 +206,7 @@ class Search {
    */
   async #runLanes(): Promise<void> {
     while (!this.#isOver || this.#activeLanes > 0) {
+      void this.#memory.measureIfDue(this.#lanes);
       if (this.#shouldAddLane()) this.#addLane();
       if (this.#isAborted) for (const lane of this.#lanes) lane.stop();
       this.#environment.progress.update(
@@ -216,10 +221,16 @@ class Search {
     }
   }
 
+  /** True if the copies of another first turn or fresh run fit into memory. The first always do. */
+  get #hasRoom(): boolean {
+    const groups = this.#lanes.size + this.#failures.freshRuns;
+    return groups <= this.#activeLanes || groups < this.#memory.lanesMax;
+  }
+
   #mayBeginTrial(): boolean {
     const starting = sumBy(this.#lanes, ({ startingCopies }) => startingCopies);
     // A confirmation probably ends the search, so it gets the machine.
-    const isPaused = this.#failures.isConfirming && !this.#run.spec.continue;
+    const isPaused = this.#failures.freshRuns > 0 && !this.#run.spec.continue;
     return !isPaused && (this.#activeTrials === 0 || starting <= startingMax);
   }
 
@@ -238,12 +249,13 @@ class Search {
 
   /** Starts copies below a new znode, and ends them after `use`. Undefined if they did not start. */
   async #withLane<T>(copies: number, use: (lane: Lane) => Promise<T>): Promise<T | undefined> {
-    const lane = new Lane(this.#run, this.#folder, this.#lanes.length);
-    this.#lanes.push(lane);
+    const lane = new Lane(this.#run, this.#folder, this.#lanesMade++);
+    this.#lanes.add(lane);
     try {
       return (await this.#start(lane, copies)) ? await use(lane) : undefined;
     } finally {
       await tryCleanup(() => lane.close(), this.#warn);
+      this.#lanes.delete(lane);
     }
   }
 
@@ -252,6 +264,7 @@ class Search {
     this.#startingLanes++;
     try {
       await lane.start(copies);
+      await this.#memory.measure(this.#lanes);
       this.#startMs ??= performance.now();
       return true;
     } catch (error) {
@@ -267,7 +280,7 @@ class Search {
   /** Lets a new lane play trials until it fails, the search is over, or the machine is overloaded. */
   async #runLane(lane: Lane): Promise<void> {
     const isPossible = ({ isFirstTurn = false }: FaultTrial): boolean =>
-      !isFirstTurn || (this.#startingLanes === 0 && !this.#shouldAddLane());
+      !isFirstTurn || (this.#startingLanes === 0 && !this.#shouldAddLane() && this.#hasRoom);
     let isUsable = await this.#warmUpLane(lane);
     while (isUsable && !this.#isOver && !this.#laneLimit.isExceededBy(this.#activeLanes)) {
       const trial = this.#mayBeginTrial() ? this.#queue.next(isPossible) : undefined;
@@ -339,38 +352,7 @@ class Search {
     // If this run becomes the result, its own trial counts as tried.
     const tried = { ...this.#triedByLevel };
     tried[levelOf(trial)]++;
-    return this.#runAfresh(trial, steps, tried);
-  }
-
-  /**
-   * Takes the steps in an ordinary run, with new servers and copies. Its manifest describes the search. A run
-   * that the machine disturbed, and that does not hold, is repeated.
-   */
-  async #runAfresh(
-    trial: FaultTrial,
-    steps: readonly ProgramStep[],
-    triedCounts: TrialCounts,
-  ): Promise<RunResult> {
-    const { spec, workload } = this.#run;
-    const schedule = { faults: [], steps: [...steps, { do: "end" } as const] };
-    // The warm-up names no copy, and uses all of them. Other steps need only the copies that they name.
-    const clients = steps[0] === planOf(this.#run).lastStep ? spec.clients : copiesIn(steps);
-    const fixed = { faults: "none", pairs: undefined, continue: false, schedule, clients, time: trialMsMax };
-    const search = this.#summary(trial, triedCounts);
-    for (let attempt = 1; ; attempt++) {
-      const run = await prepareRun({ ...spec, ...fixed }, noProgress, { workload });
-      const result = await performRun(run, {
-        ...this.#environment,
-        progress: noProgress,
-        report: false,
-        search,
-      });
-      if (result.manifest.outcome === "holds" || attempt === attemptsMax || this.#environment.signal.aborted)
-        return result;
-      const { events } = await readHistory(result.history, "zabcheck");
-      if (!wasDisturbed(events, steps, { sessionMs: spec.sessionTimeout })) return result;
-      RunDirectory.open(result.directory).discard();
-    }
+    return runAfresh(this.#run, this.#environment, steps, this.#summary(trial, tried));
   }
 
   /** For each level, how many trials were tried, and how many the queue knows of. */

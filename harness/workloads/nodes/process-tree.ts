@@ -1,7 +1,9 @@
-import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
+import { type ChildProcessWithoutNullStreams, execFile, spawn } from "node:child_process";
 import { randomInt, randomUUID } from "node:crypto";
 import { existsSync, readFileSync, readdirSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
+import { promisify } from "node:util";
+import { sumBy } from "../../../checkers/support/collections.ts";
 
 /** A process that hangs in the kernel ignores SIGKILL. */
 const killRoundsMax = 100;
@@ -122,6 +124,13 @@ export class ProcessTree {
     this.#frozen = [];
   }
 
+  /** The memory that the command and its descendants hold. */
+  async residentBytes(): Promise<number> {
+    const all = await sizedProcesses();
+    const members = new Set(this.#members(() => false, all));
+    return sumBy(all, ({ id, bytes }) => (members.has(id) ? bytes() : 0));
+  }
+
   /** Asks the group to end. Its members know best how to end the others. */
   terminate(): void {
     this.#signal("SIGTERM");
@@ -150,8 +159,8 @@ export class ProcessTree {
   }
 
   /** The living processes of the group, those that `isMarked` accepts, and the descendants of both. */
-  #members(isMarked: (id: number) => boolean): readonly number[] {
-    return [...withDescendants(livingProcesses(), ({ id, group }) => group === this.#group || isMarked(id))];
+  #members(isMarked: (id: number) => boolean, all = livingProcesses()): readonly number[] {
+    return [...withDescendants(all, ({ id, group }) => group === this.#group || isMarked(id))];
   }
 
   #signal(name: NodeJS.Signals, others: readonly number[] = []): void {
@@ -180,6 +189,31 @@ function withDescendants(
   // The loop also visits the ids that it adds.
   for (const member of members) for (const { id, parent } of all) if (parent === member) members.add(id);
   return members;
+}
+
+type SizedProcess = LivingProcess & { readonly bytes: () => number };
+
+let pendingList: Promise<readonly SizedProcess[]> | undefined;
+
+/** Trees that are measured at the same moment share one list. */
+function sizedProcesses(): Promise<readonly SizedProcess[]> {
+  return (pendingList ??= listWithSizes().finally(() => (pendingList = undefined)));
+}
+
+async function listWithSizes(): Promise<readonly SizedProcess[]> {
+  // Pages of files are left out: copies share them, and Linux counts them as available.
+  const anonymousBytes = (id: number): number =>
+    1024 * Number(/^RssAnon:\s+(\d+) kB/m.exec(readOfProcess(id, "status"))?.[1] ?? 0);
+  if (existsSync("/proc"))
+    return livingProcesses().map((each) => ({ ...each, bytes: () => anonymousBytes(each.id) }));
+
+  const { stdout } = await promisify(execFile)("ps", ["-A", "-o", "pid,ppid,pgid,rss"]);
+  return Array.from(stdout.matchAll(/(\d+) +(\d+) +(\d+) +(\d+)/g), ([, id, parent, group, kibibytes]) => ({
+    id: Number(id),
+    parent: Number(parent),
+    group: Number(group),
+    bytes: () => 1024 * Number(kibibytes),
+  }));
 }
 
 function livingProcesses(): readonly LivingProcess[] {
