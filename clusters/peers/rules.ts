@@ -1,0 +1,106 @@
+import { readFileSync } from "node:fs";
+import { includesChange } from "../../model/index.ts";
+import { packagePath } from "../docker/data-files.ts";
+import { formatRule } from "../docker/faults/byteman.ts";
+
+/** A method of Java's library with which a server changes its files. */
+interface DiskStep {
+  readonly className: string;
+  readonly method: string;
+  /** An expression for the file's path. */
+  readonly path: string;
+  /** What it throws for a disk error, if it can. */
+  readonly error?: string;
+  /** An expression for what is reported before the path, where the step changes what a power cut leaves. */
+  readonly report?: string;
+}
+
+const ioError = "java.io.IOException";
+const streamPath = { className: "java.io.FileOutputStream", path: "$0.path", error: ioError };
+const syncedToEnd = '"@synced " + (new java.io.File(path)).length()';
+
+// Up to Java 18, `FileDescriptor.sync` is native, and takes no rule. But a server asks for a descriptor only to sync it.
+const diskSteps: readonly DiskStep[] = [
+  { ...streamPath, method: "open", path: "$1", error: "java.io.FileNotFoundException", report: '"@synced 0"' },
+  { ...streamPath, method: "write(byte[], int, int)" },
+  { ...streamPath, method: "getFD", report: syncedToEnd },
+  { ...streamPath, className: "java.io.FileInputStream", method: "getFD", report: syncedToEnd },
+  { ...streamPath, className: "sun.nio.ch.FileChannelImpl", method: "force", report: '"@synced " + $0.position()' },
+  { className: "java.io.RandomAccessFile", method: "open", path: "$1", error: "java.io.FileNotFoundException" },
+  { className: "java.io.File", method: "delete", path: "$0.getPath()" },
+  { className: "java.io.File", method: "renameTo", path: "$0.getPath()", report: '"@renamed " + $1.getName()' },
+  { className: "java.nio.file.Files", method: "move", path: "$1.toString()", report: '"@renamed " + $2.getFileName()' },
+];
+
+/** Each step counts towards an armed fault. For a crash, the thread waits until its files are copied. */
+function rulesOfStep({ className, method, path, error, report }: DiskStep): readonly string[] {
+  const rule = (purpose: string, condition: string, actions: readonly string[]): string =>
+    formatRule({
+      name: `${purpose} at ${className}.${method}`,
+      className,
+      method,
+      location: "AT ENTRY",
+      bindings: [`path : String = ${path}`, 'data : String = linked("data")', 'pause : java.util.concurrent.Semaphore = linked("pause")'],
+      condition: `path != null && data != null && path.startsWith(data)${condition}`,
+      actions,
+    });
+  const isDue = (fault: string, test: string): string => ` && "${fault}".equals(linked("fault")) && incrementCounter("disk steps") ${test}`;
+  const struck = 'traceln("@struck")';
+  return [
+    rule("a crash", isDue("crash", ">= 0"), [struck, "pause.acquireUninterruptibly()"]),
+    ...(error === undefined ? [] : [rule("an error", isDue("error", "== 0"), [struck, `throw new ${error}("No space left on device")`])]),
+    ...(report === undefined ? [] : [rule("a report", "", [`traceln(${report} + " " + (new java.io.File(path)).getName())`])]),
+  ];
+}
+
+/** A power cut is simulated, so a real sync would only take time. */
+const skippedSyncs = [
+  ["sun.nio.ch.FileChannelImpl", "force"],
+  ["sun.nio.ch.SimpleAsynchronousFileChannelImpl", "force"],
+  ["java.io.FileDescriptor", "sync"],
+].map(([className, method]) =>
+  formatRule({ name: `skip ${className}.${method}`, className: className!, method: method!, location: "AT ENTRY", condition: "true", actions: ["return"] }),
+);
+
+const quorumWaits = { getEpochToPropose: "epochs", waitForEpochAck: "promises", waitForNewLeaderAck: "acks" };
+
+/** A thread that waits for a quorum says so. The leader's own is interrupted when its time is up. */
+function rulesOfWait([method, what]: readonly [string, string]): readonly string[] {
+  const place = { className: "org.apache.zookeeper.server.quorum.Leader", method };
+  const isLeader = 'Thread.currentThread() == linked("peer")';
+  const rules = [
+    { location: "AT INVOKE wait", condition: isLeader, actions: ['link("waiting leader", Thread.currentThread())'] },
+    { location: "AT INVOKE wait", condition: `${isLeader} && flagged("leader's time is up")`, actions: ["Thread.currentThread().interrupt()"] },
+    { location: "AT INVOKE wait", condition: "true", actions: [`traceln("@waits ${what} " + $1)`] },
+    { location: "AT EXIT", condition: isLeader, actions: ['unlink("waiting leader")'] },
+    { location: "AT EXCEPTION EXIT", condition: isLeader, actions: ['unlink("waiting leader")'] },
+  ];
+  return rules.map((rule, number) => formatRule({ name: `the wait for ${what} ${number}`, ...place, ...rule }));
+}
+
+/** ZooKeeper refuses less than 500 as a setting. Before 3.6, it is a constant. */
+const shortCommittedLog = formatRule({
+  name: "a short committedLog",
+  className: "org.apache.zookeeper.server.ZKDatabase",
+  method: "<init>",
+  location: "AT EXIT",
+  bindings: ['count : String = linked("commitLogCount")'],
+  condition: "count != null",
+  actions: ["$0.commitLogCount = java.lang.Integer.parseInt(count)"],
+});
+
+/** The rules that let zabcheck drive a server of this release: those in ZooKeeper's classes, and those in Java's. */
+export function drivingRules(release: string): string {
+  return [
+    readFileSync(packagePath("clusters/peers/server.btm"), "utf8"),
+    ...Object.entries(quorumWaits).flatMap(rulesOfWait),
+    ...(includesChange(release, ["3.6.0"]) ? [shortCommittedLog] : []),
+    ...diskSteps.flatMap(rulesOfStep),
+    ...skippedSyncs,
+  ].join("\n");
+}
+
+/** The same rules, which act only after the command `set NAME on`. */
+export function switchable(name: string, rules: string): string {
+  return rules.replaceAll(/^IF (.*?)\nDO /gms, `IF linked("${name}") != null && ($1)\nDO `);
+}
