@@ -41,7 +41,7 @@ const packetBytesMax = 64 * 2 ** 20;
 /** QuorumCnxManager.PACKETMAXSIZE. */
 const notificationBytesMax = 512 * 2 ** 10;
 /** The signature after a snapshot, with its length. */
-const snapshotEnd = Buffer.from("\0\0\0\nBenWasHere");
+export const snapshotEnd: Buffer = Buffer.from("\0\0\0\nBenWasHere");
 /** The bytes of the fixed fields of each record. */
 const bytesMin = { packet: 20, transactionHeader: 32, request: 16, vote: 36, authentication: 16 };
 /** `messageTypes` begins with the types of Leader.java, in the order of their numbers from 1. */
@@ -49,7 +49,7 @@ const packetTypes = new Map(
   messageTypes.slice(0, messageTypes.indexOf("GREETING")).map((type, index) => [index + 1, type]),
 );
 /** QuorumPeer.ServerState, in the order of its numbers from 0. */
-const states = ["LOOKING", "FOLLOWING", "LEADING", "OBSERVING"];
+export const serverStates: readonly string[] = ["LOOKING", "FOLLOWING", "LEADING", "OBSERVING"];
 
 /** Port 2888, in both directions: QuorumPacket {int type; long zxid; buffer data; vector<Id> authinfo}. */
 export function readPacket(bytes: Buffer): StreamPart | undefined {
@@ -139,7 +139,7 @@ export function readNotification(bytes: Buffer): StreamPart | undefined {
   const leader = vote.bigint("leader");
   const zxid = withoutHexPrefix(vote.hex64("zxid"));
   const details = {
-    state: states[state] ?? String(state),
+    state: serverStates[state] ?? String(state),
     leader: String(leader),
     round: String(vote.bigint("electionEpoch")),
     epoch: String(vote.bigint("peerEpoch")),

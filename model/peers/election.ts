@@ -122,7 +122,7 @@ async function endElection(ensemble: Ensemble, ballot: Ballot): Promise<void> {
 /** The server has missed a reconfig. It takes the new configuration from a vote, and starts its election again. */
 async function learnConfiguration(ensemble: Ensemble, { configuration }: Notification): Promise<void> {
   const { server, tested, setup } = ensemble;
-  await server.restartsElection(configuration);
+  await server.restartsElection();
   await server.timeOut("election");
   tested.configuration = configuration;
   meet(ensemble, "learns of a new configuration from a vote");

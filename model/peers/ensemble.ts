@@ -3,7 +3,6 @@ import { type Log, lastZxid } from "../zab/protocol/log.ts";
 import { type Rules, rulesOfZab } from "../zab/protocol/rules.ts";
 import { type Progress, type Term, type ToFollower, type Zab, initialState } from "../zab/protocol/state.ts";
 import { type StepName, steps } from "../zab/protocol/steps.ts";
-import type { Code } from "../zookeeper/code.ts";
 import { type Zxid, makeZxid } from "../zookeeper/zxid.ts";
 import { type History, type Id, type Request, emptyHistory } from "./history.ts";
 import { type Ballot, type Configuration, type Notification, type Packet, type Vote, noVote } from "./messages.ts";
@@ -115,8 +114,6 @@ export interface Tested {
 /** The state of an episode. `copyOf` must know each part that a move changes in place. */
 export interface Ensemble {
   readonly setup: Setup;
-  /** Only predicts which of the allowed answers the tested server gives. */
-  readonly code: Code;
   readonly server: TestedServer;
   readonly ids: readonly Id[];
   readonly zab: Zab;
@@ -139,7 +136,7 @@ const emptyDisk: Disk = { acceptedEpoch: 0, currentEpoch: 0, history: emptyHisto
 const identities = serverSet(9).members;
 
 /** All disks are empty, and the tested server has not started. */
-export function initialEnsemble(setup: Setup, code: Code, server: TestedServer): Ensemble {
+export function initialEnsemble(setup: Setup, server: TestedServer): Ensemble {
   const ids = Array.from({ length: setup.servers }, (_, at) => at + 1);
   const voters = ids.filter((id) => !setup.observers.includes(id));
   const configuration = { version: setup.reconfigEnabled === true ? makeZxid(1, 0) : 0, voters };
@@ -161,7 +158,7 @@ export function initialEnsemble(setup: Setup, code: Code, server: TestedServer):
   const members = Object.fromEntries(ids.map((id) => [id, { ...member }]));
   const counts = { round: 0, requests: 0, terms: 0 };
   const histories = new Map([[0, emptyHistory]]);
-  return { setup, code, server, ids, zab, members, tested, histories, configuration, reconfig: null, met: [], ...counts };
+  return { setup, server, ids, zab, members, tested, histories, configuration, reconfig: null, met: [], ...counts };
 }
 
 export function copyOf(ensemble: Ensemble): Ensemble {

@@ -1,4 +1,3 @@
-import type { Code } from "../zookeeper/code.ts";
 import { clientMoves } from "./client-moves.ts";
 import { read } from "./clients.ts";
 import { electionMoves } from "./election-moves.ts";
@@ -12,8 +11,8 @@ import { leave } from "./terms.ts";
 import { Struck, type TestedServer } from "./tested-server.ts";
 
 /** Starts the tested server on an empty disk. Throws Deviation. */
-export async function begin(setup: Setup, code: Code, server: TestedServer): Promise<Ensemble> {
-  const ensemble = initialEnsemble(setup, code, server);
+export async function begin(setup: Setup, server: TestedServer): Promise<Ensemble> {
+  const ensemble = initialEnsemble(setup, server);
   const { tested } = ensemble;
   server.name(0, tested.confirmed.history);
   await server.restart("crash");
@@ -35,7 +34,7 @@ export async function perform(ensemble: Ensemble, move: Move): Promise<void> {
   try {
     await move.take(ensemble);
     await settle(ensemble);
-    if (!server.isStruck) return;
+    return server.settle();
   } catch (error) {
     if (!(error instanceof Struck)) throw error;
   }

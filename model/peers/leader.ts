@@ -66,7 +66,9 @@ async function countEpoch(ensemble: Ensemble, link: Link): Promise<void> {
   const { acceptedEpoch } = diskOf(ensemble, leader);
   if (isFirst) ensemble.server.writes();
   for (const each of answered) await send(ensemble, each, leader, { type: "LEADERINFO", zxid: makeZxid(acceptedEpoch, 0) });
-  if (isFirst) await confirm(ensemble, { acceptedEpoch });
+  if (!isFirst) return;
+  await ensemble.server.reach({ at: "promises", of: leader });
+  await confirm(ensemble, { acceptedEpoch });
 }
 
 async function countPromise(ensemble: Ensemble, link: Link, { zxid, epoch }: Packet): Promise<void> {
@@ -211,6 +213,6 @@ export async function activate(ensemble: Ensemble, role: string): Promise<void> 
   const changed = ensemble.ids.find((id) => configuration.voters.includes(id) !== tested.configuration.voters.includes(id))!;
   const who = changed === setup.tested ? "itself" : "a peer";
   meet(ensemble, role, `a reconfig makes ${who} ${configuration.voters.includes(changed) ? "a voter" : "an observer"}`);
-  await server.restartsElection(configuration);
+  await server.restartsElection();
   Object.assign(tested, { configuration, hearsVotes: false, election: { ...tested.election, round: 0 } });
 }

@@ -1,5 +1,5 @@
-import { isStartOfEpoch } from "../zookeeper/zxid.ts";
-import type { Ensemble, Link } from "./ensemble.ts";
+import { isStartOfEpoch, makeZxid } from "../zookeeper/zxid.ts";
+import { type Ensemble, type Link, at, isQuorum, termOf } from "./ensemble.ts";
 import { confirm } from "./files.ts";
 import { type Id, contains } from "./history.ts";
 import { type Packet, describePacket } from "./messages.ts";
@@ -35,6 +35,7 @@ export async function expectPacket(ensemble: Ensemble, link: Link, expected: Pac
       if (isMore) await confirm(ensemble, { history: link.received, least: history });
       continue;
     }
+    if (expected.type === "CLOSED" && mayCommitAtEnd(ensemble, link, packet)) continue;
     // A server may go by the start of an epoch, or by the last transaction before it.
     const isSameLog = packet.type === "ACKEPOCH" && histories.get(packet.zxid) === histories.get(expected.zxid);
     if (packet.type === expected.type && (packet.zxid === expected.zxid || isSameLog)) return packet;
@@ -53,6 +54,15 @@ function mayAcknowledge({ setup, histories }: Ensemble, link: Link, packet: Pack
   const history = histories.get(packet.zxid);
   const skips = isAckOfProposal(expected) && packet.zxid > expected.zxid;
   return history !== undefined && contains(link.received, history) && packet.zxid > link.lastAck && !skips;
+}
+
+/** A leader that shuts down lets its log thread finish. Its own acknowledgement may then complete a quorum. */
+function mayCommitAtEnd(ensemble: Ensemble, { leader }: Link, { type, zxid }: Packet): boolean {
+  const term = termOf(ensemble, leader);
+  if (leader !== ensemble.setup.tested || ensemble.tested.gate === null || term?.awaits !== "ACK") return false;
+  const acks = term.open.find(({ transaction }) => makeZxid(...transaction.zxid) === zxid)?.acks;
+  const hasQuorum = isQuorum(ensemble.configuration.voters, (id) => id === leader || acks?.has(at(id)) === true);
+  return type === "SYNC" || (hasQuorum && (type === "COMMIT" || type === "INFORM"));
 }
 
 export function unexpected(packet: Packet, allowed: string): Deviation {

@@ -14,22 +14,20 @@ import { Deviation } from "./tested-server.ts";
  * any that leaves the learner with its history.
  */
 
-const codeOfPeers = codeOf(defaultRelease);
+const code = codeOf(defaultRelease);
 const commitLogCountDefault = 500;
 
 /** The leader synchronizes a learner. False if the tested server makes it wait. */
 export async function synchronize(ensemble: Ensemble, link: Link): Promise<boolean> {
-  const { setup, server, code, members } = ensemble;
+  const { setup, server, members } = ensemble;
   const { leader, peerLastZxid = 0 } = link;
   const own = ensemble.histories.get(peerLastZxid)!;
   const proposed = diskOf(ensemble, leader).history;
   const committed = committedAt(ensemble, leader);
   // A leader need not truncate what it has not applied. It may wait until it has.
   const mayWait = leader === setup.tested && contains(proposed, own) && !contains(members[leader]!.applied ?? proposed, own);
-  if (mayWait && !(await server.synchronizes(link, !code.fixed("kept-ack")))) {
-    meet(ensemble, "leads a follower", "makes it wait, because it has more than is applied");
-    return false;
-  }
+  if (mayWait) meet(ensemble, "leads", "a learner has more than is applied");
+  if (mayWait && !(await server.synchronizes(link))) return false;
 
   const planned = plan(ensemble, link, peerLastZxid);
   const packets = leader === setup.tested ? await receiveSync(ensemble, link, own, planned) : planned;
@@ -72,7 +70,7 @@ function plan(ensemble: Ensemble, { leader, isObserver }: Link, peerLastZxid: Zx
       .slice(-(setup.commitLogCount ?? commitLogCountDefault)),
     dataTree: [],
   };
-  const constants = { code: leader === setup.tested ? ensemble.code : codeOfPeers, bounds: { logSync: 0 } };
+  const constants = { code: code, bounds: { logSync: 0 } };
   const { packets, currentZxid } = syncFollower(constants, database, { log: [] }, peerLastZxid);
   const toBeApplied = since(applied, committed).map(({ zxid }) => zxid);
   const rest = startForwarding({ toBeApplied, outstandingProposals: since(committed, proposed) }, currentZxid, isObserver);
@@ -93,6 +91,11 @@ async function receiveSync(ensemble: Ensemble, link: Link, own: History, planned
   };
 
   let received = baseAfter(ensemble, await next(), own, committed, proposed);
+  // Nobody counts on what an observer has.
+  if (packets[0]!.type === "TRUNC" && !link.isObserver && !contains(received, commonPrefix(own, committed))) {
+    const saw = `${describePacket(packets[0]!)} for a follower with ${describeZxid(own.zxid)}`;
+    throw new Deviation("truncates-committed", saw, `one that keeps the committed ${describeZxid(commonPrefix(own, committed).zxid)}`);
+  }
   let told = commonPrefix(received, committed);
   for (;;) {
     const allowed = [
@@ -124,7 +127,6 @@ function baseAfter({ histories }: Ensemble, first: Packet, own: History, committ
   const base = first.type === "DIFF" ? own : longestPrefix(own, ({ zxid }) => zxid <= first.zxid);
   const allowed = `SNAP, or ${shared === own ? "DIFF" : `TRUNC ${describeZxid(shared.zxid)}`}`;
   if (!contains(shared, base) || (first.type === "TRUNC" && base !== named)) throw new Deviation("wrong-sync", saw, allowed);
-  if (!contains(base, commonPrefix(own, committed))) throw new Deviation("truncates-committed", saw, allowed);
   return base;
 }
 

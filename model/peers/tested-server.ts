@@ -1,6 +1,6 @@
 import type { EpisodeFindingKind } from "../findings/index.ts";
 import type { Zxid } from "../zookeeper/zxid.ts";
-import type { Configuration, Notification, Packet } from "./messages.ts";
+import type { Notification, Packet } from "./messages.ts";
 import type { History, Id, Request } from "./history.ts";
 
 /** The connection between a learner and its leader. */
@@ -50,14 +50,14 @@ export interface TestedServer {
   /** The server's next packet. Its other fields are compared with `expected`, if it has that type. */
   receive(ends: Ends, expected: Packet): Promise<Packet>;
   /** False if the server, as a leader, makes this learner wait instead of synchronizing it. */
-  synchronizes(ends: Ends, expected: boolean): Promise<boolean>;
+  synchronizes(ends: Ends): Promise<boolean>;
 
   notify(from: Id, to: Id, notification: Notification): Promise<void>;
   receiveVote(peer: Id, expected: Notification): Promise<Notification>;
   /** Waits until the election has taken the votes of these servers. True if it only awaits finalizeWait. */
   hasQuorum(senders: readonly Id[], expected: boolean): Promise<boolean>;
   /** Waits until the server has closed its connections for elections, as it does for a new configuration. */
-  restartsElection(configuration: Configuration): Promise<void>;
+  restartsElection(): Promise<void>;
 
   /** These four are called for the clients of all servers. */
   request(request: Request): Promise<void>;
@@ -89,8 +89,8 @@ export interface TestedServer {
   disarm(): Promise<void>;
   /** The server is about to write to its disk. */
   writes(): void;
-  /** True if the armed fault has happened, although the server has continued. */
-  readonly isStruck: boolean;
+  /** A move ends. An armed fault may have happened, although the server has continued. */
+  settle(): void;
   /** Ends the process, and starts it from its files. */
   restart(fault: Exclude<Fault, "disk error">): Promise<void>;
 }
@@ -123,7 +123,7 @@ export function predictedServer(isArmed: () => boolean): TestedServer {
     pass: () => {},
     close: () => {},
     receive: async (_, expected) => expected,
-    synchronizes: async (_, expected) => expected,
+    synchronizes: async () => false,
     notify: nothing,
     receiveVote: async (_, expected) => expected,
     hasQuorum: async (_, expected) => expected,
@@ -148,7 +148,7 @@ export function predictedServer(isArmed: () => boolean): TestedServer {
     writes() {
       if (isArmed()) throw struck;
     },
-    isStruck: false,
+    settle: () => {},
     restart: nothing,
   };
 }

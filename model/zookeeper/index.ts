@@ -5,3 +5,4 @@ export { breakpoints } from "./sources.ts";
 export { firstSyncPacket } from "./learner-handler.ts";
 export { coveringPaths, takePath } from "./paths.ts";
 export { describeZxid as describeModelZxid } from "./zxid.ts";
+export * as modelZxids from "./zxid.ts";

@@ -365,7 +365,7 @@ function isSkippedSnapshot(path: string): boolean {
 /**
  * Throws ProtocolError if the file is incomplete or has another format, and RangeError if it is too large.
  */
-function unpack(path: string, bytes: Buffer, options: ServerDiskOptions): Buffer {
+export function unpack(path: string, bytes: Buffer, options: ServerDiskOptions): Buffer {
   const bytesMax = options.unpackedBytesMax ?? unpackedBytesMaxDefault;
   if (bytes.length > bytesMax) {
     throw new RangeError(`expected at most ${bytesMax} bytes, found ${bytes.length}`);

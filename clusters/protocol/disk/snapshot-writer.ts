@@ -30,11 +30,7 @@ export function snapshotFile({ sessions, nodes, digest }: Snapshot): Buffer {
   writer.i32(2);
   writer.i64(-1);
 
-  writer.i32(sessions.size);
-  for (const [session, timeoutMs] of sessions) {
-    writer.hex64(session);
-    writer.i32(timeoutMs);
-  }
+  writeSessions(writer, sessions);
   writeNodes(writer, nodes);
   seal(writer);
 
@@ -50,6 +46,22 @@ export function snapshotFile({ sessions, nodes, digest }: Snapshot): Buffer {
 /** The file has no digest, so every release loads it. Releases with digests compute that of the tree. */
 export function snapshotOf(tree: ZnodeTree): Buffer {
   return snapshotFile({ sessions: tree.sessions, nodes: [...subtreeOf(tree, "/")] });
+}
+
+/** A snapshot as a leader sends it, without a header and seals. */
+export function sentTreeOf(tree: ZnodeTree): Buffer {
+  const writer = new JuteWriter();
+  writeSessions(writer, tree.sessions);
+  writeNodes(writer, [...subtreeOf(tree, "/")]);
+  return writer.take();
+}
+
+function writeSessions(writer: JuteWriter, sessions: Snapshot["sessions"]): void {
+  writer.i32(sessions.size);
+  for (const [session, timeoutMs] of sessions) {
+    writer.hex64(session);
+    writer.i32(timeoutMs);
+  }
 }
 
 function* subtreeOf(tree: ZnodeTree, path: string): Generator<SnapshotNode> {
