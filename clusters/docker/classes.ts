@@ -5,6 +5,7 @@ import { gunzipSync } from "node:zlib";
 import { OperationError } from "../../model/index.ts";
 import { type JavaClass, parseJavap } from "../bytecode/index.ts";
 import { cachedFolder } from "../host-tools/cache.ts";
+import { runTool } from "../host-tools/tool.ts";
 import type { Engine } from "./engine/engine.ts";
 import { oneLine } from "./faults/effect.ts";
 import { dockerfileStageImage } from "./images/tools-image.ts";
@@ -23,6 +24,21 @@ export async function jarsOfImage(engine: Engine, image: string): Promise<string
   const fill = (into: string): Promise<void> =>
     readClasses(engine, { image, script: copyJars, copy: { from: "/jars", into } });
   return join(await cachedFolder(`jars-${Id.slice(-16)}`, () => {}, fill), "jars");
+}
+
+/** Copies the jars in the folder of the server's, and those in its `lib`. */
+const copyClassPath = String.raw`mkdir /jars
+  server=$(find / -xdev -name 'zookeeper-[0-9]*.jar' | grep -vE -- '-(sources|javadoc|tests)\.jar$' | sort | head -n1)
+  [ -n "$server" ] && for jar in "$(dirname "$server")"/*.jar "$(dirname "$server")"/lib/*.jar; do
+    [ ! -f "$jar" ] || cp "$jar" /jars
+  done`;
+
+/** Like `jarsOfImage`, with the server's libraries. */
+export async function classPathOfImage(engine: Engine, image: string): Promise<string> {
+  const { Id } = await engine.getImage(image).inspect();
+  const fill = (into: string): Promise<void> =>
+    readClasses(engine, { image, script: copyClassPath, copy: { from: "/jars", into } });
+  return join(await cachedFolder(`class-path-${Id.slice(-16)}`, () => {}, fill), "jars");
 }
 
 /** Prints "PLACE:CLASS" for a class in a jar, whose directory is not compressed, and "PLACE/CLASS" in a folder. */
@@ -63,22 +79,22 @@ export function digestOfJars(folder: string): string {
 /** The folders of ZooKeeper's own classes. */
 export const ownPackages = ["org/apache/jute", "org/apache/zookeeper"] as const;
 
-/** A script that unpacks those classes from /jars into /classes, goes there, and makes /out. */
+/** A script that unpacks those classes from /jars into /classes, goes there, and makes /out; all below $top. */
 export const unpackJars: string = `set -e
-  mkdir /classes /out
-  cd /classes
-  for jar in /jars/*; do java -m jdk.jartool/sun.tools.jar.Main xf "$jar" ${ownPackages.join(" ")}; done`;
+  mkdir "$top/classes" "$top/out"
+  cd "$top/classes"
+  for jar in "$top"/jars/*; do java -m jdk.jartool/sun.tools.jar.Main xf "$jar" ${ownPackages.join(" ")}; done`;
 
 /**
  * A script that disassembles the classes below its folder. `grep` drops the constant pools, because javap
  * repeats each constant where it is used.
  */
 export function javapInto(gzipFile: string): string {
-  return `find . -name '*.class' | sort | xargs java -m jdk.jdeps/com.sun.tools.javap.Main -p -v >/javap.txt
-  grep -avE '^ {1,5}#[0-9]+ = ' /javap.txt | gzip >${gzipFile}`;
+  return `find . -name '*.class' | sort | xargs java -m jdk.jdeps/com.sun.tools.javap.Main -p -v >"$top/javap.txt"
+  grep -avE '^ {1,5}#[0-9]+ = ' "$top/javap.txt" | gzip >${gzipFile}`;
 }
 
-const disassemble = `${unpackJars}\n${javapInto("/out/javap.txt.gz")}`;
+const disassemble = `${unpackJars}\n${javapInto('"$top/out/javap.txt.gz"')}`;
 
 /** ZooKeeper's classes in a folder of jars. Throws OperationError "classes". */
 export async function classesOfJars(engine: Engine, jars: string): Promise<readonly JavaClass[]> {
@@ -87,7 +103,20 @@ export async function classesOfJars(engine: Engine, jars: string): Promise<reado
     const files = jarFiles(jars);
     await readClasses(engine, { image, script: disassemble, files, copy: { from: "/out", into } });
   };
-  const folder = await cachedFolder(`javap-${digestOfJars(jars)}`, () => {}, fill);
+  return disassemblyIn(await cachedFolder(`javap-${digestOfJars(jars)}`, () => {}, fill));
+}
+
+/** The same with this machine's Java. Each version of javap may print other details. */
+export async function classesOfJarsLocally(javaId: string, jars: string): Promise<readonly JavaClass[]> {
+  const fill = async (into: string): Promise<void> => {
+    const script = `top=$0; ln -s "$1" "$top/jars"\n${disassemble}\ncd "$top"; rm -r jars classes javap.txt`;
+    const { code, output } = await runTool("sh", ["-c", script, into, jars]);
+    if (code !== 0) throw unreadable(output, "expected a JDK, which has jar and javap");
+  };
+  return disassemblyIn(await cachedFolder(`javap-${digestOfJars(jars)}-${javaId}`, () => {}, fill));
+}
+
+function disassemblyIn(folder: string): readonly JavaClass[] {
   return parseJavap(String(gunzipSync(readFileSync(join(folder, "out", "javap.txt.gz")))));
 }
 
@@ -97,7 +126,9 @@ const readingMsMax = 300_000;
 async function readClasses(engine: Engine, trial: Trial): Promise<void> {
   const labels = temporaryLabels("reading-an-image");
   const { code, output } = await tryOut(engine, labels, { ...trial, timeoutMs: readingMsMax });
-  if (code === 0) return;
-  const problem = `the server's classes cannot be read: ${oneLine(output)}`;
-  throw new OperationError("classes", problem, "expected a zookeeper*.jar in the image");
+  if (code !== 0) throw unreadable(output, "expected a zookeeper*.jar in the image");
+}
+
+function unreadable(output: string, hint: string): OperationError {
+  return new OperationError("classes", `the server's classes cannot be read: ${oneLine(output)}`, hint);
 }

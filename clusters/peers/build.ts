@@ -1,6 +1,23 @@
-import type { LoadedPatches } from "../../model/index.ts";
+import { basename } from "node:path";
+import {
+  InputError,
+  type LoadedPatches,
+  compareReleases,
+  defaultRelease,
+  knownRelease,
+  releases,
+} from "../../model/index.ts";
+import { releaseOfJars } from "../docker/images/class-path.ts";
+import { requireRelease } from "../docker/images/names.ts";
 import type { PatchRules } from "../docker/options.ts";
+import { distinctRules, neededPatches, sortOutPatches } from "../docker/patches/patch-rules.ts";
+import type { ProgressListener } from "../host-tools/tool.ts";
+import { guardOfJars } from "./guard.ts";
+import { type Jars, bytemanJar, jarsOfDistribution, jarsOfRelease, jarsOfServerImage } from "./jars.ts";
 import type { OpenMachine } from "./machine.ts";
+import { checkRules, withoutRulesInJava } from "./rule-check.ts";
+import { drivingRules } from "./rules.ts";
+import { findToolchain } from "./toolchain.ts";
 
 /** A server that is ready to be started among peers. */
 export interface PeersBuild {
@@ -16,4 +33,58 @@ export interface PeersBuild {
   /** Byteman's complaint, with the rule's name, if one of `drivingRules` does not fit. */
   readonly misfit: string | undefined;
   readonly open: OpenMachine;
+}
+
+/** A distribution goes before an image, and that before a release. The default is the newest release. */
+export interface BuildOptions {
+  readonly release?: string | undefined;
+  /** A binary tarball, its folder, or a folder of jars. */
+  readonly distribution?: string | undefined;
+  readonly image?: string | undefined;
+  readonly patches: readonly PatchRules[];
+  readonly progress: ProgressListener;
+}
+
+/** Gets a server's jars, and finds out which rules fit them. Throws InputError and OperationError. */
+export async function prepareBuild(options: BuildOptions): Promise<PeersBuild> {
+  const { progress } = options;
+  const own = await ownJars(options);
+  const version =
+    own === undefined
+      ? requireRelease(options.release ?? defaultRelease)
+      : releaseOfJars(own.map((jar) => basename(jar)))!;
+  const release = closestRelease(version);
+  const toolchain = await findToolchain();
+  const all = own ?? (await jarsOfRelease(version, toolchain.copyJars, progress));
+  // With JLine, ZooKeeper's shell would expect a terminal.
+  const jars = all.filter((jar) => !basename(jar).startsWith("jline"));
+  const byteman = await bytemanJar(toolchain.copyJars, progress);
+  const open = toolchain.machineWith(jars, byteman);
+
+  const needed = neededPatches(options.patches, [version]);
+  const driving = withoutRulesInJava(drivingRules(release));
+  const needsGuard = own !== undefined && needed.some(({ defect }) => defect !== undefined);
+  const [complaintAbout, guard] = await Promise.all([
+    checkRules(open, [toolchain.javaId, byteman, ...jars].join("\n"), [driving, ...distinctRules(needed)]),
+    needsGuard ? guardOfJars(toolchain, jars, version, progress) : () => undefined,
+  ]);
+  const { fitting, unfit } = sortOutPatches(needed, [guard], complaintAbout);
+  const misfit = complaintAbout(driving);
+  return { version, release, isStock: own === undefined, patches: fitting, unfit, misfit, open };
+}
+
+async function ownJars({ distribution, image, progress }: BuildOptions): Promise<Jars | undefined> {
+  if (distribution !== undefined) return jarsOfDistribution(distribution);
+  return image === undefined ? undefined : jarsOfServerImage(image, progress);
+}
+
+function closestRelease(version: string): string {
+  if (compareReleases(version, "3.5.0") < 0)
+    throw new InputError(
+      `ZooKeeper ${version} cannot run among modelled peers`,
+      "expected 3.5 or later; --cluster docker runs older releases",
+    );
+  return (
+    knownRelease(version) ?? releases.find((each) => compareReleases(each, version) >= 0) ?? defaultRelease
+  );
 }

@@ -1,7 +1,7 @@
 import { readFileSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { InputError, includesChange, messageOf, releaseLine, releases } from "../../../model/index.ts";
-import { type JarsWanted, copyJars } from "./maven.ts";
+import { type CopyJars, type JarsWanted, copyJars } from "./maven.ts";
 import type { ProgressListener } from "../../host-tools/tool.ts";
 
 /** The tarball has this provider of metrics too, and zoo_sample.cfg suggests it. */
@@ -14,10 +14,11 @@ export async function resolveClassPath(
   release: string,
   directory: string,
   progress: ProgressListener,
+  copy: CopyJars = copyJars,
 ): Promise<void> {
   const wanted = { name: `ZooKeeper ${release}`, otherwise: "give the jars with --distribution" };
   const copyRelease = async (version: string, alone: readonly string[] = []): Promise<void> => {
-    await copyJars(
+    await copy(
       { ...wanted, artifacts: [], alone: [`org.apache.zookeeper:zookeeper:${version}:pom`] },
       directory,
       progress,
@@ -26,7 +27,7 @@ export async function resolveClassPath(
     const libraries = librariesIn(readFileSync(pom, "utf8"), version);
     rmSync(pom);
     const copyWith = (more: readonly string[]): Promise<void> =>
-      copyJars(
+      copy(
         { ...wanted, ...libraries, artifacts: [...libraries.artifacts, ...more], alone },
         directory,
         progress,
@@ -37,7 +38,7 @@ export async function resolveClassPath(
     } catch {
       // Few runs need it, so a mirror that lacks it must not prevent all others.
       await copyWith([]);
-      progress(`the repository lacks the Prometheus provider of ${version}, so the image does too`);
+      progress(`the repository lacks the Prometheus provider of ${version}`);
     }
   };
   try {
@@ -57,7 +58,7 @@ export async function resolveClassPath(
     for (const artifact of ownArtifacts) rmSync(join(directory, "lib", `${artifact}-${previous}.jar`));
   }
   const logger = missingLogger(readdirSync(join(directory, "lib")));
-  if (logger !== undefined) await copyJars({ ...wanted, artifacts: [logger] }, directory, progress);
+  if (logger !== undefined) await copy({ ...wanted, artifacts: [logger] }, directory, progress);
 }
 
 /** "3.9.4" for "3.9.5". Undefined for the first release of a line, and for an unknown release. */

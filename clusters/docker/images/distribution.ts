@@ -22,12 +22,7 @@ export async function imageOfDistribution(
   path: string,
   progress: ProgressListener,
 ): Promise<string> {
-  const found = statSync(path, { throwIfNoEntry: false });
-  if (found === undefined) throw new InputError(`${path}: no such file or folder`, hint);
-  const scratch = makeScratch("distribution");
-  try {
-    const paths = serverJars(found.isDirectory() ? path : await unpack(path, join(scratch, "unpacked")));
-    if (paths.length === 0) throw new InputError(`${path}: has no zookeeper-VERSION.jar`, hint);
+  return withJarsOfDistribution(path, async (paths, scratch) => {
     const jars = join(scratch, "jars");
     const hash = createHash("sha256");
     mkdirSync(jars);
@@ -37,6 +32,24 @@ export async function imageOfDistribution(
     }
     const tag = `zabcheck/build:${hash.digest("hex").slice(0, 16)}`;
     return (await makeServerImage(engine, { jars, tag, reuse: true, progress })).tag;
+  });
+}
+
+/**
+ * Calls `use` with the paths of a tarball's or a folder's jars, which may be gone afterwards, and with a
+ * scratch folder. Throws InputError if the path does not hold a server.
+ */
+export async function withJarsOfDistribution<T>(
+  path: string,
+  use: (jars: readonly string[], scratch: string) => Promise<T>,
+): Promise<T> {
+  const found = statSync(path, { throwIfNoEntry: false });
+  if (found === undefined) throw new InputError(`${path}: no such file or folder`, hint);
+  const scratch = makeScratch("distribution");
+  try {
+    const paths = serverJars(found.isDirectory() ? path : await unpack(path, join(scratch, "unpacked")));
+    if (paths.length === 0) throw new InputError(`${path}: has no zookeeper-VERSION.jar`, hint);
+    return await use(paths, scratch);
   } finally {
     removeScratch(scratch);
   }

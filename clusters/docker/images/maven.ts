@@ -1,6 +1,9 @@
-import { existsSync, readFileSync } from "node:fs";
-import { join } from "node:path";
-import type { ProgressListener } from "../../host-tools/tool.ts";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { OperationError } from "../../../model/index.ts";
+import { type ProgressListener, lastErrors, runTool } from "../../host-tools/tool.ts";
+import { makeScratch, removeScratch } from "../engine/scratch.ts";
+import { reportLastLine } from "./build-image.ts";
 import { type Download, download } from "./download.ts";
 
 /** A Java program or library. */
@@ -18,29 +21,50 @@ export interface JarsWanted extends Pick<Download, "name" | "otherwise"> {
 /** Old releases of ZooKeeper name these groups. Nothing needs them at run time. */
 const excluded = ["org.apache.directory.jdbm", "com.github.spotbugs"];
 
-/**
- * With -U, Maven asks again for files that were missing the last time. Two at once could damage the cache.
- */
-const maven =
-  "MAVEN_OPTS=-XX:TieredStopAtLevel=1 flock /cache mvn -q -B -U -Dmaven.repo.local=/cache/maven -DoutputDirectory=/out/lib";
+/** Copies jars into `directory/lib`. Throws OperationError. */
+export type CopyJars = (wanted: JarsWanted, directory: string, progress: ProgressListener) => Promise<void>;
 
-/**
- * Copies jars into `directory/lib`. Maven runs in the Engine, with the user's settings. Throws the errors of
- * `download`.
- */
-export function copyJars(wanted: JarsWanted, directory: string, progress: ProgressListener): Promise<void> {
-  const { name, otherwise, artifacts, alone = [], versionsFrom } = wanted;
+/** Maven runs in the Engine, with the user's settings. */
+export const copyJars: CopyJars = (wanted, directory, progress) => {
+  const settings = join(process.env["HOME"] ?? "/", ".m2/settings.xml");
+  const files = {
+    "out/pom.xml": projectOf(wanted),
+    ...(existsSync(settings) ? { "root/.m2/settings.xml": readFileSync(settings) } : {}),
+  };
+  // Two at once could damage the cache.
+  const script = scriptOf(
+    wanted,
+    "flock /cache mvn -Dmaven.repo.local=/cache/maven -DoutputDirectory=/out/lib",
+  );
+  return download({ ...wanted, script, files }, directory, progress);
+};
+
+/** This machine's Maven runs. */
+export const copyJarsLocally: CopyJars = async (wanted, directory, progress) => {
+  progress(`getting ${wanted.name}`);
+  const reporting = reportLastLine(() => `still getting ${wanted.name}`, progress);
+  const scratch = makeScratch("maven");
+  try {
+    writeFileSync(join(scratch, "pom.xml"), projectOf(wanted));
+    const script = `set -e; cd "$0"\n${scriptOf(wanted, 'mvn -DoutputDirectory="$1"')}`;
+    const { code, output } = await runTool("sh", ["-c", script, scratch, resolve(directory, "lib")]);
+    if (code === 0) return;
+    const hint = `is it published, and does mvn reach its repository? Otherwise ${wanted.otherwise}`;
+    throw new OperationError("download", `could not get ${wanted.name}: ${lastErrors(output)}`, hint);
+  } finally {
+    clearInterval(reporting);
+    removeScratch(scratch);
+  }
+};
+
+/** With -U, Maven asks again for files that were missing the last time. */
+function scriptOf({ artifacts, alone = [] }: JarsWanted, maven: string): string {
   const goals = [
     ...(artifacts.length === 0 ? [] : ["dependency:copy-dependencies -DincludeScope=runtime"]),
     ...alone.map((each) => `dependency:copy -Dartifact=${each}`),
   ];
-  const settings = join(process.env["HOME"] ?? "/", ".m2/settings.xml");
-  const files = {
-    "out/pom.xml": projectOf(artifacts, versionsFrom),
-    ...(existsSync(settings) ? { "root/.m2/settings.xml": readFileSync(settings) } : {}),
-  };
-  const script = goals.map((goal) => `${maven} ${goal}`).join("\n");
-  return download({ name, otherwise, script, files }, directory, progress);
+  const options = 'MAVEN_OPTS="-XX:TieredStopAtLevel=1 $MAVEN_OPTS"';
+  return goals.map((goal) => `${options} ${maven} -q -B -U ${goal}`).join("\n");
 }
 
 function dependencyOn(artifact: string, more: string): string {
@@ -49,7 +73,7 @@ function dependencyOn(artifact: string, more: string): string {
   return `<dependency>${name.join("")}${more}</dependency>`;
 }
 
-function projectOf(artifacts: readonly string[], versionsFrom: string | undefined): string {
+function projectOf({ artifacts, versionsFrom }: JarsWanted): string {
   const exclusions = excluded
     .map((group) => `<exclusion><groupId>${group}</groupId><artifactId>*</artifactId></exclusion>`)
     .join("");

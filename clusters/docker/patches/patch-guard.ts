@@ -9,19 +9,14 @@ import { imageOfRelease } from "../images/server-image.ts";
 /** Why these Byteman rules could hide a change of a build; undefined if they cannot. */
 export type PatchGuard = (rules: string) => string | undefined;
 
-/**
- * Compares an image with the stock release that its jars name. A patch is written for the code of releases.
- * In other code, it may repair a new bug along with the known one. If the comparison fails, no patch is safe.
- */
-export async function patchGuardOf(
+/** The guard of an image. */
+export function patchGuardOf(
   engine: Engine,
   image: string,
   release: string,
   progress: ProgressListener,
 ): Promise<PatchGuard> {
-  const known = knownRelease(release);
-  if (known === undefined) return () => `zabcheck has no release to compare ${release} with`;
-  try {
+  return guardByComparison(release, async (known) => {
     const stock = await imageOfRelease(engine, known, progress);
     const idOf = async (name: string): Promise<string> => (await engine.getImage(name).inspect()).Id;
     if ((await idOf(stock)) === (await idOf(image))) return () => undefined;
@@ -29,13 +24,28 @@ export async function patchGuardOf(
       classesOfJars(engine, await jarsOfImage(engine, name));
     const build = { classes: await classesOf(image), places: await placesOfClasses(engine, image) };
     return guardOf(build, await classesOf(stock), known);
+  });
+}
+
+/**
+ * Compares a build with the stock release that its jars name. A patch is written for the code of releases.
+ * In other code, it may repair a new bug along with the known one. If the comparison fails, no patch is safe.
+ */
+export async function guardByComparison(
+  release: string,
+  compareWith: (known: string) => Promise<PatchGuard>,
+): Promise<PatchGuard> {
+  const known = knownRelease(release);
+  if (known === undefined) return () => `zabcheck has no release to compare ${release} with`;
+  try {
+    return await compareWith(known);
   } catch (error) {
     if (!(error instanceof OperationError || error instanceof InputError)) throw error;
     return () => `the build cannot be compared with ${known}: ${error.message}`;
   }
 }
 
-/** The code in an image. */
+/** The code of a build. */
 interface BuildCode {
   readonly classes: readonly JavaClass[];
   /** By the name of a class: the jars and folders that have it. */

@@ -56,22 +56,45 @@ export async function fitPatches(
     releases.push(release);
     guards.push(await patchGuardOf(engine, image, release, progress));
   }
-  // The user's own rules are written for the user's own code.
-  const whyUnfit = ({ rules, defect }: PatchRules): string | undefined =>
-    (defect && guards.map((guard) => guard(rules)).find(Boolean)) ??
-    complaintIn(reports.join("\n"), files.indexOf(rules));
-  const isInBuild = (defect: ServerDefect): boolean => releases.some((release) => hasDefect(release, defect));
-  const needed = patches
-    .filter(({ defect }) => defect === undefined || isInBuild(defect))
-    .map((patch) => ({ ...patch, reason: whyUnfit(patch) }));
-  const fitting = needed.filter(({ reason }) => reason === undefined);
+  const { fitting, unfit } = sortOutPatches(neededPatches(patches, releases), guards, (rules) =>
+    complaintIn(reports.join("\n"), files.indexOf(rules)),
+  );
   return {
     loaded: fitting.map(({ name }) => name),
-    unfit: needed.flatMap(({ name, reason }) => (reason === undefined ? [] : { name, reason })),
+    unfit,
     rules: distinctRules(fitting).join("\n"),
     survivesCrashes: curableRefusals
-      .filter(isInBuild)
+      .filter((defect) => isInAny(releases, defect))
       .every(({ id }) => fitting.some(({ defect }) => defect?.id === id)),
+  };
+}
+
+function isInAny(releases: readonly string[], defect: ServerDefect): boolean {
+  return releases.some((release) => hasDefect(release, defect));
+}
+
+/** The user's own patches, and those of the defects that one of the releases has. */
+export function neededPatches(
+  patches: readonly PatchRules[],
+  releases: readonly string[],
+): readonly PatchRules[] {
+  return patches.filter(({ defect }) => defect === undefined || isInAny(releases, defect));
+}
+
+/** Separates the patches to which neither a guard nor Byteman objects from the others. */
+export function sortOutPatches(
+  patches: readonly PatchRules[],
+  guards: readonly PatchGuard[],
+  complaintAbout: (rules: string) => string | undefined,
+): { readonly fitting: readonly PatchRules[]; readonly unfit: LoadedPatches["unfit"] } {
+  // The user's own rules are written for the user's own code.
+  const reasons = patches.map(
+    ({ rules, defect }) =>
+      (defect && guards.map((guard) => guard(rules)).find(Boolean)) ?? complaintAbout(rules),
+  );
+  return {
+    fitting: patches.filter((_, at) => reasons[at] === undefined),
+    unfit: reasons.flatMap((reason, at) => (reason === undefined ? [] : { name: patches[at]!.name, reason })),
   };
 }
 
@@ -90,12 +113,12 @@ export async function complaintAboutRules(
   return complaint;
 }
 
-function distinctRules(patches: readonly PatchRules[]): readonly string[] {
+export function distinctRules(patches: readonly PatchRules[]): readonly string[] {
   return [...new Set(patches.map(({ rules }) => rules))];
 }
 
 /** Byteman's first line about the file with this number. */
-function complaintIn(report: string, file: number): string | undefined {
+export function complaintIn(report: string, file: number): string | undefined {
   const complaint = report.split("\n").find((line) => line.includes(`/rules/${file}.btm`));
   return complaint?.replaceAll(/^\w+ : | (loaded from )?\/rules\/\d+\.btm( : $)?/g, "");
 }

@@ -1,0 +1,84 @@
+import { createHash } from "node:crypto";
+import { readFileSync, writeFileSync } from "node:fs";
+import { basename, join } from "node:path";
+import { InputError } from "../../model/index.ts";
+import { classPathOfImage, placesOfClasses } from "../docker/classes.ts";
+import { connectEngine } from "../docker/engine/engine.ts";
+import { jarsIn, resolveClassPath } from "../docker/images/class-path.ts";
+import { withJarsOfDistribution } from "../docker/images/distribution.ts";
+import type { CopyJars } from "../docker/images/maven.ts";
+import { requireImage } from "../docker/images/pull.ts";
+import { cachedFolder } from "../host-tools/cache.ts";
+import type { ProgressListener } from "../host-tools/tool.ts";
+
+/** The paths of jars in the user's cache. A path there always stands for the same bytes. */
+export type Jars = readonly string[];
+
+/** Debian's Byteman cannot read the classes of Java 21. */
+const bytemanVersion = "4.0.27";
+
+/** A short name for some content. */
+export function digestOf(content: string | Buffer): string {
+  return createHash("sha256").update(content).digest("hex").slice(0, 16);
+}
+
+/** Throws OperationError. */
+export async function bytemanJar(copy: CopyJars, progress: ProgressListener): Promise<string> {
+  const wanted = {
+    name: `Byteman ${bytemanVersion}`,
+    otherwise: "use --cluster docker",
+    artifacts: [],
+    alone: [`org.jboss.byteman:byteman:${bytemanVersion}`],
+  };
+  const folder = await cachedFolder(
+    `byteman-${bytemanVersion}`,
+    () => {},
+    (into) => copy(wanted, into, progress),
+  );
+  return join(folder, "lib", `byteman-${bytemanVersion}.jar`);
+}
+
+/** Throws OperationError. */
+export async function jarsOfRelease(
+  release: string,
+  copy: CopyJars,
+  progress: ProgressListener,
+): Promise<Jars> {
+  const fill = (into: string): Promise<void> => resolveClassPath(release, into, progress, copy);
+  return pathsIn(join(await cachedFolder(`zookeeper-${release}`, () => {}, fill), "lib"));
+}
+
+/** Copies, because the user may build again during a run. Builds share their equal jars. Throws InputError. */
+export function jarsOfDistribution(path: string): Promise<Jars> {
+  return withJarsOfDistribution(path, async (jars) => {
+    const byName = new Map(jars.map((jar) => [basename(jar), jar]));
+    return Array.fromAsync(byName, async ([name, jar]) => {
+      const bytes = readFileSync(jar);
+      const fill = async (into: string): Promise<void> => writeFileSync(join(into, name), bytes);
+      return join(await cachedFolder(`jar-${digestOf(name + digestOf(bytes))}`, () => {}, fill), name);
+    });
+  });
+}
+
+/** Throws OperationError, and InputError if these jars may not be the code that the image runs. */
+export async function jarsOfServerImage(image: string, progress: ProgressListener): Promise<Jars> {
+  const engine = await connectEngine();
+  await requireImage(engine, image, progress);
+  const jars = pathsIn(await classPathOfImage(engine, image));
+  const names = new Set(jars.map((jar) => basename(jar)));
+  const places = [...(await placesOfClasses(engine, image)).values()]
+    .filter((each) => each.length > 1)
+    .flat();
+  const other = places.find((place) => !names.has(basename(place)));
+  if (other === undefined) return jars;
+  throw new InputError(
+    `${image} has other copies of ZooKeeper's classes in ${other}`,
+    "give the jars that it runs with --distribution",
+  );
+}
+
+function pathsIn(folder: string): Jars {
+  return jarsIn(folder)
+    .toSorted()
+    .map((name) => join(folder, name));
+}

@@ -1,0 +1,45 @@
+import { OperationError } from "../../model/index.ts";
+import type { JavaClass } from "../bytecode/index.ts";
+import { classesOfJarsLocally } from "../docker/classes.ts";
+import { type Engine, connectEngine } from "../docker/engine/engine.ts";
+import { type CopyJars, copyJars, copyJarsLocally } from "../docker/images/maven.ts";
+import { hasTool, runTool } from "../host-tools/tool.ts";
+import { type Jars, digestOf } from "./jars.ts";
+import { localMachine } from "./local-machine.ts";
+import type { OpenMachine } from "./machine.ts";
+
+/** Java and Maven: those of this machine, or those of the tools image. */
+export interface Toolchain {
+  /** Differs between versions of Java. */
+  readonly javaId: string;
+  readonly copyJars: CopyJars;
+  /** ZooKeeper's classes in a folder of jars. */
+  classesOf(folder: string): Promise<readonly JavaClass[]>;
+  machineWith(jars: Jars, bytemanJar: string): OpenMachine;
+}
+
+/** Asks the Engine only for what this machine lacks. Throws OperationError. */
+export async function findToolchain(): Promise<Toolchain> {
+  // macOS has a `java` that only says that there is none.
+  const java = hasTool("java") ? await runTool("java", ["-version"]) : undefined;
+  if (java?.code !== 0) throw new OperationError("tool", "there is no java on the PATH", "install a JDK");
+  const javaId = digestOf(java.output);
+  return {
+    javaId,
+    copyJars: hasTool("mvn") ? copyJarsLocally : copyJarsWithoutMaven,
+    classesOf: (folder) => classesOfJarsLocally(javaId, folder),
+    machineWith: (jars, bytemanJar) => async () => localMachine(jars, bytemanJar),
+  };
+}
+
+const copyJarsWithoutMaven: CopyJars = async (wanted, directory, progress) => {
+  await engineInPlaceOf("mvn", `getting ${wanted.name} needs Maven or Docker`);
+  await copyJars(wanted, directory, progress);
+};
+
+function engineInPlaceOf(tool: string, need: string): Promise<Engine> {
+  return connectEngine().catch((error: OperationError) => {
+    const problem = `${need}: the PATH has no working ${tool}, and ${error.message}`;
+    throw new OperationError("no-docker", problem, "install one of the two", error);
+  });
+}
