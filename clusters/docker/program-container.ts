@@ -1,7 +1,6 @@
 import { randomBytes } from "node:crypto";
-import { type Duplex, PassThrough, type Readable } from "node:stream";
 import type { Container, ContainerCreateOptions, MemoryStats } from "dockerode";
-import { attach } from "./engine/attach.ts";
+import { type Output, attach, outputOf } from "./engine/attach.ts";
 import type { ProgressListener } from "../host-tools/tool.ts";
 import { connectEngine, type Engine, engineFailure, streamingEngine } from "./engine/engine.ts";
 import { requireImage } from "./images/pull.ts";
@@ -11,11 +10,6 @@ import { removeContainer, removeNetwork } from "./engine/removal.ts";
 import { createNetwork } from "./engine/subnet.ts";
 import { idle } from "./engine/containers.ts";
 import { startTunnelContainer } from "./engine/tunnel-container.ts";
-
-interface Output {
-  readonly stdout: Readable;
-  readonly stderr: Readable;
-}
 
 /** A program's container. It stops when the program exits, and keeps its files until `remove`. */
 export interface ProgramContainer {
@@ -141,18 +135,6 @@ function programOptions(
 
 function variablesOf(environment: ContainerProgram["environment"]): string[] {
   return Object.entries(environment).map(([name, value]) => `${name}=${value}`);
-}
-
-function outputOf(engine: Engine, stream: Duplex): Output {
-  const stdout = new PassThrough();
-  const stderr = new PassThrough();
-  engine.modem.demuxStream(stream, stdout, stderr);
-  stream.on("error", () => stream.destroy());
-  stream.on("close", () => {
-    stdout.end();
-    stderr.end();
-  });
-  return { stdout, stderr };
 }
 
 const unknownExit = (): string => "an unknown exit code";

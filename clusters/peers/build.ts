@@ -54,7 +54,7 @@ export async function prepareBuild(options: BuildOptions): Promise<PeersBuild> {
       ? requireRelease(options.release ?? defaultRelease)
       : releaseOfJars(own.map((jar) => basename(jar)))!;
   const release = closestRelease(version);
-  const toolchain = await findToolchain();
+  const toolchain = await findToolchain(progress);
   const all = own ?? (await jarsOfRelease(version, toolchain.copyJars, progress));
   // With JLine, ZooKeeper's shell would expect a terminal.
   const jars = all.filter((jar) => !basename(jar).startsWith("jline"));

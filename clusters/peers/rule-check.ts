@@ -1,5 +1,5 @@
 import { readFileSync, writeFileSync } from "node:fs";
-import { delimiter, join } from "node:path";
+import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { OperationError } from "../../model/index.ts";
 import { complaintIn } from "../docker/patches/patch-rules.ts";
@@ -45,7 +45,7 @@ async function runTestScript(machine: Machine, files: readonly string[]): Promis
     "-XX:TieredStopAtLevel=1",
     "-XX:+UseSerialGC",
     "-cp",
-    machine.bytemanJar + delimiter + machine.classPath,
+    `${machine.bytemanJar}:${machine.classPath}`,
     "org.jboss.byteman.check.TestScript",
     ...files.map((_, at) => `${folder}/${at}.btm`),
   ]);

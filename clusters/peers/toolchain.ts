@@ -1,9 +1,12 @@
 import { OperationError } from "../../model/index.ts";
 import type { JavaClass } from "../bytecode/index.ts";
-import { classesOfJarsLocally } from "../docker/classes.ts";
+import { classesOfJars, classesOfJarsLocally } from "../docker/classes.ts";
 import { type Engine, connectEngine } from "../docker/engine/engine.ts";
 import { type CopyJars, copyJars, copyJarsLocally } from "../docker/images/maven.ts";
-import { hasTool, runTool } from "../host-tools/tool.ts";
+import { dockerfileStageImage } from "../docker/images/tools-image.ts";
+import { sweep } from "../docker/undo-killed-runs.ts";
+import { type ProgressListener, hasTool, runTool } from "../host-tools/tool.ts";
+import { containerMachine } from "./container-machine.ts";
 import { type Jars, digestOf } from "./jars.ts";
 import { localMachine } from "./local-machine.ts";
 import type { OpenMachine } from "./machine.ts";
@@ -19,16 +22,28 @@ export interface Toolchain {
 }
 
 /** Asks the Engine only for what this machine lacks. Throws OperationError. */
-export async function findToolchain(): Promise<Toolchain> {
+export async function findToolchain(progress: ProgressListener): Promise<Toolchain> {
   // macOS has a `java` that only says that there is none.
   const java = hasTool("java") ? await runTool("java", ["-version"]) : undefined;
-  if (java?.code !== 0) throw new OperationError("tool", "there is no java on the PATH", "install a JDK");
+  if (java?.code !== 0) return toolchainInEngine(progress);
   const javaId = digestOf(java.output);
   return {
     javaId,
     copyJars: hasTool("mvn") ? copyJarsLocally : copyJarsWithoutMaven,
     classesOf: (folder) => classesOfJarsLocally(javaId, folder),
     machineWith: (jars, bytemanJar) => async () => localMachine(jars, bytemanJar),
+  };
+}
+
+async function toolchainInEngine(progress: ProgressListener): Promise<Toolchain> {
+  const engine = await engineInPlaceOf("java", "a server among modelled peers needs Java or Docker");
+  await sweep(engine);
+  const image = await dockerfileStageImage(engine, "tools", progress);
+  return {
+    javaId: image,
+    copyJars,
+    classesOf: (folder) => classesOfJars(engine, folder),
+    machineWith: (jars, bytemanJar) => (ports) => containerMachine(image, jars, bytemanJar, ports),
   };
 }
 

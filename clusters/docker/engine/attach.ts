@@ -1,5 +1,6 @@
-import type { Duplex } from "node:stream";
+import { type Duplex, PassThrough, type Readable } from "node:stream";
 import type { Container } from "dockerode";
+import type { Engine } from "./engine.ts";
 
 interface Streams {
   readonly stdin?: true;
@@ -28,4 +29,22 @@ export function attach({ id, modem }: Container, streams: Streams): Promise<Dupl
       error === null ? resolve(stream as Duplex) : reject(error),
     );
   });
+}
+
+export interface Output {
+  readonly stdout: Readable;
+  readonly stderr: Readable;
+}
+
+/** Separates the two outputs that an attached stream carries. They end when it closes. */
+export function outputOf(engine: Engine, stream: Duplex): Output {
+  const stdout = new PassThrough();
+  const stderr = new PassThrough();
+  engine.modem.demuxStream(stream, stdout, stderr);
+  stream.on("error", () => stream.destroy());
+  stream.on("close", () => {
+    stdout.end();
+    stderr.end();
+  });
+  return { stdout, stderr };
 }
