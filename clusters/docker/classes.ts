@@ -90,7 +90,8 @@ export const unpackJars: string = `set -e
  * repeats each constant where it is used.
  */
 export function javapInto(gzipFile: string): string {
-  return `find . -name '*.class' | sort | xargs java -m jdk.jdeps/com.sun.tools.javap.Main -p -v >"$top/javap.txt"
+  return `find . -name '*.class' | sort |
+    xargs java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -m jdk.jdeps/com.sun.tools.javap.Main -p -v >"$top/javap.txt"
   grep -avE '^ {1,5}#[0-9]+ = ' "$top/javap.txt" | gzip >${gzipFile}`;
 }
 
