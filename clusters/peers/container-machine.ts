@@ -94,8 +94,12 @@ async function start(
     },
     dial: (port) => tunnel.dial({ host: loopback, port }),
     read: (path) => ask({ action: "read", path }),
-    write: async (path, files) => void (await ask({ action: "write", path, files: encodeFiles(files) })),
-    remove: async (path) => void (await ask({ action: "remove", path })),
+    async write(path, files) {
+      await ask({ action: "write", path, files: encodeFiles(files) });
+    },
+    async remove(path) {
+      await ask({ action: "remove", path });
+    },
     async close() {
       tunnel.close();
       await removeContainer(engine, container.id);
@@ -126,13 +130,14 @@ function execJava(
     input.pipe(stream);
     await new Promise((resolve) => stream.on("error", () => stream.destroy()).on("close", resolve));
   };
+  const end = async (): Promise<void> => {
+    hasEnded = true;
+    // As with a child process, output that nobody reads is dropped.
+    for (const output of outputs) if (output.end().readableFlowing === null) output.resume();
+    await Promise.allSettled(outputs.map((output) => finished(output)));
+  };
   const ended = run()
     .catch((error: unknown) => void stderr.write(`Error: Docker could not start java: ${reasonOf(error)}\n`))
-    .then(async () => {
-      hasEnded = true;
-      // As with a child process, output that nobody reads is dropped.
-      for (const output of outputs) if (output.end().readableFlowing === null) output.resume();
-      await Promise.allSettled(outputs.map((output) => finished(output)));
-    });
+    .then(end);
   return { input, outputs, ended, kill: () => (hasEnded ? undefined : kill()) };
 }
