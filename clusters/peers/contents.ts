@@ -13,7 +13,7 @@ import {
   openAcl,
   statOf,
 } from "../../model/index.ts";
-import { Deviation, type History, type Request } from "../../model/peers/index.ts";
+import { Deviation, type History, type Request, contains } from "../../model/peers/index.ts";
 import { type Addresses, modelZxid, realZxid } from "./addresses.ts";
 
 /** So long that no session expires by itself. */
@@ -54,6 +54,12 @@ export class Contents {
 
   historyOf(zxid: Zxid): History | undefined {
     return this.#histories.get(modelZxid(zxid));
+  }
+
+  /** True if a later transaction creates or ends a session. */
+  hasLater(history: History): boolean {
+    const isOfSession = ({ write }: History): boolean => /Session|expiry/.test(write?.kind ?? "");
+    return this.#histories.values().some((each) => each !== history && isOfSession(each) && contains(each, history));
   }
 
   /** The id of a session. The tested server chooses those of its own clients, and `seen` tells us. */

@@ -21,6 +21,7 @@ interface Snapshot {
   readonly tree: ZnodeTree;
   /** It has exactly the transactions up to its zxid. */
   readonly isExact: boolean;
+  readonly newestZxid: Zxid;
 }
 
 /** Says which history the files of the tested server hold. Each version of a file is decoded once. */
@@ -61,11 +62,13 @@ export class DiskReader {
     const records = first < 0 ? [] : all.slice(first);
     const history = records.reduce((previous, record) => this.#after(previous, record), this.#contents.historyOf(zxid) ?? emptyHistory);
 
-    if (snapshot?.isExact === false) {
+    // A fuzzy snapshot can be ahead of the log, because a server may apply a commit before it has logged it.
+    if (snapshot?.isExact === false && snapshot.newestZxid <= realZxid(history.zxid)) {
+      const isAhead = this.#contents.hasLater(history);
       const tree = snapshot.tree.copy();
       for (const { transaction } of records) tree.applyWithoutResponse(transaction.header, transaction.body);
       const [saw, allowed] = this.#contents.difference(tree, history) ?? [];
-      if (saw !== undefined) throw new Deviation("files-inconsistent", `the snapshot ${formatZxid(zxid)}, which gives ${saw}`, allowed!);
+      if (saw !== undefined && !(isAhead && saw.includes("session 0x"))) throw new Deviation("files-inconsistent", `the snapshot ${formatZxid(zxid)}, which gives ${saw}`, allowed!);
     }
     const epoch = (name: string): number => Number.parseInt(files.get(`${dataFolder}${name}Epoch`)?.toString() ?? "");
     return { acceptedEpoch: epoch("accepted"), currentEpoch: epoch("current"), history };
@@ -87,9 +90,10 @@ export class DiskReader {
   #snapshot(zxid: Zxid, path: string, packed: Buffer): Snapshot | undefined {
     return this.#snapshots.getOrInsertComputed(`${path} ${packed.toString("latin1")}`, () => {
       let tree: ZnodeTree;
+      let newestZxid: Zxid;
       try {
         const bytes = unpack(path.replace(/\.tmp$/, ""), packed, {});
-        readSnapshot(bytes);
+        ({ newestZxid = 0 } = readSnapshot(bytes));
         tree = readSnapshotTree(bytes, zxid);
       } catch (error) {
         if (error instanceof ProtocolError) return undefined;
@@ -97,7 +101,7 @@ export class DiskReader {
       }
       const history = this.#contents.historyOf(zxid);
       if (history === undefined) throw new Deviation("files-inconsistent", `a snapshot of ${formatZxid(zxid)}`, "a zxid that exists");
-      return { tree, isExact: this.#contents.difference(tree, history) === undefined };
+      return { tree, newestZxid, isExact: this.#contents.difference(tree, history) === undefined };
     });
   }
 

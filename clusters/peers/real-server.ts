@@ -84,7 +84,10 @@ export class RealServer implements TestedServer {
       this.#links.get(learner)?.socket.destroy();
       this.#links.set(learner, await network.accept("quorum", leader));
       this.#passed = jvm.reports.reads = 0;
-    } else if (leader === this.#tested) this.#links.set(learner, await network.dial(machine, "quorum"));
+    } else if (leader === this.#tested) {
+      this.#links.set(learner, await network.dial(machine, "quorum"));
+      await jvm.until("a handler for the new connection", () => jvm.reports.waits.delete("learner 0"));
+    }
   }
 
   pass(ends: Ends, from: Id, packet: Packet, isCut: boolean = false): void {
@@ -191,7 +194,7 @@ export class RealServer implements TestedServer {
       case "next packet":
         return void (await jvm.until("a read of the next packet", () => reports.reads >= this.#passed));
       case "applied":
-        return void (await jvm.until(`the application of ${describeModelZxid(point.history.zxid)}`, () => reports.applied === realZxid(point.history.zxid)));
+        return void (await jvm.until(`the application of ${describeModelZxid(point.history.zxid)}`, () => reports.applied >= realZxid(point.history.zxid)));
       case "logged":
         return this.#awaitLog(point.history);
       default:

@@ -24,11 +24,14 @@ function meetVote(ensemble: Ensemble, event: string): void {
 export async function notify(ensemble: Ensemble, peer: Id, notification: Notification): Promise<void> {
   const { server, setup, tested, members } = ensemble;
   const { ballot, link } = members[setup.tested]!;
-  const { election, configuration } = tested;
   await server.notify(peer, setup.tested, notification);
-  if (ballot === null && notification.configuration.version > configuration.version)
-    return learnConfiguration(ensemble, notification);
+  if (ballot === null && notification.configuration.version > tested.configuration.version) {
+    const isSame = String(notification.configuration.voters) === String(tested.configuration.voters);
+    tested.configuration = notification.configuration;
+    if (!isSame) return restartElection(ensemble);
+  }
 
+  const { election, configuration } = tested;
   if (ballot !== null || !isVoter(ensemble, peer)) {
     const state = ballot === null ? "LOOKING" : link === null ? "LEADING" : "FOLLOWING";
     const round = isVoter(ensemble, peer) ? tested.lastBallot.round : election.round;
@@ -104,7 +107,8 @@ export async function timeOutElection(ensemble: Ensemble): Promise<void> {
   meetVote(ensemble, `a timeout ${hasQuorum ? "with" : "without"} a quorum`);
   if (hasQuorum) return endElection(ensemble, { ...vote, round });
   await expectBroadcast(ensemble);
-  countVotes(ensemble);
+  // It counts only when a vote arrives, such as its own.
+  if (isVoter(ensemble)) countVotes(ensemble);
   await awaitElection(ensemble, [ensemble.setup.tested]);
 }
 
@@ -120,11 +124,10 @@ async function endElection(ensemble: Ensemble, ballot: Ballot): Promise<void> {
 }
 
 /** The server has missed a reconfig. It takes the new configuration from a vote, and starts its election again. */
-async function learnConfiguration(ensemble: Ensemble, { configuration }: Notification): Promise<void> {
+async function restartElection(ensemble: Ensemble): Promise<void> {
   const { server, tested, setup } = ensemble;
   await server.restartsElection();
   await server.timeOut("election");
-  tested.configuration = configuration;
   meet(ensemble, "learns of a new configuration from a vote");
   await look(ensemble, 1, [tested.confirmed], tested.confirmed);
   tested.lastBallot = { ...ownVote(ensemble, setup.tested), round: 0 };
