@@ -74,8 +74,11 @@ export class Clients {
 
   async resume(at: Id, number: number, isValid?: boolean, resumed: boolean = true): Promise<void> {
     if (isValid === undefined) return at === this.#tested ? this.#connect(this.#contents.sessionId(number)) : undefined;
-    if (at === this.#tested) {
-      const response = readConnectResponse(new JuteReader(await this.#wire!.required("the response to a handshake", framed), 4));
+    const what = "the response to a handshake";
+    // A server that applies the end of the session closes the connection instead.
+    const bytes = at === this.#tested && (await (isValid ? this.#wire!.required(what, framed) : this.#wire!.next(what, framed)));
+    if (bytes) {
+      const response = readConnectResponse(new JuteReader(bytes, 4));
       const saw = `the session ${response.session} with ${response.timeoutMs} ms`;
       const allowed = isValid ? `the session ${this.#contents.sessionId(number, response.session)} with ${sessionTimeoutMs} ms` : "the session 0x0 with 0 ms";
       if (saw !== allowed) throw new Deviation("wrong-response", saw, allowed);

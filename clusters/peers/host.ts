@@ -79,7 +79,14 @@ export class Host {
     const folder = this.#folder;
     if (folder === undefined) return;
     this.#folder = undefined;
-    await this.jvm.tell("unset fault", "release", "stop").catch(() => this.jvm.close());
+    try {
+      await this.jvm.tell("set stopping on", "unset fault", "release");
+      // An observer stops only when its connection ends.
+      this.network.reset();
+      await this.jvm.tell("stop");
+    } catch {
+      await this.jvm.close();
+    }
     this.network.reset();
     await this.machine.remove(folder).catch(() => {});
   }

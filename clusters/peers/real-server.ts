@@ -237,7 +237,7 @@ export class RealServer implements TestedServer {
 
   async timeOut(of: "election" | "leader"): Promise<void> {
     const { jvm } = this.#host;
-    jvm.reports.took.clear();
+    if (of === "election") jvm.reports.took.clear();
     await jvm.tell(`timeout ${of}`, ...(of === "leader" ? [`tick ${limits.initLimit + limits.syncLimit + 1}`] : []));
     if (of === "leader") this.#endLeading();
   }

@@ -90,6 +90,8 @@ function* reconfigs(ensemble: Ensemble, at: Id, leader: Id): Generator<Move> {
   for (const id of ids.filter((each) => each !== leader)) {
     const to = ids.filter((each) => from.includes(each) !== (each === id));
     const votes = (voter: Id): boolean => isIdle(voter) && from.includes(voter);
+    // Whether a server starts its election again for a new version of the same voters depends on its zoo.cfg.
+    if (String(to) === String(tested.configuration.voters)) continue;
     if (to.length < 3 || !isQuorum(from, votes) || !isQuorum(to, votes)) continue;
     yield move(`the client of s${at} makes s${id} ${to.includes(id) ? "a voter" : "an observer"}`, 3, (next) => {
       next.reconfig = { from, to };

@@ -26,9 +26,8 @@ export async function notify(ensemble: Ensemble, peer: Id, notification: Notific
   const { ballot, link } = members[setup.tested]!;
   await server.notify(peer, setup.tested, notification);
   if (ballot === null && notification.configuration.version > tested.configuration.version) {
-    const isSame = String(notification.configuration.voters) === String(tested.configuration.voters);
     tested.configuration = notification.configuration;
-    if (!isSame) return restartElection(ensemble);
+    return restartElection(ensemble);
   }
 
   const { election, configuration } = tested;

@@ -30,7 +30,8 @@ export function* faultMoves(ensemble: Ensemble): Generator<Move> {
 }
 
 function hasQuorum(ensemble: Ensemble, leader: Id): boolean {
-  return isQuorum(ensemble.configuration.voters, (id) => id === leader || ensemble.members[id]!.link?.leader === leader);
+  const isKnown = (learner: Id): boolean => (progressOf(ensemble, { leader, learner }) ?? "connected") !== "connected";
+  return isQuorum(ensemble.configuration.voters, (id) => id === leader || isKnown(id));
 }
 
 function* faultsOfLink(ensemble: Ensemble, link: Link): Generator<Move> {
