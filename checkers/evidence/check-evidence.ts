@@ -90,7 +90,7 @@ function runRows(evidence: CompleteEvidence, checkers: ReadonlyMap<Row, Checker>
   const verdicts = [...ofRows(true), ...ofOwn(false), ...ofRows(false), ...ofOwn(true)].filter(
     ({ name }) => !prevented.includes(name),
   );
-  if (run !== undefined)
+  if (run?.coverage !== undefined)
     verdicts.unshift(run.coverage(verdicts.some(({ verdict }) => verdict === "violated")));
 
   // A row with one check may answer under other names, as `disks` does if they disagree.

@@ -83,6 +83,7 @@ const adminCommands = () => import("../servers/admin-commands.ts");
 const transactionLogs = () => import("../servers/transaction-logs/index.ts");
 const restoring = () => import("../servers/restores/index.ts");
 const conformance = () => import("../servers/conformance/index.ts");
+const episodes = () => import("../servers/episodes.ts");
 const textLogs = () => import("../servers/server-logs/index.ts");
 const disksAndHistory = async () => ({ ...(await zookeeper()), ...(await transactionLogs()) });
 
@@ -114,6 +115,9 @@ export const recoveryRow: Row = row(["recovery"], ["recovery"], nothing, (_, __,
 /** Every checker besides a workload's own, in the order in which people read their verdicts. */
 export const checkTable: readonly Row[] = [
   recoveryRow,
+  row(["answers-peers"], ["episodes"], episodes, (code, _, evidence) =>
+    code.checkEpisodes(evidence.episodes),
+  ),
   row(["VariantDeparts"], ["hasDeparted"], nothing, (_, __, { hasDeparted }) =>
     conclude({
       ...declared("VariantDeparts"),
@@ -192,6 +196,7 @@ export const checkTable: readonly Row[] = [
 
 /** These are about something that need not have happened, so their absence is no gap. */
 export const occasionalChecks: ReadonlySet<CheckName> = new Set([
+  "answers-peers",
   "VariantDeparts",
   "OneLeader",
   "SomebodyWillLead",

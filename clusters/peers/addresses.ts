@@ -11,7 +11,8 @@ export function realZxid(zxid: number): Zxid {
 /** The reverse. Throws Deviation for a zxid that no episode has. */
 export function modelZxid(zxid: Zxid): number {
   if (zxid < 0) return zxid;
-  if (counterOf(zxid) > modelZxids.counterMax) throw new Deviation("wrong-field", `the zxid ${formatZxid(zxid)}`, "one that exists");
+  if (counterOf(zxid) > modelZxids.counterMax)
+    throw new Deviation("wrong-field", `the zxid ${formatZxid(zxid)}`, "one that exists");
   return modelZxids.makeZxid(epochOf(zxid), counterOf(zxid));
 }
 
@@ -32,7 +33,8 @@ export class Addresses {
   /** One line of zoo.cfg for each server. */
   members(voters: readonly Id[]): readonly string[] {
     return Array.from({ length: this.setup.servers }, (_, at) => at + 1).map(
-      (id) => `server.${id}=127.0.0.1:${this.port("quorum", id)}:${this.port("election", id)}:${voters.includes(id) ? "participant" : "observer"}`,
+      (id) =>
+        `server.${id}=127.0.0.1:${this.port("quorum", id)}:${this.port("election", id)}:${voters.includes(id) ? "participant" : "observer"}`,
     );
   }
 
@@ -50,8 +52,11 @@ export class Addresses {
         .filter((line) => this.setup.reconfigEnabled === true || !line.startsWith("version="))
         .toSorted()
         .join(" ")
-        .replaceAll(/127\.0\.0\.1:\d+:\d+:/g, (address) => (this.text(configuration).includes(address) ? "" : address)),
+        .replaceAll(/127\.0\.0\.1:\d+:\d+:/g, (address) =>
+          this.text(configuration).includes(address) ? "" : address,
+        ),
     );
-    if (saw !== allowed) throw new Deviation("wrong-field", `${where} with the configuration '${saw}'`, `'${allowed}'`);
+    if (saw !== allowed)
+      throw new Deviation("wrong-field", `${where} with the configuration '${saw}'`, `'${allowed}'`);
   }
 }

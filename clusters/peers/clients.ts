@@ -51,7 +51,12 @@ export class Clients {
   #password = "";
   #lastZxidSeen: Zxid = 0;
 
-  constructor(tested: Id, contents: Contents, dial: () => Promise<Wire>, record: (event: EventDraft) => void) {
+  constructor(
+    tested: Id,
+    contents: Contents,
+    dial: () => Promise<Wire>,
+    record: (event: EventDraft) => void,
+  ) {
     this.#tested = tested;
     this.#contents = contents;
     this.#dial = dial;
@@ -65,35 +70,51 @@ export class Clients {
   }
 
   async respond({ at, kind, session }: Request, history: History): Promise<void> {
-    if (kind === "createSession") return this.#connected.has(at) ? undefined : this.resume(at, session, true, false);
+    if (kind === "createSession")
+      return this.#connected.has(at) ? undefined : this.resume(at, session, true, false);
     const zxid = realZxid(history.zxid);
-    const expected = kind === "sync" ? { error: null, zxid, result: { path: "/" } } : this.#contents.of(history).response;
-    await this.#receive(at, (seen) => (this.#contents.historyOf(seen) === history ? { ...expected, zxid: seen } : expected), expected);
+    const expected =
+      kind === "sync" ? { error: null, zxid, result: { path: "/" } } : this.#contents.of(history).response;
+    await this.#receive(
+      at,
+      (seen) => (this.#contents.historyOf(seen) === history ? { ...expected, zxid: seen } : expected),
+      expected,
+    );
     if (kind === "closeSession") await this.disconnect(at, true);
   }
 
   async resume(at: Id, number: number, isValid?: boolean, resumed: boolean = true): Promise<void> {
-    if (isValid === undefined) return at === this.#tested ? this.#connect(this.#contents.sessionId(number)) : undefined;
+    if (isValid === undefined)
+      return at === this.#tested ? this.#connect(this.#contents.sessionId(number)) : undefined;
     const what = "the response to a handshake";
     // A server that applies the end of the session closes the connection instead.
-    const bytes = at === this.#tested && (await (isValid ? this.#wire!.required(what, framed) : this.#wire!.next(what, framed)));
+    const bytes =
+      at === this.#tested &&
+      (await (isValid ? this.#wire!.required(what, framed) : this.#wire!.next(what, framed)));
     if (bytes) {
       const response = readConnectResponse(new JuteReader(bytes, 4));
       const saw = `the session ${response.session} with ${response.timeoutMs} ms`;
-      const allowed = isValid ? `the session ${this.#contents.sessionId(number, response.session)} with ${sessionTimeoutMs} ms` : "the session 0x0 with 0 ms";
+      const allowed = isValid
+        ? `the session ${this.#contents.sessionId(number, response.session)} with ${sessionTimeoutMs} ms`
+        : "the session 0x0 with 0 ms";
       if (saw !== allowed) throw new Deviation("wrong-response", saw, allowed);
       this.#password = response.password;
     }
     const session = this.#contents.sessionId(number);
     if (isValid) this.#connected.set(at, session);
     const lastZxidSeen = at === this.#tested ? this.#lastZxidSeen : 0;
-    this.#report(at, session, isValid ? "connect" : "session-expired", { resumed, timeoutMs: sessionTimeoutMs, lastZxidSeen });
+    this.#report(at, session, isValid ? "connect" : "session-expired", {
+      resumed,
+      timeoutMs: sessionTimeoutMs,
+      lastZxidSeen,
+    });
   }
 
   /** With `isByServer`, the tested server must close the connection, and send nothing before. */
   async disconnect(at: Id, isByServer: boolean): Promise<void> {
     const reason = "its server stopped serving";
-    while (this.#calls.get(at)?.length) this.#complete(at, ({ xid }) => ({ outcome: "unknown", reason, xid }));
+    while (this.#calls.get(at)?.length)
+      this.#complete(at, ({ xid }) => ({ outcome: "unknown", reason, xid }));
     if (this.#connected.has(at)) this.#report(at, this.#connected.get(at)!, "disconnect", { reason });
     this.#connected.delete(at);
     if (at !== this.#tested) return;
@@ -115,7 +136,8 @@ export class Clients {
     for (const request of reads) {
       ({ zxid } = await this.#receive(this.#tested, (seen) => {
         const history = this.#contents.historyOf(seen);
-        if (history !== undefined && contains(history, least) && contains(most, history)) return this.#answer(request, history, seen);
+        if (history !== undefined && contains(history, least) && contains(most, history))
+          return this.#answer(request, history, seen);
         const allowed = [least, most].map((each) => formatZxid(realZxid(each.zxid))).join(" to ");
         throw new Deviation("wrong-response", `a read at ${formatZxid(seen)}`, allowed);
       }));
@@ -135,7 +157,14 @@ export class Clients {
     this.#wire = await this.#dial();
     if (session === "0x0") this.#lastZxidSeen = 0;
     const password = session === "0x0" ? "00".repeat(16) : this.#password;
-    const request = { protocolVersion: 0, lastZxidSeen: this.#lastZxidSeen, timeoutMs: sessionTimeoutMs, session, password, readOnly: false };
+    const request = {
+      protocolVersion: 0,
+      lastZxidSeen: this.#lastZxidSeen,
+      timeoutMs: sessionTimeoutMs,
+      session,
+      password,
+      readOnly: false,
+    };
     this.#write((writer) => writeConnectRequest(writer, request));
   }
 
@@ -155,13 +184,18 @@ export class Clients {
   }
 
   /** The oldest request gets its response: `modelled` from a peer, and from the tested server what is `expected` at its zxid. */
-  async #receive(at: Id, expected: (zxid: Zxid) => ZnodeResponse, modelled?: ZnodeResponse): Promise<ZnodeResponse> {
+  async #receive(
+    at: Id,
+    expected: (zxid: Zxid) => ZnodeResponse,
+    modelled?: ZnodeResponse,
+  ): Promise<ZnodeResponse> {
     const [{ request, xid }] = this.#calls.get(at) as [Call];
     let response = modelled!;
     if (at === this.#tested) {
       const reader = new JuteReader(await this.#wire!.required(`the response to ${request.op}`, framed), 4);
       const header = readReplyHeader(reader);
-      if (header.xid !== xid) throw new Deviation("wrong-response", "the response to another request", `that to ${request.op}`);
+      if (header.xid !== xid)
+        throw new Deviation("wrong-response", "the response to another request", `that to ${request.op}`);
       response = readResponse(reader, request, requestType(request, "3.4"), header);
     }
     this.#complete(at, () => ({ outcome: "answered", response, xid }));
@@ -175,12 +209,26 @@ export class Clients {
     const call = this.#calls.get(at)!.shift()!;
     const outcome = outcomeOf(call);
     if (outcome.outcome === "answered") this.#busyProcesses.delete(call.process);
-    this.#record(znodeCompletion(call.process, call.request, outcome, { session: call.session, server: serverName(at) }));
+    this.#record(
+      znodeCompletion(call.process, call.request, outcome, { session: call.session, server: serverName(at) }),
+    );
   }
 
-  #report(at: Id, session: string, f: string, details: Readonly<Record<string, string | number | boolean>>): void {
+  #report(
+    at: Id,
+    session: string,
+    f: string,
+    details: Readonly<Record<string, string | number | boolean>>,
+  ): void {
     const server = serverName(at);
-    this.#record({ process: sessionsProcess, type: "info", f, value: { session, process: at, server, ...details }, session, server });
+    this.#record({
+      process: sessionsProcess,
+      type: "info",
+      f,
+      value: { session, process: at, server, ...details },
+      session,
+      server,
+    });
   }
 }
 
@@ -192,7 +240,13 @@ function requireResponse({ op }: ZnodeRequest, response: ZnodeResponse, expected
     return { error, zxid: formatZxid(zxid), ...result, children: result.children?.toSorted(), results };
   };
   const [saw, allowed] = [fieldsOf(response), fieldsOf(expected)];
-  const field = Object.keys(saw).find((name) => saw[name] !== undefined && !isDeepStrictEqual(saw[name], allowed[name]));
+  const field = Object.keys(saw).find(
+    (name) => saw[name] !== undefined && !isDeepStrictEqual(saw[name], allowed[name]),
+  );
   if (field !== undefined)
-    throw new Deviation("wrong-response", `a response to ${op} with the ${field} ${JSON.stringify(saw[field])}`, JSON.stringify(allowed[field]) ?? "none");
+    throw new Deviation(
+      "wrong-response",
+      `a response to ${op} with the ${field} ${JSON.stringify(saw[field])}`,
+      JSON.stringify(allowed[field]) ?? "none",
+    );
 }

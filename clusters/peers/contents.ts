@@ -59,12 +59,17 @@ export class Contents {
   /** True if a later transaction creates or ends a session. */
   hasLater(history: History): boolean {
     const isOfSession = ({ write }: History): boolean => /Session|expiry/.test(write?.kind ?? "");
-    return this.#histories.values().some((each) => each !== history && isOfSession(each) && contains(each, history));
+    return this.#histories
+      .values()
+      .some((each) => each !== history && isOfSession(each) && contains(each, history));
   }
 
   /** The id of a session. The tested server chooses those of its own clients, and `seen` tells us. */
   sessionId(session: number, seen?: string): string {
-    return this.#sessions.getOrInsertComputed(session, () => seen ?? `0x7f${session.toString(16).padStart(14, "0")}`);
+    return this.#sessions.getOrInsertComputed(
+      session,
+      () => seen ?? `0x7f${session.toString(16).padStart(14, "0")}`,
+    );
   }
 
   nextXid(): number {
@@ -92,13 +97,24 @@ export class Contents {
       case "setData":
         return { op: "setData", path: "/a", data, version: -1 };
       case "setACL":
-        return { op: "setACL", path: "/a", version: -1, acl: [...openAcl, { permissions: 1, scheme: "ip", id: `10.0.0.${number % 4}` }] };
+        return {
+          op: "setACL",
+          path: "/a",
+          version: -1,
+          acl: [...openAcl, { permissions: 1, scheme: "ip", id: `10.0.0.${number % 4}` }],
+        };
       case "multi":
         return { op: "multi", operations: [create, { ...create, mode: "ephemeral-sequential" }] };
       case "sync":
         return { op: "sync", path: "/" };
       case "reconfig":
-        return { op: "reconfig", joining: null, leaving: null, members: this.#addresses.members(voters!).join(","), version: -1 };
+        return {
+          op: "reconfig",
+          joining: null,
+          leaving: null,
+          members: this.#addresses.members(voters!).join(","),
+          version: -1,
+        };
       default:
         return { op: "closeSession" };
     }
@@ -118,7 +134,12 @@ export class Contents {
 
   #prepare(history: History, timeMs: number): Content {
     const write = history.write!;
-    const header = { session: this.sessionId(write.session), cxid: this.xidOf(write), zxid: realZxid(history.zxid), timeMs };
+    const header = {
+      session: this.sessionId(write.session),
+      cxid: this.xidOf(write),
+      zxid: realZxid(history.zxid),
+      timeMs,
+    };
     const tree = this.treeOf(history.previous!).copy();
     let body: TransactionBody = { type: "createSession", timeoutMs: sessionTimeoutMs };
     if (write.kind === "reconfig") {
@@ -139,37 +160,53 @@ export class Contents {
     const { header } = transaction;
     const write = history.write!;
     if (write.kind === "createSession") this.sessionId(write.session, header.session);
-    const expected = this.#contents.getOrInsertComputed(history, () => this.#prepare(history, header.timeMs)).transaction;
+    const expected = this.#contents.getOrInsertComputed(history, () =>
+      this.#prepare(history, header.timeMs),
+    ).transaction;
     const sorted = ({ body }: Transaction): TransactionBody =>
       body.type === "closeSession" ? { ...body, paths: body.paths?.toSorted() ?? null } : body;
     const saw = { ...header, ...sorted(transaction), digest: digest?.value };
     const allowed = { ...expected.header, ...sorted(expected), digest: this.digestOf(history).value };
     for (const [field, value] of Object.entries(saw)) {
-      const [one, other] = [value, allowed[field as keyof typeof allowed]].map((each) => JSON.stringify(each));
+      const [one, other] = [value, allowed[field as keyof typeof allowed]].map((each) =>
+        JSON.stringify(each),
+      );
       // Old releases have no digest, and do not list what closeSession deletes.
       const isOptional = (field === "digest" || field === "paths") && (value ?? null) === null;
       if (field === "data" && saw.type === "reconfig") {
         this.#addresses.require(where, String(value), { voters: write.voters!, version: history.zxid });
       } else if (one !== other && !isOptional) {
-        throw new Deviation(kind, `${where} ${formatZxid(realZxid(history.zxid))} with the ${field} ${one}`, other ?? "none");
+        throw new Deviation(
+          kind,
+          `${where} ${formatZxid(realZxid(history.zxid))} with the ${field} ${one}`,
+          other ?? "none",
+        );
       }
     }
   }
 
   /** The first difference between a tree and that of a history, as what it has and what it must have. */
   difference(tree: ZnodeTree, history: History): readonly [saw: string, allowed: string] | undefined {
-    const [saw, allowed] = [tree, this.treeOf(history)].map(linesOf) as [Map<string, string>, Map<string, string>];
+    const [saw, allowed] = [tree, this.treeOf(history)].map(linesOf) as [
+      Map<string, string>,
+      Map<string, string>,
+    ];
     const name = [...saw.keys(), ...allowed.keys()].find((each) => saw.get(each) !== allowed.get(each));
     if (name === undefined) return undefined;
-    const [one, other] = [saw, allowed].map((lines) => (lines.has(name) ? `${name} ${lines.get(name)}` : `no ${name}`));
+    const [one, other] = [saw, allowed].map((lines) =>
+      lines.has(name) ? `${name} ${lines.get(name)}` : `no ${name}`,
+    );
     return [one!, other!];
   }
 }
 
 /** Each server writes its own configuration into its tree. */
 function linesOf(tree: ZnodeTree): Map<string, string> {
-  const lines = new Map([...tree.sessions].map(([id, timeoutMs]) => [`session ${id}`, `with ${timeoutMs} ms`]));
+  const lines = new Map(
+    [...tree.sessions].map(([id, timeoutMs]) => [`session ${id}`, `with ${timeoutMs} ms`]),
+  );
   for (const [path, node] of tree.entries())
-    if (path !== configPath) lines.set(`znode ${path}`, JSON.stringify({ data: node.data, ...statOf(node), acl: node.acl }));
+    if (path !== configPath)
+      lines.set(`znode ${path}`, JSON.stringify({ data: node.data, ...statOf(node), acl: node.acl }));
   return lines;
 }

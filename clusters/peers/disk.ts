@@ -14,7 +14,12 @@ const dataFolder = "version-2/";
 
 /** What a power cut leaves. It loses what is written and not synced, but no change of a folder. */
 export function afterPowerCut(files: FileMap, synced: ReadonlyMap<string, number>): FileMap {
-  return new Map([...files].map(([path, bytes]) => [path, bytes.subarray(0, synced.get(path.replace(dataFolder, "")) ?? Infinity)]));
+  return new Map(
+    [...files].map(([path, bytes]) => [
+      path,
+      bytes.subarray(0, synced.get(path.replace(dataFolder, "")) ?? Infinity),
+    ]),
+  );
 }
 
 interface Snapshot {
@@ -49,18 +54,28 @@ export class DiskReader {
   /** As `FileTxnSnapLog.restore`: the newest complete snapshot, and the records from the first after it. */
   #load(files: FileMap): Disk {
     const named = (zxidOf: (path: string) => Zxid | undefined): readonly (readonly [Zxid, string])[] =>
-      [...files.keys()].flatMap((path) => (zxidOf(path) === undefined ? [] : [[zxidOf(path)!, path] as const])).toSorted(([a], [b]) => a - b);
+      [...files.keys()]
+        .flatMap((path) => (zxidOf(path) === undefined ? [] : [[zxidOf(path)!, path] as const]))
+        .toSorted(([a], [b]) => a - b);
     const [zxid, path] = named((each) => zxidOfSnapshot(each) ?? zxidOfUnrenamedSnapshot(each)).findLast(
       ([zxid, path]) => this.#snapshot(zxid, path, files.get(path)!) !== undefined,
     ) ?? [0];
     const snapshot = path === undefined ? undefined : this.#snapshot(zxid, path, files.get(path)!);
 
     const logs = named(zxidOfLog);
-    const needed = logs.slice(Math.max(0, logs.findLastIndex(([first]) => first <= zxid)));
+    const needed = logs.slice(
+      Math.max(
+        0,
+        logs.findLastIndex(([first]) => first <= zxid),
+      ),
+    );
     const all = needed.flatMap(([, path]) => this.#records(path, files.get(path)!));
     const first = all.findIndex(({ transaction }) => transaction.header.zxid > zxid);
     const records = first < 0 ? [] : all.slice(first);
-    const history = records.reduce((previous, record) => this.#after(previous, record), this.#contents.historyOf(zxid) ?? emptyHistory);
+    const history = records.reduce(
+      (previous, record) => this.#after(previous, record),
+      this.#contents.historyOf(zxid) ?? emptyHistory,
+    );
 
     // A fuzzy snapshot can be ahead of the log, because a server may apply a commit before it has logged it.
     if (snapshot?.isExact === false && snapshot.newestZxid <= realZxid(history.zxid)) {
@@ -68,9 +83,15 @@ export class DiskReader {
       const tree = snapshot.tree.copy();
       for (const { transaction } of records) tree.applyWithoutResponse(transaction.header, transaction.body);
       const [saw, allowed] = this.#contents.difference(tree, history) ?? [];
-      if (saw !== undefined && !(isAhead && saw.includes("session 0x"))) throw new Deviation("files-inconsistent", `the snapshot ${formatZxid(zxid)}, which gives ${saw}`, allowed!);
+      if (saw !== undefined && !(isAhead && saw.includes("session 0x")))
+        throw new Deviation(
+          "files-inconsistent",
+          `the snapshot ${formatZxid(zxid)}, which gives ${saw}`,
+          allowed!,
+        );
     }
-    const epoch = (name: string): number => Number.parseInt(files.get(`${dataFolder}${name}Epoch`)?.toString() ?? "");
+    const epoch = (name: string): number =>
+      Number.parseInt(files.get(`${dataFolder}${name}Epoch`)?.toString() ?? "");
     return { acceptedEpoch: epoch("accepted"), currentEpoch: epoch("current"), history };
   }
 
@@ -78,8 +99,14 @@ export class DiskReader {
     const { zxid } = record.transaction.header;
     const history = this.#contents.historyOf(zxid);
     if (history?.previous !== previous || realZxid(history.zxid) !== zxid) {
-      const allowed = history?.previous ? `after ${formatZxid(realZxid(history.previous.zxid))}` : "no such record";
-      throw new Deviation("files-inconsistent", `the record ${formatZxid(zxid)} after ${formatZxid(realZxid(previous.zxid))}`, allowed);
+      const allowed = history?.previous
+        ? `after ${formatZxid(realZxid(history.previous.zxid))}`
+        : "no such record";
+      throw new Deviation(
+        "files-inconsistent",
+        `the record ${formatZxid(zxid)} after ${formatZxid(realZxid(previous.zxid))}`,
+        allowed,
+      );
     }
     const key = `${record.content} ${record.digest?.value}`;
     if (!this.#checked.has(key)) this.#contents.require(history, record, "the record", "files-inconsistent");
@@ -100,7 +127,8 @@ export class DiskReader {
         throw error;
       }
       const history = this.#contents.historyOf(zxid);
-      if (history === undefined) throw new Deviation("files-inconsistent", `a snapshot of ${formatZxid(zxid)}`, "a zxid that exists");
+      if (history === undefined)
+        throw new Deviation("files-inconsistent", `a snapshot of ${formatZxid(zxid)}`, "a zxid that exists");
       return { tree, newestZxid, isExact: this.#contents.difference(tree, history) === undefined };
     });
   }
@@ -111,7 +139,12 @@ export class DiskReader {
     return this.#logs.getOrInsertComputed(bytes.toString("latin1"), () => {
       const records: LoggedTransaction[] = [];
       const end = forEachRecord(readLog(bufferSource(bytes)), (record) => records.push(record));
-      if (end.kind === "damaged") throw new Deviation("files-inconsistent", `a damaged record in ${path.replace(dataFolder, "")}`, "a valid one");
+      if (end.kind === "damaged")
+        throw new Deviation(
+          "files-inconsistent",
+          `a damaged record in ${path.replace(dataFolder, "")}`,
+          "a valid one",
+        );
       return records;
     });
   }

@@ -8,7 +8,10 @@ const dataFolder = "version-2";
 export function readFolder(folder: string): FileMap {
   const files = new Map<string, Buffer>();
   const own = readdirSync(folder).filter((name) => name !== dataFolder);
-  for (const name of [...own, ...readdirSync(join(folder, dataFolder)).map((each) => `${dataFolder}/${each}`)]) {
+  for (const name of [
+    ...own,
+    ...readdirSync(join(folder, dataFolder)).map((each) => `${dataFolder}/${each}`),
+  ]) {
     try {
       files.set(name, readFileSync(join(folder, name)));
     } catch (error) {

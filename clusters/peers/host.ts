@@ -20,8 +20,9 @@ export class Host {
   readonly network: Network;
   readonly machine: Machine;
   readonly settings: Settings;
-  /** The commands that each JVM gets before a start. */
-  variables: readonly string[] = [];
+  /** The commands that the next start needs, and those that a new JVM needs, by variable. */
+  readonly #variables = new Map<string, string>();
+  #changes: string[] = [];
   #jvm: Jvm | undefined;
   #folder: string | undefined;
   #starts = 0;
@@ -38,7 +39,12 @@ export class Host {
     }
   }
 
-  private constructor(network: Network, machine: Machine, release: string, { rules, settings, jvmFlags }: HostOptions) {
+  private constructor(
+    network: Network,
+    machine: Machine,
+    release: string,
+    { rules, settings, jvmFlags }: HostOptions,
+  ) {
     this.network = network;
     this.machine = machine;
     this.settings = settings;
@@ -53,13 +59,26 @@ export class Host {
     return this.#folder;
   }
 
+  /** For the rules of the following starts. */
+  setVariable(name: string, value: string | number | undefined): void {
+    const command = value === undefined ? `unset ${name}` : `set ${name} ${value}`;
+    if (this.#variables.get(name) !== command) this.#changes.push(command);
+    this.#variables.set(name, command);
+  }
+
   /** Launches a JVM, unless one is running. */
   async prepare(): Promise<void> {
-    if (this.#jvm?.end === undefined && this.#jvm !== undefined && this.#starts < this.#startsAtLaunch + startsMax) return;
+    if (
+      this.#jvm?.end === undefined &&
+      this.#jvm !== undefined &&
+      this.#starts < this.#startsAtLaunch + startsMax
+    )
+      return;
     const log = this.#jvm?.log ?? [];
     await this.#jvm?.close();
     this.#jvm = Object.assign(await this.#launch(), { log });
     this.#startsAtLaunch = this.#starts;
+    this.#changes = [...this.#variables.values()];
   }
 
   /** `filesFor` gets the new folder, and `synced` says what a power cut would leave of them. */
@@ -71,7 +90,7 @@ export class Host {
     await this.machine.write(folder, filesFor(folder));
     Object.assign(jvm, { reports: new Reports(), synced: new Map(synced), survivesFault: false });
     this.network.reset(jvm);
-    await jvm.tell(...this.variables, `start ${folder}`);
+    await jvm.tell(...this.#changes.splice(0), `start ${folder}`);
   }
 
   /** A server that does not stop goes with its JVM. */

@@ -66,11 +66,15 @@ export class Jvm {
 
   static async launch(machine: Machine, rules: string, flags: readonly string[]): Promise<Jvm> {
     const folder = `${machine.folder}/jvm`;
-    const settings = logSettings.map((name) => [name, readFileSync(packagePath(`clusters/docker/images/root/conf/${name}`))] as const);
+    const settings = logSettings.map(
+      (name) => [name, readFileSync(packagePath(`clusters/docker/images/root/conf/${name}`))] as const,
+    );
     await machine.write(folder, new Map([...settings, ["rules.btm", Buffer.from(rules)]]));
     const agent = `-javaagent:${machine.bytemanJar}=script:${folder}/rules.btm,boot:${machine.bytemanJar}`;
     const classPath = `${folder}:${machine.classPath}`;
-    return new Jvm(machine.java([...jvmFlags, ...flags, agent, "-cp", classPath, "org.apache.zookeeper.ZooKeeperMain"]));
+    return new Jvm(
+      machine.java([...jvmFlags, ...flags, agent, "-cp", classPath, "org.apache.zookeeper.ZooKeeperMain"]),
+    );
   }
 
   private constructor(process: JavaProcess) {
@@ -87,7 +91,9 @@ export class Jvm {
       this.#rounds++;
       this.wake();
     }, roundMs);
-    void process.ended.then(() => this.#ends(new Deviation("exits", `its JVM ended: ${this.#lastError()}`, "a running server")));
+    void process.ended.then(() =>
+      this.#ends(new Deviation("exits", `its JVM ended: ${this.#lastError()}`, "a running server")),
+    );
   }
 
   #ends(reason: Error): void {
@@ -148,7 +154,8 @@ export class Jvm {
     this.#process.input.write(`${commands.join("\n")}\n`);
     const last = this.#rounds + silentMsMax[this.#isCold ? "cold" : "usual"] / roundMs;
     while (this.#answered < this.#asked) {
-      if (this.#rounds > last) this.#ends(new Deviation("no-answer", "nothing", `the end of '${commands.at(-1)!.split(" ")[0]}'`));
+      if (this.#rounds > last)
+        this.#ends(new Deviation("no-answer", "nothing", `the end of '${commands.at(-1)!.split(" ")[0]}'`));
       if (this.end !== undefined) throw this.end;
       await this.#next();
     }
@@ -164,14 +171,16 @@ export class Jvm {
 
   /** The only wait for the server. Throws Deviation if it does not do `what` it must, and Struck. */
   async until<T>(what: string, ready: () => T | undefined | false): Promise<T> {
-    for (let rounds = 0, seen = this.#rounds; ; ) {
+    for (let rounds = 0, seen = this.#rounds; ;) {
       const { isStruck, exit } = this.reports;
       const value = isStruck && !this.survivesFault ? undefined : ready();
       if (value !== undefined && value !== false) return value;
-      if (!this.survivesFault || exit !== undefined || rounds > roundsMax.afterDiskError) this.requireNoFault();
+      if (!this.survivesFault || exit !== undefined || rounds > roundsMax.afterDiskError)
+        this.requireNoFault();
       if (this.end !== undefined) throw this.end;
       if (exit !== undefined) throw new Deviation("exits", exit, what);
-      if (rounds > roundsMax.usual * (this.#isCold ? 3 : 1)) throw new Deviation("no-answer", "nothing", what);
+      if (rounds > roundsMax.usual * (this.#isCold ? 3 : 1))
+        throw new Deviation("no-answer", "nothing", what);
       if (seen === this.#rounds) await this.#next();
       else {
         await this.tell("nothing");

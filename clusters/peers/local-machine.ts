@@ -15,8 +15,15 @@ export function localMachine(jars: readonly string[], bytemanJar: string): Machi
     bytemanJar,
     java(parameters) {
       const child = spawn("java", parameters, { cwd: folder });
-      const ended = new Promise<void>((resolve) => child.on("close", () => resolve()).on("error", () => resolve()));
-      return { input: child.stdin, outputs: [child.stdout, child.stderr], ended, kill: () => void child.kill("SIGKILL") };
+      const ended = new Promise<void>((resolve) =>
+        child.on("close", () => resolve()).on("error", () => resolve()),
+      );
+      return {
+        input: child.stdin,
+        outputs: [child.stdout, child.stderr],
+        ended,
+        kill: () => void child.kill("SIGKILL"),
+      };
     },
     dial: (port) => connect({ host: "127.0.0.1", port, noDelay: true }),
     read: async (path) => readFolder(path),

@@ -78,7 +78,8 @@ export class Network {
     for (let tries = 0; tries < 50; tries++) {
       const network = new Network(ports.from + ports.inBlock * randomInt(ports.blocks));
       try {
-        for (let port = network.#first; port <= network.testedPort("client"); port++) await network.#listen(port);
+        for (let port = network.#first; port <= network.testedPort("client"); port++)
+          await network.#listen(port);
         for (const listener of network.#listeners.splice(2 * peersMax)) listener.close();
         return network;
       } catch (error) {
@@ -86,7 +87,12 @@ export class Network {
         network.close();
       }
     }
-    throw new OperationError("port-in-use", "found no free ports on 127.0.0.1", "is the loopback interface up?", cause);
+    throw new OperationError(
+      "port-in-use",
+      "found no free ports on 127.0.0.1",
+      "is the loopback interface up?",
+      cause,
+    );
   }
 
   private constructor(first: number) {
@@ -128,7 +134,9 @@ export class Network {
 
   async accept(kind: PortKind, peer: Id): Promise<Wire> {
     const port = this.peerPort(kind, peer);
-    const found = await this.#jvm!.until(`a connection to the ${kind} port of s${peer}`, () => this.#accepted.find((each) => each.port === port));
+    const found = await this.#jvm!.until(`a connection to the ${kind} port of s${peer}`, () =>
+      this.#accepted.find((each) => each.port === port),
+    );
     this.#accepted = this.#accepted.filter((each) => each !== found);
     return new Wire(found.socket, this.#jvm!);
   }

@@ -13,7 +13,10 @@ import { type Contents, sessionTimeoutMs } from "./contents.ts";
 import { Unsupported } from "./jvm.ts";
 import type { Splitter } from "./network.ts";
 
-const packetTypes = messageTypes.slice(0, messageTypes.indexOf("GREETING")) as readonly Exclude<MessageType, "GREETING" | "NOTIFICATION">[];
+const packetTypes = messageTypes.slice(0, messageTypes.indexOf("GREETING")) as readonly Exclude<
+  MessageType,
+  "GREETING" | "NOTIFICATION"
+>[];
 /** Of ZAB 1.0, which every release since 3.4 speaks. */
 const protocolVersion = 0x10000;
 
@@ -21,7 +24,8 @@ const protocolVersion = 0x10000;
 export const splitPacket: Splitter = (bytes) => {
   if (bytes.length < 4) return undefined;
   const number = bytes.readInt32BE(0);
-  if (packetTypes[number - 1] === undefined) throw new Unsupported(`it sends a packet of the type ${number}, which no release has`);
+  if (packetTypes[number - 1] === undefined)
+    throw new Unsupported(`it sends a packet of the type ${number}, which no release has`);
   const part = readPacket(bytes);
   if (part?.message?.type !== "SNAP") return part?.length;
   const end = bytes.indexOf(snapshotEnd, part.length);
@@ -46,7 +50,8 @@ export class Packets {
     writer.buffer(data.length === 0 && packet.type !== "PING" ? null : data);
     // Only the superuser may reconfigure.
     const identities = packet.request?.kind === "reconfig" ? [["super", ""]] : [["ip", "127.0.0.1"]];
-    if (packet.type === "REQUEST") writer.vector(identities, (to, texts) => texts.forEach((text) => to.string(text)));
+    if (packet.type === "REQUEST")
+      writer.vector(identities, (to, texts) => texts.forEach((text) => to.string(text)));
     else writer.i32(-1);
     if (packet.type === "SNAP") {
       writer.raw(sentTreeOf(this.#contents.treeOf(this.#contents.historyOf(realZxid(packet.zxid))!)));
@@ -72,7 +77,11 @@ export class Packets {
     else if (type === "REQUEST") this.#writeRequest(writer, packet.request!);
     else if (type === "PROPOSAL" || type.startsWith("INFORM")) {
       const history = contents.historyOf(realZxid(zxid))!;
-      writeTransaction(writer, contents.of(history).transaction, isNew ? contents.digestOf(history) : undefined);
+      writeTransaction(
+        writer,
+        contents.of(history).transaction,
+        isNew ? contents.digestOf(history) : undefined,
+      );
     } else if (session !== undefined) {
       writer.hex64(contents.sessionId(session));
       if (from === leader) writer.bool(packet.isValid!);
@@ -84,7 +93,8 @@ export class Packets {
   #writeRequest(writer: JuteWriter, request: Request): void {
     const contents = this.#contents;
     writer.hex64(contents.sessionId(request.session));
-    if (request.kind !== "createSession") return writeRequest(writer, contents.requestOf(request), contents.xidOf(request), "3.4");
+    if (request.kind !== "createSession")
+      return writeRequest(writer, contents.requestOf(request), contents.xidOf(request), "3.4");
     for (const number of [0, opCode.createSession, sessionTimeoutMs]) writer.i32(number);
   }
 
@@ -94,16 +104,25 @@ export class Packets {
     const type = packetTypes[reader.i32("type") - 1]!;
     const zxid = modelZxid(reader.zxid("zxid"));
     const data = reader.buffer("data") ?? Buffer.alloc(0);
-    const identities = reader.vector("authinfo", 8, () => `${reader.string("scheme")}:${reader.string("id")}`);
+    const identities = reader.vector(
+      "authinfo",
+      8,
+      () => `${reader.string("scheme")}:${reader.string("id")}`,
+    );
     const packet: Packet = type === expected.type ? { ...expected, zxid } : { type, zxid };
     const history = this.#contents.historyOf(realZxid(zxid));
     const where = zxid < 0 ? type : `${type} ${formatZxid(realZxid(zxid))}`;
 
     const isOfClient = type === "REQUEST" && packet.request?.kind !== "createSession";
     if (isOfClient !== identities.includes("ip:127.0.0.1"))
-      throw new Deviation("wrong-field", `${where} with the identities [${identities.join()}]`, isOfClient ? "its client's" : "none");
+      throw new Deviation(
+        "wrong-field",
+        `${where} with the identities [${identities.join()}]`,
+        isOfClient ? "its client's" : "none",
+      );
     if (type === "SNAP" && history !== undefined) {
-      const [saw, allowed] = this.#contents.difference(readSentTree(bytes.subarray(reader.offset), realZxid(zxid)), history) ?? [];
+      const [saw, allowed] =
+        this.#contents.difference(readSentTree(bytes.subarray(reader.offset), realZxid(zxid)), history) ?? [];
       if (saw !== undefined) throw new Deviation("wrong-sync", `${where} with ${saw}`, allowed!);
     }
     if (type === "PROPOSAL" || type.startsWith("INFORM")) {
@@ -117,14 +136,20 @@ export class Packets {
 
   #requireData(ends: Ends, where: string, data: Buffer, packet: Packet): void {
     const { tested } = this.#addresses.setup;
-    if (packet.request?.kind === "createSession") this.#contents.sessionId(packet.request.session, new JuteReader(data).hex64("session"));
+    if (packet.request?.kind === "createSession")
+      this.#contents.sessionId(packet.request.session, new JuteReader(data).hex64("session"));
     const allowed = this.#dataOf(ends, tested, packet);
     // A learner's answer to a ping lists each session that it has heard of since the last one.
     const isList = packet.type === "PING" && ends.learner === tested && data.length % 12 === 0;
     if (isList ? data.includes(allowed) : data.equals(allowed)) return;
     const hasMore = allowed.length > 0 && data.subarray(0, allowed.length).equals(allowed);
-    if (hasMore) throw new Unsupported(`its ${packet.type} has ${data.length - allowed.length} more bytes than that of a release`);
-    const [saw, wanted] = [data, allowed].map((bytes) => (bytes.length === 0 ? "no data" : `the data 0x${bytes.toString("hex", 0, 48)}`));
+    if (hasMore)
+      throw new Unsupported(
+        `its ${packet.type} has ${data.length - allowed.length} more bytes than that of a release`,
+      );
+    const [saw, wanted] = [data, allowed].map((bytes) =>
+      bytes.length === 0 ? "no data" : `the data 0x${bytes.toString("hex", 0, 48)}`,
+    );
     throw new Deviation("wrong-field", `${where} with ${saw}`, wanted!);
   }
 }

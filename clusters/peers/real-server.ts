@@ -66,7 +66,12 @@ export class RealServer implements TestedServer {
     this.packets = new Packets(this.#addresses, this.contents);
     this.#votes = new VoteWires(this.#addresses, network, machine);
     this.#disk = new DiskReader(this.contents);
-    this.#clients = new Clients(setup.tested, this.contents, () => network.dial(machine, "client"), (event) => record({ is: "client", event }));
+    this.#clients = new Clients(
+      setup.tested,
+      this.contents,
+      () => network.dial(machine, "client"),
+      (event) => record({ is: "client", event }),
+    );
   }
 
   name(zxid: number, history: History): void {
@@ -149,14 +154,19 @@ export class RealServer implements TestedServer {
     const { reports } = jvm;
     const hasTaken = (): boolean => senders.every((id) => reports.took.has(id));
     const what = expected ? "the end of its election, which has a quorum" : "a wait for more votes";
-    await jvm.until(what, () => hasTaken() && (reports.election === "quorum" || (reports.election === "waits" && !expected)));
+    await jvm.until(
+      what,
+      () => hasTaken() && (reports.election === "quorum" || (reports.election === "waits" && !expected)),
+    );
     reports.took.clear();
     return reports.election === "quorum";
   }
 
   async restartsElection(): Promise<void> {
     const { wires } = this.#votes;
-    await this.#host.jvm.until("a new start of its election", () => wires.values().every(({ isClosed }) => isClosed));
+    await this.#host.jvm.until("a new start of its election", () =>
+      wires.values().every(({ isClosed }) => isClosed),
+    );
     wires.clear();
   }
 
@@ -194,7 +204,10 @@ export class RealServer implements TestedServer {
       case "next packet":
         return void (await jvm.until("a read of the next packet", () => reports.reads >= this.#passed));
       case "applied":
-        return void (await jvm.until(`the application of ${describeModelZxid(point.history.zxid)}`, () => reports.applied >= realZxid(point.history.zxid)));
+        return void (await jvm.until(
+          `the application of ${describeModelZxid(point.history.zxid)}`,
+          () => reports.applied >= realZxid(point.history.zxid),
+        ));
       case "logged":
         return this.#awaitLog(point.history);
       default:
@@ -207,7 +220,10 @@ export class RealServer implements TestedServer {
     for (;;) {
       const { syncs } = jvm.reports;
       if (contains((await this.files()).synced.history, history)) return;
-      await jvm.until(`a synced record of ${describeModelZxid(history.zxid)}`, () => jvm.reports.syncs > syncs);
+      await jvm.until(
+        `a synced record of ${describeModelZxid(history.zxid)}`,
+        () => jvm.reports.syncs > syncs,
+      );
     }
   }
 
@@ -215,10 +231,14 @@ export class RealServer implements TestedServer {
   async #awaitWait(what: string, id: Id): Promise<void> {
     const { jvm } = this.#host;
     const allowed = `a wait for a quorum of ${what}`;
-    const early = (): [Id, Wire] | undefined => this.#links.entries().find(([learner, { unread }]) => learner !== this.#tested && unread.length > 0);
+    const early = (): [Id, Wire] | undefined =>
+      this.#links.entries().find(([learner, { unread }]) => learner !== this.#tested && unread.length > 0);
     const sender = await jvm.until(allowed, () => jvm.reports.waits.delete(`${what} ${id}`) || early());
     if (sender === true) return;
-    const packet = await this.receive({ learner: sender[0], leader: this.#tested }, { type: "CLOSED", zxid: -1 });
+    const packet = await this.receive(
+      { learner: sender[0], leader: this.#tested },
+      { type: "CLOSED", zxid: -1 },
+    );
     throw new Deviation("wrong-packet", describePacket(packet), allowed);
   }
 
@@ -232,13 +252,20 @@ export class RealServer implements TestedServer {
     const { isHeld, syncs, applied } = jvm.reports;
     jvm.reports.isHeld = false;
     await jvm.tell("release");
-    if (isHeld) await jvm.until("the end of what was held", () => jvm.reports.syncs > syncs || jvm.reports.applied !== applied);
+    if (isHeld)
+      await jvm.until(
+        "the end of what was held",
+        () => jvm.reports.syncs > syncs || jvm.reports.applied !== applied,
+      );
   }
 
   async timeOut(of: "election" | "leader"): Promise<void> {
     const { jvm } = this.#host;
     if (of === "election") jvm.reports.took.clear();
-    await jvm.tell(`timeout ${of}`, ...(of === "leader" ? [`tick ${limits.initLimit + limits.syncLimit + 1}`] : []));
+    await jvm.tell(
+      `timeout ${of}`,
+      ...(of === "leader" ? [`tick ${limits.initLimit + limits.syncLimit + 1}`] : []),
+    );
     if (of === "leader") this.#endLeading();
   }
 
@@ -270,7 +297,8 @@ export class RealServer implements TestedServer {
 
   async tickOut(): Promise<void> {
     for (let count = 0; await this.#halfTick(0); count++)
-      if (count > halfTicksMax) throw new Deviation("no-answer", "more ticks", "the end of its term, because it has no quorum");
+      if (count > halfTicksMax)
+        throw new Deviation("no-answer", "more ticks", "the end of its term, because it has no quorum");
     this.#endLeading();
   }
 
@@ -326,12 +354,17 @@ export class RealServer implements TestedServer {
     const { synced } = host.jvm;
     const files = new Map(fault === "crash" ? written : afterPowerCut(written, synced));
     const settings = files.get("zoo.cfg")!.toString();
-    await host.start((folder) => files.set("zoo.cfg", Buffer.from(settings.replaceAll(old, folder))), fault === "crash" ? synced : new Map());
+    await host.start(
+      (folder) => files.set("zoo.cfg", Buffer.from(settings.replaceAll(old, folder))),
+      fault === "crash" ? synced : new Map(),
+    );
   }
 
   #firstFiles(folder: string): FileMap {
     const { setup } = this.#addresses;
-    const voters = Array.from({ length: setup.servers }, (_, at) => at + 1).filter((id) => !setup.observers.includes(id));
+    const voters = Array.from({ length: setup.servers }, (_, at) => at + 1).filter(
+      (id) => !setup.observers.includes(id),
+    );
     const members = this.#addresses.members(voters);
     // The name has the version of the configuration.
     const dynamic = "zoo.cfg.dynamic.100000000";
@@ -342,7 +375,10 @@ export class RealServer implements TestedServer {
       clientPort: this.#host.network.testedPort("client"),
       ...(isDynamic && { dynamicConfigFile: `${folder}/${dynamic}` }),
     };
-    const lines = [...Object.entries(settings).map((setting) => setting.join("=")), ...(isDynamic ? [] : members)];
+    const lines = [
+      ...Object.entries(settings).map((setting) => setting.join("=")),
+      ...(isDynamic ? [] : members),
+    ];
     const texts = { myid: [setup.tested], "zoo.cfg": lines, ...(isDynamic && { [dynamic]: members }) };
     return new Map(Object.entries(texts).map(([name, text]) => [name, Buffer.from(`${text.join("\n")}\n`)]));
   }

@@ -21,15 +21,41 @@ const syncedToEnd = '"@synced " + (new java.io.File(path)).length()';
 
 // Up to Java 18, `FileDescriptor.sync` is native, and takes no rule. But a server asks for a descriptor only to sync it.
 const diskSteps: readonly DiskStep[] = [
-  { ...streamPath, method: "open", path: "$1", error: "java.io.FileNotFoundException", report: '"@synced 0"' },
+  {
+    ...streamPath,
+    method: "open",
+    path: "$1",
+    error: "java.io.FileNotFoundException",
+    report: '"@synced 0"',
+  },
   { ...streamPath, method: "write(byte[], int, int)" },
   { ...streamPath, method: "getFD", report: syncedToEnd },
   { ...streamPath, className: "java.io.FileInputStream", method: "getFD", report: syncedToEnd },
-  { ...streamPath, className: "sun.nio.ch.FileChannelImpl", method: "force", report: '"@synced " + $0.position()' },
-  { className: "java.io.RandomAccessFile", method: "open", path: "$1", error: "java.io.FileNotFoundException" },
+  {
+    ...streamPath,
+    className: "sun.nio.ch.FileChannelImpl",
+    method: "force",
+    report: '"@synced " + $0.position()',
+  },
+  {
+    className: "java.io.RandomAccessFile",
+    method: "open",
+    path: "$1",
+    error: "java.io.FileNotFoundException",
+  },
   { className: "java.io.File", method: "delete", path: "$0.getPath()" },
-  { className: "java.io.File", method: "renameTo", path: "$0.getPath()", report: '"@renamed " + $1.getName()' },
-  { className: "java.nio.file.Files", method: "move", path: "$1.toString()", report: '"@renamed " + $2.getFileName()' },
+  {
+    className: "java.io.File",
+    method: "renameTo",
+    path: "$0.getPath()",
+    report: '"@renamed " + $1.getName()',
+  },
+  {
+    className: "java.nio.file.Files",
+    method: "move",
+    path: "$1.toString()",
+    report: '"@renamed " + $2.getFileName()',
+  },
 ];
 
 /** Each step counts towards an armed fault. For a crash, the thread waits until its files are copied. */
@@ -40,16 +66,27 @@ function rulesOfStep({ className, method, path, error, report }: DiskStep): read
       className,
       method,
       location: "AT ENTRY",
-      bindings: [`path : String = ${path}`, 'data : String = linked("data")', 'pause : java.util.concurrent.Semaphore = linked("pause")'],
+      bindings: [
+        `path : String = ${path}`,
+        'data : String = linked("data")',
+        'pause : java.util.concurrent.Semaphore = linked("pause")',
+      ],
       condition: `path != null && data != null && path.startsWith(data)${condition}`,
       actions,
     });
-  const isDue = (fault: string, test: string): string => ` && "${fault}".equals(linked("fault")) && incrementCounter("disk steps") ${test}`;
+  const isDue = (fault: string, test: string): string =>
+    ` && "${fault}".equals(linked("fault")) && incrementCounter("disk steps") ${test}`;
   const struck = 'traceln("@struck")';
   return [
     rule("a crash", isDue("crash", ">= 0"), [struck, "pause.acquireUninterruptibly()"]),
-    ...(error === undefined ? [] : [rule("an error", isDue("error", "== 0"), [struck, `throw new ${error}("No space left on device")`])]),
-    ...(report === undefined ? [] : [rule("a report", "", [`traceln(${report} + " " + (new java.io.File(path)).getName())`])]),
+    ...(error === undefined
+      ? []
+      : [
+          rule("an error", isDue("error", "== 0"), [struck, `throw new ${error}("No space left on device")`]),
+        ]),
+    ...(report === undefined
+      ? []
+      : [rule("a report", "", [`traceln(${report} + " " + (new java.io.File(path)).getName())`])]),
   ];
 }
 
@@ -59,7 +96,14 @@ const skippedSyncs = [
   ["sun.nio.ch.SimpleAsynchronousFileChannelImpl", "force"],
   ["java.io.FileDescriptor", "sync"],
 ].map(([className, method]) =>
-  formatRule({ name: `skip ${className}.${method}`, className: className!, method: method!, location: "AT ENTRY", condition: "true", actions: ["return"] }),
+  formatRule({
+    name: `skip ${className}.${method}`,
+    className: className!,
+    method: method!,
+    location: "AT ENTRY",
+    condition: "true",
+    actions: ["return"],
+  }),
 );
 
 const quorumWaits = { getEpochToPropose: "epochs", waitForEpochAck: "promises", waitForNewLeaderAck: "acks" };
@@ -69,13 +113,23 @@ function rulesOfWait([method, what]: readonly [string, string]): readonly string
   const place = { className: "org.apache.zookeeper.server.quorum.Leader", method };
   const isLeader = 'Thread.currentThread() == linked("peer")';
   const rules = [
-    { location: "AT INVOKE wait", condition: isLeader, actions: ['link("waiting leader", Thread.currentThread())'] },
-    { location: "AT INVOKE wait", condition: `${isLeader} && flagged("leader's time is up")`, actions: ["Thread.currentThread().interrupt()"] },
+    {
+      location: "AT INVOKE wait",
+      condition: isLeader,
+      actions: ['link("waiting leader", Thread.currentThread())'],
+    },
+    {
+      location: "AT INVOKE wait",
+      condition: `${isLeader} && flagged("leader's time is up")`,
+      actions: ["Thread.currentThread().interrupt()"],
+    },
     { location: "AT INVOKE wait", condition: "true", actions: [`traceln("@waits ${what} " + $1)`] },
     { location: "AT EXIT", condition: isLeader, actions: ['unlink("waiting leader")'] },
     { location: "AT EXCEPTION EXIT", condition: isLeader, actions: ['unlink("waiting leader")'] },
   ];
-  return rules.map((rule, number) => formatRule({ name: `the wait for ${what} ${number}`, ...place, ...rule }));
+  return rules.map((rule, number) =>
+    formatRule({ name: `the wait for ${what} ${number}`, ...place, ...rule }),
+  );
 }
 
 /** ZooKeeper refuses less than 500 as a setting. Before 3.6, it is a constant. */

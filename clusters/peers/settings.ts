@@ -33,12 +33,20 @@ const leftOut =
 
 /** The names of the user's settings that do not apply. */
 export function overriddenAmongPeers(settings: Settings): readonly string[] {
-  return Object.keys(settings).filter((name) => leftOut.test(name) || (name in forced && String(forced[name]) !== String(settings[name])));
+  return Object.keys(settings).filter(
+    (name) => leftOut.test(name) || (name in forced && String(forced[name]) !== String(settings[name])),
+  );
 }
 
 /** The settings of an episode. Those that it draws give way to the user's. */
-export function settingsOf({ snapCount, snapshotSizeFactor, reconfigEnabled = false }: Setup, given: Settings): Settings {
+export function settingsOf(
+  { snapCount, snapshotSizeFactor, reconfigEnabled = false }: Setup,
+  given: Settings,
+): Settings {
   const kept = Object.fromEntries(Object.entries(given).filter(([name]) => !leftOut.test(name)));
-  const drawn = { ...(snapCount !== undefined && { snapCount }), ...(snapshotSizeFactor !== undefined && { snapshotSizeFactor }) };
+  const drawn = {
+    ...(snapCount !== undefined && { snapCount }),
+    ...(snapshotSizeFactor !== undefined && { snapshotSizeFactor }),
+  };
   return { ...defaults, ...drawn, ...kept, ...forced, reconfigEnabled, standaloneEnabled: false };
 }

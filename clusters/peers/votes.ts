@@ -57,7 +57,9 @@ export class VoteWires {
   /** Throws Deviation for a wrong configuration. The model compares the other fields. */
   async receive(peer: Id, expected: Notification): Promise<Notification> {
     if (!this.wires.has(peer)) this.wires.set(peer, await this.#accept(peer));
-    const bytes = await this.wires.get(peer)!.required(`${describeNotification(expected)}, for s${peer}`, framed);
+    const bytes = await this.wires
+      .get(peer)!
+      .required(`${describeNotification(expected)}, for s${peer}`, framed);
     const reader = new JuteReader(bytes, 4);
     const state = (serverStates[reader.i32("state")] ?? "no state") as Notification["state"];
     const [leader, zxid, round, epoch] = ["leader", "zxid", "round", "epoch"].map((field) => {
@@ -65,9 +67,14 @@ export class VoteWires {
       return value === none ? -1 : Number(value);
     }) as [number, number, number, number];
     const version = reader.i32("version");
-    if (version > notificationVersion) throw new Unsupported(`its notifications have the version ${version}, which no release has`);
+    if (version > notificationVersion)
+      throw new Unsupported(`its notifications have the version ${version}, which no release has`);
     const { configuration } = expected;
-    this.#addresses.require("a vote", version < notificationVersion ? "" : reader.string("configuration"), configuration);
+    this.#addresses.require(
+      "a vote",
+      version < notificationVersion ? "" : reader.string("configuration"),
+      configuration,
+    );
     return { state, leader, zxid: modelZxid(zxid), round, epoch, configuration };
   }
 }
@@ -76,10 +83,14 @@ export class VoteWires {
  * `FastLeaderElection.buildMsg`. A server of 3.4 sends no configuration. One of 3.3 sends no epoch either, so
  * its vote says the same only if its zxid has that epoch.
  */
-export function encodeNotification(addresses: Addresses, { state, leader, zxid, round, epoch, configuration }: Notification): Buffer {
+export function encodeNotification(
+  addresses: Addresses,
+  { state, leader, zxid, round, epoch, configuration }: Notification,
+): Buffer {
   const { isOld } = addresses.setup;
   const writer = new JuteWriter();
-  const long = (value: number): void => (value < 0 ? writer.hex64(`0x${(-none).toString(16)}`) : writer.i64(value));
+  const long = (value: number): void =>
+    value < 0 ? writer.hex64(`0x${(-none).toString(16)}`) : writer.i64(value);
   writer.frame(() => {
     writer.i32(serverStates.indexOf(state));
     for (const value of [leader, realZxid(zxid), round]) long(value);

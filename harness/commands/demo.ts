@@ -10,7 +10,7 @@ import {
 } from "../../checkers/models/exploration/index.ts";
 import { worst, type Outcome, type Verdict } from "../../checkers/index.ts";
 import { omitUndefined } from "../../checkers/support/collections.ts";
-import { plural } from "../../model/index.ts";
+import { InputError, plural } from "../../model/index.ts";
 import { leaderElectionModel } from "../../model/recipes/index.ts";
 import { zabModel } from "../../model/zab/index.ts";
 import { parseRunSpec } from "../run/parse-spec.ts";
@@ -46,7 +46,12 @@ export function defineDemo(command: Command): void {
     .addOption(knownDefectsOption())
     .addOption(resultsOption())
     .option("--json", "print one JSON object");
-  addVerbosity(command).action((flags: DemoFlags) => demoCommand({ ...flags, servers: given() }));
+  addVerbosity(command).action((flags: DemoFlags) => {
+    const servers = given();
+    if (servers.cluster === "peers")
+      throw new InputError("the demonstration needs a whole ensemble", "use zabcheck run --cluster peers");
+    return demoCommand({ ...flags, servers });
+  });
 }
 
 /** What all parts of the demonstration share. */
@@ -240,7 +245,7 @@ async function runUnderFaults(name: string, workload: string, demo: Demo): Promi
     ...servers,
     seed,
     faults: "partition,kill,pause",
-    time: time[servers.cluster ?? "embedded"],
+    time: servers.cluster === "docker" ? time.docker : time.embedded,
     clients: 5,
     rate: 1000,
   };

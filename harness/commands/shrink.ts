@@ -25,6 +25,7 @@ import { makeProgress } from "../io/terminal/progress.ts";
 import { commandOf, fileLine, shortPath } from "../io/terminal/summary.ts";
 import { briefVerdictLines } from "../io/terminal/brief-verdicts.ts";
 import { printVerdictsAsJson } from "../io/terminal/verdicts.ts";
+import { shrinkEpisode } from "./shrink-episode.ts";
 import { addRunFlags } from "./run/flags.ts";
 
 /** The options of `zabcheck shrink`. */
@@ -84,13 +85,14 @@ async function shrinkCommand(name: string, flags: ShrinkFlags, supplied: RunOpti
       "explore finds a shortest trace",
     );
   const spec = await specOfRun(manifest, directory, { ...supplied, variant: flags.variant, yes: flags.yes });
+  const { title: incident, startNs } = chosenIncident(manifest, directory, flags.incident);
+  if (spec.cluster === "peers") return shrinkEpisode({ spec, manifest, directory, incident }, flags);
   const original = effective({
     durationMs: spec.time,
     clients: spec.clients,
     dimensions: dimensionsIn(spec.dimensions).map((dimension) => dimension.name),
     ...scheduleOfRun(manifest, directory),
   });
-  const { title: incident, startNs } = chosenIncident(manifest, directory, flags.incident);
   const progress = await makeProgress();
   // An embedded run is deterministic. On real servers, a failing candidate may pass by luck.
   const repeats = flags.repeat ?? (spec.cluster === "docker" ? dockerRepeats : 1);

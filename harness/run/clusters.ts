@@ -82,12 +82,16 @@ export async function makeCluster(
   });
 }
 
-function readRules(file: string): string {
+export function readRules(file: string): string {
   return readTextFile(file, "expected a file of Byteman rules");
 }
 
 /** A patch would hide whether the user's own fix works, so rules that serve a fixed defect are left out. */
-function patchRulesOf({ patches = "none", fixed = "", ownPatch = [] }: RunSpec): readonly PatchRules[] {
+export function patchRulesOf({
+  patches = "none",
+  fixed = "",
+  ownPatch = [],
+}: Partial<RunSpec>): readonly PatchRules[] {
   const rulesOfFixed = defectIdsIn(fixed).map((id) => serverDefect(id)!.patch?.rules);
   const wanted = serverDefects.filter(({ id }) => patches === "all" || defectIdsIn(patches).includes(id));
   const builtIn = wanted.flatMap((defect) => {

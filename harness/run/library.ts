@@ -1,4 +1,10 @@
-import { type Incident, type Outcome, type Verdict, incidentsOf } from "../../checkers/index.ts";
+import {
+  type EpisodesRecord,
+  type Incident,
+  type Outcome,
+  type Verdict,
+  incidentsOf,
+} from "../../checkers/index.ts";
 import { InputError } from "../../model/index.ts";
 import type { RunEvidence, SearchRecord } from "../../results/index.ts";
 import { defaultResults } from "../io/terminal/command-line.ts";
@@ -36,6 +42,8 @@ export interface RunReport {
   readonly evidence?: RunEvidence;
   /** What systematic faults have tried, and with `continue`, one failure of each kind. */
   readonly search?: SearchRecord;
+  /** With the cluster `peers`: the situations that were met, and an episode for each kind of failure. */
+  readonly episodes?: EpisodesRecord;
   /** Problems that change no verdict, such as a failed cleanup. Absent if there are none. */
   readonly warnings?: readonly string[];
 }
@@ -61,6 +69,10 @@ export async function run({
   if (isOwn && workloadNames.includes(name))
     throw new InputError(`a built-in workload is named '${name}'`, "give yours another name");
   const spec = parseRunSpec(name, options, (key) => key);
+  if (spec.cluster === "peers") {
+    const { runAmongPeers } = await import("./peers/index.ts");
+    return runOutputOf(await runAmongPeers(spec, { results, progress: noProgress, signal }));
+  }
   const prepare: typeof prepareRun =
     spec.path === undefined ? prepareRun : (await import("./run-trace.ts")).preparePath;
   const prepared = await prepare(spec, noProgress, isOwn ? { workload } : {});
@@ -69,7 +81,7 @@ export async function run({
 
 /** Also the object that `zabcheck run --json` prints. */
 export function runOutputOf({ manifest, directory, history }: RunResult): RunReport {
-  const { outcome, verdicts, operations, seed, evidence, search, warnings } = manifest;
+  const { outcome, verdicts, operations, seed, evidence, search, episodes, warnings } = manifest;
   return {
     verdict: outcome ?? "unknown",
     checks: verdicts,
@@ -80,6 +92,7 @@ export function runOutputOf({ manifest, directory, history }: RunResult): RunRep
     seed,
     ...(evidence === undefined ? {} : { evidence }),
     ...(search === undefined ? {} : { search }),
+    ...(episodes === undefined ? {} : { episodes }),
     ...(warnings === undefined ? {} : { warnings }),
   };
 }

@@ -6,6 +6,8 @@ import type { Schedule } from "../schedules/schedule.ts";
 import { parsedText } from "../io/files/json-file.ts";
 import { formatDuration, oneOf, parseZnodePath, parseDurationMs } from "../io/terminal/command-line.ts";
 
+export type ClusterKind = Cluster["kind"] | "peers";
+
 /**
  * One option of a run. `Value` is what the run uses, such as 60000. `Written` is what plans, manifests and
  * programs give, such as "60s".
@@ -24,6 +26,8 @@ export interface RunOption<Value, Written = NonNullable<Value>> {
   readonly mayHoldSecret?: true;
   /** The kinds of cluster to which it applies; all by default. */
   readonly clusters?: readonly Cluster["kind"][];
+  /** It also applies among modelled peers. Few do, because the model is their workload and their schedule. */
+  readonly amongPeers?: true;
   readonly default?: Written | DerivedDefault<Written>;
   readonly schema: z.ZodType<NonNullable<Value>>;
   /** The inverse of `schema`: turns 60000 back into a form such as "60s". */
@@ -42,7 +46,7 @@ export interface RunOption<Value, Written = NonNullable<Value>> {
 export interface DerivedDefault<Written> {
   /** For `--help`. */
   readonly described: string;
-  derive(spec: DecidingOptions, kind: Cluster["kind"]): Written | undefined;
+  derive(spec: DecidingOptions, kind: ClusterKind): Written | undefined;
 }
 
 /** The options on which defaults depend. */

@@ -1,12 +1,11 @@
-import type { Cluster } from "../../clusters/index.ts";
 import { InputError, isRecord, learnSecrets, redactionMark } from "../../model/index.ts";
 import type { RunManifest } from "../../results/index.ts";
 import { fields, firstIssue } from "../io/files/json-file.ts";
 import { flagOf } from "../io/terminal/command-line.ts";
 import { type GivenSpec, withRandomOptions } from "./random-options.ts";
-import type { DecidingOptions, DerivedDefault, RunOption } from "./option-kinds.ts";
+import type { ClusterKind, DecidingOptions, DerivedDefault, RunOption } from "./option-kinds.ts";
 import { refuseConflicts } from "./spec-conflicts.ts";
-import { type RunOptionName, RunOptionTable, type RunSpec, clusterKindOf } from "./spec.ts";
+import { type RunOptionName, RunOptionTable, type RunSpec, clusterKindOf, episodesWorkload } from "./spec.ts";
 
 /** A row of the table, whatever its type. */
 export type AnyRunOption = RunOption<unknown, unknown>;
@@ -22,11 +21,12 @@ const givenSchema = fields(
   Object.fromEntries(runOptions.map(([name, { schema }]) => [name, schema.optional()])),
 );
 
-const clusterWords: { readonly [kind in Cluster["kind"]]: string } = {
+const clusterWords: { readonly [kind in ClusterKind]: string } = {
   embedded: "the embedded ensemble",
   docker: "ZooKeeper in Docker",
   connected: "an ensemble that is already running",
   system: "another system",
+  peers: "a server among modelled peers",
 };
 
 /**
@@ -49,6 +49,7 @@ export function parseRunSpec(
   const given: { [name: string]: unknown } = { ...parsed.data, workload };
   const kind = clusterKindOf(given);
   refuseInapplicable(given, kind, spell);
+  if (kind === "peers") given["workload"] ??= episodesWorkload;
   given["seed"] ??= defaultOf(optionTable.seed, given as DecidingOptions, kind);
   const spec: { [name: string]: unknown } = { ...withRandomOptions(given as GivenSpec) };
   // The order of the table matters: a derived default sees only the defaults of the rows above it.
@@ -60,7 +61,7 @@ export function parseRunSpec(
 /** Throws InputError for an option of another kind of cluster, unless it only repeats its default. */
 function refuseInapplicable(
   given: { readonly [name: string]: unknown },
-  kind: Cluster["kind"],
+  kind: ClusterKind,
   spell: (name: string) => string,
 ): void {
   for (const [name, option] of runOptions) {
@@ -74,17 +75,18 @@ function refuseInapplicable(
 }
 
 /** The table has a default as a user would write it, such as "10s", so it is parsed like a given value. */
-function defaultOf(option: AnyRunOption, spec: DecidingOptions, kind: Cluster["kind"]): unknown {
+function defaultOf(option: AnyRunOption, spec: DecidingOptions, kind: ClusterKind): unknown {
   const written = writtenDefaultOf(option, spec, kind);
   return written === undefined ? undefined : option.schema.parse(written);
 }
 
-function writtenDefaultOf(option: AnyRunOption, spec: DecidingOptions, kind: Cluster["kind"]): unknown {
+function writtenDefaultOf(option: AnyRunOption, spec: DecidingOptions, kind: ClusterKind): unknown {
   if (!isDerived(option.default)) return option.default;
   return appliesTo(option, kind) ? option.default.derive(spec, kind) : undefined;
 }
 
-function appliesTo({ clusters }: AnyRunOption, kind: Cluster["kind"]): boolean {
+function appliesTo({ clusters, amongPeers }: AnyRunOption, kind: ClusterKind): boolean {
+  if (kind === "peers") return amongPeers === true;
   return clusters === undefined || clusters.includes(kind);
 }
 
@@ -93,10 +95,11 @@ export function isDerived(defaultValue: unknown): defaultValue is DerivedDefault
   return isRecord(defaultValue) && "derive" in defaultValue;
 }
 
-function remedy({ clusters }: AnyRunOption, kind: Cluster["kind"], spell: (name: string) => string): string {
+function remedy({ clusters }: AnyRunOption, kind: ClusterKind, spell: (name: string) => string): string {
   if (kind === "system") return `leave it out, or leave ${spell("system")} out`;
   if (kind === "connected") return `leave it out, or leave ${spell("connect")} out`;
-  if (clusters?.includes("docker")) return `leave it out, or use ${spell("cluster")} docker`;
+  if (clusters?.length === 0) return `leave it out, or use ${spell("cluster")} peers`;
+  if (clusters?.includes("docker") ?? true) return `leave it out, or use ${spell("cluster")} docker`;
   return `leave it out, or use ${spell("connect")}`;
 }
 

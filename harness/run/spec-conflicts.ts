@@ -3,7 +3,7 @@ import { hasNamedNodes, nodeNamesOf } from "../../results/index.ts";
 import { chooseFaults, silentMinority } from "../schedules/choose-faults.ts";
 import { protocolFaults } from "../schedules/client-faults.ts";
 import { workloadNames } from "../workloads/index.ts";
-import { type RunSpec, hasFailpoints, hasPrograms } from "./spec.ts";
+import { type RunSpec, episodesWorkload, hasFailpoints, hasPrograms } from "./spec.ts";
 
 /** An option's name as the user wrote it: as a flag, or as a key of a plan. */
 type Spell = (name: string) => string;
@@ -12,6 +12,7 @@ type Spell = (name: string) => string;
 export function refuseConflicts(spec: RunSpec, spell: Spell): void {
   const faults = chooseFaults(spec.faults);
   refuseSeveralBuilds(spec, spell);
+  refusePeersConflicts(spec, spell);
   refuseAppConflicts(spec, spell);
   refuseFaultConflicts(spec, faults, spell);
   if (spec.path !== undefined) refusePathConflicts(spec, spell);
@@ -35,6 +36,20 @@ function refuseSeveralBuilds(spec: RunSpec, spell: Spell): void {
   if (build !== undefined && otherBuild !== undefined) throw exclusionError(build, otherBuild, spell);
   if (spec.upgradeFrom !== undefined && spec.upgradeTo !== undefined)
     throw exclusionError("upgradeFrom", "upgradeTo", spell);
+}
+
+/** The model is the workload and the schedule. */
+function refusePeersConflicts({ cluster, workload, faults, release }: RunSpec, spell: Spell): void {
+  if (cluster !== "peers") return;
+  const peers = `${spell("cluster")} peers`;
+  if (workload !== episodesWorkload)
+    throw new InputError(
+      `the workload ${workload} does not apply to ${peers}`,
+      `leave it out, or name it ${episodesWorkload}`,
+    );
+  if (faults !== "none")
+    throw new InputError(`${spell("faults")} does not apply to ${peers}`, "leave it out");
+  if (release?.includes("+") === true) throw new InputError(`${peers} tests one server`, "give one release");
 }
 
 /** A path fixes the clients, the faults and the ensemble, and its model has no patches. */

@@ -1,6 +1,5 @@
 import { randomBytes } from "node:crypto";
 import { z } from "zod";
-import type { Cluster } from "../../clusters/cluster.ts";
 import { type FaultKind, defaultRelease, previousRelease, serverDefectNamed } from "../../model/index.ts";
 import { drawTargetedPace } from "../schedules/targeted-schedule.ts";
 import { chooseFaults } from "../schedules/choose-faults.ts";
@@ -14,6 +13,7 @@ import { plannedWorkloads } from "../workloads/programs/task.ts";
 import { readConfiguration, readSchedule } from "./option-files.ts";
 import {
   type Assignments,
+  type ClusterKind,
   type RunOption,
   assignments,
   byNode,
@@ -52,6 +52,7 @@ export class RunOptionTable {
   readonly faults: RunOption<string> = {
     ...text("list"),
     group: "Faults",
+    amongPeers: true,
     help: "such as partition,kill,pause, or all; see zabcheck faults",
     isHarmless: true,
     default: {
@@ -88,6 +89,7 @@ export class RunOptionTable {
   readonly time: RunOption<number, string> = {
     ...timeSpan,
     group: "Faults",
+    amongPeers: true,
     help: "duration of the workload, such as 30s or 5m",
     isHarmless: true,
     default: {
@@ -116,13 +118,15 @@ export class RunOptionTable {
   readonly continue: RunOption<boolean> = {
     ...onOrOff,
     group: "Faults",
-    help: "systematic faults: finish the plan, and report one failure of each kind",
+    amongPeers: true,
+    help: "systematic faults, or peers: continue after a failure, and report one of each kind",
     isHarmless: true,
     default: false,
   };
   readonly seed: RunOption<number> = {
     ...wholeNumber(0, 2 ** 32 - 1),
     group: "Faults",
+    amongPeers: true,
     help: "seed of all random choices",
     isHarmless: true,
     default: { described: "a random one, printed", derive: () => randomBytes(4).readUInt32BE() },
@@ -162,7 +166,7 @@ export class RunOptionTable {
       derive: ({ faults, seed }, kind) =>
         faults === "targeted"
           ? drawTargetedPace(seed).rate
-          : { embedded: 1000, docker: 2000, system: 2000, connected: 100 }[kind],
+          : { embedded: 1000, docker: 2000, system: 2000, connected: 100, peers: 0 }[kind],
     },
   };
   readonly sessionTimeout: RunOption<number, string> = {
@@ -236,10 +240,11 @@ export class RunOptionTable {
     help: "run the copies, or the application, in containers of this image, not as processes",
   };
 
-  readonly cluster: RunOption<"embedded" | "docker" | undefined> = {
-    ...word("cluster", ["embedded", "docker"]),
+  readonly cluster: RunOption<"embedded" | "docker" | "peers" | undefined> = {
+    ...word("cluster", ["embedded", "docker", "peers"]),
     group: "Servers",
-    help: "embedded or docker",
+    amongPeers: true,
+    help: "embedded, docker, or peers: one real server among modelled ones",
     isHarmless: true,
     clusters: startedClusters,
     default: {
@@ -298,6 +303,7 @@ export class RunOptionTable {
         ),
     ),
     group: "Servers",
+    amongPeers: true,
     help: `the ZooKeeper release; with ${previousRelease}+${defaultRelease}, the ensemble mixes both`,
     isHarmless: true,
     clusters: zookeeperInDocker,
@@ -327,14 +333,24 @@ export class RunOptionTable {
   readonly image: RunOption<string | undefined> = {
     ...text("name"),
     group: "Servers",
+    amongPeers: true,
     help: "a Docker image compatible with the official one, instead of a release; its settings are kept",
     clusters: zookeeperInDocker,
   };
   readonly distribution: RunOption<string | undefined> = {
     ...text("path"),
     group: "Servers",
+    amongPeers: true,
     help: "your own build, instead of a release: a binary tarball, its folder, or its jars (docs/builds.md)",
     clusters: zookeeperInDocker,
+  };
+  readonly baseline: RunOption<string | undefined> = {
+    ...text("version", oneRelease),
+    group: "Servers",
+    amongPeers: true,
+    help: "among peers, compare your build with this release (default: the one that its jars name)",
+    isHarmless: true,
+    clusters: [],
   };
   readonly fixed: RunOption<string | undefined> = {
     ...text(
@@ -342,6 +358,7 @@ export class RunOptionTable {
       z.string().refine(namesDefects, "expected defects that zabcheck defects lists, such as 4882,kept-ack"),
     ),
     group: "Servers",
+    amongPeers: true,
     help: "comma-separated known defects that your build has fixed, so that their symptoms fail the run",
     isHarmless: true,
     clusters: zookeeperInDocker,
@@ -352,19 +369,26 @@ export class RunOptionTable {
       z.string().refine(namesPatches, "expected all, none, or defects with a patch, such as 4882,kept-ack"),
     ),
     group: "Servers",
+    amongPeers: true,
     help: "patch these known defects in the servers, or all that have a patch (docs/triage.md)",
     isHarmless: true,
     clusters: zookeeperInDocker,
+    default: {
+      described: "none; all among peers",
+      derive: (_, kind) => (kind === "peers" ? "all" : undefined),
+    },
   };
   readonly ownPatch: RunOption<readonly string[] | undefined> = {
     ...repeated("file"),
     group: "Servers",
+    amongPeers: true,
     help: "a patch of yours, as a file of Byteman rules; may be repeated",
     clusters: zookeeperInDocker,
   };
   readonly config: RunOption<readonly string[] | undefined, readonly string[] | string> = {
     ...listOrFile(readConfiguration, (lines) => lines),
     group: "Servers",
+    amongPeers: true,
     help: "your zoo.cfg, instead of the default settings with short timeouts",
     mayHoldSecret: true,
     clusters: zookeeperInDocker,
@@ -372,6 +396,7 @@ export class RunOptionTable {
   readonly set: RunOption<Assignments<string> | undefined, Assignments<string | number | boolean>> = {
     ...assignments,
     group: "Servers",
+    amongPeers: true,
     help: "a setting of zoo.cfg; may be repeated",
     mayHoldSecret: true,
     clusters: zookeeperInDocker,
@@ -379,6 +404,7 @@ export class RunOptionTable {
   readonly jvm: RunOption<readonly string[] | undefined> = {
     ...repeated("flag"),
     group: "Servers",
+    amongPeers: true,
     help: "a flag for the servers' JVM, such as --jvm=-Xmx512m; may be repeated",
     mayHoldSecret: true,
     clusters: zookeeperInDocker,
@@ -386,6 +412,7 @@ export class RunOptionTable {
   readonly mutant: RunOption<string | undefined> = {
     ...text("file"),
     group: "Servers",
+    amongPeers: true,
     help: "seed a defect into the servers: a name such as m04, or a file of Byteman rules (docs/mutants.md)",
     clusters: zookeeperInDocker,
   };
@@ -424,6 +451,7 @@ export class RunOptionTable {
   readonly yes: RunOption<boolean> = {
     ...onOrOff,
     group: "Your own ensemble",
+    amongPeers: true,
     help: "do not ask before using an ensemble on other machines",
     default: false,
   };
@@ -498,10 +526,13 @@ export function clusterKindOf({
   cluster,
   system,
   connect,
-}: Pick<RunOptions, "cluster" | "system" | "connect">): Cluster["kind"] {
+}: Pick<RunOptions, "cluster" | "system" | "connect">): ClusterKind {
   if (connect !== undefined) return "connected";
   return system === undefined ? (cluster ?? "embedded") : "system";
 }
+
+/** The workload among modelled peers. */
+export const episodesWorkload = "episodes";
 
 /** True if the run records an application on the user's ensemble, and adds no requests of its own. */
 export function onlyRecords(spec: RunSpec): boolean {

@@ -1,4 +1,4 @@
-import type { FindingKind, LogFindingKind, Severity } from "../findings/index.ts";
+import type { EpisodeFindingKind, FindingKind, LogFindingKind, Severity } from "../findings/index.ts";
 import type { JsonObject } from "../json.ts";
 import type { DefectMechanism } from "./triggers.ts";
 
@@ -56,6 +56,11 @@ export interface ServerDefect extends DefectRecord {
   readonly isByDesign?: true;
   /** Its triggers and symptoms. Without them, it never explains a finding. */
   readonly mechanisms?: readonly DefectMechanism[];
+  /**
+   * How it shows among modelled peers. An experiment decides which patch or release removes a deviation. These
+   * only choose among the defects that it removes together.
+   */
+  readonly deviations?: readonly EpisodeFindingKind[];
   /** What a server logs when it hits this defect. */
   readonly logPatterns?: readonly LogSignature[];
   /** Explorations that find it. The model `zookeeper` has a switch for each defect that has one. */

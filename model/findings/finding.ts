@@ -5,6 +5,7 @@ import { nodeKinds, recipeKinds } from "./recipe-kinds.ts";
 import {
   type ServerFindingKind,
   ensembleKinds,
+  episodeKinds,
   logKinds,
   messageKinds,
   serverKinds,
@@ -27,6 +28,7 @@ export type EvidenceSource = (typeof evidenceSources)[number];
 
 /** The evidence that findings of this kind rest on. */
 export function sourceOf(kind: FindingKind): EvidenceSource {
+  if (kind in episodeKinds) return kind.startsWith("files-") ? "disks" : "messages";
   if (kind in messageKinds) return "messages";
   if (kind === "cannot-start") return "disks";
   if (kind in logKinds || kind in ensembleKinds) return "logs";

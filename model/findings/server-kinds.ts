@@ -146,6 +146,8 @@ export const episodeKinds = {
   "files-inconsistent": "conduct",
   /** Its client gets a wrong response, or one that comes too early. */
   "wrong-response": "conduct",
+  /** It answers as the model allows, but otherwise than its baseline. */
+  "differs-from-baseline": "conduct",
 } as const;
 
 export type EpisodeFindingKind = keyof typeof episodeKinds;
@@ -266,12 +268,14 @@ export const serverKinds: typeof restoreKinds &
   typeof lineageKinds &
   typeof diskKinds &
   typeof messageKinds &
+  typeof episodeKinds &
   typeof logKinds &
   typeof ensembleKinds = {
   ...restoreKinds,
   ...lineageKinds,
   ...diskKinds,
   ...messageKinds,
+  ...episodeKinds,
   ...logKinds,
   ...ensembleKinds,
 };

@@ -14,9 +14,17 @@ export function* clientMoves(ensemble: Ensemble): Generator<Move> {
     const leader = ballot?.leader ?? 0;
     if (applied === null || !hasZxidsLeft(ensemble, leader)) continue;
     // Only the leader's own writes can be known to come before the commit of a reconfig.
-    if (reconfig !== null && (id !== leader || reconfig.zxid === undefined || reconfig.zxid === configuration.version)) continue;
+    if (
+      reconfig !== null &&
+      (id !== leader || reconfig.zxid === undefined || reconfig.zxid === configuration.version)
+    )
+      continue;
     const isSeen = members[setup.tested]!.ballot?.leader === leader;
-    yield* requestsAt(ensemble, id, (id === leader ? 2.5 : 1.2) * (isSeen || members[setup.tested]!.ballot === null ? 1 : 0.2));
+    yield* requestsAt(
+      ensemble,
+      id,
+      (id === leader ? 2.5 : 1.2) * (isSeen || members[setup.tested]!.ballot === null ? 1 : 0.2),
+    );
     if (reconfig !== null) continue;
     if (id === leader) yield* expiries(ensemble, leader);
     if (setup.reconfigEnabled === true && id !== setup.tested) yield* reconfigs(ensemble, id, leader);
@@ -26,8 +34,12 @@ export function* clientMoves(ensemble: Ensemble): Generator<Move> {
 /** The zxids of the model zookeeper have one digit for their counter. */
 function hasZxidsLeft(ensemble: Ensemble, leader: Id): boolean {
   const { history, currentEpoch } = diskOf(ensemble, leader);
-  const forwarded = linksOf(ensemble, leader).flatMap(({ toLeader }) => toLeader.filter(({ type }) => type === "REQUEST"));
-  return (epochOf(history.zxid) === currentEpoch ? counterOf(history.zxid) : 0) + forwarded.length < counterMax;
+  const forwarded = linksOf(ensemble, leader).flatMap(({ toLeader }) =>
+    toLeader.filter(({ type }) => type === "REQUEST"),
+  );
+  return (
+    (epochOf(history.zxid) === currentEpoch ? counterOf(history.zxid) : 0) + forwarded.length < counterMax
+  );
 }
 
 function requesting(id: Id, kind: Request["kind"], voters?: readonly Id[]): Move["take"] {
@@ -58,7 +70,10 @@ function* expiries(ensemble: Ensemble, leader: Id): Generator<Move> {
   const { history } = diskOf(ensemble, leader);
   const isUsed = ({ at, session }: Write): boolean => {
     const { client } = members[at]!;
-    return (client.session === session && client.state !== "away") || client.pending.some((each) => each.session === session);
+    return (
+      (client.session === session && client.state !== "away") ||
+      client.pending.some((each) => each.session === session)
+    );
   };
   const idle = since(emptyHistory, members[leader]!.applied!)
     .map(({ write }) => write!)
@@ -82,20 +97,27 @@ function* reconfigs(ensemble: Ensemble, at: Id, leader: Id): Generator<Move> {
     return isThere && client.pending.length === 0;
   };
   const isAway = members[setup.tested]!.ballot === null && !tested.election.hasQuorum;
-  const isQuiet = committedAt(ensemble, leader) === diskOf(ensemble, leader).history && tested.gate === null && tested.armed === null;
+  const isQuiet =
+    committedAt(ensemble, leader) === diskOf(ensemble, leader).history &&
+    tested.gate === null &&
+    tested.armed === null;
   if (members[at]!.client.state !== "connected" || !isQuiet) return;
   if (!ids.every((id) => isIdle(id) || (id === setup.tested && isAway))) return;
 
   const from = configuration.voters;
   for (const id of ids.filter((each) => each !== leader)) {
     const to = ids.filter((each) => from.includes(each) !== (each === id));
-    const votes = (voter: Id): boolean => isIdle(voter) && from.includes(voter);
+    const votes = (voter: Id): boolean => voter !== id && isIdle(voter) && from.includes(voter);
     // Whether a server starts its election again for a new version of the same voters depends on its zoo.cfg.
     if (String(to) === String(tested.configuration.voters)) continue;
     if (to.length < 3 || !isQuorum(from, votes) || !isQuorum(to, votes)) continue;
-    yield move(`the client of s${at} makes s${id} ${to.includes(id) ? "a voter" : "an observer"}`, 3, (next) => {
-      next.reconfig = { from, to };
-      return requesting(at, "reconfig", to)(next);
-    });
+    yield move(
+      `the client of s${at} makes s${id} ${to.includes(id) ? "a voter" : "an observer"}`,
+      3,
+      (next) => {
+        next.reconfig = { from, to };
+        return requesting(at, "reconfig", to)(next);
+      },
+    );
   }
 }

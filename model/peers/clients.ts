@@ -42,7 +42,8 @@ export async function respond(ensemble: Ensemble, at: Id): Promise<void> {
   if (answered.kind === "createSession" && client.state === "away")
     update(ensemble, at, { session: answered.session, state: "connected" });
   if (answered.kind === "closeSession") update(ensemble, at, { state: "away" });
-  if (at === ensemble.setup.tested) meet(ensemble, roleOf(ensemble), `its client's ${kindOf(answered)} is answered`);
+  if (at === ensemble.setup.tested)
+    meet(ensemble, roleOf(ensemble), `its client's ${kindOf(answered)} is answered`);
 }
 
 export function kindOf({ kind }: Request): string {
@@ -63,8 +64,14 @@ export async function apply(ensemble: Ensemble, id: Id, committed: History): Pro
     member.applied = history;
     if (write === member.client.pending[0]) await respond(ensemble, id);
     if (id !== setup.tested || (write.kind !== "closeSession" && write.kind !== "expiry")) continue;
-    const owns = writesOfOpenSession(history.previous!, write.session).some(({ kind }) => kind === "ephemeral");
-    meet(ensemble, roleOf(ensemble), `a session ${owns ? "with" : "without"} ephemeral znodes ends by ${write.kind}`);
+    const owns = writesOfOpenSession(history.previous!, write.session).some(
+      ({ kind }) => kind === "ephemeral",
+    );
+    meet(
+      ensemble,
+      roleOf(ensemble),
+      `a session ${owns ? "with" : "without"} ephemeral znodes ends by ${write.kind}`,
+    );
   }
 }
 

@@ -22,7 +22,14 @@ export function* electionMoves(ensemble: Ensemble): Generator<Move> {
   }
 }
 
-function sending(name: string, weight: number, peer: Id, state: Notification["state"], ballot: Ballot, isExplored?: boolean): Move {
+function sending(
+  name: string,
+  weight: number,
+  peer: Id,
+  state: Notification["state"],
+  ballot: Ballot,
+  isExplored?: boolean,
+): Move {
   const take = (ensemble: Ensemble): Promise<void> => {
     ensemble.round = Math.max(ensemble.round, ballot.round);
     return notify(ensemble, peer, { ...ballot, state, configuration: ensemble.configuration });
@@ -42,12 +49,16 @@ function* movesOfLooking(ensemble: Ensemble, peer: Id, isTestedLooking: boolean)
   const leaders = ids.filter((id) => leads(ensemble, id));
   for (const leader of leaders) {
     const isWanted = termOf(ensemble, leader)?.awaits !== "ACK" && votes;
-    const isStale = diskOf(ensemble, peer).acceptedEpoch > diskOf(ensemble, leader).acceptedEpoch && !isWanted;
+    const isStale =
+      diskOf(ensemble, peer).acceptedEpoch > diskOf(ensemble, leader).acceptedEpoch && !isWanted;
     const weight = isStale ? 0.3 : isWanted ? 8 : 2.5;
-    yield move(`s${peer} follows s${leader}`, weight, (next) => follow(next, peer, next.members[leader]!.ballot!));
+    yield move(`s${peer} follows s${leader}`, weight, (next) =>
+      follow(next, peer, next.members[leader]!.ballot!),
+    );
   }
   if (votes && isQuorum(configuration.voters, (id) => wouldElect(ensemble, id, peer))) {
-    const win = (next: Ensemble): Promise<void> => lead(next, peer, { ...ownVote(next, peer), round: ++next.round });
+    const win = (next: Ensemble): Promise<void> =>
+      lead(next, peer, { ...ownVote(next, peer), round: ++next.round });
     yield move(`s${peer} wins an election of the peers`, isTestedLooking ? 3 : 0.3, win);
   }
 }
@@ -71,10 +82,20 @@ function* votesOf(ensemble: Ensemble, peer: Id): Generator<Move> {
   for (const vote of candidates) {
     const name = `s${peer} votes for s${vote.leader}`;
     const isUsual = vote === proposed || vote.leader === peer;
-    const weight = last !== undefined && isSameVote(last, vote) ? 0.1 : vote === proposed ? 5 : isUsual ? 1.5 : 0.3;
-    if (last === undefined || !beats(last, vote)) yield sending(name, weight, peer, "LOOKING", { ...vote, round }, isUsual);
+    const weight =
+      last !== undefined && isSameVote(last, vote) ? 0.1 : vote === proposed ? 5 : isUsual ? 1.5 : 0.3;
+    if (last === undefined || !beats(last, vote))
+      yield sending(name, weight, peer, "LOOKING", { ...vote, round }, isUsual);
     yield sending(`${name} in a later round`, 0.2, peer, "LOOKING", { ...vote, round: round + 1 }, isUsual);
-    if (round > 1) yield sending(`${name} in an earlier round`, 0.15, peer, "LOOKING", { ...vote, round: round - 1 }, isUsual);
+    if (round > 1)
+      yield sending(
+        `${name} in an earlier round`,
+        0.15,
+        peer,
+        "LOOKING",
+        { ...vote, round: round - 1 },
+        isUsual,
+      );
   }
 
   const agrees = (id: Id): boolean => id === peer || (id in received && isSameVote(received[id]!, proposed));

@@ -1,6 +1,14 @@
 import { type Election, type Ensemble, isQuorum, meet, ownVote } from "./ensemble.ts";
 import type { Id } from "./history.ts";
-import { awaitElection, currentNotification, expectBroadcast, expectVote, initialVote, isVoter, look } from "./look.ts";
+import {
+  awaitElection,
+  currentNotification,
+  expectBroadcast,
+  expectVote,
+  initialVote,
+  isVoter,
+  look,
+} from "./look.ts";
 import { type Ballot, type Notification, beats, isSameVote } from "./messages.ts";
 import { follow, lead } from "./terms.ts";
 
@@ -61,18 +69,26 @@ async function countLooking(ensemble: Ensemble, peer: Id, notification: Notifica
   const { vote } = tested.election;
   const isBetter = beats(notification, vote);
   const reason = epoch !== vote.epoch ? "epoch" : zxid !== vote.zxid ? "zxid" : "id";
-  const kind = isSameVote(notification, vote) ? "the same vote" : `a ${isBetter ? "better" : "worse"} ${reason}`;
+  const kind = isSameVote(notification, vote)
+    ? "the same vote"
+    : `a ${isBetter ? "better" : "worse"} ${reason}`;
   if (isBetter) update(ensemble, { vote: { leader, zxid, epoch } });
   if (isBetter || isLater) await expectBroadcast(ensemble);
   update(ensemble, { received: { ...tested.election.received, [peer]: notification } });
   countVotes(ensemble);
-  meetVote(ensemble, isLater ? `${kind} in a later round` : `${kind} ${tested.election.hasQuorum ? "makes a" : "makes no"} quorum`);
+  meetVote(
+    ensemble,
+    isLater
+      ? `${kind} in a later round`
+      : `${kind} ${tested.election.hasQuorum ? "makes a" : "makes no"} quorum`,
+  );
   await awaitElection(ensemble, isBetter || isLater ? [peer, setup.tested] : [peer]);
 }
 
 function countVotes(ensemble: Ensemble): void {
   const { election, configuration } = ensemble.tested;
-  const agrees = (id: Id): boolean => id in election.received && isSameVote(election.received[id]!, election.vote);
+  const agrees = (id: Id): boolean =>
+    id in election.received && isSameVote(election.received[id]!, election.vote);
   update(ensemble, { hasQuorum: isQuorum(configuration.voters, agrees) });
 }
 
@@ -85,7 +101,9 @@ async function countDecided(ensemble: Ensemble, peer: Id, notification: Notifica
   update(ensemble, { outOfElection: { ...tested.election.outOfElection, [peer]: notification } });
 
   const agrees = (vote?: Notification): boolean =>
-    vote?.leader === leader && vote.epoch === epoch && (vote.state !== "LOOKING" || vote.zxid === notification.zxid);
+    vote?.leader === leader &&
+    vote.epoch === epoch &&
+    (vote.state !== "LOOKING" || vote.zxid === notification.zxid);
   const { received, outOfElection } = tested.election;
   const quorums = [...(isThisRound ? [received] : []), outOfElection].filter((votes) =>
     isQuorum(tested.configuration.voters, (id) => agrees(votes[id])),
@@ -95,7 +113,10 @@ async function countDecided(ensemble: Ensemble, peer: Id, notification: Notifica
     update(ensemble, { round });
     return endElection(ensemble, { leader, zxid: notification.zxid, epoch, round });
   }
-  meetVote(ensemble, quorums.length > 0 ? "a quorum lacks its leader" : `${notification.state} makes no quorum`);
+  meetVote(
+    ensemble,
+    quorums.length > 0 ? "a quorum lacks its leader" : `${notification.state} makes no quorum`,
+  );
   await awaitElection(ensemble, [peer]);
 }
 

@@ -5,7 +5,14 @@ import { type Progress, type Term, type ToFollower, type Zab, initialState } fro
 import { type StepName, steps } from "../zab/protocol/steps.ts";
 import { type Zxid, makeZxid } from "../zookeeper/zxid.ts";
 import { type History, type Id, type Request, emptyHistory } from "./history.ts";
-import { type Ballot, type Configuration, type Notification, type Packet, type Vote, noVote } from "./messages.ts";
+import {
+  type Ballot,
+  type Configuration,
+  type Notification,
+  type Packet,
+  type Vote,
+  noVote,
+} from "./messages.ts";
 import type { Disk, Ends, Fault, Gate, TestedServer } from "./tested-server.ts";
 
 /** What stays the same during an episode. */
@@ -141,7 +148,15 @@ export function initialEnsemble(setup: Setup, server: TestedServer): Ensemble {
   const voters = ids.filter((id) => !setup.observers.includes(id));
   const configuration = { version: setup.reconfigEnabled === true ? makeZxid(1, 0) : 0, voters };
   const client: Client = { session: null, state: "away", pending: [] };
-  const member: Member = { ballot: null, link: null, applied: null, client, epochStart: 0, snapshot: 0, uncached: 0 };
+  const member: Member = {
+    ballot: null,
+    link: null,
+    applied: null,
+    client,
+    epochStart: 0,
+    snapshot: 0,
+    uncached: 0,
+  };
   const tested: Tested = {
     election: { round: 0, vote: noVote, received: {}, outOfElection: {}, hasQuorum: false },
     lastBallot: { ...noVote, round: 0 },
@@ -158,7 +173,19 @@ export function initialEnsemble(setup: Setup, server: TestedServer): Ensemble {
   const members = Object.fromEntries(ids.map((id) => [id, { ...member }]));
   const counts = { round: 0, requests: 0, terms: 0 };
   const histories = new Map([[0, emptyHistory]]);
-  return { setup, server, ids, zab, members, tested, histories, configuration, reconfig: null, met: [], ...counts };
+  return {
+    setup,
+    server,
+    ids,
+    zab,
+    members,
+    tested,
+    histories,
+    configuration,
+    reconfig: null,
+    met: [],
+    ...counts,
+  };
 }
 
 export function copyOf(ensemble: Ensemble): Ensemble {
@@ -181,7 +208,13 @@ export function copyOf(ensemble: Ensemble): Ensemble {
     term: { ...zab.term },
     toFollower: { ...zab.toFollower },
   };
-  return { ...ensemble, zab: { ...zab, ...tables, progress, toLeader }, members, tested: { ...ensemble.tested }, met: [] };
+  return {
+    ...ensemble,
+    zab: { ...zab, ...tables, progress, toLeader },
+    members,
+    tested: { ...ensemble.tested },
+    met: [],
+  };
 }
 
 /** A server's identity in model/zab. */
@@ -200,7 +233,12 @@ const rulesBySize: Rules[] = [];
  * this step `completes` a quorum. A leader of ZooKeeper keeps its own history, and refuses a follower that is
  * ahead.
  */
-export function take({ zab, ids }: Ensemble, name: StepName, servers: readonly Id[], completes = false): boolean {
+export function take(
+  { zab, ids }: Ensemble,
+  name: StepName,
+  servers: readonly Id[],
+  completes = false,
+): boolean {
   const rules = (rulesBySize[ids.length] ??= { ...rulesOfZab(ids.map(at)), isMoreRecent: () => false });
   const step = steps[name] as (zab: Zab, rules: Rules, ...servers: Server[]) => unknown;
   return step(zab, { ...rules, quorum: completes ? 0 : Infinity }, ...servers.map(at)) !== disabled;

@@ -24,7 +24,9 @@ export async function begin(setup: Setup, server: TestedServer): Promise<Ensembl
 /** All that can happen next. Nothing fails during a reconfig. */
 export function movesOf(ensemble: Ensemble): readonly Move[] {
   const always = [...linkMoves(ensemble), ...clientMoves(ensemble)];
-  return ensemble.reconfig === null ? [...always, ...electionMoves(ensemble), ...faultMoves(ensemble)] : always;
+  return ensemble.reconfig === null
+    ? [...always, ...electionMoves(ensemble), ...faultMoves(ensemble)]
+    : always;
 }
 
 /** Takes a move, and waits until the tested server has done all that follows. Throws Deviation. */
@@ -47,8 +49,10 @@ async function settle(ensemble: Ensemble): Promise<void> {
   const { server, tested, setup, members } = ensemble;
   const { link, client } = members[setup.tested]!;
   const hasRead = await read(ensemble);
-  if (link?.phase === "broadcast" && (tested.hasNews || hasRead)) await ping(ensemble, link, hasRead ? client.session! : undefined);
-  else if (link !== null && link.phase !== "handshake" && tested.hasNews) await server.reach({ at: "next packet" });
+  if (link?.phase === "broadcast" && (tested.hasNews || hasRead))
+    await ping(ensemble, link, hasRead ? client.session! : undefined);
+  else if (link !== null && link.phase !== "handshake" && tested.hasNews)
+    await server.reach({ at: "next packet" });
   tested.hasNews = false;
   if (isReconfigOver(ensemble)) ensemble.reconfig = null;
 }

@@ -1,5 +1,15 @@
 import { makeZxid } from "../zookeeper/zxid.ts";
-import { type Ensemble, type Link, diskOf, isQuorum, leads, linksOf, meet, progressOf, termOf } from "./ensemble.ts";
+import {
+  type Ensemble,
+  type Link,
+  diskOf,
+  isQuorum,
+  leads,
+  linksOf,
+  meet,
+  progressOf,
+  termOf,
+} from "./ensemble.ts";
 import { allowedDisks, requireFiles } from "./files.ts";
 import type { Id } from "./history.ts";
 import { countOwnAcks } from "./leader.ts";
@@ -30,7 +40,8 @@ export function* faultMoves(ensemble: Ensemble): Generator<Move> {
 }
 
 function hasQuorum(ensemble: Ensemble, leader: Id): boolean {
-  const isKnown = (learner: Id): boolean => (progressOf(ensemble, { leader, learner }) ?? "connected") !== "connected";
+  const isKnown = (learner: Id): boolean =>
+    (progressOf(ensemble, { leader, learner }) ?? "connected") !== "connected";
   return isQuorum(ensemble.configuration.voters, (id) => id === leader || isKnown(id));
 }
 
@@ -45,7 +56,9 @@ function* faultsOfLink(ensemble: Ensemble, link: Link): Generator<Move> {
   const awaits = termOf(ensemble, leader)!.awaits;
   const reads = learner === ensemble.setup.tested || (progress !== "connected" && progress !== awaits);
   if (!isOnStage || !reads) return;
-  const limit = (learner === ensemble.setup.tested ? phase === "broadcast" : progress === "ACK-LD") ? "syncLimit" : "initLimit";
+  const limit = (learner === ensemble.setup.tested ? phase === "broadcast" : progress === "ACK-LD")
+    ? "syncLimit"
+    : "initLimit";
   yield move(`the link of s${learner} is silent`, 0.1, async (next) => {
     if (learner === next.setup.tested) await prepareEnd(next, "timeout");
     await next.server.silence(link, limit);
@@ -61,7 +74,8 @@ function* restartsOf({ members }: Ensemble, id: Id): Generator<Move> {
     Object.assign(next.members[id]!, { snapshot: length, uncached: length });
   });
   if (members[id]!.epochStart + members[id]!.uncached === 0) return;
-  const fromLog = async (next: Ensemble): Promise<void> => void Object.assign(next.members[id]!, { epochStart: 0, snapshot: 0, uncached: 0 });
+  const fromLog = async (next: Ensemble): Promise<void> =>
+    void Object.assign(next.members[id]!, { epochStart: 0, snapshot: 0, uncached: 0 });
   yield move(`s${id} restarts from its log`, 0.4, fromLog, false);
 }
 
@@ -76,7 +90,11 @@ function* timeoutsOfLeader(ensemble: Ensemble): Generator<Move> {
   });
   if (!isEstablished) return;
   yield move(`s${id} checks its quorum`, isWanted ? 0.4 : 2, async (next) => {
-    meet(next, `leads among ${next.configuration.voters.length}`, `a tick ${isWanted ? "with" : "without"} a quorum`);
+    meet(
+      next,
+      `leads among ${next.configuration.voters.length}`,
+      `a tick ${isWanted ? "with" : "without"} a quorum`,
+    );
     if (isWanted) return tick(next, id);
     await prepareEnd(next, "timeout");
     await next.server.tickOut();
@@ -93,7 +111,12 @@ async function tick(ensemble: Ensemble, leader: Id): Promise<void> {
   for (const isLate of [true, false]) {
     for (const link of links.filter(({ phase }) => phase === "broadcast")) {
       const { session, state } = members[link.learner]!.client;
-      if (!isLate) server.pass(link, link.learner, { type: "PING", zxid, ...(state === "connected" && session !== null && { session }) });
+      if (!isLate)
+        server.pass(link, link.learner, {
+          type: "PING",
+          zxid,
+          ...(state === "connected" && session !== null && { session }),
+        });
       await awaitHandler(ensemble, link);
     }
     await server.tick(isLate);
@@ -116,7 +139,8 @@ function* faultsOfTested(ensemble: Ensemble): Generator<Move> {
   if (ballot === null && !tested.election.hasQuorum) return;
 
   const isSyncing = link?.toLearner.some(({ type }) => type === "NEWLEADER") === true;
-  const faults: readonly Fault[] = tested.gate === "apply" ? ["crash", "power cut"] : ["crash", "power cut", "disk error"];
+  const faults: readonly Fault[] =
+    tested.gate === "apply" ? ["crash", "power cut"] : ["crash", "power cut", "disk error"];
   for (const fault of faults)
     for (const step of diskSteps) {
       const arm = async (next: Ensemble): Promise<void> => {
@@ -132,11 +156,16 @@ async function purge(ensemble: Ensemble): Promise<void> {
   await requireFiles(ensemble, allowedDisks(ensemble), "files-lose-too-much");
 }
 
-const gateWords: Readonly<Record<Gate, string>> = { append: "logging", sync: "syncing its log", apply: "applying" };
+const gateWords: Readonly<Record<Gate, string>> = {
+  append: "logging",
+  sync: "syncing its log",
+  apply: "applying",
+};
 
 function* gates({ setup: { tested: id }, tested, members }: Ensemble): Generator<Move> {
   if (tested.gate !== null) return yield move(`s${id} continues ${gateWords[tested.gate]}`, 0.6, release);
-  const mayStopApplying = tested.armed !== "disk error" && !members[id]!.client.pending.some(({ kind }) => kind === "sync");
+  const mayStopApplying =
+    tested.armed !== "disk error" && !members[id]!.client.pending.some(({ kind }) => kind === "sync");
   for (const gate of ["append", "sync", ...(mayStopApplying ? (["apply"] as const) : [])] as const) {
     const hold = async (next: Ensemble): Promise<void> => {
       next.tested.gate = gate;

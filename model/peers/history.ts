@@ -70,7 +70,9 @@ export function zxidsOf(history: History): Transactions {
 
 /** The writes of a session, if the history has created it and not ended it. Otherwise none. */
 export function writesOfOpenSession(history: History, session: number): readonly Write[] {
-  const writes = since(emptyHistory, history).flatMap(({ write }) => (write!.session === session ? write! : []));
+  const writes = since(emptyHistory, history).flatMap(({ write }) =>
+    write!.session === session ? write! : [],
+  );
   return writes.some(({ kind }) => kind === "closeSession" || kind === "expiry") ? [] : writes;
 }
 

@@ -4,3 +4,4 @@ export { type History, type Id, type Request, type Write, contains, emptyHistory
 export * from "./messages.ts";
 export type { Move } from "./move.ts";
 export * from "./tested-server.ts";
+export { type Episode, exploreSituations, setups } from "./situations.ts";

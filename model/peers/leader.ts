@@ -37,14 +37,20 @@ export const leaderHandlers: Readonly<Partial<Record<Packet["type"], Handler>>> 
   async REVALIDATE(ensemble, link, packet) {
     const isValid = isOpen(diskOf(ensemble, link.leader).history, packet.session!);
     await send(ensemble, link, link.leader, { ...packet, isValid });
-    if (link.leader === ensemble.setup.tested) meet(ensemble, "leads", `revalidates ${isValid ? "an open" : "an expired"} session`);
+    if (link.leader === ensemble.setup.tested)
+      meet(ensemble, "leads", `revalidates ${isValid ? "an open" : "an expired"} session`);
   },
 };
 
 /** Counts a learner's answer in one of the three waits for a quorum. Returns the links that get a reply. */
-function count(ensemble: Ensemble, { leader, learner }: Link, step: "CountEpoch" | "CountPromise" | "CountSynced"): readonly Link[] {
+function count(
+  ensemble: Ensemble,
+  { leader, learner }: Link,
+  step: "CountEpoch" | "CountPromise" | "CountSynced",
+): readonly Link[] {
   const term = termOf(ensemble, leader)!;
-  const hasAnswered = (id: Id): boolean => id === learner || (term.awaits !== "ACK" && term.answered.has(at(id)));
+  const hasAnswered = (id: Id): boolean =>
+    id === learner || (term.awaits !== "ACK" && term.answered.has(at(id)));
   const links = linksOf(ensemble, leader);
   const before = links.map((link) => queueOf(ensemble, link.learner).length);
   take(ensemble, step, [leader, learner], isQuorum(ensemble.configuration.voters, hasAnswered));
@@ -52,7 +58,11 @@ function count(ensemble: Ensemble, { leader, learner }: Link, step: "CountEpoch"
 }
 
 /** The tested leader must not answer yet. */
-async function awaitsMore(ensemble: Ensemble, link: Link, what: "epochs" | "promises" | "acks"): Promise<void> {
+async function awaitsMore(
+  ensemble: Ensemble,
+  link: Link,
+  what: "epochs" | "promises" | "acks",
+): Promise<void> {
   if (link.leader !== ensemble.setup.tested) return;
   await ensemble.server.reach({ at: what, of: link.learner });
   meet(ensemble, `leads ${link.isObserver ? "an observer" : "a follower"}`, `waits for more ${what}`);
@@ -64,8 +74,9 @@ async function countEpoch(ensemble: Ensemble, link: Link): Promise<void> {
   const answered = count(ensemble, link, "CountEpoch");
   if (answered.length === 0) return awaitsMore(ensemble, link, "epochs");
   const { acceptedEpoch } = diskOf(ensemble, leader);
-  if (isFirst) ensemble.server.writes();
-  for (const each of answered) await send(ensemble, each, leader, { type: "LEADERINFO", zxid: makeZxid(acceptedEpoch, 0) });
+  if (isFirst) ensemble.server.writes(ensemble.tested.armed);
+  for (const each of answered)
+    await send(ensemble, each, leader, { type: "LEADERINFO", zxid: makeZxid(acceptedEpoch, 0) });
   if (!isFirst) return;
   await ensemble.server.reach({ at: "promises", of: leader });
   await confirm(ensemble, { acceptedEpoch });
@@ -91,7 +102,7 @@ async function countPromise(ensemble: Ensemble, link: Link, { zxid, epoch }: Pac
   if (answered.length === 0) return awaitsMore(ensemble, link, "promises");
   take(ensemble, "AcceptHistory", [leader]);
   take(ensemble, "CountSynced", [leader, leader]);
-  if (leader === setup.tested) server.writes();
+  if (leader === setup.tested) server.writes(ensemble.tested.armed);
   for (const each of answered) await synchronize(ensemble, each);
   if (leader !== setup.tested) return;
   await server.reach({ at: "acks", of: leader });
@@ -143,7 +154,8 @@ export async function propose(ensemble: Ensemble, leader: Id, write: Write): Pro
   name(ensemble, zxid, { zxid, length: log.length, previous, write, log });
   if (write.kind === "reconfig") ensemble.reconfig = { ...ensemble.reconfig!, zxid };
   for (const link of linksOf(ensemble, leader))
-    if (link.sync !== undefined && !link.isObserver) await send(ensemble, link, leader, { type: "PROPOSAL", zxid });
+    if (link.sync !== undefined && !link.isObserver)
+      await send(ensemble, link, leader, { type: "PROPOSAL", zxid });
   await countOwnAcks(ensemble, leader);
 }
 
@@ -153,8 +165,9 @@ export async function countOwnAcks(ensemble: Ensemble, leader: Id): Promise<void
   const { history } = diskOf(ensemble, leader);
   if (leader === setup.tested && tested.confirmed.least !== history) {
     tested.confirmed = { ...tested.confirmed, history };
-    if (tested.gate === "append" || tested.gate === "sync") return server.reach({ at: "gate", gate: tested.gate });
-    server.writes();
+    if (tested.gate === "append" || tested.gate === "sync")
+      return server.reach({ at: "gate", gate: tested.gate });
+    server.writes(ensemble.tested.armed);
     await server.reach({ at: "logged", history });
     await confirm(ensemble, { least: history });
   }
@@ -182,7 +195,9 @@ async function countAcks(ensemble: Ensemble, leader: Id, from: Id, upTo: Zxid): 
     if (ack?.type !== "ACK" || makeZxid(...ack.zxid) > upTo || term.awaits !== "ACK") return;
     const zxid = makeZxid(...ack.zxid);
     const acks = term.open.find(({ transaction }) => makeZxid(...transaction.zxid) === zxid)?.acks;
-    const hasQuorum = quorumsFor(ensemble, zxid).every((voters) => isQuorum(voters, (id) => id === from || acks?.has(at(id)) === true));
+    const hasQuorum = quorumsFor(ensemble, zxid).every((voters) =>
+      isQuorum(voters, (id) => id === from || acks?.has(at(id)) === true),
+    );
     take(ensemble, "CountAck", [leader, from], hasQuorum);
     if (acks !== undefined && hasQuorum) await commit(ensemble, leader, ensemble.histories.get(zxid)!);
   }
@@ -190,7 +205,9 @@ async function countAcks(ensemble: Ensemble, leader: Id, from: Id, upTo: Zxid): 
 
 /** From its proposal on, a reconfig needs a quorum of the old voters and one of the new. */
 function quorumsFor({ reconfig, configuration }: Ensemble, zxid: Zxid): readonly (readonly Id[])[] {
-  return reconfig?.zxid !== undefined && zxid >= reconfig.zxid ? [reconfig.from, reconfig.to] : [configuration.voters];
+  return reconfig?.zxid !== undefined && zxid >= reconfig.zxid
+    ? [reconfig.from, reconfig.to]
+    : [configuration.voters];
 }
 
 async function commit(ensemble: Ensemble, leader: Id, history: History): Promise<void> {
@@ -201,7 +218,8 @@ async function commit(ensemble: Ensemble, leader: Id, history: History): Promise
   for (const link of linksOf(ensemble, leader).filter(({ sync }) => sync !== undefined)) {
     const type = link.isObserver ? "INFORM" : "COMMIT";
     await send(ensemble, link, leader, { type: activates ? `${type}ANDACTIVATE` : type, zxid });
-    for (; link.syncs[0] === history; link.syncs = link.syncs.slice(1)) await send(ensemble, link, leader, { type: "SYNC", zxid: 0 });
+    for (; link.syncs[0] === history; link.syncs = link.syncs.slice(1))
+      await send(ensemble, link, leader, { type: "SYNC", zxid: 0 });
   }
   if (activates && leader === ensemble.setup.tested) await activate(ensemble, "leads");
   await apply(ensemble, leader, history);
@@ -210,9 +228,15 @@ async function commit(ensemble: Ensemble, leader: Id, history: History): Promise
 /** The tested server takes the new configuration, and starts its election again without looking for a leader. */
 export async function activate(ensemble: Ensemble, role: string): Promise<void> {
   const { server, tested, configuration, setup } = ensemble;
-  const changed = ensemble.ids.find((id) => configuration.voters.includes(id) !== tested.configuration.voters.includes(id))!;
+  const changed = ensemble.ids.find(
+    (id) => configuration.voters.includes(id) !== tested.configuration.voters.includes(id),
+  )!;
   const who = changed === setup.tested ? "itself" : "a peer";
-  meet(ensemble, role, `a reconfig makes ${who} ${configuration.voters.includes(changed) ? "a voter" : "an observer"}`);
+  meet(
+    ensemble,
+    role,
+    `a reconfig makes ${who} ${configuration.voters.includes(changed) ? "a voter" : "an observer"}`,
+  );
   await server.restartsElection();
   Object.assign(tested, { configuration, hearsVotes: false, election: { ...tested.election, round: 0 } });
 }

@@ -43,9 +43,13 @@ async function acceptEpoch(ensemble: Ensemble, link: Link, { zxid }: Packet): Pr
     return leave(ensemble, learner, "link breaks");
   }
   take(ensemble, "AcceptEpoch", [learner]);
-  if (isTested && epoch > acceptedEpoch) ensemble.server.writes();
+  if (isTested && epoch > acceptedEpoch) ensemble.server.writes(ensemble.tested.armed);
   const promise = epoch > acceptedEpoch ? currentEpoch : -1;
-  await send(ensemble, link, learner, { type: "ACKEPOCH", zxid: lastZxidOf(ensemble, learner), epoch: promise });
+  await send(ensemble, link, learner, {
+    type: "ACKEPOCH",
+    zxid: lastZxidOf(ensemble, learner),
+    epoch: promise,
+  });
   if (isTested) await confirm(ensemble, { acceptedEpoch: epoch });
 }
 
@@ -62,8 +66,10 @@ async function acceptHistory(ensemble: Ensemble, link: Link, { zxid }: Packet): 
   const member = members[learner]!;
   take(ensemble, "AcceptHistory", [learner]);
   if (isObserver) ensemble.zab.log[at(learner)] = committed.log;
-  else while (diskOf(ensemble, learner).history.length < committed.length) take(ensemble, "AcceptProposal", [learner]);
-  if (learner === setup.tested) server.writes();
+  else
+    while (diskOf(ensemble, learner).history.length < committed.length)
+      take(ensemble, "AcceptProposal", [learner]);
+  if (learner === setup.tested) server.writes(ensemble.tested.armed);
   await send(ensemble, link, learner, { type: "ACK", zxid });
 
   const { mode } = link.sync!;
@@ -72,10 +78,12 @@ async function acceptHistory(ensemble: Ensemble, link: Link, { zxid }: Packet): 
   Object.assign(link, { phase: "NEWLEADER", acknowledged: isPutOff ? base : committed });
   member.epochStart = isStartOfEpoch(link.epochStart!) ? link.epochStart! : 0;
   // SNAP and TRUNC replace the database, and end with a snapshot.
-  if (mode !== "DIFF") member.uncached = mode === "SNAP" ? base.length : Math.min(member.snapshot, base.length);
+  if (mode !== "DIFF")
+    member.uncached = mode === "SNAP" ? base.length : Math.min(member.snapshot, base.length);
   if (mode !== "DIFF") member.snapshot = committed.length;
   const least = isPutOff ? tested.confirmed.least : committed;
-  if (learner === setup.tested) await confirm(ensemble, { currentEpoch: epochOf(zxid), history: received, least });
+  if (learner === setup.tested)
+    await confirm(ensemble, { currentEpoch: epochOf(zxid), history: received, least });
 }
 
 async function startServing(ensemble: Ensemble, link: Link): Promise<void> {
@@ -106,12 +114,14 @@ export async function acknowledge(ensemble: Ensemble, link: Link): Promise<void>
   const { learner, received } = link;
   const news = since(link.acknowledged, received);
   if (learner === setup.tested && news.length > 0) {
-    if (tested.gate === "append" || tested.gate === "sync") return server.reach({ at: "gate", gate: tested.gate });
-    server.writes();
+    if (tested.gate === "append" || tested.gate === "sync")
+      return server.reach({ at: "gate", gate: tested.gate });
+    server.writes(ensemble.tested.armed);
     if (link.isObserver) await server.reach({ at: "logged", history: received });
     if (link.isObserver) await confirm(ensemble, { history: received, least: received });
   }
-  for (const { zxid } of link.isObserver ? [] : news) await send(ensemble, link, learner, { type: "ACK", zxid });
+  for (const { zxid } of link.isObserver ? [] : news)
+    await send(ensemble, link, learner, { type: "ACK", zxid });
   link.acknowledged = received;
 }
 
@@ -153,7 +163,8 @@ function reconfigure(handle: Handler): Handler {
     if (configuration.voters.includes(learner) !== link.isObserver) return handle(ensemble, link, packet);
     const { ballot } = members[learner]!;
     if (link.isObserver) ensemble.zab.log[at(learner)] = ensemble.histories.get(packet.zxid)!.log;
-    if (learner === setup.tested) tested.confirmed = { ...tested.confirmed, history: diskOf(ensemble, learner).history };
+    if (learner === setup.tested)
+      tested.confirmed = { ...tested.confirmed, history: diskOf(ensemble, learner).history };
     await endTerm(ensemble, learner, "reconfig");
     await follow(ensemble, learner, ballot!);
   };

@@ -31,7 +31,7 @@ async function deliverAll(ensemble: Ensemble, learner: Id, direction: Direction)
 
 /** These learners and their leaders exchange packets until none is left. */
 async function exchange(ensemble: Ensemble, learners: readonly Id[]): Promise<void> {
-  for (let isBusy = true; isBusy; ) {
+  for (let isBusy = true; isBusy;) {
     isBusy = false;
     for (const learner of learners)
       for (const direction of ["toLeader", "toLearner"] as const)
@@ -53,19 +53,28 @@ export function* linkMoves(ensemble: Ensemble): Generator<Move> {
   const busy = ids.flatMap((id) => members[id]!.link ?? []).filter(isBusy);
   const offstage = busy.filter((link) => !isOfTested(ensemble, link)).map(({ learner }) => learner);
   if (offstage.length > 0) {
-    const peers = (next: Ensemble): readonly Id[] => ids.filter((id) => next.members[id]!.link && !isOfTested(next, next.members[id]!.link!));
+    const peers = (next: Ensemble): readonly Id[] =>
+      ids.filter((id) => next.members[id]!.link && !isOfTested(next, next.members[id]!.link!));
     yield move("the peers exchange all packets", 10, (next) => exchange(next, peers(next)));
   }
   for (const link of busy) {
     const { learner, leader } = link;
     const isOnStage = isOfTested(ensemble, link);
     const scale = isOnStage ? 1 : 0.2;
-    if (isOnStage) yield move(`s${learner} and s${leader} exchange all packets`, 5, (next) => exchange(next, [learner]));
-    for (const [direction, from, to] of [["toLeader", learner, leader], ["toLearner", leader, learner]] as const) {
+    if (isOnStage)
+      yield move(`s${learner} and s${leader} exchange all packets`, 5, (next) => exchange(next, [learner]));
+    for (const [direction, from, to] of [
+      ["toLeader", learner, leader],
+      ["toLearner", leader, learner],
+    ] as const) {
       const { length } = link[direction];
-      const receiving = (deliverSome: typeof deliver) => async (next: Ensemble): Promise<void> => void (await deliverSome(next, learner, direction));
+      const receiving =
+        (deliverSome: typeof deliver) =>
+        async (next: Ensemble): Promise<void> =>
+          void (await deliverSome(next, learner, direction));
       if (length > 0) yield move(`s${to} gets all from s${from}`, 8 * scale, receiving(deliverAll));
-      if (length > 1) yield move(`s${to} gets one packet from s${from}`, 4 * scale, receiving(deliver), isOnStage);
+      if (length > 1)
+        yield move(`s${to} gets one packet from s${from}`, 4 * scale, receiving(deliver), isOnStage);
     }
     yield* movesInSync(ensemble, link);
   }
@@ -85,7 +94,12 @@ function* movesInSync(ensemble: Ensemble, link: Link): Generator<Move> {
       next.server.pass(link, leader, toLearner[0]!, true);
       return leave(next, learner, "link breaks");
     };
-    yield move(`the link of s${learner} breaks inside a packet`, toLearner[0]!.type === "SNAP" ? 0.5 : 0.1, cut, false);
+    yield move(
+      `the link of s${learner} breaks inside a packet`,
+      toLearner[0]!.type === "SNAP" ? 0.5 : 0.1,
+      cut,
+      false,
+    );
   } else if (!link.isObserver) {
     const crash = async (next: Ensemble): Promise<void> => {
       for (let left = position; left > 0; left--) await deliver(next, learner, "toLearner");

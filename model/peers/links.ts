@@ -37,7 +37,8 @@ export async function expectPacket(ensemble: Ensemble, link: Link, expected: Pac
     }
     if (expected.type === "CLOSED" && mayCommitAtEnd(ensemble, link, packet)) continue;
     // A server may go by the start of an epoch, or by the last transaction before it.
-    const isSameLog = packet.type === "ACKEPOCH" && histories.get(packet.zxid) === histories.get(expected.zxid);
+    const isSameLog =
+      packet.type === "ACKEPOCH" && histories.get(packet.zxid) === histories.get(expected.zxid);
     if (packet.type === expected.type && (packet.zxid === expected.zxid || isSameLog)) return packet;
     throw unexpected(packet, describePacket(expected));
   }
@@ -48,9 +49,15 @@ export async function expectPacket(ensemble: Ensemble, link: Link, expected: Pac
  * After NEWLEADER, a follower may acknowledge all that it has got, in order. Releases differ in when they do,
  * and in whether they acknowledge what is already committed.
  */
-function mayAcknowledge({ setup, histories }: Ensemble, link: Link, packet: Packet, expected: Packet): boolean {
+function mayAcknowledge(
+  { setup, histories }: Ensemble,
+  link: Link,
+  packet: Packet,
+  expected: Packet,
+): boolean {
   const hasAdopted = link.phase === "NEWLEADER" || link.phase === "broadcast";
-  if (link.learner !== setup.tested || link.isObserver || !hasAdopted || !isAckOfProposal(packet)) return false;
+  if (link.learner !== setup.tested || link.isObserver || !hasAdopted || !isAckOfProposal(packet))
+    return false;
   const history = histories.get(packet.zxid);
   const skips = isAckOfProposal(expected) && packet.zxid > expected.zxid;
   return history !== undefined && contains(link.received, history) && packet.zxid > link.lastAck && !skips;
@@ -59,14 +66,22 @@ function mayAcknowledge({ setup, histories }: Ensemble, link: Link, packet: Pack
 /** A leader that shuts down lets its log thread finish. Its own acknowledgement may then complete a quorum. */
 function mayCommitAtEnd(ensemble: Ensemble, { leader }: Link, { type, zxid }: Packet): boolean {
   const term = termOf(ensemble, leader);
-  if (leader !== ensemble.setup.tested || ensemble.tested.gate === null || term?.awaits !== "ACK") return false;
+  if (leader !== ensemble.setup.tested || ensemble.tested.gate === null || term?.awaits !== "ACK")
+    return false;
   const acks = term.open.find(({ transaction }) => makeZxid(...transaction.zxid) === zxid)?.acks;
-  const hasQuorum = isQuorum(ensemble.configuration.voters, (id) => id === leader || acks?.has(at(id)) === true);
+  const hasQuorum = isQuorum(
+    ensemble.configuration.voters,
+    (id) => id === leader || acks?.has(at(id)) === true,
+  );
   return type === "SYNC" || (hasQuorum && (type === "COMMIT" || type === "INFORM"));
 }
 
 export function unexpected(packet: Packet, allowed: string): Deviation {
-  return new Deviation(packet.type === "CLOSED" ? "hangs-up" : "wrong-packet", describePacket(packet), allowed);
+  return new Deviation(
+    packet.type === "CLOSED" ? "hangs-up" : "wrong-packet",
+    describePacket(packet),
+    allowed,
+  );
 }
 
 /** A question that the server answers at once. Whatever it sends before the answer is too much. */

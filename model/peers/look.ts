@@ -21,7 +21,8 @@ export function currentNotification({ tested: { election, configuration } }: Ens
 
 export async function expectVote({ server }: Ensemble, peer: Id, expected: Notification): Promise<void> {
   const saw = describeNotification(await server.receiveVote(peer, expected));
-  if (saw !== describeNotification(expected)) throw new Deviation("wrong-vote", saw, describeNotification(expected));
+  if (saw !== describeNotification(expected))
+    throw new Deviation("wrong-vote", saw, describeNotification(expected));
 }
 
 /** The server tells all voters of its vote, including itself. */
@@ -56,13 +57,24 @@ function adopt({ zab, setup, members }: Ensemble, { acceptedEpoch, currentEpoch,
  * The server begins this round. Its files must be among those `allowed`, and its vote must name them. From
  * then on, the model continues with what it has.
  */
-export async function look(ensemble: Ensemble, round: number, allowed: readonly Range[], likely: Disk): Promise<void> {
+export async function look(
+  ensemble: Ensemble,
+  round: number,
+  allowed: readonly Range[],
+  likely: Disk,
+): Promise<void> {
   const { server, setup, tested, members, histories } = ensemble;
   const member = members[setup.tested]!;
   const begin = (disk: Disk): void => {
     adopt(ensemble, disk);
     if (histories.get(member.epochStart) !== disk.history) member.epochStart = 0;
-    tested.election = { round, vote: initialVote(ensemble), received: {}, outOfElection: {}, hasQuorum: false };
+    tested.election = {
+      round,
+      vote: initialVote(ensemble),
+      received: {},
+      outOfElection: {},
+      hasQuorum: false,
+    };
   };
   begin(likely);
   tested.hearsVotes = true;
@@ -78,7 +90,11 @@ export async function look(ensemble: Ensemble, round: number, allowed: readonly 
   begin(written);
   const [saw, expected] = [vote, currentNotification(ensemble)].map(describeNotification);
   if (saw !== expected)
-    throw new Deviation(isVoter(ensemble) && !namesFiles ? "vote-differs-from-files" : "wrong-vote", saw!, expected!);
+    throw new Deviation(
+      isVoter(ensemble) && !namesFiles ? "vote-differs-from-files" : "wrong-vote",
+      saw!,
+      expected!,
+    );
   await expectBroadcast(ensemble, first);
   await awaitElection(ensemble, [setup.tested]);
 }

@@ -2,8 +2,25 @@ import { codeOf } from "../zookeeper/code.ts";
 import { defaultRelease } from "../releases.ts";
 import { startForwarding, syncFollower } from "../zookeeper/learner-handler.ts";
 import { type Zxid, describeZxid, isStartOfEpoch, makeZxid } from "../zookeeper/zxid.ts";
-import { type Ensemble, type Link, type SyncFacts, at, committedAt, diskOf, meet, termOf } from "./ensemble.ts";
-import { type History, commonPrefix, contains, emptyHistory, longestPrefix, since, zxidsOf } from "./history.ts";
+import {
+  type Ensemble,
+  type Link,
+  type SyncFacts,
+  at,
+  committedAt,
+  diskOf,
+  meet,
+  termOf,
+} from "./ensemble.ts";
+import {
+  type History,
+  commonPrefix,
+  contains,
+  emptyHistory,
+  longestPrefix,
+  since,
+  zxidsOf,
+} from "./history.ts";
 import { enqueue, send, unexpected } from "./links.ts";
 import { type Packet, describePacket } from "./messages.ts";
 import { Deviation } from "./tested-server.ts";
@@ -25,7 +42,10 @@ export async function synchronize(ensemble: Ensemble, link: Link): Promise<boole
   const proposed = diskOf(ensemble, leader).history;
   const committed = committedAt(ensemble, leader);
   // A leader need not truncate what it has not applied. It may wait until it has.
-  const mayWait = leader === setup.tested && contains(proposed, own) && !contains(members[leader]!.applied ?? proposed, own);
+  const mayWait =
+    leader === setup.tested &&
+    contains(proposed, own) &&
+    !contains(members[leader]!.applied ?? proposed, own);
   if (mayWait) meet(ensemble, "leads", "a learner has more than is applied");
   if (mayWait && !(await server.synchronizes(link))) return false;
 
@@ -38,18 +58,20 @@ export async function synchronize(ensemble: Ensemble, link: Link): Promise<boole
     mode: first.type,
     committed: committed.zxid,
     leader: termOf(ensemble, leader)!.awaits === "ACK" ? "established" : "new",
-    logs: peerLastZxid > 0 && isStartOfEpoch(peerLastZxid) ? "at an epoch's start" : relationOf(own, committed),
+    logs:
+      peerLastZxid > 0 && isStartOfEpoch(peerLastZxid) ? "at an epoch's start" : relationOf(own, committed),
     open: isOpen ? "open proposals" : "nothing open",
   };
   if (first.type === "TRUNC") truncate(ensemble, link, ensemble.histories.get(first.zxid)!);
   // Open proposals may also follow NEWLEADER.
-  const sent = packets.findLast(({ type }) => type === "PROPOSAL")?.zxid ?? (first.type === "DIFF" ? own.zxid : 0);
+  const sent =
+    packets.findLast(({ type }) => type === "PROPOSAL")?.zxid ?? (first.type === "DIFF" ? own.zxid : 0);
   for (const { zxid } of isOpen ? since(committed, proposed) : [])
     if (zxid > sent) await send(ensemble, link, leader, { type: "PROPOSAL", zxid });
   return true;
 }
 
-function relationOf(own: History, history: History): SyncFacts["logs"] {
+export function relationOf(own: History, history: History): SyncFacts["logs"] {
   if (own === history) return "the same";
   if (own === emptyHistory) return "empty";
   if (contains(history, own)) return "behind";
@@ -73,13 +95,22 @@ function plan(ensemble: Ensemble, { leader, isObserver }: Link, peerLastZxid: Zx
   const constants = { code: code, bounds: { logSync: 0 } };
   const { packets, currentZxid } = syncFollower(constants, database, { log: [] }, peerLastZxid);
   const toBeApplied = since(applied, committed).map(({ zxid }) => zxid);
-  const rest = startForwarding({ toBeApplied, outstandingProposals: since(committed, proposed) }, currentZxid, isObserver);
+  const rest = startForwarding(
+    { toBeApplied, outstandingProposals: since(committed, proposed) },
+    currentZxid,
+    isObserver,
+  );
   const newLeader: Packet = { type: "NEWLEADER", zxid: makeZxid(acceptedEpoch, 0), configuration };
   return [...[...packets, ...rest].map(({ type, zxid }) => ({ type, zxid })), newLeader];
 }
 
 /** The tested leader's packets up to NEWLEADER, for a learner that has `own`. Throws Deviation. */
-async function receiveSync(ensemble: Ensemble, link: Link, own: History, planned: readonly Packet[]): Promise<readonly Packet[]> {
+async function receiveSync(
+  ensemble: Ensemble,
+  link: Link,
+  own: History,
+  planned: readonly Packet[],
+): Promise<readonly Packet[]> {
   const { server, histories, configuration } = ensemble;
   const committed = committedAt(ensemble, link.leader);
   const proposed = link.isObserver ? committed : diskOf(ensemble, link.leader).history;
@@ -94,19 +125,29 @@ async function receiveSync(ensemble: Ensemble, link: Link, own: History, planned
   // Nobody counts on what an observer has.
   if (packets[0]!.type === "TRUNC" && !link.isObserver && !contains(received, commonPrefix(own, committed))) {
     const saw = `${describePacket(packets[0]!)} for a follower with ${describeZxid(own.zxid)}`;
-    throw new Deviation("truncates-committed", saw, `one that keeps the committed ${describeZxid(commonPrefix(own, committed).zxid)}`);
+    throw new Deviation(
+      "truncates-committed",
+      saw,
+      `one that keeps the committed ${describeZxid(commonPrefix(own, committed).zxid)}`,
+    );
   }
   let told = commonPrefix(received, committed);
   for (;;) {
     const allowed = [
-      ...since(received, proposed).slice(0, 1).map(({ zxid }): Packet => ({ type: "PROPOSAL", zxid })),
-      ...since(told, commonPrefix(received, committed)).slice(0, 1).map(({ zxid }): Packet => ({ type: "COMMIT", zxid })),
+      ...since(received, proposed)
+        .slice(0, 1)
+        .map(({ zxid }): Packet => ({ type: "PROPOSAL", zxid })),
+      ...since(told, commonPrefix(received, committed))
+        .slice(0, 1)
+        .map(({ zxid }): Packet => ({ type: "COMMIT", zxid })),
       ...(told === committed ? [newLeader] : []),
     ];
     const packet = await next();
     if (!allowed.some(({ type, zxid }) => type === packet.type && zxid === packet.zxid)) {
       const words = allowed.map(describePacket).join(" or ");
-      throw packet.type === "CLOSED" ? unexpected(packet, words) : new Deviation("wrong-sync", describePacket(packet), words);
+      throw packet.type === "CLOSED"
+        ? unexpected(packet, words)
+        : new Deviation("wrong-sync", describePacket(packet), words);
     }
     if (packet.type === "NEWLEADER") return packets;
     if (packet.type === "PROPOSAL") received = histories.get(packet.zxid)!;
@@ -115,7 +156,13 @@ async function receiveSync(ensemble: Ensemble, link: Link, own: History, planned
 }
 
 /** What a learner with `own` has after the tested leader's first packet. Throws Deviation. */
-function baseAfter({ histories }: Ensemble, first: Packet, own: History, committed: History, proposed: History): History {
+function baseAfter(
+  { histories }: Ensemble,
+  first: Packet,
+  own: History,
+  committed: History,
+  proposed: History,
+): History {
   if (!["DIFF", "TRUNC", "SNAP"].includes(first.type)) throw unexpected(first, "DIFF, TRUNC or SNAP");
   const saw = `${describePacket(first)} for a learner with ${describeZxid(own.zxid)}`;
   const named = histories.get(first.zxid);
@@ -126,7 +173,8 @@ function baseAfter({ histories }: Ensemble, first: Packet, own: History, committ
   const shared = commonPrefix(own, proposed);
   const base = first.type === "DIFF" ? own : longestPrefix(own, ({ zxid }) => zxid <= first.zxid);
   const allowed = `SNAP, or ${shared === own ? "DIFF" : `TRUNC ${describeZxid(shared.zxid)}`}`;
-  if (!contains(shared, base) || (first.type === "TRUNC" && base !== named)) throw new Deviation("wrong-sync", saw, allowed);
+  if (!contains(shared, base) || (first.type === "TRUNC" && base !== named))
+    throw new Deviation("wrong-sync", saw, allowed);
   return base;
 }
 

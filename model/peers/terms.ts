@@ -1,6 +1,16 @@
 import { makeZxid } from "../zookeeper/zxid.ts";
 import { apply, roleOf, stopServing } from "./clients.ts";
-import { type Ensemble, type Link, committedAt, diskOf, leads, linksOf, meet, ownVote, take } from "./ensemble.ts";
+import {
+  type Ensemble,
+  type Link,
+  committedAt,
+  diskOf,
+  leads,
+  linksOf,
+  meet,
+  ownVote,
+  take,
+} from "./ensemble.ts";
 import { allowedDisks } from "./files.ts";
 import { type Id, emptyHistory } from "./history.ts";
 import { expectPacket, send } from "./links.ts";
@@ -18,7 +28,7 @@ export async function lead(ensemble: Ensemble, id: Id, ballot: Ballot): Promise<
   member.snapshot = diskOf(ensemble, id).history.length;
   if (id !== ensemble.setup.tested) return;
   ensemble.terms++;
-  ensemble.server.writes();
+  ensemble.server.writes(ensemble.tested.armed);
   await ensemble.server.reach({ at: "epochs", of: id });
 }
 
@@ -47,7 +57,8 @@ export async function resumeApplying(ensemble: Ensemble): Promise<void> {
   const { link, applied } = members[setup.tested]!;
   await server.release();
   tested.gate = null;
-  if (applied !== null) await apply(ensemble, setup.tested, link?.committed ?? committedAt(ensemble, setup.tested));
+  if (applied !== null)
+    await apply(ensemble, setup.tested, link?.committed ?? committedAt(ensemble, setup.tested));
 }
 
 /** A fault that has not happened by the end of a term does not happen at all. */
@@ -100,7 +111,8 @@ export async function endTerm(ensemble: Ensemble, id: Id, ending: Ending | "reco
     await leave(ensemble, each.learner, how);
   }
   if (link !== null) {
-    if (ending !== "reconfig" && (id === setup.tested || link.leader === setup.tested)) meetEnd(ensemble, link, ending);
+    if (ending !== "reconfig" && (id === setup.tested || link.leader === setup.tested))
+      meetEnd(ensemble, link, ending);
     server.close(link);
     if (id === setup.tested && isOrderly) await expectPacket(ensemble, link, closed);
   }
@@ -115,7 +127,8 @@ function likelyDisk(ensemble: Ensemble, ending: Ending): Disk {
   const { tested, setup, members } = ensemble;
   const { confirmed } = tested;
   const { link } = members[setup.tested]!;
-  if (link?.phase === "sync") return link.sync!.mode === "TRUNC" ? { ...confirmed, history: link.base } : confirmed;
+  if (link?.phase === "sync")
+    return link.sync!.mode === "TRUNC" ? { ...confirmed, history: link.base } : confirmed;
   const history = diskOf(ensemble, setup.tested).history;
   const losesQueue = ending !== "link breaks" && ending !== "timeout" && link?.isObserver !== true;
   return { ...confirmed, history: losesQueue ? confirmed.least : history };
@@ -129,7 +142,15 @@ function meetEnd(ensemble: Ensemble, link: Link, ending: Ending): void {
   if (link.sync === undefined) return meet(ensemble, role, `${ending} ${point}`);
   const { mode, leader, logs, open } = link.sync;
   meet(ensemble, role, mode, `${ending} ${point}`);
-  meet(ensemble, role, mode, `the leader is ${leader}`, `the learner's log is ${logs}`, open, `ends ${point}`);
+  meet(
+    ensemble,
+    role,
+    mode,
+    `the leader is ${leader}`,
+    `the learner's log is ${logs}`,
+    open,
+    `ends ${point}`,
+  );
 }
 
 function pointOf(ensemble: Ensemble, link: Link): string {
@@ -141,7 +162,10 @@ function pointOf(ensemble: Ensemble, link: Link): string {
   if (link.phase === "handshake" || link.phase === "sync") return "before the ACK of NEWLEADER";
   if (link.phase === "NEWLEADER") return "before UPTODATE";
   const known = link.leader === setup.tested ? diskOf(ensemble, link.leader).history : link.received;
-  const isLogged = link.learner === setup.tested && link.isObserver ? tested.gate === null : tested.confirmed.least === known;
+  const isLogged =
+    link.learner === setup.tested && link.isObserver
+      ? tested.gate === null
+      : tested.confirmed.least === known;
   if (!isLogged) return "with a record that is not logged";
   return members[setup.tested]!.applied === known ? "with all applied" : "with a record that is not applied";
 }

@@ -88,7 +88,7 @@ export interface TestedServer {
   arm(fault: Fault, step: number): Promise<void>;
   disarm(): Promise<void>;
   /** The server is about to write to its disk. */
-  writes(): void;
+  writes(armed: Fault | null): void;
   /** A move ends. An armed fault may have happened, although the server has continued. */
   settle(): void;
   /** Ends the process, and starts it from its files. */
@@ -112,43 +112,41 @@ export class Deviation extends Error {
 /** The armed fault has happened. It ends the move at whatever point that has reached. */
 export class Struck extends Error {}
 
+const struck = new Struck();
 const nothing = async (): Promise<void> => {};
 
 /** A server that does just what the model expects. An armed fault happens at its next write. */
-export function predictedServer(isArmed: () => boolean): TestedServer {
-  const struck = new Struck();
-  return {
-    name: () => {},
-    open: nothing,
-    pass: () => {},
-    close: () => {},
-    receive: async (_, expected) => expected,
-    synchronizes: async () => false,
-    notify: nothing,
-    receiveVote: async (_, expected) => expected,
-    hasQuorum: async (_, expected) => expected,
-    restartsElection: nothing,
-    request: nothing,
-    respond: nothing,
-    resume: nothing,
-    disconnect: nothing,
-    read: async (_, __, expected) => expected,
-    reach: nothing,
-    hold: nothing,
-    release: nothing,
-    timeOut: nothing,
-    silence: nothing,
-    tick: nothing,
-    tickOut: nothing,
-    expire: nothing,
-    purge: nothing,
-    files: async (expected) => expected,
-    arm: nothing,
-    disarm: nothing,
-    writes() {
-      if (isArmed()) throw struck;
-    },
-    settle: () => {},
-    restart: nothing,
-  };
-}
+export const predictedServer: TestedServer = {
+  name: () => {},
+  open: nothing,
+  pass: () => {},
+  close: () => {},
+  receive: async (_, expected) => expected,
+  synchronizes: async () => false,
+  notify: nothing,
+  receiveVote: async (_, expected) => expected,
+  hasQuorum: async (_, expected) => expected,
+  restartsElection: nothing,
+  request: nothing,
+  respond: nothing,
+  resume: nothing,
+  disconnect: nothing,
+  read: async (_, __, expected) => expected,
+  reach: nothing,
+  hold: nothing,
+  release: nothing,
+  timeOut: nothing,
+  silence: nothing,
+  tick: nothing,
+  tickOut: nothing,
+  expire: nothing,
+  purge: nothing,
+  files: async (expected) => expected,
+  arm: nothing,
+  disarm: nothing,
+  writes(armed) {
+    if (armed !== null) throw struck;
+  },
+  settle: () => {},
+  restart: nothing,
+};

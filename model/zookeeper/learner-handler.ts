@@ -77,7 +77,9 @@ export function syncFollower(
  * committed.
  */
 export function startForwarding(
-  leader: Pick<Leading, "toBeApplied"> & { readonly outstandingProposals: readonly { readonly zxid: Zxid }[] },
+  leader: Pick<Leading, "toBeApplied"> & {
+    readonly outstandingProposals: readonly { readonly zxid: Zxid }[];
+  },
   lastSeenZxid: Zxid,
   isObserver: boolean,
 ): readonly Packet[] {

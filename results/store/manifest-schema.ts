@@ -11,6 +11,7 @@ import {
 } from "../schemas/verdict.ts";
 import type { Manifest } from "./manifest.ts";
 import { loadedPatchesSchema } from "../schemas/loaded-patches.ts";
+import { episodesSchema } from "../schemas/episodes.ts";
 import { searchSchema } from "../schemas/search.ts";
 import { machineLimitsSchema } from "../schemas/machine-limits.ts";
 
@@ -57,7 +58,7 @@ export const manifestSchema: z.ZodType<Manifest> = z.discriminatedUnion("kind", 
     durationMs: z.number(),
     clients: count,
     cluster: z.object({
-      kind: z.enum(["embedded", "docker", "connected", "system"]),
+      kind: z.enum(["embedded", "docker", "connected", "system", "peers"]),
       version: z.string(),
       servers,
       voters: servers,
@@ -88,6 +89,7 @@ export const manifestSchema: z.ZodType<Manifest> = z.discriminatedUnion("kind", 
     stoppedNs: z.number().exactOptional(),
     warnings: z.array(z.string()).exactOptional(),
     search: searchSchema.exactOptional(),
+    episodes: episodesSchema.exactOptional(),
     stoppedAt: z.string().exactOptional(),
     recovery: verdictSchema.exactOptional(),
     hasDeparted: z.boolean().exactOptional(),

@@ -1,5 +1,5 @@
 import type { LoadedPatches } from "../../model/defects/index.ts";
-import type { Outcome, Verdict, Observation } from "../../checkers/index.ts";
+import type { EpisodesRecord, Outcome, Verdict, Observation } from "../../checkers/index.ts";
 import type { formatVersions } from "../../model/formats/index.ts";
 import type { Json, JsonObject, AutomaticRepair } from "../../model/index.ts";
 import { plural } from "../../model/plural.ts";
@@ -64,7 +64,7 @@ export interface RunManifest extends ManifestBase {
   readonly durationMs: number;
   readonly clients: number;
   readonly cluster: {
-    readonly kind: "embedded" | "docker" | "connected" | "system";
+    readonly kind: "embedded" | "docker" | "connected" | "system" | "peers";
     readonly version: string;
     readonly servers: readonly string[];
     readonly voters: readonly string[];
@@ -109,6 +109,8 @@ export interface RunManifest extends ManifestBase {
   readonly stoppedAt?: string;
   /** What `--faults systematic` has tried. This run is one of its trials. */
   readonly search?: SearchRecord;
+  /** What `--cluster peers` has played. This run is one of its episodes. */
+  readonly episodes?: EpisodesRecord;
   /** Whether the servers served again at the end; or `startup`, if they never served. */
   readonly recovery?: Verdict;
   /** With a variant of a recipe: whether it has made a client act differently from the original. */

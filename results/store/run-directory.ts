@@ -22,6 +22,7 @@ export const runFiles = {
   diskStates: "disk-states.json",
   logs: "logs.json",
   trace: "trace.json",
+  episode: "episode.log",
   report: "report.html",
 } as const;
 

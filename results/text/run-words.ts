@@ -21,6 +21,10 @@ export function duration(ms: number): string {
  */
 export function workSentence(manifest: RunManifest): string {
   const { clients, cluster, stoppedNs, durationMs, spec, evidence } = manifest;
+  if (manifest.episodes !== undefined) {
+    const { episodes, synchronizations, playedMs } = manifest.episodes;
+    return `One server played ${plural(episodes, "episode")} among modelled peers in ${duration(playedMs)}, with ${plural(synchronizations, "synchronization")}.`;
+  }
   const who = sendersOf(spec, clients);
   const sent = countSent(manifest);
   const servers = plural(cluster.servers.length, cluster.kind === "embedded" ? "simulated server" : "server");
@@ -59,7 +63,10 @@ export function describeScope({ spec, outcome }: RunManifest): string | undefine
 export const endedEarly = "ended early";
 
 /** What a verdict is based on: the seed of a run, or the trials of a search. */
-export function describeTried({ search, seed }: RunManifest): string {
+export function describeTried({ search, episodes, seed }: RunManifest): string {
+  const { situations } = episodes ?? {};
+  if (situations !== undefined)
+    return `seed ${seed}, met ${formatCount(situations.met)} of ${plural(situations.of, "situation")}`;
   return search === undefined ? `seed ${seed}` : describeSearch(search);
 }
 

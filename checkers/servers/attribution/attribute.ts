@@ -1,6 +1,6 @@
 import { type KnownIssue, asIssue, isFixedIn, serverDefect } from "../../../model/defects/index.ts";
 import { type Event, type Finding, blamedServers } from "../../../model/index.ts";
-import { sourceOf } from "../../../model/findings/index.ts";
+import { episodeKinds, sourceOf } from "../../../model/findings/index.ts";
 import { withIncidents, withTimes } from "../../verdicts/incidents/index.ts";
 import { isPossibleIn } from "../../verdicts/known-issues.ts";
 import { type Verdict, type Violation, outcomeOfSeverity } from "../../verdicts/verdict.ts";
@@ -67,6 +67,8 @@ class Causes {
 
   explain(finding: Finding): readonly string[] {
     if (finding.kind === "user-pattern") return this.#declaredCauses(finding);
+    // An experiment has decided these.
+    if (finding.kind in episodeKinds) return finding.causes ?? [];
     return this.sightingsOf(finding).map(({ defect }) => defect.id);
   }
 

@@ -1,4 +1,12 @@
 export const serverChecks = {
+  "answers-peers": {
+    meaning:
+      "Among modelled peers, a server sends and stores only what the model allows, and all that it requires.",
+    source: "zab",
+    evidence: "`--cluster peers`",
+    cover: "each kind of synchronization in each role",
+    advice: "increase --time",
+  },
   "follows-zab": {
     meaning:
       "The model of ZAB can send the same messages as the leaders and followers, and keeps its invariants.",

@@ -5,6 +5,7 @@ import { collectionSentences } from "./collections.ts";
 import { coordinationSentences } from "./coordination.ts";
 import { nodeSentences } from "./nodes.ts";
 import { diskSentences } from "./disks.ts";
+import { episodeSentences } from "./episodes.ts";
 import { messageSentences } from "./messages.ts";
 import { readSentences } from "./reads.ts";
 import { type Remarks, describeApplied, describeDoubt, describeExample } from "./remarks.ts";
@@ -28,6 +29,7 @@ const sentences: Sentences<AllDetails> = {
   ...diskSentences,
   ...agreementSentences,
   ...messageSentences,
+  ...episodeSentences,
   ...lineageSentences,
   ...serverSentences,
   other: ({ text }) => text,

@@ -5,6 +5,7 @@ import type { CollectionDetails } from "./collections.ts";
 import type { CoordinationDetails } from "./coordination.ts";
 import type { NodeDetails } from "./nodes.ts";
 import type { DiskDetails } from "./disks.ts";
+import type { EpisodeDetails } from "./episodes.ts";
 import type { MessageDetails } from "./messages.ts";
 import type { ReadDetails } from "./reads.ts";
 import type { Remarks } from "./remarks.ts";
@@ -36,6 +37,7 @@ export type AllDetails = WriteDetails &
   DiskDetails &
   AgreementDetails &
   MessageDetails &
+  EpisodeDetails &
   LineageDetails &
   ServerDetails & { other: { text: string } };
 

@@ -8,7 +8,7 @@ import { runOutputOf } from "../../run/library.ts";
 import { flagOfOption, formatRunSpec } from "../../run/parse-spec.ts";
 import { heapBytesMax } from "../../run/memory.ts";
 import { prepareRun } from "../../run/prepare.ts";
-import { type RunResult, performRun } from "../../run/run.ts";
+import { type RunEnvironment, type RunResult, performRun } from "../../run/run.ts";
 import type { RunOptions, RunSpec } from "../../run/spec.ts";
 import { buildOptions, specOfRun } from "../../run/stored-spec.ts";
 import { type Presence, type SoughtChange, exitForBisect } from "../../io/terminal/bisect.ts";
@@ -17,7 +17,7 @@ import type { GivenOptions } from "../../io/terminal/given-options.ts";
 import { withInterruption } from "../../io/terminal/interruption.ts";
 import { type KnownDefects, exitOutcome } from "../../io/terminal/known-defects.ts";
 import { withLargerHeap } from "../../io/terminal/larger-heap.ts";
-import { makeProgress } from "../../io/terminal/progress.ts";
+import { type Progress, makeProgress } from "../../io/terminal/progress.ts";
 import { printSummary, type Verbosity } from "../../io/terminal/summary.ts";
 import { runTerminalSummary } from "../run/text.ts";
 import { compareHistories, type HistoryComparison } from "./compare-histories.ts";
@@ -81,7 +81,10 @@ export async function replayRun(
   }
 
   // The run may have needed a larger heap, and then its repetition does too.
-  const childExitCode = await withLargerHeap(heapBytesMax(spec), "repeat it on a larger machine");
+  const childExitCode =
+    before.cluster.kind === "peers"
+      ? undefined
+      : await withLargerHeap(heapBytesMax(spec), "repeat it on a larger machine");
   if (childExitCode !== undefined) {
     process.exitCode = childExitCode;
     return;
@@ -91,10 +94,17 @@ export async function replayRun(
   await (flags.bisect === undefined ? repeat() : exitForBisect(flags.bisect, repeat));
 }
 
+function hasRealServers({ cluster }: RunManifest): boolean {
+  return cluster.kind === "docker" || cluster.kind === "peers";
+}
+
 function refuseIgnored(before: RunManifest, directory: string, given: GivenOptions): void {
   const tries = ["--runs", "--bisect"];
-  if (before.cluster.kind !== "docker")
-    given.refuse([...tries, ...buildOptions.map(flagOfOption)], "a run that was not on ZooKeeper in Docker");
+  if (!hasRealServers(before))
+    given.refuse(
+      [...tries, ...buildOptions.map(flagOfOption)],
+      "a run that has not started ZooKeeper's servers",
+    );
   if (before.origin?.kind === "trace") given.refuse(tries, "a run that has performed a trace");
   const flag = tries.find((each) => given.has(each));
   if (flag !== undefined && incidentsOf(before.verdicts).length === 0)
@@ -105,6 +115,19 @@ interface StoredRun {
   readonly directory: string;
   readonly before: RunManifest;
   readonly spec: RunSpec;
+}
+
+async function prepareRepetition(
+  { directory, before, spec }: StoredRun,
+  progress: Progress,
+): Promise<(environment: RunEnvironment) => Promise<RunResult>> {
+  if (before.cluster.kind === "peers") {
+    const { episodeOfRun, runAmongPeers } = await import("../../run/peers/index.ts");
+    const episode = episodeOfRun(before, directory);
+    return (environment) => runAmongPeers(spec, environment, { episode });
+  }
+  const prepared = await prepareRun(spec, progress, { schedule: scheduleOfRun(before, directory) });
+  return (environment) => performRun(prepared, environment);
 }
 
 /** Repeats a run until `presenceAfter` decides, prints the last try, and sets the exit code. */
@@ -118,14 +141,14 @@ async function repeatUntilDecided(
   for (;;) {
     const progress = await makeProgress(flags);
     if (tries.length > 0) progress.note(`the incident did not return; try ${tries.length + 1} follows`);
-    const prepared = await prepareRun(spec, progress, { schedule: scheduleOfRun(before, directory) });
+    const perform = await prepareRepetition({ directory, before, spec }, progress);
     const result = await withInterruption(
-      (signal) => performRun(prepared, { results, progress, signal, origin }),
+      (signal) => perform({ results, progress, signal, origin }),
       progress.note,
     );
     const repetition = compareRuns(directory, before, result);
     tries.push(repetition);
-    const presence = presenceAfter(tries, before.cluster.kind === "docker" ? runs : 1);
+    const presence = presenceAfter(tries, hasRealServers(before) ? runs : 1);
     if (presence === undefined) continue;
     printRepetition(directory, result, repetition, tries.length, flags);
     exitWith(outcomeOfRepetition(exitOutcome(result.manifest, knownDefects), repetition));

@@ -6,6 +6,7 @@ import { runOutputOf } from "../../run/library.ts";
 import { heapBytesMax } from "../../run/memory.ts";
 import { flagOfOption, parseRunSpec } from "../../run/parse-spec.ts";
 import { prepareRun } from "../../run/prepare.ts";
+import type { RunResult } from "../../run/run.ts";
 import { runOrSearch } from "../../run/systematic/search.ts";
 import { type RunOptions, type RunSpec, kindsOfRun, runsUntilStopped } from "../../run/spec.ts";
 import { pathPrefix } from "../../run/spec-flags.ts";
@@ -48,9 +49,9 @@ export async function defineRun(command: Command, isHelp: boolean): Promise<void
     full: () => fullHelp(workloads),
   });
   command.action((workload: string | undefined, flags: RunFlags) => {
-    const { vary } = readRunOptions();
+    const { vary, cluster } = readRunOptions();
     const isApp = hasApplication(readRunOptions());
-    if (workload === undefined && !isApp && vary !== true)
+    if (workload === undefined && !isApp && vary !== true && cluster !== "peers")
       throw new InputError(
         "missing required argument 'workload'",
         "name one, such as register, or give --node or --app; see zabcheck run --help",
@@ -107,6 +108,7 @@ Examples:
   zabcheck run register --servers 5 --observers 2 --faults all
   zabcheck run leader-election --cluster docker --release ${previousRelease}+${defaultRelease} --faults disk-full,power-cut
   zabcheck run --cluster docker --vary
+  zabcheck run --cluster peers --distribution apache-zookeeper-3.11.0-SNAPSHOT-bin.tar.gz
   zabcheck run register --variant commit-without-quorum --faults partition
   zabcheck run leader-election --program 'python my_election.py'
   zabcheck run --node n1,n2,n3=./start-node.sh --probe ./is-primary.sh
@@ -135,6 +137,22 @@ async function runCommand(workload: string | undefined, options: RunOptions, fla
       "--print-schedule does not apply to systematic faults, which depend on the program's requests",
       "give other --faults",
     );
+  const finish = (result: RunResult): void => {
+    if (flags.json === true) printJson(runOutputOf(result));
+    else printSummary(runTerminalSummary(result), flags);
+    exitWith(exitOutcome(result.manifest, flags.knownDefects));
+  };
+  if (spec.cluster === "peers") {
+    if (flags.printSchedule === true)
+      throw new InputError(
+        "--print-schedule does not apply among peers, whose steps depend on the server",
+        "leave it out",
+      );
+    const { runAmongPeers } = await import("../../run/peers/index.ts");
+    return finish(
+      await withInterruption((signal) => runAmongPeers(spec, { results, progress, signal }), progress.note),
+    );
+  }
   // A long run needs a larger heap for its check. A child process then does all, and this one only waits.
   const childExitCode = await withLargerHeap(heapBytesMax(spec), "use a shorter --time, or a lower --rate");
   if (childExitCode !== undefined) {
@@ -154,9 +172,7 @@ async function runCommand(workload: string | undefined, options: RunOptions, fla
     progress.note,
     runsUntilStopped(spec) ? "checking what was recorded" : undefined,
   );
-  if (flags.json === true) printJson(runOutputOf(result));
-  else printSummary(runTerminalSummary(result), flags);
-  exitWith(exitOutcome(result.manifest, flags.knownDefects));
+  finish(result);
 }
 
 /**

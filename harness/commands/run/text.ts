@@ -32,6 +32,7 @@ import {
   outageOf,
 } from "../../../results/text/index.ts";
 import { effectSentences, evidenceLines, faultSentences } from "./evidence-text.ts";
+import { episodeLines } from "./episode-text.ts";
 import { failureLines } from "./failures-text.ts";
 
 const missedBugHint =
@@ -44,8 +45,18 @@ export function runTerminalSummary(result: RunResult): TerminalSummary {
   const warningLines = warnings.flatMap((warning) => marked("warning", warning, { linesMax: Infinity }));
   const outcome = worst(verdicts.map(({ verdict }) => verdict));
   return {
-    brief: () => [...briefLines(manifest, outcome), ...failureLines(result), ...warningLines],
-    full: () => [...fullLines(manifest), ...failureLines(result), ...warningLines],
+    brief: () => [
+      ...briefLines(manifest, outcome),
+      ...failureLines(result),
+      ...episodeLines(result, false),
+      ...warningLines,
+    ],
+    full: () => [
+      ...fullLines(manifest),
+      ...failureLines(result),
+      ...episodeLines(result, true),
+      ...warningLines,
+    ],
     outcome,
     about: describeRun(manifest),
     next: nextLines(result, outcome),

@@ -106,9 +106,11 @@ export async function analyzeRun(directory: string, options: CheckingOptions = {
   const checked = await checkEvidence({
     ...evidence,
     own,
-    purposes: hasServerVariant ? [...required, { checks: ["recovery"] }] : required,
+    purposes: evidence.purposes ?? (hasServerVariant ? [...required, { checks: ["recovery"] }] : required),
     run: {
-      coverage: (isViolated) => coverageVerdict(run, isViolated),
+      // Episodes have their own cover condition.
+      coverage:
+        evidence.episodes === undefined ? (isViolated) => coverageVerdict(run, isViolated) : undefined,
       prevented: (manifest.notChecked ?? []).map(({ name }) => name),
       causes: { ...causeEvidenceIn(manifest), logs: present(evidence.serverLogs)?.logs, disks: disks?.disks },
       onRow: (share, name) => progress.update(share, name),
@@ -130,7 +132,7 @@ export async function analyzeRun(directory: string, options: CheckingOptions = {
   return {
     outcome: worst([checked.outcome, ...oldVerdicts.map(({ verdict }) => verdict)]),
     verdicts,
-    withoutEvidence: checked.withoutEvidence,
+    withoutEvidence: evidence.episodes === undefined ? checked.withoutEvidence : [],
     operations,
     ...omitUndefined({ observations, evidence: exercised }),
     warnings,
@@ -192,7 +194,7 @@ async function readRun(directory: string, preloaded: readonly Event[] | undefine
 
 /** The run's workload, or why it cannot be loaded. */
 type WorkloadLookup =
-  | { readonly kind: "found"; readonly workload: Workload }
+  | { readonly kind: "found"; readonly workload: Workload | undefined }
   | { readonly kind: "unavailable"; readonly problem: string };
 
 async function findWorkload(
@@ -200,6 +202,7 @@ async function findWorkload(
   preloaded: Workload | undefined,
 ): Promise<WorkloadLookup> {
   if (preloaded !== undefined) return { kind: "found", workload: preloaded };
+  if (spec["cluster"] === "peers") return { kind: "found", workload: undefined };
   // The directory may come from a stranger, so we never load a module only because its manifest names it.
   if (isModule(spec.workload)) {
     return {

@@ -50,6 +50,7 @@ const evidenceByCluster: Readonly<Record<RunManifest["cluster"]["kind"], Cluster
   docker: { disks: true, wire: true, isControlled: true, logs: "zookeeper" },
   connected: { wire: true, isShared: true, logs: "zookeeper" },
   system: {},
+  peers: {},
 };
 
 export function isShared({ cluster }: Pick<RunManifest, "cluster">): boolean {
@@ -90,6 +91,7 @@ export function evidenceInRun(
 ): Evidence {
   const { directory, manifest, events } = run;
   const { cluster, logsZeroMs: zeroMs = 0 } = manifest;
+  if (cluster.kind === "peers") return evidenceOfEpisode(run);
   const { disks: hasDisks, wire, isControlled } = evidenceByCluster[cluster.kind];
   const folder = join(directory, runFiles.servers);
   const restores = join(directory, runFiles.restores);
@@ -123,6 +125,17 @@ export function evidenceInRun(
     messages: recordedMessages(run, logs),
     serverLogs: isControlled ? { logs, zeroMs, unread, disks: present(disks)?.disks } : undefined,
   };
+}
+
+/** An episode ends at its first deviation, so the other checks could only find that one again. */
+function evidenceOfEpisode(run: StoredRun): Evidence {
+  const { episodes, cluster, build } = run.manifest;
+  const history = historyInMemory(run.events);
+  if (episodes === undefined) return { history, episodes: neverEnded(run.manifest) };
+  const evidence = { history, episodes, purposes: [{ checks: ["answers-peers"] }] };
+  if (episodes.failures.length > 0 || episodes.unsupported !== undefined) return evidence;
+  const requests = { isInWireOrder: true, traits: ensembleTraits(cluster.version, build) };
+  return { ...evidence, requests, messages: recordedMessages(run, []) };
 }
 
 /** An application on the user's ensemble is checked like a capture: its faults and logs are unknown too. */

@@ -7,6 +7,7 @@ export const keptAck: ServerDefect = {
     "A leader counts a follower's acknowledgement of a write although it has since told that follower to truncate the write.",
   impact: "lost writes",
   needs: "a leader with a slow disk, a follower that reconnects, and the leader's death",
+  deviations: ["wrong-packet"],
   method: "Leader.startForwarding",
   fixedIn: [],
   proposal:

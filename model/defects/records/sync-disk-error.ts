@@ -8,6 +8,7 @@ export const syncDiskError: ServerDefect = {
     "A follower that cannot write what it synchronized keeps it in memory, and then acknowledges a new leader without it on its disk.",
   impact: "lost writes",
   needs: "a disk that is full for a moment while a server joins, and crashes",
+  deviations: ["files-inconsistent"],
   method: "Learner.shutdown",
   // Since the fixes of ZOOKEEPER-4394 and 4785 it applies the transactions before it acknowledges the leader.
   since: ["3.9.3"],

@@ -6,6 +6,7 @@ export const truncatedCommit: ServerDefect = {
   summary: "A leader tells a follower to truncate a write that it has committed, but not yet applied.",
   impact: "lost writes",
   needs: "a leader that is slow to apply a write, a follower that reconnects, and the leader's death",
+  deviations: ["truncates-committed"],
   method: "LearnerHandler.syncFollower",
   fixedIn: [],
   related: "In kept-ack, the leader commits the write after the same TRUNC.",

@@ -5,6 +5,7 @@ export const zookeeper2872: ServerDefect = {
   summary: "A follower that received a snapshot does not sync it to its disk, and loses it with the power.",
   impact: "lost writes",
   needs: "a power cut",
+  deviations: ["files-not-synced"],
   method: "Learner.syncWithLeader",
   fixedIn: ["3.5.10", "3.6.0"],
   explorations: [

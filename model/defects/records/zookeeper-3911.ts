@@ -9,6 +9,7 @@ export const zookeeper3911: ServerDefect = {
   impact: "lost writes",
   needs: "crashes, or a follower loses its leader in a DIFF",
   seenOn: ["3.4.14", "3.5.8", "3.6.2"],
+  deviations: ["sent-before-written"],
   method: "Learner.syncWithLeader",
   fixedIn: ["3.5.10", "3.6.3", "3.7.0"],
   mechanisms: [

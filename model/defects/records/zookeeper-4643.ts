@@ -9,6 +9,7 @@ export const zookeeper4643: ServerDefect = {
   impact: "lost writes",
   needs: "crashes",
   seenOn: ["3.5.10", "3.6.4", "3.7.2", "3.8.0", "3.8.4", "3.9.1"],
+  deviations: ["files-lose-too-much"],
   method: "Learner.syncWithLeader",
   fixedIn: ["3.8.5", "3.9.2"],
   mechanisms: [{ trigger: "crash-after-diff", symptoms: lostTransactions }],

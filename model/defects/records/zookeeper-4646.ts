@@ -9,6 +9,7 @@ export const zookeeper4646: ServerDefect = {
   impact: "lost writes",
   needs: "a slow disk, and crashes",
   seenOn: ["3.5.10", "3.6.4", "3.7.2", "3.8.0", "3.8.4", "3.9.1"],
+  deviations: ["sent-before-written", "files-not-synced"],
   method: "Learner.syncWithLeader",
   since: ["3.5.10", "3.6.3", "3.7.0"],
   fixedIn: ["3.8.5", "3.9.2"],

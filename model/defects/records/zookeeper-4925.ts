@@ -7,6 +7,7 @@ export const zookeeper4925: ServerDefect = {
   impact: "lost writes",
   needs: "crashes",
   seenOn: ["3.9.3"],
+  deviations: ["wrong-sync"],
   method: "ZooKeeperServer.processTxn",
   since: ["3.9.3"],
   fixedIn: ["3.9.4"],

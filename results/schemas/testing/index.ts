@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { nightlySummarySchema } from "../../nightly/summary-schema.ts";
 import { runEvidenceSchema } from "../run-evidence.ts";
+import { episodesSchema } from "../episodes.ts";
 import { searchSchema } from "../search.ts";
 import {
   incidentsSchema,
@@ -135,6 +136,7 @@ const runFields = {
   seed: z.int(),
   evidence: runEvidenceSchema.optional().describe("what the run has exercised"),
   search: searchSchema.optional(),
+  episodes: episodesSchema.optional(),
   warnings: z
     .array(z.string())
     .optional()

@@ -1,0 +1,74 @@
+import { type EpisodeFindingKind, type Finding, formatCount, plural, serverName } from "../../model/index.ts";
+import type { Episode } from "../../model/peers/index.ts";
+import { omitUndefined } from "../support/collections.ts";
+import { declared } from "../verdicts/checks/index.ts";
+import { conclude, undecided } from "../verdicts/conclude.ts";
+import type { Verdict } from "../verdicts/verdict.ts";
+
+/** An episode in whose last step the server has deviated, or has answered otherwise than its baseline. */
+export interface EpisodeFailure {
+  readonly kind: EpisodeFindingKind;
+  readonly saw: string;
+  readonly allowed: string;
+  readonly episode: Episode;
+  /** How many episodes have ended in this way. */
+  readonly count: number;
+  /** The known defects whose patch or fix removes it. */
+  readonly causes?: readonly string[];
+  /** Whether this stock release does the same. Absent if the server is one itself. */
+  readonly baseline?: { readonly release: string; readonly fails: boolean };
+  /** It did not come again in several repetitions. */
+  readonly isUnrepeated?: true;
+}
+
+/** What one server has played among modelled peers. */
+export interface EpisodesRecord {
+  /** The episode whose history, messages and files the run has. */
+  readonly episode: Episode;
+  readonly episodes: number;
+  readonly synchronizations: number;
+  readonly playedMs: number;
+  /** Of all that the model has. Absent if one given episode was played. */
+  readonly situations?: {
+    readonly met: number;
+    readonly of: number;
+    readonly unmet: readonly string[];
+    readonly hasEachKind: boolean;
+  };
+  /** One for each known defect, and one for each other kind. */
+  readonly failures: readonly EpisodeFailure[];
+  readonly differences: readonly EpisodeFailure[];
+  /** Why the peers cannot follow this build. */
+  readonly unsupported?: string;
+}
+
+function findingOf({ kind, saw, allowed, episode, causes, baseline, isUnrepeated }: EpisodeFailure): Finding {
+  const server = serverName(episode.setup.tested);
+  const step = { step: episode.moves.length, move: episode.moves.at(-1) ?? `${server} starts` };
+  const isDoubtful = isUnrepeated === true && causes === undefined;
+  const severity = kind === "differs-from-baseline" ? "warning" : isDoubtful ? "undecided" : "violation";
+  const details = omitUndefined({ server, ...step, saw, allowed, baseline, isUnrepeated });
+  return { kind, severity, blame: { all: [server] }, events: [], details, ...(causes && { causes }) };
+}
+
+/** The model has judged each step while it was played. This concludes from what it has found. */
+export function checkEpisodes(record: EpisodesRecord): Verdict {
+  const { episode, episodes, synchronizations, situations, failures, differences, unsupported } = record;
+  const isViolated = failures.some(
+    ({ causes, isUnrepeated }) => causes === undefined && isUnrepeated !== true,
+  );
+  return conclude({
+    ...declared("answers-peers"),
+    findings: [...failures, ...differences].map(findingOf),
+    failure:
+      unsupported === undefined || isViolated
+        ? undefined
+        : undecided(`The peers cannot follow this build: ${unsupported}`),
+    detail:
+      situations === undefined
+        ? plural(episode.moves.length, "step")
+        : `met ${formatCount(situations.met)} of ${plural(situations.of, "situation")}`,
+    covered: situations === undefined ? episode.moves.length : situations.hasEachKind ? situations.met : 0,
+    counts: { episodes, synchronizations },
+  });
+}

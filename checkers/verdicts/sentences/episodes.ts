@@ -1,0 +1,53 @@
+import type { EpisodeFindingKind } from "../../../model/findings/index.ts";
+import type { Sentences } from "./words.ts";
+
+/** In the words of the model of peers: what the server did in a step, and what it should have done. */
+type Deviated = {
+  server: string;
+  step: number;
+  move: string;
+  saw: string;
+  allowed: string;
+  /** What the repetitions on this release have shown. */
+  baseline?: { release: string; fails: boolean } | undefined;
+  isUnrepeated?: boolean | undefined;
+};
+
+/** The details of findings in episodes among modelled peers. */
+export type EpisodeDetails = { [kind in EpisodeFindingKind]: Deviated };
+
+function sentence(words: (details: Deviated) => string): (details: Deviated) => string {
+  return (details) => {
+    const { server, step, move, baseline, isUnrepeated } = details;
+    const control =
+      baseline === undefined
+        ? ""
+        : `; stock ${baseline.release} ${baseline.fails ? "does the same" : "does not"}`;
+    return `In step ${step}, '${move}', ${server} ${words(details)}${isUnrepeated === true ? "; that did not repeat" : control}`;
+  };
+}
+
+const sends = sentence(({ saw, allowed }) => `sent ${saw}, where the model allows ${allowed}`);
+const holds = (lead: string) =>
+  sentence(({ saw, allowed }) => `${lead} ${saw}, where the model allows ${allowed}`);
+
+/** Their sentences. */
+export const episodeSentences: Sentences<EpisodeDetails> = {
+  "wrong-packet": sends,
+  "wrong-field": sends,
+  "wrong-sync": sends,
+  "truncates-committed": sends,
+  "wrong-response": sends,
+  "wrong-vote": holds("answered with"),
+  "vote-differs-from-files": sentence(({ saw, allowed }) => `sent ${saw}, but its files give ${allowed}`),
+  "hangs-up": sentence(({ allowed }) => `hung up, where the model requires ${allowed}`),
+  "no-answer": sentence(({ allowed }) => `never came to ${allowed}`),
+  exits: sentence(({ saw }) => `ended or did not start: ${saw}`),
+  "sent-before-written": holds("vouched for more than its files hold. They have"),
+  "files-not-synced": holds("has not synced its files. A power cut would leave"),
+  "files-lose-too-much": holds("kept too little in its files:"),
+  "files-keep-too-much": holds("kept too much in its files:"),
+  "files-inconsistent": holds("has in its files"),
+  "differs-from-baseline": ({ server, step, move, saw, allowed, baseline }) =>
+    `In step ${step}, '${move}', ${server} has ${saw}, where stock ${baseline?.release} has ${allowed}. The model allows both`,
+};

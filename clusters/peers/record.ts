@@ -1,0 +1,118 @@
+import type { EventDraft, MessageEvent } from "../../model/index.ts";
+import {
+  type Ends,
+  type Id,
+  type Packet,
+  describeNotification,
+  describePacket,
+} from "../../model/peers/index.ts";
+import { readPacket } from "../protocol/quorum-messages.ts";
+import { realZxid } from "./addresses.ts";
+import type { Played } from "./play.ts";
+import type { Happening } from "./real-server.ts";
+
+/* What an episode leaves: for people, for the comparison with another play of it, and for the checks of runs. */
+
+type Steps = Pick<Played, "episode" | "steps">;
+
+function concerns({ episode }: Steps, { learner, leader }: Ends): boolean {
+  return learner === episode.setup.tested || leader === episode.setup.tested;
+}
+
+/** These only show that the server has handled what came before. */
+function isBarrier({ type, session }: Packet): boolean {
+  return type === "PING" || (type === "REVALIDATE" && session === 0);
+}
+
+function otherEnd({ learner, leader }: Ends, from: Id): Id {
+  return from === learner ? leader : learner;
+}
+
+function linesOf(played: Steps, happenings: readonly Happening[]): readonly string[] {
+  return happenings.flatMap((each) => {
+    if (each.is === "vote") return `s${each.from}>s${each.to} ${describeNotification(each.notification)}`;
+    if (each.is === "restart") return `a restart after a ${each.fault}`;
+    if (each.is !== "packet" || !concerns(played, each.ends) || isBarrier(each.packet)) return [];
+    return `s${each.from}>s${otherEnd(each.ends, each.from)} ${describePacket(each.packet)}`;
+  });
+}
+
+/** Each step, with what the tested server got and sent in it. */
+export function storyOf(played: Steps): string {
+  return played.steps
+    .flatMap(({ name, happenings }, number) => [
+      `${number}. ${name}`,
+      ...linesOf(played, happenings).map((line) => `     ${line}`),
+    ])
+    .map((line) => `${line}\n`)
+    .join("");
+}
+
+/** The messages of each step, and at last the files' names. A log thread may send an ACK a step earlier or later. */
+export function transcriptOf(played: Played): readonly (readonly string[])[] {
+  const isTimed = (line: string): boolean => / ACK \d+:[1-9]/.test(line);
+  const messages = played.steps.map(({ happenings }) =>
+    linesOf(played, happenings).filter((line) => !isTimed(line)),
+  );
+  const files = [...played.files.keys()].flatMap((path) => /\/((log|snapshot)\..*)/.exec(path)?.[1] ?? []);
+  return [...messages, files.toSorted().map((name) => `the file ${name}`)];
+}
+
+export function synchronizationsOf(played: Steps): number {
+  const isOne = (each: Happening): boolean =>
+    each.is === "packet" && each.packet.type === "NEWLEADER" && concerns(played, each.ends);
+  return played.steps.flatMap(({ happenings }) => happenings.filter(isOne)).length;
+}
+
+/** What the clients of all servers saw. `zeroMs` is the history's time 0. */
+export function historyOf(
+  { steps }: Steps,
+  zeroMs: number,
+): readonly (EventDraft & { readonly time: number })[] {
+  return steps.flatMap(({ happenings }) =>
+    happenings.flatMap((each) =>
+      each.is === "client" ? { ...each.event, time: Math.round((each.timeMs - zeroMs) * 1e6) } : [],
+    ),
+  );
+}
+
+/** The messages between all servers, as a relay would record them. */
+export function messagesOf({ steps, server }: Played): readonly MessageEvent[] {
+  const links = new Map<Id, string>();
+  const positions = new Map<string, number>();
+  const passing = (timeMs: number, from: Id, to: Id, link: string) => {
+    const position = (positions.get(`${link} ${from}`) ?? 0) + 1;
+    positions.set(`${link} ${from}`, position);
+    return { timeMs, action: "pass", from, to, link, position } as const;
+  };
+  return steps
+    .flatMap(({ happenings }) => happenings)
+    .flatMap((each, number): readonly MessageEvent[] => {
+      const { timeMs } = each;
+      if (each.is === "client" || each.is === "restart") return [];
+      if (each.is === "vote") {
+        const { from, to, notification } = each;
+        const { state, leader, round, epoch, zxid } = notification;
+        const details = { state, leader: String(leader), round: String(round), epoch: String(epoch) };
+        const link = `${Math.min(from, to)}.${Math.max(from, to)}`;
+        return [
+          {
+            ...passing(timeMs, from, to, link),
+            port: 3888,
+            type: "NOTIFICATION",
+            zxid: realZxid(Math.max(0, zxid)).toString(16),
+            details,
+          },
+        ];
+      }
+      const { learner, leader } = each.ends;
+      if (each.is === "open") links.set(learner, `${leader}.${10 + number}`);
+      const link = links.get(learner)!;
+      if (each.is !== "packet")
+        return [{ timeMs, action: each.is, from: learner, to: leader, port: 2888, link }];
+      const { message } = readPacket(server.packets.encode(each.ends, each.from, each.packet))!;
+      return [
+        { ...passing(timeMs, each.from, otherEnd(each.ends, each.from), link), port: 2888, ...message },
+      ];
+    });
+}

@@ -1,0 +1,177 @@
+import { isDeepStrictEqual } from "node:util";
+import type { EpisodeFailure } from "../../../checkers/index.ts";
+import { type Played, play, transcriptOf } from "../../../clusters/peers/index.ts";
+import { type ServerDefect, defaultRelease, hasDefect, serverDefects } from "../../../model/index.ts";
+import { type Control, type Servers, rulesOf } from "./servers.ts";
+
+/*
+ * Whose bug a deviation is. The episode is played again: on the same server, on its baseline, and there with one
+ * patch at a time. For a defect that a later release has fixed, the newest release takes the place of a patch.
+ */
+
+type Explanation = Pick<EpisodeFailure, "causes" | "baseline" | "isUnrepeated">;
+
+/** What may remove a deviation. */
+interface Remedy {
+  /** The text of a patch, or the newest release. */
+  readonly key: string;
+  readonly defects: readonly ServerDefect[];
+  readonly play: () => Promise<Played>;
+}
+
+/** A race between the server's threads may need several. */
+const triesMax = 4;
+
+/** The cause of a deviation that goes away with all remedies together, or with one that has no record of it. */
+const fixedLater = `a defect that is fixed or patched in ${defaultRelease}`;
+
+/** Both have deviated in the same step. A race may give that another kind. */
+function failsAlike(failed: Played, other: Played): boolean {
+  return other.deviation !== undefined && other.steps.length === failed.steps.length;
+}
+
+/** The number of the first try that fails alike; 0 if none does. */
+async function firstFailure(
+  failed: Played,
+  repeat: () => Promise<Played>,
+  tries: number = triesMax,
+): Promise<number> {
+  for (let number = 1; number <= tries; number++) if (failsAlike(failed, await repeat())) return number;
+  return 0;
+}
+
+export class Experiments {
+  readonly #servers: Servers;
+  /** The ids that the user says the build has fixed. */
+  readonly #fixed: readonly string[];
+  /** By kind and remedy: how often it has helped. Those are tried first. */
+  readonly #successes = new Map<string, number>();
+
+  constructor(servers: Servers, fixed: readonly string[]) {
+    this.#servers = servers;
+    this.#fixed = fixed;
+  }
+
+  async explain(failed: Played): Promise<Explanation> {
+    const servers = this.#servers;
+    const baseline = await servers.baseline();
+    const { release } = baseline.build;
+    const loaded = rulesOf(servers.build.patches);
+    const onBaseline = (): Promise<Played> => baseline.play(failed.episode, loaded);
+    const tries = await firstFailure(failed, onBaseline);
+    if (tries > 0) {
+      const causes = await this.#causesOf(failed, baseline, loaded, tries > 1);
+      return {
+        ...(servers.isOwn && { baseline: { release, fails: true } }),
+        ...(causes.length > 0 && { causes }),
+      };
+    }
+
+    const tested = await servers.tested();
+    if (servers.isOwn && (await firstFailure(failed, () => play(tested, failed.episode), 2)) > 0)
+      return { baseline: { release, fails: false } };
+    // No experiment can tell. A stock release still must not fail for the race of a defect that it has.
+    const causes = servers.isOwn
+      ? []
+      : this.#namesOf(
+          failed,
+          fixedSince(release).filter((defect) => shows(defect, failed)),
+        );
+    return { isUnrepeated: true, ...(causes.length > 0 && { causes }) };
+  }
+
+  async #causesOf(
+    failed: Played,
+    baseline: Control,
+    loaded: readonly string[],
+    isRace: boolean,
+  ): Promise<readonly string[]> {
+    const { episode } = failed;
+    const { patches, release } = baseline.build;
+    const onNewest = (rules: (newest: Control) => readonly string[]) => async (): Promise<Played> => {
+      const newest = await this.#servers.newest();
+      return newest.play(episode, rules(newest));
+    };
+    const remedies: Remedy[] = rulesOf(patches)
+      .filter((rules) => !loaded.includes(rules))
+      .map((key) => ({
+        key,
+        defects: patches.filter(({ rules }) => rules === key).map(({ defect }) => defect!),
+        play: () => baseline.play(episode, [...loaded, key]),
+      }));
+    const fixes = fixedSince(release).filter((defect) => shows(defect, failed));
+    if (fixes.length > 0)
+      remedies.push({ key: defaultRelease, defects: fixes, play: onNewest(() => loaded) });
+
+    const keyOf = ({ key }: Remedy): string => `${failed.deviation!.kind} ${key}`;
+    const rank = (remedy: Remedy): number =>
+      (this.#successes.get(keyOf(remedy)) ?? 0) +
+      Number(remedy.defects.some((defect) => shows(defect, failed))) / 2;
+    // Another release differs in much more than a patch does, so it comes after the patches that are as likely.
+    for (const remedy of remedies.toSorted((a, b) => rank(b) - rank(a))) {
+      if (!(await removes(remedy, failed, isRace))) continue;
+      this.#successes.set(keyOf(remedy), (this.#successes.get(keyOf(remedy)) ?? 0) + 1);
+      return this.#namesOf(failed, remedy.defects);
+    }
+    if (remedies.length === 0 && release === defaultRelease) return [];
+    const withAll = await onNewest((newest) => rulesOf(newest.build.patches))();
+    return withAll.deviation === undefined && this.#fixed.length === 0 ? [fixedLater] : [];
+  }
+
+  /** Those that are known to show in this way, if any are. */
+  #namesOf(failed: Played, defects: readonly ServerDefect[]): readonly string[] {
+    const showing = defects.filter((defect) => shows(defect, failed));
+    return (showing.length > 0 ? showing : defects)
+      .map(({ id }) => id)
+      .filter((id) => !this.#fixed.includes(id));
+  }
+
+  /** The first line in which the baseline differs in an episode that has passed, if both repeat themselves. */
+  async difference(played: Played): Promise<Omit<EpisodeFailure, "count"> | undefined> {
+    const baseline = await this.#servers.baseline();
+    const { episode } = played;
+    const onBaseline = async () =>
+      transcriptOf(await baseline.play(episode, rulesOf(this.#servers.build.patches)));
+    const [own, stock] = [transcriptOf(played), await onBaseline()];
+    if (isDeepStrictEqual(own, stock)) return undefined;
+    const tested = await this.#servers.tested();
+    for (let tries = 1; tries < triesMax; tries++) {
+      const [again, stockAgain] = await Promise.all([play(tested, episode), onBaseline()]);
+      if (!isDeepStrictEqual([transcriptOf(again), stockAgain], [own, stock])) return undefined;
+    }
+    const step = own.findIndex((lines, number) => !isDeepStrictEqual(lines, stock[number]));
+    const line = [...own[step]!, undefined].findIndex((each, number) => each !== stock[step]?.[number]);
+    const [saw = "nothing more", allowed = "nothing more"] = [own[step]![line], stock[step]?.[line]];
+    const upToStep = { ...episode, moves: episode.moves.slice(0, step) };
+    return {
+      kind: "differs-from-baseline",
+      saw,
+      allowed,
+      episode: upToStep,
+      baseline: { release: baseline.build.release, fails: false },
+    };
+  }
+}
+
+function fixedSince(release: string): readonly ServerDefect[] {
+  return serverDefects.filter((defect) => hasDefect(release, defect) && !hasDefect(defaultRelease, defect));
+}
+
+function shows({ deviations = [] }: ServerDefect, { deviation }: Played): boolean {
+  return deviations.includes(deviation!.kind);
+}
+
+/**
+ * A remedy can also make the episode take another course, which never comes to the deviation. That counts only
+ * if its defect is known to show in this way.
+ */
+async function removes(remedy: Remedy, failed: Played, isRace: boolean): Promise<boolean> {
+  const before = (played: Played) => transcriptOf(played).slice(0, failed.steps.length - 1);
+  const isExpected = remedy.defects.some((defect) => shows(defect, failed));
+  for (let tries = isRace ? triesMax : 1; tries > 0; tries--) {
+    const played = await remedy.play();
+    if (played.deviation !== undefined || played.unsupported !== undefined) return false;
+    if (!isExpected && !isDeepStrictEqual(before(played), before(failed))) return false;
+  }
+  return true;
+}

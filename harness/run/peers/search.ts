@@ -1,0 +1,166 @@
+import type { EpisodeFailure, EpisodesRecord } from "../../../checkers/index.ts";
+import { type Continuation, type Played, play, synchronizationsOf } from "../../../clusters/peers/index.ts";
+import { defectIdsIn, plural } from "../../../model/index.ts";
+import type { Episode } from "../../../model/peers/index.ts";
+import type { RunEnvironment } from "../run.ts";
+import type { RunSpec } from "../spec.ts";
+import { Experiments } from "./experiments.ts";
+import type { Servers } from "./servers.ts";
+import { modelSituations } from "./situations.ts";
+import { Steering } from "./steering.ts";
+
+/** What was played, and the episode that the run stores. */
+export interface Findings {
+  readonly record: EpisodesRecord;
+  readonly shown?: Played;
+}
+
+const differencesMax = 3;
+/** The comparison with the baseline doubles the work, so only one in so many episodes has it. */
+const comparedOneIn = 2;
+
+/** The title of its incident. */
+export function titleOf({ causes, kind }: Pick<EpisodeFailure, "causes" | "kind">): string {
+  return causes?.[0] ?? kind.replaceAll("-", " ");
+}
+
+/** The worst come first. */
+function rankOf({ causes, isUnrepeated }: EpisodeFailure): number {
+  return causes !== undefined ? 2 : Number(isUnrepeated === true);
+}
+
+/** Plays episodes, and explains those that fail. */
+export class Session {
+  readonly experiments: Experiments;
+  readonly #servers: Servers;
+  readonly #startMs = performance.now();
+  readonly #failures = new Map<string, { readonly failure: EpisodeFailure; readonly played: Played }>();
+  readonly #differences = new Map<string, EpisodeFailure>();
+  #passed: Played | undefined;
+  #unsupported: Played | undefined;
+  #episodes = 0;
+  #synchronizations = 0;
+
+  constructor(servers: Servers, spec: RunSpec) {
+    this.#servers = servers;
+    this.experiments = new Experiments(servers, defectIdsIn(spec.fixed ?? ""));
+  }
+
+  get elapsedMs(): number {
+    return performance.now() - this.#startMs;
+  }
+
+  get failures(): readonly EpisodeFailure[] {
+    return [...this.#failures.values()]
+      .map(({ failure }) => failure)
+      .toSorted((a, b) => rankOf(a) - rankOf(b));
+  }
+
+  async play(episode: Episode, continuation?: Continuation): Promise<Played> {
+    const played = await play(await this.#servers.tested(), episode, continuation);
+    this.#episodes++;
+    this.#synchronizations += synchronizationsOf(played);
+    if (played.unsupported !== undefined) this.#unsupported = played;
+    else if (played.deviation !== undefined) await this.#noteFailure(played);
+    // The model of ZAB, which checks the stored messages, has fixed members.
+    else if (this.#passed === undefined || played.episode.setup.reconfigEnabled !== true)
+      this.#passed = longer(played, this.#passed);
+    return played;
+  }
+
+  async #noteFailure(played: Played): Promise<void> {
+    const { kind, saw, allowed } = played.deviation!;
+    const found = {
+      kind,
+      saw,
+      allowed,
+      episode: played.episode,
+      count: 1,
+      ...(await this.experiments.explain(played)),
+    };
+    const earlier = this.#failures.get(titleOf(found));
+    const isBetter =
+      earlier === undefined ||
+      (rankOf(found) - rankOf(earlier.failure) || played.steps.length - earlier.played.steps.length) < 0;
+    const kept = isBetter ? { failure: found, played } : earlier;
+    this.#failures.set(titleOf(found), {
+      ...kept,
+      failure: { ...kept.failure, count: (earlier?.failure.count ?? 0) + 1 },
+    });
+  }
+
+  async compare(played: Played): Promise<void> {
+    if (this.#differences.size >= differencesMax || this.#episodes % comparedOneIn !== 0) return;
+    const found = await this.experiments.difference(played);
+    if (found === undefined) return;
+    const key = `${found.saw} ${found.allowed}`.replaceAll(/\b[\da-f]*\d[\da-f]*\b|s\d/g, "");
+    const earlier = this.#differences.get(key) ?? { ...found, count: 0 };
+    this.#differences.set(key, { ...earlier, count: earlier.count + 1 });
+  }
+
+  findings(situations?: EpisodesRecord["situations"]): Findings {
+    const { failures } = this;
+    const shown =
+      (failures[0] && this.#failures.get(titleOf(failures[0]))!.played) ?? this.#unsupported ?? this.#passed!;
+    const unsupported = this.#unsupported?.unsupported;
+    const counts = {
+      episodes: this.#episodes,
+      synchronizations: this.#synchronizations,
+      playedMs: Math.round(this.elapsedMs),
+    };
+    const optional = { ...(situations && { situations }), ...(unsupported !== undefined && { unsupported }) };
+    return {
+      record: {
+        episode: shown.episode,
+        ...counts,
+        failures,
+        differences: [...this.#differences.values()],
+        ...optional,
+      },
+      shown,
+    };
+  }
+}
+
+function longer(played: Played, other: Played | undefined): Played {
+  return other === undefined ||
+    other.episode.setup.reconfigEnabled === true ||
+    played.steps.length > other.steps.length
+    ? played
+    : other;
+}
+
+/** Plays episodes until the time is up, or until one fails for no known reason. */
+export async function search(
+  servers: Servers,
+  spec: RunSpec,
+  { results, progress, signal }: RunEnvironment,
+): Promise<Findings> {
+  const session = new Session(servers, spec);
+  // The JVMs load meanwhile.
+  await Promise.all([servers.tested(), servers.isOwn && servers.baseline()]);
+  const steering = new Steering(await modelSituations(), spec.seed, results);
+  progress.phase("playing episodes among modelled peers");
+  const named = new Set<string>();
+  const isNew = ({ causes, isUnrepeated }: EpisodeFailure): boolean =>
+    causes === undefined && isUnrepeated !== true;
+  do {
+    const played = await session.play(...steering.next());
+    if (played.unsupported !== undefined) break;
+    steering.note(played);
+    if (servers.isOwn && played.deviation === undefined) await session.compare(played);
+    for (const title of session.failures.map(titleOf))
+      if (!named.has(title) && named.add(title))
+        progress.note(`${title}, after ${Math.round(session.elapsedMs / 1000)} s`);
+    const { met, of } = steering.situations;
+    progress.update(session.elapsedMs / spec.time, `${met} of ${plural(of, "situation")}`);
+  } while (
+    session.elapsedMs < spec.time &&
+    !signal.aborted &&
+    (spec.continue || !session.failures.some(isNew))
+  );
+  steering.save(
+    new Map(session.failures.filter(isNew).map((failure) => [titleOf(failure), failure.episode])),
+  );
+  return session.findings(steering.situations);
+}

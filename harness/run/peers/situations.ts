@@ -1,0 +1,86 @@
+import { readFileSync } from "node:fs";
+import { packagePath } from "../../../clusters/index.ts";
+import { type Played, predict } from "../../../clusters/peers/index.ts";
+import { Random } from "../../../model/index.ts";
+import { type Episode, exploreSituations, setups } from "../../../model/peers/index.ts";
+import { minimize } from "./minimize.ts";
+
+/** `npm run situations` writes it, because the exploration takes minutes. */
+export const situationsFile = "harness/run/peers/situations.json";
+
+/** Each episode is the number of its setup, and then those of its moves. */
+interface StoredEpisodes {
+  readonly moves: readonly string[];
+  readonly episodes: readonly string[];
+}
+
+/** Each situation that an episode meets, with its moves up to there. */
+export function situationsIn({
+  episode,
+  steps,
+}: Pick<Played, "episode" | "steps">): ReadonlyMap<string, Episode> {
+  const met = new Map<string, Episode>();
+  for (const [count, { situations }] of steps.entries())
+    for (const situation of situations)
+      met.getOrInsertComputed(situation, () => ({ ...episode, moves: episode.moves.slice(0, count) }));
+  return met;
+}
+
+/** The model's situations, each with an episode that meets it. They are what the model makes of the stored episodes. */
+export async function modelSituations(): Promise<ReadonlyMap<string, Episode>> {
+  const { moves, episodes } = JSON.parse(readFileSync(packagePath(situationsFile), "utf8")) as StoredEpisodes;
+  const all = new Map<string, Episode>();
+  for (const numbers of episodes) {
+    const [setup, ...rest] = numbers.split(" ").map(Number);
+    const episode = { setup: setups[setup!]!, moves: rest.map((number) => moves[number]!) };
+    for (const situation of situationsIn(await predict(episode)).keys()) all.getOrInsert(situation, episode);
+  }
+  return all;
+}
+
+/** The walks end when this many in a row have met nothing new. */
+const fruitlessWalksMax = 20_000;
+
+/**
+ * The breadth-first search merges states that look alike, and so misses some situations. Random walks from the
+ * episodes of all known ones find those. Returns the text of `situationsFile`.
+ */
+export async function findSituations(onProgress: (situations: number) => void): Promise<string> {
+  const known = new Map(await exploreSituations());
+  const random = new Random("situations");
+  for (let walk = 0, lastFind = 0; walk < lastFind + fruitlessWalksMax; walk++) {
+    const { setup, moves } = random.pick([...known.values()]);
+    const start = random.chance(0.7)
+      ? { setup, moves: moves.slice(0, random.between(0, moves.length)) }
+      : { setup: random.pick(setups), moves: [] };
+    for (const [situation, episode] of situationsIn(await predict(start, { seed: String(walk), terms: 3 }))) {
+      if (known.has(situation)) continue;
+      const meets = async (candidate: Episode): Promise<Episode | undefined> =>
+        candidate.setup === episode.setup ? situationsIn(await predict(candidate)).get(situation) : undefined;
+      known.set(situation, await minimize(episode, meets));
+      lastFind = walk;
+      onProgress(known.size);
+    }
+  }
+  return format(await withoutNeedless([...known.values()]));
+}
+
+/** A long episode meets the situations of short ones on its way. */
+async function withoutNeedless(episodes: readonly Episode[]): Promise<readonly Episode[]> {
+  const met = new Set<string>();
+  const needed: Episode[] = [];
+  for (const episode of episodes.toSorted((a, b) => b.moves.length - a.moves.length)) {
+    const { size } = met;
+    for (const situation of situationsIn(await predict(episode)).keys()) met.add(situation);
+    if (met.size > size) needed.push(episode);
+  }
+  return needed;
+}
+
+function format(all: readonly Episode[]): string {
+  const moves = [...new Set(all.flatMap((episode) => episode.moves))].toSorted();
+  const episodes = all.map((episode) =>
+    [setups.indexOf(episode.setup), ...episode.moves.map((name) => moves.indexOf(name))].join(" "),
+  );
+  return `${JSON.stringify({ moves, episodes } satisfies StoredEpisodes, null, 2)}\n`;
+}

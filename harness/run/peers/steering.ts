@@ -1,0 +1,130 @@
+import { existsSync, mkdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { z } from "zod";
+import type { Continuation, Played } from "../../../clusters/peers/index.ts";
+import { Random } from "../../../model/index.ts";
+import { type Episode, type Setup, setups } from "../../../model/peers/index.ts";
+import { writeAtomically } from "../../../results/index.ts";
+import { episodeSchema } from "../../../results/schemas/episodes.ts";
+import { situationsIn } from "./situations.ts";
+
+/** In the folder of results. By situation or incident: an episode to play first next time. */
+const keptFile = "episodes.json";
+const keptSchema = z.record(z.string(), episodeSchema);
+
+/** An episode that aims at a situation continues a little, because harm may show only in a later term. */
+const terms = { afterAim: 2, random: 12 };
+/** So many aim, and then one is random throughout. */
+const aimedInRow = 5;
+/** A real server may synchronize in another way than the model expects, and then misses the aim. */
+const aimsMax = 6;
+
+/** Chooses each episode: toward a situation that has not been met, or at random. */
+export class Steering {
+  readonly #all: ReadonlyMap<string, Episode>;
+  readonly #met = new Set<string>();
+  readonly #kept: Map<string, Episode>;
+  readonly #path: string;
+  readonly #random: Random;
+  readonly #seed: number;
+  /** Each with the number of episodes that have aimed at it. */
+  readonly #aims: (readonly [situation: string, tries: number])[];
+  readonly #failed: Episode[];
+  #count = 0;
+  #aim: { readonly situation: string; readonly tries: number } | undefined;
+
+  constructor(all: ReadonlyMap<string, Episode>, seed: number, results: string) {
+    this.#all = all;
+    this.#seed = seed;
+    this.#random = new Random(seed).fork("episodes");
+    this.#path = join(results, keptFile);
+    this.#kept = readKept(this.#path);
+    this.#failed = [...this.#kept].flatMap(([name, episode]) => (all.has(name) ? [] : episode));
+    const shuffled = [...all.keys()]
+      .map((situation) => [situation, this.#random.next()] as const)
+      .toSorted((a, b) => a[1] - b[1]);
+    this.#aims = shuffled.map(([situation]) => [situation, 0]);
+  }
+
+  get situations(): {
+    readonly met: number;
+    readonly of: number;
+    readonly unmet: readonly string[];
+    readonly hasEachKind: boolean;
+  } {
+    const unmet = [...this.#all.keys()].filter((situation) => !this.#met.has(situation)).toSorted();
+    const kindsOf = (situations: Iterable<string>): ReadonlySet<string> =>
+      new Set([...situations].flatMap((each) => /^.*?; (DIFF|TRUNC|SNAP)/.exec(each)?.[0] ?? []));
+    const hasEachKind = kindsOf(this.#all.keys()).isSubsetOf(kindsOf(this.#met));
+    return { met: this.#all.size - unmet.length, of: this.#all.size, unmet, hasEachKind };
+  }
+
+  next(): readonly [Episode, Continuation?] {
+    const random = this.#random;
+    const seed = `${this.#seed}/${this.#count++}`;
+    this.#aim = undefined;
+    if (this.#failed.length > 0) return [this.#failed.shift()!];
+    while (this.#aims.length > 0 && this.#met.has(this.#aims[0]![0])) this.#aims.shift();
+    if (this.#count % (aimedInRow + 1) !== 1 && this.#aims.length > 0) {
+      const [situation, tries] = this.#aims.shift()!;
+      this.#aim = { situation, tries };
+      if (tries + 1 < aimsMax) this.#aims.push([situation, tries + 1]);
+      return [this.#aimingAt(situation, tries), { seed, terms: terms.afterAim }];
+    }
+    // The rare states of the model's episodes are good places to begin.
+    const { setup, moves } = random.chance(0.3)
+      ? random.pick([...this.#all.values()])
+      : { setup: random.pick([setups[0]!, ...setups]), moves: [] };
+    return [
+      { setup: this.#varied(setup), moves },
+      { seed, terms: terms.random },
+    ];
+  }
+
+  #aimingAt(situation: string, tries: number): Episode {
+    if (tries === 0 && this.#kept.has(situation)) return this.#kept.get(situation)!;
+    const { setup, moves } = this.#all.get(situation)!;
+    // The model expects no DIFF from the log files.
+    return { setup: tries < 2 ? { ...setup, snapshotSizeFactor: -1 } : this.#varied(setup), moves };
+  }
+
+  /** Snapshots, and the reach of a DIFF, depend on these. */
+  #varied(setup: Setup): Setup {
+    const random = this.#random;
+    return {
+      ...setup,
+      ...(random.chance(0.4) && { commitLogCount: random.pick([1, 2, 4]) }),
+      ...(random.chance(0.3) && { snapCount: 2 }),
+      ...(random.chance(0.5) && { snapshotSizeFactor: 1000 }),
+    };
+  }
+
+  /** The package has an episode for each situation. One of our own is kept where that has missed. */
+  note(played: Played): void {
+    const missed = new Set(this.#aims.flatMap(([situation, tries]) => (tries > 0 ? situation : [])));
+    for (const [situation, episode] of situationsIn(played)) {
+      const isFirstAim = situation === this.#aim?.situation && this.#aim.tries === 0;
+      if (!this.#met.has(situation) && missed.has(situation) && !isFirstAim)
+        this.#kept.set(situation, episode);
+      this.#met.add(situation);
+    }
+  }
+
+  /** `failures` has an episode for each incident that no known defect explains. */
+  save(failures: ReadonlyMap<string, Episode>): void {
+    const kept = [...this.#kept].filter(([name]) => this.#all.has(name));
+    mkdirSync(join(this.#path, ".."), { recursive: true });
+    writeAtomically(this.#path, JSON.stringify(Object.fromEntries([...failures, ...kept])));
+  }
+}
+
+/** The file only saves time, so one that cannot be read counts as empty. */
+function readKept(path: string): Map<string, Episode> {
+  try {
+    return new Map(
+      existsSync(path) ? Object.entries(keptSchema.parse(JSON.parse(readFileSync(path, "utf8")))) : [],
+    );
+  } catch {
+    return new Map();
+  }
+}

@@ -1,0 +1,51 @@
+import { z } from "zod";
+import type { EpisodesRecord } from "../../checkers/index.ts";
+import { type EpisodeFindingKind, episodeKinds } from "../../model/index.ts";
+import type { Episode } from "../../model/peers/index.ts";
+
+const count = z.int().nonnegative();
+const id = z.int().min(1).max(5);
+
+export const episodeSchema: z.ZodType<Episode> = z
+  .object({
+    setup: z
+      .object({
+        servers: id.min(3),
+        tested: id,
+        observers: z.array(id).max(2),
+        isOld: z.boolean().describe("the peers send the votes and handshakes of 3.4").exactOptional(),
+        reconfigEnabled: z.boolean().exactOptional(),
+        commitLogCount: z.int().positive().exactOptional(),
+        snapCount: z.int().min(2).exactOptional(),
+        snapshotSizeFactor: z.number().exactOptional(),
+      })
+      .refine(({ servers, tested }) => tested <= servers, "expected the id of one of the servers"),
+    moves: z.array(z.string()),
+  })
+  .describe("the choices that repeat an episode");
+
+const failureSchema = z.object({
+  kind: z.enum(Object.keys(episodeKinds) as EpisodeFindingKind[]),
+  saw: z.string(),
+  allowed: z.string(),
+  episode: episodeSchema,
+  count: count.describe("the episodes that ended in this way"),
+  causes: z.array(z.string()).describe("the known defects whose patch or fix removes it").exactOptional(),
+  baseline: z.object({ release: z.string(), fails: z.boolean() }).exactOptional(),
+  isUnrepeated: z.literal(true).exactOptional(),
+});
+
+export const episodesSchema: z.ZodType<EpisodesRecord> = z
+  .object({
+    episode: episodeSchema,
+    episodes: count,
+    synchronizations: count,
+    playedMs: z.number(),
+    situations: z
+      .object({ met: count, of: count, unmet: z.array(z.string()), hasEachKind: z.boolean() })
+      .exactOptional(),
+    failures: z.array(failureSchema),
+    differences: z.array(failureSchema),
+    unsupported: z.string().describe("why the peers cannot follow this build").exactOptional(),
+  })
+  .describe("what --cluster peers has played; the stored run is one of its episodes");
