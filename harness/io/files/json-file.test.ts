@@ -5,7 +5,7 @@ import * as fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
 import { parseDurationMs, parseSizeBytes } from "../terminal/command-line.ts";
 import { readJsonFile } from "./json-file.ts";
-import { parseJson } from "./parse-json.ts";
+import { parseJson, parseJsonSequence } from "./parse-json.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "zabcheck-json-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -44,6 +44,15 @@ test.each([
 ])("refusal %# names the place and the cause", (content, message) => {
   expect(() => read(content)).toThrow(message);
 });
+
+test.each(['{"a": 1}\n{"a": 2', '{"a": 1}\n{"a": 2}]', '[{"a": 1}\n{"a": 2}'])(
+  "a sequence with unmatched brackets is refused at its last line: %j",
+  (text) => {
+    expect(() => parseJsonSequence(text, "a", "")).toThrow(
+      "a:2:1: is not valid JSON: its brackets or braces",
+    );
+  },
+);
 
 test("a file without an end is refused", () => {
   expect(() => readJsonFile("/dev/zero", "")).toThrow("is larger than 64 MiB");

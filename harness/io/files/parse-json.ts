@@ -52,7 +52,10 @@ function parse(text: string, where: string, hint: string, isSequence: boolean): 
       onLiteralValue: add,
       onObjectEnd: () => add(Object.fromEntries(open.pop()!.values)),
       onArrayEnd: () => add([...open.pop()!.values.values()]),
-      onError(error, _offset, _length, line, column) {
+      onError(error, offset, _length, line, column) {
+        // The last bracket of a sequence is not the user's, so the error belongs to the line before it.
+        if (isSequence && offset >= text.length - 1)
+          refuse(line - 1, 0, "is not valid JSON: its brackets or braces do not match, or it ends too early");
         const isInList = open.at(-1)!.key === undefined;
         if (isSequence && isInList && printParseErrorCode(error) === "CommaExpected") return;
         // "CommaExpected" becomes "comma expected".
