@@ -1,5 +1,5 @@
 import { type Stats, closeSync, lstatSync, openSync, readdirSync, readSync, statSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { dirname, join, sep } from "node:path";
 import { InputError, messageOf } from "../../model/errors.ts";
 
 /** Something that zabcheck writes to a path of the user's choice, and how to recognize an earlier one. */
@@ -71,6 +71,7 @@ export function refuseOverwrite(path: string, kind: OutputKind): void {
 /** Why this output must not be written to the path; undefined if it may. */
 export function obstacleAt(path: string, kind: OutputKind): string | undefined {
   const format = outputFormats[kind];
+  if (!isFolderOutput(kind) && path.endsWith(sep)) return "is not a file";
   try {
     const found = statSync(path, { throwIfNoEntry: false });
     if (found !== undefined)

@@ -168,6 +168,7 @@ test("two outputs need two paths, and a trace also needs the one for Apalache's 
 
 test("a missing folder is refused before the work, and a stream is written", async () => {
   await expectRefusal([...writers["explore --dot"], "--dot", join(root, "no/graph")], "does not exist");
+  await expectRefusal([...writers["explore --dot"], "--dot", join(root, "no/")], "is not a file");
   await write([...writers["check --history"], "--history", "/dev/null", "--report", "/dev/null"]);
 });
 
