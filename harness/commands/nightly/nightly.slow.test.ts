@@ -132,7 +132,7 @@ test.skipIf(!canMount)(
       );
       expect(code, stderr).toBe(70);
       expect(stdout).toMatch(
-        /The disk is full: 1 job was not run. Free some\s+space and run the same command again/,
+        /The disk is full: 1 job was not run. Free some\s+space, and resume it\.\n.*\nnext: +zabcheck nightly /,
       );
     } finally {
       rmSync(disk, { recursive: true, force: true });

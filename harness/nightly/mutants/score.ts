@@ -208,7 +208,7 @@ class Scoring {
     throw new OperationError(
       "not-started",
       `the servers did not start in any job, even without rules: ${this.#lastStartFailure}`,
-      "remove the cause, and run the same command again to continue",
+      "remove the cause, and run the same command, without --fresh, to continue",
     );
   }
 }

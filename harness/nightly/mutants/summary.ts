@@ -47,7 +47,8 @@ export function mutantsTerminalSummary(
   const lines = withoutWitness.flatMap((name) =>
     wrap("skipped ", `${name} has no witness, so it does not count`),
   );
-  if (left > 0) lines.push(`skipped ${plural(left, "mutant")}; run the same command again to continue`);
+  if (left > 0)
+    lines.push(`skipped ${plural(left, "mutant")}; run the same command, without --fresh, to continue`);
   return {
     brief: () => lines,
     full: () => lines,

@@ -58,7 +58,7 @@ export class Journal {
   #attempt<T>(step: () => T): T {
     return whileWriting(
       this.#path,
-      "free disk space; run the same command again to resume the nightly run",
+      "free disk space; run the same command, without --fresh, to resume the nightly run",
       step,
     );
   }
