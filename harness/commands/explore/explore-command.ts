@@ -107,7 +107,7 @@ async function exploreAndReport(
   const { time = Infinity } = flags;
   const deadline =
     performance.now() + Math.max(time - (Date.now() - startedAtMs), Math.min(time, searchMsMin));
-  const limits = { deadline, ...(hasFilledHeap && { memoryBytesMax: 0 }) };
+  const limits = { deadline, ...memoryLimit(flags, hasFilledHeap) };
   const searched = await withKnownDefects(
     definition,
     await exploreWithProgress(request, limits, store?.log),
@@ -121,7 +121,14 @@ async function exploreAndReport(
       : buildModel(definition, omitUndefined({ parameters, variant: flags.variant }));
   const explored = { ...searched, result: withSentences(model, searched.result) };
   const labels = labelSteps(model, explored.result);
-  const writtenFileLines = await writeFiles(foundModel, model, explored, flags);
+  // A graph or a walk would fill the heap again.
+  const writtenFileLines = await writeFiles(
+    foundModel,
+    model,
+    explored,
+    flags,
+    hasFilledHeap ? null : deadline,
+  );
   const directory = (await store?.finish(model, explored, deadline)) ?? null;
 
   if (flags.json === true)
@@ -143,6 +150,12 @@ async function exploreAndReport(
     printSummary(explorationTerminalSummary(view), flags);
   }
   exitWith(worst(explored.result.verdicts.map(({ verdict }) => verdict)));
+}
+
+function memoryLimit({ memory }: Flags, hasFilledHeap: boolean): { readonly memoryBytesMax?: number } {
+  // The process still holds the dead thread's memory, which `memoryLeft` would blame on the model's size.
+  if (hasFilledHeap) return { memoryBytesMax: 0 };
+  return memory === undefined ? {} : { memoryBytesMax: memoryLeft(memory) };
 }
 
 function detailsToShow(
@@ -241,7 +254,6 @@ function engineOptions({ foundModel, flags, parameters }: ExplorationRequest): E
     workers: flags.processors,
     seed: flags.seed,
     audit: flags.audit,
-    memoryBytesMax: flags.memory === undefined ? undefined : memoryLeft(flags.memory),
     depthMax: flags.depth,
     walksMax: flags.walks,
     checkpoint: flags.checkpoint,

@@ -1,8 +1,9 @@
-import { Worker } from "node:worker_threads";
+import { getHeapStatistics } from "node:v8";
+import { type ResourceLimits, Worker } from "node:worker_threads";
 import { watchThreads } from "../../../checkers/models/running-calls.ts";
 import { moduleFile } from "../../../model/module-file.ts";
 import { InputError, OperationError } from "../../../model/errors.ts";
-import { parseDurationMs } from "../../io/terminal/command-line.ts";
+import { parseDurationMs, parseSizeBytes } from "../../io/terminal/command-line.ts";
 import { supervisedVariable, withInterruption } from "../../io/terminal/interruption.ts";
 
 /**
@@ -27,6 +28,8 @@ const graceMs = 2000;
 /** A call that has taken this long when the time is up gets a note. */
 const suspiciousMs = 500;
 const pollMs = 100;
+/** Enough to load the command, and to refuse a `--memory` that is too small. */
+const heapMiBMin = 256;
 const loopHint = "look for an endless loop in it";
 
 /**
@@ -52,9 +55,13 @@ async function runThread(words: readonly string[], hasFilledHeap: boolean): Prom
   const { [supervisedVariable]: _, ...env } = process.env;
   const terminal = { isTTY: isTTY === true, columns: columns ?? 80 };
   const input: ThreadInput = { words, terminal, startedAtMs: Date.now(), hasFilledHeap };
-  const thread = new Worker(moduleFile("./thread", import.meta.url), { workerData: input, env });
+  const thread = new Worker(moduleFile("./thread", import.meta.url), {
+    workerData: input,
+    env,
+    resourceLimits: heapLimit(words),
+  });
 
-  let endAtMs = performance.now() + parseTimeLimit(words);
+  let endAtMs = performance.now() + limitIn(words, "--time", parseDurationMs);
   let hasNoted = false;
   let watchdog: NodeJS.Timeout | undefined;
   const supervise = (interruption: AbortSignal): Promise<number> => {
@@ -121,11 +128,22 @@ function translateError(error: NodeJS.ErrnoException): Error {
     : error;
 }
 
-/** The value of `--time`, in ms. */
-function parseTimeLimit(words: readonly string[]): number {
-  const text = /(?:^| )--time[ =](\S+)/.exec(words.join(" "))?.[1];
+/**
+ * The search keeps to `--memory` between the calls of the model. Only V8 can end a call that allocates without
+ * bound. Garbage counts as used, so the heap may be larger than the limit, but not than Node's own.
+ */
+function heapLimit(words: readonly string[]): ResourceLimits {
+  const bytes = 2 * limitIn(words, "--memory", parseSizeBytes);
+  return bytes < getHeapStatistics().heap_size_limit
+    ? { maxOldGenerationSizeMb: Math.max(heapMiBMin, bytes / 2 ** 20) }
+    : {};
+}
+
+/** The value of an option that sets a limit; infinite without it. */
+function limitIn(words: readonly string[], flag: string, parse: (text: string) => number): number {
+  const text = new RegExp(`(?:^| )${flag}[ =](\\S+)`).exec(words.join(" "))?.[1];
   try {
-    return text === undefined ? Number.POSITIVE_INFINITY : parseDurationMs(text);
+    return text === undefined ? Number.POSITIVE_INFINITY : parse(text);
   } catch {
     // The command itself refuses it.
     return Number.POSITIVE_INFINITY;

@@ -23,7 +23,7 @@ import {
 } from "./histories.ts";
 import { traceFor, type FoundModel } from "./load-model.ts";
 import { labelSteps } from "./step-labels.ts";
-import { sampleWalk } from "./written-files.ts";
+import { lateMs, sampleWalk } from "./written-files.ts";
 
 /** Stores an exploration: its progress while it runs, and its result at the end. */
 export interface ExplorationStore {
@@ -93,9 +93,6 @@ async function storeResult(started: StartedExploration, explored: ShownExplorati
   return directory;
 }
 
-/** How long after `--time` the report's walk may be drawn and described. */
-const lateWalkMs = 250;
-
 /** The paths that the report shows besides the first counterexample. */
 function otherPaths(
   { model, flags, deadline }: StartedExploration,
@@ -105,7 +102,7 @@ function otherPaths(
   if (flags.simulate !== true || counterexample !== null || ending === "memory")
     return counterexamples.filter(({ property }) => property !== counterexample?.property).map(describe);
   // A simulation that broke nothing shows one of its walks instead.
-  const walks = runModelUntil(deadline + lateWalkMs, () => sampleWalk(model, flags, deadline).map(describe));
+  const walks = runModelUntil(deadline + lateMs, () => sampleWalk(model, flags, deadline).map(describe));
   return walks === terminated ? [] : walks;
 }
 

@@ -322,22 +322,39 @@ largeTest("the time ends an endless loop, which is named", async () => {
   expect(stderr).toContain("./endless.js: Count does not return in time");
 });
 
-test.each(sampled([[[]], [["--simulate"]], [["--processors", "2"]]], ([words]) => words!.length === 0))(
-  "an action that fills the heap leaves the verdict unknown: %j",
-  async (words) => {
-    write(
-      "hungry.js",
-      counter().replace("return disabled", "for (const all = []; ; ) all.push(Array(1e4).fill(0))"),
-    );
-    const { code, stdout, stderr } = await startProcess(
-      process.execPath,
-      ["--max-old-space-size=100", command, "explore", "./hungry.js", "--json", ...words],
-      folder,
-    ).ended;
-    expect(code, stderr).toBe(2);
-    expect(JSON.parse(stdout)).toMatchObject({ verdict: "unknown", ending: "memory" });
-  },
-);
+test.each([
+  [["--dot", "endless.dot"], "graph: endless.dot, the first "],
+  [["--simulate", "--trace", "endless.json"], "no trace was written to endless.json: a limit"],
+])("the time also ends an endless loop in %j", async (words, message) => {
+  write("endless.js", spinning.action);
+  const { code, stdout, stderr } = await explore("./endless.js", "--time", "100ms", ...words);
+  expect(code, stderr).toBe(2);
+  expect(stdout).toContain(message);
+});
+
+test.each(
+  sampled([[["--dot", "hungry.dot"]], [[]], [["--simulate"]], [["--processors", "2"]]], (_, at) => at === 0),
+)("an action that fills the heap leaves the verdict unknown: %j", async (words) => {
+  write(
+    "hungry.js",
+    counter().replace("return disabled", "for (const all = []; ; ) all.push(Array(1e4).fill(0))"),
+  );
+  const { code, stdout, stderr } = await startProcess(
+    process.execPath,
+    ["--max-old-space-size=100", command, "explore", "./hungry.js", "--json", ...words],
+    folder,
+  ).ended;
+  expect(code, stderr).toBe(2);
+  expect(JSON.parse(stdout)).toMatchObject({ verdict: "unknown", ending: "memory" });
+});
+
+test("--memory ends an action that would take many times as much", async () => {
+  const allocate = "for (const all = []; all.push(Array(1e4).fill(0)) < 2e4; ); return disabled;";
+  write("large.js", counter().replace("return disabled", `{ ${allocate} }`));
+  const { code, stderr } = await explore("./large.js", "--memory", "300m");
+  expect(code, stderr).toBe(2);
+  expect(stderr).toContain("has filled the heap");
+});
 
 /** A model with (size + 1)^3 states. */
 const box = (size: number): string => `const { action, invariant } = require("zabcheck/model").vocabulary();

@@ -7,7 +7,9 @@ import {
   type Counterexample,
   type ExplorationResult,
 } from "../../../checkers/models/exploration/index.ts";
-import { type Model, eventsOf, formatCount, plural } from "../../../model/index.ts";
+import { runModelUntil } from "../../../checkers/models/running-calls.ts";
+import { terminated } from "../../../checkers/support/watchdog.ts";
+import { type Model, eventsOf, plural } from "../../../model/index.ts";
 import { type Recipe, scriptOf } from "../../../model/recipes/index.ts";
 import { commandLines, commandOf } from "../../io/terminal/summary.ts";
 import { type Flags, traceFiles } from "./flags.ts";
@@ -23,33 +25,48 @@ import { traceFor, type FoundModel } from "./load-model.ts";
 const dotStatesMax = 2000;
 /** The default length of a random walk, in steps. */
 const walkStepsMax = 30;
+/** How long after `--time` a graph or a walk may be drawn. The search may have left them no time. */
+export const lateMs = 400;
+const noTimeForWalk = "a limit has left no room for a random walk (raise --time or --memory, or set --walks)";
 
-/** Writes the files that were asked for. Returns a message about them. Throws OperationError. */
+/**
+ * Writes the files that were asked for, and returns a message about them. With null for the deadline, it takes
+ * no new step of the model. Throws OperationError.
+ */
 export async function writeFiles(
   found: FoundModel,
   model: Model<unknown>,
   explored: ShownExploration,
   flags: Flags,
+  searchDeadline: number | null,
 ): Promise<string[]> {
+  const deadline = searchDeadline === null ? -Infinity : Math.max(searchDeadline, performance.now()) + lateMs;
   const lines: string[] = [];
   const { result, departure } = explored;
   const { counterexample } = result;
   if (flags.history !== undefined)
-    lines.push(...(await writeShownHistory(model, explored, flags, flags.history)));
+    lines.push(...(await writeShownHistory(model, explored, flags, flags.history, deadline)));
   if (flags.trace !== undefined) {
-    const walk = flags.simulate === true ? drawOneWalk(model, flags) : undefined;
-    const path = counterexample ?? departure?.path ?? walk;
-    if (path === undefined) lines.push(`no trace was written to ${flags.trace}: nothing is broken`);
+    const wantsWalk = flags.simulate === true;
+    const path =
+      counterexample ?? departure?.path ?? (wantsWalk ? drawOneWalk(model, flags, deadline) : undefined);
+    const reason = wantsWalk ? noTimeForWalk : "nothing is broken";
+    if (path === undefined) lines.push(`no trace was written to ${flags.trace}: ${reason}`);
     else lines.push(writeTrace(found, await withItsGuarantees(departure?.model ?? model), path, flags.trace));
   }
-  if (flags.dot !== undefined) lines.push(writeGraph(model, result, flags.dot));
+  if (flags.dot !== undefined) lines.push(writeGraph(model, result, flags.dot, deadline));
   return lines;
 }
 
-function writeGraph(model: Model<unknown>, { counterexample }: ExplorationResult, file: string): string {
-  const { text, states, complete } = dotOf(model, counterexample, dotStatesMax);
+function writeGraph(
+  model: Model<unknown>,
+  { counterexample }: ExplorationResult,
+  file: string,
+  deadline: number,
+): string {
+  const { text, states, complete } = dotOf(model, counterexample, dotStatesMax, deadline);
   writeOutput(file, "graph", `${text}\n`);
-  return `graph: ${file}, ${complete ? "all" : "the first"} ${formatCount(states)} states`;
+  return `graph: ${file}, ${complete ? "all" : "the first"} ${plural(states, "state")}`;
 }
 
 /** Writes the history of the counterexample; without one, that of a known anomaly or of a random walk. */
@@ -58,6 +75,7 @@ async function writeShownHistory(
   explored: ShownExploration,
   flags: Flags,
   file: string,
+  deadline: number,
 ): Promise<readonly string[]> {
   const { counterexample } = explored.result;
   // The examples are the histories that the search has kept. Without a violation, they show known anomalies.
@@ -70,7 +88,8 @@ async function writeShownHistory(
   if (model.pathHistory === undefined && model.recipe === undefined)
     return [`no history was written to ${file}: the model ${model.name} has none for this result`];
 
-  const path = counterexample ?? drawOneWalk(model, flags)!;
+  const path = counterexample ?? drawOneWalk(model, flags, deadline);
+  if (path === undefined) return [`no history was written to ${file}: ${noTimeForWalk}`];
   await writePathHistory(model, path, file);
   return [`history: ${file}, of ${path.property}`, ...check];
 }
@@ -106,8 +125,16 @@ export function sampleWalk(
   }
 }
 
-function drawOneWalk(model: Model<unknown>, { seed, depth }: Flags): Counterexample | undefined {
-  return walksOf(model, { count: 1, seed, depthMax: depth ?? walkStepsMax })[0];
+function drawOneWalk(
+  model: Model<unknown>,
+  { seed, depth }: Flags,
+  deadline: number,
+): Counterexample | undefined {
+  if (performance.now() > deadline) return undefined;
+  const walks = runModelUntil(deadline, () =>
+    walksOf(model, { count: 1, seed, depthMax: depth ?? walkStepsMax, deadline }),
+  );
+  return walks === terminated ? undefined : walks[0];
 }
 
 function writeTrace(found: FoundModel, model: Model<unknown>, path: Counterexample, file: string): string {

@@ -3,8 +3,10 @@ import {
   stateKey,
   successors,
   type Model,
+  type Successor,
   type Value,
 } from "../../../../model/specification/index.ts";
+import { enterCall, leaveCall, runModelUntil } from "../../running-calls.ts";
 import { decodeValue, encodeValue } from "../states/value-codec.ts";
 import { changesBetween, type Counterexample } from "./counterexample.ts";
 import { layoutOf, type Layout } from "../states/layout.ts";
@@ -20,10 +22,15 @@ export interface Dot {
 type Origin = { readonly kind: "initial" } | { readonly kind: "step"; readonly before: unknown };
 
 /**
- * A graph of a model's states, breadth-first up to `statesMax`. A node shows what the step that found it
- * changed; an edge is an action. A counterexample's path is red.
+ * A graph of a model's states, breadth-first up to `statesMax` or the deadline. A node shows what the step that
+ * found it changed; an edge is an action. A counterexample's path is red.
  */
-export function dotOf(model: Model<unknown>, counterexample: Counterexample | null, statesMax: number): Dot {
+export function dotOf(
+  model: Model<unknown>,
+  counterexample: Counterexample | null,
+  statesMax: number,
+  deadline: number = Infinity,
+): Dot {
   const layout = layoutOf(model);
   const keysOnPath = pathKeys(counterexample);
   // A state's id is its index in `states`, which also serves as the queue of the search.
@@ -48,16 +55,20 @@ export function dotOf(model: Model<unknown>, counterexample: Counterexample | nu
   };
 
   for (const state of model.initial) findOrAdd(state, { kind: "initial" });
-  let complete = true;
-  for (const [from, before] of states.entries()) {
-    // As in the search, no step is taken from a state outside the bounds.
-    if (model.constraint?.(before as never) === false) continue;
-    for (const { action, parameters, state } of successors(model, before)) {
-      const to = findOrAdd(state, { kind: "step", before });
-      if (to === undefined) complete = false;
-      else lines.push(`  ${from} -> ${to} [label=${quote(edgeLabel(action, parameters))}];`);
+  const addAll = (): boolean => {
+    let hasRoom = true;
+    for (const [from, before] of states.entries()) {
+      if (performance.now() > deadline) return false;
+      for (const { action, parameters, state } of stepsFrom(model, before)) {
+        const to = findOrAdd(state, { kind: "step", before });
+        if (to === undefined) hasRoom = false;
+        else lines.push(`  ${from} -> ${to} [label=${quote(edgeLabel(action, parameters))}];`);
+      }
     }
-  }
+    return hasRoom;
+  };
+  // Lines are only appended, so those of terminated work are still a graph.
+  const complete = runModelUntil(deadline, addAll) === true;
 
   const text = [
     "digraph states {",
@@ -67,6 +78,17 @@ export function dotOf(model: Model<unknown>, counterexample: Counterexample | nu
     "",
   ].join("\n");
   return { text, states: ids.size, complete };
+}
+
+/** The search may have ended before this state, so a step from it may never return. */
+function stepsFrom(model: Model<unknown>, state: unknown): readonly Successor<unknown>[] {
+  enterCall("an action");
+  try {
+    // As in the search, no step is taken from a state outside the bounds.
+    return model.constraint?.(state as never) === false ? [] : successors(model, state);
+  } finally {
+    leaveCall();
+  }
 }
 
 /** An initial state is shown whole. Any other state shows only what its step has changed. */
