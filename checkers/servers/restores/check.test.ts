@@ -12,7 +12,7 @@ import { attribute } from "../attribution/index.ts";
 import { predictStart } from "../diagnosis/start.ts";
 import { analyzeServerLogs, readServerLines } from "../server-logs/index.ts";
 import { checkTransactionLogs } from "../transaction-logs/index.ts";
-import { disk, record, snapshot } from "../transaction-logs/testing/server-disks.ts";
+import { disk, record, snapshot, zxidOf } from "../transaction-logs/testing/server-disks.ts";
 import { AclReplay, changesOf } from "./replay.ts";
 import { checkRestores, planRestores } from "./index.ts";
 
@@ -117,6 +117,28 @@ test.each<[string, number[], number[]]>([
     { snapshots: [0, fuzzy(3, recreation), torn] },
   );
   expect(planRestores(given).map(({ to }) => to)).toEqual(ends);
+});
+
+const [one, two, three] = [zxidOf(1, 1), zxidOf(2, 1), zxidOf(3, 1)];
+
+test.each<[string, number[], number[], string[]]>([
+  ["is judged if all servers had its last write", [], [one, one + 1, three], ["new"]],
+  ["is judged beside a server that has purged that write", [], [three], ["new"]],
+  ["is judged after the start of an epoch", [three - 1], [one, one + 1, three], ["new"]],
+  ["is skipped if that write was never committed", [], [one, three], []],
+  ["is skipped if a SNAP has superseded it", [two], [], []],
+])("a snapshot before the first record of an epoch %s", (_, later, ofOther, expected) => {
+  const own = [one, one + 1, three].map((zxid) => record(zxid));
+  const disks = [
+    disk("s1", own, { snapshots: [snapshot(one + 1, own.slice(0, 2)), ...later] }),
+    disk(
+      "s2",
+      ofOther.map((zxid) => record(zxid)),
+    ),
+  ];
+  const verdicts = [checkRestores(disks, () => ({ tree: treeOf([session]) }))];
+  const { findings = [] } = attribute(verdicts, { disks, release: "3.9.5" })[0]!;
+  expect(findings.map((finding) => finding.causes?.join() ?? "new")).toEqual(expected);
 });
 
 test("only the transaction that needs a replaced ACL may fail", () => {

@@ -7,10 +7,10 @@ import {
   plural,
 } from "../../../model/index.ts";
 import { type RuleReport, describeFinding } from "../../verdicts/sentences/index.ts";
-import { lastShown } from "../transaction-logs/server-log.ts";
+import { indexServerLog, lastShown } from "../transaction-logs/server-log.ts";
 import { stateDifferences } from "../transaction-logs/tree-difference.ts";
 import { type Verdict, violatedWith } from "../../verdicts/verdict.ts";
-import { planRestores } from "./plan.ts";
+import { isOneHistory, planRestores } from "./plan.ts";
 import { declared } from "../../verdicts/checks/index.ts";
 import { conclude, undecided } from "../../verdicts/conclude.ts";
 
@@ -22,7 +22,8 @@ export function checkRestores(
   disks: readonly ServerDisk[],
   resultOf: (plan: PlannedRestore) => RestoreResult | undefined,
 ): Verdict {
-  const plans = disks.flatMap(planRestores);
+  const servers = disks.map(indexServerLog);
+  const plans = disks.flatMap(planRestores).filter((plan) => isOneHistory(plan, servers));
   const findings: Finding[] = [];
   let restored = 0;
   let fuzzy = 0;

@@ -2,13 +2,15 @@ import {
   type PlannedRestore,
   type ServerDisk,
   type SnapshotFile,
+  type Zxid,
+  counterOf,
   epochOf,
   successorOf,
 } from "../../../model/index.ts";
 import { firstAtLeast } from "../../../model/ascending.ts";
 import type { LoggedRecord } from "../transaction-logs/findings.ts";
 import { type ServerLog, indexServerLog, lastShown } from "../transaction-logs/server-log.ts";
-import { initialZxid } from "../../support/zxids.ts";
+import { initialZxid, newestOf } from "../../support/zxids.ts";
 
 /**
  * Plans which records the build must replay over each snapshot. It leaves out one that is invalid or holds no
@@ -55,6 +57,30 @@ function fuzzyRecords(
     previous = entry.zxid;
   }
   return records;
+}
+
+/**
+ * False if the plan ends with the first record of an epoch, and a server had another history before that record.
+ * The record was then made for another tree, so no result of its replay is right or wrong.
+ *
+ *     s1:  1:5  1:6  snapshot 1:6              snapshot 2:9  3:1      1:6 was never committed, and s1 got a SNAP
+ *     s2:  1:5                      2:1 .. 2:9               3:1
+ */
+export function isOneHistory(
+  { snapshot, transactions, to }: PlannedRestore,
+  servers: readonly ServerLog[],
+): boolean {
+  const previous = transactions.at(-2)?.header.zxid ?? snapshot.zxid;
+  if (epochOf(to) === epochOf(previous) || counterOf(previous) === 0) return true;
+  return servers
+    .filter(({ byZxid }) => byZxid.has(to))
+    .every((server) => [initialZxid, previous].includes(lastTransactionBefore(server, to)));
+}
+
+/** By its records and the names of its snapshots; `initialZxid` if it has none. */
+function lastTransactionBefore({ zxids, snapshots }: ServerLog, next: Zxid): Zxid {
+  const inSnapshots = snapshots.map(({ zxid }) => zxid).filter((zxid) => zxid < next && counterOf(zxid) > 0);
+  return newestOf([zxids[firstAtLeast(zxids, next) - 1] ?? initialZxid, ...inSnapshots]);
 }
 
 /** Where consecutive records are in their files. A record ends where the next one begins. */
