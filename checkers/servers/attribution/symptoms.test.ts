@@ -432,3 +432,21 @@ table("the last sequence number", [
   ["one number earlier", "new", numbered("2147483646"), wrongChild],
   ["in a release that wraps around", "new", { ...atLimit, release: "3.5.7" }, wrongChild],
 ]);
+
+const ignores = "Ignoring acl 387 as it does not exist in the cache";
+const lacks = (id: number): string => `ERROR: ACL not available for long ${id}`;
+const fuzzySnap = { release: "3.10.0", s3: { 1: snap("1:1"), 2: ignores, 3: joined, 9: lacks(387) } };
+const withLines = (lines: Scene["s3"]): Scene => ({ ...fuzzySnap, s3: { ...fuzzySnap.s3, ...lines } });
+const noAcl = found("acl-missing", "s3", { at: 9 });
+
+table("an ACL that a snapshot lacked", [
+  ["is looked up after a SNAP", "4689", fuzzySnap, noAcl],
+  ["is looked up after a start", "4689", withLines({ 1: "Reading snapshot /data/snapshot.3" }), noAcl],
+  ["before the fix of 4846", "4846 or 4689", { ...fuzzySnap, release: "3.9.3" }, noAcl],
+  ["with the patch", "new", { ...fuzzySnap, fixed: ["ZOOKEEPER-4689"] }, noAcl],
+  ["another ACL is looked up", "new", withLines({ 9: lacks(388) }), noAcl],
+  ["another ACL is looked up first", "new", withLines({ 9: lacks(388), 10: lacks(387) }), noAcl],
+  ["a later snapshot had it", "new", withLines({ 4: snap("1:5") }), noAcl],
+  ["it was lost after the SNAP", "new", withLines({ 2: joined, 3: ignores }), noAcl],
+  ["on another server", "new", fuzzySnap, found("acl-missing", "s1", { at: 9 })],
+]);

@@ -155,6 +155,9 @@ function resolveTrigger(trigger: TriggerInLog, server: ServerName, facts: Facts)
       const atRisk = zxidsAtRisk(server, timeNs, facts);
       return [{ ...met, zxids: { after, to: Math.min(to, atRisk.to) } }];
     }
+    case "snapshot-lacks-acl":
+      // `restoreTriggers` knows more about what is wrong with a file.
+      return [{ ...met, concerns: ({ file }) => file === undefined }];
     case "leads-after-diff":
       // This trigger counts from the election that began the server's term.
       return [{ kind, server, timeNs: facts.startOfTerm(server, timeNs), zxids }];

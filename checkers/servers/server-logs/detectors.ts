@@ -18,6 +18,7 @@ export function createTriggerDetectors(firstCounter: number): readonly TriggerDe
     new TruncatedProposals(),
     new UnfinishedTruncations(),
     new LateAppends(),
+    new MissingAcls(),
     new RelayedSessions(),
     new RefusedSessions(),
     new DiffsFromFiles(),
@@ -129,6 +130,43 @@ class LateAppends {
     if (says.repeatsZxid?.zxid !== vote.zxid + 1) return;
     const zxids = { after: vote.zxid, to: says.repeatsZxid.last };
     this.triggers.push({ kind: "append-after-term", timeMs: vote.timeMs, zxids });
+  }
+}
+
+/**
+ * Finds a snapshot, read or received, whose table lacked an ACL that the server needed later. Most such gaps
+ * do no harm, so the failed lookup must name the same id:
+ *
+ *     Getting a snapshot from leader 0x9
+ *     Ignoring acl 7 as it does not exist in the cache
+ *     ERROR: ACL not available for long 7                a trigger, at the time of the line before
+ */
+class MissingAcls {
+  readonly triggers: LoggedTrigger[] = [];
+  /** The ids that the last snapshot lacked, with the times of their lines. */
+  readonly #ignored = new Map<number, number | undefined>();
+  /** A server logs the same line when it releases an ACL that it has lost in any other way. */
+  #isLoading = false;
+  /** A log's failed lookups become one finding, so the first decides. */
+  #hasOtherCause = false;
+  #isReported = false;
+
+  read({ says, timeMs }: ParsedEntry, events: readonly ServerEvent[]): void {
+    if (events.length > 0 || says.snapshotLoaded || says.writesSnapshot || says.upToDate)
+      this.#isLoading = false;
+    if (says.snap || says.readsSnapshot) {
+      this.#ignored.clear();
+      this.#isLoading = true;
+      this.#isReported = false;
+    }
+    if (says.ignoresAcl && this.#isLoading) this.#ignored.getOrInsert(says.ignoresAcl.id, timeMs);
+    if (says.lacksAcl === undefined || this.#isReported) return;
+
+    const { id } = says.lacksAcl;
+    this.#hasOtherCause ||= !this.#ignored.has(id);
+    if (this.#hasOtherCause) return;
+    this.triggers.push({ kind: "snapshot-lacks-acl", timeMs: this.#ignored.get(id) });
+    this.#isReported = true;
   }
 }
 

@@ -19,8 +19,10 @@ export const zookeeper4689: ServerDefect = {
   mechanisms: [
     {
       trigger: "acl-replaced-in-replay",
-      symptoms: ["restore-failed", "restore-differs", "cannot-start", "refuses-missing-acl", "acl-missing"],
+      symptoms: ["restore-failed", "restore-differs", "cannot-start"],
     },
+    // The server's own log shows this, also after a SNAP, and after a purge of that snapshot.
+    { trigger: "snapshot-lacks-acl", symptoms: ["refuses-missing-acl", "acl-missing"] },
     { symptoms: ["snapshot-differs-from-log"] },
   ],
   reproductions: [

@@ -11,7 +11,13 @@ export const zookeeper4846: ServerDefect = {
   mechanisms: [
     {
       trigger: "snapshot-lacks-acl",
-      symptoms: ["restore-failed", "restore-differs", "snapshot-differs-from-log"],
+      symptoms: [
+        "restore-failed",
+        "restore-differs",
+        "snapshot-differs-from-log",
+        "refuses-missing-acl",
+        "acl-missing",
+      ],
     },
     { trigger: "restart", symptoms: ["acl-missing", "refuses-missing-acl"] },
     { trigger: "snap", symptoms: ["acl-missing"] },

@@ -139,6 +139,8 @@ const rows: { readonly [kind in keyof LineEvents]: readonly Pattern[] } = {
   snapshotDigest: ["The digest in the snapshot {} with zxid as 0x{zxid:x}"],
   writesSnapshot: ["Snapshotting: 0x{zxid:x} to {}/{file:s}$", "Snapshotting: 0x{zxid:x}", "Snapshotting: "],
   snapshotTaken: ["Snapshot taken in "],
+  ignoresAcl: ["Ignoring acl {id:d} as it does not exist in the cache"],
+  lacksAcl: ["ERROR: ACL not available for long {id:d}"],
   shortSnapshot: ["Read incorrect number of bytes from {file:s}$"],
   createsLog: ["Creating new log file~{} log.{zxid:x}"],
   deletesLog: ["Delete empty tail log file~{} log.{zxid:x}"],

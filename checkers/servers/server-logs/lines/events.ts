@@ -100,6 +100,8 @@ export interface LineEvents {
   snapshotDigest: { zxid: Zxid };
   writesSnapshot: { zxid?: Zxid; file?: string };
   snapshotTaken: Plain;
+  ignoresAcl: { id: number };
+  lacksAcl: { id: number };
   shortSnapshot: { file: string };
   createsLog: { zxid: Zxid };
   deletesLog: { zxid: Zxid };
