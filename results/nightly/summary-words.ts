@@ -106,6 +106,22 @@ function describePreventedChecks(jobs: readonly JobSummary[]): readonly string[]
   });
 }
 
+/** At most one note. It gives each reason once for each build. */
+function describeUnfitPatches(jobs: NightlySummary["jobs"]): readonly string[] {
+  const all = jobs.flatMap(({ patches, topic: { where } }) =>
+    (patches?.unfit ?? []).map((patch) => ({ ...patch, where })),
+  );
+  const namesOf = (patches: typeof all): readonly string[] => [...new Set(patches.map(({ name }) => name))];
+  const sentences = [...Map.groupBy(all, ({ where }) => where)].map(([where, unfit]) => {
+    const clauses = [...Map.groupBy(unfit, ({ reason }) => reason)].map(
+      ([reason, patches]) => `${namesOf(patches).join(", ")} (${reason})`,
+    );
+    const count = namesOf(unfit).length;
+    return `${count === 1 ? "1 patch does" : `${count} patches do`} not fit ${where}: ${clauses.join("; ")}.`;
+  });
+  return sentences.length === 0 ? [] : [sentences.join(" ")];
+}
+
 /** What a reader must know besides the failures: what did not fit these servers, and stale triage. */
 export function remarksOn({
   jobs,
@@ -119,11 +135,7 @@ export function remarksOn({
       ? [`Undecided: ${undecided.map(({ name }) => name).join("; ")}.`]
       : []),
     ...(codeError === undefined ? [] : [`The code coverage cannot be reported: ${codeError}`]),
-    ...jobs.flatMap(({ patches, topic }) =>
-      (patches?.unfit ?? []).map(
-        ({ name, reason }) => `The patch of ${name} does not fit ${topic.where}: ${reason}.`,
-      ),
-    ),
+    ...describeUnfitPatches(jobs),
     ...jobs.flatMap(({ release = "" }) => describeSubstitution(release) ?? []),
     ...describeMachineLimits(jobs),
     ...describePreventedChecks(jobs),
