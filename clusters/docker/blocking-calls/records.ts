@@ -30,6 +30,9 @@ const nameLengthMax = 120;
 /** Streams and sockets lock themselves. That says nothing about the server's code. */
 const ofInputOutput = /^(java\.(io|net|nio|util\.zip)|javax|sun|jdk)\./;
 
+/** So do logging libraries, and a build may bring another one than its release. */
+const ofLogging = /^(org\.slf4j|ch\.qos\.logback|org\.apache\.(log4j|logging)|java\.util\.logging)\./;
+
 /** The generated records only pass a call on. */
 const ownClass = /^org\.apache\.zookeeper\.(?!data\.|proto\.|txn\.)/;
 
@@ -44,7 +47,9 @@ export function parseBlockingCalls(text: string): readonly BlockingCall[] {
       const frames = framesIn(stack);
       if (kind === undefined || frames.length === 0 || more.length > 0) return [];
       const classes = [...monitors.matchAll(/[[ ]([\w.$]+)@/g)].map((match) => match[1]!);
-      const held = classes.filter((name) => !ofInputOutput.test(name)).map(withoutPackage);
+      const held = classes
+        .filter((name) => !ofInputOutput.test(name) && !ofLogging.test(name))
+        .map(withoutPackage);
       return { kind, thread: threadName(thread), monitors: [...new Set(held)], frames };
     });
 }

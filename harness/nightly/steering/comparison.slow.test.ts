@@ -96,6 +96,13 @@ describe("a comparison", () => {
       { calls: [plainSend + line("close", "Worker", [], "Worker.run")] },
       {},
     ],
+    ...["org.slf4j.simple.SimpleLoggerConfiguration", "ch.qos.logback.core.ConsoleAppender"].map(
+      (name): [string, Side, Side] => [
+        `holds only ${name}`,
+        { calls: [plainSend.replace("[", `[${name}@3c, `)] },
+        {},
+      ],
+    ),
     ["is on a torn line", { calls: [plainSend + lockedSend.trimEnd()] }, {}],
   ])("ignores a call that %s", async (_, build, baseline) => {
     expect((await compared(build, baseline)).comparison.calls).toEqual([]);
@@ -128,6 +135,57 @@ describe("a comparison", () => {
     ];
     for (const { comparison } of incomplete)
       expect(describeBehaviour(comparison)).toEqual([expect.stringContaining("is incomplete")]);
+  });
+});
+
+describe("a comparison gets a fifth of the time", () => {
+  const taking = (seconds: number) => () => ({ seconds });
+
+  test.each([
+    [40, 10, 2, "1 difference after 1 of 3 rounds, unconfirmed"],
+    [30, 10, 4, "1 difference after 2 of 3 rounds, unconfirmed"],
+    [50, 25, 6, "not every new call was held"],
+  ])("with jobs of %i s in %i minutes, it is cut short after %i", async (seconds, minutes, count, open) => {
+    const { comparison, jobs } = await compared(
+      { calls: [lockedSend] },
+      {},
+      taking(seconds),
+      minutes * 60_000,
+    );
+    expect(jobs).toHaveLength(count);
+    expect(comparison.calls).toHaveLength(count === 6 ? 1 : 0);
+    expect(describeBehaviour(comparison).at(-1)).toMatch(new RegExp(`cut short.*; ${open}`));
+  });
+
+  test("and is complete if that is enough", async () => {
+    const { comparison, jobs } = await compared({ calls: [lockedSend] }, {}, taking(30), 25 * 60_000);
+    expect([jobs.length, comparison.problem]).toEqual([7, undefined]);
+  });
+});
+
+describe("a job on the baseline", () => {
+  const defect = { title: "ZOOKEEPER-4689", verdict: "known-defect", summary: "" } as const;
+  const harm = [defect, { title: "checked-to-end", verdict: "unknown", summary: "" }] as const;
+  const incident = [{ title: "acl missing", verdict: "violated", summary: "" }] as const;
+  const failing =
+    (ids: RegExp, failed: JobResult["failed"], seconds = 0) =>
+    ({ id }: Job) => ({ seconds, failed: ids.test(id) ? failed : [] });
+
+  test.each([
+    ["is repeated if it has failed", failing(/1-baseline/, harm), 4],
+    ["is not repeated for a mild defect", failing(/baseline/, [defect]), 2],
+  ])("%s", async (_, ending, count) => {
+    const { comparison, jobs } = await compared({}, {}, ending);
+    expect([jobs.length, comparison.problem]).toEqual([count, undefined]);
+  });
+
+  test.each([
+    ["each time", failing(/baseline/, incident), "acl missing"],
+    ["without time for another", failing(/1-baseline/, harm, 50), "ZOOKEEPER-4689"],
+  ])("that fails %s cuts the comparison short", async (_, ending, title) => {
+    const [sentence, ...more] = describeBehaviour((await compared({}, {}, ending)).comparison);
+    expect(more).toEqual([]);
+    expect(sentence).toMatch(new RegExp(`cut short.* compare-snap-1-baseline failed \\(${title}\\)`));
   });
 });
 

@@ -3,12 +3,15 @@ import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { readServerLog } from "../../../checkers/servers/server-logs/index.ts";
 import { omitUndefined, sumBy } from "../../../checkers/support/collections.ts";
+import { checkedToEnd } from "../../../checkers/verdicts/verdict.ts";
 import { type BlockingCall, blockingCallsFile, parseBlockingCalls } from "../../../clusters/index.ts";
+import { plural } from "../../../model/index.ts";
 import { runFiles } from "../../../results/index.ts";
 import type {
   BehaviourComparison,
   CallDifference,
   ExceptionDifference,
+  JobFailure,
   JobResult,
 } from "../../../results/nightly/index.ts";
 import { compilePatterns, readLogPatterns } from "../../run/analysis/log-patterns.ts";
@@ -18,11 +21,14 @@ import type { Job } from "../plan/job.ts";
 import { newestRun } from "../scheduler/job-files.ts";
 import { type Scenario, holdingJobs, observingJobs, scenarios } from "./comparison-jobs.ts";
 import { type FoundCall, type Observation, callDifferences, exceptionDifferences } from "./differences.ts";
+import { isOnBaseline } from "./symptoms.ts";
 
 /** A difference counts if it has appeared in this many rounds, each with one job on either build. */
 const roundsOfDifference = 3;
 /** Only this many calls of a scenario are held, one for each changed method. */
 const holdsMax = 3;
+/** Of the plan's time. The jobs that hold a call count too. */
+const timeShareMax = 1 / 5;
 
 /** An observation, and the settings under which it was made. */
 export type ObservedRun = Observation & { readonly settings: unknown };
@@ -46,6 +52,10 @@ interface Progress {
   /** The jobs that it needs next. They may be running already. */
   readonly needed: readonly Job[];
   readonly ended: readonly Job[];
+  /** The jobs that have held a call. */
+  readonly held?: readonly Job[];
+  /** What stays open without the needed jobs, as a clause. */
+  readonly open: string;
   readonly problem?: string;
   readonly calls?: readonly CallDifference[];
   readonly exceptions?: readonly ExceptionDifference[];
@@ -59,9 +69,11 @@ export async function compareBuilds(
   const all: Progress[] = [];
   for (const scenario of scenarios.filter(({ plannedMsMin }) => builds.plannedMs >= plannedMsMin)) {
     const known = new Set(all.flatMap(({ calls = [] }) => calls.map(keyOf)));
-    all.push(await progressOf(scenario, builds, results, known));
+    const progress = await progressOf(scenario, builds, results, known);
+    const spent = [...all, progress].flatMap(({ ended, held = [] }) => [...ended, ...held]);
+    all.push(withinTime(progress, spent, builds.plannedMs, results));
     // One after the other, so that a difference which both show is held once.
-    if (all.at(-1)!.needed.length > 0) break;
+    if (progress.needed.length > 0) break;
   }
   const ended = all.flatMap((each) => each.ended);
   const exceptions = all.flatMap((each) => each.exceptions ?? []);
@@ -82,6 +94,38 @@ export async function compareBuilds(
   return { comparison, needed: all.flatMap(({ needed }) => needed) };
 }
 
+/** Drops the needed jobs unless they are expected to end in time, at the pace of those that have ended. */
+function withinTime(
+  progress: Progress,
+  spent: readonly Job[],
+  plannedMs: number,
+  results: ReadonlyMap<string, JobResult>,
+): Progress {
+  const { needed, open } = progress;
+  const expectedMsOf = (jobs: readonly Job[]): number => sumBy(jobs, ({ expectedMs }) => expectedMs);
+  const spentMs = sumBy(spent, ({ id }) => 1000 * results.get(id)!.seconds);
+  const pace = spent.length === 0 ? 1 : spentMs / expectedMsOf(spent);
+  const fits = spentMs + pace * expectedMsOf(needed) <= timeShareMax * plannedMs;
+  // One job of a pair has ended, so the other one has been added already.
+  const hasBegun = needed.some(({ id }) => spent.some((job) => job.id === id));
+  if (needed.length === 0 || fits || hasBegun) return progress;
+  const problem = `it was cut short, because it gets only a fifth of the time; ${open}`;
+  return { ...progress, needed: [], problem };
+}
+
+/**
+ * What went wrong in the first of these jobs, if the servers came to harm in each. Harmed servers are no measure
+ * for the build. A known defect that leaves their data intact does not count.
+ */
+function failureOfAll(jobs: readonly Job[], results: ReadonlyMap<string, JobResult>): string | undefined {
+  const failures = jobs.map(({ id }) => results.get(id)!.failed);
+  const isHarm = ({ verdict, title }: JobFailure): boolean =>
+    verdict === "violated" || title === checkedToEnd;
+  if (!failures.every((failed) => failed.some(isHarm))) return undefined;
+  const titles = failures[0]!.filter(({ verdict }) => verdict !== "unknown").map(({ title }) => title);
+  return `${jobs[0]!.id} failed (${titles.join(", ")})`;
+}
+
 function keyOf({ change, call, by, name }: CallDifference): string {
   return [change, call, by, name].join(" ");
 }
@@ -95,7 +139,8 @@ async function progressOf(
   const ended: Job[] = [];
   const onBuild: ObservedRun[] = [];
   const onBaseline: ObservedRun[] = [];
-  const stop = (problem: string, needed: readonly Job[] = []): Progress => ({ needed, ended, problem });
+  let open = `the jobs "${scenario.name}" did not run`;
+  const stop = (problem: string, needed: readonly Job[] = []): Progress => ({ needed, ended, problem, open });
   for (let round = 1; ; round++) {
     const pair = observingJobs(scenario, round, builds.planned, builds.baseline);
     if (pair.length < 2) return stop("its jobs do not fit the options of this nightly run");
@@ -117,16 +162,28 @@ async function progressOf(
       ({ difference }) => !known.has(keyOf(difference)),
     );
     const exceptions = exceptionDifferences(onBuild, onBaseline);
-    if (found.length + exceptions.length > 0 && round < roundsOfDifference) continue;
-    const problem = "the changed methods are not listed, so closes, writes and stacks are left out";
+    const failure = failureOfAll(ended.filter(isOnBaseline), results);
+    const count = found.length + exceptions.length;
+    const unconfirmed =
+      count === 0
+        ? []
+        : `${plural(count, "difference")} after ${round} of ${roundsOfDifference} rounds, unconfirmed`;
+    open = [failure ?? [], unconfirmed].flat().join("; ");
+    if (open !== "" && round < roundsOfDifference) continue;
+    const problem =
+      failure === undefined
+        ? changed === undefined && unlisted
+        : `it was cut short, because ${failure}, and so did its repetitions`;
     return {
       ended,
       exceptions,
-      ...(changed === undefined && { problem }),
+      ...(problem && { problem }),
       ...withHolds(found, scenario, builds.planned, results),
     };
   }
 }
+
+const unlisted = "the changed methods are not listed, so closes, writes and stacks are left out";
 
 /**
  * A new monitor or thread can spread a stall. A call that has only new callers stalls what it did before, and
@@ -141,10 +198,11 @@ function withHolds(
   scenario: Scenario,
   planned: RunOptions,
   results: ReadonlyMap<string, JobResult>,
-): Pick<Progress, "calls" | "needed"> {
+): Pick<Progress, "calls" | "needed" | "held" | "open"> {
   const byMethod = Map.groupBy(found.filter(isWorthHolding), ({ difference }) => difference.changedMethod);
   const toHold = [...byMethod.values()].map(([first]) => first).slice(0, holdsMax);
   const needed: Job[] = [];
+  const ended = new Map<string, Job>();
   const calls = found.map((each): CallDifference => {
     const { difference, example } = each;
     const name = `${difference.call}-${difference.by}-${difference.name}`;
@@ -152,13 +210,19 @@ function withHolds(
     const tried = attempts.flatMap(({ id }) =>
       results.has(id) ? { job: id, outcome: outcomeOfHold(results.get(id)!) } : [],
     );
+    for (const job of attempts) if (results.has(job.id)) ended.set(job.id, job);
     const [held] = tried.toSorted((a, b) => outcomes.indexOf(a.outcome) - outcomes.indexOf(b.outcome));
     const next = attempts[tried.length];
-    if (next !== undefined && held?.outcome !== "violated" && !needed.some(({ id }) => id === next.id))
-      needed.push(next);
+    if (next !== undefined && held?.outcome !== "violated") needed.push(next);
     return { ...difference, ...(held && { held }) };
   });
-  return { calls, needed };
+  // One at a time, so that each starts only if the time allows it.
+  return {
+    calls,
+    needed: needed.slice(0, 1),
+    held: [...ended.values()],
+    open: "not every new call was held",
+  };
 }
 
 /** The most telling first. */
