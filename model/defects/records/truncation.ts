@@ -2,10 +2,9 @@ import type { ServerDefect } from "../defect.ts";
 
 export const truncation: ServerDefect = {
   id: "truncation",
-  summary:
-    "A server that has to truncate its log to the start of an epoch keeps the first transaction of that epoch.",
+  summary: "A server that has to truncate to a zxid that is not in its log keeps the next transaction.",
   impact: "replicas diverge",
-  needs: "crashes, and a server that is late for an election",
+  needs: "crashes, and a TRUNC to the start of an epoch, or to a zxid that the server has only from a SNAP",
   method: "FileTxnLog.truncate",
   since: ["3.5.0"],
   fixedIn: [],
