@@ -134,7 +134,7 @@ largeTest("the workload api stays in its folder, and its ACLs do not block the c
   expect([...paths]).toEqual(["/zabcheck-runs"]);
 });
 
-test.each(sampled(["loneCheck", "lateUpgrade"], (_, at) => at === 0))(
+test.each(sampled(["loneCheck", "lateUpgrade", "writeRoot"], (_, at) => at === 0))(
   "api -o %s is refused, because it harms servers",
   async (option) => {
     const { code, text } = await runWorkload("api", "--connect", "127.0.0.1:1", "-o", `${option}=1`);

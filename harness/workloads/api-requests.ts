@@ -66,6 +66,23 @@ const anyone = { scheme: "world", id: "anyone" };
 const { read, write, create, delete: remove, admin } = permission;
 const allPermissions = read | write | create | remove | admin;
 
+const createInRoot = { op: "create", path: `${root}-child`, data: "", mode: "persistent" } as const;
+
+/** Changes "/" while it gets a child. The first create must be refused. */
+export const writesOfRoot: readonly ClientRequest[] = [
+  {
+    op: "setACL",
+    path: "/",
+    acl: [{ ...anyone, permissions: allPermissions & ~create }],
+    version: anyVersion,
+  },
+  createInRoot,
+  { op: "setACL", path: "/", acl: openAcl, version: anyVersion },
+  { op: "delete", path: createInRoot.path, version: anyVersion },
+  { op: "multi", operations: [createInRoot, { op: "setData", path: "/", data: "", version: anyVersion }] },
+  { op: "delete", path: createInRoot.path, version: anyVersion },
+];
+
 /** Restrictive ACLs. Whichever of them a znode gets, some client can still delete that znode's children. */
 function aclsIn({ logins }: Alphabet): readonly (readonly Acl[])[] {
   const alice = digestIdentity(logins[0]);

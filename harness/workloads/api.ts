@@ -5,7 +5,7 @@ import { createIfAbsent } from "../clients/create-if-absent.ts";
 import { Session } from "../clients/session.ts";
 import type { Worker } from "../clients/worker.ts";
 import { createLargeTree } from "./loads/large-tree.ts";
-import { ApiRequests, apiRoot, rootPaths, quotasIn, ephemeralPrefix } from "./api-requests.ts";
+import { ApiRequests, apiRoot, rootPaths, quotasIn, ephemeralPrefix, writesOfRoot } from "./api-requests.ts";
 import { type Alphabet, ascii, unicode } from "./api-texts.ts";
 import { progress } from "./checks.ts";
 import { count } from "./options.ts";
@@ -40,10 +40,15 @@ export interface ApiOptions {
    * znodes right after their closeSession. Stock servers keep those znodes: the defect `upgrade-after-close`.
    */
   readonly lateUpgrade: number;
+  /**
+   * If 1, the first client also changes the data and the ACL of "/", while it creates children there. Stock
+   * leaders get that wrong: the defect `root-alias`.
+   */
+  readonly writeRoot: number;
 }
 
 /** These provoke defects that outlast the run. */
-export const harmfulApiOptions: readonly (keyof ApiOptions)[] = ["loneCheck", "lateUpgrade"];
+export const harmfulApiOptions: readonly (keyof ApiOptions)[] = ["loneCheck", "lateUpgrade", "writeRoot"];
 
 const itemsReadMax = 200;
 const pollMs = 100;
@@ -66,6 +71,7 @@ export const api: BuiltInWorkload<ApiOptions> = {
     unicode: count(0, 0, 1),
     loneCheck: count(0, 0, 1),
     lateUpgrade: count(0, 0, 1),
+    writeRoot: count(0, 0, 1),
   },
 
   async setup(session, options) {
@@ -77,7 +83,7 @@ export const api: BuiltInWorkload<ApiOptions> = {
   },
 
   async work(worker, options) {
-    const { pipeline, size, loneCheck, lateUpgrade } = options;
+    const { pipeline, size, loneCheck, lateUpgrade, writeRoot } = options;
     const { random, number, context } = worker;
     const alphabet = alphabetOf(options);
     // The clients use these credentials in turn, so every third client has none.
@@ -93,6 +99,7 @@ export const api: BuiltInWorkload<ApiOptions> = {
       // Each request of a burst counts towards the run's rate.
       for (let paced = 1; paced < length; paced++) await worker.pace();
       await sendBurst(worker, session, requests, { length, upgradesLate: lateUpgrade === 1 });
+      if (writeRoot === 1 && number === 0) await session.pipeline(writesOfRoot);
       const next = random.weighted({ stay: 935, move: 50, close: 3, crash: 2, tryWrongPassword: 10 });
       if (next !== "stay") await session[next]();
     }

@@ -39,6 +39,7 @@ export * from "./padded-log.ts";
 export * from "./read-only-resume.ts";
 export * from "./read-only.ts";
 export * from "./redis-lock.ts";
+export * from "./root-alias.ts";
 export * from "./session-returns.ts";
 export * from "./shared-vote-buffer.ts";
 export * from "./skipped-answer.ts";
