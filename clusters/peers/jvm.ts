@@ -20,7 +20,8 @@ export class Reports {
   isAtTick: boolean = false;
   reads: number = 0;
   syncs: number = 0;
-  /** A zxid of the server. */
+  /** Zxids of the server. */
+  proposed: number = 0;
   applied: number = 0;
   isStruck: boolean = false;
   exit: string | undefined;
@@ -119,7 +120,8 @@ export class Jvm {
     else if (event === "@held" || event === "@joined") reports.isHeld = event === "@held";
     else if (event === "@tick") reports.isAtTick = true;
     else if (event === "@reads") reports.reads++;
-    else if (event === "@applied") reports.applied = Number(first);
+    else if (event === "@applied" || event === "@proposed")
+      reports[event === "@applied" ? "applied" : "proposed"] = Number(first);
     else if (event === "@struck") reports.isStruck ||= reports.exit === undefined;
     else if (event === "@exit") reports.exit ??= line.slice("@exit ".length);
     else if (event === "@renamed") this.synced.set(first, this.synced.get(second) ?? Infinity);

@@ -203,10 +203,11 @@ export class RealServer implements TestedServer {
         return void (await jvm.until("the start of its service", () => reports.isAtTick));
       case "next packet":
         return void (await jvm.until("a read of the next packet", () => reports.reads >= this.#passed));
+      case "proposed":
       case "applied":
         return void (await jvm.until(
-          `the application of ${describeModelZxid(point.history.zxid)}`,
-          () => reports.applied >= realZxid(point.history.zxid),
+          `the ${point.at === "applied" ? "application" : "proposal"} of ${describeModelZxid(point.history.zxid)}`,
+          () => reports[point.at] >= realZxid(point.history.zxid),
         ));
       case "logged":
         return this.#awaitLog(point.history);

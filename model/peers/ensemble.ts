@@ -58,7 +58,14 @@ export interface SyncFacts {
   readonly mode: Packet["type"];
   /** What the leader had committed when it began. */
   readonly committed: Zxid;
-  readonly logs: "empty" | "the same" | "behind" | "ahead" | "diverged" | "at an epoch's start";
+  readonly logs:
+    | "empty"
+    | "the same"
+    | "behind"
+    | "ahead"
+    | "diverged"
+    | "at an epoch's start"
+    | "before a gap in the leader's";
   readonly leader: "new" | "established";
   readonly open: "nothing open" | "open proposals" | "a commit before NEWLEADER" | "traffic before UPTODATE";
 }
@@ -82,6 +89,8 @@ export interface Member {
   /** How many transactions its newest snapshot has, and how many precede its committedLog. */
   snapshot: number;
   uncached: number;
+  /** Only for the tested server. Its log lacks what came between these two, because a SNAP brought it. */
+  gaps: readonly (readonly [logged: History, snapshot: History])[];
 }
 
 /** A server may hold these epochs, with any history from `least` to `history`. */
@@ -156,6 +165,7 @@ export function initialEnsemble(setup: Setup, server: TestedServer): Ensemble {
     epochStart: 0,
     snapshot: 0,
     uncached: 0,
+    gaps: [],
   };
   const tested: Tested = {
     election: { round: 0, vote: noVote, received: {}, outOfElection: {}, hasQuorum: false },

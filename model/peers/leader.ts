@@ -89,7 +89,7 @@ async function countPromise(ensemble: Ensemble, link: Link, { zxid, epoch }: Pac
   link.peerLastZxid = zxid;
   if (awaits !== "ACK-E") {
     if (await synchronize(ensemble, link)) count(ensemble, link, "CountPromise");
-    else await leave(ensemble, learner, "timeout");
+    else await leave(ensemble, learner, leader === setup.tested ? "timeout" : "link breaks");
     return;
   }
   // `Leader.waitForEpochAck` refuses a learner that is ahead. With -1, it is behind any epoch.
@@ -103,7 +103,9 @@ async function countPromise(ensemble: Ensemble, link: Link, { zxid, epoch }: Pac
   take(ensemble, "AcceptHistory", [leader]);
   take(ensemble, "CountSynced", [leader, leader]);
   if (leader === setup.tested) server.writes(ensemble.tested.armed);
-  for (const each of answered) await synchronize(ensemble, each);
+  const refused: Link[] = [];
+  for (const each of answered) if (!(await synchronize(ensemble, each))) refused.push(each);
+  for (const each of refused) await leave(ensemble, each.learner, "link breaks");
   if (leader !== setup.tested) return;
   await server.reach({ at: "acks", of: leader });
   await confirm(ensemble, { currentEpoch: diskOf(ensemble, leader).currentEpoch });
@@ -156,6 +158,9 @@ export async function propose(ensemble: Ensemble, leader: Id, write: Write): Pro
   for (const link of linksOf(ensemble, leader))
     if (link.sync !== undefined && !link.isObserver)
       await send(ensemble, link, leader, { type: "PROPOSAL", zxid });
+  // Without a follower, nothing else would keep the next request from overtaking this one.
+  if (leader === ensemble.setup.tested && ensemble.tested.gate !== null)
+    await ensemble.server.reach({ at: "proposed", history: diskOf(ensemble, leader).history });
   await countOwnAcks(ensemble, leader);
 }
 

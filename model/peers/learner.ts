@@ -2,7 +2,7 @@ import { epochOf, isStartOfEpoch, makeZxid } from "../zookeeper/zxid.ts";
 import { apply, respond, resume, resumed, roleOf } from "./clients.ts";
 import { type Ensemble, type Link, at, committedAt, diskOf, lastZxidOf, meet, take } from "./ensemble.ts";
 import { confirm } from "./files.ts";
-import { commonPrefix, since } from "./history.ts";
+import { commonPrefix, contains, since } from "./history.ts";
 import { activate } from "./leader.ts";
 import { expectPacket, ping, send } from "./links.ts";
 import { type Packet, closed } from "./messages.ts";
@@ -58,6 +58,10 @@ async function beginSync(ensemble: Ensemble, link: Link, { type, zxid }: Packet)
   const committed = commonPrefix(base, committedAt(ensemble, link.leader));
   Object.assign(link, { phase: "sync", base, received: base, committed });
   link.epochStart = type === "DIFF" ? link.peerLastZxid! : zxid;
+  const { members, setup, histories } = ensemble;
+  const own = histories.get(link.peerLastZxid!)!;
+  if (link.learner === setup.tested && !contains(own, base))
+    members[setup.tested]!.gaps = [...members[setup.tested]!.gaps, [own, base]];
 }
 
 async function acceptHistory(ensemble: Ensemble, link: Link, { zxid }: Packet): Promise<void> {

@@ -5,6 +5,7 @@ import { type Zxid, describeZxid, isStartOfEpoch, makeZxid } from "../zookeeper/
 import {
   type Ensemble,
   type Link,
+  type Member,
   type SyncFacts,
   at,
   committedAt,
@@ -34,7 +35,7 @@ import { Deviation } from "./tested-server.ts";
 const code = codeOf(defaultRelease);
 const commitLogCountDefault = 500;
 
-/** The leader synchronizes a learner. False if the tested server makes it wait. */
+/** The leader synchronizes a learner. False if it does not, and the learner must leave. */
 export async function synchronize(ensemble: Ensemble, link: Link): Promise<boolean> {
   const { setup, server, members } = ensemble;
   const { leader, peerLastZxid = 0 } = link;
@@ -50,6 +51,7 @@ export async function synchronize(ensemble: Ensemble, link: Link): Promise<boole
   if (mayWait && !(await server.synchronizes(link))) return false;
 
   const planned = plan(ensemble, link, peerLastZxid);
+  if (truncatesSnapshot(ensemble, link, own, planned[0]!)) return false;
   const packets = leader === setup.tested ? await receiveSync(ensemble, link, own, planned) : planned;
   const [first] = packets as readonly [Packet];
   enqueue(link, leader, ...packets);
@@ -58,8 +60,7 @@ export async function synchronize(ensemble: Ensemble, link: Link): Promise<boole
     mode: first.type,
     committed: committed.zxid,
     leader: termOf(ensemble, leader)!.awaits === "ACK" ? "established" : "new",
-    logs:
-      peerLastZxid > 0 && isStartOfEpoch(peerLastZxid) ? "at an epoch's start" : relationOf(own, committed),
+    logs: logsOf(ensemble, link, own, committed),
     open: isOpen ? "open proposals" : "nothing open",
   };
   if (first.type === "TRUNC") truncate(ensemble, link, ensemble.histories.get(first.zxid)!);
@@ -69,6 +70,40 @@ export async function synchronize(ensemble: Ensemble, link: Link): Promise<boole
   for (const { zxid } of isOpen ? since(committed, proposed) : [])
     if (zxid > sent) await send(ensemble, link, leader, { type: "PROPOSAL", zxid });
   return true;
+}
+
+/** No learner can undo a part of a snapshot (the defect truncated-snapshot), so a peer hangs up instead. */
+function truncatesSnapshot(
+  { members, histories }: Ensemble,
+  link: Link,
+  own: History,
+  first: Packet,
+): boolean {
+  const isCut = (snapshot: History): boolean =>
+    contains(own, snapshot) && !contains(histories.get(first.zxid)!, snapshot);
+  return first.type === "TRUNC" && members[link.learner]!.gaps.some(([, snapshot]) => isCut(snapshot));
+}
+
+/** True if the leader's log has records on both sides of a gap that the learner has yet to cross. */
+function isBeforeGap({ gaps }: Member, own: History, history: History): boolean {
+  return gaps.some(
+    ([logged, snapshot]) =>
+      own !== emptyHistory &&
+      contains(commonPrefix(logged, snapshot), own) &&
+      contains(history.previous ?? history, snapshot),
+  );
+}
+
+function logsOf(
+  { members }: Ensemble,
+  { leader, peerLastZxid = 0 }: Link,
+  own: History,
+  committed: History,
+): SyncFacts["logs"] {
+  if (peerLastZxid > 0 && isStartOfEpoch(peerLastZxid)) return "at an epoch's start";
+  return isBeforeGap(members[leader]!, own, committed)
+    ? "before a gap in the leader's"
+    : relationOf(own, committed);
 }
 
 export function relationOf(own: History, history: History): SyncFacts["logs"] {

@@ -32,7 +32,8 @@ export type Point =
   | { readonly at: "epochs" | "promises" | "acks"; readonly of: Id }
   | { readonly at: "gate"; readonly gate: Gate }
   | { readonly at: "tick" | "next packet" }
-  | { readonly at: "applied" | "logged"; readonly history: History };
+  | { readonly at: "proposed" | "applied"; readonly history: History }
+  | { readonly at: "logged"; readonly history: History };
 
 /**
  * The tested server, as the model uses it. A method that gets something from the server takes what the model

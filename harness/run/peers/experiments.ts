@@ -92,28 +92,35 @@ export class Experiments {
       const newest = await this.#servers.newest();
       return newest.play(episode, rules(newest));
     };
-    const remedies: Remedy[] = rulesOf(patches)
-      .filter((rules) => !loaded.includes(rules))
-      .map((key) => ({
-        key,
-        defects: patches.filter(({ rules }) => rules === key).map(({ defect }) => defect!),
-        play: () => baseline.play(episode, [...loaded, key]),
-      }));
+    const remedyOf = (rules: readonly string[]): Remedy => ({
+      key: rules.join(),
+      defects: patches.filter((patch) => rules.includes(patch.rules)).map(({ defect }) => defect!),
+      play: () => baseline.play(episode, [...loaded, ...rules]),
+    });
+    const unloaded = rulesOf(patches).filter((rules) => !loaded.includes(rules));
     const fixes = fixedSince(release).filter((defect) => shows(defect, failed));
-    if (fixes.length > 0)
-      remedies.push({ key: defaultRelease, defects: fixes, play: onNewest(() => loaded) });
-
+    // Another release differs in much more than a patch does, so it comes after the patches that are as likely.
+    const remedies = [
+      ...unloaded.map((rules) => remedyOf([rules])),
+      { key: defaultRelease, defects: fixes, play: onNewest(() => loaded) },
+    ];
     const keyOf = ({ key }: Remedy): string => `${failed.deviation!.kind} ${key}`;
     const rank = (remedy: Remedy): number =>
       (this.#successes.get(keyOf(remedy)) ?? 0) +
       Number(remedy.defects.some((defect) => shows(defect, failed))) / 2;
-    // Another release differs in much more than a patch does, so it comes after the patches that are as likely.
-    for (const remedy of remedies.toSorted((a, b) => rank(b) - rank(a))) {
-      if (!(await removes(remedy, failed, isRace))) continue;
+    const likely = remedies.filter((remedy) => rank(remedy) > 0).toSorted((a, b) => rank(b) - rank(a));
+    const causesIf = async (remedy: Remedy): Promise<readonly string[] | undefined> => {
+      if (!(await removes(remedy, failed, isRace))) return undefined;
       this.#successes.set(keyOf(remedy), (this.#successes.get(keyOf(remedy)) ?? 0) + 1);
       return this.#namesOf(failed, remedy.defects);
+    };
+    for (const remedy of likely) {
+      const causes = await causesIf(remedy);
+      if (causes !== undefined) return causes;
     }
-    if (remedies.length === 0 && release === defaultRelease) return [];
+    const needed = await bisect(unloaded, async (rules) => !failsAlike(failed, await remedyOf(rules).play()));
+    const causes = needed === undefined ? undefined : await causesIf(remedyOf([needed]));
+    if (causes !== undefined || (unloaded.length === 0 && release === defaultRelease)) return causes ?? [];
     const withAll = await onNewest((newest) => rulesOf(newest.build.patches))();
     return withAll.deviation === undefined && this.#fixed.length === 0 ? [fixedLater] : [];
   }
@@ -151,6 +158,21 @@ export class Experiments {
       baseline: { release: baseline.build.release, fails: false },
     };
   }
+}
+
+/** The last of the shortest prefix that helps. A server that hangs costs seconds, too many to try each patch alone. */
+async function bisect<T>(
+  all: readonly T[],
+  helps: (some: readonly T[]) => Promise<boolean>,
+): Promise<T | undefined> {
+  if (all.length === 0 || !(await helps(all))) return undefined;
+  let [tooFew, enough] = [0, all.length];
+  while (enough - tooFew > 1) {
+    const count = (tooFew + enough) >> 1;
+    if (await helps(all.slice(0, count))) enough = count;
+    else tooFew = count;
+  }
+  return all[enough - 1];
 }
 
 function fixedSince(release: string): readonly ServerDefect[] {

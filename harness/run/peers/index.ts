@@ -5,7 +5,7 @@ import type { RunManifest } from "../../../results/index.ts";
 import type { RunEnvironment, RunResult } from "../run.ts";
 import type { RunSpec } from "../spec.ts";
 import { minimize } from "./minimize.ts";
-import { type Findings, Session, search, titleOf } from "./search.ts";
+import { type Findings, Session, search, titleOf, withoutNumbers } from "./search.ts";
 import { Servers } from "./servers.ts";
 import { createRun, finishRun } from "./store.ts";
 
@@ -73,8 +73,7 @@ async function shrunk(
   if (shrinkMs === undefined) return episode;
   const endMs = performance.now() + shrinkMs;
   const host = await servers.tested();
-  // Zxids and ids change with the moves.
-  const wayOf = ({ deviation }: Played): string | undefined => deviation?.message.replaceAll(/\d+/g, "");
+  const wayOf = ({ deviation }: Played): string | undefined => deviation && withoutNumbers(deviation.message);
   const way = wayOf(await play(host, episode));
   if (way === undefined) return episode;
   progress.phase(`shrinking ${plural(episode.moves.length, "step")}`);

@@ -24,6 +24,11 @@ export function titleOf({ causes, kind }: Pick<EpisodeFailure, "causes" | "kind"
   return causes?.[0] ?? kind.replaceAll("-", " ");
 }
 
+/** Zxids, sessions and ids change with the moves, while the deviation stays the same. */
+export function withoutNumbers(text: string): string {
+  return text.replaceAll(/\w*\d\w*/g, "");
+}
+
 /** The worst come first. */
 function rankOf({ causes, isUnrepeated }: EpisodeFailure): number {
   return causes !== undefined ? 2 : Number(isUnrepeated === true);
@@ -93,7 +98,7 @@ export class Session {
     if (this.#differences.size >= differencesMax || this.#episodes % comparedOneIn !== 0) return;
     const found = await this.experiments.difference(played);
     if (found === undefined) return;
-    const key = `${found.saw} ${found.allowed}`.replaceAll(/\b[\da-f]*\d[\da-f]*\b|s\d/g, "");
+    const key = withoutNumbers(`${found.saw} ${found.allowed}`);
     const earlier = this.#differences.get(key) ?? { ...found, count: 0 };
     this.#differences.set(key, { ...earlier, count: earlier.count + 1 });
   }

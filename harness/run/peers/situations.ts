@@ -43,17 +43,19 @@ const fruitlessWalksMax = 20_000;
 
 /**
  * The breadth-first search merges states that look alike, and so misses some situations. Random walks from the
- * episodes of all known ones find those. Returns the text of `situationsFile`.
+ * episodes of all known ones, also the stored ones, find those. Returns the text of `situationsFile`.
  */
 export async function findSituations(onProgress: (situations: number) => void): Promise<string> {
-  const known = new Map(await exploreSituations());
+  const known = new Map([...(await modelSituations()), ...(await exploreSituations())]);
   const random = new Random("situations");
   for (let walk = 0, lastFind = 0; walk < lastFind + fruitlessWalksMax; walk++) {
     const { setup, moves } = random.pick([...known.values()]);
     const start = random.chance(0.7)
       ? { setup, moves: moves.slice(0, random.between(0, moves.length)) }
       : { setup: random.pick(setups), moves: [] };
-    for (const [situation, episode] of situationsIn(await predict(start, { seed: String(walk), terms: 3 }))) {
+    for (const [situation, episode] of situationsIn(
+      await predict(start, { seed: String(walk), terms: start.moves.length === 0 ? 12 : 3 }),
+    )) {
       if (known.has(situation)) continue;
       const meets = async (candidate: Episode): Promise<Episode | undefined> =>
         candidate.setup === episode.setup ? situationsIn(await predict(candidate)).get(situation) : undefined;

@@ -17,7 +17,7 @@ const terms = { afterAim: 2, random: 12 };
 /** So many aim, and then one is random throughout. */
 const aimedInRow = 5;
 /** A real server may synchronize in another way than the model expects, and then misses the aim. */
-const aimsMax = 6;
+const aimsMax = 7;
 
 /** Chooses each episode: toward a situation that has not been met, or at random. */
 export class Steering {
@@ -84,8 +84,9 @@ export class Steering {
   #aimingAt(situation: string, tries: number): Episode {
     if (tries === 0 && this.#kept.has(situation)) return this.#kept.get(situation)!;
     const { setup, moves } = this.#all.get(situation)!;
-    // The model expects no DIFF from the log files.
-    return { setup: tries < 2 ? { ...setup, snapshotSizeFactor: -1 } : this.#varied(setup), moves };
+    // Where the model expects a SNAP, a leader may send a DIFF from its log files. So the first try allows that.
+    const snapshotSizeFactor = [1000, -1, -1][tries];
+    return { setup: snapshotSizeFactor ? { ...setup, snapshotSizeFactor } : this.#varied(setup), moves };
   }
 
   /** Snapshots, and the reach of a DIFF, depend on these. */

@@ -12,6 +12,11 @@ export const zookeeper2846: ServerDefect = {
   since: ["3.5.0"],
   fixedIn: [],
   proposal: "the leader sends a snapshot, as with snapshotSizeFactor=-1",
+  patch: {
+    rules: "2846",
+    does: "a leader sends no DIFF from its log files to a learner that is behind its own last SNAP",
+  },
+  deviations: ["wrong-sync"],
   mechanisms: [
     { trigger: "diff-across-snapshot", symptoms: ["hole-in-log", "epoch-end-missing", "uncommitted-kept"] },
   ],
