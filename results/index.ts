@@ -7,3 +7,4 @@ export * from "./schemas/verdict.ts";
 export * from "./store/index.ts";
 export type { MachineLimit } from "./schemas/machine-limits.ts";
 export type { SearchFailure, SearchRecord } from "./schemas/search.ts";
+export { episodeSchema } from "./schemas/episodes.ts";

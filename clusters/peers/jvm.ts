@@ -32,6 +32,8 @@ const roundMs = 20;
 const roundsMax = { usual: 150, afterDiskError: 3 };
 /** For a JVM that answers nothing at all. It may still be loading. */
 const silentMsMax = { usual: 15_000, cold: 90_000 };
+/** A new JVM costs no more. */
+const stopMsMax = 2000;
 const logLinesMax = 20_000;
 
 const logSettings = ["logback.xml", "log4j.properties"];
@@ -154,7 +156,8 @@ export class Jvm {
   async tell(...commands: readonly string[]): Promise<void> {
     this.#asked += commands.length;
     this.#process.input.write(`${commands.join("\n")}\n`);
-    const last = this.#rounds + silentMsMax[this.#isCold ? "cold" : "usual"] / roundMs;
+    const msMax = commands.includes("stop") ? stopMsMax : silentMsMax[this.#isCold ? "cold" : "usual"];
+    const last = this.#rounds + msMax / roundMs;
     while (this.#answered < this.#asked) {
       if (this.#rounds > last)
         this.#ends(new Deviation("no-answer", "nothing", `the end of '${commands.at(-1)!.split(" ")[0]}'`));

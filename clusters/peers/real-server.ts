@@ -26,7 +26,7 @@ import type { Host } from "./host.ts";
 import type { FileMap } from "./machine.ts";
 import type { Wire } from "./network.ts";
 import { Packets, splitPacket } from "./packets.ts";
-import { limits, settingsOf } from "./settings.ts";
+import { firstFiles, limits } from "./settings.ts";
 import { VoteWires } from "./votes.ts";
 
 /** What has happened in an episode. */
@@ -196,24 +196,24 @@ export class RealServer implements TestedServer {
   async reach(point: Point): Promise<void> {
     const { jvm } = this.#host;
     const { reports } = jvm;
-    switch (point.at) {
-      case "gate":
-        return void (await jvm.until(`an attempt to ${point.gate} a transaction`, () => reports.isHeld));
-      case "tick":
-        return void (await jvm.until("the start of its service", () => reports.isAtTick));
-      case "next packet":
-        return void (await jvm.until("a read of the next packet", () => reports.reads >= this.#passed));
-      case "proposed":
-      case "applied":
-        return void (await jvm.until(
-          `the ${point.at === "applied" ? "application" : "proposal"} of ${describeModelZxid(point.history.zxid)}`,
-          () => reports[point.at] >= realZxid(point.history.zxid),
-        ));
-      case "logged":
-        return this.#awaitLog(point.history);
-      default:
-        return this.#awaitWait(point.at, point.of);
-    }
+    if ("of" in point) await this.#awaitWait(point.at, point.of);
+    else if (point.at === "next packet") await this.#awaitRead();
+    else if (point.at === "logged") await this.#awaitLog(point.history);
+    else if (point.at === "gate")
+      await jvm.until(`an attempt to ${point.gate} a transaction`, () => reports.isHeld);
+    else if ("history" in point) {
+      const { at, history } = point;
+      const what = `the ${at === "applied" ? "application" : "proposal"} of ${describeModelZxid(history.zxid)}`;
+      await jvm.until(what, () => reports[at] >= realZxid(history.zxid));
+    } else await jvm.until("the start of its service", () => reports.isAtTick);
+  }
+
+  async #awaitRead(): Promise<void> {
+    const { jvm } = this.#host;
+    const wire = this.#links.get(this.#tested)!;
+    const what = "a read of the next packet";
+    await jvm.until(what, () => jvm.reports.reads >= this.#passed || wire.isClosed);
+    while (wire.isClosed) await wire.required(what, splitPacket);
   }
 
   async #awaitLog(history: History): Promise<void> {
@@ -349,7 +349,8 @@ export class RealServer implements TestedServer {
     const old = host.folder;
     this.#votes.wires.clear();
     this.#links.clear();
-    if (old === undefined) return host.start((folder) => this.#firstFiles(folder), new Map());
+    if (old === undefined)
+      return host.start((folder) => firstFiles(folder, this.#addresses, host), new Map());
     this.#record({ is: "restart", fault });
     const written = await this.image();
     const { synced } = host.jvm;
@@ -359,28 +360,5 @@ export class RealServer implements TestedServer {
       (folder) => files.set("zoo.cfg", Buffer.from(settings.replaceAll(old, folder))),
       fault === "crash" ? synced : new Map(),
     );
-  }
-
-  #firstFiles(folder: string): FileMap {
-    const { setup } = this.#addresses;
-    const voters = Array.from({ length: setup.servers }, (_, at) => at + 1).filter(
-      (id) => !setup.observers.includes(id),
-    );
-    const members = this.#addresses.members(voters);
-    // The name has the version of the configuration.
-    const dynamic = "zoo.cfg.dynamic.100000000";
-    const isDynamic = setup.reconfigEnabled === true;
-    const settings = {
-      ...settingsOf(setup, this.#host.settings),
-      dataDir: folder,
-      clientPort: this.#host.network.testedPort("client"),
-      ...(isDynamic && { dynamicConfigFile: `${folder}/${dynamic}` }),
-    };
-    const lines = [
-      ...Object.entries(settings).map((setting) => setting.join("=")),
-      ...(isDynamic ? [] : members),
-    ];
-    const texts = { myid: [setup.tested], "zoo.cfg": lines, ...(isDynamic && { [dynamic]: members }) };
-    return new Map(Object.entries(texts).map(([name, text]) => [name, Buffer.from(`${text.join("\n")}\n`)]));
   }
 }

@@ -1,6 +1,9 @@
 import type { Setup } from "../../model/peers/index.ts";
 import type { Settings } from "../docker/configuration/configuration.ts";
+import type { Addresses } from "./addresses.ts";
 import { sessionTimeoutMs } from "./contents.ts";
+import type { Host } from "./host.ts";
+import type { FileMap } from "./machine.ts";
 
 /** No timeout fires by itself. A leader's tick takes real time, so it is short. */
 export const limits = { tickTime: 2, syncLimit: 100_000, initLimit: 10_000_000 };
@@ -39,7 +42,7 @@ export function overriddenAmongPeers(settings: Settings): readonly string[] {
 }
 
 /** The settings of an episode. Those that it draws give way to the user's. */
-export function settingsOf(
+function settingsOf(
   { snapCount, snapshotSizeFactor, reconfigEnabled = false }: Setup,
   given: Settings,
 ): Settings {
@@ -49,4 +52,28 @@ export function settingsOf(
     ...(snapshotSizeFactor !== undefined && { snapshotSizeFactor }),
   };
   return { ...defaults, ...drawn, ...kept, ...forced, reconfigEnabled, standaloneEnabled: false };
+}
+
+/** What a server has at its first start. */
+export function firstFiles(folder: string, addresses: Addresses, host: Host): FileMap {
+  const { setup } = addresses;
+  const voters = Array.from({ length: setup.servers }, (_, at) => at + 1).filter(
+    (id) => !setup.observers.includes(id),
+  );
+  const members = addresses.members(voters);
+  // The name has the version of the configuration.
+  const dynamic = "zoo.cfg.dynamic.100000000";
+  const isDynamic = setup.reconfigEnabled === true;
+  const settings = {
+    ...settingsOf(setup, host.settings),
+    dataDir: folder,
+    clientPort: host.network.testedPort("client"),
+    ...(isDynamic && { dynamicConfigFile: `${folder}/${dynamic}` }),
+  };
+  const lines = [
+    ...Object.entries(settings).map((setting) => setting.join("=")),
+    ...(isDynamic ? [] : members),
+  ];
+  const texts = { myid: [setup.tested], "zoo.cfg": lines, ...(isDynamic && { [dynamic]: members }) };
+  return new Map(Object.entries(texts).map(([name, text]) => [name, Buffer.from(`${text.join("\n")}\n`)]));
 }

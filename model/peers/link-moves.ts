@@ -70,8 +70,9 @@ export function* linkMoves(ensemble: Ensemble): Generator<Move> {
       const { length } = link[direction];
       const receiving =
         (deliverSome: typeof deliver) =>
-        async (next: Ensemble): Promise<void> =>
-          void (await deliverSome(next, learner, direction));
+        async (next: Ensemble): Promise<void> => {
+          await deliverSome(next, learner, direction);
+        };
       if (length > 0) yield move(`s${to} gets all from s${from}`, 8 * scale, receiving(deliverAll));
       if (length > 1)
         yield move(`s${to} gets one packet from s${from}`, 4 * scale, receiving(deliver), isOnStage);

@@ -25,6 +25,11 @@ const triesMax = 4;
 /** The cause of a deviation that goes away with all remedies together, or with one that has no record of it. */
 const fixedLater = `a defect that is fixed or patched in ${defaultRelease}`;
 
+/** Zxids, sessions and ids change with the moves, while the deviation stays the same. */
+export function withoutNumbers(text: string): string {
+  return text.replaceAll(/\w*\d\w*/g, "");
+}
+
 /** Both have deviated in the same step. A race may give that another kind. */
 function failsAlike(failed: Played, other: Played): boolean {
   return other.deviation !== undefined && other.steps.length === failed.steps.length;
@@ -44,8 +49,8 @@ export class Experiments {
   readonly #servers: Servers;
   /** The ids that the user says the build has fixed. */
   readonly #fixed: readonly string[];
-  /** By kind and remedy: how often it has helped. Those are tried first. */
-  readonly #successes = new Map<string, number>();
+  /** By way of deviating and by remedy: how often it has helped. Those are tried first. */
+  readonly #successes = new Map<string, Map<string, number>>();
 
   constructor(servers: Servers, fixed: readonly string[]) {
     this.#servers = servers;
@@ -104,14 +109,16 @@ export class Experiments {
       ...unloaded.map((rules) => remedyOf([rules])),
       { key: defaultRelease, defects: fixes, play: onNewest(() => loaded) },
     ];
-    const keyOf = ({ key }: Remedy): string => `${failed.deviation!.kind} ${key}`;
-    const rank = (remedy: Remedy): number =>
-      (this.#successes.get(keyOf(remedy)) ?? 0) +
-      Number(remedy.defects.some((defect) => shows(defect, failed))) / 2;
+    const way = withoutNumbers(failed.deviation!.message);
+    const successes = this.#successes.getOrInsert(way, new Map());
+    const rank = ({ key, defects }: Remedy): number =>
+      (successes.get(key) ?? 0) + Number(defects.some((defect) => shows(defect, failed))) / 2;
     const likely = remedies.filter((remedy) => rank(remedy) > 0).toSorted((a, b) => rank(b) - rank(a));
     const causesIf = async (remedy: Remedy): Promise<readonly string[] | undefined> => {
-      if (!(await removes(remedy, failed, isRace))) return undefined;
-      this.#successes.set(keyOf(remedy), (this.#successes.get(keyOf(remedy)) ?? 0) + 1);
+      // One pass may be the luck of a race, so it counts only for a remedy that has helped here before.
+      if (!(await removes(remedy, failed, isRace || !successes.has(remedy.key) ? triesMax : 1)))
+        return undefined;
+      successes.set(remedy.key, (successes.get(remedy.key) ?? 0) + 1);
       return this.#namesOf(failed, remedy.defects);
     };
     for (const remedy of likely) {
@@ -187,10 +194,10 @@ function shows({ deviations = [] }: ServerDefect, { deviation }: Played): boolea
  * A remedy can also make the episode take another course, which never comes to the deviation. That counts only
  * if its defect is known to show in this way.
  */
-async function removes(remedy: Remedy, failed: Played, isRace: boolean): Promise<boolean> {
+async function removes(remedy: Remedy, failed: Played, passes: number): Promise<boolean> {
   const before = (played: Played) => transcriptOf(played).slice(0, failed.steps.length - 1);
   const isExpected = remedy.defects.some((defect) => shows(defect, failed));
-  for (let tries = isRace ? triesMax : 1; tries > 0; tries--) {
+  for (let left = passes; left > 0; left--) {
     const played = await remedy.play();
     if (played.deviation !== undefined || played.unsupported !== undefined) return false;
     if (!isExpected && !isDeepStrictEqual(before(played), before(failed))) return false;

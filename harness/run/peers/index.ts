@@ -4,8 +4,9 @@ import { type Episode, setups } from "../../../model/peers/index.ts";
 import type { RunManifest } from "../../../results/index.ts";
 import type { RunEnvironment, RunResult } from "../run.ts";
 import type { RunSpec } from "../spec.ts";
+import { withoutNumbers } from "./experiments.ts";
 import { minimize } from "./minimize.ts";
-import { type Findings, Session, search, titleOf, withoutNumbers } from "./search.ts";
+import { type Findings, Session, search, titleOf } from "./search.ts";
 import { Servers } from "./servers.ts";
 import { createRun, finishRun } from "./store.ts";
 

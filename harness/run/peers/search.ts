@@ -4,7 +4,7 @@ import { defectIdsIn, plural } from "../../../model/index.ts";
 import type { Episode } from "../../../model/peers/index.ts";
 import type { RunEnvironment } from "../run.ts";
 import type { RunSpec } from "../spec.ts";
-import { Experiments } from "./experiments.ts";
+import { Experiments, withoutNumbers } from "./experiments.ts";
 import type { Servers } from "./servers.ts";
 import { modelSituations } from "./situations.ts";
 import { Steering } from "./steering.ts";
@@ -22,11 +22,6 @@ const comparedOneIn = 2;
 /** The title of its incident. */
 export function titleOf({ causes, kind }: Pick<EpisodeFailure, "causes" | "kind">): string {
   return causes?.[0] ?? kind.replaceAll("-", " ");
-}
-
-/** Zxids, sessions and ids change with the moves, while the deviation stays the same. */
-export function withoutNumbers(text: string): string {
-  return text.replaceAll(/\w*\d\w*/g, "");
 }
 
 /** The worst come first. */

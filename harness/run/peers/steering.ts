@@ -4,8 +4,7 @@ import { z } from "zod";
 import type { Continuation, Played } from "../../../clusters/peers/index.ts";
 import { Random } from "../../../model/index.ts";
 import { type Episode, type Setup, setups } from "../../../model/peers/index.ts";
-import { writeAtomically } from "../../../results/index.ts";
-import { episodeSchema } from "../../../results/schemas/episodes.ts";
+import { episodeSchema, writeAtomically } from "../../../results/index.ts";
 import { situationsIn } from "./situations.ts";
 
 /** In the folder of results. By situation or incident: an episode to play first next time. */

@@ -9,6 +9,7 @@ export const snapshotInPlace: ServerDefect = {
   impact: "lost writes",
   needs: "crashes, one of them while a new leader writes its snapshot",
   seenOn: ["3.9.5"],
+  deviations: ["exits"],
   method: "SnapStream.getOutputStream",
   // A new leader of 3.4 takes no snapshot (ZOOKEEPER-1558).
   since: ["3.5.0"],

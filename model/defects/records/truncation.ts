@@ -5,6 +5,7 @@ export const truncation: ServerDefect = {
   summary: "A server that has to truncate to a zxid that is not in its log keeps the next transaction.",
   impact: "replicas diverge",
   needs: "crashes, and a TRUNC to the start of an epoch, or to a zxid that the server has only from a SNAP",
+  deviations: ["files-keep-too-much"],
   method: "FileTxnLog.truncate",
   since: ["3.5.0"],
   fixedIn: [],

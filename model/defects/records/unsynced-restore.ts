@@ -8,6 +8,7 @@ export const unsyncedRestore: ServerDefect = {
     "A server that restarts reads files that were never synced, and relies on them. A power cut then leaves a hole in its log.",
   impact: "lost writes",
   needs: "a crash or a disk error before an fsync, and a power cut soon after the restart",
+  deviations: ["files-not-synced"],
   method: "FileTxnSnapLog.restore",
   fixedIn: [],
   related:

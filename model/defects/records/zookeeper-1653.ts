@@ -6,6 +6,7 @@ export const zookeeper1653: ServerDefect = {
     "A server that ends after it logged transactions of a new epoch, and before it wrote the epoch, refuses to start.",
   impact: "cannot restart",
   needs: "a crash while a server joins",
+  deviations: ["exits"],
   method: "QuorumPeer.loadDataBase",
   since: ["3.5.0"],
   fixedIn: [],

@@ -8,6 +8,7 @@ export const zookeeper2310: ServerDefect = {
     "A snapshot that is not synced to the disk is lost with the power, and so are the transactions that the log lacks.",
   impact: "lost writes",
   needs: "a power cut after an election",
+  deviations: ["exits"],
   method: "FileTxnSnapLog.save",
   fixedIn: [],
   proposal: "every snapshot is synced to the disk",

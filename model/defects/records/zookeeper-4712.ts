@@ -8,7 +8,7 @@ export const zookeeper4712: ServerDefect = {
   impact: "replicas diverge",
   needs: "a slow disk, and an election",
   seenOn: ["3.4.14", "3.5.8", "3.5.9", "3.5.10", "3.6.2", "3.6.4", "3.7.2", "3.8.0", "3.8.6", "3.9.2"],
-  deviations: ["vote-differs-from-files"],
+  deviations: ["vote-differs-from-files", "files-keep-too-much"],
   method: "LearnerZooKeeperServer.shutdown",
   fixedIn: ["3.9.3"],
   mechanisms: [
