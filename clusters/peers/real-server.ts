@@ -139,6 +139,7 @@ export class RealServer implements TestedServer {
 
   async notify(from: Id, to: Id, notification: Notification): Promise<void> {
     this.#record({ is: "vote", from, to, notification });
+    if (to !== this.#tested) return;
     this.#host.jvm.reports.took.clear();
     await this.#votes.send(from, notification);
   }

@@ -30,6 +30,7 @@ function otherEnd({ learner, leader }: Ends, from: Id): Id {
 
 function linesOf(played: Steps, happenings: readonly Happening[]): readonly string[] {
   return happenings.flatMap((each) => {
+    if (each.is === "vote" && ![each.from, each.to].includes(played.episode.setup.tested)) return [];
     if (each.is === "vote") return `s${each.from}>s${each.to} ${describeNotification(each.notification)}`;
     if (each.is === "restart") return `a restart after a ${each.fault}`;
     if (each.is !== "packet" || !concerns(played, each.ends) || isBarrier(each.packet)) return [];

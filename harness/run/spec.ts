@@ -93,8 +93,9 @@ export class RunOptionTable {
     help: "duration of the workload, such as 30s or 5m",
     isHarmless: true,
     default: {
-      described: "60s; at most 30m with systematic faults; until Ctrl-C with --listen",
-      derive({ faults, schedule, listen, app }) {
+      described: "60s; 90s among peers; at most 30m with systematic faults; until Ctrl-C with --listen",
+      derive({ faults, schedule, listen, app }, kind) {
+        if (kind === "peers") return "90s";
         if (faults === "systematic") return "30m";
         // Faults are drawn beforehand, so they need an end.
         const onlyListens =

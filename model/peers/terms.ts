@@ -120,6 +120,15 @@ export async function endTerm(ensemble: Ensemble, id: Id, ending: Ending | "reco
   take(ensemble, "Crash", [id]);
   if (link !== null) take(ensemble, "LoseFollower", [link.leader, id]);
   await stopServing(ensemble, id, isOrderly);
+  if (id !== setup.tested) await announce(ensemble, id);
+}
+
+/** A peer's election begins with a vote for itself. Only that tells a reader of the messages what it has kept. */
+async function announce(ensemble: Ensemble, id: Id): Promise<void> {
+  const { server, setup, configuration, round } = ensemble;
+  const other = configuration.voters.find((voter) => voter !== id && voter !== setup.tested)!;
+  if (configuration.voters.includes(id))
+    await server.notify(id, other, { ...ownVote(ensemble, id), round, state: "LOOKING", configuration });
 }
 
 /** Which of the allowed files a stock server usually has. Only the exploration needs it. */

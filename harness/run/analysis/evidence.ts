@@ -129,13 +129,14 @@ export function evidenceInRun(
 
 /** An episode ends at its first deviation, so the other checks could only find that one again. */
 function evidenceOfEpisode(run: StoredRun): Evidence {
-  const { episodes, cluster, build } = run.manifest;
+  const { episodes } = run.manifest;
   const history = historyInMemory(run.events);
   if (episodes === undefined) return { history, episodes: neverEnded(run.manifest) };
   const evidence = { history, episodes, purposes: [{ checks: ["answers-peers"] }] };
   if (episodes.failures.length > 0 || episodes.unsupported !== undefined) return evidence;
-  const requests = { isInWireOrder: true, traits: ensembleTraits(cluster.version, build) };
-  return { ...evidence, requests, messages: recordedMessages(run, []) };
+  // The model of ZAB has fixed members.
+  const messages = episodes.episode.setup.reconfigEnabled === true ? undefined : recordedMessages(run, []);
+  return { ...evidence, requests: { isInWireOrder: true }, messages };
 }
 
 /** An application on the user's ensemble is checked like a capture: its faults and logs are unknown too. */

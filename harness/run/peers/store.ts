@@ -78,6 +78,7 @@ export function createRun(
     },
     schedule: [],
     requestedFaults: [],
+    notChecked: [{ name: "session-lease", reason: "the model decides when a session's time is up" }],
     ...(origin && { origin }),
     ...(overridden.length > 0 && {
       warnings: [`Among peers, these settings do not apply: ${inWords(overridden)}.`],

@@ -6,8 +6,10 @@ import {
 } from "../../../checkers/evidence/testing/cover/index.ts";
 import { checkFinalMembers, readHistory } from "../../../checkers/index.ts";
 import { buildModel, explore } from "../../../checkers/models/exploration/index.ts";
+import { checkEpisodes } from "../../../checkers/servers/episodes.ts";
 import { TrafficAccount } from "../../../clusters/capture/index.ts";
 import { type Event, OperationError, pairOperations } from "../../../model/index.ts";
+import { setups } from "../../../model/peers/index.ts";
 import { models } from "../../../model/registry.ts";
 import { checkDecoded, checkHandshakes } from "../../commands/check/capture-account.ts";
 import { lookUpByName } from "../../io/terminal/named.ts";
@@ -83,6 +85,16 @@ export const runCases: CoverCases = {
       requestedFaults: [],
       durationMs: 1000,
       interrupted: false,
+    }),
+  "answers-peers": (hasEachKind) =>
+    checkEpisodes({
+      episode: { setup: setups[0]!, moves: [] },
+      episodes: 10,
+      synchronizations: 50,
+      playedMs: 1000,
+      situations: { met: 20, of: 100, unmet: [], hasEachKind },
+      failures: [],
+      differences: [],
     }),
   startup: {
     verdict: "violated",

@@ -6,7 +6,6 @@ export const zookeeper2418: ServerDefect = {
     "A leader that synchronizes a learner from its log files leaves out what it has applied, but not yet logged.",
   impact: "replicas diverge",
   needs: "a leader with a slow disk, and a learner that is far behind",
-  deviations: ["wrong-sync"],
   method: "LearnerHandler.syncFollower",
   since: ["3.5.0"],
   fixedIn: ["3.6.0"],
