@@ -1,0 +1,121 @@
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, describe, expect, test } from "vitest";
+import { transcriptOf } from "../../../clusters/peers/index.ts";
+import { setups } from "../../../model/peers/index.ts";
+import { sized } from "../../../model/testing/index.ts";
+import { noProgress } from "../../io/terminal/progress.ts";
+import { after, shellIn } from "../../testing/package/shell.ts";
+import { resultsFolder } from "../../testing/results-folder.ts";
+import { parseRunSpec } from "../parse-spec.ts";
+import { runAmongPeers } from "./index.ts";
+import { Session } from "./search.ts";
+import { Servers } from "./servers.ts";
+import { createRun, finishRun } from "./store.ts";
+
+const environment = () => ({
+  results: resultsFolder(),
+  progress: noProgress,
+  signal: new AbortController().signal,
+  report: false,
+});
+
+describe("a stock server with its patches", () => {
+  const spec = parseRunSpec(undefined, { cluster: "peers" });
+  let prepared: Promise<Servers> | undefined;
+  const servers = () => (prepared ??= Servers.prepare(spec, () => {}));
+  afterAll(async () => (await prepared)?.close());
+
+  test("gets every patch", async () => {
+    expect((await servers()).build.unfit).toEqual([]);
+  });
+
+  test.for([...setups.entries()])(
+    "passes in setup %$, also by the checks of other runs",
+    async ([number, setup]) => {
+      for (let round = 0; round < sized(1, 10); round++) {
+        const session = new Session(await servers(), spec);
+        await session.play({ setup, moves: [] }, { seed: `${number}/${round}`, terms: 8 });
+        const given = environment();
+        const { manifest } = await finishRun(
+          createRun(spec, await servers(), given),
+          session.findings(),
+          given,
+        );
+        expect(
+          manifest.verdicts.filter(({ verdict, vacuous }) => verdict !== "holds" && vacuous !== true),
+        ).toEqual([]);
+        expect(manifest.episodes!.synchronizations).toBeGreaterThan(0);
+        const names = manifest.verdicts.map(({ name }) => name);
+        expect(names).toContain("writes-linearizable");
+        expect(names.includes("follows-zab")).toBe(setup.reconfigEnabled !== true);
+      }
+    },
+  );
+
+  test("repeats the messages of an episode", async () => {
+    const session = new Session(await servers(), spec);
+    const first = await session.play({ setup: setups[0]!, moves: [] }, { seed: "again", terms: 4 });
+    expect(transcriptOf(first).flat().length).toBeGreaterThan(30);
+    expect(transcriptOf(await session.play(first.episode))).toEqual(transcriptOf(first));
+  });
+});
+
+test("the patch that removes a deviation names its defect", async () => {
+  const episode = {
+    setup: setups[0]!,
+    moves: [
+      "s1 ends its election first",
+      "s1 follows s2",
+      "s1 and s2 exchange all packets",
+      "the client of s2 requests createSession",
+      "no learner answers s2 in time",
+      "s1 wins an election of the peers",
+      "s3 follows s1",
+      "the peers exchange all packets",
+      "s1 names its leader",
+      "s1 stops leading",
+      "s3 votes for s3",
+      "the election times out",
+      "s2 and s3 exchange all packets",
+    ],
+  };
+  const spec = parseRunSpec(undefined, { cluster: "peers", patches: "none" });
+  const { manifest } = await runAmongPeers(spec, environment(), { episode });
+  expect(manifest.episodes!.failures).toMatchObject([
+    { kind: "files-keep-too-much", causes: ["truncation"] },
+  ]);
+  expect(manifest.verdicts[0]).toMatchObject({ name: "answers-peers", verdict: "known-defect" });
+});
+
+test("a seeded bug is the build's own, shrinks to a few steps, and comes again", async () => {
+  const shell = await shellIn(resultsFolder());
+  const found = await shell.paste("zabcheck run --cluster peers --mutant m36 --seed 1 --time 5m", 1);
+  const shrunk = await shell.paste(after("next", found), 1);
+  const manifest = JSON.parse(readFileSync(join(shell.directoryIn(shrunk), "manifest.json"), "utf8"));
+  expect(manifest.episodes.failures).toMatchObject([
+    { kind: "sent-before-written", baseline: { fails: false } },
+  ]);
+  expect(manifest.episodes.episode.moves.length).toBeLessThan(10);
+  expect(await shell.paste(after("again", shrunk), 1)).toContain("the same incident");
+});
+
+test("a message that the peers do not know gives unknown, with its type", async () => {
+  const mutant = join(resultsFolder(), "fork.btm");
+  const rule = [
+    "RULE a fork",
+    "CLASS org.apache.zookeeper.server.quorum.Learner",
+    "METHOD writePacket",
+    "AT ENTRY",
+    "IF $1 != null",
+    "DO $1.setType(77)",
+    "ENDRULE",
+  ];
+  writeFileSync(mutant, `${rule.join("\n")}\n`);
+  const { manifest } = await runAmongPeers(
+    parseRunSpec(undefined, { cluster: "peers", mutant, seed: 1 }),
+    environment(),
+  );
+  expect(manifest.outcome).toBe("unknown");
+  expect(manifest.episodes!.unsupported).toContain("77");
+});
