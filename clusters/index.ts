@@ -15,6 +15,7 @@ export { isFromThisUser, ownerOfPeer } from "./socket-owner.ts";
 export { clientCommand, type System, systems } from "./systems/index.ts";
 
 export { cacheDirectory, cachedFolder } from "./host-tools/cache.ts";
+export { hasTool } from "./host-tools/tool.ts";
 export type { Settings } from "./docker/configuration/configuration.ts";
 
 export { timeoutsOf, timingOf } from "./docker/configuration/configuration.ts";

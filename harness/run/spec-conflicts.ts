@@ -96,7 +96,7 @@ function refuseAppConflicts(spec: RunSpec, spell: Spell): void {
     throw new InputError(`${spell("probe")} needs two nodes`, `give them with ${spell("nodes")}`);
 
   const ofSearch = (["pairs", "continue"] as const).find((name) => spec[name]);
-  if (ofSearch !== undefined && spec.faults !== "systematic")
+  if (ofSearch !== undefined && spec.faults !== "systematic" && spec.cluster !== "peers")
     throw new InputError(
       `${spell(ofSearch)} does not apply to faults that are not systematic`,
       "leave it out",

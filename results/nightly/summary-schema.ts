@@ -56,6 +56,14 @@ const outcomeFields = {
     .array(z.object({ name: z.string(), reason: z.string() }))
     .exactOptional()
     .describe("checks that a dimension or a setting has prevented"),
+  situations: z
+    .object({
+      met: count,
+      of: count,
+      differences: count.describe("legal answers that the baseline does not give"),
+    })
+    .exactOptional()
+    .describe("those of the model that a job among peers has met"),
   release: z.string().exactOptional(),
   patches: loadedPatchesSchema.exactOptional(),
   dimensions: z.array(z.string()).exactOptional(),

@@ -106,6 +106,14 @@ function describePreventedChecks(jobs: readonly JobSummary[]): readonly string[]
   });
 }
 
+function describeDifferences({ id, situations }: JobSummary): readonly string[] {
+  const count = situations?.differences ?? 0;
+  if (count === 0) return [];
+  return [
+    `The report of ${id} lists ${plural(count, "difference")} from the baseline, which the model allows.`,
+  ];
+}
+
 /** At most one note. It gives each reason once for each build. */
 function describeUnfitPatches(jobs: NightlySummary["jobs"]): readonly string[] {
   const all = jobs.flatMap(({ patches, topic: { where } }) =>
@@ -136,6 +144,7 @@ export function remarksOn({
       : []),
     ...(codeError === undefined ? [] : [`The code coverage cannot be reported: ${codeError}`]),
     ...describeUnfitPatches(jobs),
+    ...jobs.flatMap(describeDifferences),
     ...jobs.flatMap(({ release = "" }) => describeSubstitution(release) ?? []),
     ...describeMachineLimits(jobs),
     ...describePreventedChecks(jobs),
@@ -220,7 +229,7 @@ export function headline(summary: NightlySummary): string {
     comparedWith === null || fresh + gone.length === 0
       ? ""
       : `; ${fresh} ${fresh === 1 ? "failure is" : "failures are"} new, ${gone.length} gone since the previous nightly run`;
-  return `${countsOf(summary)}${news}.${patchedSentence(summary)}${firstIncident(failures)}${undecidedSentence(summary)}${endingSentence(summary)}`;
+  return `${countsOf(summary)}${news}.${patchedSentence(summary)}${situationsSentence(summary)}${firstIncident(failures)}${undecidedSentence(summary)}${endingSentence(summary)}`;
 }
 
 /** True if a nightly run can be resumed. It has not looked for most failures. */
@@ -242,6 +251,19 @@ function undecidedSentence({ verdict, ending, undecided = [] }: NightlySummary):
 function patchedSentence({ jobs }: NightlySummary): string {
   const count = jobs.filter(({ patches }) => (patches?.loaded.length ?? 0) > 0).length;
   return count === 0 ? "" : ` ${plural(count, "job")} had patches.`;
+}
+
+/** " Among modelled peers, zookeeper 3.9.5 met 812 of 1,303 situations."; "" without such a job. */
+function situationsSentence({ jobs }: NightlySummary): string {
+  const counts = jobs.flatMap(({ topic: { where }, situations }) =>
+    situations === undefined ? [] : { where, ...situations },
+  );
+  // The jobs of one build do not say which situations they share, so the best one counts.
+  const best = new Map(counts.toSorted((a, b) => a.met - b.met).map((each) => [each.where, each]));
+  const clauses = [...best.values()].map(
+    ({ where, met, of }) => `${where} met ${formatCount(met)} of ${plural(of, "situation")}`,
+  );
+  return clauses.length === 0 ? "" : ` Among modelled peers, ${inWords(clauses)}.`;
 }
 
 /** " The first of 3 incidents: wrong cversion."; "" if there is none. */

@@ -141,6 +141,8 @@ export interface JobSummary {
   readonly vacuous: readonly string[];
   readonly machineLimits?: readonly MachineLimit[];
   readonly notChecked?: NonNullable<RunManifest["notChecked"]>;
+  /** Among peers: how many of the model's it has met, and in how many legal ways it differs from its baseline. */
+  readonly situations?: { readonly met: number; readonly of: number; readonly differences: number };
   /** As the servers have named it. */
   readonly release?: string;
   readonly patches?: LoadedPatches;

@@ -2,7 +2,8 @@ import { existsSync } from "node:fs";
 import { InputError, type Json, type JsonObject, fieldsOf } from "../../../model/index.ts";
 import { reproductionsForBuilds } from "../../defects/reproductions.ts";
 import { readLogPatterns } from "../../run/analysis/log-patterns.ts";
-import { type RunOptions, clusterKindOf } from "../../run/spec.ts";
+import { type RunOptions, canRunAmongPeers, clusterKindOf } from "../../run/spec.ts";
+import type { ClusterKind } from "../../run/option-kinds.ts";
 import { hintOfNames } from "../../io/terminal/names.ts";
 import { readPlan } from "../../nightly/plan/plan-file.ts";
 import type { WrittenPlan } from "../../nightly/plan/plan.ts";
@@ -27,6 +28,9 @@ export interface PlanFlags {
   readonly logPatterns?: string;
 }
 
+/** The clusters that take the user's build, settings and patches. */
+export const realServers: readonly ClusterKind[] = ["docker", "peers"];
+
 interface NamedPlan {
   readonly name: string;
   readonly written: WrittenPlan;
@@ -48,7 +52,7 @@ export async function choosePlan(
   if (flags.logPatterns !== undefined)
     written = { ...written, logPatterns: readLogPatterns(flags.logPatterns) as unknown as readonly Json[] };
   if (Object.keys(build).length > 0) written = withBuild(written, build);
-  if (flags.baseline !== undefined) written = withUpgradesFrom(written, flags.baseline);
+  if (flags.baseline !== undefined) written = withBaseline(written, flags.baseline);
   written = flags.patches === false ? withoutPatches(written) : withPatches(written, ownPatches);
   written = withCoverage(written, flags.coverage !== false);
   return { name: loadedPlan.name, written };
@@ -97,10 +101,10 @@ function isOwnBuild({ image, distribution }: RunOptions): boolean {
 }
 
 /**
- * Gives the user's build and settings to all runs on ZooKeeper in Docker, and the build to the reproductions.
+ * Gives the user's build and settings to all runs on real servers, and the build to the reproductions.
  */
 function withBuild(writtenPlan: WrittenPlan, build: RunOptions): WrittenPlan {
-  const plan = changeDockerRuns(writtenPlan, (run) => runWithBuild(run, build));
+  const plan = changeRuns(writtenPlan, realServers, (run) => runWithBuild(run, build));
   const hasReproductions = [writtenPlan["reproductions"] ?? []].flat().length > 0;
   if (!hasReproductions || !isOwnBuild(build)) return plan;
   // Reproductions have their own settings, so they get only the options that identify the build.
@@ -122,14 +126,18 @@ function runWithBuild(run: JsonObject, build: RunOptions): JsonObject {
   return options;
 }
 
-/** A run that names either end of its upgrade keeps it. */
-function withUpgradesFrom(plan: WrittenPlan, upgradeFrom: string): WrittenPlan {
-  return changeDockerRuns(plan, (run) => (run["upgradeTo"] === undefined ? { upgradeFrom, ...run } : run));
+/** A run that names its own baseline, or either end of its upgrade, keeps it. */
+function withBaseline(plan: WrittenPlan, baseline: string): WrittenPlan {
+  const upgrading = changeRuns(plan, ["docker"], (run) =>
+    run["upgradeTo"] === undefined ? { upgradeFrom: baseline, ...run } : run,
+  );
+  if (!canRunAmongPeers(baseline)) return upgrading;
+  return changeRuns(upgrading, ["peers"], (run) => ({ baseline, ...run }));
 }
 
 /** A run's own choice of `patches` wins. */
 export function withPatches(plan: WrittenPlan, own: readonly string[]): WrittenPlan {
-  return changeDockerRuns(plan, (run) => {
+  return changeRuns(plan, realServers, (run) => {
     const ownPatch = [run["ownPatch"] ?? [], own].flat();
     return { ...run, patches: run["patches"] ?? "all", ...(ownPatch.length > 0 && { ownPatch }) };
   });
@@ -137,18 +145,22 @@ export function withPatches(plan: WrittenPlan, own: readonly string[]): WrittenP
 
 /** A run may turn it off for itself. */
 function withCoverage(plan: WrittenPlan, isWanted: boolean): WrittenPlan {
-  return changeDockerRuns(plan, (run) => ({ ...run, coverage: isWanted && (run["coverage"] ?? true) }));
+  return changeRuns(plan, ["docker"], (run) => ({ ...run, coverage: isWanted && (run["coverage"] ?? true) }));
 }
 
 function withoutPatches(plan: WrittenPlan): WrittenPlan {
-  return changeDockerRuns(plan, (run) => {
+  return changeRuns(plan, realServers, (run) => {
     const { ownPatch: _, ...stock } = run;
     return { ...stock, patches: "none" };
   });
 }
 
-function changeDockerRuns(plan: WrittenPlan, change: (run: JsonObject) => JsonObject): WrittenPlan {
+function changeRuns(
+  plan: WrittenPlan,
+  kinds: readonly ClusterKind[],
+  change: (run: JsonObject) => JsonObject,
+): WrittenPlan {
   if (!Array.isArray(plan["runs"])) return plan;
   const runs = plan["runs"].map(fieldsOf);
-  return { ...plan, runs: runs.map((run) => (clusterKindOf(run) === "docker" ? change(run) : run)) };
+  return { ...plan, runs: runs.map((run) => (kinds.includes(clusterKindOf(run)) ? change(run) : run)) };
 }

@@ -5,7 +5,7 @@ import { type RunSpec, clusterKindOf } from "../../run/spec.ts";
 import { secretOptions } from "../../run/stored-spec.ts";
 import { formatDuration } from "../../io/terminal/command-line.ts";
 import { ownCommand } from "../../io/terminal/own-command.ts";
-import type { Job } from "../../nightly/plan/job.ts";
+import { type Job, isAmongPeers } from "../../nightly/plan/job.ts";
 import { jobId, runJob } from "../../nightly/plan/make-job.ts";
 import { doJob } from "../../nightly/scheduler/do-job.ts";
 import { newestRun, replayCommand } from "../../nightly/scheduler/job-files.ts";
@@ -25,6 +25,8 @@ export interface FollowUpOptions {
 /** A search on real servers needs a few runs to find anything. */
 const shrinkingMsMin = 180_000;
 const shrinkingMsMax = 1_800_000;
+/** An episode takes a fraction of a second. It is always shrunk, because `replay` knows only a run's first. */
+const episodeShrinkingMs = 30_000;
 
 type FollowUp = Pick<FailureGroup, "baseline" | "shrunk">;
 
@@ -98,6 +100,7 @@ async function investigate(
   const { job, spec, incident } = violation;
   const { title, mayFollow } = incident;
   const found: { baseline?: string; shrunk?: string } = {};
+  // A job among peers has played its failing episodes on the baseline itself.
   if (baseline !== undefined && clusterKindOf(spec) === "docker") {
     note(`${title} in ${job.id}: baseline`);
     const stock = onBaseline(spec, baseline, violation.patches);
@@ -106,8 +109,9 @@ async function investigate(
 
   // Keep the time of one run in reserve, so that the search's last run can end before the deadline.
   const leftMs = Math.floor(deadlineMs - performance.now() - job.expectedMs);
-  if (leftMs < shrinkingMsMin || mayFollow !== undefined) return found;
-  const search = shrinkJob(violation, Math.min(leftMs, shrinkingMsMax));
+  const isEpisode = isAmongPeers(job);
+  if (!isEpisode && (leftMs < shrinkingMsMin || mayFollow !== undefined)) return found;
+  const search = shrinkJob(violation, isEpisode ? episodeShrinkingMs : Math.min(leftMs, shrinkingMsMax));
   note(`${title} in ${job.id}: shrink`);
   await perform(search);
   const smallest = newestRun(nightlyRun.directory, search);

@@ -9,10 +9,12 @@ import { duration } from "../../io/terminal/progress.ts";
 import { shortPath, printSummary } from "../../io/terminal/summary.ts";
 import { printVerdictsAsJson } from "../../io/terminal/verdicts.ts";
 import { findMutants, lackingWitness, mutantName } from "../../schedules/mutant-files.ts";
+import { changesReplication } from "../../nightly/mutants/replication.ts";
 import { type MutantScore, scoreMutants } from "../../nightly/mutants/score.ts";
 import { openScoreSheet } from "../../nightly/mutants/score-sheet.ts";
 import { linesOfScore, mutantsTerminalSummary } from "../../nightly/mutants/summary.ts";
 import { trialsIn, whyUnfit } from "../../nightly/mutants/trial.ts";
+import { type Job, isAmongPeers } from "../../nightly/plan/job.ts";
 import { isSmokeTest, jobsOf, redrawJob } from "../../nightly/plan/jobs-of-plan.ts";
 import { parsePlan } from "../../nightly/plan/parse-plan.ts";
 import { formatPlan } from "../../nightly/plan/plan-file.ts";
@@ -51,7 +53,8 @@ export async function mutantsCommand(flags: MutantsFlags): Promise<void> {
   const { directory, seed } = sheet;
   const plan = await parsePlan(written, "docker");
   // Most mutants need no fault, and telling them apart takes a run for each. So the short jobs come first.
-  const jobs = jobsOf(plan, seed).toSorted((a, b) => Number(isSmokeTest(b)) - Number(isSmokeTest(a)));
+  const isEarly = (job: Job): boolean => isAmongPeers(job) || isSmokeTest(job);
+  const jobs = jobsOf(plan, seed).toSorted((a, b) => Number(isEarly(b)) - Number(isEarly(a)));
   printNote(`${sheet.scores.length === 0 ? "starting" : "resuming"} ${shortPath(directory)}`);
   printNote(`seed ${seed}, ${plural(mutants.length, "mutant")}, at most ${duration(time)} each`);
   for (const score of sheet.scores) showScore(score, flags);
@@ -65,6 +68,7 @@ export async function mutantsCommand(flags: MutantsFlags): Promise<void> {
       stop,
       tryMutants: trialsIn({ directory, command: ownCommand() }, stop),
       withPatches: (job) => (job.overrides?.patches === "none" ? redrawJob(plan, job, {}) : undefined),
+      changesReplication,
       whyUnfit,
       onScore(score) {
         sheet.add(score);
@@ -83,13 +87,16 @@ export async function mutantsCommand(flags: MutantsFlags): Promise<void> {
 }
 
 /**
- * The plan `docker` without explorations and paths. A model cannot catch a mutant, and a path stalls at the
- * first of several.
+ * The plan `docker` without explorations, because a model cannot catch a mutant. Among peers, the first failure
+ * is enough.
  */
 async function planForOneMutant(timeMs: number): Promise<WrittenPlan> {
   const parallelJobs = 1;
   const { explorations: _, ...written } = await shippedPlans["docker"]!(timeMs, parallelJobs);
-  const runs = [written["runs"] ?? []].flat().filter((run) => fieldsOf(run)["path"] === undefined);
+  const runs = [written["runs"] ?? []].flat().map((run) => {
+    const { continue: _, ...stopping } = fieldsOf(run);
+    return stopping;
+  });
   return withPatches({ ...written, runs }, []);
 }
 

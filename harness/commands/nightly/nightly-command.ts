@@ -1,4 +1,5 @@
 import { existsSync } from "node:fs";
+import { dirname } from "node:path";
 import { InputError, plural, redact, redactData } from "../../../model/index.ts";
 import { type JobResult, verdictsOf, type NightlySummary } from "../../../results/nightly/index.ts";
 import { type RunOptions, clusterKindOf } from "../../run/spec.ts";
@@ -30,7 +31,7 @@ import { earlierNightlyRuns } from "../../nightly/summary/earlier-runs.ts";
 import { nightlyTerminalSummary } from "../../nightly/summary/text.ts";
 import { type TriageFile, afterTriage, readTriage } from "../../nightly/summary/triage.ts";
 import { checkExplorations } from "./check-explorations.ts";
-import { type PlanFlags, choosePlan } from "./choose-plan.ts";
+import { type PlanFlags, choosePlan, realServers } from "./choose-plan.ts";
 import { completeSummary } from "./complete-summary.ts";
 import { makeDisplay, type Display } from "./display.ts";
 import { prepareImagesOf } from "./prepare-images.ts";
@@ -221,23 +222,16 @@ function refuseIgnored(
       `the reproductions of the plan '${name}', which have their own settings`,
       "use a plan without them",
     );
-  const hasDockerRuns = runs
-    .flatMap(({ combinations }) => combinations)
-    .some(({ options }) => clusterKindOf(options) === "docker");
-  if (!hasDockerRuns)
+  const kinds = runs.flatMap(({ combinations }) => combinations.map(({ options }) => clusterKindOf(options)));
+  const refuse = (flags: readonly string[]): void =>
     given.refuse(
-      [
-        ...buildFlags,
-        ...settingFlags,
-        "--baseline",
-        "--log-patterns",
-        "--no-patches",
-        "--no-coverage",
-        "--sources",
-      ],
+      flags,
       `the plan '${name}', which has no runs on ZooKeeper in Docker`,
       "use the plan docker",
     );
+  if (!kinds.some((kind) => realServers.includes(kind)))
+    refuse([...buildFlags, ...settingFlags, "--baseline", "--no-patches"]);
+  if (!kinds.includes("docker")) refuse(["--log-patterns", "--no-coverage", "--sources"]);
 }
 
 /** What a nightly run needs besides its jobs. */
@@ -343,7 +337,8 @@ async function chooseExecutor(
   display: Display,
 ): Promise<Execution> {
   if (flags.queue === undefined) {
-    const executor = localExecutor({ directory: nightlyRun.directory, command: ownCommand() });
+    const { directory } = nightlyRun;
+    const executor = localExecutor({ directory, command: ownCommand(), lasting: dirname(directory) });
     return { executor, close: async () => undefined };
   }
   // This module imports BullMQ, which only users of `--queue` have to install.

@@ -1,11 +1,11 @@
 import { prepareImages, systems } from "../../../clusters/index.ts";
-import { OperationError } from "../../../model/index.ts";
+import { InputError, OperationError } from "../../../model/index.ts";
 import type { NightlyPlan } from "../../nightly/plan/plan.ts";
 import { parseRunSpec } from "../../run/parse-spec.ts";
-import { clusterKindOf, kindsOfRun } from "../../run/spec.ts";
+import { type RunSpec, clusterKindOf, kindsOfRun } from "../../run/spec.ts";
 
 /**
- * Pulls or builds the images of a plan's runs, so that this does not use up its time. If one cannot be had,
+ * Gets the images and jars of a plan's runs, so that this does not use up its time. If one cannot be had,
  * only its own jobs fail.
  */
 export async function prepareImagesOf(
@@ -14,6 +14,7 @@ export async function prepareImagesOf(
 ): Promise<void> {
   const prepared = new Set<string>();
   for (const { workload, options } of runs.flatMap(({ combinations }) => combinations)) {
+    if (options.cluster === "peers") await fetchJars(parseRunSpec(workload, options), progress);
     if (!["docker", "system"].includes(clusterKindOf(options))) continue;
     const spec = parseRunSpec(workload, options);
     const { system, image, distribution, release, upgradeFrom, upgradeTo, coverage } = spec;
@@ -38,5 +39,16 @@ export async function prepareImagesOf(
       if (!(error instanceof OperationError)) throw error;
       progress(error.message);
     }
+  }
+}
+
+async function fetchJars(spec: RunSpec, progress: (line: string) => void): Promise<void> {
+  const { Servers } = await import("../../run/peers/servers.ts");
+  try {
+    await Servers.prepare(spec, progress);
+  } catch (error) {
+    // A build that cannot run among peers may still run in Docker.
+    if (!(error instanceof OperationError || error instanceof InputError)) throw error;
+    progress(error.message);
   }
 }

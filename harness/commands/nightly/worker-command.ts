@@ -187,7 +187,8 @@ class Host {
     await entry.updateProgress(thisHost());
     const directory = makeJobFolder(this.#results);
     try {
-      const outcome = await doJob(job, { directory, command: ownCommand() }, stop.signal);
+      const place = { directory, command: ownCommand(), lasting: this.#results };
+      const outcome = await doJob(job, place, stop.signal);
       const { result } = outcome;
       if (active.state === "lock lost") {
         // The other worker's run need not find the violation again.

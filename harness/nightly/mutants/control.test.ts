@@ -2,18 +2,19 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import type { EpisodeFailure } from "../../../checkers/index.ts";
 import type { Verdict } from "../../../checkers/verdicts/verdict.ts";
 import type { Job } from "../plan/job.ts";
 import { job } from "../testing/jobs.ts";
 import { type NewIncident, type Observation, withControls } from "./control.ts";
 import { type MutantScore, scoreMutants } from "./score.ts";
 import { linesOfScore } from "./summary.ts";
-import { threwIn, titlesIn } from "./trial.ts";
+import { controlAmongPeers, threwIn, titlesIn } from "./trial.ts";
 
 type Servers = (job: Job, mutants: readonly string[], call: number) => Partial<Observation>;
 
 /** Scores mutants in the jobs a and b. Each run takes a second. By default, all fire, and nothing fails. */
-async function night(mutants: readonly string[], servers: Servers, complaint?: string) {
+async function night(mutants: readonly string[], servers: Servers, complaint?: string, first = job("a", [])) {
   const runs: string[] = [];
   const scores: MutantScore[] = [];
   const { signal } = new AbortController();
@@ -37,12 +38,13 @@ async function night(mutants: readonly string[], servers: Servers, complaint?: s
       ...rest,
     };
   };
-  await scoreMutants(mutants, [job("a", []), job("b", [])], {
+  await scoreMutants(mutants, [first, job("b", [])], {
     timeMs: 10_000,
     parallel: 1,
     stop: signal,
     tryMutants: withControls(observe, signal),
     withPatches: ({ id }) => (id === "a" ? job("patched", []) : undefined),
+    changesReplication: (mutant) => mutant !== "api",
     whyUnfit: async () => complaint,
     onScore: (score) => scores.push(score),
   });
@@ -57,6 +59,29 @@ const incident = (title: string, mayFollow?: string): NewIncident => ({
   mayFollow,
 });
 const slow = { startFailure: "no quorum" };
+
+test("mutants of replication run alone among peers, and only the survivors go on to Docker", async () => {
+  const servers: Servers = ({ id }, [mutant]) => {
+    if (id !== "p") return {};
+    const failure = { kind: "no-answer", baseline: { release: "3.9.5", fails: mutant === "y" } };
+    return {
+      incidents: [incident("no answer")],
+      ownControl: controlAmongPeers([failure as EpisodeFailure], null),
+    };
+  };
+  const { runs, scores } = await night(
+    ["x", "y", "api"],
+    servers,
+    undefined,
+    job("p", ["--cluster", "peers"]),
+  );
+  expect(runs).toEqual(["p --cluster peers: x", "p --cluster peers: y", "b: y api"]);
+  expect(scores).toMatchObject([
+    { mutant: "x", caughtBy: ["no answer check"] },
+    { mutant: "y", caughtBy: [], discounts: [{ reason: "it also appears without any rule" }] },
+    { mutant: "api", runs: 1 },
+  ]);
+});
 
 test("mutants share one control, and do not pay for it", async () => {
   const { runs, scores } = await night(["x", "y"], (_, group) => ({

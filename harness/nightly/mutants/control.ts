@@ -33,7 +33,11 @@ export interface Observation extends Pick<
   readonly knownDefects: readonly string[];
   /** Every title that its violations have, or would have if nothing explained them. */
   readonly titles: readonly string[];
+  /** Present if the run has repeated its failures without the rules itself. */
+  readonly ownControl?: Control | undefined;
 }
+
+export type Control = Pick<Observation, "titles" | "isComplete" | "directory">;
 
 /** Runs a job with the mutants of these files, or with none. By default, it has no limit but its own. */
 export type Observe = (job: Job, mutants: readonly string[], timeMs?: number) => Promise<Observation>;
@@ -52,7 +56,9 @@ export function withControls(observe: Observe, stop: AbortSignal): TryMutants {
     const { seen, isRulesFault } = await observeStarted(observe, job, mutants, stop, timeMs);
     // A violation without any fired mutant has another cause, so it needs neither a control nor a split.
     const isSuspect = seen.incidents.length > 0 && seen.fired.length > 0 && !stop.aborted;
-    const discounts = isSuspect ? discountsOf(seen, await controlOf(seen.replay ?? job)) : [];
+    const discounts = isSuspect
+      ? discountsOf(seen, seen.ownControl ?? (await controlOf(seen.replay ?? job)))
+      : [];
     const isCounted = ({ title }: NewIncident): boolean =>
       discounts.every(({ incident }) => incident !== title);
     const counted = isSuspect ? seen.incidents.filter(isCounted) : [];
@@ -113,7 +119,7 @@ async function observeTwice(
 }
 
 /** The incidents of a run that prove nothing about its mutants. */
-function discountsOf(seen: Observation, control: Observation): readonly Discount[] {
+function discountsOf(seen: Observation, control: Control): readonly Discount[] {
   // Most known defects are races, which the control seldom meets again. So it cannot clear what follows one.
   const ofStock = new Set(seen.knownDefects);
   const reasonFor = ({ title, mayFollow }: NewIncident): string | undefined => {

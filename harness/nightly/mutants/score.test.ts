@@ -8,6 +8,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { job, standIn } from "../testing/jobs.ts";
 import { findMutants } from "../../schedules/mutant-files.ts";
 import { type MutantScore, scoreMutants } from "./score.ts";
+import { changesReplication } from "./replication.ts";
 import { trialsIn } from "./trial.ts";
 import { openScoreSheet } from "./score-sheet.ts";
 import { linesOfScore, mutantsTerminalSummary } from "./summary.ts";
@@ -19,6 +20,13 @@ test("each mutant says what it does, and prints when it takes effect", () => {
     expect(readFileSync(path, "utf8")).toMatch(/^# [^\n]+\.\n/);
     expect(readFileSync(path, "utf8")).toContain(`MUTANT ${basename(path).split("-")[0]} fired`);
   }
+});
+
+test("the classes and methods of its rules say whether a mutant changes replication", () => {
+  const replicating = findMutants(undefined).filter(changesReplication);
+  expect(replicating.map((path) => basename(path).slice(0, 3)).join(" ")).toBe(
+    "m01 m02 m03 m04 m05 m07 m08 m16 m18 m19 m34 m35 m36 m37 m40",
+  );
 });
 
 test("finds mutants by the beginning of their names", () => {

@@ -1,6 +1,6 @@
 import { OperationError } from "../../../model/index.ts";
 import { mutantName } from "../../schedules/mutant-files.ts";
-import type { Job } from "../plan/job.ts";
+import { type Job, isAmongPeers } from "../plan/job.ts";
 
 /*
  * A mutant is a defect that is seeded into the servers, and is known here by its file. It fires, or takes
@@ -87,6 +87,8 @@ export interface ScoringOptions {
   readonly tryMutants: TryMutants;
   /** For a job without patches: the same with them. */
   withPatches?(job: Job): Job | undefined;
+  /** True for a mutant that gets the jobs among peers. By default, all do. */
+  changesReplication?(mutant: string): boolean;
   /** Why a mutant's rules fit none of these images; undefined if they fit one. */
   whyUnfit(mutant: string, imageIds: readonly string[]): Promise<string | undefined>;
   /** Gets each score when it is final. */
@@ -106,8 +108,8 @@ export async function scoreMutants(
   const { parallel, stop } = options;
   const scoring = new Scoring(mutants, options);
   for (const job of jobs) {
-    const group = scoring.withTimeFor(job);
-    const waitingAttempts: Attempt[] = group.length === 0 ? [] : [{ job, group }];
+    const groups = firstGroups(job, scoring.withTimeFor(job), options);
+    const waitingAttempts: Attempt[] = groups.map((group) => ({ job, group }));
     // The waiting groups never share a mutant, so parallel attempts update different scores.
     while (waitingAttempts.length > 0 && !stop.aborted) {
       const attempts = waitingAttempts.splice(0, parallel);
@@ -116,6 +118,16 @@ export async function scoreMutants(
     }
   }
   if (!stop.aborted) await scoring.scoreSurvivors();
+}
+
+/** Among peers, most mutants fail within seconds, and each would end the run of the others. So they run alone. */
+function firstGroups(
+  job: Job,
+  survivors: readonly string[],
+  options: ScoringOptions,
+): readonly (readonly string[])[] {
+  if (!isAmongPeers(job)) return survivors.length === 0 ? [] : [survivors];
+  return survivors.filter((file) => options.changesReplication?.(file) ?? true).map((file) => [file]);
 }
 
 class Scoring {

@@ -83,6 +83,11 @@ export function optionOfJob({ words }: Job, flag: string): string | undefined {
   return words.find((_, at) => words[at - 1] === flag);
 }
 
+/** True if the job has one real server among modelled peers. */
+export function isAmongPeers(job: Job): boolean {
+  return optionOfJob(job, "--cluster") === "peers";
+}
+
 /** The names of the dimensions that a job's run has. */
 export function dimensionsOfJob(job: Job): readonly string[] {
   const list = optionOfJob(job, "--dimensions") ?? "none";

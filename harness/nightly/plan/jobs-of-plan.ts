@@ -10,7 +10,7 @@ import { wordsOfRun } from "../../run/spec-flags.ts";
 import type { RunOptions, RunSpec } from "../../run/spec.ts";
 import { breaksDisks, chooseFaults } from "../../schedules/choose-faults.ts";
 import { plainFamilies } from "../../schedules/faults/index.ts";
-import { type Job, type JobRecipe, type RunOverrides, recipeOf } from "./job.ts";
+import { type Job, type JobRecipe, type RunOverrides, isAmongPeers, recipeOf } from "./job.ts";
 import { dockerOverheadMs, explorationJob, reproductionJob, runJob } from "./make-job.ts";
 import { PairwiseSeeds, seedsThatFit } from "./pairwise.ts";
 import type { Combination, NightlyPlan, RunMatrix } from "./plan.ts";
@@ -43,10 +43,15 @@ export function jobsOf(
   nightlySeed: number,
   exercised: (topic: JobTopic) => number = () => 0,
 ): readonly Job[] {
+  const groups = groupRuns(plan, nightlySeed, exercised);
+  // A search among peers meets the most situations in the least time.
+  const isOpening = ({ job, round }: PossibleRun): boolean => round === 0 && isAmongPeers(job);
+  const later = groups.map((group) => group.filter((run) => !isOpening(run)));
   return withUniqueIds([
+    ...groups.flat().flatMap((run) => (isOpening(run) ? run.job : [])),
     ...plan.explorations.map((plannedExploration) => explorationJob(plannedExploration, nightlySeed)),
     ...plan.reproductions.map((name) => reproductionJob(name, plan)),
-    ...withUnpatchedJobs(withPairwiseSeeds(interleave(groupRuns(plan, nightlySeed, exercised)))),
+    ...withUnpatchedJobs(withPairwiseSeeds(interleave(later))),
   ]);
 }
 
@@ -160,7 +165,8 @@ const patchedRunsInRow = 4;
 function withUnpatchedJobs(runs: readonly PossibleRun[]): readonly Job[] {
   const patchedByBuild = new Map<string, number>();
   return runs.map(({ job, seed, combination, limitMs }) => {
-    if (combination.options.patches !== "all") return job;
+    // Among peers, each episode that meets a known defect costs several repetitions.
+    if (combination.options.patches !== "all" || isAmongPeers(job)) return job;
     const { where, faults } = job.topic;
     const patched = patchedByBuild.get(where) ?? patchedRunsInRow;
     const isFirst = patchedByBuild.size === 0;

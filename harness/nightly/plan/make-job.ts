@@ -1,5 +1,6 @@
 /* Makes the job for a run, an exploration or a reproduction: its command, and its time and memory. */
 import { basename } from "node:path";
+import { hasTool } from "../../../clusters/index.ts";
 import { hasApplication, hasNamedNodes } from "../../../results/index.ts";
 import { redact } from "../../../model/secrets.ts";
 import { nameOfBuild } from "../../defects/reproductions.ts";
@@ -22,6 +23,11 @@ const fullRate = 5000;
 
 /** The time from the start to a quorum, and from the last operation to the report. */
 export const dockerOverheadMs = 25_000;
+/** The time to launch the JVMs, and to check the stored episode. */
+export const peersOverheadMs = 10_000;
+/** The tested server among peers, and the stock ones that repeat its episodes. */
+const peersServersBytes = 768 * mebibyte;
+const peersProcessBytes = 768 * mebibyte;
 /** A round of the faults of nodes, with a session timeout of 30 s. */
 const nodeFaultsMs = 300_000;
 /** One run of a reproduction. */
@@ -45,7 +51,7 @@ export function containerBytesOf({ usesDocker, memoryBytes, processBytes }: Job)
 /** The job for a run. `name` is that of its workload. */
 export function runJob(name: string, spec: RunSpec, limitMs?: number): Job {
   // Not every kind of cluster has these two options.
-  const { servers = 3, observers = 0, variant, time, seed } = spec;
+  const { servers = 3, observers = 0, variant, seed } = spec;
   const faults = (spec.schedule ?? spec.path) === undefined ? spec.faults : "schedule";
   const build = describeServers(spec);
   const where = variant === undefined ? build : `${build} with ${variant}`;
@@ -55,6 +61,30 @@ export function runJob(name: string, spec: RunSpec, limitMs?: number): Job {
   const shortWhere = where.replaceAll(/^zookeeper |with /g, "");
   const id = jobId(name, shortWhere, ...size, spec.path ?? faults.replaceAll(",", "+"), String(seed));
 
+  const common = { id, topic: { kind: "run", name, where, faults, seed }, words: wordsOfRun(spec) } as const;
+  const needs = clusterKindOf(spec) === "peers" ? needsAmongPeers(spec) : needsOfEnsemble(spec);
+  return { ...common, ...needs, limitMs: limitMs ?? limitMarginMs + 2 * needs.expectedMs };
+}
+
+type JobNeeds = Pick<
+  Job,
+  "expectedMs" | "graceMs" | "memoryBytes" | "processBytes" | "processors" | "usesDocker"
+>;
+
+/** A search keeps only a few episodes, so its memory does not grow with its time. */
+function needsAmongPeers({ time }: RunSpec): JobNeeds {
+  return {
+    expectedMs: time + peersOverheadMs,
+    graceMs: graceMs.withServers,
+    memoryBytes: peersProcessBytes + peersServersBytes,
+    processBytes: peersProcessBytes,
+    processors: 2,
+    usesDocker: !hasTool("java"),
+  };
+}
+
+function needsOfEnsemble(spec: RunSpec): JobNeeds {
+  const { servers = 3, observers = 0, time } = spec;
   const kind = clusterKindOf(spec);
   const hasContainers = kind === "docker" || kind === "system";
   // Programs and applications run in real time, even against the embedded ensemble.
@@ -64,11 +94,7 @@ export function runJob(name: string, spec: RunSpec, limitMs?: number): Job {
   const processBytes = processBytesFor(spec);
   const containerBytes = hasContainers ? (servers + observers) * serverBytes : 0;
   return {
-    id,
-    topic: { kind: "run", name, where, faults, seed },
-    words: wordsOfRun(spec),
     expectedMs,
-    limitMs: limitMs ?? limitMarginMs + 2 * expectedMs,
     graceMs: isVirtual ? graceMs.inProcess : graceMs.withServers,
     // The scheduler reserves `memoryBytes` for the job, and ends it if its process exceeds `processBytes`.
     memoryBytes: processBytes + containerBytes,

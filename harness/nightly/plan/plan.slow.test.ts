@@ -10,13 +10,14 @@ import type { NightlySummary } from "../../../results/nightly/index.ts";
 import { reproductions } from "../../defects/reproductions.ts";
 import { dimensions } from "../../run/dimensions/index.ts";
 import { drawActions } from "../../run/dimensions/styles.ts";
+import type { RunOptions } from "../../run/spec.ts";
 import { dockerFamilies, families } from "../../schedules/faults/index.ts";
 import { makeProgram } from "../../main.ts";
 import { workloadNames } from "../../workloads/index.ts";
 import { checkExplorations } from "../../commands/nightly/check-explorations.ts";
-import { choosePlan } from "../../commands/nightly/choose-plan.ts";
+import { type PlanFlags, choosePlan } from "../../commands/nightly/choose-plan.ts";
 import { exercisedIn } from "../summary/coverage-gaps.ts";
-import { type Job, commandOfJob, dimensionsOfJob } from "./job.ts";
+import { type Job, commandOfJob, dimensionsOfJob, isAmongPeers } from "./job.ts";
 import { jobsOf, specOfJob } from "./jobs-of-plan.ts";
 import { parsePlan } from "./parse-plan.ts";
 import { formatPlan, readPlan } from "./plan-file.ts";
@@ -228,13 +229,63 @@ test("what earlier nightly runs have exercised least comes first in each round",
   expect(order).toEqual([...round, ...round]);
 });
 
-test("each run has its own faults, and a nightly run begins with a smoke test", async () => {
+test("each run has its own faults, and a nightly run begins among peers, and then with a smoke test", async () => {
   const plan = await parsePlan(await shippedPlans["docker"]!(1_800_000, 1, ["3.8.4"]), "shipped");
   const expanded = jobsOf(plan, 1);
   const seeds = new Set(expanded.map(({ topic }) => topic.seed));
   expect(seeds.size).toBe(expanded.length);
   expect(new Set(expanded.map(({ topic }) => topic.where))).toEqual(new Set(["zookeeper 3.8.4"]));
-  expect(expanded[0]!.topic.faults).toBe("none");
+  expect(expanded.slice(0, 2).map(({ topic }) => `${topic.name} ${topic.faults}`)).toEqual([
+    "episodes none",
+    "api none",
+  ]);
+});
+
+async function jobsOfNight(flags: PlanFlags, build: RunOptions = {}, ownPatches: readonly string[] = []) {
+  const { written } = await choosePlan("docker", { processors: 2, ...flags }, build, ownPatches);
+  const plan = await parsePlan(written, "shipped");
+  const all = jobsOf(plan, 1);
+  return { all, amongPeers: all.filter(isAmongPeers).map((job) => specOfJob(plan, job)!) };
+}
+
+test.each([
+  [60_000, 15_000],
+  [300_000, 30_000],
+  [3_600_000, 360_000],
+])("a night of %i ms begins with %i ms among peers, even before its models", async (time, peersMs) => {
+  const { all, amongPeers } = await jobsOfNight({ time });
+  expect(amongPeers).toMatchObject([
+    { time: peersMs, release: defaultRelease, patches: "all", continue: true },
+  ]);
+  expect(all[0]).toMatchObject({ topic: { name: "episodes" }, memoryBytes: 1.5 * 2 ** 30 });
+  await accepted(all[0]!.words);
+});
+
+test("the job among peers gets the night's build, settings, patches and baseline", async () => {
+  const build = { distribution: "lib", fixed: "4882", set: { snapCount: "9" }, jvm: ["-Xmx1g"] };
+  const { amongPeers } = await jobsOfNight({ time: 60_000, baseline: "3.9.5" }, build, ["mine.btm"]);
+  const lacking = { release: undefined, upgradeFrom: undefined, coverage: false };
+  expect(amongPeers).toMatchObject([{ ...build, ...lacking, baseline: "3.9.5", ownPatch: ["mine.btm"] }]);
+  expect((await jobsOfNight({ time: 60_000, patches: false })).amongPeers).toMatchObject([
+    { patches: "none" },
+  ]);
+});
+
+test("releases share the time among peers, each by itself, unless they are too old", async () => {
+  const { amongPeers } = await jobsOfNight({ time: 600_000, release: "3.8.7+3.9.5,3.9.5,3.4.14" });
+  expect(amongPeers.map(({ release, time }) => `${release} ${time}`)).toEqual(["3.8.7 30000", "3.9.5 30000"]);
+});
+
+test("a plan of the user's can have runs among peers, and paths of the model", async () => {
+  const path = { workloads: ["register"], cluster: "docker", path: "truncation", seeds: [1] };
+  const planned = await jobs({ runs: [path, { cluster: "peers", seeds: [2] }] });
+  expect(planned.map(({ id }) => id)).toEqual([
+    `episodes-${defaultRelease}-none-2`,
+    `register-${defaultRelease}-truncation-1`,
+  ]);
+  expect(await refusal({ runs: [{ ...run, cluster: "peers" }] })).toContain(
+    "register does not apply to cluster peers",
+  );
 });
 
 test("every job has a unique and stable name that is valid for a file", async () => {
@@ -344,7 +395,9 @@ test.each([2, 3, 5, 8, 12])(
   "a night of %i minutes requires no more than half of its time",
   async (minutes) => {
     const written = await shippedPlans["docker"]!(minutes * 60_000, 1);
-    const runs = written.runs.filter(({ workloads }) => workloads !== undefined);
+    const runs = written.runs.filter(
+      ({ workloads, cluster }) => workloads !== undefined || cluster === "peers",
+    );
     const required = jobsOf(await parsePlan({ ...written, runs }, "shipped"), 1);
     expect(required.length).toBeGreaterThan(0);
     expect(required.reduce((sum, { expectedMs }) => sum + expectedMs, 0)).toBeLessThanOrEqual(
@@ -368,7 +421,7 @@ test.each([1, 2])("nightly run %i of 15 minutes has the essentials, and most dim
   const searches = topics.filter((topic) => topic.includes("failpoints"));
   expect(searches.map((topic) => topic.split(" ")[0])).toEqual(["api", "api"]);
   expect(topics).toContainEqual(expect.stringContaining("silent-minority"));
-  expect(planned.filter(({ topic }) => topic.kind === "run").map(dimensionsOfJob)[0]).toEqual([]);
+  expect(planned.filter(({ topic }) => topic.name === "api").map(dimensionsOfJob)[0]).toEqual([]);
   expect(new Set(planned.flatMap(dimensionsOfJob)).size).toBeGreaterThan(0.75 * dimensions.length);
   for (const job of planned) expect(specOfJob(plan, job)?.seed).toBe(job.topic.seed);
 });
@@ -396,14 +449,14 @@ test("the flood that a short nightly run must have is not throttled", async () =
   }
 });
 
-test("the first job has no patches, nor have some later ones on each build", async () => {
+test("the first job in Docker has no patches, nor have some later ones on each build", async () => {
   const { written } = await choosePlan(
     "docker",
     { time: 1_800_000, processors: 2, release: "3.9.5,3.8.7" },
     {},
   );
   const plan = await parsePlan(written, "shipped");
-  const planned = jobsOf(plan, 1);
+  const planned = jobsOf(plan, 1).filter((job) => !isAmongPeers(job));
   expect(specOfJob(plan, planned[0]!)?.patches).toBe("none");
   for (const release of ["3.9.5", "3.8.7"]) {
     const specs = planned
@@ -427,15 +480,11 @@ test("the docker plan fills its time with one release, every workload and every 
     jobsOf(await parsePlan(await shippedPlans["docker"]!(hours * 3_600_000, parallel), "shipped"), 1);
   const all = await of(8);
   const topics = all.map(({ topic }) => topic).filter(({ kind }) => kind === "run");
-  expect(new Set(topics.map(({ name, where }) => `${name} ${where}`)).size).toBe(workloadNames.length);
+  expect(new Set(topics.map(({ name, where }) => `${name} ${where}`)).size).toBe(
+    [...workloadNames, "episodes"].length,
+  );
   expect(topics.flatMap(({ faults }) => faults.split(","))).toEqual(
-    expect.arrayContaining([
-      "none",
-      "schedule",
-      "failpoints",
-      "targeted",
-      ...dockerFamilies.map(({ name }) => name),
-    ]),
+    expect.arrayContaining(["none", "failpoints", "targeted", ...dockerFamilies.map(({ name }) => name)]),
   );
   const hours = all.reduce((sum, { expectedMs }) => sum + expectedMs, 0) / 3_600_000;
   expect(hours).toBeLessThanOrEqual(8);

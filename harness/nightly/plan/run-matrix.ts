@@ -3,7 +3,7 @@ import type { WrittenLogPattern } from "../../run/analysis/log-patterns.ts";
 import { chooseFaults } from "../../schedules/choose-faults.ts";
 import { parseRunSpec } from "../../run/parse-spec.ts";
 import { prepareClients, withVariantOf } from "../../run/prepare-clients.ts";
-import { type RunOptions, clusterKindOf, kindsOfRun } from "../../run/spec.ts";
+import { type RunOptions, type RunSpec, clusterKindOf, kindsOfRun } from "../../run/spec.ts";
 import { loadWorkload, workloadNames } from "../../workloads/index.ts";
 import type { WrittenMatrix } from "./plan-schema.ts";
 import type { Combination, RunMatrix } from "./plan.ts";
@@ -24,7 +24,7 @@ export async function parseMatrix(
   refuseSingularAndPlural(matrix);
   const { workload, workloads, release, releases, faults, seed, seeds, limit, runsMax, ...shared } = matrix;
   // A workload's source is a built-in name, or the path of a module.
-  const sources = expandWorkloads(workloads ?? workload, shared.vary === true);
+  const sources = expandWorkloads(workloads ?? workload, shared.vary === true || shared.cluster === "peers");
   requireUpgradeFault(matrix);
   // `logPatterns` belongs to the whole plan, but only runs in Docker accept that option.
   const patterns = clusterKindOf(shared) === "docker" ? { logPatterns } : {};
@@ -44,14 +44,13 @@ export async function parseMatrix(
         };
         // This only validates the run. Its errors name options by their keys, not by their flags.
         const spec = parseRunSpec(source, { ...options, seed: seed ?? placeholderSeed }, (key) => key);
-        const loadedWorkload = await loadWorkload(spec.workload);
-        prepareClients(spec, await withVariantOf(spec, loadedWorkload));
+        const name = await checkWorkload(spec);
         // `--baseline` gives `upgradeFrom` to all runs, also to those with a schedule or a path.
         const isDrawn = spec.vary && (faultList ?? spec.schedule) === undefined;
         const upgradeFrom = isDrawn || kindsOfRun(spec).includes("upgrade") ? shared.upgradeFrom : undefined;
         combinations.push({
           workload: source,
-          name: source && loadedWorkload.name,
+          name: source && name,
           options: { ...options, upgradeFrom },
         });
       }
@@ -63,6 +62,15 @@ export async function parseMatrix(
   return { combinations, seeds: seeds ?? defaultSeeds, limit, runsMax };
 }
 
+/** The name of a run's workload. Throws InputError if that does not fit the run. */
+async function checkWorkload(spec: RunSpec): Promise<string> {
+  // Modelled peers have no clients.
+  if (spec.cluster === "peers") return spec.workload;
+  const workload = await loadWorkload(spec.workload);
+  prepareClients(spec, await withVariantOf(spec, workload));
+  return workload.name;
+}
+
 function refuseSingularAndPlural(matrix: WrittenMatrix): void {
   for (const key of ["workload", "release", "seed"] as const) {
     if (matrix[key] !== undefined && matrix[`${key}s`] !== undefined)
@@ -72,9 +80,9 @@ function refuseSingularAndPlural(matrix: WrittenMatrix): void {
 
 function expandWorkloads(
   workloads: readonly string[] | undefined,
-  isVaried: boolean,
+  isOptional: boolean,
 ): readonly (string | undefined)[] {
-  if (workloads === undefined && isVaried) return [notGiven];
+  if (workloads === undefined && isOptional) return [notGiven];
   if (workloads === undefined)
     throw new InputError("workloads: expected a list of workloads", 'such as ["register"], or "all"');
   return workloads.flatMap((name) => (name === "all" ? workloadNames : [name]));

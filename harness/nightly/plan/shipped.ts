@@ -1,13 +1,13 @@
 import { sumBy } from "../../../checkers/support/collections.ts";
 import { EmbeddedCluster, type Cluster } from "../../../clusters/index.ts";
 import { defaultRelease } from "../../../model/index.ts";
-import { coveringPaths } from "../../../model/zookeeper/index.ts";
 import { reproductions } from "../../defects/reproductions.ts";
+import { canRunAmongPeers } from "../../run/spec.ts";
 import { styleOf, turnsOfRuns } from "../../run/dimensions/styles.ts";
 import { families } from "../../schedules/faults/index.ts";
 import { formatDuration } from "../../io/terminal/command-line.ts";
 import { workloadNames } from "../../workloads/index.ts";
-import { dockerOverheadMs } from "./make-job.ts";
+import { dockerOverheadMs, peersOverheadMs } from "./make-job.ts";
 import { seedsMax } from "./plan-schema.ts";
 import type { WrittenPlan } from "./plan.ts";
 import { explorationsWithin } from "./shipped-explorations.ts";
@@ -67,10 +67,11 @@ function kindsOf(kinds: readonly string[], run: number): readonly string[] {
 }
 
 const dockerTimeMs = 3_600_000;
-/** The largest shares of the time for models, and for the model's paths on real servers. */
+/** The largest share of the time for models. */
 const modelShare = 0.1;
-const pathShare = 0.05;
-const pathMs = 30_000;
+const peersShare = 0.1;
+/** A shorter search may miss a kind of synchronization, and is then `unknown`. */
+const peersMsMin = 15_000;
 
 /** These come first, as far as the time allows. The seed draws the rest of these runs. */
 const essentialRuns = [
@@ -87,8 +88,8 @@ const essentialRuns = [
 const essentialsMargin = 2;
 
 /**
- * As many runs as fit into the time (an hour by default). The seed of each draws its workload, its faults
- * and its dimensions (harness/run/dimensions).
+ * A search among modelled peers, and as many runs in Docker as fit into the time (an hour by default). The seed
+ * of each draws its workload, its faults and its dimensions (harness/run/dimensions).
  */
 async function dockerPlan(
   timeMs: number = dockerTimeMs,
@@ -98,9 +99,8 @@ async function dockerPlan(
   const { explorations, totalMs: explorationsMs } = explorationsWithin(modelShare * timeMs);
   // The sum over all jobs, of which `parallel` run at once.
   const allMs = timeMs * parallel;
-  const pathJobMs = pathMs + dockerOverheadMs;
-  const paths = releases.includes(defaultRelease) ? pathRuns((pathShare * allMs) / pathJobMs) : [];
-  const releaseMs = (allMs - explorationsMs - paths.length * pathJobMs) / releases.length;
+  const peers = peersWithin(peersShare * timeMs, releases);
+  const releaseMs = (allMs - explorationsMs - peers.totalMs) / releases.length;
   const essentials = essentialRuns.filter(
     (_, i) => i === 0 || essentialsMargin * expectedMsOf(essentialRuns.slice(0, i + 1)) <= releaseMs,
   );
@@ -114,7 +114,7 @@ async function dockerPlan(
     runs: [
       ...essentials.map((run) => ({ ...run, ...varied, seeds: 1 })),
       ...(seeds === 0 ? [] : [{ ...varied, seeds }]),
-      ...paths,
+      ...peers.runs,
     ],
     explorations,
   };
@@ -135,17 +135,14 @@ function randomRunsWithin(timeMs: number): number {
   return seedsMax;
 }
 
-/** The model describes servers without patches. */
-function pathRuns(countMax: number) {
-  const common = {
-    workloads: ["register"],
-    cluster: "docker",
-    patches: "none",
-    time: formatDuration(pathMs),
-  };
-  return Object.keys(coveringPaths)
-    .slice(0, Math.floor(countMax))
-    .map((path) => ({ ...common, path, seeds: 1, runsMax: 1 }));
+/** The releases share the time. There is only one real server, so those of a mixed ensemble each get a job. */
+function peersWithin(timeMs: number, ofEnsembles: readonly string[]) {
+  const releases = [...new Set(ofEnsembles.flatMap((each) => each.split("+")))].filter(canRunAmongPeers);
+  if (releases.length === 0) return { runs: [], totalMs: 0 };
+  const eachMs = Math.max(peersMsMin, 1000 * Math.round(timeMs / releases.length / 1000));
+  // The triage file may accept the first failure, and the other situations must then be met.
+  const run = { releases, cluster: "peers", time: formatDuration(eachMs), continue: true, seeds: 1 };
+  return { runs: [run], totalMs: releases.length * (eachMs + peersOverheadMs) };
 }
 
 /** Guards the harness: it must still find the defects that it has found before. */

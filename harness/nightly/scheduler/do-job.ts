@@ -5,6 +5,7 @@ import type { Job } from "../plan/job.ts";
 import { runChild, type ChildEnd, runTool } from "./child.ts";
 import { logOf } from "./job-files.ts";
 import { outcomeOfJob, type JobOutcome } from "./job-result.ts";
+import { withKeptEpisodes } from "./kept-episodes.ts";
 import { analyzePartialRun } from "./analyze-partial-run.ts";
 
 /** Where and how jobs run. */
@@ -13,6 +14,8 @@ export interface JobEnvironment {
   readonly directory: string;
   /** The command line that starts zabcheck. */
   readonly command: readonly string[];
+  /** A folder that outlives the nightly run. Without it, a job leaves nothing for the next night. */
+  readonly lasting?: string;
 }
 
 /**
@@ -25,19 +28,21 @@ export async function doJob(
   stop: AbortSignal,
   onStart: (pid: number) => void = () => undefined,
 ): Promise<JobOutcome> {
-  const { directory, command } = place;
+  const { directory, command, lasting } = place;
   const runs = join(directory, nightlyFiles.runs, job.id);
   mkdirSync(runs, { recursive: true });
   mkdirSync(join(directory, nightlyFiles.logs), { recursive: true });
-  const end = await runChild({
-    command: [...withHeap(command, job), ...job.words, "--results", runs],
-    log: logOf(directory, job.id),
-    limitMs: job.limitMs,
-    graceMs: job.graceMs,
-    memoryBytesMax: job.processBytes,
-    stop,
-    onStart,
-  });
+  const end = await withKeptEpisodes(job, { results: runs, lasting }, () =>
+    runChild({
+      command: [...withHeap(command, job), ...job.words, "--results", runs],
+      log: logOf(directory, job.id),
+      limitMs: job.limitMs,
+      graceMs: job.graceMs,
+      memoryBytesMax: job.processBytes,
+      stop,
+      onStart,
+    }),
+  );
   if (job.usesDocker && diedBadly(end)) await runTool(command, ["docker", "clean"]);
   const outcome = outcomeOfJob(job, end, directory);
   if (outcome.kind === "could not start" || outcome.result.status === "done") return outcome;

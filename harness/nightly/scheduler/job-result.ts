@@ -1,4 +1,5 @@
 import { relative } from "node:path";
+import type { EpisodesRecord } from "../../../checkers/index.ts";
 import {
   type Incident,
   describeSighting,
@@ -137,6 +138,7 @@ function buildResult(
     vacuous: holding.filter(({ vacuous }) => vacuous === true).map(({ name }) => name),
     machineLimits: manifest?.machineLimits,
     notChecked: manifest?.notChecked,
+    situations: manifest?.episodes && situationsOf(manifest.episodes),
     release: /^zookeeper (\d[\d.]+)/.exec(manifest?.cluster.version ?? "")?.[1],
     patches: manifest?.build?.patches,
     dimensions:
@@ -145,6 +147,10 @@ function buildResult(
     seconds: Math.max(0, ms / 1000),
     evidence: manifest?.evidence ?? null,
   });
+}
+
+function situationsOf({ situations, differences }: EpisodesRecord): JobResult["situations"] {
+  return situations && { met: situations.met, of: situations.of, differences: differences.length };
 }
 
 /** The new incidents in their order, the symptoms, and then the known defects and the undecided properties. */
@@ -195,6 +201,9 @@ function asFailure(incident: Incident, { manifest, directory }: KeptRun): JobFai
 
 /** A command with a whole schedule in it is too long to read, so such a run offers to replay itself. */
 function commandToRepeat(job: Job, nightlyRun: string, run: KeptRun | undefined): string {
+  // A search would take long to come to the failing episode.
+  if (run?.manifest.kind === "run" && (run.manifest.episodes?.failures.length ?? 0) > 0)
+    return replayCommand(nightlyRun, run);
   if (run?.manifest.command?.startsWith("zabcheck replay") !== true) return commandOfJob(job);
   const patches = run.manifest.kind === "run" ? run.manifest.spec["patches"] : undefined;
   return `${replayCommand(nightlyRun, run)}${typeof patches === "string" ? ` --patches ${patches}` : ""}`;

@@ -35,6 +35,16 @@ test.each<[string, Partial<JobResult>[]]>([
   expect((await after([kills], ...endings)).retries).toEqual([]);
 });
 
+const misfit = { title: "answers-peers", verdict: "unknown", summary: "a rule does not fit" } as const;
+
+test.each([
+  ["15s", [], 1],
+  ["15s", [misfit], 0],
+  ["48m", [], 0],
+])("an undecided job of %s among peers with the failures %j gets %i retries", async (time, failed, count) => {
+  expect((await after([{ cluster: "peers", time }], { ...unknown, failed })).retries).toHaveLength(count);
+});
+
 const varied = { workloads: ["api"], cluster: "docker", vary: true, patches: "all" };
 
 test("a flood that has not exercised its check is retried alone, with another seed and with patches", async () => {

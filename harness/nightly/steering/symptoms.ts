@@ -1,7 +1,7 @@
 import { omitUndefined } from "../../../checkers/support/collections.ts";
 import { knownRelease, plural } from "../../../model/index.ts";
 import type { JobFailure, JobResult } from "../../../results/nightly/index.ts";
-import { type Job, optionOfJob } from "../plan/job.ts";
+import { type Job, isAmongPeers, optionOfJob } from "../plan/job.ts";
 
 /*
  * A *symptom* is something that a job has seen, and that nothing explains, such as a new exception. No other job
@@ -92,6 +92,8 @@ const ownCodeFlags = ["--distribution", "--image", "--mutant", "--own-patch"];
 
 /** Undefined unless the job has started real servers of ZooKeeper. */
 function baselineOf(job: Job, result: JobResult, given: string | undefined): Baseline | undefined {
+  // Such a job has repeated the episode itself, on both.
+  if (isAmongPeers(job)) return undefined;
   const own = knownRelease(result.release ?? "");
   const release = given ?? own;
   const isConnected = optionOfJob(job, "--connect") !== undefined;
