@@ -100,16 +100,21 @@ async function investigate(
   const { job, spec, incident } = violation;
   const { title, mayFollow } = incident;
   const found: { baseline?: string; shrunk?: string } = {};
-  // A job among peers has played its failing episodes on the baseline itself.
-  if (baseline !== undefined && clusterKindOf(spec) === "docker") {
+  const isEpisode = isAmongPeers(job);
+  // A job among peers has played its deviations on the baseline itself. Other checks see only the stored episode.
+  const isOpen = isEpisode
+    ? incident.checks?.includes("answers-peers") !== true && spec.mutant === undefined
+    : clusterKindOf(spec) === "docker";
+  if (baseline !== undefined && isOpen) {
     note(`${title} in ${job.id}: baseline`);
     const stock = onBaseline(spec, baseline, violation.patches);
-    found.baseline = await compareWithBaseline(job, stock, baseline, incident, perform);
+    const words = ["replay", violation.directory, "--release", baseline, "--runs", "1", ...consentFor(spec)];
+    const repeat = (each: Job): Promise<JobResult> => perform(isEpisode ? { ...each, words } : each);
+    found.baseline = await compareWithBaseline(job, stock, baseline, incident, repeat);
   }
 
   // Keep the time of one run in reserve, so that the search's last run can end before the deadline.
   const leftMs = Math.floor(deadlineMs - performance.now() - job.expectedMs);
-  const isEpisode = isAmongPeers(job);
   if (!isEpisode && (leftMs < shrinkingMsMin || mayFollow !== undefined)) return found;
   const search = shrinkJob(violation, isEpisode ? episodeShrinkingMs : Math.min(leftMs, shrinkingMsMax));
   note(`${title} in ${job.id}: shrink`);
@@ -151,7 +156,11 @@ export async function compareWithBaseline(
 
 function shrinkJob({ job, spec, directory, incident, number }: Violation, timeMs: number): Job {
   const words = ["shrink", directory, "--incident", incident.title, "--time", formatDuration(timeMs)];
-  // We stored this run ourselves, so it needs no consent. Its secrets come from the plan.
-  words.push("--yes", ...flagsOfRun(spec, secretOptions));
+  words.push(...consentFor(spec));
   return { ...job, id: jobId("shrink", job.id, String(number)), words, limitMs: timeMs + job.limitMs };
+}
+
+/** We stored the run ourselves, so it needs no consent. Its secrets come from the plan. */
+function consentFor(spec: RunSpec): readonly string[] {
+  return ["--yes", ...flagsOfRun(spec, secretOptions)];
 }

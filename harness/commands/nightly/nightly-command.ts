@@ -97,6 +97,7 @@ export async function nightlyCommand(
     results,
     seed,
     fresh,
+    isBuiltIn: !existsSync(planName),
     note: printNote,
   });
   try {

@@ -43,9 +43,9 @@ function observerIn(environment: JobEnvironment, stop: AbortSignal): Observe {
 
     const isUnstarted = !end.aborted && (run === undefined || kind === "could not start");
     const verdicts = run?.manifest.verdicts ?? [];
-    const failures = run?.manifest.kind === "run" ? run.manifest.episodes?.failures : undefined;
+    const failures = run?.manifest.kind === "run" ? (run.manifest.episodes?.failures ?? []) : [];
     // A rule prints its marker once, perhaps in an episode that is not stored.
-    const hasShownEffect = mutants.length === 1 && failures?.some(isOnlyOnBuild) === true;
+    const hasShownEffect = mutants.length === 1 && failures.some(isOnlyOnBuild);
     return {
       startFailure: isUnstarted ? result.detail : undefined,
       isComplete: run !== undefined && result.status === "done",
@@ -56,7 +56,7 @@ function observerIn(environment: JobEnvironment, stop: AbortSignal): Observe {
       incidents: run === undefined ? [] : newIncidents(result.failed, verdicts),
       knownDefects: verdicts.flatMap(({ issues = [] }) => issues.map(({ issue }) => issue)),
       titles: titlesIn(verdicts),
-      ownControl: failures && controlAmongPeers(failures, result.directory),
+      ownControl: failures.length === 0 ? undefined : controlAmongPeers(failures, result.directory),
       excusedBy: verdicts.flatMap(({ causedBy }) => causedBy ?? []),
       seconds: result.seconds,
       directory: run === undefined ? null : result.directory,

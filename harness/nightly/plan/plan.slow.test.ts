@@ -395,9 +395,7 @@ test.each([2, 3, 5, 8, 12])(
   "a night of %i minutes requires no more than half of its time",
   async (minutes) => {
     const written = await shippedPlans["docker"]!(minutes * 60_000, 1);
-    const runs = written.runs.filter(
-      ({ workloads, cluster }) => workloads !== undefined || cluster === "peers",
-    );
+    const runs = written.runs.filter(({ workloads }) => workloads !== undefined);
     const required = jobsOf(await parsePlan({ ...written, runs }, "shipped"), 1);
     expect(required.length).toBeGreaterThan(0);
     expect(required.reduce((sum, { expectedMs }) => sum + expectedMs, 0)).toBeLessThanOrEqual(

@@ -202,11 +202,15 @@ function asFailure(incident: Incident, { manifest, directory }: KeptRun): JobFai
 /** A command with a whole schedule in it is too long to read, so such a run offers to replay itself. */
 function commandToRepeat(job: Job, nightlyRun: string, run: KeptRun | undefined): string {
   // A search would take long to come to the failing episode.
-  if (run?.manifest.kind === "run" && (run.manifest.episodes?.failures.length ?? 0) > 0)
-    return replayCommand(nightlyRun, run);
+  if (run !== undefined && hasFailingEpisode(run.manifest)) return replayCommand(nightlyRun, run);
   if (run?.manifest.command?.startsWith("zabcheck replay") !== true) return commandOfJob(job);
   const patches = run.manifest.kind === "run" ? run.manifest.spec["patches"] : undefined;
   return `${replayCommand(nightlyRun, run)}${typeof patches === "string" ? ` --patches ${patches}` : ""}`;
+}
+
+function hasFailingEpisode(manifest: Manifest): boolean {
+  if (manifest.kind !== "run" || manifest.episodes === undefined) return false;
+  return manifest.episodes.failures.length > 0 || manifest.outcome === "violated";
 }
 
 /** What the stored verdicts mean for a nightly run depends on the kind of job. */

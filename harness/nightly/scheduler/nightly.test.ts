@@ -20,6 +20,30 @@ test("a nightly run stores no secret, and resumes with those of its plan", async
   expect(plantedIn(results)).toEqual([]);
 });
 
+test.each([
+  { isBuiltIn: true, patches: "none", isResumed: true },
+  { isBuiltIn: true, patches: "all", isResumed: false },
+  { isBuiltIn: false, patches: "none", isResumed: false },
+])(
+  "a stored night with paths, and a plan with peers in their place: %j",
+  async ({ isBuiltIn, patches, isResumed }) => {
+    const results = mkdtempSync(join(tmpdir(), "zabcheck-nightly-"));
+    onTestFinished(() => rmSync(results, { recursive: true }));
+    const first = { workload: "register", cluster: "docker", patches: "none" };
+    const request = { results, name: "docker", seed: undefined, fresh: false, isBuiltIn };
+    const old = await openNightlyRun({
+      ...request,
+      written: { runs: [first, { ...first, path: "truncation" }] },
+    });
+    old.release();
+    const written = { runs: [{ ...first, patches }, { cluster: "peers" }] };
+    const { nightlyRun, release } = await openNightlyRun({ ...request, written });
+    release();
+    expect(nightlyRun.directory === old.nightlyRun.directory).toBe(isResumed);
+    expect(nightlyRun.jobs.some(({ words }) => words.includes("model:truncation"))).toBe(isResumed);
+  },
+);
+
 test.each(["mine.js", "imported.js", "client.sh"])(
   "a nightly run begins anew after %s has changed",
   async (name) => {

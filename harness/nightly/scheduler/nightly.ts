@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { redactData, redactionMark } from "../../../model/index.ts";
+import { fieldsOf, redactData, redactionMark } from "../../../model/index.ts";
 import { makeNightlyDirectory, nightlyFiles, nightlyRunsOfPlan } from "../../../results/nightly/index.ts";
 import { wordsOfRun } from "../../run/spec-flags.ts";
 import { version } from "../../io/terminal/version.ts";
@@ -24,6 +24,8 @@ export interface NightlyRequest {
   readonly seed: number | undefined;
   /** Start a new nightly run even if the last one was not finished. */
   readonly fresh: boolean;
+  /** True if zabcheck has made the plan, from the options of the command. */
+  readonly isBuiltIn?: boolean;
   /** Is told why an unfinished nightly run is not resumed. */
   readonly note?: (line: string) => void;
 }
@@ -46,8 +48,7 @@ export async function openNightlyRun(request: NightlyRequest): Promise<OpenNight
   const begun = last === undefined || fresh ? undefined : readNightlyRun(last, request.note);
   const changed = begun && (await changedInput(begun));
   const resumable = (): Omit<OpenNightlyRun, "release"> | undefined => {
-    // Only the same plan is resumed. The stored one has no secrets, so ours is redacted for the comparison.
-    if (begun === undefined || !isDeepStrictEqual(begun.written, redactData(written))) return undefined;
+    if (begun === undefined || !isSamePlan(begun.written, request)) return undefined;
     const state = readJournal(join(begun.directory, nightlyFiles.journal));
     if (state.finished || (request.seed ?? begun.seed) !== begun.seed) return undefined;
     if (changed !== undefined) {
@@ -57,6 +58,18 @@ export async function openNightlyRun(request: NightlyRequest): Promise<OpenNight
     return { nightlyRun: { ...begun, plan, jobs: begun.jobs.map((job) => withSecrets(job, plan)) }, state };
   };
   return (await resumeLocked(last, name, resumable)) ?? makeNightlyRun(request, plan);
+}
+
+function isSamePlan(stored: WrittenPlan, { written, isBuiltIn }: NightlyRequest): boolean {
+  // The stored plan has no secrets.
+  const wanted = redactData(written);
+  if (isDeepStrictEqual(stored, wanted)) return true;
+  // Earlier versions made the plan `docker` without a run among peers. Its first run has all the user's options.
+  const runsOf = (plan: WrittenPlan) => [plan["runs"] ?? []].flat().map(fieldsOf);
+  const hasPeers = (plan: WrittenPlan): boolean => runsOf(plan).some((run) => run["cluster"] === "peers");
+  const headOf = (plan: WrittenPlan): object => ({ ...plan, runs: runsOf(plan)[0] });
+  const isOlder = isBuiltIn === true && hasPeers(wanted) && !hasPeers(stored);
+  return isOlder && isDeepStrictEqual(headOf(stored), headOf(wanted));
 }
 
 /**

@@ -192,10 +192,12 @@ function linesOfFailure(failure: FailureGroup, isFirst: boolean): readonly strin
   const { verdict, summary, baseline, bisect, mayFollow } = failure;
   const suspects = describeSuspects(failure.suspects);
   const seen = describeFailure(failure);
+  // The name of a rule that does not fit comes late in its sentence.
+  const linesMax = verdict === "unknown" ? 3 : 2;
   return [
     ...marked(verdictMarks[verdict], headingOf(failure)),
     ...(seen === undefined ? [] : marked(noMark, seen, { linesMax: 2 })),
-    ...marked(noMark, summary, { linesMax: mayFollow === undefined ? 2 : 1 }),
+    ...marked(noMark, summary, { linesMax: mayFollow === undefined ? linesMax : 1 }),
     ...(baseline === undefined ? [] : marked(noMark, baseline, { linesMax: 2 })),
     ...(suspects === undefined
       ? []
