@@ -24,7 +24,7 @@ const fullRate = 5000;
 /** The time from the start to a quorum, and from the last operation to the report. */
 export const dockerOverheadMs = 25_000;
 /** The time to launch the JVMs, and to check the stored episode. */
-export const peersOverheadMs = 10_000;
+export const peersOverheadMs = 5000;
 /** The tested server among peers, and the stock ones that repeat its episodes. */
 const peersServersBytes = 768 * mebibyte;
 const peersProcessBytes = 768 * mebibyte;

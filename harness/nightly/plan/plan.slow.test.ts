@@ -249,7 +249,7 @@ async function jobsOfNight(flags: PlanFlags, build: RunOptions = {}, ownPatches:
 }
 
 test.each([
-  [60_000, 15_000],
+  [60_000, 20_000],
   [300_000, 30_000],
   [3_600_000, 360_000],
 ])("a night of %i ms begins with %i ms among peers, even before its models", async (time, peersMs) => {

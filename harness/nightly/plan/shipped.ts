@@ -70,8 +70,8 @@ const dockerTimeMs = 3_600_000;
 /** The largest share of the time for models. */
 const modelShare = 0.1;
 const peersShare = 0.1;
-/** A shorter search may miss a kind of synchronization, and is then `unknown`. */
-const peersMsMin = 15_000;
+/** A shorter search often misses a kind of synchronization, and its check is then not exercised. */
+const peersMsMin = 20_000;
 
 /** These come first, as far as the time allows. The seed draws the rest of these runs. */
 const essentialRuns = [
