@@ -116,3 +116,8 @@ export function includesChange(release: string, firsts: readonly string[]): bool
 export function releaseBefore(release: string): string | undefined {
   return releases.findLast((each) => compareReleases(each, release) < 0);
 }
+
+/** False for a release that is older than the protocols of the modelled peers. */
+export function canRunAmongPeers(release: string): boolean {
+  return compareReleases(release, "3.5.0") >= 0;
+}

@@ -59,7 +59,11 @@ export function checkEpisodes(record: EpisodesRecord): Verdict {
   );
   return conclude({
     ...declared("answers-peers"),
-    findings: [...failures, ...differences].map(findingOf),
+    // Only the first is at the end of the run's history. The others are in episodes of their own.
+    findings: [...failures, ...differences].map((each) => ({
+      ...findingOf(each),
+      ...(each !== failures[0] && { timeNs: 0 }),
+    })),
     failure:
       unsupported === undefined || isViolated
         ? undefined

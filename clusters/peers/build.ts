@@ -2,6 +2,7 @@ import { basename } from "node:path";
 import {
   InputError,
   type LoadedPatches,
+  canRunAmongPeers,
   compareReleases,
   defaultRelease,
   knownRelease,
@@ -79,7 +80,7 @@ async function ownJars({ distribution, image, progress }: BuildOptions): Promise
 }
 
 function closestRelease(version: string): string {
-  if (compareReleases(version, "3.5.0") < 0)
+  if (!canRunAmongPeers(version))
     throw new InputError(
       `ZooKeeper ${version} cannot run among modelled peers`,
       "expected 3.5 or later; --cluster docker runs older releases",

@@ -2,7 +2,7 @@ import type { EventDraft } from "../../model/index.ts";
 import {
   Deviation,
   type Ends,
-  type Fault,
+  type DiskStepFault,
   type Files,
   type Gate,
   type History,
@@ -34,7 +34,7 @@ export type Happening =
   | { readonly is: "open" | "close"; readonly ends: Ends }
   | { readonly is: "packet"; readonly ends: Ends; readonly from: Id; readonly packet: Packet }
   | { readonly is: "vote"; readonly from: Id; readonly to: Id; readonly notification: Notification }
-  | { readonly is: "restart"; readonly fault: Fault }
+  | { readonly is: "restart"; readonly fault: DiskStepFault }
   | { readonly is: "client"; readonly event: EventDraft };
 
 /** A leader checks its quorum at every second one. */
@@ -327,7 +327,7 @@ export class RealServer implements TestedServer {
     return this.#disk.read(files, jvm.synced);
   }
 
-  arm(fault: Fault, step: number): Promise<void> {
+  arm(fault: DiskStepFault, step: number): Promise<void> {
     const { jvm } = this.#host;
     jvm.survivesFault = fault === "disk error";
     return jvm.tell(`arm ${jvm.survivesFault ? "error" : "crash"} ${step}`);
@@ -345,7 +345,7 @@ export class RealServer implements TestedServer {
     this.#clients.requireSilence();
   }
 
-  async restart(fault: Exclude<Fault, "disk error">): Promise<void> {
+  async restart(fault: Exclude<DiskStepFault, "disk error">): Promise<void> {
     const host = this.#host;
     const old = host.folder;
     this.#votes.wires.clear();

@@ -535,10 +535,8 @@ export function clusterKindOf({
 /** The workload among modelled peers. */
 export const episodesWorkload = "episodes";
 
-/** False for a release that is older than the peers' protocols. */
-export function canRunAmongPeers(release: string): boolean {
-  return !/^3\.[0-4](\.|$)/.test(release);
-}
+/** In the folder of results of such a run. */
+export const keptEpisodesFile = "episodes.json";
 
 /** True if the run records an application on the user's ensemble, and adds no requests of its own. */
 export function onlyRecords(spec: RunSpec): boolean {

@@ -1,10 +1,10 @@
-import { type Client, type Ensemble, diskOf, meet } from "./ensemble.ts";
+import { type ClientState, type Ensemble, diskOf, meet } from "./ensemble.ts";
 import { type History, type Id, type Request, isOpen, since, writesOfOpenSession } from "./history.ts";
 import { send } from "./links.ts";
 
 /* Each server has one client. It keeps its session from term to term, and never moves to another server. */
 
-function update({ members }: Ensemble, id: Id, change: Partial<Client>): void {
+function update({ members }: Ensemble, id: Id, change: Partial<ClientState>): void {
   members[id]!.client = { ...members[id]!.client, ...change };
 }
 

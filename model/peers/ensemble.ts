@@ -13,7 +13,7 @@ import {
   type Vote,
   noVote,
 } from "./messages.ts";
-import type { Disk, Ends, Fault, Gate, TestedServer } from "./tested-server.ts";
+import type { Disk, Ends, DiskStepFault, Gate, TestedServer } from "./tested-server.ts";
 
 /** What stays the same during an episode. */
 export interface Setup {
@@ -70,7 +70,7 @@ export interface SyncFacts {
   readonly open: "nothing open" | "open proposals" | "a commit before NEWLEADER" | "traffic before UPTODATE";
 }
 
-export interface Client {
+export interface ClientState {
   readonly session: number | null;
   readonly state: "away" | "connecting" | "connected";
   readonly pending: readonly Request[];
@@ -83,7 +83,7 @@ export interface Member {
   link: Link | null;
   /** What its clients can see; null while it does not serve. */
   applied: History | null;
-  client: Client;
+  client: ClientState;
   /** The start of an epoch, such as 3:0, if a server goes by that instead of its last transaction. */
   epochStart: Zxid;
   /** How many transactions its newest snapshot has, and how many precede its committedLog. */
@@ -119,7 +119,7 @@ export interface Tested {
   /** What its files were last seen or required to hold. */
   confirmed: Range;
   gate: Gate | null;
-  armed: Fault | null;
+  armed: DiskStepFault | null;
   /** What its client has read last, and the highest zxid that it has seen. */
   shown: History | null;
   seen: Zxid;
@@ -156,7 +156,7 @@ export function initialEnsemble(setup: Setup, server: TestedServer): Ensemble {
   const ids = Array.from({ length: setup.servers }, (_, at) => at + 1);
   const voters = ids.filter((id) => !setup.observers.includes(id));
   const configuration = { version: setup.reconfigEnabled === true ? makeZxid(1, 0) : 0, voters };
-  const client: Client = { session: null, state: "away", pending: [] };
+  const client: ClientState = { session: null, state: "away", pending: [] };
   const member: Member = {
     ballot: null,
     link: null,

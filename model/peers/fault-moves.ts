@@ -19,7 +19,7 @@ import { awaitHandler, expectPacket } from "./links.ts";
 import { closed } from "./messages.ts";
 import { type Move, move } from "./move.ts";
 import { leave, prepareEnd, resumeApplying } from "./terms.ts";
-import type { Fault, Gate } from "./tested-server.ts";
+import type { DiskStepFault, Gate } from "./tested-server.ts";
 
 /** Links break, time passes, servers crash, and the tested server's threads are slow. */
 export function* faultMoves(ensemble: Ensemble): Generator<Move> {
@@ -139,7 +139,7 @@ function* faultsOfTested(ensemble: Ensemble): Generator<Move> {
   if (ballot === null && !tested.election.hasQuorum) return;
 
   const isSyncing = link?.toLearner.some(({ type }) => type === "NEWLEADER") === true;
-  const faults: readonly Fault[] =
+  const faults: readonly DiskStepFault[] =
     tested.gate === "apply" ? ["crash", "power cut"] : ["crash", "power cut", "disk error"];
   for (const fault of faults)
     for (const step of diskSteps) {

@@ -16,11 +16,11 @@ import { type Id, emptyHistory } from "./history.ts";
 import { expectPacket, send } from "./links.ts";
 import { look } from "./look.ts";
 import { type Ballot, closed } from "./messages.ts";
-import { Deviation, type Disk, type Fault } from "./tested-server.ts";
+import { Deviation, type Disk, type DiskStepFault } from "./tested-server.ts";
 
 /* A term is a server's time as the leader, or with one leader. */
 
-export type Ending = "link breaks" | "timeout" | Fault;
+export type Ending = "link breaks" | "timeout" | DiskStepFault;
 
 export async function lead(ensemble: Ensemble, id: Id, ballot: Ballot): Promise<void> {
   const member = ensemble.members[id]!;
@@ -77,7 +77,7 @@ export async function leave(ensemble: Ensemble, id: Id, ending: Ending): Promise
   const member = members[id]!;
   const allowed = allowedDisks(ensemble);
   const likely = likelyDisk(ensemble, ending);
-  const restart = async (fault: Exclude<Fault, "disk error">): Promise<void> => {
+  const restart = async (fault: Exclude<DiskStepFault, "disk error">): Promise<void> => {
     await server.restart(fault);
     member.uncached = member.snapshot;
     tested.gate = null;

@@ -25,7 +25,7 @@ export interface Files {
 /** Where a thread can be held: before it appends a record, before it syncs the log, or before it applies. */
 export type Gate = "append" | "sync" | "apply";
 
-export type Fault = "crash" | "power cut" | "disk error";
+export type DiskStepFault = "crash" | "power cut" | "disk error";
 
 /** What the server's threads have reached. No message tells of these. */
 export type Point =
@@ -86,14 +86,14 @@ export interface TestedServer {
 
   files(expected: Files): Promise<Files>;
   /** The fault happens at this step of the server's writes, counted from 1. */
-  arm(fault: Fault, step: number): Promise<void>;
+  arm(fault: DiskStepFault, step: number): Promise<void>;
   disarm(): Promise<void>;
   /** The server is about to write to its disk. */
-  writes(armed: Fault | null): void;
+  writes(armed: DiskStepFault | null): void;
   /** A move ends. An armed fault may have happened, although the server has continued. */
   settle(): void;
   /** Ends the process, and starts it from its files. */
-  restart(fault: Exclude<Fault, "disk error">): Promise<void>;
+  restart(fault: Exclude<DiskStepFault, "disk error">): Promise<void>;
 }
 
 /** The server has done what the model does not allow. */

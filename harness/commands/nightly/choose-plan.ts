@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
-import { InputError, type Json, type JsonObject, fieldsOf } from "../../../model/index.ts";
+import { InputError, type Json, type JsonObject, canRunAmongPeers, fieldsOf } from "../../../model/index.ts";
 import { reproductionsForBuilds } from "../../defects/reproductions.ts";
 import { readLogPatterns } from "../../run/analysis/log-patterns.ts";
-import { type RunOptions, canRunAmongPeers, clusterKindOf } from "../../run/spec.ts";
+import { type RunOptions, clusterKindOf } from "../../run/spec.ts";
 import type { ClusterKind } from "../../run/option-kinds.ts";
 import { hintOfNames } from "../../io/terminal/names.ts";
 import { readPlan } from "../../nightly/plan/plan-file.ts";

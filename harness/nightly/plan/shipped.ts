@@ -1,8 +1,7 @@
 import { sumBy } from "../../../checkers/support/collections.ts";
 import { EmbeddedCluster, type Cluster } from "../../../clusters/index.ts";
-import { defaultRelease } from "../../../model/index.ts";
+import { canRunAmongPeers, defaultRelease } from "../../../model/index.ts";
 import { reproductions } from "../../defects/reproductions.ts";
-import { canRunAmongPeers } from "../../run/spec.ts";
 import { styleOf, turnsOfRuns } from "../../run/dimensions/styles.ts";
 import { families } from "../../schedules/faults/index.ts";
 import { formatDuration } from "../../io/terminal/command-line.ts";

@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { writeAtomically } from "../../../results/index.ts";
+import { keptEpisodesFile } from "../../run/spec.ts";
 import { type Job, isAmongPeers, optionOfJob } from "../plan/job.ts";
 import { jobId } from "../plan/make-job.ts";
 
@@ -16,7 +17,7 @@ export async function withKeptEpisodes<Value>(
   if (lasting === undefined || !isAmongPeers(job)) return perform();
   // A release would drop the episodes that fail only on another. The user's build may have a new name each night.
   const kept = join(lasting, `${jobId("episodes", optionOfJob(job, "--release") ?? "build")}.json`);
-  const ofJob = join(results, "episodes.json");
+  const ofJob = join(results, keptEpisodesFile);
   copy(kept, ofJob);
   const value = await perform();
   copy(ofJob, kept);

@@ -6,7 +6,7 @@ import type { RunEnvironment, RunResult } from "../run.ts";
 import type { RunSpec } from "../spec.ts";
 import { withoutNumbers } from "./experiments.ts";
 import { minimize } from "./minimize.ts";
-import { type Findings, Session, search, titleOf } from "./search.ts";
+import { type Findings, Campaign, search, titleOf } from "./search.ts";
 import { Servers } from "./servers.ts";
 import { createRun, finishRun } from "./store.ts";
 
@@ -46,9 +46,9 @@ export async function runAmongPeers(
 }
 
 async function playOne(servers: Servers, spec: RunSpec, episode: Episode): Promise<Findings> {
-  const session = new Session(servers, spec);
-  await session.play(episode);
-  return session.findings();
+  const campaign = new Campaign(servers, spec);
+  await campaign.play(episode);
+  return campaign.findings();
 }
 
 /** Without that rule, whatever the server did would say nothing. */

@@ -4,12 +4,13 @@ import { afterAll, describe, expect, test } from "vitest";
 import { transcriptOf } from "../../../clusters/peers/index.ts";
 import { setups } from "../../../model/peers/index.ts";
 import { sized } from "../../../model/testing/index.ts";
+import { exitOutcome } from "../../io/terminal/known-defects.ts";
 import { noProgress } from "../../io/terminal/progress.ts";
 import { after, shellIn } from "../../testing/package/shell.ts";
 import { resultsFolder } from "../../testing/results-folder.ts";
 import { parseRunSpec } from "../parse-spec.ts";
 import { runAmongPeers } from "./index.ts";
-import { Session } from "./search.ts";
+import { Campaign } from "./search.ts";
 import { Servers } from "./servers.ts";
 import { createRun, finishRun } from "./store.ts";
 
@@ -34,12 +35,12 @@ describe("a stock server with its patches", () => {
     "passes in setup %$, also by the checks of other runs",
     async ([number, setup]) => {
       for (let round = 0; round < sized(1, 10); round++) {
-        const session = new Session(await servers(), spec);
-        await session.play({ setup, moves: [] }, { seed: `${number}/${round}`, terms: 8 });
+        const campaign = new Campaign(await servers(), spec);
+        await campaign.play({ setup, moves: [] }, { seed: `${number}/${round}`, terms: 8 });
         const given = environment();
         const { manifest } = await finishRun(
           createRun(spec, await servers(), given),
-          session.findings(),
+          campaign.findings(),
           given,
         );
         expect(
@@ -54,10 +55,10 @@ describe("a stock server with its patches", () => {
   );
 
   test("repeats the messages of an episode", async () => {
-    const session = new Session(await servers(), spec);
-    const first = await session.play({ setup: setups[0]!, moves: [] }, { seed: "again", terms: 4 });
+    const campaign = new Campaign(await servers(), spec);
+    const first = await campaign.play({ setup: setups[0]!, moves: [] }, { seed: "again", terms: 4 });
     expect(transcriptOf(first).flat().length).toBeGreaterThan(30);
-    expect(transcriptOf(await session.play(first.episode))).toEqual(transcriptOf(first));
+    expect(transcriptOf(await campaign.play(first.episode))).toEqual(transcriptOf(first));
   });
 });
 
@@ -85,19 +86,19 @@ test("the patch that removes a deviation names its defect", async () => {
   expect(manifest.episodes!.failures).toMatchObject([
     { kind: "files-keep-too-much", causes: ["truncation"] },
   ]);
-  expect(manifest.verdicts[0]).toMatchObject({ name: "answers-peers", verdict: "known-defect" });
+  expect(exitOutcome(manifest)).toBe("known-defect");
 });
 
 test("a seeded bug is the build's own, shrinks to a few steps, and comes again", async () => {
   const shell = await shellIn(resultsFolder());
   const found = await shell.paste("zabcheck run --cluster peers --mutant m36 --seed 1 --time 5m", 1);
-  const shrunk = await shell.paste(after("next", found), 1);
+  const shrunk = await shell.paste(`${after("next", found)} --yes`, 1);
   const manifest = JSON.parse(readFileSync(join(shell.directoryIn(shrunk), "manifest.json"), "utf8"));
   expect(manifest.episodes.failures).toMatchObject([
     { kind: "sent-before-written", baseline: { fails: false } },
   ]);
   expect(manifest.episodes.episode.moves.length).toBeLessThan(10);
-  expect(await shell.paste(after("again", shrunk), 1)).toContain("the same incident");
+  expect(await shell.paste(`${after("again", shrunk)} --yes`, 1)).toContain("the same incident");
 });
 
 test("a message that the peers do not know gives unknown, with its type", async () => {

@@ -30,7 +30,7 @@ function rankOf({ causes, isUnrepeated }: EpisodeFailure): number {
 }
 
 /** Plays episodes, and explains those that fail. */
-export class Session {
+export class Campaign {
   readonly experiments: Experiments;
   readonly #servers: Servers;
   readonly #startMs = performance.now();
@@ -136,7 +136,7 @@ export async function search(
   spec: RunSpec,
   { results, progress, signal }: RunEnvironment,
 ): Promise<Findings> {
-  const session = new Session(servers, spec);
+  const campaign = new Campaign(servers, spec);
   // The JVMs load meanwhile.
   await Promise.all([servers.tested(), servers.isOwn && servers.baseline()]);
   const steering = new Steering(await modelSituations(), spec.seed, results);
@@ -145,22 +145,22 @@ export async function search(
   const isNew = ({ causes, isUnrepeated }: EpisodeFailure): boolean =>
     causes === undefined && isUnrepeated !== true;
   do {
-    const played = await session.play(...steering.next());
+    const played = await campaign.play(...steering.next());
     if (played.unsupported !== undefined) break;
     steering.note(played);
-    if (servers.isOwn && played.deviation === undefined) await session.compare(played);
-    for (const title of session.failures.map(titleOf))
+    if (servers.isOwn && played.deviation === undefined) await campaign.compare(played);
+    for (const title of campaign.failures.map(titleOf))
       if (!named.has(title) && named.add(title))
-        progress.note(`${title}, after ${Math.round(session.elapsedMs / 1000)} s`);
+        progress.note(`${title}, after ${Math.round(campaign.elapsedMs / 1000)} s`);
     const { met, of } = steering.situations;
-    progress.update(session.elapsedMs / spec.time, `${met} of ${plural(of, "situation")}`);
+    progress.update(campaign.elapsedMs / spec.time, `${met} of ${plural(of, "situation")}`);
   } while (
-    session.elapsedMs < spec.time &&
+    campaign.elapsedMs < spec.time &&
     !signal.aborted &&
-    (spec.continue || !session.failures.some(isNew))
+    (spec.continue || !campaign.failures.some(isNew))
   );
   steering.save(
-    new Map(session.failures.filter(isNew).map((failure) => [titleOf(failure), failure.episode])),
+    new Map(campaign.failures.filter(isNew).map((failure) => [titleOf(failure), failure.episode])),
   );
-  return session.findings(steering.situations);
+  return campaign.findings(steering.situations);
 }

@@ -5,10 +5,10 @@ import type { Continuation, Played } from "../../../clusters/peers/index.ts";
 import { Random } from "../../../model/index.ts";
 import { type Episode, type Setup, setups } from "../../../model/peers/index.ts";
 import { episodeSchema, writeAtomically } from "../../../results/index.ts";
+import { keptEpisodesFile } from "../spec.ts";
 import { situationsIn } from "./situations.ts";
 
-/** In the folder of results. By situation or incident: an episode to play first next time. */
-const keptFile = "episodes.json";
+/** By situation or incident: an episode to play first next time. */
 const keptSchema = z.record(z.string(), episodeSchema);
 
 /** An episode that aims at a situation continues a little, because harm may show only in a later term. */
@@ -17,6 +17,13 @@ const terms = { afterAim: 2, random: 12 };
 const aimedInRow = 5;
 /** A real server may synchronize in another way than the model expects, and then misses the aim. */
 const aimsMax = 7;
+/** These come first, so that a short run meets each kind. */
+const aimsOfEachKind = 2;
+
+/** A role with its DIFF, TRUNC or SNAP. A pass needs each of them. */
+function kindOf(situation: string): string | undefined {
+  return /^.*?; (DIFF|TRUNC|SNAP)/.exec(situation)?.[0];
+}
 
 /** Chooses each episode: toward a situation that has not been met, or at random. */
 export class Steering {
@@ -36,13 +43,15 @@ export class Steering {
     this.#all = all;
     this.#seed = seed;
     this.#random = new Random(seed).fork("episodes");
-    this.#path = join(results, keptFile);
+    this.#path = join(results, keptEpisodesFile);
     this.#kept = readKept(this.#path);
     this.#failed = [...this.#kept].flatMap(([name, episode]) => (all.has(name) ? [] : episode));
     const shuffled = [...all.keys()]
       .map((situation) => [situation, this.#random.next()] as const)
       .toSorted((a, b) => a[1] - b[1]);
-    this.#aims = shuffled.map(([situation]) => [situation, 0]);
+    const byKind = Map.groupBy(shuffled, ([situation]) => kindOf(situation));
+    const firsts = [...byKind.values()].flatMap((ofKind) => ofKind.slice(0, aimsOfEachKind));
+    this.#aims = [...new Set([...firsts, ...shuffled])].map(([situation]) => [situation, 0]);
   }
 
   get situations(): {
@@ -52,9 +61,8 @@ export class Steering {
     readonly hasEachKind: boolean;
   } {
     const unmet = [...this.#all.keys()].filter((situation) => !this.#met.has(situation)).toSorted();
-    const kindsOf = (situations: Iterable<string>): ReadonlySet<string> =>
-      new Set([...situations].flatMap((each) => /^.*?; (DIFF|TRUNC|SNAP)/.exec(each)?.[0] ?? []));
-    const hasEachKind = kindsOf(this.#all.keys()).isSubsetOf(kindsOf(this.#met));
+    const kindsMet = new Set(this.#met.values().map(kindOf));
+    const hasEachKind = unmet.every((situation) => kindsMet.has(kindOf(situation)));
     return { met: this.#all.size - unmet.length, of: this.#all.size, unmet, hasEachKind };
   }
 

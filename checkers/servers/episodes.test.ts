@@ -1,0 +1,45 @@
+import { expect, test } from "vitest";
+import { setups } from "../../model/peers/index.ts";
+import { checkEvidence, historyInMemory } from "../evidence/index.ts";
+import { incidentsOf } from "../index.ts";
+import type { EpisodeFailure, EpisodesRecord } from "./episodes.ts";
+
+const episode = { setup: setups[0]!, moves: ["s2 crashes"] };
+const failure: EpisodeFailure = { kind: "exits", saw: "an exception", allowed: "a vote", episode, count: 1 };
+const known: EpisodeFailure = { ...failure, kind: "files-keep-too-much", causes: ["truncation"] };
+const situations = { met: 90, of: 100, unmet: [], hasEachKind: true };
+
+test.each<readonly [string, Partial<EpisodesRecord>, string, readonly string[]]>([
+  ["no failure", {}, "holds", []],
+  [
+    "a difference from the baseline",
+    { differences: [{ ...failure, kind: "differs-from-baseline" }] },
+    "holds",
+    [],
+  ],
+  ["a failure", { failures: [failure] }, "violated", ["violated"]],
+  ["a known defect", { failures: [known] }, "violated", ["known-defect"]],
+  [
+    "a failure beside a known defect",
+    { failures: [failure, known] },
+    "violated",
+    ["violated", "known-defect"],
+  ],
+  ["a failure that did not repeat", { failures: [{ ...failure, isUnrepeated: true }] }, "unknown", []],
+  ["a rule that does not fit", { unsupported: "the rule 'stop' does not fit" }, "unknown", []],
+  ["a failure before that rule", { unsupported: "a rule", failures: [failure] }, "violated", ["violated"]],
+  [
+    "a kind of synchronization that was not met",
+    { situations: { ...situations, hasEachKind: false } },
+    "unknown",
+    [],
+  ],
+])("episodes with %s", async (_, change, expected, incidents) => {
+  const counts = { episodes: 10, synchronizations: 50, playedMs: 1000 };
+  const { outcome, verdicts } = await checkEvidence({
+    history: historyInMemory([]),
+    episodes: { episode, ...counts, situations, failures: [], differences: [], ...change },
+    purposes: [{ checks: ["answers-peers"] }],
+  });
+  expect([outcome, incidentsOf(verdicts).map(({ verdict }) => verdict)]).toEqual([expected, incidents]);
+});
