@@ -143,8 +143,10 @@ async function takeRequest(ensemble: Ensemble, link: Link, { request }: Packet):
   if (mustWait) link.syncs = [...link.syncs, history];
   else if (isSync) await send(ensemble, link, leader, { type: "SYNC", zxid: 0 });
   else await propose(ensemble, leader, request as Write);
-  if (leader === ensemble.setup.tested)
-    meet(ensemble, "leads", `a learner forwards a ${kindOf(request!)}${mustWait ? " that must wait" : ""}`);
+  if (leader !== ensemble.setup.tested) return;
+  // It passes the leader's queues first, where the next request could overtake it.
+  if (mustWait) await ensemble.server.reach({ at: "acks", of: 0 });
+  meet(ensemble, "leads", `a learner forwards a ${kindOf(request!)}${mustWait ? " that must wait" : ""}`);
 }
 
 export async function propose(ensemble: Ensemble, leader: Id, write: Write): Promise<void> {

@@ -128,8 +128,13 @@ export class Experiments {
     const needed = await bisect(unloaded, async (rules) => !failsAlike(failed, await remedyOf(rules).play()));
     const causes = needed === undefined ? undefined : await causesIf(remedyOf([needed]));
     if (causes !== undefined || (unloaded.length === 0 && release === defaultRelease)) return causes ?? [];
-    const withAll = await onNewest((newest) => rulesOf(newest.build.patches))();
-    return withAll.deviation === undefined && this.#fixed.length === 0 ? [fixedLater] : [];
+    if (this.#fixed.length > 0) return [];
+    const withAll = {
+      key: fixedLater,
+      defects: [],
+      play: onNewest((newest) => rulesOf(newest.build.patches)),
+    };
+    return (await causesIf(withAll)) === undefined ? [] : [fixedLater];
   }
 
   /** Those that are known to show in this way, if any are. */
@@ -196,7 +201,7 @@ function shows({ deviations = [] }: ServerDefect, { deviation }: Played): boolea
  */
 async function removes(remedy: Remedy, failed: Played, passes: number): Promise<boolean> {
   const before = (played: Played) => transcriptOf(played).slice(0, failed.steps.length - 1);
-  const isExpected = remedy.defects.some((defect) => shows(defect, failed));
+  const isExpected = remedy.key === fixedLater || remedy.defects.some((defect) => shows(defect, failed));
   for (let left = passes; left > 0; left--) {
     const played = await remedy.play();
     if (played.deviation !== undefined || played.unsupported !== undefined) return false;
