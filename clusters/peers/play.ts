@@ -93,7 +93,8 @@ export async function play(host: Host, episode: Episode, continuation?: Continua
   );
   await host.prepare();
   host.jvm.log = [];
-  host.setVariable("commitLogCount", setup.commitLogCount);
+  for (const name of ["commitLogCount", "snapshotSizeFactor"] as const)
+    host.setVariable(name, name in host.settings ? undefined : setup[name]);
   const end = await drive(server, episode, steps, continuation).then(() => ({}), endBy);
   const files = await server.image().catch(() => new Map());
   const log = [...host.jvm.log];

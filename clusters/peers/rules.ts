@@ -132,23 +132,27 @@ function rulesOfWait([method, what]: readonly [string, string]): readonly string
   );
 }
 
-/** ZooKeeper refuses less than 500 as a setting. Before 3.6, it is a constant. */
-const shortCommittedLog = formatRule({
-  name: "a short committedLog",
-  className: "org.apache.zookeeper.server.ZKDatabase",
-  method: "<init>",
-  location: "AT EXIT",
-  bindings: ['count : String = linked("commitLogCount")'],
-  condition: "count != null",
-  actions: ["$0.commitLogCount = java.lang.Integer.parseInt(count)"],
-});
+/** ZooKeeper refuses a commitLogCount below 500, and a snapshotSizeFactor above 1. Episodes are tiny, and need both. */
+function ruleOfSetting(name: string, parse: string): string {
+  return formatRule({
+    name: `the episode's ${name}`,
+    className: "org.apache.zookeeper.server.ZKDatabase",
+    method: "<init>",
+    location: "AT EXIT",
+    bindings: [`value : String = linked("${name}")`],
+    condition: "value != null",
+    actions: [`$0.${name} = java.lang.${parse}(value)`],
+  });
+}
 
 /** The rules that let zabcheck drive a server of this release: those in ZooKeeper's classes, and those in Java's. */
 export function drivingRules(release: string): string {
   return [
     readFileSync(packagePath("clusters/peers/server.btm"), "utf8"),
     ...Object.entries(quorumWaits).flatMap(rulesOfWait),
-    ...(includesChange(release, ["3.6.0"]) ? [shortCommittedLog] : []),
+    ruleOfSetting("snapshotSizeFactor", "Double.parseDouble"),
+    // Before, it is a constant.
+    ...(includesChange(release, ["3.6.0"]) ? [ruleOfSetting("commitLogCount", "Integer.parseInt")] : []),
     ...diskSteps.flatMap(rulesOfStep),
     ...skippedSyncs,
   ].join("\n");

@@ -27,7 +27,6 @@ const defaults: Settings = {
   "nio.numWorkerThreads": 1,
   "commitProcessor.numWorkerThreads": 1,
   snapCount: 100_000,
-  snapshotSizeFactor: 0.33,
 };
 
 /** These name other hosts or files, or turn on what the peers do not play. Docker's runs test them. */
@@ -42,14 +41,10 @@ export function overriddenAmongPeers(settings: Settings): readonly string[] {
 }
 
 /** The settings of an episode. Those that it draws give way to the user's. */
-function settingsOf(
-  { snapCount, snapshotSizeFactor, reconfigEnabled = false }: Setup,
-  given: Settings,
-): Settings {
+function settingsOf({ snapCount, reconfigEnabled = false }: Setup, given: Settings): Settings {
   const kept = Object.fromEntries(Object.entries(given).filter(([name]) => !leftOut.test(name)));
   const drawn = {
     ...(snapCount !== undefined && { snapCount }),
-    ...(snapshotSizeFactor !== undefined && { snapshotSizeFactor }),
   };
   return { ...defaults, ...drawn, ...kept, ...forced, reconfigEnabled, standaloneEnabled: false };
 }

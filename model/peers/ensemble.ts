@@ -58,14 +58,7 @@ export interface SyncFacts {
   readonly mode: Packet["type"];
   /** What the leader had committed when it began. */
   readonly committed: Zxid;
-  readonly logs:
-    | "empty"
-    | "the same"
-    | "behind"
-    | "ahead"
-    | "diverged"
-    | "at an epoch's start"
-    | "before a gap in the leader's";
+  readonly logs: "empty" | "the same" | "behind" | "ahead" | "diverged" | "at an epoch's start";
   readonly leader: "new" | "established";
   readonly open: "nothing open" | "open proposals" | "a commit before NEWLEADER" | "traffic before UPTODATE";
 }
@@ -89,8 +82,6 @@ export interface Member {
   /** How many transactions its newest snapshot has, and how many precede its committedLog. */
   snapshot: number;
   uncached: number;
-  /** Only for the tested server. Its log lacks what came between these two, because a SNAP brought it. */
-  gaps: readonly (readonly [logged: History, snapshot: History])[];
 }
 
 /** A server may hold these epochs, with any history from `least` to `history`. */
@@ -123,6 +114,8 @@ export interface Tested {
   /** What its client has read last, and the highest zxid that it has seen. */
   shown: History | null;
   seen: Zxid;
+  /** Each synchronization that has brought it transactions: what it had before, and after. */
+  syncs: readonly { readonly mode: Packet["type"]; readonly from: History; readonly to: History }[];
   /** It has got packets since it last answered a PING. */
   hasNews: boolean;
 }
@@ -165,7 +158,6 @@ export function initialEnsemble(setup: Setup, server: TestedServer): Ensemble {
     epochStart: 0,
     snapshot: 0,
     uncached: 0,
-    gaps: [],
   };
   const tested: Tested = {
     election: { round: 0, vote: noVote, received: {}, outOfElection: {}, hasQuorum: false },
@@ -177,6 +169,7 @@ export function initialEnsemble(setup: Setup, server: TestedServer): Ensemble {
     armed: null,
     shown: null,
     seen: 0,
+    syncs: [],
     hasNews: false,
   };
   const zab = initialState(serverSet(setup.servers));

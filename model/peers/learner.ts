@@ -58,10 +58,20 @@ async function beginSync(ensemble: Ensemble, link: Link, { type, zxid }: Packet)
   const committed = commonPrefix(base, committedAt(ensemble, link.leader));
   Object.assign(link, { phase: "sync", base, received: base, committed });
   link.epochStart = type === "DIFF" ? link.peerLastZxid! : zxid;
-  const { members, setup, histories } = ensemble;
-  const own = histories.get(link.peerLastZxid!)!;
-  if (link.learner === setup.tested && !contains(own, base))
-    members[setup.tested]!.gaps = [...members[setup.tested]!.gaps, [own, base]];
+  if (link.learner !== ensemble.setup.tested) return;
+  if (type === "SNAP") noteSync(ensemble, link, "SNAP", base);
+  if (type === "TRUNC" && ensemble.members[link.learner]!.snapshot > base.length)
+    meet(
+      ensemble,
+      roleOf(ensemble),
+      "TRUNC",
+      `${isStartOfEpoch(zxid) ? "an epoch's start" : "a transaction"} before the end of its snapshot`,
+    );
+}
+
+function noteSync({ tested, histories }: Ensemble, link: Link, mode: Packet["type"], to: History): void {
+  const from = histories.get(link.peerLastZxid!)!;
+  if (!contains(from, to)) tested.syncs = [...tested.syncs, { mode, from, to }];
 }
 
 async function acceptHistory(ensemble: Ensemble, link: Link, { zxid }: Packet): Promise<void> {
@@ -77,6 +87,7 @@ async function acceptHistory(ensemble: Ensemble, link: Link, { zxid }: Packet): 
   await send(ensemble, link, learner, { type: "ACK", zxid });
 
   const { mode } = link.sync!;
+  if (learner === setup.tested && mode !== "SNAP") noteSync(ensemble, link, mode, committed);
   // An observer acknowledges nothing, so it may put off logging a DIFF.
   const isPutOff = isObserver && mode === "DIFF";
   Object.assign(link, { phase: "NEWLEADER", acknowledged: isPutOff ? base : committed });

@@ -5,7 +5,6 @@ import { type Zxid, describeZxid, isStartOfEpoch, makeZxid } from "../zookeeper/
 import {
   type Ensemble,
   type Link,
-  type Member,
   type SyncFacts,
   at,
   committedAt,
@@ -60,9 +59,11 @@ export async function synchronize(ensemble: Ensemble, link: Link): Promise<boole
     mode: first.type,
     committed: committed.zxid,
     leader: termOf(ensemble, leader)!.awaits === "ACK" ? "established" : "new",
-    logs: logsOf(ensemble, link, own, committed),
+    logs:
+      peerLastZxid > 0 && isStartOfEpoch(peerLastZxid) ? "at an epoch's start" : relationOf(own, committed),
     open: isOpen ? "open proposals" : "nothing open",
   };
+  if (leader === setup.tested) meetOrigin(ensemble, first.type, own, committed);
   if (first.type === "TRUNC") truncate(ensemble, link, ensemble.histories.get(first.zxid)!);
   // Open proposals may also follow NEWLEADER.
   const sent =
@@ -74,36 +75,32 @@ export async function synchronize(ensemble: Ensemble, link: Link): Promise<boole
 
 /** No learner can undo a part of a snapshot (the defect truncated-snapshot), so a peer hangs up instead. */
 function truncatesSnapshot(
-  { members, histories }: Ensemble,
+  { setup, tested, histories }: Ensemble,
   link: Link,
   own: History,
   first: Packet,
 ): boolean {
   const isCut = (snapshot: History): boolean =>
     contains(own, snapshot) && !contains(histories.get(first.zxid)!, snapshot);
-  return first.type === "TRUNC" && members[link.learner]!.gaps.some(([, snapshot]) => isCut(snapshot));
+  const isTruncated = first.type === "TRUNC" && link.learner === setup.tested;
+  return isTruncated && tested.syncs.some(({ mode, to }) => mode === "SNAP" && isCut(to));
 }
 
-/** True if the leader's log has records on both sides of a gap that the learner has yet to cross. */
-function isBeforeGap({ gaps }: Member, own: History, history: History): boolean {
-  return gaps.some(
-    ([logged, snapshot]) =>
-      own !== emptyHistory &&
-      contains(commonPrefix(logged, snapshot), own) &&
-      contains(history.previous ?? history, snapshot),
+/** A server keeps a transaction in other places if it has got that in a synchronization. */
+function meetOrigin(ensemble: Ensemble, mode: Packet["type"], own: History, committed: History): void {
+  const [missing] = since(commonPrefix(own, committed), committed);
+  const sync = ensemble.tested.syncs.findLast(
+    ({ from, to }) => missing && contains(to, missing) && !contains(from, missing),
   );
-}
-
-function logsOf(
-  { members }: Ensemble,
-  { leader, peerLastZxid = 0 }: Link,
-  own: History,
-  committed: History,
-): SyncFacts["logs"] {
-  if (peerLastZxid > 0 && isStartOfEpoch(peerLastZxid)) return "at an epoch's start";
-  return isBeforeGap(members[leader]!, own, committed)
-    ? "before a gap in the leader's"
-    : relationOf(own, committed);
+  if (sync === undefined) return;
+  const before = commonPrefix(own, sync.from) === emptyHistory ? "nothing" : "records";
+  const after = contains(sync.to, committed) ? "nothing" : "records";
+  meet(
+    ensemble,
+    "leads",
+    `its ${mode} has what it got by ${sync.mode}`,
+    `${before} before and ${after} after`,
+  );
 }
 
 export function relationOf(own: History, history: History): SyncFacts["logs"] {

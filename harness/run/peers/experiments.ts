@@ -105,9 +105,15 @@ export class Experiments {
     const unloaded = rulesOf(patches).filter((rules) => !loaded.includes(rules));
     const fixes = fixedSince(release).filter((defect) => shows(defect, failed));
     // Another release differs in much more than a patch does, so it comes after the patches that are as likely.
+    const withAll = {
+      key: fixedLater,
+      defects: [],
+      play: onNewest((newest) => rulesOf(newest.build.patches)),
+    };
     const remedies = [
       ...unloaded.map((rules) => remedyOf([rules])),
       { key: defaultRelease, defects: fixes, play: onNewest(() => loaded) },
+      withAll,
     ];
     const way = withoutNumbers(failed.deviation!.message);
     const successes = this.#successes.getOrInsert(way, new Map());
@@ -119,7 +125,7 @@ export class Experiments {
       if (!(await removes(remedy, failed, isRace || !successes.has(remedy.key) ? triesMax : 1)))
         return undefined;
       successes.set(remedy.key, (successes.get(remedy.key) ?? 0) + 1);
-      return this.#namesOf(failed, remedy.defects);
+      return remedy === withAll ? [fixedLater] : this.#namesOf(failed, remedy.defects);
     };
     for (const remedy of likely) {
       const causes = await causesIf(remedy);
@@ -129,12 +135,7 @@ export class Experiments {
     const causes = needed === undefined ? undefined : await causesIf(remedyOf([needed]));
     if (causes !== undefined || (unloaded.length === 0 && release === defaultRelease)) return causes ?? [];
     if (this.#fixed.length > 0) return [];
-    const withAll = {
-      key: fixedLater,
-      defects: [],
-      play: onNewest((newest) => rulesOf(newest.build.patches)),
-    };
-    return (await causesIf(withAll)) === undefined ? [] : [fixedLater];
+    return (await causesIf(withAll)) ?? [];
   }
 
   /** Those that are known to show in this way, if any are. */

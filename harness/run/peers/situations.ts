@@ -38,6 +38,8 @@ export async function modelSituations(): Promise<ReadonlyMap<string, Episode>> {
   return all;
 }
 
+/** Half of the walks begin at one of so many latest finds, near which the next are likely. */
+const recentMax = 20;
 /** The walks end when this many in a row have met nothing new. */
 const fruitlessWalksMax = 20_000;
 
@@ -49,7 +51,7 @@ export async function findSituations(onProgress: (situations: number) => void): 
   const known = new Map([...(await modelSituations()), ...(await exploreSituations())]);
   const random = new Random("situations");
   for (let walk = 0, lastFind = 0; walk < lastFind + fruitlessWalksMax; walk++) {
-    const { setup, moves } = random.pick([...known.values()]);
+    const { setup, moves } = random.pick([...known.values()].slice(random.chance(0.5) ? 0 : -recentMax));
     const start = random.chance(0.7)
       ? { setup, moves: moves.slice(0, random.between(0, moves.length)) }
       : { setup: random.pick(setups), moves: [] };

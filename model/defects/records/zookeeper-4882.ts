@@ -8,7 +8,7 @@ export const zookeeper4882: ServerDefect = {
   impact: "lost writes",
   needs: "a disk error",
   seenOn: ["3.4.14", "3.5.10", "3.7.2", "3.8.6", "3.9.3", "3.9.4", "3.9.5"],
-  deviations: ["vote-differs-from-files"],
+  deviations: ["vote-differs-from-files", "no-answer"],
   method: "ZKDatabase.fastForwardDataBase",
   fixedIn: [],
   proposal: "pull request 2268: a database that is ahead of the disk is read from the disk again",
