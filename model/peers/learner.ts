@@ -2,7 +2,7 @@ import { epochOf, isStartOfEpoch, makeZxid } from "../zookeeper/zxid.ts";
 import { apply, respond, resume, resumed, roleOf } from "./clients.ts";
 import { type Ensemble, type Link, at, committedAt, diskOf, lastZxidOf, meet, take } from "./ensemble.ts";
 import { confirm } from "./files.ts";
-import { commonPrefix, contains, since } from "./history.ts";
+import { type History, commonPrefix, contains, since } from "./history.ts";
 import { activate } from "./leader.ts";
 import { expectPacket, ping, send } from "./links.ts";
 import { type Packet, closed } from "./messages.ts";
