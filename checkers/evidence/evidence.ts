@@ -12,7 +12,7 @@ import type { ZookeeperOptions } from "../histories/zookeeper/index.ts";
 import type { WatchLists } from "../histories/zookeeper/watch-leaks.ts";
 import type { CauseEvidence } from "../servers/attribution/index.ts";
 import type { RecordedMessages } from "../servers/conformance/index.ts";
-import type { EpisodesRecord } from "../servers/episodes.ts";
+import type { EpisodesEvidence } from "../servers/episodes.ts";
 import type { ReadServerLog } from "../servers/server-logs/index.ts";
 import type { ComparedDisks } from "../servers/transaction-logs/index.ts";
 import type { Verdict } from "../verdicts/verdict.ts";
@@ -51,7 +51,7 @@ export interface EvidenceKinds {
   readonly diskStates: readonly DiskState[];
   readonly watchLists: { readonly lists: readonly WatchLists[]; readonly skipped: readonly ServerName[] };
   readonly messages: RecordedMessages;
-  readonly episodes: EpisodesRecord;
+  readonly episodes: EpisodesEvidence;
   /** The text logs of ZooKeeper's own servers, and the number of those that could not be read. */
   readonly serverLogs: {
     readonly logs: readonly ReadServerLog[];

@@ -1,6 +1,7 @@
 import { type EpisodeFindingKind, type Finding, formatCount, plural, serverName } from "../../model/index.ts";
 import type { Episode } from "../../model/peers/index.ts";
 import { omitUndefined } from "../support/collections.ts";
+import { type RecordedMessages, messagesAround } from "./conformance/index.ts";
 import { declared } from "../verdicts/checks/index.ts";
 import { conclude, undecided } from "../verdicts/conclude.ts";
 import type { Verdict } from "../verdicts/verdict.ts";
@@ -42,6 +43,9 @@ export interface EpisodesRecord {
   readonly unsupported?: string;
 }
 
+/** With the messages of the stored episode. */
+export type EpisodesEvidence = EpisodesRecord & { readonly messages?: RecordedMessages | undefined };
+
 function findingOf({ kind, saw, allowed, episode, causes, baseline, isUnrepeated }: EpisodeFailure): Finding {
   const server = serverName(episode.setup.tested);
   const step = { step: episode.moves.length, move: episode.moves.at(-1) ?? `${server} starts` };
@@ -52,18 +56,27 @@ function findingOf({ kind, saw, allowed, episode, causes, baseline, isUnrepeated
 }
 
 /** The model has judged each step while it was played. This concludes from what it has found. */
-export function checkEpisodes(record: EpisodesRecord): Verdict {
+export function checkEpisodes(record: EpisodesEvidence): Verdict {
   const { episode, episodes, synchronizations, situations, failures, differences, unsupported } = record;
+  const { record: events, zeroMs } = record.messages ?? { record: [], zeroMs: 0 };
+  const isLastWrong = failures[0]?.kind === "wrong-packet" || failures[0]?.kind === "truncates-committed";
+  const last = {
+    at: events.length,
+    server: episode.setup.tested,
+    event: isLastWrong ? events.at(-1) : undefined,
+  };
+  const endNs = Math.round(((events.at(-1)?.timeMs ?? zeroMs) - zeroMs) * 1e6);
   const isViolated = failures.some(
     ({ causes, isUnrepeated }) => causes === undefined && isUnrepeated !== true,
   );
   return conclude({
     ...declared("answers-peers"),
-    // Only the first is at the end of the run's history. The others are in episodes of their own.
+    // Only the first is at the end of the stored episode. The others are in episodes of their own.
     findings: [...failures, ...differences].map((each) => ({
       ...findingOf(each),
-      ...(each !== failures[0] && { timeNs: 0 }),
+      timeNs: each === failures[0] ? endNs : 0,
     })),
+    ...(failures.length > 0 && { messages: messagesAround(events, last, zeroMs) }),
     failure:
       unsupported === undefined || isViolated
         ? undefined

@@ -70,11 +70,16 @@ export function historyOf(
   { steps }: Steps,
   zeroMs: number,
 ): readonly (EventDraft & { readonly time: number })[] {
-  return steps.flatMap(({ happenings }) =>
-    happenings.flatMap((each) =>
-      each.is === "client" ? { ...each.event, time: Math.round((each.timeMs - zeroMs) * 1e6) } : [],
-    ),
+  const all = steps.flatMap(({ happenings }) => happenings);
+  const timeOf = (timeMs = zeroMs): number => Math.round((timeMs - zeroMs) * 1e6);
+  const events = all.flatMap((each) =>
+    each.is === "client" ? { ...each.event, time: timeOf(each.timeMs) } : [],
   );
+  // The page's timeline ends with the history.
+  return [
+    ...events,
+    { process: "run", type: "info", f: "episode-ends", value: null, time: timeOf(all.at(-1)?.timeMs) },
+  ];
 }
 
 /** The messages between all servers, as a relay would record them. */

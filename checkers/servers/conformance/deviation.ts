@@ -37,7 +37,11 @@ const shownAfter = 4;
 /** The messages to and from the server that broke a rule. `events` are in order of time. */
 export function messagesAround(
   events: readonly MessageEvent[],
-  { at, server, event: unexplained }: Pick<Deviation, "at" | "server" | "event">,
+  {
+    at,
+    server,
+    event: unexplained,
+  }: Pick<Deviation, "at" | "server"> & { readonly event: MessageEvent | undefined },
   zeroMs: number,
 ): readonly ServerMessage[] {
   const noise: readonly MessageEvent["type"][] = ["PING", "REQUEST", "REVALIDATE"];

@@ -132,11 +132,16 @@ function evidenceOfEpisode(run: StoredRun): Evidence {
   const { episodes } = run.manifest;
   const history = historyInMemory(run.events);
   if (episodes === undefined) return { history, episodes: neverEnded(run.manifest) };
-  const evidence = { history, episodes, purposes: [{ checks: ["answers-peers"] }] };
+  const messages = recordedMessages(run, []);
+  const evidence = {
+    history,
+    episodes: { ...episodes, messages: messages instanceof Missing ? undefined : messages },
+    purposes: [{ checks: ["answers-peers"] }],
+  };
   if (episodes.failures.length > 0 || episodes.unsupported !== undefined) return evidence;
   // The model of ZAB has fixed members.
-  const messages = episodes.episode.setup.reconfigEnabled === true ? undefined : recordedMessages(run, []);
-  return { ...evidence, requests: { isInWireOrder: true }, messages };
+  const isFixed = episodes.episode.setup.reconfigEnabled !== true;
+  return { ...evidence, requests: { isInWireOrder: true }, ...(isFixed && { messages }) };
 }
 
 /** An application on the user's ensemble is checked like a capture: its faults and logs are unknown too. */
