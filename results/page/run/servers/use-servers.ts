@@ -68,6 +68,9 @@ async function readServers({ listing, manifest }: RunFiles, history: History): P
     const band = await attempt(path, (text) => serverBand({ ...log, text }, others, history.read, signs));
     if (band !== undefined) bands.push(band);
   }
+  // Modelled peers have no logs, but their messages need rows.
+  for (const label of cluster.kind === "peers" ? cluster.servers : [])
+    if (!bands.some((band) => band.label === label)) bands.push({ label, spans: [], moments: [] });
   bands.sort((one, other) => one.label.localeCompare(other.label, "en", { numeric: true }));
 
   let allArrows: readonly Arrow[] = [];
