@@ -83,7 +83,7 @@ export class VoteWires {
  * `FastLeaderElection.buildMsg`. A server of 3.4 sends no configuration. One of 3.3 sends no epoch either, so
  * its vote says the same only if its zxid has that epoch.
  */
-export function encodeNotification(
+function encodeNotification(
   addresses: Addresses,
   { state, leader, zxid, round, epoch, configuration }: Notification,
 ): Buffer {

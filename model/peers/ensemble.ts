@@ -251,7 +251,7 @@ export function crashInSync({ zab, ids }: Ensemble, follower: Id, length: number
   steps.CrashInSync(zab, rulesOfZab(ids.map(at)), at(follower), length);
 }
 
-export function historyOf({ histories }: Ensemble, log: Log): History {
+function historyOf({ histories }: Ensemble, log: Log): History {
   return histories.get(makeZxid(...lastZxid(log)))!;
 }
 

@@ -8,7 +8,7 @@ import { setups } from "./situations.ts";
 import { Deviation, type TestedServer, predictedServer } from "./tested-server.ts";
 
 /** Takes random moves for twelve terms. */
-async function walk(setup: Setup, server: TestedServer, seed: string, see = (_: Ensemble): void => {}) {
+async function walk(setup: Setup, server: TestedServer, seed: string, see?: (ensemble: Ensemble) => void) {
   const random = new Random(seed);
   const ensemble = await begin(setup, server);
   for (let left = 600; left > 0 && ensemble.terms < 12; left--) {
@@ -18,7 +18,7 @@ async function walk(setup: Setup, server: TestedServer, seed: string, see = (_: 
       ensemble,
       moves.find(({ weight }) => (rest -= weight) < 0)!,
     );
-    see(ensemble);
+    see?.(ensemble);
   }
 }
 

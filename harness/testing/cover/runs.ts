@@ -4,9 +4,8 @@ import {
   each,
   scripted,
 } from "../../../checkers/evidence/testing/cover/index.ts";
-import { checkFinalMembers, readHistory } from "../../../checkers/index.ts";
+import { checkEpisodes, checkFinalMembers, readHistory } from "../../../checkers/index.ts";
 import { buildModel, explore } from "../../../checkers/models/exploration/index.ts";
-import { checkEpisodes } from "../../../checkers/servers/episodes.ts";
 import { TrafficAccount } from "../../../clusters/capture/index.ts";
 import { type Event, OperationError, pairOperations } from "../../../model/index.ts";
 import { setups } from "../../../model/peers/index.ts";
