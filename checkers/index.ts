@@ -24,4 +24,4 @@ export * from "./histories/zookeeper/availability/index.ts";
 export * from "./histories/applications/index.ts";
 
 export * from "./servers/diagnosis/index.ts";
-export * from "./servers/episodes.ts";
+export type { EpisodeFailure, EpisodesRecord } from "./servers/episodes.ts";

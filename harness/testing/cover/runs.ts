@@ -4,7 +4,8 @@ import {
   each,
   scripted,
 } from "../../../checkers/evidence/testing/cover/index.ts";
-import { checkEpisodes, checkFinalMembers, readHistory } from "../../../checkers/index.ts";
+import { checkEvidence, historyInMemory } from "../../../checkers/evidence/index.ts";
+import { checkFinalMembers, readHistory } from "../../../checkers/index.ts";
 import { buildModel, explore } from "../../../checkers/models/exploration/index.ts";
 import { TrafficAccount } from "../../../clusters/capture/index.ts";
 import { type Event, OperationError, pairOperations } from "../../../model/index.ts";
@@ -85,8 +86,8 @@ export const runCases: CoverCases = {
       durationMs: 1000,
       interrupted: false,
     }),
-  "answers-peers": (hasEachKind) =>
-    checkEpisodes({
+  "answers-peers": async (hasEachKind) => {
+    const episodes = {
       episode: { setup: setups[0]!, moves: [] },
       episodes: 10,
       synchronizations: 50,
@@ -94,7 +95,9 @@ export const runCases: CoverCases = {
       situations: { met: 20, of: 100, unmet: [], hasEachKind },
       failures: [],
       differences: [],
-    }),
+    };
+    return (await checkEvidence({ history: historyInMemory([]), episodes })).verdicts;
+  },
   startup: {
     verdict: "violated",
     trial: async (stockStarts) => {
