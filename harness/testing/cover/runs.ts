@@ -4,10 +4,12 @@ import {
   each,
   scripted,
 } from "../../../checkers/evidence/testing/cover/index.ts";
+import { checkEvidence, historyInMemory } from "../../../checkers/evidence/index.ts";
 import { checkFinalMembers, readHistory } from "../../../checkers/index.ts";
 import { buildModel, explore } from "../../../checkers/models/exploration/index.ts";
 import { TrafficAccount } from "../../../clusters/capture/index.ts";
 import { type Event, OperationError, pairOperations } from "../../../model/index.ts";
+import { setups } from "../../../model/peers/index.ts";
 import { models } from "../../../model/registry.ts";
 import { checkDecoded, checkHandshakes } from "../../commands/check/capture-account.ts";
 import { lookUpByName } from "../../io/terminal/named.ts";
@@ -84,6 +86,18 @@ export const runCases: CoverCases = {
       durationMs: 1000,
       interrupted: false,
     }),
+  "answers-peers": async (hasEachKind) => {
+    const episodes = {
+      episode: { setup: setups[0]!, moves: [] },
+      episodes: 10,
+      synchronizations: 50,
+      playedMs: 1000,
+      situations: { met: 20, of: 100, unmet: [], hasEachKind },
+      failures: [],
+      differences: [],
+    };
+    return (await checkEvidence({ history: historyInMemory([]), episodes })).verdicts;
+  },
   startup: {
     verdict: "violated",
     trial: async (stockStarts) => {
