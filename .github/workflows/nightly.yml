@@ -43,6 +43,7 @@ jobs:
         with:
           path: |
             zabcheck-results/nightly-docker/2*/summary.json
+            zabcheck-results/nightly-docker/episodes-*.json
             ~/.cache/zabcheck/failpoints
           key: nights
           restore-keys: nights-
@@ -52,6 +53,7 @@ jobs:
         with:
           path: |
             zabcheck-results/nightly-docker/2*/summary.json
+            zabcheck-results/nightly-docker/episodes-*.json
             ~/.cache/zabcheck/failpoints
           key: nights-${{ github.run_id }}
       - if: failure() && startsWith(matrix.series, 'docker')

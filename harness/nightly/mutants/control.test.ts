@@ -60,7 +60,7 @@ const incident = (title: string, mayFollow?: string): NewIncident => ({
 });
 const slow = { startFailure: "no quorum" };
 
-test("mutants of replication run alone among peers, and only the survivors go on to Docker", async () => {
+test("mutants of replication run alone among peers, and only the survivors continue in Docker", async () => {
   const servers: Servers = ({ id }, [mutant]) => {
     if (id !== "p") return {};
     const failure = { kind: "no-answer", baseline: { release: "3.9.5", fails: mutant === "y" } };

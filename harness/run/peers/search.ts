@@ -16,7 +16,7 @@ export interface Findings {
 }
 
 const differencesMax = 3;
-/** The comparison with the baseline doubles the work, so only one in so many episodes has it. */
+/** The comparison with the baseline doubles the work, so only one in this many episodes has it. */
 const comparedOneIn = 2;
 
 /** The title of its incident. */

@@ -38,7 +38,7 @@ export async function modelSituations(): Promise<ReadonlyMap<string, Episode>> {
   return all;
 }
 
-/** Half of the walks begin at one of so many latest finds, near which the next are likely. */
+/** Half of the walks begin at one of this many latest finds, near which the next are likely. */
 const recentMax = 20;
 /** The walks end when this many in a row have met nothing new. */
 const fruitlessWalksMax = 20_000;

@@ -13,7 +13,7 @@ const keptSchema = z.record(z.string(), episodeSchema);
 
 /** An episode that aims at a situation continues a little, because harm may show only in a later term. */
 const terms = { afterAim: 2, random: 12 };
-/** So many aim, and then one is random throughout. */
+/** This many aim, and then one is random throughout. */
 const aimedInRow = 5;
 /** A real server may synchronize in another way than the model expects, and then misses the aim. */
 const aimsMax = 7;
