@@ -3,8 +3,7 @@ import { resolve } from "node:path";
 import { readHistory, storedVerdict } from "../../checkers/index.ts";
 import { obstacleAt } from "../../checkers/support/outputs.ts";
 import { checkedToEnd } from "../../checkers/verdicts/verdict.ts";
-import { filesBelow, thisOwner, type Cluster } from "../../clusters/index.ts";
-import { formatVersions } from "../../model/formats/index.ts";
+import { filesBelow, type Cluster } from "../../clusters/index.ts";
 import { encodeHeader, messageOf, redact, redactData, plural } from "../../model/index.ts";
 import {
   HistoryRecorder,
@@ -32,12 +31,11 @@ import { pictureOfLogs, withRealNames } from "./analysis/log-picture.ts";
 import { writeReadableLogs } from "./analysis/readable-log.ts";
 import { tryCleanup } from "../io/terminal/cleanup.ts";
 import { shellQuote, isModule } from "../../model/command-words.ts";
-import { hostOf } from "../io/terminal/host.ts";
 import { variantFileWords } from "../io/terminal/consent.ts";
 import type { Progress } from "../io/terminal/progress.ts";
-import { version } from "../io/terminal/version.ts";
 import { workloadNames } from "../workloads/index.ts";
 import { blameFailedStart } from "./failed-start.ts";
+import { newManifest } from "./new-manifest.ts";
 import { formatRunSpec } from "./parse-spec.ts";
 import type { PreparedRun } from "./prepare.ts";
 import { recover, recoveryMs } from "./recovery.ts";
@@ -355,11 +353,7 @@ function initialManifest({
   const { kind, version: release, servers, voters } = cluster;
   // `zabcheck check` may be called from another folder.
   const absolute = (name: string): string => (isModule(name) ? resolve(name) : name);
-  return {
-    format: "zabcheck-run",
-    formatVersion: formatVersions.manifest,
-    kind: "run",
-    zabcheck: version(),
+  return newManifest({
     scenario: workload.name,
     command: null,
     seed: spec.seed,
@@ -376,14 +370,5 @@ function initialManifest({
     requestedFaults,
     ...(machineLimits.length === 0 ? {} : { machineLimits }),
     ...(notChecked.length === 0 ? {} : { notChecked }),
-    host: hostOf(),
-    startedAt: new Date().toISOString(),
-    endedAt: null,
-    writer: { ...thisOwner() },
-    status: "running",
-    error: null,
-    operations: 0,
-    outcome: null,
-    verdicts: [],
-  };
+  });
 }

@@ -1,6 +1,5 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { thisOwner } from "../../../clusters/index.ts";
 import {
   type Played,
   historyOf,
@@ -8,7 +7,6 @@ import {
   overriddenAmongPeers,
   storyOf,
 } from "../../../clusters/peers/index.ts";
-import { formatVersions } from "../../../model/formats/index.ts";
 import { shellQuote } from "../../../model/command-words.ts";
 import {
   encodeEvent,
@@ -20,9 +18,8 @@ import {
 } from "../../../model/index.ts";
 import type { Setup } from "../../../model/peers/index.ts";
 import { RunDirectory, type RunManifest, renderRun, writeAtomically } from "../../../results/index.ts";
-import { hostOf } from "../../io/terminal/host.ts";
-import { version } from "../../io/terminal/version.ts";
 import { analyzeRun, saveAnalysis } from "../analysis/analyze-run.ts";
+import { newManifest } from "../new-manifest.ts";
 import { formatRunSpec } from "../parse-spec.ts";
 import type { RunEnvironment, RunResult } from "../run.ts";
 import { wordsOfRun } from "../spec-flags.ts";
@@ -49,50 +46,40 @@ export function createRun(
 ): RunDirectory {
   const name = spec.distribution ?? spec.image;
   const overridden = overriddenAmongPeers(settings);
-  const directory = RunDirectory.create<RunManifest>(results, {
-    format: "zabcheck-run",
-    formatVersion: formatVersions.manifest,
-    kind: "run",
-    zabcheck: version(),
-    scenario: spec.workload,
-    command: ["zabcheck", ...wordsOfRun(spec).map(redact)].map(shellQuote).join(" "),
-    seed: spec.seed,
-    spec: formatRunSpec(spec),
-    durationMs: spec.time,
-    clients: 0,
-    cluster: {
-      kind: "peers",
-      version: `zookeeper ${build.version}`,
-      ...membersOf({ servers: 3, observers: [] }),
-    },
-    build: {
-      name: name === undefined ? null : basename(name),
-      imageIds: [],
-      settings: Object.fromEntries(
-        Object.entries(settings).flatMap(([key, value]) =>
-          overridden.includes(key) ? [] : [[key, String(value)]],
+  const directory = RunDirectory.create<RunManifest>(
+    results,
+    newManifest({
+      scenario: spec.workload,
+      command: ["zabcheck", ...wordsOfRun(spec).map(redact)].map(shellQuote).join(" "),
+      seed: spec.seed,
+      spec: formatRunSpec(spec),
+      durationMs: spec.time,
+      clients: 0,
+      cluster: {
+        kind: "peers",
+        version: `zookeeper ${build.version}`,
+        ...membersOf({ servers: 3, observers: [] }),
+      },
+      build: {
+        name: name === undefined ? null : basename(name),
+        imageIds: [],
+        settings: Object.fromEntries(
+          Object.entries(settings).flatMap(([key, value]) =>
+            overridden.includes(key) ? [] : [[key, String(value)]],
+          ),
         ),
-      ),
-      jvmFlags: spec.jvm ?? [],
-      patches: { loaded: build.patches.map((patch) => patch.name), unfit: build.unfit },
-    },
-    schedule: [],
-    requestedFaults: [],
-    notChecked: [{ name: "session-lease", reason: "the model decides when a session's time is up" }],
-    ...(origin && { origin }),
-    ...(overridden.length > 0 && {
-      warnings: [`Among peers, these settings do not apply: ${inWords(overridden)}.`],
+        jvmFlags: spec.jvm ?? [],
+        patches: { loaded: build.patches.map((patch) => patch.name), unfit: build.unfit },
+      },
+      schedule: [],
+      requestedFaults: [],
+      notChecked: [{ name: "session-lease", reason: "the model decides when a session's time is up" }],
+      ...(origin && { origin }),
+      ...(overridden.length > 0 && {
+        warnings: [`Among peers, these settings do not apply: ${inWords(overridden)}.`],
+      }),
     }),
-    host: hostOf(),
-    startedAt: new Date().toISOString(),
-    endedAt: null,
-    writer: { ...thisOwner() },
-    status: "running",
-    error: null,
-    operations: 0,
-    outcome: null,
-    verdicts: [],
-  });
+  );
   if (origin !== undefined) directory.update({ command: `zabcheck replay ${shellQuote(directory.path)}` });
   writeAtomically(directory.file("history"), encodeHeader());
   return directory;
