@@ -97,7 +97,8 @@ test("a seeded bug is the build's own, shrinks to a few steps, and comes again",
   expect(manifest.episodes.failures).toMatchObject([
     { kind: "sent-before-written", baseline: { fails: false } },
   ]);
-  expect(manifest.episodes.episode.moves.length).toBeLessThan(10);
+  // The bug needs a second epoch.
+  expect(manifest.episodes.episode.moves.length).toBeLessThan(20);
   expect(await shell.paste(`${after("again", shrunk)} --yes`, 1)).toContain("the same incident");
 });
 
