@@ -151,6 +151,22 @@ function meetEnd(ensemble: Ensemble, link: Link, ending: Ending): void {
   if (link.sync === undefined) return meet(ensemble, role, `${ending} ${point}`);
   const { mode, leader, logs, open } = link.sync;
   meet(ensemble, role, mode, `${ending} ${point}`);
+  // A learner that has read a part of its sync, and lives on, has more in its memory than in its files.
+  const isHalfDone = link.phase === "sync" && link.toLearner.some(({ type }) => type === "NEWLEADER");
+  if (isHalfDone && link.learner === ensemble.setup.tested && ending === "link breaks") {
+    const news =
+      link.committed.length > link.base.length
+        ? "a commit"
+        : link.received === link.base
+          ? "nothing"
+          : "a proposal";
+    meet(
+      ensemble,
+      role,
+      mode,
+      `link breaks after ${news} on top of ${link.base === emptyHistory ? "nothing" : "records"}`,
+    );
+  }
   meet(
     ensemble,
     role,

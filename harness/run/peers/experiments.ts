@@ -132,7 +132,12 @@ export class Experiments {
       if (causes !== undefined) return causes;
     }
     const needed = await bisect(unloaded, async (rules) => !failsAlike(failed, await remedyOf(rules).play()));
-    const causes = needed === undefined ? undefined : await causesIf(remedyOf([needed]));
+    // Two defects can show in one step. The patch may then help only beside an earlier one.
+    const last = remedyOf(needed.slice(-1));
+    const causes =
+      needed.length === 0
+        ? undefined
+        : ((await causesIf(last)) ?? (await causesIf({ ...remedyOf(needed), defects: last.defects })));
     if (causes !== undefined || (unloaded.length === 0 && release === defaultRelease)) return causes ?? [];
     if (this.#fixed.length > 0) return [];
     return (await causesIf(withAll)) ?? [];
@@ -173,19 +178,19 @@ export class Experiments {
   }
 }
 
-/** The last of the shortest prefix that helps. A server that hangs costs seconds, too many to try each patch alone. */
+/** The shortest prefix that helps, if any does. A server that hangs costs seconds, too many to try each patch alone. */
 async function bisect<T>(
   all: readonly T[],
   helps: (some: readonly T[]) => Promise<boolean>,
-): Promise<T | undefined> {
-  if (all.length === 0 || !(await helps(all))) return undefined;
+): Promise<readonly T[]> {
+  if (all.length === 0 || !(await helps(all))) return [];
   let [tooFew, enough] = [0, all.length];
   while (enough - tooFew > 1) {
     const count = (tooFew + enough) >> 1;
     if (await helps(all.slice(0, count))) enough = count;
     else tooFew = count;
   }
-  return all[enough - 1];
+  return all.slice(0, enough);
 }
 
 function fixedSince(release: string): readonly ServerDefect[] {
