@@ -23,6 +23,8 @@ export class Reports {
   /** Zxids of the server. */
   proposed: number = 0;
   applied: number = 0;
+  /** After a TRUNC or a lost record, the same zxid is applied again. */
+  applications: number = 0;
   isStruck: boolean = false;
   exit: string | undefined;
 }
@@ -122,8 +124,8 @@ export class Jvm {
     else if (event === "@held" || event === "@joined") reports.isHeld = event === "@held";
     else if (event === "@tick") reports.isAtTick = true;
     else if (event === "@reads") reports.reads++;
-    else if (event === "@applied" || event === "@proposed")
-      reports[event === "@applied" ? "applied" : "proposed"] = Number(first);
+    else if (event === "@proposed") reports.proposed = Number(first);
+    else if (event === "@applied") Object.assign(reports, { applied: Number(first) }).applications++;
     else if (event === "@struck") reports.isStruck ||= reports.exit === undefined;
     else if (event === "@exit") reports.exit ??= line.slice("@exit ".length);
     else if (event === "@renamed") this.synced.set(first, this.synced.get(second) ?? Infinity);

@@ -251,13 +251,13 @@ export class RealServer implements TestedServer {
   async release(): Promise<void> {
     const { jvm } = this.#host;
     await jvm.tell("nothing");
-    const { isHeld, syncs, applied } = jvm.reports;
+    const { isHeld, syncs, applications } = jvm.reports;
     jvm.reports.isHeld = false;
     await jvm.tell("release");
     if (isHeld)
       await jvm.until(
         "the end of what was held",
-        () => jvm.reports.syncs > syncs || jvm.reports.applied !== applied,
+        () => jvm.reports.syncs > syncs || jvm.reports.applications > applications,
       );
   }
 

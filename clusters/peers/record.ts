@@ -49,11 +49,19 @@ export function storyOf(played: Steps): string {
     .join("");
 }
 
+/** Whether one thread still sends while another crashes is a race. No peer gets those packets. */
+function withoutLastPackets({ episode }: Steps, happenings: readonly Happening[]): readonly Happening[] {
+  const isOwn = (each: Happening): boolean => each.is === "packet" && each.from === episode.setup.tested;
+  const end = happenings.findIndex(({ is }) => is === "restart");
+  const start = happenings.findLastIndex((each, at) => at < end && each.is === "packet" && !isOwn(each));
+  return happenings.filter((each, at) => !(isOwn(each) && start < at && at < end));
+}
+
 /** The messages of each step, and at last the files' names. A log thread may send an ACK a step earlier or later. */
 export function transcriptOf(played: Played): readonly (readonly string[])[] {
   const isTimed = (line: string): boolean => / ACK \d+:[1-9]/.test(line);
   const messages = played.steps.map(({ happenings }) =>
-    linesOf(played, happenings).filter((line) => !isTimed(line)),
+    linesOf(played, withoutLastPackets(played, happenings)).filter((line) => !isTimed(line)),
   );
   const files = [...played.files.keys()].flatMap((path) => /\/((log|snapshot)\..*)/.exec(path)?.[1] ?? []);
   return [...messages, files.toSorted().map((name) => `the file ${name}`)];

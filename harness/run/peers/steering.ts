@@ -17,7 +17,7 @@ const terms = { afterAim: 2, random: 12 };
 const aimedInRow = 5;
 /** A real server may synchronize in another way than the model expects, and then misses the aim. */
 const aimsMax = 7;
-/** These come first, so that a short run meets each kind. */
+/** These come first, and end at their aim, so that a short run on a busy machine meets each kind. */
 const aimsOfEachKind = 2;
 
 /** A role with its DIFF, TRUNC or SNAP. A pass needs each of them. */
@@ -35,6 +35,7 @@ export class Steering {
   readonly #seed: number;
   /** Each with the number of episodes that have aimed at it. */
   readonly #aims: (readonly [situation: string, tries: number])[];
+  readonly #firstAims: number;
   readonly #failed: Episode[];
   #count = 0;
   #aim: { readonly situation: string; readonly tries: number } | undefined;
@@ -51,6 +52,7 @@ export class Steering {
       .toSorted((a, b) => a[1] - b[1]);
     const byKind = Map.groupBy(shuffled, ([situation]) => kindOf(situation));
     const firsts = [...byKind.values()].flatMap((ofKind) => ofKind.slice(0, aimsOfEachKind));
+    this.#firstAims = firsts.length;
     this.#aims = [...new Set([...firsts, ...shuffled])].map(([situation]) => [situation, 0]);
   }
 
@@ -72,11 +74,13 @@ export class Steering {
     this.#aim = undefined;
     if (this.#failed.length > 0) return [this.#failed.shift()!];
     while (this.#aims.length > 0 && this.#met.has(this.#aims[0]![0])) this.#aims.shift();
-    if (this.#count % (aimedInRow + 1) !== 1 && this.#aims.length > 0) {
+    const isRandom = this.#count % (aimedInRow + 1) === 1 && this.#count > this.#firstAims;
+    if (!isRandom && this.#aims.length > 0) {
       const [situation, tries] = this.#aims.shift()!;
       this.#aim = { situation, tries };
       if (tries + 1 < aimsMax) this.#aims.push([situation, tries + 1]);
-      return [this.#aimingAt(situation, tries), { seed, terms: terms.afterAim }];
+      const episode = this.#aimingAt(situation, this.#count > this.#firstAims ? tries : 1);
+      return this.#count > this.#firstAims ? [episode, { seed, terms: terms.afterAim }] : [episode];
     }
     // The rare states of the model's episodes are good places to begin.
     const { setup, moves } = random.chance(0.3)
