@@ -54,6 +54,8 @@ export const recipeKinds = {
   "absent-member-listed": "data",
   /** A session sees a member again that had disappeared and has not joined again. */
   "member-returns": "data",
+  /** No order of the joins and leaves explains some lists together. */
+  "members-diverge": "data",
   /** A list lacks a member that had joined before, and whose lease cannot have expired. */
   "stale-members": "data",
   /** A final list lacks a member. */

@@ -240,7 +240,7 @@ function confirmFrom<State>(
  * so it can be found by bisection. The suspect is only a hint, because the check may have looked
  * ahead, or allowed too much at first.
  */
-function findEarliestFailure(
+export function findEarliestFailure(
   operations: readonly TimedOperation[],
   suspect: number | undefined,
   oracle: Oracle<unknown>,

@@ -5,8 +5,7 @@ import { unknownBlame } from "../../verdicts/blame.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import { beginCheck } from "../../verdicts/checks/index.ts";
 import { countContended } from "./contention.ts";
-import { ProgramSessions } from "./program-sessions.ts";
-import { signsOfLife } from "./session-ends.ts";
+import { Sessions } from "./sessions.ts";
 
 /**
  * Checks the fencing tokens that programs show in their claims (the events `believes`). O(n).
@@ -66,13 +65,9 @@ export function checkClaimedTokens(events: readonly Event[]): Verdict {
 
 /** Whether a program has made a claim in the session of its request, and has written in it afterwards. */
 function sessionTestOf(events: readonly Event[]): (request: Event, claim: Event) => boolean {
-  // These read the whole history, so they are made only if a token falls.
-  let sessions: ProgramSessions | undefined;
-  let lastSigns: ReadonlyMap<string, number> | undefined;
+  const sessions = new Sessions(events);
   return (request, claim) => {
-    sessions ??= new ProgramSessions(events);
-    lastSigns ??= signsOfLife(events);
     const session = sessions.onlySession(request, claim.index);
-    return session !== undefined && (lastSigns.get(session) ?? -1) > claim.index;
+    return session !== undefined && sessions.lastSignOf(session) > claim.index;
   };
 }

@@ -1,5 +1,4 @@
 import { shortSeconds } from "../../verdicts/sentences/index.ts";
-import { completionOf } from "./member.ts";
 import { type Event, type Json, type Operation, pairOperations } from "../../../model/index.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import { nsPerMs } from "../../support/time-units.ts";
@@ -148,4 +147,8 @@ function* requiredMembers(events: readonly Event[], leaseMs: number): Generator<
       else if (hadJoined) yield { list: operation, member, join };
     }
   }
+}
+
+function completionOf({ completion }: Operation): Event {
+  return completion!;
 }

@@ -5,7 +5,7 @@ import { referTo } from "../zookeeper/history/describe.ts";
 import { readEvents } from "../zookeeper/history/read-events.ts";
 import type { ZnodeCall } from "../zookeeper/history/calls.ts";
 import { certainPart, collectHolds, lockOperations } from "./locks.ts";
-import { SessionEnds, signsOfLife } from "./session-ends.ts";
+import { Sessions } from "./sessions.ts";
 import { beginCheck } from "../../verdicts/checks/index.ts";
 import { type Use, countContended } from "./contention.ts";
 
@@ -65,11 +65,10 @@ export function checkGuardReaders(
     answered.filter(({ op, stat }) => op === "getData" && stat !== undefined),
     ({ session, path }) => `${session} ${path}`,
   );
-  const holds = collectHolds(lockOperations(events).operations, events).map(certainPart);
-  const lastSigns = signsOfLife(events);
+  const sessions = new Sessions(events);
+  const holds = collectHolds(lockOperations(events).operations, sessions).map(certainPart);
   const firstReads: ZnodeCall[] = [];
-  let ends: SessionEnds | undefined;
-  for (const { lock, shared, from, endIndex } of holds) {
+  for (const { lock, shared, from, endIndex, loss } of holds) {
     if (!shared) continue;
     // A lock's name is stored as JSON.
     const guard = guardOf(String(JSON.parse(lock)));
@@ -85,9 +84,7 @@ export function checkGuardReaders(
     const { version } = first.stat;
     const other = within.find(({ stat }) => stat?.version !== version);
     if (other?.completion === undefined) continue;
-    const isAlive = (lastSigns.get(other.session) ?? -1) > other.completedAt;
-    ends ??= new SessionEnds(events);
-    if (!isAlive && ends.endOf(other.session) <= other.completedAt) {
+    if (loss.shownAt <= other.completedAt) {
       guarantee.tolerate("overlaps with a zombie");
       continue;
     }
@@ -98,7 +95,7 @@ export function checkGuardReaders(
       with: [from, first.completion],
       blame: unknownBlame,
       path: other.path,
-      doubt: isAlive ? undefined : "unseen-expiry",
+      doubt: loss.from > other.completedAt ? undefined : "unseen-expiry",
     });
   }
   const writes = answered.filter(({ op, outcome }) => op === "setData" && outcome === "ok");

@@ -16,7 +16,7 @@ import type { Verdict } from "../../verdicts/verdict.ts";
 import { unknownBlame } from "../../verdicts/blame.ts";
 import type { NamedOverlap, RuleReport } from "../../verdicts/sentences/index.ts";
 import { ProgramTimeline } from "./program-timeline.ts";
-import { SessionEnds } from "./session-ends.ts";
+import { Sessions } from "./sessions.ts";
 import { beginCheck, type CheckName } from "../../verdicts/checks/index.ts";
 import { type Use, countContended } from "./contention.ts";
 
@@ -161,45 +161,45 @@ type OverlapRules = (overlap: RoleOverlap) => BrokenGuarantee | undefined;
 
 function overlapRulesFor(events: readonly Event[]): OverlapRules {
   const program = programOf(events);
-  if (program === undefined) return rulesForOwnClients(events, new SessionEnds(events));
+  if (program === undefined) return rulesForOwnClients(events, new Sessions(events));
 
   const timeline = new ProgramTimeline(events, program.sessionMs);
   const hasSessions = events.some(({ process }) => process === sessionsProcess);
   return hasSessions
-    ? rulesForProgramsWithSessions(timeline, new SessionEnds(events))
+    ? rulesForProgramsWithSessions(timeline, new Sessions(events))
     : rulesForProgramsWithoutSessions(timeline);
 }
 
 /** A model's client, or one of ours, needs no time to react. It must step down before anybody acts again. */
-function rulesForOwnClients(events: readonly Event[], sessionEnds: SessionEnds): OverlapRules {
+function rulesForOwnClients(events: readonly Event[], sessions: Sessions): OverlapRules {
   const checkZombie = (overlap: RoleOverlap, zombie: Tenure): BrokenGuarantee | undefined => {
-    const notice = sessionEnds.noticeOf(zombie.session);
+    const notice = sessions.noticeOf(zombie.session);
     if (notice === undefined || notice.index > endIndex(overlap)) return undefined;
     if (endsBeforeNextAction(zombie, notice, events)) return undefined;
     const details = { case: "ignored-expiry", overlap: nameClients(overlap, zombie) } as const;
     return withEvidence(overlap, { kind: "unaware-holder", details }, notice);
   };
   return (overlap) => {
-    const zombies = tenuresWithSession("ended", overlap, sessionEnds);
+    const zombies = tenuresWithSession("ended", overlap, sessions);
     if (zombies.length > 0) return zombies.flatMap((zombie) => checkZombie(overlap, zombie) ?? [])[0];
 
-    const mayHaveEnded = tenuresWithSession("perhaps ended", overlap, sessionEnds).length > 0;
+    const mayHaveEnded = tenuresWithSession("perhaps ended", overlap, sessions).length > 0;
     return reportLiveSessions(overlap, { isInDoubt: mayHaveEnded });
   };
 }
 
 /** A program gets time to react. The history may lack the traffic of its session, and so miss the end. */
-function rulesForProgramsWithSessions(timeline: ProgramTimeline, sessionEnds: SessionEnds): OverlapRules {
+function rulesForProgramsWithSessions(timeline: ProgramTimeline, sessions: Sessions): OverlapRules {
   return (overlap) => {
-    const zombies = tenuresWithSession("ended", overlap, sessionEnds);
+    const zombies = tenuresWithSession("ended", overlap, sessions);
     if (zombies.length > 0 && isFenced(overlap, timeline))
       return checkFence(overlap, zombies.toSorted((a, b) => compareNumbers(a.token!, b.token!))[0]!);
     if (zombies.length > 0)
       return zombies.flatMap((zombie) => checkLateStepDown(overlap, zombie, timeline) ?? [])[0];
 
     const tenures = [overlap.older, overlap.newer];
-    const mayHaveEnded = tenuresWithSession("perhaps ended", overlap, sessionEnds).length > 0;
-    const hasTraffic = tenures.every(({ session }) => sessionEnds.isRecorded(session));
+    const mayHaveEnded = tenuresWithSession("perhaps ended", overlap, sessions).length > 0;
+    const hasTraffic = tenures.every(({ session }) => sessions.isRecorded(session));
     if (mayHaveEnded || !hasTraffic) return reportLiveSessions(overlap, { isInDoubt: true });
 
     const renewed = tenures.find((tenure) => timeline.hasEmptyNewSession(tenure));
@@ -243,9 +243,9 @@ function mayHaveOldGrant({ process, begin }: Tenure, until: Event, timeline: Pro
 function tenuresWithSession(
   state: "ended" | "perhaps ended",
   { older, newer }: Overlap,
-  sessionEnds: SessionEnds,
+  sessions: Sessions,
 ): readonly Tenure[] {
-  return [older, newer].filter(({ session }) => sessionEnds.stateAt(session, newer.begin) === state);
+  return [older, newer].filter(({ session }) => sessions.stateAt(session, newer.begin) === state);
 }
 
 function isFenced({ older, newer }: Overlap, { reliesOnFencing }: ProgramTimeline): boolean {

@@ -14,15 +14,13 @@ import { unknownBlame } from "../../verdicts/blame.ts";
 import type { Doubt } from "../../verdicts/sentences/index.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import { greatestBefore } from "./greatest-before.ts";
-import { type Losses, SessionEnds, lossAfter, lossesOf, signsOfLife } from "./session-ends.ts";
+import type { RecipeOptions } from "./options.ts";
+import { type Loss, Sessions } from "./sessions.ts";
+import { assertLinearization } from "../linearizability/recipes/index.ts";
+import { recipeLock } from "../../../model/sequential/index.ts";
 import { placeOfEvent } from "../../verdicts/event-names.ts";
 import { beginCheck } from "../../verdicts/checks/index.ts";
 import { type Use, countContended } from "./contention.ts";
-
-export interface LockCheckOptions {
-  /** Whether the history begins in the middle, so that few of its values are seen. */
-  readonly isExcerpt?: boolean;
-}
 
 /**
  * Checks mutual exclusion by a sweep over the intervals of certain possession. Operations: `acquire` and
@@ -30,21 +28,17 @@ export interface LockCheckOptions {
  * acquire that returns `false` gets no lock. An owner may acquire a lock again, and then holds it until it
  * has released it equally often.
  *
- * A hold ends when the lock is `lost` (see `lossesOf`) or at an unanswered release. A release that failed or
- * returned `false` releases nothing. If a lock was taken with a session, an overlap is a violation if both
- * sessions lived on, tolerated if one had ended before, and undecided otherwise.
+ * An unanswered release ends a hold, but not one that failed or returned `false`. An overlap is tolerated if
+ * the loss of one session was shown before it, and undecided if one may have been lost.
  *
- * Sound and complete for locks that anybody may acquire at any time. Holders can take turns if and only if
- * their certain intervals do not overlap, because each can be taken to acquire at the response and release at
- * the request. O(n log n).
+ * Holders can take turns if and only if their certain intervals do not overlap, because each can be taken to
+ * acquire at the response and release at the request. A pass replays that order against `recipeLock`.
+ * O(n log n).
  */
-export function checkLocks(
-  events: readonly Event[],
-  { isExcerpt = false }: LockCheckOptions = {},
-): Verdict[] {
+export function checkLocks(events: readonly Event[], { isExcerpt = false }: RecipeOptions = {}): Verdict[] {
   const { operations, valuesName, calls } = lockOperations(events);
   const guarantee = beginCheck("mutual-exclusion");
-  const holds = collectHolds(operations, events);
+  const holds = collectHolds(operations, new Sessions(events));
   guarantee.checked(holds.length);
   const requests = operations.filter(({ action }) => action === "acquire");
   guarantee.covered(countContended(holds.map(useOf), requests.map(useOf)));
@@ -52,8 +46,9 @@ export function checkLocks(
   // If values that were taken for owners name locks after all, two holders need not conflict.
   const isUnclear = valuesName !== "lock" && mayNameLocks(calls, isExcerpt);
   const believed = findConflicts(holds);
-  const dependsOnSessions = believed.size > 0 && holds.some(({ from }) => from.session !== undefined);
-  const conflicts = dependsOnSessions ? conflictsOfLiveSessions(holds, events) : believed;
+  const live = endedAt(holds, ({ loss }) => loss.shownAt);
+  const conflicts = believed.size === 0 ? believed : withDoubts(findConflicts(live), holds);
+  if (conflicts.size === 0) replay(live);
   guarantee.tolerate("overlaps with a zombie", believed.size - conflicts.size);
   for (const { hold, other, doubt } of conflicts.values()) {
     guarantee.broken({
@@ -74,19 +69,31 @@ export function checkLocks(
   }
 
   const verdict = guarantee.verdict("no two clients hold conflicting locks at the same time", "acquisitions");
-  return [verdict, ...checkFences(operations, holds, events)];
+  return [verdict, ...checkFences(operations, holds)];
 }
 
 /** By its grant: each hold that begins while another owner has the lock. */
 type Conflicts = Map<Event, { readonly hold: Hold; readonly other: Hold; readonly doubt: Doubt | undefined }>;
 
-function conflictsOfLiveSessions(holds: readonly Hold[], events: readonly Event[]): Conflicts {
-  const lastSigns = signsOfLife(events);
-  const ends = new SessionEnds(events);
-  const conflicts = findConflicts(limitBySession(holds, (session) => lastSigns.get(session) ?? -1));
-  for (const [grant, conflict] of findConflicts(limitBySession(holds, (session) => ends.endOf(session))))
-    if (!conflicts.has(grant)) conflicts.set(grant, { ...conflict, doubt: "unseen-expiry" });
+/** Doubts the conflicts that a loss would explain, had it come as early as it can have. */
+function withDoubts(conflicts: Conflicts, holds: readonly Hold[]): Conflicts {
+  const certain = findConflicts(
+    endedAt(holds, ({ from, loss }) => (from.session === undefined && !loss.report ? Infinity : loss.from)),
+  );
+  for (const [grant, conflict] of conflicts)
+    conflicts.set(grant, certain.get(grant) ?? { ...conflict, doubt: "unseen-expiry" });
   return conflicts;
+}
+
+function replay(holds: readonly Hold[]): void {
+  const calls = holds.flatMap(({ lock, owner, shared, from, endIndex }) => [
+    { f: "acquire", argument: { lock, owner, shared }, at: from.index },
+    { f: "release", argument: { lock, owner, shared }, at: Math.min(endIndex, Number.MAX_SAFE_INTEGER) },
+  ]);
+  assertLinearization(
+    calls.sort((a, b) => a.at - b.at),
+    recipeLock,
+  );
 }
 
 function findConflicts(holds: readonly Hold[]): Conflicts {
@@ -135,17 +142,13 @@ class Holders {
 }
 
 /** Fencing tokens, if answers have them: a later holder gets a greater token. */
-function checkFences(
-  operations: readonly LockOperation[],
-  holds: readonly Hold[],
-  events: readonly Event[],
-): readonly Verdict[] {
+function checkFences(operations: readonly LockOperation[], holds: readonly Hold[]): readonly Verdict[] {
   const granted = operations.filter((operation) => isGrant(operation) && operation.fence !== undefined);
   if (granted.length === 0) return [];
 
   const guarantee = beginCheck("fencing-tokens");
   guarantee.covered(countContended(granted.map(useOf)));
-  const confirmed = confirmedGrants(operations, holds, events);
+  const confirmed = confirmedGrants(operations, holds);
   for (const grants of Map.groupBy(granted, ({ lock }) => lock).values()) {
     // For each grant: the greatest token among those that had completed before it was requested. A response
     // may arrive after its lock was lost, so the order of responses counts only for a confirmed grant.
@@ -181,21 +184,13 @@ function checkFences(
 }
 
 /** The grants whose owner surely had the lock when it heard of it: it released it later, in a live session. */
-function confirmedGrants(
-  operations: readonly LockOperation[],
-  holds: readonly Hold[],
-  events: readonly Event[],
-): ReadonlySet<Event> {
+function confirmedGrants(operations: readonly LockOperation[], holds: readonly Hold[]): ReadonlySet<Event> {
   const successful = operations.filter(
     ({ completion, isRefused }) => completion?.type === "ok" && !isRefused,
   );
   const invocations = new Set<Event | undefined>(successful.map(({ invocation }) => invocation));
-  const lastSigns = holds.some(({ from }) => from.session !== undefined) ? signsOfLife(events) : undefined;
-  const lives = ({ session, index }: Event): boolean =>
-    session === undefined || (lastSigns!.get(session) ?? -1) > index;
-  return new Set(
-    holds.filter(({ from, end }) => invocations.has(end) && lives(from)).map(({ from }) => from),
-  );
+  const lives = ({ from, loss }: Hold): boolean => from.session === undefined || loss.from > from.index;
+  return new Set(holds.filter((hold) => invocations.has(hold.end) && lives(hold)).map(({ from }) => from));
 }
 
 /** For each exclusive grant: the one with the greatest token among those that were answered before it. */
@@ -246,6 +241,7 @@ interface Hold {
   readonly end: Event | undefined;
   /** The first release that undid a later acquire of the same owner and left this one in place. */
   readonly innerRelease: Event | undefined;
+  readonly loss: Loss;
 }
 
 interface LockOperation extends LockCall {
@@ -307,8 +303,8 @@ function ownerResolver(): (call: LockCall, process: number | string, session: st
 }
 
 /** Pairs each release with its owner's latest acquire. The result is what the clients believed. */
-export function collectHolds(operations: readonly LockOperation[], events: readonly Event[]): Hold[] {
-  const holds: Hold[] = [];
+export function collectHolds(operations: readonly LockOperation[], sessions: Sessions): Hold[] {
+  const holds: OpenHold[] = [];
   const openHolds = new OpenHolds();
   for (const operation of operations) {
     const { action, isRefused, completion } = operation;
@@ -318,18 +314,20 @@ export function collectHolds(operations: readonly LockOperation[], events: reado
     else if (completion?.type === "ok") holds.push(openHolds.acquire(operation, completion));
   }
 
-  const losses = lossesOf(events);
-  return losses.size === 0 ? holds : holds.map((hold) => upToLoss(hold, losses));
+  return holds.map((hold) => {
+    const loss = sessions.lossOf(hold.from, hold.from.index, hold.endIndex);
+    return { ...hold, loss, ...(loss.report && { endIndex: loss.report.index, end: loss.report }) };
+  });
 }
 
-type OpenHold = { -readonly [field in keyof Hold]: Hold[field] };
+type OpenHold = { -readonly [field in Exclude<keyof Hold, "loss">]: Hold[field] };
 
 /** The holds that were not released yet. Locks are reentrant, so each owner, lock and mode has a stack. */
 class OpenHolds {
   readonly #stacks = new Map<string, OpenHold[]>();
 
   /** Returns the new hold. A later `release` fills in its end. */
-  acquire({ lock, mode, process, owner }: LockOperation, from: Event): Hold {
+  acquire({ lock, mode, process, owner }: LockOperation, from: Event): OpenHold {
     const shared = mode === "read";
     const hold: OpenHold = {
       lock,
@@ -360,29 +358,15 @@ class OpenHolds {
   }
 
   #stackOf({ shared, lock, owner }: Pick<Hold, "shared" | "lock" | "owner">): OpenHold[] {
-    const key = `${shared} ${lock} ${owner}`;
-    const stack = this.#stacks.get(key) ?? [];
-    this.#stacks.set(key, stack);
-    return stack;
+    return this.#stacks.getOrInsert(`${shared} ${lock} ${owner}`, []);
   }
 }
 
-/** The hold, ended by the first loss of its process or session that falls within it. */
-function upToLoss(hold: Hold, losses: Losses): Hold {
-  let shortest = hold;
-  for (const owner of [hold.process, hold.from.session ?? hold.process]) {
-    const end = lossAfter(losses, owner, hold.from);
-    if (end !== undefined && end.index < shortest.endIndex) shortest = { ...hold, endIndex: end.index, end };
-  }
-  return shortest;
-}
-
-/** Ends each hold with its session at the latest. A hold that was granted only after that is left out. */
-function limitBySession(holds: readonly Hold[], endOf: (session: string) => number): readonly Hold[] {
+/** Ends each hold at that time at the latest. A hold that was granted only afterwards is left out. */
+function endedAt(holds: readonly Hold[], endOf: (hold: Hold) => number): readonly Hold[] {
   return holds.flatMap((hold) => {
-    const { session, index: grantIndex } = hold.from;
-    const endIndex = session === undefined ? Infinity : endOf(session);
-    if (endIndex < grantIndex) return [];
+    const endIndex = endOf(hold);
+    if (endIndex < hold.from.index) return [];
     return [endIndex < hold.endIndex ? { ...hold, endIndex, end: undefined } : hold];
   });
 }

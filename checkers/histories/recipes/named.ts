@@ -3,12 +3,13 @@ import { type Verdict, byWeight, combinedFindings, withDetail } from "../../verd
 import { checkBarriers } from "./barriers.ts";
 import { checkQueue } from "./queue.ts";
 import { checkUniqueIds } from "./unique-ids.ts";
-import { checkLocks, type LockCheckOptions } from "./locks.ts";
+import { checkLocks } from "./locks.ts";
+import type { RecipeOptions } from "./options.ts";
 import { checkMembership } from "./membership.ts";
 import { EventTable } from "../../../model/history/index.ts";
 import { PairedHistory, splitByIndependentKey } from "../linearizability/index.ts";
 
-type Check = (events: readonly Event[], options?: LockCheckOptions) => readonly Verdict[];
+type Check = (events: readonly Event[], options?: RecipeOptions) => readonly Verdict[];
 
 /** A check that is more than one sequential specification, with the name that `--as` takes. */
 export interface NamedCheck {

@@ -8,6 +8,7 @@ import type { GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
 import { placeOfEvent } from "../../verdicts/event-names.ts";
 import { beginCheck, declared } from "../../verdicts/checks/index.ts";
 import { concludeAs } from "../../verdicts/conclude.ts";
+import type { RecipeOptions } from "./options.ts";
 import { canonicalJson } from "../../../model/key-order.ts";
 
 const queueFunctions: ReadonlySet<string> = new Set(["enqueue", "dequeue", "drain"]);
@@ -18,7 +19,7 @@ const queueFunctions: ReadonlySet<string> = new Set(["enqueue", "dequeue", "drai
  * is found empty with no other operation in progress. The linearizability checker verifies FIFO order. O(n
  * log n) if the elements are distinct.
  */
-export function checkQueue(events: readonly Event[]): Verdict[] {
+export function checkQueue(events: readonly Event[], options: RecipeOptions = {}): Verdict[] {
   const guarantee = beginCheck("queue-elements");
   const queue = fifoQueue();
   const queueEvents = events.filter(({ f }) => queueFunctions.has(f));
@@ -28,7 +29,7 @@ export function checkQueue(events: readonly Event[]): Verdict[] {
   const elements = elementsOf(operations);
   for (const element of elements.values()) checkElement(element, guarantee);
   checkLost(operations, elements, guarantee);
-  const order = linearizable(queueEvents, queue);
+  const order = linearizable(queueEvents, queue, options);
   return [
     guarantee.verdict("each element is dequeued once, and none is lost", "elements"),
     concludeAs(declared("queue-order"), order, countChoices(operations)),

@@ -199,7 +199,7 @@ export const recipeChecks: { readonly [name in RecipeCheck]: CheckRow } = {
     meaning: "A list of members shows one state of the group, which may be stale.",
     source: "paper",
     evidence: "join and leave operations, and lists of members",
-    cover: "a list of members",
+    cover: "a list with a member",
   },
   "current-members": {
     meaning: "A list shows every member that joined before it, and whose lease cannot have expired.",

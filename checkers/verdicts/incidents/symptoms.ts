@@ -8,6 +8,7 @@ const doubtsOfTime: ReadonlySet<unknown> = new Set([
   "unmeasured-machine",
   "frequent-faults",
   "many-rounds",
+  "search-limit",
   "still-busy",
 ]);
 

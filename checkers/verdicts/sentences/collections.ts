@@ -38,6 +38,7 @@ export interface CollectionDetails {
     shownBy: EventPlace;
   };
   "member-returns": { member: string };
+  "members-diverge": { reader: number | string; others: readonly EventPlace[] };
 }
 
 /** Their sentences. */
@@ -82,6 +83,11 @@ export const collectionSentences: Sentences<CollectionDetails> = {
   "absent-member-listed": ({ member, why, shownBy }) =>
     `member ${member} is listed and ${absences[why]} (${eventName(shownBy)})`,
   "member-returns": ({ member }) => `member ${member} is listed again, and had not begun to join again`,
+  "members-diverge": ({ reader, others }) =>
+    `no order of the joins and leaves explains the response to ${nameOfProcess(reader)}, ` +
+    (others.length === 0
+      ? "and the other lists"
+      : `and also ${others.length === 1 ? "that" : "those"} of ${others.map(eventName).join(", ")}`),
 };
 
 const absences = {

@@ -21,6 +21,8 @@ type PlainDoubt =
   | "unanswered-arrival"
   | "reused-barrier"
   | "many-rounds"
+  | "search-limit"
+  | "thread-pool"
   | "mixed-sizes"
   | "unknown-settings"
   | "unseen-partition"
@@ -61,6 +63,8 @@ const doubts: { readonly [doubt in PlainDoubt]: string } = {
   "reused-barrier": "the barrier was reused, and no size is given",
   "mixed-sizes": "its participants give different sizes",
   "many-rounds": "there are too many ways to form rounds, so not all were tried",
+  "search-limit": "the search has reached its limit, so it may have missed an order that explains it",
+  "thread-pool": "some processes leave for others, so the history does not show who has left",
   "unseen-partition":
     "that is too early, unless its server was cut off from the leader or somebody else closed it",
   "unneeded-session": "a part of it is stuck, unless it no longer needs that session",

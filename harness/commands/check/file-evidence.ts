@@ -69,7 +69,8 @@ function refuseObjectOptions({ kind, name }: ResolvedType, { initial, given }: C
   if (kind === "object") return;
   if (initial !== undefined && initial !== "unknown")
     throw new InputError(`--initial: ${name} has no initial value`, "leave --initial out");
-  given.refuse(searchOptions, `a history of the type ${name}`);
+  const unused = searchOptions.filter((option) => option !== "--time" || kind !== "recipe");
+  given.refuse(unused, `a history of the type ${name}`);
 }
 
 /** What one type adds. */
@@ -105,7 +106,8 @@ async function gatherType(type: ResolvedType, task: Task): Promise<TypeEvidence>
       return { own: [], purposes, clients: { history, requests: {} }, covers: checksRequest };
     }
     case "recipe": {
-      const verdicts = withCertainty(type.recipe.check(history.events, task), task);
+      const options = { isExcerpt: task.isExcerpt, timeMs: task.flags.time };
+      const verdicts = withCertainty(type.recipe.check(history.events, options), task);
       return { own: [{ verdicts }], purposes: [anyOf(verdicts)], covers: (f) => type.recipe.covers(f) };
     }
   }

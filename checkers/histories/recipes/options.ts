@@ -1,0 +1,11 @@
+/** What the check of a recipe may know, and spend. */
+export interface RecipeOptions {
+  /** Whether the history begins in the middle, so that few of its values are seen. */
+  readonly isExcerpt?: boolean;
+  /** The time for its searches; a minute by default. Beyond it, the verdict is `unknown`. */
+  readonly timeMs?: number;
+}
+
+export function deadlineOf({ timeMs = 60_000 }: RecipeOptions): number {
+  return performance.now() + timeMs;
+}

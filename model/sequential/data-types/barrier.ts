@@ -1,0 +1,99 @@
+import type { Call, SequentialSpecification } from "../specification.ts";
+
+/*
+ * A double barrier. Participants arrive one at a time, and each `size` of them form a round.
+ *
+ *     arrive    takes a place among those who wait, or the place of an earlier attempt
+ *     pass      needs a place in a round
+ *     depart    begins to leave, or is lost. From then on, nobody awaits that place
+ *     exit      needs a round in which nobody is awaited, and gives up its place
+ *     quit      gives up its place without waiting
+ *     abandon   leaves its place to whoever departs for it
+ */
+
+/** A number names one attempt. Others can take over a place that is "timed out" or "abandoned". */
+export type PlaceId = number | "timed out" | "abandoned" | "lost";
+
+/** The argument of each call. */
+export type BarrierCall = {
+  readonly id: PlaceId;
+  /** The places of which it may take one. */
+  readonly replaces?: readonly PlaceId[];
+  /** True if the call may also have had no effect. */
+  readonly isOptional?: boolean;
+  /** Of an arrival: how many it waits for, and whether they must wait for it to depart. */
+  readonly size?: number;
+  readonly isAwaited?: boolean;
+};
+
+type Place = { readonly id: PlaceId; readonly isAwaited: boolean };
+type Barrier = { readonly waiting: readonly Place[]; readonly rounds: readonly (readonly Place[])[] };
+
+export const barrier: SequentialSpecification<Barrier> = {
+  name: "barrier",
+  initial: { waiting: [], rounds: [] },
+  key: ({ waiting, rounds }) => [keyOf(waiting), ...rounds.map(keyOf).sort()].join("|"),
+  step,
+  restrictedTo,
+};
+
+function step(state: Barrier, { f, argument }: Call): readonly Barrier[] {
+  const { id, replaces = [], isOptional = false, size = 1, isAwaited = false } = argument as BarrierCall;
+  const place = { id, isAwaited };
+  if (f === "pass") return roundOf(state, id) === undefined ? [] : [state];
+  if (f === "exit" && roundOf(state, id)?.some((other) => other.isAwaited)) return [];
+  if (f === "exit" || f === "quit") return [without(state, id)];
+  if (f === "abandon") return takenOver(state, [id], { id: "abandoned", isAwaited: true });
+  if (f === "depart") return [...takenOver(state, replaces, place), ...(isOptional ? [state] : [])];
+
+  const others = typeof replaces[0] === "number" ? without(state, replaces[0]) : state;
+  const waiting = [...others.waiting, place];
+  const full = (): Barrier => without({ waiting: [], rounds: [...others.rounds, waiting] }, "lost");
+  const joined = waiting.length < size ? { ...others, waiting } : full();
+  return [...takenOver(state, replaces, place), joined, ...(isOptional ? [others] : [])];
+}
+
+function roundOf({ rounds }: Barrier, id: PlaceId): readonly Place[] | undefined {
+  return rounds.find((round) => round.some((place) => place.id === id));
+}
+
+/** The states in which `place` stands for one of these in a round. */
+function takenOver({ waiting, rounds }: Barrier, ids: readonly PlaceId[], place: Place): Barrier[] {
+  return ids.flatMap((id) =>
+    rounds.flatMap((round, number) => {
+      const at = round.findIndex((each) => each.id === id);
+      return at === -1 ? [] : { waiting, rounds: rounds.with(number, round.with(at, place)) };
+    }),
+  );
+}
+
+function without({ waiting, rounds }: Barrier, id: PlaceId): Barrier {
+  const others = (places: readonly Place[]): Place[] => places.filter((place) => place.id !== id);
+  return { waiting: others(waiting), rounds: rounds.map(others).filter(({ length }) => length > 0) };
+}
+
+function keyOf(places: readonly Place[]): string {
+  return String(places.map(({ id, isAwaited }) => (isAwaited ? `${id}!` : `${id}`)).sort());
+}
+
+/** Keeps two arrivals apart if one exits before the other departs, so the search need not go that far. */
+function restrictedTo(calls: readonly Call[]): SequentialSpecification<unknown> {
+  const [departures, exits] = [new Map<PlaceId, number>(), new Map<PlaceId, number>()];
+  for (const [at, { f, argument }] of calls.entries()) {
+    const { id, replaces = [] } = argument as BarrierCall;
+    if (f === "exit") exits.set(id, at);
+    if (f !== "arrive" && f !== "pass") departures.getOrInsert(replaces[0] ?? id, at);
+  }
+  const outstays = ({ id, isAwaited }: Place, other: Place): boolean =>
+    isAwaited &&
+    typeof id === "number" &&
+    (departures.get(id) ?? Infinity) > (exits.get(other.id) ?? Infinity);
+  const fits = (state: Barrier, id: PlaceId): boolean => {
+    const places = roundOf(state, id) ?? state.waiting;
+    const own = places.find((place) => place.id === id);
+    return own === undefined || !places.some((other) => outstays(own, other) || outstays(other, own));
+  };
+  const restricted: typeof step = (state, call) =>
+    step(state, call).filter((next) => call.f !== "arrive" || fits(next, (call.argument as BarrierCall).id));
+  return { ...barrier, step: restricted } as SequentialSpecification<unknown>;
+}
