@@ -3,7 +3,7 @@ import { countOf, formatCount } from "../../model/plural.ts";
 import { blameAll } from "./blame.ts";
 import { omitUndefined, sumBy } from "../support/collections.ts";
 import { type Doubt, describeDoubt, describeBriefly, type RuleReport } from "./sentences/index.ts";
-import { type Tolerance, ToleranceTally, excuses } from "./tolerances.ts";
+import { type Tolerance, ToleranceTally, isExcuse } from "./tolerances/index.ts";
 import type { Verdict, Violation } from "./verdict.ts";
 import { EventReference } from "./recorded-events.ts";
 import { initialZxid } from "../support/zxids.ts";
@@ -84,7 +84,7 @@ export class GuaranteeCheck {
   /** Notes something suspicious that is forgiven. This counts no case, so call `checked` as well. */
   tolerate(tolerance: Tolerance, times = 1, server?: string): void {
     this.#tolerated.add(tolerance, times);
-    if (excuses.has(tolerance))
+    if (isExcuse(tolerance))
       this.#cases.mark("forgiven", `they were forgiven as ${tolerance}`, times, server);
   }
 

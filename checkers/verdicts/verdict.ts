@@ -2,7 +2,7 @@ import { type Severity, diskKinds } from "../../model/findings/index.ts";
 import type { Event, Finding, Json, KnownIssue } from "../../model/index.ts";
 import { omitUndefined, sumBy } from "../support/collections.ts";
 import { storedFinding } from "./sentences/index.ts";
-import { type Tolerated, sumTolerated } from "./tolerances.ts";
+import { type Tolerated, sumTolerated } from "./tolerances/index.ts";
 
 /**
  * Neither `unknown` nor `known-defect` is a pass. `unknown` says what was not tested or not decided.
@@ -103,9 +103,17 @@ export function worst(outcomes: Iterable<Outcome>): Outcome {
   return byWeight.find((outcome) => present.has(outcome)) ?? "unknown";
 }
 
-/** The worst outcome of the checks that were exercised. */
-export function outcomeOf(verdicts: readonly Verdict[]): Outcome {
+type Decided = Pick<Verdict, "verdict" | "vacuous">;
+
+/** The worst outcome of the checks that were exercised, or of jobs or files. */
+export function outcomeOf(verdicts: readonly Decided[]): Outcome {
   return worst(verdicts.filter((verdict) => !isUntested(verdict)).map(({ verdict }) => verdict));
+}
+
+/** The first verdict with that outcome. If none was exercised, it is the first of all. */
+export function worstVerdict<One extends Decided>(verdicts: readonly One[]): One | undefined {
+  const outcome = outcomeOf(verdicts);
+  return verdicts.find((each) => each.verdict === outcome && !isUntested(each)) ?? verdicts[0];
 }
 
 /** The outcome of a finding that no known defect explains. */
@@ -214,7 +222,7 @@ function limitEvents(violation: Violation): Violation {
 }
 
 /** True if nothing exercised the property, so that it says nothing. */
-export function isUntested({ vacuous, verdict }: Verdict): boolean {
+export function isUntested({ vacuous, verdict }: Decided): boolean {
   return vacuous === true && verdict === "holds";
 }
 

@@ -8,7 +8,7 @@ import {
   traceOf,
   type Trace,
 } from "../../checkers/models/exploration/index.ts";
-import { worst, type Outcome, type Verdict } from "../../checkers/index.ts";
+import { worst, type Outcome, type Verdict, outcomeOf } from "../../checkers/index.ts";
 import { omitUndefined } from "../../checkers/support/collections.ts";
 import { InputError, plural } from "../../model/index.ts";
 import { leaderElectionModel } from "../../model/recipes/index.ts";
@@ -213,7 +213,7 @@ async function replayCounterexample(name: string, trace: Trace, demo: Demo): Pro
   // The expected violation is this part's success, so it must not count as a failed check.
   const checks = verdicts.filter((check) => check !== found);
   const reproduced: Outcome = found === undefined ? "unknown" : "holds";
-  const verdict = worst([reproduced, ...checks.map((check) => check.verdict)]);
+  const verdict = outcomeOf([{ verdict: reproduced }, ...checks]);
   const sameVerdict = checks.find((verdict) => verdict.name === sameHistory);
   const lines =
     verdict === "holds"
@@ -225,7 +225,7 @@ async function replayCounterexample(name: string, trace: Trace, demo: Demo): Pro
 async function exploreZab(progress: Progress): Promise<Part> {
   progress.phase("exploring the model of ZAB");
   const result = await explore(zabModel, { parameters: bounds, symmetry: true, liveness: false });
-  const verdict = worst(result.verdicts.map((verdict) => verdict.verdict));
+  const verdict = outcomeOf(result.verdicts);
   return {
     name: "the model of ZAB (DSN 2011), explored in full",
     verdict,

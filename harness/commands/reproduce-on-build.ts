@@ -1,4 +1,4 @@
-import { worst } from "../../checkers/index.ts";
+import { outcomeOf } from "../../checkers/index.ts";
 import { InputError, shortId } from "../../model/index.ts";
 import type { DefectPresence } from "../defects/presence.ts";
 import { type BuildResult, reproduceOnBuild } from "../defects/reproduce-on-build.ts";
@@ -56,7 +56,7 @@ async function reproduceAndReport(
 
   const checks = found.flatMap(({ verdicts }) => verdicts);
   const wasInterrupted = found.length < chosenReproductions.length;
-  const verdict = worst([...checks.map((check) => check.verdict), wasInterrupted ? "unknown" : "holds"]);
+  const verdict = outcomeOf([...checks, { verdict: wasInterrupted ? "unknown" : "holds" }]);
   if (json) printVerdictsAsJson({ verdict, checks, build, defects: found });
   else for (const line of summaryLines(found, build)) print(line);
   exitWith(verdict);

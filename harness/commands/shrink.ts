@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import { type Incident, incidentsOf, worst } from "../../checkers/index.ts";
+import { type Incident, incidentsOf, outcomeOf } from "../../checkers/index.ts";
 import { nsPerMs } from "../../checkers/support/time-units.ts";
 import { InputError, plural } from "../../model/index.ts";
 import type { RunSpec } from "../run/spec.ts";
@@ -195,7 +195,7 @@ async function report(result: ShrinkResult, task: ShrinkTask): Promise<void> {
   const { found, runs, ending } = result;
   const { incident, before, json } = task;
   const verdicts = found?.directory.manifest.verdicts ?? [];
-  const outcome = found === undefined ? "unknown" : worst(verdicts.map(({ verdict }) => verdict));
+  const outcome = found === undefined ? "unknown" : outcomeOf(verdicts);
   const page = found === undefined ? undefined : await renderRun(found.directory.path);
 
   if (json) {

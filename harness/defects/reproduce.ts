@@ -1,5 +1,5 @@
 import { join, relative } from "node:path";
-import { worst } from "../../checkers/index.ts";
+import { outcomeOf } from "../../checkers/index.ts";
 import { formatVersions } from "../../model/formats/index.ts";
 import { InputError, hasDefect, isServerDefect, parseRelease } from "../../model/index.ts";
 import {
@@ -119,7 +119,7 @@ export async function storeReproduction(
     error: null,
     verdicts,
     status: signal.aborted ? "interrupted" : "complete",
-    outcome: signal.aborted ? "unknown" : worst(verdicts.map(({ verdict }) => verdict)),
+    outcome: signal.aborted ? "unknown" : outcomeOf(verdicts),
   });
   writeAtomically(join(directory.path, defectFile), defectMarkdown(report));
   await renderRun(directory.path);

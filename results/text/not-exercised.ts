@@ -1,4 +1,4 @@
-import { describeTolerated } from "../../checkers/verdicts/tolerances.ts";
+import { describeTolerated } from "../../checkers/verdicts/tolerances/index.ts";
 import type { Verdict } from "../../checkers/verdicts/verdict.ts";
 
 /** Names the checks that were not exercised. One may have forgiven all that it saw, which must not be hidden. */

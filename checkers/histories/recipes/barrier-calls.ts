@@ -75,12 +75,14 @@ export function barrierCalls(attempts: readonly Attempt[], assumed: Assumptions)
   const leave: Step = (attempt, stay, next) => {
     const at = attempt.invocation.index;
     if (stay.is === "refused") add(attempt, "quit", at, { id: stay.id });
-    if (stay.is === "refused" || stay.is === "lost") return hasPassed(attempt) ? outside : { ...stay, is: "lost" };
+    if (stay.is === "refused" || stay.is === "lost")
+      return hasPassed(attempt) ? outside : { ...stay, is: "lost" };
     const id = typeof stay.id === "number" ? stay.id : at;
     // An entry that has timed out may have no place in a round, and then there is nothing to leave.
     const isOptional = !hasPassed(attempt) || (stay.is === "successor" && precedes(entryTimeout, at));
     const replaces = stay.is === "successor" ? [stay.id, outside.id] : [stay.id];
-    if (stay.is !== "leaving") add(attempt, "depart", at, { id, replaces, isOptional: isOptional && id === at });
+    if (stay.is !== "leaving")
+      add(attempt, "depart", at, { id, replaces, isOptional: isOptional && id === at });
     if (hasPassed(attempt)) add(attempt, "exit", endOf(attempt), { id });
     else if (next?.f === "leave") return { is: "leaving", id };
     else if (next !== undefined || lastId(attempt) === "lost") add(attempt, "quit", at, { id });

@@ -47,7 +47,9 @@ export function checkBarriers(events: readonly Event[], options: RecipeOptions =
   return [guarantee.verdict("nobody passes a barrier before all have arrived", "barriers")];
 }
 
-export function assumptionsOf(events: readonly Event[]): (attempts: Attempt[], granted: Doubt[]) => Assumptions {
+export function assumptionsOf(
+  events: readonly Event[],
+): (attempts: Attempt[], granted: Doubt[]) => Assumptions {
   const [sessions, isOfPrograms] = [new Sessions(events), programOf(events) !== undefined];
   const hasCause = isOfPrograms && (hasFaults(events) || events.some(({ f }) => f === "session-expired"));
   return (attempts, granted) => ({
@@ -66,12 +68,20 @@ export function assumptionsOf(events: readonly Event[]): (attempts: Attempt[], g
     hasTimedOut: ({ process, completion }) =>
       typeof process === "number" &&
       (completion ? completion.type === "info" : granted.includes("unanswered-arrival")),
-    isPool:
-      granted.includes("thread-pool") &&
-      Map.groupBy(attempts.filter(hasPassed), ({ process }) => process)
-        .values()
-        .some((own) => own.some(({ f }, at) => f === (own[at - 1]?.f ?? "leave"))),
+    isPool: granted.includes("thread-pool") && isPool(attempts),
   });
+}
+
+/** Whether some process enters twice, or leaves without having entered, although nothing has timed out. */
+function isPool(attempts: readonly Attempt[]): boolean {
+  const timeoutAt = attempts.find((each) => !hasPassed(each))?.invocation.index ?? Infinity;
+  return Map.groupBy(attempts.filter(hasPassed), ({ process }) => process)
+    .values()
+    .some((own) =>
+      own.some(
+        ({ f, invocation }, at) => f === (own[at - 1]?.f ?? (invocation.index < timeoutAt && "leave")),
+      ),
+    );
 }
 
 /** A `leave` without a name is about the barrier that its process has entered last. */

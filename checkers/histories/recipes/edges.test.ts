@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import type { Event, Json } from "../../../model/index.ts";
 import { checkBarriers, checkLocks, checkMembership } from "./index.ts";
+import { outcome } from "./testing/histories.ts";
 import { type RecipeScript, call, during, ending, numbered, testRules } from "./testing/rows.ts";
 
 /* The rules of locks, barriers and groups where sessions, zxids and overlapping calls decide. */
@@ -184,15 +185,7 @@ testRules("edges", {
       inSession("0x1", leave(2)),
       lives("0x1"),
     ],
-    [
-      "it has expired",
-      "ok 2; lost participants (1)",
-      bothEnter,
-      lives("0x1"),
-      leave(1),
-      inSession("0x1", leave(2)),
-      expires,
-    ],
+    ["it has expired", "ok 2", bothEnter, lives("0x1"), leave(1), inSession("0x1", leave(2)), expires],
     [
       "nothing shows its expiry",
       "double-barrier: barrier-passed-early? 4,5,6",
@@ -209,6 +202,13 @@ testRules("edges", {
       call("enter", { barrier: "c", size: 1 }, undefined, by(2)),
       loses(2),
     ],
+    [
+      "a leave that is sent again",
+      "ok 2",
+      bothEnter,
+      during(call("leave", null, false), leave(2)),
+      call("leave", null, true, by(9)),
+    ],
     ["it names no session", "double-barrier: barrier-passed-early 4,5,6", bothEnter, leave(1), leave(2)],
     [
       "that excuses no entry",
@@ -218,14 +218,14 @@ testRules("edges", {
     ],
     [
       "another process has lost its session",
-      "ok 2; lost participants (1)",
+      "ok 2",
       during(inSession("0x1", enter(1)), enter(2)),
       loses(5, one),
       leave(2),
     ],
     [
       "a client may have come back",
-      "double-barrier: barrier-passed-early? 4,5",
+      "ok 1",
       ending("info", call("enter", { barrier: "b", size: 2 }, undefined, { process: 1 })),
       enter(2),
       enter(3),
@@ -237,7 +237,12 @@ testRules("edges", {
       "double-barrier: barrier-passed-early? 3,4",
       during(enter(1, 2), enter(2, 3), enter(3, 3)),
     ],
-    ["the least size counts", "ok 0", enter(1, 1), enter(2, 2)],
+    [
+      "a larger size beside one that is inside",
+      "double-barrier: barrier-passed-early? 2,3",
+      enter(1, 1),
+      enter(2, 2),
+    ],
     [
       "but not that of a barrier which all have left",
       "double-barrier: barrier-passed-early 9,10",
@@ -265,15 +270,10 @@ testRules("edges", {
       during(enter(1), enter(2), refusedEntry(3)),
       leave(2),
     ],
-    [
-      "but one that the round needs",
-      "ok 2; lost participants (1)",
-      during(enter(2), refusedEntry(3)),
-      leave(2),
-    ],
+    ["but one that the round needs", "ok 2", during(enter(2), refusedEntry(3)), leave(2)],
     [
       "a client may leave after an entry that timed out",
-      "ok 1; lost participants (1)",
+      "ok 1",
       ending("info", call("enter", { barrier: "b", size: 2 }, undefined, { process: 1 })),
       leave(2),
     ],
@@ -285,14 +285,7 @@ testRules("edges", {
       during(leave(1), leave(2)),
       enter(3),
     ],
-    [
-      "one who is lost may leave last",
-      "ok 2; lost participants (1)",
-      bothEnter,
-      loses(2),
-      leave(9),
-      leave(2),
-    ],
+    ["one who is lost may leave last", "ok 2", bothEnter, loses(2), leave(9), leave(2)],
   ],
   "members by zxid": [
     checkMembership,
@@ -315,7 +308,7 @@ testRules("edges", {
       lists("", 2),
       lives("0x1"),
     ],
-    ["one zxid earlier", "ok 1; missing members (1)", inSession("0x1", joins(2)), lists("", 1), lives("0x1")],
+    ["one zxid earlier", "ok 1", inSession("0x1", joins(2)), lists("", 1), lives("0x1")],
     [
       "its session may be gone",
       "ok 1; missing members (1)",
@@ -360,7 +353,7 @@ testRules("edges", {
     ["an open join may come late", "ok 1", ending("open", joins()), leaves(), joins(0, "b"), lists("ab")],
     [
       "unless a list has shown it",
-      absent("3,4,7,8"),
+      "membership: member-returns 2,7,8",
       ending("open", joins()),
       lists("a"),
       leaves(),
@@ -385,7 +378,7 @@ testRules("edges", {
       lists("ab"),
     ],
     ["it stays", "ok 3", joins(), lists("a"), lists("a"), lists("a")],
-    ["it returns", "membership: member-returns 6,7", joins(), lists("a"), lists(""), lists("a")],
+    ["it returns", "membership: member-returns 3,5,6,7", joins(), lists("a"), lists(""), lists("a")],
     [
       "in a list that overlaps the others",
       "ok 3; missing members (1)",
@@ -395,14 +388,35 @@ testRules("edges", {
   ],
 });
 
-test.for<readonly [number, ...RecipeScript[]]>([
-  [0, joins(), lists("a")],
-  [1, joins(), lists("")],
-  [3, ...["a", "b", "c", "d", "e"].map((member) => joins(0, member)), leaves(0, "b"), lists("d")],
-  [1, joins(), joins(0, "b"), leaves(), lists("a")],
-  [1, joins(), during(lists("b"), joins(0, "b"), joins(0, "c"))],
-  [1, joins(), joins(0, "b"), leaves(0, "b"), lists(""), leaves(), lists("")],
-  [1, during(joins(), joins(0, "b"), lists(""))],
-])("stale lists lack %i members", ([count, ...history]) => {
-  expect(checkMembership(numbered(history))[0]!.tolerated?.["missing members"]).toBe(count || undefined);
+test.for<readonly [string, string, ...RecipeScript[]]>([
+  ["a stale list needs no loss", "holds", joins(), lists(""), lists("a")],
+  ["a member that is silent may be lost", "holds 1", joins(), lists("a"), lists("")],
+  ["or has said so", "holds", joins(), lists("a"), lists(""), loses(1)],
+  ["not if it writes again", "violated", joins(), lists("a"), lists(""), joins(0, "b")],
+  ["or leaves", "violated", joins(), lists("a"), lists(""), leaves()],
+  ["but if it joins again", "holds", joins(), lists("a"), lists(""), joins(), lists("a")],
+  ["or after a loss", "holds", joins(), lists("a"), lists(""), loses(1), joins(0, "b")],
+  [
+    "a loss undoes no later join",
+    "violated",
+    joins(),
+    loses(1),
+    joins(),
+    joins(0, "b"),
+    lists("b"),
+    leaves(),
+  ],
+  ["lists that are all empty test nothing", "vacuous", joins(), lists(""), lists("")],
+  [
+    "nor do lists that each need a loss",
+    "unknown 11",
+    ...[..."abcdefghijkl"].flatMap((member, at) => [
+      call("join", member, member, by(10 + at)),
+      lists(member),
+    ]),
+  ],
+])("%s: %s", ([, expected, ...history]) => {
+  const verdicts = checkMembership(numbered(history));
+  const words = [outcome(verdicts, "membership"), verdicts[0]!.tolerated?.["missing members"]];
+  expect(words.join(" ").trim()).toBe(expected);
 });

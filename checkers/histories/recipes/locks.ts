@@ -78,7 +78,7 @@ type Conflicts = Map<Event, { readonly hold: Hold; readonly other: Hold; readonl
 /** Doubts the conflicts that a loss would explain, had it come as early as it can have. */
 function withDoubts(conflicts: Conflicts, holds: readonly Hold[]): Conflicts {
   const certain = findConflicts(
-    endedAt(holds, ({ from, loss }) => (from.session === undefined && !loss.report ? Infinity : loss.from)),
+    endedAt(holds, ({ from, loss }) => (from.session === undefined ? Infinity : loss.from)),
   );
   for (const [grant, conflict] of conflicts)
     conflicts.set(grant, certain.get(grant) ?? { ...conflict, doubt: "unseen-expiry" });

@@ -1,5 +1,5 @@
 import { type Event, EventError, bystanders, lockFunction, lockFunctions } from "../../../model/index.ts";
-import { type Verdict, byWeight, combinedFindings, withDetail } from "../../verdicts/verdict.ts";
+import { type Verdict, combinedFindings, withDetail, worstVerdict } from "../../verdicts/verdict.ts";
 import { checkBarriers } from "./barriers.ts";
 import { checkQueue } from "./queue.ts";
 import { checkUniqueIds } from "./unique-ids.ts";
@@ -85,15 +85,8 @@ function checkByKey(
       withDetail(verdict, `key ${key} of ${histories.size}: ${verdict.detail}`),
     ),
   );
-  return [...Map.groupBy(verdicts, ({ name }) => name).values()].map((parts) => {
-    const worst = parts.reduce((one, other) => (rankOf(one) <= rankOf(other) ? one : other));
-    return { ...worst, ...combinedFindings(parts) };
-  });
-}
-
-/** The worst verdict has the lowest rank: "violated" has 0. A vacuous "holds" comes after all others. */
-function rankOf({ verdict, vacuous }: Verdict): number {
-  return byWeight.indexOf(verdict) + (vacuous === true ? 1 : 0);
+  const properties = [...Map.groupBy(verdicts, ({ name }) => name).values()];
+  return properties.map((parts) => ({ ...worstVerdict(parts)!, ...combinedFindings(parts) }));
 }
 
 /**

@@ -82,6 +82,8 @@ const waits = (second: number): RecipeScript =>
 const [joins, leaves] = [call("join", "a"), call("leave", "a")];
 const members = (listed: Json, end?: Partial<Event>): RecipeScript => call("members", null, listed, end);
 const other = { process: "client-1" };
+const bothJoin = (...lists: readonly RecipeScript[]): RecipeScript =>
+  during(joins, call("join", "b", "b", { process: 8 }).toSpliced(1, 0, ...lists.flat()));
 const caughtUp = (...listed: readonly string[]): RecipeScript => call("catch-up", null, listed);
 const gone = says(10, 0, "gone", "a");
 
@@ -358,10 +360,10 @@ const rules: Record<RecipeKind, RecipeRule> = {
     ],
     ["it gives up", "ok 0", call("enter", { size: 2 }, false)],
     ["it leaves alone", "double-barrier: barrier-passed-early 4,5", during(enter, enter), leave],
-    ["the other one never got in", "ok 2; lost participants (1)", ending("open", enter), enter, leave],
+    ["the other one never got in", "ok 2", ending("open", enter), enter, leave],
     [
       "the other one is lost",
-      "ok 2; lost participants (1)",
+      "ok 2",
       during(enter, enter),
       [{ process: "client-9", type: "info", f: "lost", value: null }],
       leave,
@@ -413,8 +415,27 @@ const rules: Record<RecipeKind, RecipeRule> = {
   ],
   "member-returns": [
     checkMembership,
-    ["without a join", "membership: member-returns 4,5", joins, members([]), members(["a"])],
-    ["with one", "ok 2; missing members (1)", joins, members([]), joins, members(["a"])],
+    ["without a join", "membership: member-returns 3,4,5", joins, members([]), members(["a"])],
+    ["with one", "ok 2", joins, members([]), joins, members(["a"])],
+  ],
+  "members-diverge": [
+    checkMembership,
+    [
+      "two orders",
+      "membership: members-diverge 3,5,8,9",
+      bothJoin(members(["a"]), members(["b"], other)),
+      members(["a", "b"]),
+    ],
+    ["one order", "ok 2", bothJoin(members(["a"]), members(["a", "b"], other))],
+    [
+      "two that were never together",
+      "membership: member-returns 3,5,8,9",
+      call("join", "a", "a", { process: 7 }),
+      members(["a"]),
+      members([]),
+      call("join", "b", "b", { process: 8 }),
+      members(["a", "b"], other),
+    ],
   ],
   "stale-members": [
     (events) => checkCurrentMembers(events, 5000),

@@ -35,7 +35,7 @@ async function compare(inputs: fc.Arbitrary<Partial<Played>>, check, isRight): P
       const verdict = verdicts.every((each) => each.verdict === "holds") ? "holds" : outcomeOf(verdicts);
       counts[verdict]++;
       if (isSound) expect(verdict).toBe("holds");
-      if (verdict !== "unknown") expect(verdict).toBe(isRight(events) ? "holds" : "violated");
+      expect(verdict === "holds").toBe(isRight(events));
     }),
     { numRuns, seed: 3 },
   );
@@ -67,7 +67,8 @@ test("locks", async () => {
     return operations.flatMap((operation) => {
       const [f, mode] = operation.f.split("-");
       const argument = { ...operation.argument, shared: mode === "read" };
-      const isLoss = ({ f, value, index }) => f === "lost" && value.process === operation.process && index > operation.return;
+      const isLoss = ({ f, value, index }) =>
+        f === "lost" && value.process === operation.process && index > operation.return;
       const loss = f === "acquire" ? events.find(isLoss) : undefined;
       const isNext = ({ process, call }) => process === operation.process && call > operation.return;
       const isLost = loss !== undefined && loss.index < (operations.find(isNext)?.call ?? Infinity);
@@ -75,23 +76,34 @@ test("locks", async () => {
       return [{ ...operation, f, argument }, ...(isLost ? [release] : [])];
     });
   }
-  await compare(played(fc.constant(playedLocks), 3, 30), checkLocks, (events) => hasOrder(lockCalls(events), recipeLock));
+  await compare(played(fc.constant(playedLocks), 3, 30), checkLocks, (events) =>
+    hasOrder(lockCalls(events), recipeLock),
+  );
 });
 
 test("queues", async () => {
   const moves = fc
     .tuple(fc.nat(2), fc.constantFrom("enqueue", "dequeue"), fc.constantFrom(1, 2, null), endings)
     .map(([process, f, value, ends]) =>
-      f === "enqueue" ? { process, f, value: value ?? 1, ends } : { process, f, value: null, ends, response: value },
+      f === "enqueue"
+        ? { process, f, value: value ?? 1, ends }
+        : { process, f, value: null, ends, response: value },
     );
   const isAnswered = (events) => events.some(({ type }) => type === "ok");
-  const inputs = histories(moves, 8).filter(isAnswered).map((events) => ({ events }));
+  const inputs = histories(moves, 8)
+    .filter(isAnswered)
+    .map((events) => ({ events }));
   await compare(inputs, checkQueue, (events) => hasOrder(operationsOf(events), fifoQueue()));
 });
 
 describe("ids", () => {
-  const ids = fc.oneof(fc.integer({ min: -2, max: 12 }), fc.nat(12).map((number) => `id-${number}`));
-  const moves = fc.tuple(fc.nat(2), ids, endings).map(([process, response, ends]) => ({ process, f: "generate", value: null, response, ends }));
+  const ids = fc.oneof(
+    fc.integer({ min: -2, max: 12 }),
+    fc.nat(12).map((number) => `id-${number}`),
+  );
+  const moves = fc
+    .tuple(fc.nat(2), ids, endings)
+    .map(([process, response, ends]) => ({ process, f: "generate", value: null, response, ends }));
   const inputs = histories(moves, 6).map((events) => ({ events }));
 
   test("that are unique", async () => {
@@ -105,7 +117,9 @@ describe("ids", () => {
       (events) => checkUniqueIds(events, { increasing: true }).slice(1),
       (events) => {
         const given = pairOperations(events).filter(({ completion }) => completion?.type === "ok");
-        return given.every((a) => given.every((b) => a.completion.index > b.invocation.index || numberOf(a) < numberOf(b)));
+        return given.every((a) =>
+          given.every((b) => a.completion.index > b.invocation.index || numberOf(a) < numberOf(b)),
+        );
       },
     );
   });

@@ -37,6 +37,11 @@ describe("what sessions prove", () => {
     const left = (lives: boolean): Verdict[] => {
       const r = new ElectionRecorder();
       r.create(0, "/a");
+      r.builder
+        .invoke("client-0", "enter", "b")
+        .invoke("client-1", "enter", "b")
+        .ok("client-0")
+        .ok("client-1");
       r.builder.invoke("client-1", "leave", "b", second).ok("client-1");
       r.builder.invoke("client-0", "leave", "b", first).ok("client-0");
       if (lives) r.act(0, { op: "delete", path: "/a", version: -1 });

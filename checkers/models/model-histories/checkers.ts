@@ -1,7 +1,7 @@
 import { EventTable, specificationNamed, type Event, type HistoryGuarantee } from "../../../model/index.ts";
 import { linearizableTable } from "../../histories/linearizability/index.ts";
 import { checkLeadership, namedChecks, type NamedCheck } from "../../histories/recipes/index.ts";
-import { type Verdict, worst } from "../../verdicts/verdict.ts";
+import { type Verdict, worstVerdict } from "../../verdicts/verdict.ts";
 import { checkZookeeper, checksRequest } from "../../histories/zookeeper/index.ts";
 
 /** A checker's verdict on a history, for one guarantee. */
@@ -56,10 +56,13 @@ function selectVerdict(
   verdicts: readonly Verdict[],
 ): Verdict {
   const selected = verdicts.filter((verdict) => wanted === undefined || verdict.name === wanted);
-  const outcome = worst(selected.map(({ verdict }) => verdict));
-  const worstOnes = selected.filter(({ verdict }) => verdict === outcome);
-  const found = worstOnes.find(({ vacuous }) => vacuous !== true) ?? worstOnes[0];
-  return found ?? { name, verdict: "unknown", detail: `${as} gives no verdict ${wanted ?? ""} on it` };
+  return (
+    worstVerdict(selected) ?? {
+      name,
+      verdict: "unknown",
+      detail: `${as} gives no verdict ${wanted ?? ""} on it`,
+    }
+  );
 }
 
 /**

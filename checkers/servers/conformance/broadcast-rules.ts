@@ -1,6 +1,6 @@
 import type { MessageEvent } from "../../../model/quorum/index.ts";
 import { isLater, type ZabZxid } from "../../../model/zab/index.ts";
-import type { ToleranceTally } from "../../verdicts/tolerances.ts";
+import type { ToleranceTally } from "../../verdicts/tolerances/index.ts";
 import type { Deviation, WrongMessage } from "./deviation.ts";
 import { type LearnerConnection, lastSyncedZxid, collectLinks } from "./links.ts";
 import { epochPart, isEpochStart, parseZxid, zeroZxid } from "./zxids.ts";

@@ -5,7 +5,7 @@ import type { MessageEvent } from "../../../model/quorum/index.ts";
 import { formatCount } from "../../../model/plural.ts";
 import { appendTo } from "../../support/collections.ts";
 import { describeFinding, type DetailsOf } from "../../verdicts/sentences/index.ts";
-import { ToleranceTally } from "../../verdicts/tolerances.ts";
+import { ToleranceTally } from "../../verdicts/tolerances/index.ts";
 import { type Verdict, violatedWith } from "../../verdicts/verdict.ts";
 import { nsPerMs } from "../../support/time-units.ts";
 import { messagesAround } from "./deviation.ts";

@@ -1,7 +1,7 @@
 import { makeZxid, type Zxid } from "../../../model/index.ts";
 import { isLater, isSameZxid, lastZxid, type Log, type ZabZxid } from "../../../model/zab/index.ts";
 import { firstSyncPacket } from "../../../model/zookeeper/index.ts";
-import type { ToleranceTally } from "../../verdicts/tolerances.ts";
+import type { ToleranceTally } from "../../verdicts/tolerances/index.ts";
 import { DeviationError, type WrongMessage } from "./deviation.ts";
 import type { Hindsight } from "./hindsight.ts";
 import { type LearnerConnection, lastSyncedZxid } from "./links.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Tolerance } from "../../verdicts/tolerances.ts";
+import type { Tolerance } from "../../verdicts/tolerances/index.ts";
 import { type ConformanceOptions, checkConformance } from "./check.ts";
 import { recordOf } from "./testing/records.ts";
 

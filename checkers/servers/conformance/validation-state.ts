@@ -1,6 +1,6 @@
 import type { MessageEvent, Server } from "../../../model/index.ts";
 import { ZabExecution, type StepName, type ZabZxid } from "../../../model/zab/index.ts";
-import { ToleranceTally } from "../../verdicts/tolerances.ts";
+import { ToleranceTally } from "../../verdicts/tolerances/index.ts";
 import { DeviationError, type WrongMessage } from "./deviation.ts";
 import { Hindsight } from "./hindsight.ts";
 import { collectLinks, type LearnerConnection } from "./links.ts";

@@ -1,6 +1,6 @@
 import type { MessageEvent } from "../../../model/index.ts";
 import { type StepName, type ZabZxid, isLater, isSameZxid, lastZxid } from "../../../model/zab/index.ts";
-import type { ToleranceTally } from "../../verdicts/tolerances.ts";
+import type { ToleranceTally } from "../../verdicts/tolerances/index.ts";
 import { type Deviation, DeviationError, type WrongMessage, quorumPort } from "./deviation.ts";
 import { Discoveries, onAckEpoch, onFollowerInfo, onLeaderInfo } from "./validate-discovery.ts";
 import { type LearnerConnection, lastSyncedZxid } from "./links.ts";

@@ -5,7 +5,7 @@ import { type Branch, replacedBranches } from "./branches.ts";
 import { type DiskReplica, Replicas } from "./replicas.ts";
 import { describeFinding } from "../../verdicts/sentences/index.ts";
 import { type Verdict, violatedWith } from "../../verdicts/verdict.ts";
-import { sumTolerated } from "../../verdicts/tolerances.ts";
+import { sumTolerated } from "../../verdicts/tolerances/index.ts";
 import { declared } from "../../verdicts/checks/index.ts";
 import { conclude, undecided } from "../../verdicts/conclude.ts";
 

@@ -1,6 +1,6 @@
 import type { ServerDisk } from "../../../model/index.ts";
 import { sumBy } from "../../support/collections.ts";
-import { type Tolerance, sumTolerated } from "../../verdicts/tolerances.ts";
+import { type Tolerance, sumTolerated } from "../../verdicts/tolerances/index.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import {
   type Complaint,

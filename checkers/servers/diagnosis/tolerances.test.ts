@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { parseMembership } from "../../../model/server-config.ts";
-import { type Tolerated, sumTolerated } from "../../verdicts/tolerances.ts";
+import { type Tolerated, sumTolerated } from "../../verdicts/tolerances/index.ts";
 import { creation, s1, snap, txn } from "../transaction-logs/testing/rows.ts";
 import { type Given, diagnosed, dies, role } from "./testing/diagnosed.ts";
 

@@ -2,7 +2,7 @@ import type { Finding } from "../../../model/index.ts";
 import { names } from "../names-of.ts";
 import type { RuleReport } from "../../verdicts/sentences/index.ts";
 import type { CheckCoverage, Verdict } from "../../verdicts/verdict.ts";
-import { type Tolerated, sumTolerated } from "../../verdicts/tolerances.ts";
+import { type Tolerated, sumTolerated } from "../../verdicts/tolerances/index.ts";
 import { type CheckName, declared } from "../../verdicts/checks/index.ts";
 import { conclude } from "../../verdicts/conclude.ts";
 

@@ -16,7 +16,7 @@ import { type Cause, routineCauses } from "./lines/index.ts";
 import type { ReadServerLog } from "./read-server-log.ts";
 import type { ServerEventKind } from "./server-events.ts";
 import { releaseLine } from "../../../model/releases.ts";
-import { sumTolerated } from "../../verdicts/tolerances.ts";
+import { sumTolerated } from "../../verdicts/tolerances/index.ts";
 import { declared } from "../../verdicts/checks/index.ts";
 import { conclude, undecided } from "../../verdicts/conclude.ts";
 

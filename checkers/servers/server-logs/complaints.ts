@@ -16,7 +16,7 @@ import { Repeats, faultLimit, productionLimit, quietLimit } from "./repeats.ts";
 import { Rollovers } from "./rollovers.ts";
 import { isJvmError } from "./setbacks.ts";
 import { SnapshotWarnings } from "./snapshot-warnings.ts";
-import { ToleranceTally } from "../../verdicts/tolerances.ts";
+import { ToleranceTally } from "../../verdicts/tolerances/index.ts";
 
 /** Whether a fault explains an error with this cause at that time, in ms on the log's clock. */
 export type Explains = (cause: Cause, timeMs: number | undefined) => boolean;

@@ -10,7 +10,7 @@ import { type Incarnation, IncarnationReader, stateOf } from "./incarnations.ts"
 import { type Cause, LogEntries, type LogPattern, type Said, entryParser } from "./lines/index.ts";
 import type { LoggedTrigger } from "./triggers.ts";
 import { type WarningGroup, WarningGroups } from "./warning-groups.ts";
-import type { Tolerated } from "../../verdicts/tolerances.ts";
+import type { Tolerated } from "../../verdicts/tolerances/index.ts";
 import { createTriggerDetectors } from "./detectors.ts";
 
 export interface ReadServerLog {

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { sampled } from "../../../model/testing/index.ts";
-import type { Tolerated } from "../../verdicts/tolerances.ts";
+import type { Tolerated } from "../../verdicts/tolerances/index.ts";
 import { analyzeServerLogs } from "./check.ts";
 import { readServerLines } from "./read-server-log.ts";
 import { closedAt, diskFull, read, thrown } from "./testing/entries.ts";

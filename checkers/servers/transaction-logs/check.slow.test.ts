@@ -62,7 +62,7 @@ describe("checkTransactionLogs", () => {
 
   test("leaves a single server undecided", () => {
     const alone = checkTransactionLogs([disk("s1", [at(11), at(12)])]);
-    expect(worst(alone.map(({ verdict }) => verdict))).toBe("unknown");
+    expect(outcomeOf(alone)).toBe("unknown");
     expect(alone.find(({ name }) => name === "same-transaction")?.vacuous).toBe(true);
     const others = [disk("s1", [at(11)]), disk("s2", []), disk("s3", [])];
     expect(outcomeOf(others)).toBe("unknown");

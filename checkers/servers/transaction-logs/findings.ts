@@ -17,7 +17,7 @@ import {
   describeFinding,
 } from "../../verdicts/sentences/index.ts";
 import { type CheckCoverage, type Verdict, violatedWith } from "../../verdicts/verdict.ts";
-import { type Tolerated, sumTolerated } from "../../verdicts/tolerances.ts";
+import { type Tolerated, sumTolerated } from "../../verdicts/tolerances/index.ts";
 import { type CheckName, declared } from "../../verdicts/checks/index.ts";
 import { type Failure, conclude, undecided } from "../../verdicts/conclude.ts";
 

@@ -2,7 +2,7 @@ import { type ServerDisk, formatCount } from "../../../model/index.ts";
 import { sumBy } from "../../support/collections.ts";
 import { declared } from "../../verdicts/checks/index.ts";
 import { conclude } from "../../verdicts/conclude.ts";
-import { sumTolerated } from "../../verdicts/tolerances.ts";
+import { sumTolerated } from "../../verdicts/tolerances/index.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 
 /** Decoded disks, and a verdict for each of their properties. */

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { ServerDisk } from "../../../model/index.ts";
-import { type Tolerated, sumTolerated } from "../../verdicts/tolerances.ts";
+import { type Tolerated, sumTolerated } from "../../verdicts/tolerances/index.ts";
 import { type TransactionLogOptions, checkTransactionLogs } from "./check.ts";
 import { at } from "./testing/checked-disks.ts";
 import { type ShortLog, creation, digested, request, s1, s2, snap, txn, zx } from "./testing/rows.ts";

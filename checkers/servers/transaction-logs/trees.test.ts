@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { Event, LoggedTransaction, ServerDisk, TransactionBody } from "../../../model/index.ts";
-import { worst, type Verdict } from "../../verdicts/verdict.ts";
+import { worst, type Verdict, outcomeOf } from "../../verdicts/verdict.ts";
 import { checkTransactionLogs } from "./check.ts";
 import { digested as withDigest, fieldsIn } from "./testing/rows.ts";
 import { disk, record, snapshot, zxidOf } from "./testing/server-disks.ts";
@@ -116,7 +116,7 @@ describe("a log that goes back", () => {
 
   test("has lost data if it stopped in the middle", () => {
     const verdicts = checkTransactionLogs(beside(again(1)));
-    expect(worst(verdicts.map(({ verdict }) => verdict))).toBe("violated");
+    expect(outcomeOf(verdicts)).toBe("violated");
     expect(verdictOf("digests", beside(again(1)))?.findings?.map(fieldsIn)).toContain(
       "trees-differ s1|s3 1:4",
     );

@@ -69,7 +69,7 @@ export const coordinationSentences: Sentences<CoordinationDetails> = {
   "barrier-passed-early": ({ process, barrier, passed, there, size }) =>
     `${nameOfProcess(process)} passed ${barrier} at ${eventName(passed)}, ` +
     (there === undefined
-      ? "before all who had entered with it had arrived"
+      ? `before all ${size} of its round had arrived`
       : `when only ${there} of ${size} had arrived`),
   "overlapping-writers": ({ write, token, earlier }) =>
     `${nameOf(write)} has fencing token ${token}, but follows a write with token ${earlier}, as if both clients held the lock`,

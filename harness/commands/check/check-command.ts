@@ -1,6 +1,6 @@
 import { existsSync, statSync } from "node:fs";
 import { isCaptureFile } from "../../../checkers/histories/readers/index.ts";
-import { worst } from "../../../checkers/verdicts/verdict.ts";
+import { worst, outcomeOf } from "../../../checkers/verdicts/verdict.ts";
 import { InputError, OperationError } from "../../../model/errors.ts";
 import { complain } from "../../io/terminal/command-line.ts";
 import { exitCodeOf, exitCodes } from "../../io/terminal/exit-codes.ts";
@@ -97,7 +97,7 @@ async function checkEach(files: readonly string[], flags: CheckFlags): Promise<C
 }
 
 function printOutcomesAsJson(files: readonly FileOutcome[]): void {
-  const verdict = worst(files.map((file) => file.verdict));
+  const verdict = outcomeOf(files);
   const checks = files.flatMap((file) => file.checks);
   if (files.length !== 1) return printVerdictsAsJson({ verdict, checks, files });
 

@@ -1,6 +1,6 @@
 import { dirname } from "node:path";
 import { obstacleAt } from "../../../checkers/support/outputs.ts";
-import { worst, type Verdict } from "../../../checkers/verdicts/verdict.ts";
+import { type Verdict, outcomeOf } from "../../../checkers/verdicts/verdict.ts";
 import { plural } from "../../../model/plural.ts";
 import { cut, formatEvent } from "../../../results/text/index.ts";
 import {
@@ -31,7 +31,7 @@ export function checkTerminalSummary(
   flags: CheckFlags,
   words: readonly string[],
 ): TerminalSummary {
-  const outcome = worst(outcomes.map(({ verdict }) => verdict));
+  const outcome = outcomeOf(outcomes);
   const holding = outcomes.filter(({ verdict }) => verdict === "holds").length;
   const onlyFile = outcomes.length === 1 ? outcomes[0] : undefined;
   const scope =

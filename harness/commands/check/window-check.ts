@@ -6,7 +6,7 @@ import {
   historyInMemory,
   loadEvidenceChecker,
 } from "../../../checkers/index.ts";
-import { mostTolerated } from "../../../checkers/verdicts/tolerances.ts";
+import { mostTolerated } from "../../../checkers/verdicts/tolerances/index.ts";
 import { type Verdict, byWeight, storedVerdict } from "../../../checkers/verdicts/verdict.ts";
 import {
   HistoryWindow,

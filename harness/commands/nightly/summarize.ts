@@ -1,4 +1,4 @@
-import { type Outcome, worst } from "../../../checkers/index.ts";
+import { type Outcome, worst, outcomeOf } from "../../../checkers/index.ts";
 import { summarizeRecoveries } from "../../../checkers/verdicts/recoveries.ts";
 import { formatVersions } from "../../../model/formats/index.ts";
 import { serverDefect } from "../../../model/index.ts";
@@ -139,7 +139,7 @@ function withConclusions(result: JobResult, symptoms: readonly SymptomOutcome[])
     if (failure.isSymptom !== true || sentence === undefined) return failure;
     return { ...failure, baseline: sentence, ...(conclusion === "regression" && { verdict: "violated" }) };
   });
-  return { ...result, failed, verdict: worst([result.verdict, ...failed.map(({ verdict }) => verdict)]) };
+  return { ...result, failed, verdict: outcomeOf([{ verdict: result.verdict }, ...failed]) };
 }
 
 /** So many fit into one line of a terminal. */

@@ -1,5 +1,11 @@
 import { maxBy } from "../../../checkers/support/collections.ts";
-import { type Incident, type Outcome, type Verdict, incidentsOf, worst } from "../../../checkers/index.ts";
+import {
+  type Incident,
+  type Outcome,
+  type Verdict,
+  incidentsOf,
+  outcomeOf,
+} from "../../../checkers/index.ts";
 import { nsPerMs } from "../../../checkers/support/time-units.ts";
 import { isAboutNodes } from "../../../checkers/verdicts/incidents/index.ts";
 import { type RunEvidence, type RunManifest, clientsOf, workSentence } from "../../../results/index.ts";
@@ -43,7 +49,7 @@ export function runTerminalSummary(result: RunResult): TerminalSummary {
   const { manifest } = result;
   const { verdicts, warnings = [] } = manifest;
   const warningLines = warnings.flatMap((warning) => marked("warning", warning, { linesMax: Infinity }));
-  const outcome = worst(verdicts.map(({ verdict }) => verdict));
+  const outcome = outcomeOf(verdicts);
   return {
     brief: () => [
       ...briefLines(manifest, outcome),

@@ -9,12 +9,7 @@ import { describeIssue } from "../../../checkers/verdicts/known-issues.ts";
 import { isUntested } from "../../../checkers/verdicts/verdict.ts";
 import { marked, namesLine, namesWithin, noMark } from "./marked-lines.ts";
 import { incidentSentence, verdictMarks } from "./verdicts.ts";
-import {
-  type Tolerance,
-  describeTolerated,
-  excuses,
-  sumTolerated,
-} from "../../../checkers/verdicts/tolerances.ts";
+import { describeTolerated, isExcuse, sumTolerated } from "../../../checkers/verdicts/tolerances/index.ts";
 
 /** The number of reasons that are spelled out for each outcome. Further properties are only named. */
 const reasonsMax = 3;
@@ -94,9 +89,8 @@ function reasonLimits(
 /** A pass must not hide what it has forgiven. What was not judged comes first. */
 function toleratedLines(passed: readonly Verdict[]): readonly string[] {
   const used = Object.entries<number>(sumTolerated(passed).tolerated ?? {});
-  const isExcuse = ([name]: [string, number]): number => Number(excuses.has(name as Tolerance));
   const names = used
-    .toSorted((a, b) => isExcuse(b) - isExcuse(a))
+    .toSorted(([a], [b]) => Number(isExcuse(b)) - Number(isExcuse(a)))
     .map(([name, times]) => describeTolerated({ [name]: times }));
   return names.length === 0 ? [] : marked(noMark, `tolerated: ${names.join(", ")}`, { linesMax: Infinity });
 }

@@ -7,7 +7,7 @@ import {
   isBareVerdict,
 } from "../../../checkers/verdicts/incidents/index.ts";
 import { describeEachOnce } from "../../../checkers/verdicts/known-issues.ts";
-import { describeTolerated } from "../../../checkers/verdicts/tolerances.ts";
+import { describeTolerated } from "../../../checkers/verdicts/tolerances/index.ts";
 import { isUntested } from "../../../checkers/verdicts/verdict.ts";
 import type { KnownIssue } from "../../../model/index.ts";
 import { describeNotExercised, formatEvent } from "../../../results/text/index.ts";

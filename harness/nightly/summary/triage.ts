@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { dirname, resolve, sep } from "node:path";
 import { z } from "zod";
-import { worst } from "../../../checkers/verdicts/verdict.ts";
+import { outcomeOf } from "../../../checkers/verdicts/verdict.ts";
 import { readStored } from "../../../model/formats/index.ts";
 import { InputError } from "../../../model/index.ts";
 import type {
@@ -110,7 +110,7 @@ export class Triage {
     const isAccepted = failed.some(({ accepts }) => accepts !== undefined);
     if (!isAccepted && !failed.some(({ verdict }) => verdict === "violated")) return result;
     // No failure is better than a known defect, so the job can never come to hold.
-    return { ...result, failed, verdict: worst(["known-defect", ...failed.map(({ verdict }) => verdict)]) };
+    return { ...result, failed, verdict: outcomeOf([{ verdict: "known-defect" }, ...failed]) };
   }
 
   #applyTo(topic: JobTopic, failure: JobFailure, needsNoEntry: boolean): JobFailure {

@@ -9,7 +9,6 @@ import {
   observeLeaders,
   readHistory,
   storedVerdict,
-  worst,
   bypassWarnings,
   checkEvidence,
   failedCheck,
@@ -17,6 +16,7 @@ import {
   present,
   timeoutsIn,
   zookeeperPurpose,
+  outcomeOf,
 } from "../../../checkers/index.ts";
 import { omitUndefined } from "../../../checkers/support/collections.ts";
 import { nsPerMs } from "../../../checkers/support/time-units.ts";
@@ -132,7 +132,7 @@ export async function analyzeRun(directory: string, options: CheckingOptions = {
   const exercised = logs === undefined ? undefined : countExercised(run, logs, verdicts);
   const warnings = [...(isOfApplication ? bypassWarnings(events) : []), ...keptWarnings(lookup, oldVerdicts)];
   return {
-    outcome: worst([checked.outcome, ...oldVerdicts.map(({ verdict }) => verdict)]),
+    outcome: outcomeOf([{ verdict: checked.outcome }, ...oldVerdicts]),
     verdicts,
     withoutEvidence: evidence.episodes === undefined ? checked.withoutEvidence : [],
     operations,

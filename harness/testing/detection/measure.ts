@@ -1,4 +1,4 @@
-import { type Outcome, type Verdict, worst } from "../../../checkers/index.ts";
+import { type Outcome, type Verdict, outcomeOf } from "../../../checkers/index.ts";
 import { type Event, messageOf } from "../../../model/index.ts";
 import { type CheckerByEvidence, checkersOf } from "./adapter.ts";
 import { applyChange } from "./corruption.ts";
@@ -63,7 +63,7 @@ async function judge(
     for (const view of views) verdicts.push(...(await check(view)));
     const failed = verdicts.filter(({ verdict }) => verdict !== "holds");
     return {
-      outcome: worst(verdicts.map(({ verdict }) => verdict)),
+      outcome: outcomeOf(verdicts),
       detail: failed.map(({ name, detail }) => `${name}: ${detail}`).join("; "),
     };
   } catch (error) {

@@ -27,14 +27,13 @@ export type BarrierCall = {
 };
 
 type Place = { readonly id: PlaceId; readonly isAwaited: boolean };
-type Barrier = { readonly waiting: readonly Place[]; readonly rounds: readonly (readonly Place[])[] };
+export type Barrier = { readonly waiting: readonly Place[]; readonly rounds: readonly (readonly Place[])[] };
 
 export const barrier: SequentialSpecification<Barrier> = {
   name: "barrier",
   initial: { waiting: [], rounds: [] },
   key: ({ waiting, rounds }) => [keyOf(waiting), ...rounds.map(keyOf).sort()].join("|"),
   step,
-  restrictedTo,
 };
 
 function step(state: Barrier, { f, argument }: Call): readonly Barrier[] {
@@ -68,32 +67,11 @@ function takenOver({ waiting, rounds }: Barrier, ids: readonly PlaceId[], place:
 }
 
 function without({ waiting, rounds }: Barrier, id: PlaceId): Barrier {
-  const others = (places: readonly Place[]): Place[] => places.filter((place) => place.id !== id);
+  const others = (places: readonly Place[]): readonly Place[] =>
+    places.some((place) => place.id === id) ? places.filter((place) => place.id !== id) : places;
   return { waiting: others(waiting), rounds: rounds.map(others).filter(({ length }) => length > 0) };
 }
 
 function keyOf(places: readonly Place[]): string {
   return String(places.map(({ id, isAwaited }) => (isAwaited ? `${id}!` : `${id}`)).sort());
-}
-
-/** Keeps two arrivals apart if one exits before the other departs, so the search need not go that far. */
-function restrictedTo(calls: readonly Call[]): SequentialSpecification<unknown> {
-  const [departures, exits] = [new Map<PlaceId, number>(), new Map<PlaceId, number>()];
-  for (const [at, { f, argument }] of calls.entries()) {
-    const { id, replaces = [] } = argument as BarrierCall;
-    if (f === "exit") exits.set(id, at);
-    if (f !== "arrive" && f !== "pass") departures.getOrInsert(replaces[0] ?? id, at);
-  }
-  const outstays = ({ id, isAwaited }: Place, other: Place): boolean =>
-    isAwaited &&
-    typeof id === "number" &&
-    (departures.get(id) ?? Infinity) > (exits.get(other.id) ?? Infinity);
-  const fits = (state: Barrier, id: PlaceId): boolean => {
-    const places = roundOf(state, id) ?? state.waiting;
-    const own = places.find((place) => place.id === id);
-    return own === undefined || !places.some((other) => outstays(own, other) || outstays(other, own));
-  };
-  const restricted: typeof step = (state, call) =>
-    step(state, call).filter((next) => call.f !== "arrive" || fits(next, (call.argument as BarrierCall).id));
-  return { ...barrier, step: restricted } as SequentialSpecification<unknown>;
 }

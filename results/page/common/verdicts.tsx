@@ -2,7 +2,7 @@ import type { ComponentChild } from "preact";
 import { describeFinding } from "../../../checkers/verdicts/sentences/index.ts";
 import type { KnownIssue } from "../../../model/defects/index.ts";
 import { describeEachOnce } from "../../../checkers/verdicts/known-issues.ts";
-import { describeTolerated } from "../../../checkers/verdicts/tolerances.ts";
+import { describeTolerated } from "../../../checkers/verdicts/tolerances/index.ts";
 import { type Verdict, fromTheWorst, isUntested } from "../../../checkers/verdicts/verdict.ts";
 import { describeNotExercised } from "../../text/index.ts";
 import { Badge } from "./entry.tsx";

@@ -1,8 +1,12 @@
 import { searchIndex } from "../../../../model/ascending.ts";
-import { type BarrierCall, barrier } from "../../../../model/sequential/index.ts";
-import { type IntervalCall, decideCalls, earliestFailure } from "./decide.ts";
-
-type Call = IntervalCall & { readonly argument: BarrierCall };
+import {
+  type Barrier,
+  type BarrierCall,
+  type SequentialSpecification,
+  barrier,
+} from "../../../../model/sequential/index.ts";
+import { type Call, fitOf, proposeRounds } from "./barrier-rounds.ts";
+import { decideCalls, earliestFailure } from "./decide.ts";
 
 /** A call that no rounds allow, and how many were `there`, unless that was enough. */
 export type EarlyPass<Early> = { readonly call: Early; readonly there?: number; readonly isUndecided?: true };
@@ -13,12 +17,32 @@ export function findEarlyPass<Own extends Call>(
   deadline: number,
 ): EarlyPass<Own> | undefined {
   const counted = countRounds(calls, "pass") ?? countRounds(calls, "exit");
-  const finding = counted ? undefined : decideCalls(calls, barrier, deadline);
-  if (finding === undefined || finding.verdict === "holds") return counted;
+  if (counted !== undefined) return counted;
+  const proposal = proposeRounds(calls, (performance.now() + deadline) / 2);
+  const finding = decideCalls(calls, foreseeing, deadline, proposal);
+  if (finding.verdict === "holds") return undefined;
   if (finding.verdict === "unknown")
     return { call: calls.findLast(({ f }) => f === "pass")!, isUndecided: true };
-  return { call: calls[earliestFailure(calls, barrier, finding.unexplained, deadline)]! };
+  return { call: calls[earliestFailure(calls, foreseeing, finding.unexplained, deadline)]! };
 }
+
+/** Spares the search the rounds that cannot leave together. */
+const foreseeing: SequentialSpecification<Barrier> = {
+  ...barrier,
+  restrictedTo(calls) {
+    const fit = fitOf(calls);
+    const step: typeof barrier.step = (state, call) => {
+      const own = call.argument as BarrierCall;
+      const isApart = call.f === "arrive" && !state.waiting.every((other) => fit(own, other));
+      return barrier
+        .step(state, call)
+        .filter(
+          ({ waiting }) => !isApart || waiting.length === state.waiting.length || own.replaces!.length > 0,
+        );
+    };
+    return { ...barrier, step } as SequentialSpecification<unknown>;
+  },
+};
 
 /**
  * A sweep that only counts. Who passes one side needs a round, and best takes those who must pass soonest. Any

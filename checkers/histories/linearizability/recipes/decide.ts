@@ -3,7 +3,7 @@ import { findEarliestFailure } from "../explanation.ts";
 import { ObjectCheck, type ObjectFinding } from "../object-check.ts";
 import type { TimedOperation } from "../operations.ts";
 import { Oracle } from "../oracle.ts";
-import { type VerifiedOperation, verify } from "../verify.ts";
+import { type VerifiedOperation, type Witness, verify } from "../verify.ts";
 
 /* For the checks of recipes, which derive their calls from a history, and word their own findings. */
 
@@ -21,13 +21,13 @@ export function decideCalls<State>(
   calls: readonly IntervalCall[],
   specification: SequentialSpecification<State>,
   deadline: number,
-  proposed?: readonly number[],
+  proposed?: Witness,
 ): ObjectFinding {
   const operations = calls.map(asOperation);
   if (proposed !== undefined && flawOf(operations, proposed, specification) === undefined)
     return {
       verdict: "holds",
-      order: proposed,
+      order: proposed.order,
       algorithm: { name: "proposal", source: "" },
       configurations: 0,
     };
@@ -57,16 +57,16 @@ export function assertLinearization<State>(
     call: at,
     return: at,
   }));
-  const flaw = flawOf(operations, [...calls.keys()], specification);
+  const flaw = flawOf(operations, { order: [...calls.keys()] }, specification);
   if (flaw !== undefined) throw new Error(`the sweep for ${specification.name} is wrong: ${flaw}`);
 }
 
 function flawOf<State>(
   operations: readonly VerifiedOperation[],
-  order: readonly number[],
+  witness: Witness,
   specification: SequentialSpecification<State>,
 ): string | undefined {
-  const verification = verify(operations, { order }, specification);
+  const verification = verify(operations, witness, specification);
   for (;;) {
     const { done, value } = verification.next();
     if (done === true) return value;

@@ -1,258 +1,324 @@
 import type { GroupCall } from "../../../../model/sequential/index.ts";
 import type { IntervalCall } from "./decide.ts";
-import { memberOf } from "./group-bounds.ts";
 
 /*
- * Proposes an order for a group. Each list comes as soon as the open joins and leaves can make it true. Those come
- * only when a list needs them, or when they return (Lowe, Concurrency & Computation 29, 2017). It refutes nothing.
+ * Proposes an order for a group, by a beam search through the returns. A join or a leave is placed only when it
+ * returns, or when a list needs it (Lowe, Concurrency & Computation 29, 2017). A list is placed as soon as it is
+ * true. So the only choice is which lists to make true before a write returns. It refutes nothing.
  */
 
-/** Calls are given by their indexes. A list is stuck if it has returned without a place. */
+/** Calls are given by their indexes. `stuck` has returned without a place, and `members` have kept it waiting. */
 export type Proposal =
   | { readonly order: number[] }
-  | { readonly stuck: number; readonly members: Set<string> };
+  | { readonly stuck: number; readonly members: ReadonlySet<string> };
 
-/** The first call has to come before the second. */
-type Precedence = readonly [number, number];
+/**
+ * How many candidates the search keeps, and for how many events before a session's first call it tries the lists
+ * of that session. Most sessions begin up to date.
+ */
+type Effort = { readonly width: number; readonly lag: number };
+const efforts: readonly Effort[] = [
+  { width: 4, lag: 50 },
+  { width: 48, lag: 100 },
+  { width: 48, lag: Infinity },
+];
 
-/** Repairs that may follow one another without getting further. */
-const vainRepairsMax = 8;
+/** One way to order the calls so far. It has only what the others do not share. */
+interface Candidate {
+  readonly placed: ReadonlySet<number>;
+  /** By member: the join by which it is in, or `out`. */
+  readonly changes: ReadonlyMap<string, number>;
+  readonly last: Link | undefined;
+}
 
-/** If a list is stuck because of an earlier choice, this reverses that choice and tries again. */
-export function proposeOrder(calls: readonly IntervalCall[], deadline: number = Infinity): Proposal {
-  const attempt = new Attempt(calls);
-  let [furthest, vainCount] = [-1, 0];
-  let failure: Proposal | undefined;
-  for (let stuck = attempt.run(); stuck !== undefined; stuck = attempt.run()) {
-    if (calls[stuck]!.return > furthest) {
-      [furthest, vainCount] = [calls[stuck]!.return, 0];
-      failure = { stuck, members: attempt.wrongMembers.get(stuck) ?? new Set() };
-    }
-    if (++vainCount > vainRepairsMax || performance.now() > deadline || !attempt.repair(stuck))
-      return failure!;
+type Link = { readonly at: number; readonly previous: Link | undefined };
+
+const out = -1;
+
+/** One of the `orders` of the calls: its calls by their ends, and how many of the first ones all have placed. */
+type Order = { readonly name: string; readonly byEnd: number[]; doneCount: number };
+
+/** `calls` are sorted by `call`. */
+export function proposeOrder(calls: readonly IntervalCall[], deadline: number): Proposal {
+  let proposal: Proposal | undefined;
+  for (const effort of efforts)
+    if (proposal === undefined || "stuck" in proposal) proposal = search(calls, effort, deadline);
+  return proposal!;
+}
+
+function search(calls: readonly IntervalCall[], effort: Effort, deadline: number): Proposal {
+  const proposer = new Proposer(calls, effort);
+  const answered = [...calls.keys()].filter((at) => calls[at]!.return < Infinity);
+  let beam: readonly Candidate[] = [{ placed: new Set(), changes: new Map(), last: undefined }];
+  for (const at of answered.sort((a, b) => calls[a]!.return - calls[b]!.return)) {
+    const next = performance.now() < deadline ? proposer.pass(beam, at) : [];
+    if (next.length === 0) return proposer.stuckAt(beam[0]!, at);
+    beam = next;
   }
-  return { order: attempt.placed.map(({ at }) => at) };
+  const order: number[] = [];
+  for (let link = beam[0]!.last; link !== undefined; link = link.previous) order.push(link.at);
+  return { order: order.reverse() };
 }
 
-/** One of the `orders` of the calls: its calls by their ends, and how many of the first ones have a place. */
-interface Order {
-  readonly name: string;
-  readonly byEnd: number[];
-  placedCount: number;
-}
-
-interface Placement {
-  readonly at: number;
-  /** The position in the timeline. */
-  readonly step: number;
-  /** The list for which a write was placed early. */
-  readonly forList: number | undefined;
-  /** The placement of the same member before it, and the join by which that member is in afterwards. */
-  readonly previous: Placement | undefined;
-  readonly join: number | undefined;
-  /** The counts of its orders before it. */
-  readonly counts: readonly number[];
-}
-
-class Attempt {
-  readonly placed: Placement[] = [];
-  /** For each list: the members that have kept it waiting. */
-  readonly wrongMembers = new Map<number, Set<string>>();
+class Proposer {
   readonly #calls: readonly IntervalCall[];
-  /** The calls and the returns in the order of time. A return is the complement of its index. */
-  readonly #timeline: readonly number[];
+  readonly #width: number;
   readonly #orders: readonly (readonly Order[])[];
-  readonly #placements: (Placement | undefined)[] = [];
-  readonly #lastWrites = new Map<string, Placement | undefined>();
-  readonly #members = new Set<string>();
-  /** The calls that have begun and have no place, by member. Lists have none. */
-  readonly #open = new Map<string | undefined, Set<number>>();
-  /** For each call: those that repairs have put before it. */
-  readonly #predecessors = new Map<number, number[]>();
-  /** Choices that have kept a list waiting, as the precedences that reverse them. */
-  readonly #suspects: { readonly list: number; readonly reversed: Precedence }[] = [];
-  #step = 0;
+  /** For each list: the members that have kept it waiting. */
+  readonly #obstacles = new Map<number, Set<string>>();
+  /** The calls that have not begun, each with its time, from the last to the first. */
+  readonly #coming: (readonly [at: number, time: number])[];
 
-  constructor(calls: readonly IntervalCall[]) {
+  // What all candidates share.
+  readonly #done = new Set<number>();
+  readonly #doneJoins = new Set<number | undefined>();
+  readonly #members = new Map<string, number>();
+  /** The calls that have begun and are not done, by member. Lists have none. */
+  readonly #open = new Map<string | undefined, Set<number>>();
+
+  constructor(calls: readonly IntervalCall[], { width, lag }: Effort) {
+    this.#width = width;
     this.#calls = calls;
-    const returns = [...calls.keys()].filter((at) => calls[at]!.return < Infinity).map((at) => ~at);
-    this.#timeline = [...returns, ...calls.keys()].sort((a, b) => this.#timeOf(a) - this.#timeOf(b));
     const orders = new Map<string, Order>();
-    this.#orders = calls.map(({ argument }, at) =>
-      Object.keys((argument as GroupCall).orders ?? {}).map((name) => {
-        const order = orders.getOrInsertComputed(name, () => ({ name, byEnd: [], placedCount: 0 }));
+    this.#orders = calls.map((_, at) =>
+      Object.keys(this.#argument(at).orders ?? {}).map((name) => {
+        const order = orders.getOrInsertComputed(name, () => ({ name, byEnd: [], doneCount: 0 }));
         order.byEnd.push(at);
         return order;
       }),
     );
     for (const order of orders.values())
       order.byEnd.sort((a, b) => this.#intervalIn(order, a)[1] - this.#intervalIn(order, b)[1]);
+    this.#coming = calls.map(({ call }, at) => {
+      const session = this.#isList(at) ? this.#orders[at]!.find(({ name }) => name !== "zxid") : undefined;
+      return [
+        at,
+        Math.max(call, session === undefined ? call : this.#intervalIn(session, session.byEnd[0]!)[0] - lag),
+      ];
+    });
+    this.#coming.sort(([a, one], [b, other]) => other - one || b - a);
   }
 
-  /** Continues to the end, or to a call that is stuck. */
-  run(): number | undefined {
-    for (; this.#step < this.#timeline.length; this.#step++) {
-      const at = this.#timeline[this.#step]!;
-      if (at >= 0) this.#openOf(at).add(at);
-      if (at >= 0 || this.#placements[~at] !== undefined) continue;
-      this.#placeLists();
-      if (!this.#place(~at, undefined)) return this.#listBefore(~at);
+  /** The candidates that have placed this call by its return. */
+  pass(beam: readonly Candidate[], at: number): readonly Candidate[] {
+    if (this.#done.has(at)) return beam;
+    while ((this.#coming.at(-1)?.[1] ?? Infinity) < this.#calls[at]!.return) {
+      const [next] = this.#coming.pop()!;
+      this.#openOf(this.#argument(next).member).add(next);
+    }
+
+    const passed: Candidate[] = [];
+    const pending = beam.map((candidate) => ({ candidate, isNeeded: true }));
+    for (const { candidate: given, isNeeded } of pending) {
+      const { candidate, options } = this.#withTrueLists(given);
+      if (isNeeded || candidate !== given) passed.push(...this.#with(candidate, at));
+      if (this.#has(candidate, at) || pending.length > this.#width * 16) continue;
+      // A list whose writes include those of another one can come after that.
+      const least = options.filter((one) => !options.some((other) => this.#hasFewerWrites(other, one)));
+      for (const option of least)
+        pending.push({ candidate: option, isNeeded: this.#precludes(at, option.last!.at) });
+    }
+    return this.#shared(this.#best(passed));
+  }
+
+  stuckAt(candidate: Candidate, at: number): Proposal {
+    const before = this.#isList(at) ? undefined : this.#awaitedBy(candidate, at);
+    return before === undefined
+      ? { stuck: at, members: this.#obstacles.get(at) ?? new Set() }
+      : this.stuckAt(candidate, before);
+  }
+
+  /** Places the lists that need no write. `options` each place one more. */
+  #withTrueLists(given: Candidate): { candidate: Candidate; options: Candidate[] } {
+    for (let candidate = given; ;) {
+      const [before, options] = [candidate, [] as Candidate[]];
+      for (const list of this.#openOf(undefined)) {
+        const [first, ...others] = this.#has(candidate, list) ? [] : this.#with(candidate, list);
+        if (first !== undefined && first.last!.previous === candidate.last) candidate = first;
+        else if (first !== undefined) options.push(first, ...others);
+      }
+      if (candidate === before) return { candidate, options };
+    }
+  }
+
+  /** The ways to place a call behind the writes that it needs. */
+  #with(candidate: Candidate, at: number): Candidate[] {
+    if (this.#has(candidate, at)) return [candidate];
+    if (!this.#openOf(this.#argument(at).member).has(at)) return [];
+    const before = this.#awaitedBy(candidate, at);
+    if (before !== undefined && this.#isList(before)) return [];
+    const needed = before === undefined ? this.#writesFor(candidate, at) : [before];
+    if (needed.includes(undefined)) return [];
+    if (needed.length > 0) return this.#with(candidate, needed[0]!).flatMap((next) => this.#with(next, at));
+
+    // A write can come just before another one of its member, where no list sees it.
+    const { member } = this.#argument(at);
+    const hidden = [...(member === undefined ? [] : this.#openOf(member))].filter(
+      (other) => other !== at && this.#calls[other]!.return < Infinity && this.#isFree(candidate, other),
+    );
+    const choices = [[], ...hidden.map((other) => [other]), ...(hidden.length > 1 ? [hidden] : [])];
+    return choices.map((first) =>
+      [...first, at].reduce((next, write) => this.#append(next, write), candidate),
+    );
+  }
+
+  /** For each member about which a list is wrong: the open write that makes it right, and returns first. */
+  #writesFor(candidate: Candidate, list: number): (number | undefined)[] {
+    if (!this.#isList(list)) return [];
+    const listed = new Set(this.#calls[list]!.result as readonly string[]);
+    const isWrong = (member: string): boolean =>
+      listed.has(member) === (this.#joinOf(candidate, member) === out);
+    return [...listed.union(this.#members).union(candidate.changes)].filter(isWrong).map((member) => {
+      const helps = (at: number): boolean =>
+        !this.#has(candidate, at) && listed.has(member) === (this.#after(candidate, at) !== out);
+      // A loss is of no use later, unlike a leave without a response.
+      const rank = (at: number): number =>
+        Math.min(this.#calls[at]!.return, 2 ** 40 - (this.#argument(at).join ?? out));
+      const [first] = [...this.#openOf(member)].filter(helps).sort((a, b) => rank(a) - rank(b));
+      if (first === undefined || !this.#isFree(candidate, first))
+        this.#obstacles.getOrInsert(list, new Set()).add(member);
+      return first;
+    });
+  }
+
+  /** A call without a place that must come before this one. */
+  #awaitedBy(candidate: Candidate, at: number): number | undefined {
+    for (const order of this.#orders[at]!) {
+      let position = order.doneCount;
+      while (this.#has(candidate, order.byEnd[position]!)) position++;
+      const first = order.byEnd[position]!;
+      if (this.#intervalIn(order, first)[1] < this.#intervalIn(order, at)[0]) return first;
     }
     return undefined;
   }
 
-  /** The list for which a write waits, if it waits for one. */
-  #listBefore(at: number, depth: number = 0): number {
-    const other = this.#calls[at]!.f === "members" || depth > depthMax ? undefined : this.#awaitedBy(at);
-    return other === undefined ? at : this.#listBefore(other, depth + 1);
-  }
-
-  /** Reverses the last suspect choice, at best one of this list, and goes back to it. False if there is none. */
-  repair(stuck: number): boolean {
-    const isNew = ({ reversed: [first, second] }: { reversed: Precedence }): boolean =>
-      this.#placements[second] !== undefined && this.#predecessors.get(second)?.includes(first) !== true;
-    const suspect =
-      this.#suspects.findLast((each) => each.list === stuck && isNew(each)) ?? this.#suspects.findLast(isNew);
-    if (suspect === undefined) return false;
-    const [first, second] = suspect.reversed;
-    this.#predecessors.getOrInsert(second, []).push(first);
-    const { step } = this.#placements[second]!;
-    while ((this.placed.at(-1)?.step ?? -1) >= step) this.#undo();
-    for (const at of this.#timeline.slice(step, this.#step)) if (at >= 0) this.#openOf(at).delete(at);
-    this.#step = step;
-    return true;
-  }
-
-  /** The list that needs the fewest writes comes first, because the others may need those writes and more. */
-  #placeLists(): void {
-    for (;;) {
-      let best: { list: number; count: number } | undefined;
-      for (const list of [...(this.#open.get(undefined) ?? [])]) {
-        const before = this.placed.length;
-        if (!this.#place(list, list)) continue;
-        const count = this.placed.length - before;
-        if (count === 1) best = { list, count };
-        else while (this.placed.length > before) this.#undo();
-        if (count < (best?.count ?? Infinity)) best = { list, count };
-      }
-      if (best === undefined) return;
-      this.#place(best.list, best.list);
-    }
-  }
-
-  /** Places a call behind all that it needs, or changes nothing and returns false. */
-  #place(at: number, forList: number | undefined, depth: number = 0): boolean {
-    if (this.#placements[at] !== undefined) return true;
-    const before = this.placed.length;
-    const isList = this.#calls[at]!.f === "members";
-    // Repairs can make a cycle.
-    let isPossible =
-      this.#openOf(at).has(at) && (!isList || (at === forList && depth === 0)) && depth < depthMax;
-    for (let other = this.#awaitedBy(at); isPossible && other !== undefined; other = this.#awaitedBy(at))
-      isPossible = this.#place(other, forList, depth + 1);
-    if (isPossible && (!isList || this.#makeTrue(at))) return this.#append(at, forList);
-    while (this.placed.length > before) this.#undo();
-    return false;
-  }
-
-  /** A call without a place that must come before this one. */
-  #awaitedBy(at: number): number | undefined {
-    for (const order of this.#orders[at]!) {
-      const first = order.byEnd[order.placedCount]!;
-      if (this.#intervalIn(order, first)[1] < this.#intervalIn(order, at)[0]) return first;
-    }
-    return this.#predecessors.get(at)?.find((other) => this.#placements[other] === undefined);
-  }
-
-  #makeTrue(list: number): boolean {
-    const listed = new Set(this.#calls[list]!.result as readonly string[]);
-    const isWrong = (member: string): boolean => listed.has(member) !== this.#members.has(member);
-    const stubborn = [...listed.symmetricDifference(this.#members)].filter((member) => {
-      const needed = listed.has(member) ? "join" : "leave";
-      const writes = [...(this.#open.get(member) ?? [])].filter((at) => this.#changes(at, needed));
-      // The write that returns first is of least use later, and so is a loss.
-      const rank = (at: number): number =>
-        Math.min(this.#calls[at]!.return, 2 ** 40 - Number(this.#isLoss(at)));
-      return (
-        isWrong(member) && !writes.sort((a, b) => rank(a) - rank(b)).some((at) => this.#place(at, list, 1))
-      );
-    });
-    for (const member of stubborn) this.wrongMembers.getOrInsert(list, new Set()).add(member);
-    const reversals = stubborn.map((member) => this.#reversalFor(list, this.#lastWrites.get(member)));
-    if (reversals.length > 0 && !reversals.includes(undefined))
-      this.#suspects.push({ list, reversed: reversals[0]! });
-    return stubborn.length === 0 && listed.size === this.#members.size && listed.isSubsetOf(this.#members);
-  }
-
-  /** How a list could have avoided this write: by preceding the list that took it, or by another order of writes. */
-  #reversalFor(list: number, write: Placement | undefined): Precedence | undefined {
-    if (write === undefined) return undefined;
-    const { call, return: end } = this.#calls[write.at]!;
-    const isOpen = end >= this.#timeOf(this.#timeline[this.#step]!);
-    if (isOpen && write.forList !== undefined && write.forList !== list) return [list, write.forList];
-    let rival = write.previous;
-    while (rival !== undefined && this.#calls[rival.at]!.f === this.#calls[write.at]!.f)
-      rival = rival.previous;
-    return rival !== undefined && call < this.#calls[rival.at]!.return ? [write.at, rival.at] : undefined;
-  }
-
-  #changes(at: number, needed: string): boolean {
-    const write = this.#calls[at]!;
-    const isOwn = (write.argument as GroupCall).join === this.#lastWrites.get(memberOf(write))?.join;
-    return write.f === needed && (!this.#isLoss(at) || isOwn);
-  }
-
-  #isLoss(at: number): boolean {
-    return this.#calls[at]!.f === "leave" && (this.#calls[at]!.argument as GroupCall).join !== undefined;
-  }
-
-  #append(at: number, forList: number | undefined): true {
-    const { f, argument } = this.#calls[at]!;
-    const { member, join } = argument as GroupCall;
-    const previous = member === undefined ? undefined : this.#lastWrites.get(member);
-    const counts = this.#orders[at]!.map(({ placedCount }) => placedCount);
-    const placement = {
-      at,
-      step: this.#step,
-      forList,
-      previous,
-      join: f === "join" ? join : undefined,
-      counts,
+  #append(candidate: Candidate, at: number): Candidate {
+    const { member } = this.#argument(at);
+    const changes =
+      member === undefined
+        ? candidate.changes
+        : new Map(candidate.changes).set(member, this.#after(candidate, at));
+    // Once its member is out, a loss can do nothing more, so nobody needs to know whether it was used.
+    const isLoss = this.#lostJoin(at) !== undefined;
+    return {
+      placed: isLoss ? candidate.placed : new Set(candidate.placed).add(at),
+      changes,
+      last: { at, previous: candidate.last },
     };
-    this.placed.push((this.#placements[at] = placement));
-    this.#openOf(at).delete(at);
-    if (member !== undefined) this.#setLastWrite(member, placement);
-    for (const order of this.#orders[at]!)
-      while (this.#placements[order.byEnd[order.placedCount] ?? -1] !== undefined) order.placedCount++;
-    return true;
   }
 
-  #undo(): void {
-    const { at, previous, counts } = this.placed.pop()!;
-    this.#placements[at] = undefined;
-    this.#openOf(at).add(at);
-    if (this.#calls[at]!.f !== "members") this.#setLastWrite(memberOf(this.#calls[at]!), previous);
-    for (const [position, order] of this.#orders[at]!.entries()) order.placedCount = counts[position]!;
+  /** Those that no other one makes needless, with the most lists and the fewest writes first. */
+  #best(candidates: readonly Candidate[]): Candidate[] {
+    if (candidates.length < 2) return [...candidates];
+    const scoreOf = ({ placed }: Candidate): number =>
+      placed
+        .values()
+        .reduce(
+          (sum, at) => sum + (this.#isList(at) ? 100 : this.#calls[at]!.return < Infinity ? -1 : -1000),
+          0,
+        );
+    const covers = (one: Candidate, other: Candidate): boolean =>
+      one.placed
+        .symmetricDifference(other.placed)
+        .values()
+        .every((at) =>
+          one.placed.has(at) ? this.#isList(at) : this.#calls[at]!.return === Infinity && !this.#isList(at),
+        ) &&
+      [...one.changes.keys(), ...other.changes.keys()].every(
+        (each) => this.#joinOf(one, each) === this.#joinOf(other, each),
+      );
+    const kept: Candidate[] = [];
+    for (const { candidate } of candidates
+      .map((each) => ({ candidate: each, score: scoreOf(each) }))
+      .sort((a, b) => b.score - a.score))
+      if (kept.length < this.#width && !kept.some((one) => covers(one, candidate))) kept.push(candidate);
+    return kept;
   }
 
-  #setLastWrite(member: string, write: Placement | undefined): void {
-    this.#lastWrites.set(member, write);
-    if (write !== undefined && this.#calls[write.at]!.f === "join") this.#members.add(member);
-    else this.#members.delete(member);
+  /** Moves what all candidates share out of them. */
+  #shared(beam: readonly Candidate[]): readonly Candidate[] {
+    const [first] = beam;
+    for (const at of first?.placed ?? []) {
+      if (!beam.every(({ placed }) => placed.has(at))) continue;
+      this.#done.add(at);
+      this.#doneJoins.add(this.#argument(at).join);
+      this.#openOf(this.#argument(at).member).delete(at);
+      for (const order of this.#orders[at]!)
+        while (this.#done.has(order.byEnd[order.doneCount]!)) order.doneCount++;
+    }
+    const agreed = new Set<string>();
+    for (const [member, join] of first?.changes ?? []) {
+      if (!beam.every((other) => this.#joinOf(other, member) === join)) continue;
+      if (join === out) this.#members.delete(member);
+      else this.#members.set(member, join);
+      agreed.add(member);
+      for (const at of this.#openOf(member)) {
+        const lost = this.#lostJoin(at);
+        if (lost !== undefined && lost !== join && this.#doneJoins.has(lost)) this.#openOf(member).delete(at);
+      }
+    }
+    return beam.map(({ placed, changes, last }) => ({
+      placed: placed.difference(this.#done),
+      changes: new Map(changes.entries().filter(([member]) => !agreed.has(member))),
+      last,
+    }));
   }
 
-  #openOf(at: number): Set<number> {
-    return this.#open.getOrInsertComputed((this.#calls[at]!.argument as GroupCall).member, () => new Set());
+  /** Whether a list cannot come directly after a call. */
+  #precludes(at: number, list: number): boolean {
+    if (this.#isList(at) || this.#argument(at).orders?.["zxid"] !== undefined) return true;
+    const isListed = (this.#calls[list]!.result as readonly string[]).includes(this.#argument(at).member!);
+    return isListed !== (this.#calls[at]!.f === "join");
+  }
+
+  #hasFewerWrites(one: Candidate, other: Candidate): boolean {
+    const writesOf = ({ placed }: Candidate): Set<number> =>
+      new Set(placed.values().filter((at) => !this.#isList(at)));
+    const agrees = ([member, join]: [string, number]): boolean => this.#joinOf(other, member) === join;
+    return (
+      one.placed.size < other.placed.size &&
+      writesOf(one).isSubsetOf(other.placed) &&
+      one.changes.entries().every(agrees)
+    );
+  }
+
+  /** What a write makes of its member. */
+  #after(candidate: Candidate, at: number): number {
+    const { member, join } = this.#argument(at);
+    if (this.#calls[at]!.f === "join") return join ?? 0;
+    const current = this.#joinOf(candidate, member!);
+    return join === undefined || join === current ? out : current;
+  }
+
+  #joinOf({ changes }: Candidate, member: string): number {
+    return changes.get(member) ?? this.#members.get(member) ?? out;
+  }
+
+  #isFree(candidate: Candidate, at: number): boolean {
+    return !this.#has(candidate, at) && this.#awaitedBy(candidate, at) === undefined;
+  }
+
+  #has({ placed }: Candidate, at: number): boolean {
+    return placed.has(at) || this.#done.has(at);
+  }
+
+  #lostJoin(at: number): number | undefined {
+    return this.#calls[at]!.f === "leave" ? this.#argument(at).join : undefined;
+  }
+
+  #isList(at: number): boolean {
+    return this.#calls[at]!.f === "members";
+  }
+
+  #openOf(member: string | undefined): Set<number> {
+    return this.#open.getOrInsertComputed(member, () => new Set());
   }
 
   #intervalIn({ name }: Order, at: number): readonly [number, number] {
-    return (this.#calls[at]!.argument as GroupCall).orders![name]!;
+    return this.#argument(at).orders![name]!;
   }
 
-  #timeOf(entry: number): number {
-    return entry >= 0 ? this.#calls[entry]!.call : this.#calls[~entry]!.return;
+  #argument(at: number): GroupCall {
+    return this.#calls[at]!.argument as GroupCall;
   }
 }
-
-/** No chain of writes that wait for each other is longer, unless it is a cycle. */
-const depthMax = 1000;

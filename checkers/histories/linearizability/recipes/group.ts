@@ -36,7 +36,7 @@ export function decideGroup<Call extends IntervalCall>(
   const conflict =
     "order" in proposal ? undefined : findConflict(calls, calls[proposal.stuck]!, proposal.members, deadline);
   if (conflict !== undefined) return { conflicts: [conflict] };
-  const finding = decideCalls(calls, group, deadline, "order" in proposal ? proposal.order : undefined);
+  const finding = decideCalls(calls, group, deadline, "order" in proposal ? proposal : undefined);
   if (finding.verdict === "holds") return { order: finding.order.map((at) => calls[at]!) };
   const stuck = calls["stuck" in proposal ? proposal.stuck : 0]!;
   return { conflicts: [{ lists: [stuck], isUndecided: finding.verdict === "unknown" }] };

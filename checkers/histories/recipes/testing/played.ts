@@ -1,5 +1,5 @@
 import * as fc from "fast-check";
-import { type Event, HistoryBuilder, type Json } from "../../../../model/index.ts";
+import { type Event, HistoryBuilder, type Json, fieldsOf } from "../../../../model/index.ts";
 
 /** A correct recipe with its servers. `dice` are small numbers that make its choices. */
 export interface PlayedRecipe {
@@ -81,6 +81,7 @@ export function play(recipe: PlayedRecipe, clients: number, moves: Iterable<Move
       end(call.response);
     }
   }
+  for (const client of running.keys()) history.info(processes[client]!);
   return { events: history.events, isSound };
 }
 
@@ -133,27 +134,41 @@ export function playedGroup(names: number, hasEvidence: boolean): PlayedRecipe {
       return [isIn.delete(client) ? "leave" : (isIn.add(client), "join"), `m${client}`];
     },
     apply(client, f, value, dice) {
-      if (f === "join") seen.set(client, change((members) => members.set(value as string, client)));
-      if (f === "leave") seen.set(client, change((members) => members.delete(value as string)));
+      if (f === "join")
+        seen.set(
+          client,
+          change((members) => members.set(value as string, client)),
+        );
+      if (f === "leave")
+        seen.set(
+          client,
+          change((members) => members.delete(value as string)),
+        );
       if (f !== "members") return value;
       const lagging = states.length - 1 - Math.max(0, dice - 15);
       seen.set(client, Math.max(seen.get(client) ?? 0, lagging));
       return [...states[seen.get(client)!]!.keys()];
     },
-    guess: (f, value, dice) => (f === "members" ? [0, 1, 3].filter((_, at) => dice & (1 << at)).map((at) => `m${at}`) : value),
+    guess: (f, value, dice) =>
+      f === "members" ? [0, 1, 3].filter((_, at) => dice & (1 << at)).map((at) => `m${at}`) : value,
     lose(client) {
       change((members) => members.forEach((owner, name) => owner === client && members.delete(name)));
       sessions.set(client, (sessions.get(client) ?? 0) + 1);
       for (const known of [seen, isIn]) known.delete(client);
     },
     evidence: (client) =>
-      hasEvidence ? { session: `0x${client}0${sessions.get(client) ?? 0}`, zxid: 1 + (seen.get(client) ?? 0) } : {},
+      hasEvidence
+        ? { session: `0x${client}0${sessions.get(client) ?? 0}`, zxid: 1 + (seen.get(client) ?? 0) }
+        : {},
   };
 }
 
 /** Two locks, for reading and for writing. Its calls name their owners, and nobody acquires one twice. */
 export function playedLocks(): PlayedRecipe {
-  const [held, believed] = [new Map<number, readonly [string, Json]>(), new Map<number, readonly [string, Json]>()];
+  const [held, believed] = [
+    new Map<number, readonly [string, Json]>(),
+    new Map<number, readonly [string, Json]>(),
+  ];
   const asked = new Map<number, Json>();
   return {
     ask(client, dice) {
@@ -164,8 +179,10 @@ export function playedLocks(): PlayedRecipe {
     },
     apply(client, f, value) {
       if (f.startsWith("release")) return held.delete(client) || true;
-      const excludes = ([other, [mode, { lock }]])  =>
-        other !== client && lock === value.lock && (mode === "acquire-write" || f === "acquire-write");
+      const excludes = ([other, [mode, hold]]: [number, readonly [string, Json]]): boolean =>
+        other !== client &&
+        fieldsOf(hold)["lock"] === fieldsOf(value)["lock"] &&
+        [mode, f].includes("acquire-write");
       return held.entries().some(excludes) ? undefined : Boolean(held.set(client, [f, value]));
     },
     guess: () => true,

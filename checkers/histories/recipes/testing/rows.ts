@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import type { Event, Json } from "../../../../model/index.ts";
 import { expectDetails, type RowFindings } from "../../../testing/details.ts";
 import { expectReadable } from "../../../testing/readable.ts";
-import { describeTolerated } from "../../../verdicts/tolerances.ts";
+import { describeTolerated } from "../../../verdicts/tolerances/index.ts";
 import type { Verdict } from "../../../verdicts/verdict.ts";
 
 /** Events without their indexes. One without a time comes 1 ns after the event before it. */

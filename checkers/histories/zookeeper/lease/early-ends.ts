@@ -6,7 +6,7 @@ import { nsPerMs } from "../../../support/time-units.ts";
 import { unknownBlame } from "../../../verdicts/blame.ts";
 import type { BrokenGuarantee, GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
 import { EventReference } from "../../../verdicts/recorded-events.ts";
-import type { Tolerance } from "../../../verdicts/tolerances.ts";
+import type { Tolerance } from "../../../verdicts/tolerances/index.ts";
 import { responseOf } from "../history/moments.ts";
 import { isUnknownSession, type ZnodeCall, unknownServer } from "../history/calls.ts";
 import type { OtherResponse, SessionCall, ZookeeperHistory } from "../history/zookeeper-history.ts";

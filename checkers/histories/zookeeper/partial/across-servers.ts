@@ -3,7 +3,7 @@ import { unknownBlame } from "../../../verdicts/blame.ts";
 import { SortedCursor } from "../../../support/collections.ts";
 import type { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
 import { EventReference } from "../../../verdicts/recorded-events.ts";
-import { type Verdict, combinedFindings, worst } from "../../../verdicts/verdict.ts";
+import { type Verdict, combinedFindings, worstVerdict, isUntested } from "../../../verdicts/verdict.ts";
 import { hasZxid } from "../../../support/zxids.ts";
 import type { ZnodeCall } from "../history/calls.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
@@ -26,16 +26,14 @@ export function splitByServer(history: ZookeeperHistory): readonly ZookeeperHist
 /** Merges the servers' verdicts on one guarantee: the worst one's text, with the findings of all. */
 export function mergeVerdicts(verdicts: readonly Verdict[]): Verdict {
   if (verdicts.length === 1) return verdicts[0]!;
-  const outcome = worst(verdicts.map(({ verdict }) => verdict));
-  const tested = verdicts.filter(({ verdict, vacuous }) => verdict === outcome && vacuous !== true);
-  // `tested` is empty only if the verdicts with that outcome are all vacuous.
-  const first = tested[0] ?? verdicts[0]!;
+  const first = worstVerdict(verdicts)!;
+  const tested = verdicts.filter((verdict) => !isUntested(verdict));
   const merged = {
     ...first,
     ...combinedFindings(verdicts),
     counts: { ...first.counts, ...totalCounts(verdicts) },
   };
-  if (outcome !== "holds" || tested.length <= 1) return merged;
+  if (first.verdict !== "holds" || tested.length <= 1) return merged;
   return { ...merged, detail: `${first.detail}; likewise for ${tested.length - 1} more of the servers` };
 }
 

@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { type Event, type LoggedTransaction, type ServerDisk, serverName } from "../../../../model/index.ts";
-import { worst } from "../../../verdicts/verdict.ts";
+import { outcomeOf as outcomeOfAll } from "../../../verdicts/verdict.ts";
 import { checkTransactionLogs } from "../check.ts";
 import { type Choose, DefectFreeEnsemble, disk, record, zxidOf } from "./server-disks.ts";
 
@@ -12,7 +12,7 @@ export function violatedChecks(disks: readonly ServerDisk[], history?: Event[]):
 }
 
 export function outcomeOf(disks: readonly ServerDisk[]): string {
-  return worst(checkTransactionLogs(disks).map(({ verdict }) => verdict));
+  return outcomeOfAll(checkTransactionLogs(disks));
 }
 
 /** The disks of three servers with these logs. */

@@ -1,6 +1,5 @@
-import { checkGroups, sources, type Tolerance, excuses } from "../../../../checkers/index.ts";
+import { checkGroups, sources, toleranceGroups } from "../../../../checkers/index.ts";
 import { notice } from "./reference.ts";
-import { toleranceList } from "./tolerances/index.ts";
 
 /** docs/reference/checks.md */
 export function checksPage(): string {
@@ -40,11 +39,11 @@ function toleranceLines(): readonly string[] {
     "If it has skipped more than 10 cases, and those are most of all cases or most of one server's, it is `unknown`.",
     "A case that needs a tolerance marked with † counts as skipped for that.",
   ];
-  for (const [heading, rows] of Object.entries(toleranceList)) {
+  for (const [heading, rows] of Object.entries(toleranceGroups)) {
     lines.push("", `### ${heading}`, "", "| tolerated | by | reason | bound |", "| --- | --- | --- | --- |");
-    for (const [name, { checks, reason, bound }] of Object.entries(rows))
+    for (const [name, { checks, reason, bound, isExcuse }] of Object.entries(rows))
       lines.push(
-        `| ${name}${excuses.has(name as Tolerance) ? " †" : ""} | \`${checks.replaceAll(" ", "`, `")}\` | ${reason} | ${bound} |`,
+        `| ${name}${isExcuse ? " †" : ""} | \`${checks.replaceAll(" ", "`, `")}\` | ${reason} | ${bound} |`,
       );
   }
   return lines;

@@ -4,7 +4,7 @@ import { basename, join } from "node:path";
 import { test } from "vitest";
 import { describeFinding } from "../../../../verdicts/sentences/index.ts";
 import { expectDetails, type RowFindings } from "../../../../testing/details.ts";
-import { describeTolerated } from "../../../../verdicts/tolerances.ts";
+import { describeTolerated } from "../../../../verdicts/tolerances/index.ts";
 import type { Verdict } from "../../../../verdicts/verdict.ts";
 import {
   type RuleChecker,

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { mostTolerated } from "./tolerances.ts";
+import { mostTolerated } from "./index.ts";
 
 test("overlapping verdicts keep each tolerance with its highest count", () => {
   const parts = [
