@@ -76,7 +76,7 @@ test("an explanation has the unanswered operations that decide it, and no others
   expect(findings[0]!.events).toEqual([3, 4, 5, 6, 7, 8]);
 });
 
-const wrongCount = calls(["add", 1, 1], read(5), read(1)).events;
+const wrongCount = calls(["add", 1, 1], read(0.5), read(1)).events;
 
 test("the time of a check limits its explanation, which then accuses nobody", () => {
   const { verdict, violation } = linearizable(wrongCount, counter(), { timeMs: 0 });
@@ -88,7 +88,7 @@ test("an explanation that is read much later still has its time", () => {
   const verdict = linearizable(wrongCount, counter());
   const laterMs = performance.now() + 1e9;
   using _clock = vi.spyOn(performance, "now").mockReturnValue(laterMs);
-  expect(verdict.violation?.earliest).toMatchObject({ value: 5 });
+  expect(verdict.violation?.earliest).toMatchObject({ value: 0.5 });
 });
 
 test("without time, suspects do not count as a reduced violation", () => {

@@ -12,6 +12,7 @@ import {
   type TimedOperation,
 } from "./operations.ts";
 import { Oracle, startingAt, upTo } from "./oracle.ts";
+import { type Contradiction, findContradiction } from "./projections/index.ts";
 import { findStaleRead } from "./specialised/index.ts";
 import type { CheckLimits } from "./turns.ts";
 import { confirmImpossible, statesAfter, type Witness } from "./verify.ts";
@@ -101,6 +102,8 @@ export function explain<State>(
 ): Explanation {
   const startMs = performance.now();
   const { specification, operations } = object;
+  const quick = operations.length > searchedMax ? quickExplanation(object, finding) : undefined;
+  if (quick !== undefined) return quick;
   const watchdog = new Watchdog({
     ...time.limits,
     deadline: startMs + time.leftMs,
@@ -116,7 +119,42 @@ export function explain<State>(
   // An oracle without time does not search.
   explanation ??= explainWith(new Oracle(specification, -Infinity), object, finding);
   time.leftMs -= performance.now() - startMs;
-  return explanation;
+  return (
+    (explanation.details.timedOut === undefined ? undefined : quickExplanation(object, finding)) ??
+    explanation
+  );
+}
+
+/** In an object with more operations, each question of an explanation takes as long as people will wait. */
+const searchedMax = 20_000;
+const involvedMax = 8;
+
+/** What an algorithm or a sweep has found, without a search for an earlier or a smaller failure. */
+function quickExplanation<State>(
+  { history, specification, operations }: ViolatedObject<State>,
+  { contradiction, involved = [] }: ViolatedFinding,
+): Explanation | undefined {
+  const stale = findStaleRead(specification, operations);
+  const named = involved.length > 0 && involved.length <= involvedMax ? involved : undefined;
+  const { involved: indexes, count }: Partial<Contradiction> =
+    contradiction ??
+    (stale && { involved: stale }) ??
+    findContradiction(specification, operations) ??
+    (named ? { involved: named } : {});
+  if (indexes === undefined) return undefined;
+  const minimal = indexes.toSorted((a, b) => a - b).map((at) => history.withEvents(operations[at]!));
+  const earliest = maxBy(minimal.filter(isAnswered), (operation) => operation.return)!;
+  const others = minimal
+    .filter((other) => other !== earliest)
+    .map((other) => referToCall(other, specification));
+  const details = {
+    earliest: referToCall(earliest, specification),
+    others,
+    states: [],
+    ...(count && { count }),
+  };
+  const unsearched = { isEarliest: false, isMinimal: false, confirmed: "undecided" } as const;
+  return { details, earliest, minimal, concurrent: [], longest: [], unanswered: [], from: [], ...unsearched };
 }
 
 function explainWith<State>(

@@ -1,6 +1,7 @@
 import type { SequentialSpecification } from "../../../model/index.ts";
 import type { TimedOperation } from "./operations.ts";
 import { buildProblem, renumbered } from "./problem.ts";
+import type { Contradiction } from "./projections/index.ts";
 import { Search, type SearchResult } from "./search.ts";
 import type { Budget } from "./strategy.ts";
 import { decideSpecialised, type Algorithm } from "./specialised/index.ts";
@@ -29,6 +30,7 @@ export interface ViolatedFinding extends FindingOrigin {
   readonly unexplained?: number;
   /** Operations that contain the contradiction, if the algorithm knows them. */
   readonly involved?: readonly number[];
+  readonly contradiction?: Contradiction;
 }
 
 interface UndecidedFinding extends FindingOrigin {

@@ -149,7 +149,7 @@ describe("limits", () => {
   function hard(...keys: readonly string[]) {
     const additions = (key: string) =>
       Array.from({ length: 10 }, (_, bit): CallsRow => ["add", [key, 2 ** bit]]);
-    return calls(readKey("easy", 0), ...keys.flatMap((key) => [...additions(key), readKey(key, -1)])).events;
+    return calls(readKey("easy", 0), ...keys.flatMap((key) => [...additions(key), readKey(key, 0.5)])).events;
   }
 
   /** A clock that advances whenever it is read. */

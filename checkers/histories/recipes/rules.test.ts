@@ -422,9 +422,10 @@ const rules: Record<RecipeKind, RecipeRule> = {
     checkMembership,
     [
       "two orders",
-      "membership: members-diverge 3,5,8,9",
+      "membership: members-diverge 3,5,9,10,11",
       bothJoin(members(["a"]), members(["b"], other)),
       members(["a", "b"]),
+      members(["a", "b"], other),
     ],
     ["one order", "ok 2", bothJoin(members(["a"]), members(["a", "b"], other))],
     [

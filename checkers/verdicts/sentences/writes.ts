@@ -80,6 +80,8 @@ export interface WriteDetails {
     unanswered?: readonly NamedCall[];
     /** A later event. Until then, unanswered operations could have explained these calls. */
     proof?: EventPlace;
+    /** A bound that `earliest` breaks, or how many unanswered releases the earlier conflicts have needed. */
+    count?: { what?: string; least?: number; most?: number; releases?: number };
     /** The time ran out while `earliest` was located, or `others` reduced. So they may be innocent. */
     timedOut?: "locating" | "reducing";
   };
@@ -127,6 +129,7 @@ function notLinearizable(details: WriteDetails["not-linearizable"]): string {
     return "no order explains all responses; the search for the wrong one ran out of time";
   if (timedOut === "reducing")
     return `${nameOfCall(earliest)} can't be explained; the search for what it contradicts ran out of time`;
+  if (details.count !== undefined) return beyondCount(details, details.count);
   return (
     `${nameOfCall(earliest)} can't be explained ${describeOtherCalls(others)}${describeStartStates(states)}` +
     (unanswered.length === 0
@@ -134,6 +137,18 @@ function notLinearizable(details: WriteDetails["not-linearizable"]): string {
       : `, even with the unanswered ${inWords(unanswered.map(nameOfCall))}, which ${unanswered.length === 1 ? "takes" : "each take"} effect at most once`) +
     (proof === undefined ? "" : `; until ${eventName(proof)}, unanswered operations could explain that`)
   );
+}
+
+function beyondCount(
+  { earliest, others }: WriteDetails["not-linearizable"],
+  { what, least, most, releases }: NonNullable<WriteDetails["not-linearizable"]["count"]>,
+): string {
+  const call = `${nameOfCall(earliest)} can't be explained`;
+  if (releases !== undefined)
+    return `${call}: the lock was not free, and earlier conflicts have needed all ${releases} releases that may have happened unseen`;
+  const since = others[0] === undefined ? "the beginning" : nameOfCall(others[0]);
+  const bound = least === undefined ? `at most ${most}` : `at least ${least}`;
+  return `${call}: with the operations since ${since}, ${what} was ${bound}, even with those that have no response`;
 }
 
 function notAbove(write: OperationReference, earlier: OperationReference): string {

@@ -6,6 +6,7 @@ import { Command as Program } from "commander";
 import { Random } from "../../../model/index.ts";
 import { diagnosisRows } from "./diagnosis-rows.ts";
 import { type Cost, excessesOf, growthOf, sizeFactor } from "./growth.ts";
+import { illegalRows } from "./illegal-rows.ts";
 import { objectRows } from "./object-rows.ts";
 import { type Row, zabcheck } from "./row.ts";
 import { runRows } from "./run-rows.ts";
@@ -73,7 +74,7 @@ function describe({ ours, theirs }: ReturnType<typeof measure>): string {
 }
 
 const pattern = new RegExp(program.args[0] ?? "");
-const rows = [...objectRows, ...zookeeperRows, ...diagnosisRows, ...runRows];
+const rows = [...objectRows, ...illegalRows, ...zookeeperRows, ...diagnosisRows, ...runRows];
 const start = measure({ name: "start", prepare: () => zabcheck("--version") }, 0).ours;
 console.log(`seed ${flags.seed}${flags.keep === true ? `, inputs in ${scratch}` : ""}\n`);
 console.log("| work | usual size | usual | ten times | growth | flags |\n|-|-:|-:|-:|-:|-|");

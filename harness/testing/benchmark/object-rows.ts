@@ -48,14 +48,19 @@ function withRareReads(object: SoundObject, operations: number): SoundObject {
   return { ...object, ask };
 }
 
-function typeRow({ what, initial, ...type }: SoundType, as: string, unanswered: number): Row {
+export function typeRow(
+  { what, initial, ...type }: SoundType,
+  as: string,
+  unanswered: number,
+  make: (size: number) => SoundObject = type.make,
+): Row {
   return {
     name: `check --as ${as}, ${what}${unanswered > 0 ? ", with timeouts" : ""}: operations`,
     size: 5000,
     prepare(size, random) {
       // The barrier is made for four.
       const clients = as === "barrier" ? 4 : random.between(3, 6);
-      const object = listing.has(as) ? withRareReads(type.make(), size) : type.make();
+      const object = listing.has(as) ? withRareReads(make(size), size) : make(size);
       const history = written(soundHistory(object, size, random, { clients, unanswered }));
       return zabcheck("check", history, "--as", as, ...(initial === undefined ? [] : ["--initial", initial]));
     },
@@ -138,10 +143,11 @@ const formatRows: readonly Row[] = (Object.keys(formats) as Format[]).flatMap((f
 );
 
 /** Each type with the first object that fits it, and with each object that fits it first. */
+export function namesOf(type: SoundType): readonly string[] {
+  return type.as.filter((as, at) => at === 0 || soundTypes.find((each) => each.as.includes(as)) === type);
+}
 const typeRows: readonly Row[] = soundTypes.flatMap((type) =>
-  type.as
-    .filter((as, at) => at === 0 || soundTypes.find((each) => each.as.includes(as)) === type)
-    .map((as) => typeRow(type, as, 0)),
+  namesOf(type).map((as) => typeRow(type, as, 0)),
 );
 const casRegister = soundTypes.find(({ as }) => as[0] === "cas-register")!;
 const timeoutRows: readonly Row[] = ["cas-register", "queue", "counter", "set", "append-list"].map((name) =>

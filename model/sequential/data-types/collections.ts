@@ -3,6 +3,7 @@ import { IndexSets } from "../../index-sets.ts";
 import type { Json } from "../../json.ts";
 import { MinHeap } from "../../min-heap.ts";
 import { type MutableObject, stepInPlace } from "../in-place.ts";
+import { type LastWrite, type Sum, withProjections } from "../projections.ts";
 import type { Call, SequentialSpecification } from "../specification.ts";
 import { canonicalJson } from "../../key-order.ts";
 import { refusal, refuseNoList, refuseNullElement, withNilAs, withoutRefused } from "./refusal.ts";
@@ -34,7 +35,7 @@ export function setOfValues(initial: Values = []): SequentialSpecification<Value
     refuse: (call) => refusal(call, calls.set) ?? refuseNoList(call) ?? refuseAmbiguousFalse(call),
     initial: sorted(initial),
     key: (state) => JSON.stringify(state),
-    step: stepInPlace(mutableSet),
+    step: withProjections(stepInPlace(mutableSet), lastChange),
     // Calls on different elements do not affect each other, so each element is checked by itself. Undefined
     // turns that off for the whole history, as a `read` requires: it sees all elements at once.
     partition: (call) => (call.f === "read" || initial.length > 0 ? undefined : canonicalJson(call.argument)),
@@ -46,6 +47,44 @@ export function setOfValues(initial: Values = []): SequentialSpecification<Value
     describeState: (state) => `{${state.map(canonicalJson).join(" ")}}`,
     describeCall,
   };
+}
+
+const lastChange: LastWrite<Values> = {
+  kind: "last write",
+  keyOf: ({ f, argument }) => (f === "read" ? undefined : identityOf(argument)),
+  isWrite: ({ f }) => f === "add" || f === "remove",
+  readBy({ f, result }) {
+    if (f === "read" ? !Array.isArray(result) : f !== "contains" || typeof result !== "boolean")
+      return undefined;
+    let listed: ReadonlySet<string | number> | undefined;
+    return (change, initial, element) => {
+      const isPresent = change ? change.f === "add" : initial.some((value) => identityOf(value) === element);
+      return (
+        isPresent ===
+        (f === "read" ? (listed ??= new Set((result as Values).map(identityOf))).has(element) : result)
+      );
+    };
+  },
+};
+
+/** How many elements a container has, and how many of each value. Each call other than `put` takes one. */
+export function contents<State>(put: string, valuesIn: (state: State) => Values): Sum<State>[] {
+  const changeBy = ({ f, result }: Call): number => (f === put ? 1 : -Number(result !== null));
+  const size: Sum<State> = {
+    kind: "sum",
+    what: "the number of elements",
+    valueIn: (state) => valuesIn(state).length,
+    changeBy,
+    seenBy: ({ f, result }) => (f === put ? undefined : result === null ? [0, 0] : [1, Infinity]),
+  };
+  const valueOf = ({ f, argument, result }: Call): Json => (f === put ? argument : (result ?? null));
+  const copies: Sum<State> = {
+    ...size,
+    what: "the number of such elements",
+    keyOf: (call) => (valueOf(call) === null ? undefined : identityOf(valueOf(call))),
+    valueIn: (state, key) => valuesIn(state).filter((value) => identityOf(value) === key).length,
+  };
+  return [size, copies];
 }
 
 /** Jepsen's clients repeat the element in their response. */
@@ -129,7 +168,7 @@ export function stack(initial: Values = []): SequentialSpecification<Values> {
     refuse: (call) => refusal(call, calls.stack) ?? refuseNullElement(call, "push"),
     initial,
     key: (state) => JSON.stringify(state),
-    step: stepInPlace(mutableStack),
+    step: withProjections(stepInPlace(mutableStack), ...contents<Values>("push", (state) => state)),
     readOnly: (call) => call.f === "pop" && call.result === null,
     effect: (call) => (call.f === "push" ? "total" : undefined),
     // The bracket stays open at the top of the stack.
@@ -162,7 +201,7 @@ export function priorityQueue(initial: Values = []): SequentialSpecification<Val
     refuse: (call) => refusal(call, calls.priorityQueue) ?? refuseNullElement(call, "insert"),
     initial: sorted(initial),
     key: (state) => JSON.stringify(state),
-    step: stepInPlace(mutablePriorityQueue),
+    step: withProjections(stepInPlace(mutablePriorityQueue), ...contents<Values>("insert", (state) => state)),
     readOnly: (call) => call.f === "delete-min" && call.result === null,
     effect: (call) => (call.f === "insert" ? "total" : undefined),
     describeState: (state) => `{${state.map(canonicalJson).join(" ")}}`,

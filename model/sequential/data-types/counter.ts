@@ -1,4 +1,5 @@
 import { isLongInteger, sumOf } from "../../history/long-integers.ts";
+import { type Sum, withProjections } from "../projections.ts";
 import type { Call, SequentialSpecification } from "../specification.ts";
 import { refusal, withNilAs } from "./refusal.ts";
 
@@ -10,14 +11,30 @@ export function counter(initial: number | string = 0): SequentialSpecification<n
     refuse: (call) => refusal(call, ["add", "read"]) ?? refuseNoNumber(call),
     initial,
     key: String,
-    step: (sum, call) => {
-      if (call.f === "add" && isNumber(call.argument)) return [sumOf(sum, call.argument)];
-      return call.f === "read" && (call.result === undefined || call.result === sum) ? [sum] : [];
-    },
+    step: withProjections(stepOfCounter, sumOfAdditions),
     readOnly: (call) => call.f === "read",
     effect: (call) => (call.f === "add" ? "total" : undefined),
   };
 }
+
+function stepOfCounter(sum: number | string, call: Call): readonly (number | string)[] {
+  if (call.f === "add" && isNumber(call.argument)) return [sumOf(sum, call.argument)];
+  return call.f === "read" && (call.result === undefined || call.result === sum) ? [sum] : [];
+}
+
+/** With such numbers, the sums of a million calls are exact. */
+const isSmall = (value: unknown): value is number =>
+  Number.isInteger(value) && Math.abs(value as number) < 2 ** 31;
+
+const sumOfAdditions: Sum<number | string> = {
+  kind: "sum",
+  what: "the counter",
+  allows: ({ f, argument }) => f !== "add" || isSmall(argument),
+  valueIn: (sum) => (isSmall(sum) ? sum : undefined),
+  changeBy: ({ f, argument }) => (f === "add" ? (argument as number) : 0),
+  seenBy: ({ f, result }) =>
+    f === "read" && Number.isSafeInteger(result) ? [result as number, result as number] : undefined,
+};
 
 function refuseNoNumber(call: Call): string | undefined {
   const value = call.f === "add" ? call.argument : (call.result ?? undefined);

@@ -1,5 +1,6 @@
 import { compareNumbers, isLongInteger } from "../../history/long-integers.ts";
 import { type Json, isRecord } from "../../json.ts";
+import { type Sum, withProjections } from "../projections.ts";
 import type { Call, SequentialSpecification } from "../specification.ts";
 import { refusal } from "./refusal.ts";
 
@@ -46,18 +47,32 @@ export function etcd(): SequentialSpecification<EtcdState> {
     initial: { revision: 1, compacted: -1, keys: {}, leases: [] },
     key: (state) =>
       JSON.stringify([state.revision, state.compacted, Object.entries(state.keys).sort(byKey), state.leases]),
-    // Returns the state after the call, or no state if the recorded response is impossible here.
-    step: (state, call) => {
-      if (!requestTypes.includes(call.f)) return [];
-      const { next, allows } = applyRequest(state, call);
-      return call.result === undefined || allows(asFields(call.result)) ? [next] : [];
-    },
+    step: withProjections(stepOfEtcd, revisions),
     readOnly: (call) => readOnlyTypes.includes(call.f) || isReadOnlyTxn(call),
     refuse: (call) => refusal(call, requestTypes) ?? refuseOtherForm(call),
     describeState: (state) =>
       `revision ${String(state.revision)}, ${String(Object.keys(state.keys).length)} keys`,
   };
 }
+
+/** The state after the call, or no state if the recorded response is impossible here. */
+function stepOfEtcd(state: EtcdState, call: Call): readonly EtcdState[] {
+  if (!requestTypes.includes(call.f)) return [];
+  const { next, allows } = applyRequest(state, call);
+  return call.result === undefined || allows(asFields(call.result)) ? [next] : [];
+}
+
+const revisions: Sum<EtcdState> = {
+  kind: "sum",
+  what: "the revision",
+  valueIn: ({ revision }) => revision,
+  changeBy: (call) => Number(call.f === "leaseRevoke" || (call.f === "txn" && !isReadOnlyTxn(call))),
+  isOptional: true,
+  seenBy({ f, result }) {
+    const revision = f === "range" || f === "txn" ? asNumber(asFields(result)["Revision"]) : 0;
+    return revision < 1 ? undefined : [revision, revision];
+  },
+};
 
 /** Other systems have a `txn` too. Since a missing field counts as zero, their values would fit any state. */
 function refuseOtherForm({ f, argument, result }: Call): string | undefined {

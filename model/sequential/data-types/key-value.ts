@@ -1,5 +1,6 @@
 import { InputError } from "../../errors.ts";
 import { fieldsOf, type Json } from "../../json.ts";
+import { type LastWrite, withProjections } from "../projections.ts";
 import type { Call, SequentialSpecification } from "../specification.ts";
 import { canonicalJson } from "../../key-order.ts";
 import { restrictedToReads, type StringCall } from "./key-value-reads.ts";
@@ -29,7 +30,7 @@ export function keyValue(initial: Store = {}): SequentialSpecification<Store> {
     interpret: requireUnambiguousKeys,
     initial,
     key: (state) => JSON.stringify(Object.entries(state).sort(([a], [b]) => (a < b ? -1 : 1))),
-    step: stepOfStore,
+    step: withProjections(stepOfStore, lastWrite),
     // The next four fields only speed up the search. Each key's calls are checked by themselves.
     partition: (call) => entryOf(call.argument).key,
     readOnly: (call) => call.f === "get",
@@ -78,6 +79,22 @@ function stepOfStore(state: Store, call: Call): readonly Store[] {
       return [];
   }
 }
+
+/** A text is that of the last put, or ends with that of the last append. */
+const lastWrite: LastWrite<Store> = {
+  kind: "last write",
+  keyOf: ({ argument }) => entryOf(argument).key,
+  isWrite: ({ f }) => f !== "get",
+  readBy(call) {
+    const text = call.f === "get" ? textReadBy(call) : undefined;
+    if (text === undefined) return undefined;
+    return (write, initial) => {
+      if (write === undefined) return stepOfStore(initial, call).length > 0;
+      const { value } = entryOf(write.argument);
+      return write.f === "put" ? text === value : text.endsWith(value);
+    };
+  },
+};
 
 /** Returns undefined if the `get` was not answered. */
 function textReadBy(get: Call): string | undefined {

@@ -1,5 +1,6 @@
 import type { Json } from "../../json.ts";
 import { type MutableObject, stepInPlace } from "../in-place.ts";
+import { type LastWrite, withProjections } from "../projections.ts";
 import type { SequentialSpecification } from "../specification.ts";
 import { canonicalJson } from "../../key-order.ts";
 import { identityOf } from "./collections.ts";
@@ -14,12 +15,23 @@ export function appendList(initial: readonly Json[] = []): SequentialSpecificati
     refuse: (call) => refusal(call, ["append", "read"]) ?? refuseNoList(call),
     initial,
     key: canonicalJson,
-    step: stepInPlace(mutableList),
+    step: withProjections(stepInPlace(mutableList), lastAppend),
     readOnly: (call) => call.f === "read",
     effect: (call) => (call.f === "append" ? "total" : undefined),
     describeState: canonicalJson,
   };
 }
+
+const lastAppend: LastWrite<readonly Json[]> = {
+  kind: "last write",
+  isWrite: ({ f }) => f === "append",
+  readBy({ f, result }) {
+    if (f !== "read" || !Array.isArray(result)) return undefined;
+    const last = result.length === 0 ? undefined : identityOf(result.at(-1) as Json);
+    return (append, initial) =>
+      append ? identityOf(append.argument) === last : initial.length === result.length;
+  },
+};
 
 function mutableList(state: readonly Json[]): MutableObject<readonly Json[]> {
   const values = [...state];

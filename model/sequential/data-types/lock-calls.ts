@@ -62,6 +62,13 @@ const fieldNames = {
   success: ["acquired", "granted", "locked", "released", "success", "ok"],
 } as const;
 
+type Meaning = keyof typeof fieldNames;
+const meanings = new Map<string, { readonly meaning: Meaning; readonly rank: number }>(
+  Object.entries(fieldNames).flatMap(([meaning, names]) =>
+    names.map((name, rank) => [name, { meaning: meaning as Meaning, rank }] as const),
+  ),
+);
+
 /** The functions that `parseLockCall` knows, for messages. */
 export const lockFunctions: readonly string[] = [
   "acquire",
@@ -74,6 +81,12 @@ export const lockFunctions: readonly string[] = [
 
 /** What a function of a lock does; undefined for any other function. */
 export function lockFunction(f: string): Pick<LockCall, "action" | "mode"> | undefined {
+  return usualFunctions.get(f) ?? parseFunction(f);
+}
+
+const usualFunctions = new Map(lockFunctions.map((f) => [f, parseFunction(f)]));
+
+function parseFunction(f: string): Pick<LockCall, "action" | "mode"> | undefined {
   const parts = functionPattern.exec(f)?.groups;
   if (parts === undefined) return undefined;
   const verb = parts["verb"]!.toLowerCase();
@@ -93,11 +106,8 @@ export function parseLockCall(call: Call, valuesName: ValuesName): LockCall | un
   if (actionAndMode === undefined) return undefined;
 
   // A field of the response wins over one of the argument.
-  const sources = [normalisedFields(call.result), normalisedFields(call.argument)];
-  const field = (meaning: keyof typeof fieldNames): Json | undefined =>
-    sources
-      .flatMap((fields) => fieldNames[meaning].map((name) => fields[name]))
-      .find((value) => value !== undefined);
+  const [answered, asked] = [knownFields(call.result), knownFields(call.argument)];
+  const field = (meaning: Meaning): Json | undefined => (meaning in answered ? answered : asked)[meaning];
   const plain = isPlain(call.argument) ? canonicalJson(call.argument) : undefined;
   const nameFor = (role: "lock" | "owner"): string | undefined => {
     const value = field(role);
@@ -108,7 +118,8 @@ export function parseLockCall(call: Call, valuesName: ValuesName): LockCall | un
   const fence = field("fence");
   const permits = field("permits");
   return {
-    ...actionAndMode,
+    action: actionAndMode.action,
+    mode: actionAndMode.mode,
     lock: nameFor("lock") ?? unnamedLock,
     owner: nameFor("owner"),
     isRefused: isRefusal(call.result),
@@ -125,8 +136,10 @@ function isFence(value: Json | undefined): value is number | string {
 /** Whether a response says that nothing was done: false, a word such as "timeout", or {acquired: false}. */
 export function isRefusal(result: Json | undefined): boolean {
   if (result === false || (typeof result === "string" && refusals.test(result))) return true;
-  const fields = normalisedFields(result);
-  return fieldNames.success.some((name) => fields[name] === false);
+  return (
+    isRecord(result) &&
+    Object.keys(result).some((name) => result[name] === false && meaningOf(name)?.meaning === "success")
+  );
 }
 
 /**
@@ -246,11 +259,20 @@ function isPlain(value: Json): boolean {
   return value !== null && typeof value !== "object";
 }
 
-/** An object's fields by name, in lower case and without separators. */
-function normalisedFields(value: Json | undefined): { readonly [name: string]: Json } {
-  if (!isRecord(value)) return {};
-  const fields = Object.entries(value as { readonly [name: string]: Json });
-  return Object.fromEntries(
-    fields.map(([name, each]) => [name.replaceAll(/[^a-z]/gi, "").toLowerCase(), each]),
-  );
+/** A name may have any case and separators. */
+function meaningOf(name: string): ReturnType<typeof meanings.get> {
+  return meanings.get(name) ?? meanings.get(name.toLowerCase().replaceAll(/[^a-z]/g, ""));
+}
+
+/** The fields of a value by their meanings. Of two with one meaning, the first in `fieldNames` counts. */
+function knownFields(value: Json | undefined): { [meaning in Meaning]?: Json } {
+  const [fields, ranks]: [{ [meaning in Meaning]?: Json }, { [meaning in Meaning]?: number }] = [{}, {}];
+  if (!isRecord(value)) return fields;
+  for (const name of Object.keys(value)) {
+    const { meaning, rank = 0 } = meaningOf(name) ?? {};
+    if (meaning === undefined || rank > (ranks[meaning] ?? Infinity)) continue;
+    fields[meaning] = value[name]!;
+    ranks[meaning] = rank;
+  }
+  return fields;
 }

@@ -1,5 +1,6 @@
 import { compareNumbers } from "../../history/long-integers.ts";
 import type { Json } from "../../json.ts";
+import { type Capacity, withProjections } from "../projections.ts";
 import type { Call, RecordedCall, SequentialSpecification } from "../specification.ts";
 import { canonicalJson } from "../../key-order.ts";
 import {
@@ -60,11 +61,11 @@ export function mutex(initial: boolean = false): SequentialSpecification<boolean
     refuse: (call) => refuseLockCall(call),
     initial,
     key: (held) => (held ? "held" : "free"),
-    step: (held, call) =>
-      stepOfLock(held, call, ({ action }) => {
-        if (action === "acquire") return held ? undefined : true;
-        return held ? false : undefined;
-      }),
+    step: withProjections(
+      (held, call) =>
+        stepOfLock(held, call, ({ action }) => (held === (action === "acquire") ? undefined : !held)),
+      permitsOf(1, 1),
+    ),
     describeState: (held) => (held ? "held" : "free"),
   };
 }
@@ -97,14 +98,19 @@ export function ownedMutex({
     if (state.holders.length === 0) return true;
     return isReentrant && state.holders.every((holder) => mayBeSameOwner(holder, owner));
   };
-  return lockWithOwners(isReentrant ? "reentrant-mutex" : "owner-aware-mutex", holders, mayAcquire);
+  return lockWithOwners(
+    isReentrant ? "reentrant-mutex" : "owner-aware-mutex",
+    holders,
+    mayAcquire,
+    isReentrant ? oneOwner : permitsOf(1, 1),
+  );
 }
 
 /** A semaphore with a number of permits. A holder can release only its own. */
 export function semaphore(permits: number): SequentialSpecification<MutexState> {
   const mayAcquire: AcquireRule = ({ holders }, _owner, wanted) => holders.length + wanted <= permits;
   return {
-    ...lockWithOwners("semaphore", [], mayAcquire),
+    ...lockWithOwners("semaphore", [], mayAcquire, permitsOf(permits)),
     refuse: (call) => refuseLockCall(call) ?? refuseNumber(call),
   };
 }
@@ -118,6 +124,7 @@ function lockWithOwners(
   name: string,
   holders: readonly string[],
   mayAcquire: AcquireRule,
+  holds: Capacity,
 ): SequentialSpecification<MutexState> {
   return {
     ...lockCalls,
@@ -125,10 +132,13 @@ function lockWithOwners(
     refuse: (call) => refuseLockCall(call),
     initial: { holders, fence: 0 },
     key: (state) => `${String(state.fence)} ${state.holders.join(" ")}`,
-    step: (state, call) =>
-      stepOfLock(state, call, (lock) =>
-        lock.action === "release" ? afterRelease(state, lock) : afterAcquire(state, lock, mayAcquire),
-      ),
+    step: withProjections(
+      (state, call) =>
+        stepOfLock(state, call, (lock) =>
+          lock.action === "release" ? afterRelease(state, lock) : afterAcquire(state, lock, mayAcquire),
+        ),
+      holds,
+    ),
     describeState: (state) => (state.holders.length === 0 ? "free" : `held by ${state.holders.join(", ")}`),
   };
 }
@@ -173,6 +183,33 @@ export function withoutHolder(
   const at = exact === -1 ? holders.findIndex((each) => mayBeSameOwner(each, owner)) : exact;
   return at === -1 ? undefined : holders.toSpliced(at, 1);
 }
+
+/** The holds of a lock, in the pools of each call. With `permits`, each call has that many. */
+export function capacity(
+  poolsOf: (lock: LockCall) => readonly string[],
+  conflictIn: Capacity["conflictIn"],
+  permits?: number,
+): Capacity {
+  const changeBy: Capacity["changeBy"] = (call) => {
+    const lock = parseAlone(call);
+    if (lock === undefined || lock.isRefused) return undefined;
+    return { pools: poolsOf(lock), by: (lock.action === "acquire" ? 1 : -1) * (permits ?? lock.permits) };
+  };
+  return { kind: "capacity", changeBy, conflictIn };
+}
+
+function permitsOf(permits: number, eachCall?: number): Capacity {
+  return capacity(
+    () => ["all"],
+    (holds) => ((holds.get("all") ?? 0) > permits ? ["all"] : []),
+    eachCall,
+  );
+}
+
+const oneOwner: Capacity = capacity(
+  ({ owner = anybody }) => (owner === anybody ? [] : [owner]),
+  (holds) => (holds.size > 1 ? [...holds.keys()] : []),
+);
 
 /** An unknown owner. It matches every other, so that a gap in the history is not taken for a violation. */
 export const anybody = "?";
@@ -223,12 +260,26 @@ export function refuseLockCall(
 type OwnerInference = (call: RecordedCall, index: number) => string | undefined;
 
 /**
- * For a history in which no call names an owner: the process is the owner. A process with an unanswered call
- * is an exception. Its client may continue as another process, and release the lock from there.
+ * For a history in which no call names an owner: the process is the owner. What a process holds at an unanswered
+ * call is an exception. Its client may continue as another process, and release the lock from there.
  */
-function ownersFromProcesses(calls: readonly RecordedCall[]): OwnerInference {
-  const crashed = new Set(calls.filter(({ result }) => result === undefined).map(({ process }) => process));
-  return ({ process }) => (crashed.has(process) ? undefined : canonicalJson(process));
+function ownersFromProcesses(
+  calls: readonly RecordedCall[],
+  parsed: readonly (LockCall | undefined)[],
+): OwnerInference {
+  /** For each process: how much it holds, and since which call. */
+  const stays = new Map<RecordedCall["process"], { held: number; since: number; hasCrashed: boolean }>();
+  for (const [index, { process, result }] of calls.entries()) {
+    const stay = stays.getOrInsertComputed(process, () => ({ held: 0, since: index, hasCrashed: false }));
+    const { action, isRefused = true, permits = 0 } = parsed[index] ?? {};
+    if (stay.held === 0 && !stay.hasCrashed) stay.since = index;
+    stay.hasCrashed ||= result === undefined;
+    if (!isRefused) stay.held = Math.max(0, stay.held + (action === "acquire" ? permits : -permits));
+  }
+  return ({ process }, index) => {
+    const { since, hasCrashed } = stays.get(process)!;
+    return hasCrashed && index >= since ? undefined : canonicalJson(process);
+  };
 }
 
 /**
@@ -277,7 +328,7 @@ function interpretLockCalls<Recorded extends RecordedCall>(
   const valuesName = valuesNameIn(calls);
   const parsed = calls.map((call) => parseLockCall(call, valuesName));
   const namesOwners = parsed.some((call) => call?.owner !== undefined);
-  const ownerOf = namesOwners ? ownersFromOtherCalls(calls, parsed) : ownersFromProcesses(calls);
+  const ownerOf = namesOwners ? ownersFromOtherCalls(calls, parsed) : ownersFromProcesses(calls, parsed);
   const namesLocks = parsed.some((call) => call !== undefined && call.lock !== unnamedLock);
   return calls.map((call, index) => {
     const lock = parsed[index];

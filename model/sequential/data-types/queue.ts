@@ -1,7 +1,8 @@
 import { type Json, fieldsOf } from "../../json.ts";
 import { type MutableObject, stepInPlace } from "../in-place.ts";
+import { withProjections } from "../projections.ts";
 import type { Call, RecordedCall, SequentialSpecification } from "../specification.ts";
-import { mayReturn } from "./collections.ts";
+import { contents, mayReturn } from "./collections.ts";
 import { refusal, refuseNullElement, withNilAs, withoutRefused } from "./refusal.ts";
 
 /*
@@ -51,7 +52,10 @@ export function fifoQueue(initial: readonly Json[] = []): SequentialSpecificatio
       refuseMalformedDrain(call),
     initial: { values: initial, drains: {} },
     key: ({ values, drains }) => JSON.stringify([values, drains]),
-    step: stepInPlace(mutableQueue),
+    step: withProjections(
+      stepInPlace(mutableQueue),
+      ...contents<QueueState>("enqueue", ({ values }) => values),
+    ),
     // The last dequeue of a drain takes nothing, but it still changes `drains`.
     readOnly: (call) => call.f === "dequeue" && call.result === null && partOfDrain(call) === undefined,
     effect: (call) => (call.f === "enqueue" ? "total" : undefined),

@@ -1,6 +1,7 @@
+import { type Capacity, withProjections } from "../projections.ts";
 import type { SequentialSpecification } from "../specification.ts";
 import type { LockCall } from "./lock-calls.ts";
-import { anybody, lockCalls, refuseLockCall, stepOfLock, withoutHolder } from "./locks.ts";
+import { anybody, capacity, lockCalls, refuseLockCall, stepOfLock, withoutHolder } from "./locks.ts";
 
 /** Who holds a read/write lock: owners as JSON texts. */
 export interface ReadWriteState {
@@ -22,16 +23,25 @@ export function readWriteLock(
     refuse: (call) => refuseLockCall(call, { mayShare: true }),
     initial,
     key: ({ readers, writer }) => `${writer ?? ""}|${readers.join(",")}`,
-    step: (state, call) =>
-      stepOfLock(state, call, (lock) =>
-        lock.action === "acquire" ? afterAcquire(state, lock) : afterRelease(state, lock),
-      ),
+    step: withProjections(
+      (state, call) =>
+        stepOfLock(state, call, (lock) =>
+          lock.action === "acquire" ? afterAcquire(state, lock) : afterRelease(state, lock),
+        ),
+      oneWriter,
+    ),
     describeState({ readers, writer }) {
       if (writer !== undefined) return `written by ${writer}`;
       return readers.length > 0 ? `read by ${readers.join(", ")}` : "free";
     },
   };
 }
+
+const oneWriter: Capacity = capacity(
+  ({ action, mode }) => (mode === undefined && action === "release" ? ["read", "write"] : [mode ?? "write"]),
+  (holds) => ((holds.get("write") ?? 0) > 1 ? ["write"] : holds.size > 1 ? ["read", "write"] : []),
+  1,
+);
 
 /** Returns undefined if the lock cannot be acquired. An acquire without a mode is for writing. */
 function afterAcquire({ readers, writer }: ReadWriteState, lock: LockCall): ReadWriteState | undefined {

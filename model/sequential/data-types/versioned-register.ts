@@ -1,5 +1,6 @@
 import type { Stat } from "../../history/events.ts";
 import { type Json, fieldsOf } from "../../json.ts";
+import { type LastWrite, type Sum, withProjections } from "../projections.ts";
 import type { Call, SequentialSpecification } from "../specification.ts";
 import { refusal } from "./refusal.ts";
 
@@ -26,7 +27,7 @@ export function versionedRegister(
     refuse: (call) => refusal(call, operations) ?? refuseRequest(call),
     initial,
     key: (state) => (state === "absent" ? "" : `${state.version} ${JSON.stringify(state.data)}`),
-    step: stepOfZnode,
+    step: withProjections(stepOfZnode, version, lastData),
     partition: (call) => fieldsOf(call.argument)["path"] as string,
     readOnly: (call) => reads.includes(call.f) || errorOf(call.result) !== undefined,
     describeState: (state) =>
@@ -63,6 +64,34 @@ const reads = ["getData", "exists", "check"];
 const operations = ["create", "delete", "setData", ...reads];
 /** These errors say something about the znode. Any other error is possible in every state. */
 const znodeErrors = ["BadVersion", "NoNode", "NodeExists"];
+
+const hasSucceeded = ({ result }: Call): boolean => errorOf(result) === undefined;
+
+const version: Sum<VersionedState> = {
+  kind: "sum",
+  what: "the version",
+  // After a deletion, and after 2^31 changes, the versions begin again.
+  allows: ({ f, result }) => f !== "delete" && (statOf(result)?.version ?? 0) >= 0,
+  valueIn: (state) => (state === "absent" ? 0 : state.version),
+  changeBy: (call) => Number(call.f === "setData" && hasSucceeded(call)),
+  seenBy(call) {
+    const seen = hasSucceeded(call) ? statOf(call.result)?.version : undefined;
+    return typeof seen === "number" ? [seen, seen] : undefined;
+  },
+};
+
+const lastData: LastWrite<VersionedState> = {
+  kind: "last write",
+  isWrite: (call) => !reads.includes(call.f) && hasSucceeded(call),
+  readBy(call) {
+    const data = hasSucceeded(call) ? dataReadBy(call) : undefined;
+    if (data === undefined) return undefined;
+    return (write, initial) =>
+      write === undefined
+        ? initial !== "absent" && initial.data === data
+        : (fieldsOf(write.argument)["data"] ?? null) === data;
+  },
+};
 
 function refuseRequest({ f, argument }: Call): string | undefined {
   const { path, data = null, mode } = fieldsOf(argument);

@@ -1,5 +1,7 @@
 import type { Json } from "../../json.ts";
-import type { Call, RecordedCall, SequentialSpecification } from "../specification.ts";
+import { type LastWrite, withProjections } from "../projections.ts";
+import type { Call, RecordedCall, SequentialSpecification, TimedCall } from "../specification.ts";
+import { identityOf } from "./collections.ts";
 import { casRegister } from "./registers.ts";
 
 /** A call is *explained* once it has its position in the order that the search builds. */
@@ -20,6 +22,8 @@ type PlacedArgument = {
   readonly process: number;
   /** The position of the call among the calls of its process. */
   readonly place: number;
+  /** The rank of the last call in which its process has surely written. */
+  readonly since: number;
 };
 
 /** For each call of a process: the value that it has read, as JSON; undefined for a write. */
@@ -71,7 +75,7 @@ export function zookeeperRegister(initial: Json = null): SequentialSpecification
       readsByObject.push(readsByProcess);
       return placed;
     },
-    step(state, call) {
+    step: withProjections((state, call) => {
       const { object, process, place } = call.argument as PlacedArgument;
       // In the initial state, the reads of the initial value have yet to be explained.
       const isInitial = state.explained.length === 0;
@@ -82,12 +86,30 @@ export function zookeeperRegister(initial: Json = null): SequentialSpecification
       return plain
         .step(value, withOriginalArgument(call))
         .map((next) => explainReads(object, next, explained.with(process, place + 1)));
-    },
+    }, lastWrite),
     key: ({ value, explained }) => `${plain.key(value)} ${explained.join()}`,
     readOnly: ({ f }) => f === "read",
     describeState: ({ value }) => plain.key(value),
     describeCall: (call) => plain.describeCall!(withOriginalArgument(call)),
   };
+}
+
+/** A read may be stale back to its process's last write. A cas that succeeds is not. */
+const lastWrite: LastWrite<ZookeeperRegisterState> = {
+  kind: "last write",
+  isWrite: ({ f }) => f !== "read",
+  readBy(call) {
+    if (call.f === "write" || call.result === undefined) return undefined;
+    const seen = identityOf(call.f === "read" ? call.result : valuesOf(call)[0]!);
+    return (write, { value }) => identityOf(write === undefined ? value : valuesOf(write).at(-1)!) === seen;
+  },
+  staleSince: ({ f, argument }) => (f === "read" ? (argument as PlacedArgument).since : undefined),
+};
+
+/** The value of a write, or the two of a cas. */
+function valuesOf({ f, argument }: Call): readonly Json[] {
+  const { original } = argument as PlacedArgument;
+  return f === "cas" ? (original as readonly Json[]) : [original];
 }
 
 /** Numbers the calls of one object, and lists what each process has read. */
@@ -96,15 +118,22 @@ function placeCalls<Recorded extends RecordedCall>(
   object: number,
   textOf: (value: Json) => string,
 ): { readonly placed: readonly Recorded[]; readonly readsByProcess: readonly Reads[] } {
-  const processes = new Map<number | string, { readonly process: number; readonly reads: Reads }>();
+  const processes = new Map<
+    number | string,
+    { readonly process: number; readonly reads: Reads; since: number }
+  >();
   const placed: Recorded[] = [];
   for (const call of calls) {
     // A cas that did not match may have compared a stale value, so it says nothing.
     const isInformative = call.f === "read" ? call.result !== undefined : call.result !== false;
     if (!isInformative) continue;
-    if (!processes.has(call.process)) processes.set(call.process, { process: processes.size, reads: [] });
-    const { process, reads } = processes.get(call.process)!;
-    const argument: PlacedArgument = { original: call.argument, object, process, place: reads.length };
+    if (!processes.has(call.process))
+      processes.set(call.process, { process: processes.size, reads: [], since: -1 });
+    const own = processes.get(call.process)!;
+    const { process, reads, since } = own;
+    const argument: PlacedArgument = { original: call.argument, object, process, place: reads.length, since };
+    if (call.f !== "read" && call.result !== undefined)
+      own.since = (call as Partial<TimedCall>).call ?? since;
     placed.push({ ...call, argument });
     reads.push(call.f === "read" ? textOf(call.result!) : undefined);
   }

@@ -24,8 +24,8 @@ export interface WrongList<Call> {
 export function boundLists<Call extends IntervalCall>(
   calls: readonly Call[],
 ): { readonly bounded: readonly Call[]; readonly wrong: readonly WrongList<Call>[] } {
-  const writes = calls.filter(({ f }) => f !== "members");
-  const members = new Map([...Map.groupBy(writes, memberOf)].map(([name, own]) => [name, new Member(own)]));
+  const writes = calls.filter(({ f }) => f !== "members").sort((a, b) => a.call - b.call);
+  const members = membersOf(writes);
   const changes = Map.groupBy(writes, ({ f, call, return: end }) => (f === "join" ? end : call));
   const followers = followersInSessions(calls);
   const due = new Map<number, { list: Call; previous: Call | undefined }[]>();
@@ -36,20 +36,32 @@ export function boundLists<Call extends IntervalCall>(
 
   const [bounded, wrong] = [[...writes], [] as WrongList<Call>[]];
   const surelyIn = new Set<string>();
+  /** The member that keeps a list waiting longest, and until when. `own` is its session's last write. */
+  const latestFit = (list: Call, own: Call | undefined, time: number): [member: string, time: number] => {
+    const listed = list.result as readonly string[];
+    let latest: [string, number] = ["", time];
+    const consider = (name: string, f: "join" | "leave", since?: number): void => {
+      const fits = (members.get(name) ?? nobody).nextTime(f, time, since);
+      if (fits > latest[1]) latest = [name, fits];
+    };
+    let sureCount = 0;
+    for (const name of listed) {
+      if (surelyIn.has(name)) sureCount++;
+      else consider(name, "join");
+    }
+    if (sureCount < surelyIn.size)
+      for (const name of surelyIn.difference(new Set(listed))) consider(name, "leave");
+    if (own !== undefined)
+      consider(memberOf(own), listed.includes(memberOf(own)) ? "join" : "leave", own.call);
+    return latest;
+  };
   for (let time = -1; due.size > 0; due.delete(time++)) {
     for (const name of changes.get(time)?.map(memberOf) ?? [])
       if (members.get(name)!.nextTime("leave", time) > time) surelyIn.add(name);
       else surelyIn.delete(name);
 
     for (const { list, previous } of due.get(time) ?? []) {
-      const listed = new Set(list.result as readonly string[]);
-      const own = previous?.f === "members" ? undefined : previous;
-      let [member, next] = ["", time];
-      for (const name of [...listed.union(surelyIn), ...(own ? [memberOf(own)] : [])]) {
-        const since = own !== undefined && name === memberOf(own) ? own.call : -Infinity;
-        const fits = (members.get(name) ?? nobody).nextTime(listed.has(name) ? "join" : "leave", time, since);
-        if (fits > next) [member, next] = [name, fits];
-      }
+      const [member, next] = latestFit(list, previous?.f === "members" ? undefined : previous, time);
       if (next >= list.return) wrong.push({ list, member });
       else if (next === time) bounded.push({ ...list, call: time });
       if (next > time && next < list.return) due.getOrInsert(next, []).push({ list, previous });
@@ -81,47 +93,58 @@ function followersInSessions<Call extends IntervalCall>(
 }
 
 /** The joins or the leaves of one member, in call order. */
-interface Writes {
-  readonly calls: readonly number[];
-  /** The latest return up to each position, and the earliest one from there on. */
-  readonly latest: readonly number[];
-  readonly earliest: readonly number[];
+class Writes {
+  readonly calls: number[] = [];
+  /** The latest end up to each position, and the earliest return from there on. */
+  readonly latest: number[] = [];
+  readonly earliest: number[] = [];
+
+  add(call: number, end: number, returned: number): void {
+    const { earliest } = this;
+    this.calls.push(call);
+    this.latest.push(Math.max(end, this.latest.at(-1) ?? end));
+    for (let at = earliest.length - 1; at >= 0 && earliest[at]! > returned; at--) earliest[at] = returned;
+    earliest.push(returned);
+  }
 }
 
 class Member {
-  readonly #writes: Readonly<Record<"join" | "leave", Writes>>;
+  readonly #joins = new Writes();
+  readonly #leaves = new Writes();
 
-  constructor(writes: readonly IntervalCall[]) {
-    const joins = writes.filter(({ f }) => f === "join");
-    const joinReturns = new Map(joins.map((join) => [(join.argument as GroupCall).join, join.return]));
-    // A loss undoes only its own join, so each join after that one overrules it.
-    const lastsUntil = ({ f, argument, return: end }: IntervalCall): number => {
-      const { join } = argument as GroupCall;
-      return f === "leave" && join !== undefined ? (joinReturns.get(join) ?? end) : end;
-    };
-    const index = (all: readonly IntervalCall[]): Writes => {
-      const sorted = all.toSorted((a, b) => a.call - b.call);
-      const [latest, earliest] = [sorted.map(lastsUntil), sorted.map((write) => write.return)];
-      for (let at = 1; at < sorted.length; at++) latest[at] = Math.max(latest[at]!, latest[at - 1]!);
-      for (let at = sorted.length - 1; at > 0; at--)
-        earliest[at - 1] = Math.min(earliest[at]!, earliest[at - 1]!);
-      return { calls: sorted.map(({ call }) => call), latest, earliest };
-    };
-    const atFirst = { f: "leave", argument: {}, call: -2, return: -1 };
-    this.#writes = {
-      join: index(joins),
-      leave: index([atFirst, ...writes.filter(({ f }) => f === "leave")]),
-    };
+  constructor() {
+    // A member is out at first.
+    this.#leaves.add(-2, -1, -1);
+  }
+
+  /** A write is overruled by an opposite one that begins after `end`. Writes must come in call order. */
+  add({ f, call, return: returned }: IntervalCall, end: number): void {
+    (f === "join" ? this.#joins : this.#leaves).add(call, end, returned);
   }
 
   /** The first time from `time` on at which a write of this kind can be the last one, and later than `since`. */
   nextTime(f: "join" | "leave", time: number, since: number = -Infinity): number {
-    const [{ calls, latest }, opposite] = [this.#writes[f], this.#writes[f === "join" ? "leave" : "join"]];
+    const { calls, latest } = f === "join" ? this.#joins : this.#leaves;
+    const opposite = f === "join" ? this.#leaves : this.#joins;
     const begun = firstAtLeast(calls, time + 1);
-    const end = latest[begun - 1] ?? -Infinity;
+    const end = begun === 0 ? -Infinity : latest[begun - 1]!;
     const overruledAt = opposite.earliest[firstAtLeast(opposite.calls, end + 1)] ?? Infinity;
     return end > since && time < overruledAt ? time : (calls[begun] ?? Infinity);
   }
 }
 
-const nobody = new Member([]);
+const nobody = new Member();
+
+function membersOf(writes: readonly IntervalCall[]): ReadonlyMap<string, Member> {
+  const members = new Map<string, Member>();
+  const joinReturns = new Map<number | undefined, number>();
+  for (const write of writes) {
+    const { member, join } = write.argument as GroupCall;
+    if (write.f === "join" && join !== undefined) joinReturns.set(join, write.return);
+    // A loss undoes only its own join, so each join after that one overrules it.
+    members
+      .getOrInsertComputed(member!, () => new Member())
+      .add(write, joinReturns.get(join) ?? write.return);
+  }
+  return members;
+}

@@ -1,5 +1,6 @@
 import type { Json, SequentialSpecification } from "../../../../model/index.ts";
 import type { TimedOperation } from "../operations.ts";
+import type { Contradiction } from "../projections/index.ts";
 
 /** How an object was checked, as a verdict reports it. */
 export interface Algorithm {
@@ -17,6 +18,8 @@ export type SpecialisedDecision =
       readonly verdict: "violated";
       /** Operations that contradict each other by themselves. */
       readonly involved?: readonly number[];
+      /** What a sweep has found. Its operations may need the others to contradict each other. */
+      readonly contradiction?: Contradiction;
       /** The operation whose completion can't be explained. An earlier one may be unexplainable, too. */
       readonly unexplained?: number;
     };
@@ -37,4 +40,7 @@ export interface SpecialisedAlgorithm extends Algorithm {
   ): SpecialisedDecision | undefined;
 }
 
-export type AnySpecification = Pick<SequentialSpecification<unknown>, "dataType" | "begins" | "initial">;
+export type AnySpecification = Pick<
+  SequentialSpecification<unknown>,
+  "dataType" | "begins" | "initial" | "step"
+>;

@@ -1,6 +1,7 @@
 import type { Json } from "../../../../model/index.ts";
 import type { TimedOperation } from "../operations.ts";
-import type { AnySpecification, SpecialisedAlgorithm, SpecialisedDecision } from "./algorithm.ts";
+import { findContradiction } from "../projections/index.ts";
+import type { Algorithm, AnySpecification, SpecialisedAlgorithm, SpecialisedDecision } from "./algorithm.ts";
 import { growingList } from "./growing-list.ts";
 import { growingSet } from "./growing-set.ts";
 import { distinctPriorityQueue } from "./priority-queue.ts";
@@ -36,12 +37,27 @@ export function decideSpecialised(
   specification: AnySpecification,
   operations: readonly TimedOperation[],
   deadline: number = Infinity,
-): { readonly algorithm: SpecialisedAlgorithm; readonly decision: SpecialisedDecision } | undefined {
-  if (specification.dataType === undefined) return undefined;
+): { readonly algorithm: Algorithm; readonly decision: SpecialisedDecision } | undefined {
   const initial = specification.begins ?? (specification.initial as Json);
-  for (const algorithm of algorithms[specification.dataType] ?? []) {
+  const [fastest, ...others] = algorithms[specification.dataType ?? ""] ?? [];
+  const bySweep: SpecialisedAlgorithm = {
+    ...sweeps,
+    decide() {
+      const contradiction = findContradiction(specification, operations);
+      return (
+        contradiction && { verdict: "violated", contradiction, unexplained: contradiction.involved.at(-1)! }
+      );
+    },
+  };
+  // The sweeps take about as long as the fastest algorithm, and some others search.
+  for (const algorithm of fastest === undefined ? [bySweep] : [fastest, bySweep, ...others]) {
     const decision = algorithm.decide(operations, initial, deadline);
     if (decision !== undefined) return { algorithm, decision };
   }
   return undefined;
 }
+
+const sweeps: Algorithm = {
+  name: "sweeps",
+  source: "necessary conditions; see model/sequential/projections.ts",
+};

@@ -1,19 +1,15 @@
-import type { Json } from "../../../../model/index.ts";
 import type { SoundObject } from "./sound-histories.ts";
 
 /** The shares of a history at which a fault begins and ends. */
 export const faultSpans: Readonly<Record<"early" | "late" | "gross", readonly [from: number, to: number]>> = {
-  early: [0.01, 0.02],
-  late: [0.98, 0.99],
-  gross: [0.8, 1],
+  early: [0.01, 0.11],
+  late: [0.89, 0.99],
+  gross: [0.5, 1],
 };
 
-/** Of so many operations within the fault, a lagging replica applies only one. */
-const appliedOneIn = 2;
-
 /**
- * An object that breaks for a part of its history. It then lets nobody wait, and answers from a replica that
- * began empty and misses every other call.
+ * An object that breaks for a part of its history. If clients wait for each other, each then has an object of its
+ * own. Otherwise they are answered by a replica that began empty, and misses every other call.
  */
 export function faulty(
   make: () => SoundObject,
@@ -21,18 +17,19 @@ export function faulty(
   [from, to]: readonly [number, number],
 ): SoundObject {
   const [object, replica] = [make(), make()];
-  const responses = new Map<string, Json>();
-  let [begun, applied] = [0, 0];
+  const [own, asked] = [new Map<number, SoundObject>(), new Map<number, SoundObject>()];
+  let [isBroken, applied] = [false, 0];
   return {
     ...object,
-    ask: (client, last, fresh, random) => object.ask(client, last, (begun = fresh), random),
+    ask(client, last, fresh, random) {
+      isBroken = from * operations <= fresh && fresh <= to * operations;
+      asked.set(client, isBroken && object.isNeverLate ? own.getOrInsertComputed(client, make) : object);
+      return asked.get(client)!.ask(client, last, fresh, random);
+    },
     apply(call) {
+      if (asked.get(call.client) !== object) return asked.get(call.client)!.apply(call) ?? call.value;
       const response = object.apply(call);
-      if (begun < from * operations || begun > to * operations) return response;
-      if (object.isNeverLate === true) return response === undefined ? call.value : response;
-      const key = JSON.stringify([call.f, call.value]);
-      if (applied++ % appliedOneIn === 0) responses.set(key, replica.apply(call)!);
-      return responses.has(key) ? responses.get(key) : response;
+      return isBroken && !object.isNeverLate && applied++ % 2 === 0 ? replica.apply(call) : response;
     },
   };
 }

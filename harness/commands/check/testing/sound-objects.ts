@@ -236,20 +236,16 @@ function membership(): SoundObject {
   );
 }
 
-/** A reusable barrier for all clients: nobody passes until all have arrived. */
+/** A reusable barrier for all clients: nobody passes until all have arrived. A call may be sent again. */
 function barrier(size: number, value: Json): SoundObject {
-  const rounds = new Map<string, number>();
-  const there = new Map<string, Set<number>>();
+  /** For each client: how many sides it has reached. The odd ones are entries. */
+  const reached = Array<number>(size).fill(0);
   return {
     isNeverLate: true,
     ask: (_, last) => ({ f: last?.f === "enter" ? "leave" : "enter", value }),
     apply({ client, f }) {
-      const round = rounds.get(`${f} ${client}`) ?? 0;
-      const own = there.get(`${f} ${round}`) ?? new Set<number>();
-      there.set(`${f} ${round}`, own.add(client));
-      if (own.size < size) return undefined;
-      rounds.set(`${f} ${client}`, round + 1);
-      return value;
+      if (reached[client]! % 2 === Number(f === "leave")) reached[client]!++;
+      return reached.every((count) => count >= reached[client]!) ? value : undefined;
     },
   };
 }

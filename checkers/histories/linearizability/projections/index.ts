@@ -1,0 +1,22 @@
+import { type SequentialSpecification, projectionsOf } from "../../../../model/index.ts";
+import { minBy } from "../../../support/collections.ts";
+import type { TimedOperation } from "../operations.ts";
+import { refuteCapacity } from "./capacity.ts";
+import type { Contradiction } from "./contradiction.ts";
+import { refuteLastWrite } from "./last-write.ts";
+import { refuteSum } from "./sum.ts";
+
+export type { Contradiction } from "./contradiction.ts";
+
+/** The earliest contradiction that the sweeps find in the projections of a specification. */
+export function findContradiction<State>(
+  specification: Pick<SequentialSpecification<State>, "step" | "initial">,
+  operations: readonly TimedOperation[],
+): Contradiction | undefined {
+  const found = projectionsOf(specification).flatMap((projection) => {
+    if (projection.kind === "sum") return refuteSum(operations, projection, specification.initial);
+    if (projection.kind === "capacity") return refuteCapacity(operations, projection);
+    return refuteLastWrite(operations, projection, specification.initial);
+  });
+  return minBy(found, ({ involved }) => operations[involved.at(-1)!]!.return);
+}

@@ -1,0 +1,68 @@
+import type { Sum } from "../../../../model/index.ts";
+import type { TimedOperation } from "../operations.ts";
+import { type Contradiction, timelineOf } from "./contradiction.ts";
+
+/**
+ * Finds a call that sees a number beyond its bounds. The number is at least what an earlier call has seen, with
+ * the increases that surely lie between the two, and all decreases that may. One without a response explains a
+ * lower number only once. The upper bound mirrors that.
+ */
+export function refuteSum<State>(
+  operations: readonly TimedOperation[],
+  sum: Sum<State>,
+  initial: State,
+): Contradiction[] {
+  if (sum.allows !== undefined && !operations.every(sum.allows)) return [];
+  const byKey = Map.groupBy(operations.keys(), (at) =>
+    sum.keyOf === undefined ? "" : sum.keyOf(operations[at]!),
+  );
+  return [...byKey].flatMap(([key, indexes]) => {
+    if (key === undefined) return [];
+    const [timeline, first] = [timelineOf(operations, indexes), sum.valueIn(initial, key)];
+    return [1, -1].flatMap((sign) => findTooLow(operations, timeline, sum, first, sign) ?? []);
+  });
+}
+
+/** With the sign -1, all numbers are negated, so this finds one that is too high. */
+function findTooLow<State>(
+  operations: readonly TimedOperation[],
+  timeline: readonly number[],
+  sum: Sum<State>,
+  first: number | undefined,
+  sign: number,
+): Contradiction | undefined {
+  // The changes that surely happen, and the decreases that need not, and that no call has needed yet.
+  let [begunUp, endedUp, begunDown, endedDown, spare] = [0, 0, 0, 0, 0];
+  /** Without the sure changes, the number is at least `base`, as the call `by` shows. */
+  let floor: { base: number; by?: number } = { base: first === undefined ? -Infinity : sign * first };
+  const atCall = new Map<number, { floor: typeof floor; endedUp: number; endedDown: number }>();
+  for (const entry of timeline) {
+    const at = entry < 0 ? ~entry : entry;
+    const operation = operations[at]!;
+    const change = sign * sum.changeBy(operation);
+    const isSure = operation.return < Infinity && sum.isOptional !== true;
+    const [up, down] = isSure ? [Math.max(change, 0), Math.min(change, 0)] : [0, 0];
+    if (entry >= 0) {
+      if (operation.return < Infinity) atCall.set(at, { floor, endedUp, endedDown });
+      if (!isSure) spare -= Math.min(change, 0);
+      [begunUp, begunDown] = [begunUp + up, begunDown + down];
+      continue;
+    }
+
+    const [before, range] = [atCall.get(at)!, sum.seenBy(operation)];
+    atCall.delete(at);
+    [endedUp, endedDown] = [endedUp + up, endedDown + down];
+    // A call that overlaps the one which has set the floor may have come before it.
+    if (range === undefined || before.floor !== floor) continue;
+    const [least, most] = sign > 0 ? range : [-range[1], -range[0]];
+    const lack = floor.base + before.endedUp + begunDown - most;
+    if (lack > spare) {
+      const count = { what: sum.what, [sign > 0 ? "least" : "most"]: sign * (most + lack - spare) + 0 };
+      return { involved: floor.by === undefined ? [at] : [floor.by, at], count };
+    }
+    const base = lack > 0 ? floor.base - lack : Math.max(floor.base, least - begunUp - before.endedDown);
+    spare -= Math.max(lack, 0);
+    if (base !== floor.base) floor = { base, by: at };
+  }
+  return undefined;
+}
