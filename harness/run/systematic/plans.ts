@@ -37,6 +37,8 @@ type Scenario = readonly [
 const two = "c0 joins, c1 joins";
 const three = "c0 joins, c1 joins, c2 joins";
 const allExpire = "disconnect c0, disconnect c1, expire c1, expire c0, time passes, resume c0, resume c1";
+/** Meanwhile the servers delete the empty containers. */
+const staysEmpty = "c0 leaves, c1 leaves, time passes, c0 joins";
 const firstTurn = { firstFaultStep: 0, isFirstTurn: true };
 const catchUp: ProgramStep = { do: "program", act: "all catch up" };
 
@@ -50,6 +52,7 @@ function planOfTurns(turns: Turns, middleGoes: string): Plan {
       ["the holder hears nothing", `${two}, silence c0, time passes, resume c0`],
       ["all servers are down", `${two}, outage, time passes`],
       ["a long hold", `${two}, time passes, time passes, time passes`],
+      ["nobody takes part", `${two}, ${staysEmpty}`],
       ["the holder is cut off", `${two}, disconnect c0, expire c0, time passes, resume c0`],
       ["the holder dies", `${two}, c0 dies, time passes`],
       ["a waiter in the middle dies", `${three}, c1 dies, time passes`],
@@ -92,6 +95,7 @@ export const plans: Readonly<Record<PlanName, Plan>> = {
       ["a member hears nothing", `${group}, silence c0, time passes, resume c0`],
       ["all servers are down", `${group}, outage`],
       ["all sessions expire", `${group}, ${allExpire}`],
+      ["the group stays empty", `${group}, ${staysEmpty}`],
       ["a long stay", `${group}, time passes, time passes, time passes`],
     ],
     lastStep: catchUp,

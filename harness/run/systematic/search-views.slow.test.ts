@@ -38,6 +38,12 @@ test.concurrent.for(
       ["takes-any", "missing-final-member", "membership", `${group}, c0 dies`],
       ["takes-any", "missing-final-member", "membership", `${group}, outage`],
       ["stays", "surviving-member", "membership", `${group}, lose delete request 1 of c1, c1 leaves`],
+      [
+        "container",
+        "missing-final-member",
+        "membership",
+        `${group}, c0 leaves, c1 leaves, time passes, c0 joins`,
+      ],
       ["blinks", "member-returns", "membership", `${group}${", c1 reads".repeat(8)}`],
       ["deaf", "stale-configuration", "configuration", `${followed}, expire c1`],
       [
@@ -47,7 +53,7 @@ test.concurrent.for(
         `${followed}, lose getData reply 1 of c1, c0 writes`,
       ],
     ] as const,
-    ([mistake]) => mistake === "forgets" || mistake === "no-reread",
+    ([mistake]) => ["forgets", "container", "no-reread"].includes(mistake),
   ),
 )("%s gives %s in %s after '%s'", async ([mistake, kind, workload, steps], { expect }) => {
   expect(kindsIn(await play(workload, `${views} gives-up ${mistake}`, steps))).toContain(kind);
@@ -103,7 +109,7 @@ largeTest("the search is the default, and survives a bad start", async () => {
   const program = `COUNTER=${join(results, "search")} ${views} forgets bad-start=5`;
   const { verdict, search } = await run({ ...common, workload: "membership", program });
   expect(verdict).toBe("violated");
-  expect(search?.scenarios.of).toBe(13);
+  expect(search?.scenarios.of).toBe(14);
   expect(search?.failures).toBeUndefined();
 });
 

@@ -82,12 +82,20 @@ export function open(report, { silenceMs = (2 * sessionMs) / 3, abandonMs = Infi
     });
   const zk = {
     connected: false,
-    /** Flags: 1 is ephemeral, 2 is sequential. */
+    /** Flags: 1 is ephemeral, 2 is sequential, 4 is a container. */
     create: async (path, flags) =>
-      (await call(1, path, int(0), int(1), int(31), text("world"), text("anyone"), int(flags)))?.toString(
-        "utf8",
-        4,
-      ),
+      (
+        await call(
+          flags === 4 ? 19 : 1,
+          path,
+          int(0),
+          int(1),
+          int(31),
+          text("world"),
+          text("anyone"),
+          int(flags),
+        )
+      )?.toString("utf8", 4),
     remove: (path) => call(2, path, int(-1)),
     write: (path, data) => call(5, path, text(data), int(-1)),
     async read(path) {
@@ -100,7 +108,7 @@ export function open(report, { silenceMs = (2 * sessionMs) / 3, abandonMs = Infi
       return stat && { isMine: stat.subarray(44, 52).equals(identity.subarray(0, 8)) };
     },
     async children(path, watches = false) {
-      const [body, paths] = [await call(8, path, Buffer.of(+watches)), []];
+      const [body, paths] = [(await call(8, path, Buffer.of(+watches))) ?? [], []];
       for (let at = 4; at < body.length; at += 4 + body.readInt32BE(at))
         paths.push(`${path}/${body.toString("utf8", at + 4, at + 4 + body.readInt32BE(at))}`);
       return paths.sort((one, other) => one.slice(-10) - other.slice(-10));

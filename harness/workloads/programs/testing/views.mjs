@@ -5,6 +5,7 @@
 //   gives-up       it abandons a session that it cannot reach; that is no mistake
 //   no-reread      after a lost reply, it does not read again
 //   stays          it does not repeat a delete that was lost
+//   container      it keeps the members in a container, which it creates only at its start
 //   blinks         it answers three lists in four as empty
 // If COUNTER names a file, it numbers the copies of a run, so that one of them can have bad luck:
 //   bad-start=N    that copy exits during `start`
@@ -20,6 +21,7 @@ const copy = COUNTER && readFileSync(COUNTER, "utf8").split("\n").indexOf(`${pro
 if (has(`bad-start=${copy}`)) process.exit(1);
 const stalls = has(`stalls=${copy}`);
 
+const group = has("container") ? `${root}/group` : root;
 const setting = `${root}/setting`;
 let zk, name, look, view;
 let lists = 0;
@@ -40,15 +42,15 @@ async function persist(work) {
 }
 
 async function register() {
-  const path = `${root}/${name}`;
+  const path = `${group}/${name}`;
   await zk.sync(root);
-  while ((await zk.create(path, 1)) === undefined && !has("takes-any")) {
+  while ((await zk.create(path, 1)) === undefined && !has("takes-any") && !has("container")) {
     if ((await zk.watch(path))?.isMine) return;
     await zk.remove(path);
   }
 }
 
-const members = async () => (await zk.children(root, true)).map((path) => path.slice(root.length + 1));
+const members = async () => (await zk.children(group, true)).map((path) => path.slice(group.length + 1));
 const number = async () => {
   const data = (await zk.watch(setting)) && (await zk.read(setting));
   return data ? Number(data) : null;
@@ -81,6 +83,7 @@ const requests = {
   async start() {
     zk = open(onEvent, has("gives-up") ? { abandonMs: sessionMs } : {});
     while (!zk.connected) await sleep(10);
+    if (has("container")) await persist(() => zk.create(group, 4));
   },
   async join(value) {
     await inTurn(() => ((name = value), persist(register)));
@@ -89,7 +92,7 @@ const requests = {
   leave: (value) =>
     inTurn(async () => {
       name = undefined;
-      const remove = () => zk.remove(`${root}/${value}`);
+      const remove = () => zk.remove(`${group}/${value}`);
       await (has("stays") ? remove().catch(() => {}) : persist(remove));
     }),
   members: () => (has("blinks") && ++lists % 4 !== 0 ? [] : follow(members)),
