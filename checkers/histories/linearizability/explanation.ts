@@ -111,7 +111,8 @@ export function explain<State>(
   });
   let explanation: Explanation | undefined;
   const attempt = (): void => {
-    const deadline = Math.min(performance.now() + time.eachMs, watchdog.deadline);
+    const eachMs = finding.contradiction === undefined ? time.eachMs : betterProofMs;
+    const deadline = Math.min(performance.now() + eachMs, watchdog.deadline);
     explanation = explainWith(new Oracle(specification, deadline), object, finding);
   };
   let mayTry = time.leftMs > 0;
@@ -128,6 +129,8 @@ export function explain<State>(
 /** In an object with more operations, each question of an explanation takes as long as people will wait. */
 const searchedMax = 20_000;
 const involvedMax = 8;
+/** How long the search for an earlier and smaller failure may take if a sweep has found one. */
+const betterProofMs = 1000;
 
 /** What an algorithm or a sweep has found, without a search for an earlier or a smaller failure. */
 function quickExplanation<State>(

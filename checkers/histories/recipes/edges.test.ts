@@ -410,10 +410,9 @@ test.for<readonly [string, string, ...RecipeScript[]]>([
   [
     "nor do lists that each need a loss",
     "unknown 11",
-    ...[..."abcdefghijkl"].flatMap((member, at) => [
-      call("join", member, member, by(10 + at)),
-      lists(member),
-    ]),
+    ..."abcdefghijkl"
+      .split("")
+      .flatMap((member, at) => [call("join", member, member, by(10 + at)), lists(member)]),
   ],
 ])("%s: %s", ([, expected, ...history]) => {
   const verdicts = checkMembership(numbered(history));

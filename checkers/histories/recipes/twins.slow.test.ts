@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { type Event, type Json, pairOperations } from "../../../model/index.ts";
+import { type Event, type Json, fieldsOf, pairOperations } from "../../../model/index.ts";
 import { barrier, fifoQueue, group, recipeLock, uniqueIds } from "../../../model/sequential/index.ts";
 import { sized } from "../../../model/testing/index.ts";
 import { outcomeOf } from "../../verdicts/verdict.ts";
@@ -66,7 +66,7 @@ test("locks", async () => {
     const operations = operationsOf(events).filter(({ result }) => result !== false);
     return operations.flatMap((operation) => {
       const [f, mode] = operation.f.split("-");
-      const argument = { ...operation.argument, shared: mode === "read" };
+      const argument = { ...fieldsOf(operation.argument), shared: mode === "read" };
       const isLoss = ({ f, value, index }) =>
         f === "lost" && value.process === operation.process && index > operation.return;
       const loss = f === "acquire" ? events.find(isLoss) : undefined;

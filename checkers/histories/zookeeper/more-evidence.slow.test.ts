@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import type { Finding } from "../../../model/index.ts";
-import { type Outcome, type Verdict, worst, outcomeOf } from "../../verdicts/verdict.ts";
+import { type Outcome, type Verdict, worst } from "../../verdicts/verdict.ts";
 import { checkZookeeper, type ZookeeperOptions } from "./check.ts";
 import { checkByLog } from "./testing/scripts/check-by-log.ts";
 import { historyFrom, readRules } from "./testing/scripts/rule-tables.ts";

@@ -33,22 +33,11 @@ const grace = 32;
 
 /** Proposes an order, depth first. An arrival that has no round by its return forms one at once. */
 export function proposeRounds(calls: readonly Call[], deadline: number): Witness | undefined {
-  const [fit, arrivals] = [fitOf(calls), [...calls.keys()].filter((at) => calls[at]!.f === "arrive")];
-  const ends = calls.map((call) => call.return);
-  for (const [number, at] of arrivals.entries())
-    if (ends[at] === Infinity)
-      ends[at] = calls[arrivals[number + calls[at]!.argument.size! + grace]!]?.call ?? Infinity;
+  const fit = fitOf(calls);
   const due = [...calls.keys()]
     .filter((at) => calls[at]!.return < Infinity)
-    .sort((a, b) => ends[a]! - ends[b]!);
-  let [open, begun] = [[] as number[], 0];
-  const openAt = due.map((at) => {
-    if (calls[at]!.f !== "arrive") return open;
-    open = open.filter((other) => ends[other]! > ends[at]!);
-    for (; (calls[arrivals[begun]!]?.call ?? Infinity) < ends[at]!; begun++)
-      if (arrivals[begun] !== at) open.push(arrivals[begun]!);
-    return open.sort((a, b) => calls[a]!.return - calls[b]!.return || b - a);
-  });
+    .sort((a, b) => calls[a]!.return - calls[b]!.return);
+  const openAt = openArrivals(calls, due);
 
   const after = (node: Node, at: number): Node[] =>
     barrier
@@ -97,6 +86,22 @@ export function proposeRounds(calls: readonly Call[], deadline: number): Witness
     else return witnessOf(node, calls);
   }
   return undefined;
+}
+
+/** For each arrival that is due: the others that are open then, those that return first before the rest. */
+function openArrivals(calls: readonly Call[], due: readonly number[]): (readonly number[])[] {
+  const arrivals = [...calls.keys()].filter((at) => calls[at]!.f === "arrive");
+  const ends = calls.map((call) => call.return);
+  for (const [number, at] of arrivals.entries())
+    if (ends[at] === Infinity)
+      ends[at] = calls[arrivals[number + calls[at]!.argument.size! + grace]!]?.call ?? Infinity;
+  let [open, begun] = [[] as number[], 0];
+  return due.map((at) => {
+    if (calls[at]!.f !== "arrive") return [];
+    while ((calls[arrivals[begun]!]?.call ?? Infinity) < ends[at]!) open = [...open, arrivals[begun++]!];
+    open = open.filter((other) => ends[other]! > ends[at]!);
+    return open.sort((a, b) => calls[a]!.return - calls[b]!.return || b - a);
+  });
 }
 
 function witnessOf(last: Node, calls: readonly Call[]): Witness {
