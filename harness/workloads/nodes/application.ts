@@ -6,7 +6,12 @@ import {
   traitsOfClientFault,
   unnamedRole,
 } from "../../../model/index.ts";
-import type { ApplicationEvent, ApplicationPlan, Verification } from "../../../model/history/index.ts";
+import {
+  type ApplicationEvent,
+  type ApplicationPlan,
+  succeeded,
+  type Verification,
+} from "../../../model/history/index.ts";
 import type { Json } from "../../../model/json.ts";
 import type { RunContext } from "../../clients/run-context.ts";
 import type { InjectIntoClients } from "../../schedules/client-faults.ts";
@@ -21,7 +26,7 @@ import type { Environment } from "./launch.ts";
 import { Leaders } from "./leaders.ts";
 import type { Load } from "./load.ts";
 import { groupsOf, membersOf } from "./node-definition.ts";
-import { OutputLog } from "./output-log.ts";
+import { OutputLog, violationIn } from "./output-log.ts";
 import { injectAmongPeers } from "./peer-faults.ts";
 import { awaitSessions, startServices } from "./services.ts";
 import { Targets } from "./targets.ts";
@@ -261,13 +266,20 @@ export class Application {
     // The command must find data that no longer changes.
     await this.#stopLoad();
     const log = new OutputLog(join(this.#folder, "verify.log"), () => this.#context.now());
-    const onLines = (lines: string): void => log.append(lines);
+    let violation: string | undefined;
+    const onLines = (lines: string): void => {
+      log.append(lines);
+      violation ??= violationIn(lines);
+    };
     const signal = this.#context.interruption;
     const request = { command, environment: this.#direct, limitMs: verifyMsMax, onLines, signal };
     const host = this.#members.find(({ hasResponses }) => hasResponses) ?? this.#nodes[0]!;
     const how = (await runBeside(host.host, request)) ?? null;
     if (how === null && this.#context.isInterrupted) return;
-    const verification: Verification = { how, lastLines: log.lastLines };
+    const verification: Verification = {
+      how,
+      lastLines: how === succeeded || !violation ? log.lastLines : [violation],
+    };
     this.#record("verified", verification);
   }
 

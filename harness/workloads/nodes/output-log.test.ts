@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import * as fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
-import { OutputLog } from "./output-log.ts";
+import { OutputLog, violationIn } from "./output-log.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "zabcheck-output-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -41,4 +41,19 @@ test("a log that cannot be written still knows its last lines", () => {
   const log = new OutputLog(join(folder, "missing", "c0.txt"));
   log.append("no route\n");
   expect(log.lastLines).toEqual(["no route"]);
+});
+
+test("of a check's output, the violation is the sentence without its expectation and its lines", () => {
+  const printed = [
+    "1 operation, checked in 0.291 s",
+    "VIOLATED  linearizable  read -> 3 (process 0, lines 1-2) can't be explained,",
+    "          starting from null",
+    "          expected: The history is linearizable.",
+    "          line 1: 0 invoke read",
+    "violated: history.jsonl",
+  ];
+  expect(violationIn(printed.join("\n"))).toBe(
+    "read -> 3 (process 0, lines 1-2) can't be explained, starting from null",
+  );
+  expect(violationIn("holds     linearizable\n")).toBeUndefined();
 });

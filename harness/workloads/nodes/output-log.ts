@@ -77,3 +77,9 @@ export function lastLinesOf(lines: readonly string[]): readonly string[] {
     .slice(-linesKept)
     .map((line) => line.trim().slice(0, lineCharactersMax));
 }
+
+/** The sentence of a violation that `zabcheck check` has printed. Its last lines only name files and commands. */
+export function violationIn(text: string): string | undefined {
+  const sentence = /^VIOLATED +\S+ +(.*(?:\n {10}(?!expected:).*)*)/m.exec(redact(text))?.[1];
+  return sentence?.replaceAll(/\s+/g, " ").slice(0, 2 * lineCharactersMax);
+}
