@@ -44,6 +44,9 @@ jobs:
           path: |
             zabcheck-results/nightly-docker/2*/summary.json
             zabcheck-results/nightly-docker/episodes-*.json
+            zabcheck-results/nightly-docker/2*/job-coverage.json.gz
+            zabcheck-results/nightly-docker/2*/coverage/*/jars
+            zabcheck-results/nightly-docker/2*/coverage/*/reached.txt
             ~/.cache/zabcheck/failpoints
           key: nights
           restore-keys: nights-
@@ -54,6 +57,9 @@ jobs:
           path: |
             zabcheck-results/nightly-docker/2*/summary.json
             zabcheck-results/nightly-docker/episodes-*.json
+            zabcheck-results/nightly-docker/2*/job-coverage.json.gz
+            zabcheck-results/nightly-docker/2*/coverage/*/jars
+            zabcheck-results/nightly-docker/2*/coverage/*/reached.txt
             ~/.cache/zabcheck/failpoints
           key: nights-${{ github.run_id }}
       - if: failure() && startsWith(matrix.series, 'docker')

@@ -207,7 +207,7 @@ export class RunOptionTable {
   readonly app: RunOption<string | undefined> = {
     ...text("command"),
     group: "Clients",
-    help: "instead of a workload: any application that connects to $ZABCHECK_SERVERS (docs/captures.md)",
+    help: "instead of a workload: any application that connects to $ZABCHECK_SERVERS (docs/nodes.md)",
     mayHoldSecret: true,
     clusters: ["embedded", "docker", "connected"],
   };
