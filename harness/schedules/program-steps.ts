@@ -2,7 +2,7 @@ import { omitUndefined } from "../../checkers/support/collections.ts";
 import { isWriteRequest, requestNames } from "../../clusters/protocol/index.ts";
 import { copySteps } from "../../model/index.ts";
 
-/** The steps of a schedule that direct copies of a program (docs/programs.md). */
+/** The steps of a schedule that direct copies of a program (docs/schedules.md). */
 export type ProgramStep = { readonly do: "program" } & (
   | { readonly act: (typeof copyActs)[number] | "resume"; readonly client: number }
   | { readonly act: (typeof commonActs)[number] }
