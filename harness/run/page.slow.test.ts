@@ -132,6 +132,28 @@ test("the page of a history without a clock or indexes shows the events that its
   });
 });
 
+test("a key stays in the values of its picture, a get is a read, and the nemesis is drawn", async () => {
+  const lines = [
+    '0 :type :invoke :f :put :key "0" :value "a 0 b"',
+    '0 :type :ok :f :put :key "0" :value "a 0 b"',
+    ...["start", "start", "stop", "stop"].map((f) => `:nemesis :type :info :f :${f}-partition`),
+    '1 :type :invoke :f :get :key "0" :value nil',
+    '1 :type :ok :f :get :key "0" :value "x 0 y"',
+  ].map((line, at) => `{:time ${at}000000000 :process ${line}}`.replace(":time 0000000000", ":time 0"));
+  const check = (file: string): Promise<number> => {
+    writeFileSync(`${file}.edn`, lines.join("\n"));
+    return main(["check", `${file}.edn`, "--as", "kv", "--report", file]);
+  };
+  await reported(check, async ({ page, text }) => {
+    await expect
+      .poll(() => page.locator(".znode a:has(.read) text").allTextContents())
+      .toContainEqual(expect.stringContaining("x 0 y"));
+    await page.getByRole("button", { name: "Whole run" }).click();
+    await page.getByText("in view, as text").click();
+    await text(/^2\.0+ s faults: start-partition/);
+  });
+});
+
 test("a proof has the terminal's sentence, and the failed and unanswered operations in it", async () => {
   const lines = [
     ...["3 invoke cas [0 2]", "3 fail cas [0 2]", "0 invoke read nil", "0 ok read nil"],

@@ -1,14 +1,16 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { describe, expect, onTestFinished, test } from "vitest";
+import { describe, expect, onTestFinished } from "vitest";
 import { dockerForTests } from "../../clusters/testing/index.ts";
+import { pageTests } from "../../results/page/testing/index.ts";
 import { analyzeRun } from "./analysis/analyze-run.ts";
 import { main } from "../main.ts";
 import { catchPrinted, stderr, stdout } from "../testing/printed.ts";
 import { expectRunExit } from "../testing/run-exit.ts";
 
 const docker = await dockerForTests();
+const { reported, test } = pageTests();
 catchPrinted();
 
 const mutant = `RULE the first replayed transaction fails
@@ -53,7 +55,13 @@ describe.skipIf(docker.reason !== undefined)(docker.title("restoring the snapsho
     const ofDisks = verdicts.find(({ name }) => name === "disk-states")?.findings?.map(({ kind }) => kind);
     expect(new Set(ofDisks)).toEqual(new Set(["start-loses-logged", "purge-changes-start"]));
 
-    await main(["diagnose", run, "--restore", "--verbose"]);
+    const diagnose = (file: string): Promise<number> =>
+      main(["diagnose", run, "--restore", "--verbose", "--report", file]);
+    await reported(diagnose, async ({ page, text, flaws }) => {
+      expect(await flaws("#servers")).toEqual([]);
+      await page.getByRole("tab", { name: "Verdicts" }).click();
+      await text(/The build restored [1-9]\d* snapshots correctly/i);
+    });
     expect(stdout).toMatch(/The build restored [1-9]\d* snapshots correctly/);
   });
 });

@@ -17,7 +17,7 @@ import {
 import { Names } from "./names.ts";
 import { kinds, type Kind, type ReadHistory, noName, notCompleted, unknownZxid } from "./operation-table.ts";
 
-const reads = /^(sync\+)?(get\w+|exists|read|list|check|multiRead)$/;
+const reads = /^(sync\+)?(get\w*|exists|read|list|members|check|multiRead)$/;
 const others =
   /^(sync|ping|setWatches|addWatch|removeWatches|checkWatches|whoAmI|addAuth|closeSession|lead)$/;
 

@@ -1,5 +1,6 @@
-import { lstatSync, readdirSync, realpathSync, statSync, type Dirent } from "node:fs";
-import { basename, join, resolve, sep } from "node:path";
+import { existsSync, lstatSync, readdirSync, realpathSync, statSync, type Dirent } from "node:fs";
+import { basename, dirname, join, relative, resolve, sep } from "node:path";
+import { nightlyFiles } from "../nightly/nightly-directory.ts";
 import type { Entry, Listing, StoredFile, StoreIndex } from "../page/common/data.ts";
 import { describeEntry, stampOfEntry } from "./entry.ts";
 import type { IsAlive } from "./nightly-entry.ts";
@@ -47,6 +48,7 @@ export class StoreReader {
       for (const item of itemsIn(join(directory, folder))) {
         const path = folder === "" ? item.name : `${folder}/${item.name}`;
         if (files.length >= filesMax) return;
+        if (item.name.startsWith(".")) continue;
         if (item.isFile()) {
           const bytes = lstatSync(join(directory, path), { throwIfNoEntry: false })?.size ?? 0;
           files.push({ path, bytes });
@@ -59,7 +61,9 @@ export class StoreReader {
       }
     };
     visit("");
-    return { entry, files, inner: newestFirst(inner) };
+    const night = nightAround(directory);
+    const nightId = night && relative(realpathSync(this.root), night).replaceAll(sep, "/");
+    return { entry, files, inner: newestFirst(inner), nightId };
   }
 
   /**
@@ -98,6 +102,12 @@ export class StoreReader {
     this.#cache.set(id, { stamp, entry });
     return entry;
   }
+}
+
+function nightAround(directory: string): string | undefined {
+  const parent = dirname(directory);
+  if (parent === directory) return undefined;
+  return existsSync(join(parent, nightlyFiles.nightlyRun)) ? parent : nightAround(parent);
 }
 
 /** The folders in a folder, without links such as "latest". */

@@ -2,13 +2,16 @@ import { spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { pathToFileURL } from "node:url";
 import { expect, onTestFinished, test } from "vitest";
 import { connectEngine, imageOfRelease, prepareProgramImages } from "../../../clusters/index.ts";
 import { dockerForTests } from "../../../clusters/testing/index.ts";
 import { defaultRelease } from "../../../model/index.ts";
+import { pageTests } from "../../../results/page/testing/index.ts";
 import { run } from "../../run/library.ts";
 
 const docker = await dockerForTests();
+const { opened } = pageTests();
 
 /** Counts its starts in a file, opens a session of 4 s, and pings. It ends cleanly only if SIGTERM reaches it. */
 const client = String.raw`echo start >>/tmp/starts; bash -c '
@@ -49,6 +52,14 @@ test.skipIf(docker.reason !== undefined)(
     const filters = { label: [`zabcheck.pid=${process.pid}`] };
     expect(await engine.listContainers({ all: true, filters })).toEqual([]);
     expect(await engine.listNetworks({ filters })).toEqual([]);
+    await opened(pathToFileURL(join(directory, "report.html")).href, async ({ page, text, flaws }) => {
+      await page.getByRole("tab", { name: "Application" }).click();
+      await text("goodbye");
+      expect(await page.innerText("#node-output")).toMatch(
+        /freeze node b.*kill node a.*\bb\s+[\d.]+\s+goodbye/s,
+      );
+      expect(await flaws()).toEqual([]);
+    });
   },
 );
 

@@ -63,6 +63,8 @@ export interface Listing {
   readonly files: readonly StoredFile[];
   /** The runs and explorations of a nightly run, the newest first; empty for others. */
   readonly inner: readonly Entry[];
+  /** For a job, the id of its nightly run. It begins with ".." if that lies outside the store. */
+  readonly nightId?: string | undefined;
 }
 
 export interface StoredFile {

@@ -36,7 +36,7 @@ const stateWords: { readonly [state in EntryState]: string } = {
 };
 
 /** The outcome of an entry, or how far it got if there is none: "holds", "holds, ended early", "killed". */
-function outcomeWords({ outcome, state }: Entry): string {
+export function outcomeWords({ outcome, state }: Entry): string {
   if (outcome === null || state === "going on") return stateWords[state];
   return state === "ended" ? outcome : `${outcome}, ${stateWords[state]}`;
 }
@@ -170,6 +170,13 @@ export function EntryLink({
   readonly children: ComponentChild;
 }): ComponentChild {
   return <a href={store.hrefOf(entry, parameters)}>{children}</a>;
+}
+
+/** Continues the head of a job's run or exploration. */
+export function NightLink({ listing: { nightId } }: { readonly listing: Listing }): ComponentChild {
+  // A server shows nothing outside its folder.
+  if (nightId === undefined || (store.kind !== "inlined" && /^(?:\.\.|$)/.test(nightId))) return null;
+  return <a href={store.hrefOf({ kind: "nightly", id: nightId })}>its nightly run</a>;
 }
 
 /** Links to every file of an entry. */

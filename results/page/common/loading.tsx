@@ -2,6 +2,7 @@ import type { ComponentChild } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { Problem } from "./problem.tsx";
 import { store } from "./store.ts";
+import { withoutOverlap } from "./without-overlap.ts";
 
 /** Something that is being loaded, was loaded, or could not be. */
 export type Loaded<T> =
@@ -20,27 +21,33 @@ export function useLoaded<T>(
   followedId?: string,
 ): Loaded<T> {
   const [loaded, setLoaded] = useState<Loaded<T>>({ state: "loading" });
-  // Loads can finish out of order. Only the result of the latest one counts.
-  const latestLoad = useRef(0);
+  // A load counts unless a later one has finished. Waiting for the latest would show nothing while the
+  // entry changes faster than the server responds.
+  const loads = useRef({ begun: 0, shown: 0 }).current;
   useEffect(() => {
     const reload = async (onFailure: "show the error" | "keep the value"): Promise<void> => {
-      const thisLoad = ++latestLoad.current;
+      const thisLoad = ++loads.begun;
       try {
         const value = await load();
-        if (thisLoad === latestLoad.current) setLoaded({ state: "loaded", value });
+        if (thisLoad < loads.shown) return;
+        loads.shown = thisLoad;
+        setLoaded({ state: "loaded", value });
       } catch (error) {
-        if (thisLoad !== latestLoad.current) return;
+        if (thisLoad !== loads.begun) return;
+        loads.shown = thisLoad;
         setLoaded((old) =>
           onFailure === "keep the value" && old.state === "loaded" ? old : { state: "failed", error },
         );
       }
     };
     void reload("show the error");
-    const unfollow =
-      followedId === undefined ? undefined : store.follow(followedId, () => void reload("keep the value"));
+    if (followedId === undefined) return undefined;
+    let isFollowing = true;
+    const update = withoutOverlap(async () => (isFollowing ? reload("keep the value") : undefined));
+    const unfollow = store.follow(followedId, () => void update());
     return () => {
-      latestLoad.current++;
-      unfollow?.();
+      isFollowing = false;
+      unfollow();
     };
   }, [...inputs, followedId]);
   return loaded;

@@ -29,6 +29,7 @@ test("follows a run from its start to its verdict, beginning at the list", async
     recorder.append({ ...fault, time: 5, value: { id: 0, action: "apply", plan: { target: "leader" } } });
     await text("1 operation in");
     await text("kill leader");
+    await text("failures and timeouts");
     write(3_000_000_000);
     recorder.append({ ...fault, time: 4_000_000_000, value: { id: 0, action: "undone" } });
     expect(await text("2 operations in 4.0 s")).not.toContain("in force");

@@ -31,6 +31,14 @@ export function LiveRun({ id }: { readonly id: string }): ComponentChild {
         ))}
       </p>
       <Rate progress={progress} />
+      <p class="legend">
+        <span>
+          <i class="ok" /> successes in each second
+        </span>
+        <span>
+          <i class="bad" /> failures and timeouts
+        </span>
+      </p>
     </section>
   );
 }

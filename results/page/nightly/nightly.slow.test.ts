@@ -1,5 +1,7 @@
 import { readdirSync, symlinkSync, utimesSync, writeFileSync } from "node:fs";
-import { basename, dirname, join } from "node:path";
+import { basename, dirname, join, relative } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { pathToFileURL } from "node:url";
 import { expect } from "vitest";
 import type { CodeCoverage, NightlySummary } from "../../nightly/index.ts";
 import { inlineEntry, renderRun, StoreReader } from "../../site/index.ts";
@@ -7,7 +9,7 @@ import { manifestFor } from "../testing/store.ts";
 import { beginNightlyRun, topics, type WrittenNightlyRun } from "../testing/nightly.ts";
 import { pageTests, type Seen } from "../testing/index.ts";
 
-const { store, served, inlined, reported, test, largeTest } = pageTests();
+const { store, served, inlined, reported, opened, test, largeTest } = pageTests();
 
 const hostile = `</script><script>document.title = "owned"</script>\u202Egnp`;
 const idOf = ({ directory }: WrittenNightlyRun): string => `nightly-release/${basename(directory)}`;
@@ -184,4 +186,68 @@ largeTest("the link of a failure opens its run at that incident, from disk and f
     writeFileSync(path, inlineEntry(new StoreReader(store, "0.0.0"), idOf(nightlyRun), {}));
     symlinkSync(join(nightlyRun.directory, "runs"), join(dirname(path), "runs"));
   }, followLink);
+});
+
+test("a job's report leads back to its night, which lists no hidden file", async () => {
+  const nightlyRun = beginNightlyRun(store, "2026-05-01T22:00:00.000Z");
+  for (const { id } of nightlyRun.plan.jobs) nightlyRun.end(id, "violated");
+  const run = join(nightlyRun.directory, nightlyRun.finish().jobs[0]!.directory!);
+  writeFileSync(join(run, "manifest.json"), JSON.stringify(manifestFor()));
+  writeFileSync(join(nightlyRun.directory, ".lock"), "");
+  writeFileSync(
+    join(nightlyRun.directory, "summary.html"),
+    inlineEntry(new StoreReader(store, "0.0.0"), idOf(nightlyRun)),
+  );
+  const followLink = async ({ page, text }: Seen): Promise<void> => {
+    await page.getByRole("link", { name: "its nightly run" }).click();
+    await text("What failed");
+    await page.getByRole("tab", { name: "Repeat and files" }).click();
+    expect(await text("summary.json")).not.toContain(".lock");
+  };
+  await served({ hash: `#/run/${relative(store, run)}` }, followLink);
+  await opened(pathToFileURL(await renderRun(run)).href, followLink);
+});
+
+test("a night shows what the baseline did, and how the build differs from it", async () => {
+  const nightlyRun = beginNightlyRun(store, "2026-06-01T22:00:00.000Z");
+  for (const [at, { id }] of nightlyRun.plan.jobs.entries())
+    nightlyRun.end(id, at === 0 ? "violated" : "holds");
+  const summary = nightlyRun.finish();
+  const failures = summary.failures.map((each) => ({ ...each, baseline: "Stock 3.9.4 does not fail." }));
+  const behaviour: NightlySummary["behaviour"] = {
+    where: "zookeeper 3.9.5",
+    with: "release 3.9.4",
+    jobs: ["compare-diff-1"],
+    seconds: 60,
+    calls: [{ change: "new", call: "send", by: "monitor", name: hostile, stack: [] }],
+    exceptions: [{ name: "java.io.EOFException", count: 12, baselineCount: 0, jobs: [] }],
+  };
+  writeFileSync(
+    join(nightlyRun.directory, "summary.json"),
+    JSON.stringify({ ...summary, failures, behaviour }),
+  );
+  await inlined(idOf(nightlyRun), {}, async ({ page, text, flaws }) => {
+    await text("Stock 3.9.4 does not fail.");
+    expect(await page.innerText("#behaviour")).toMatch(
+      /release 3\.9\.4.*EOFException.*now sends while it holds <\/script>/s,
+    );
+    expect(await flaws(".failure-head")).toEqual([]);
+  });
+});
+
+test("a night is followed even if it changes faster than the server responds", async () => {
+  const nightlyRun = beginNightlyRun(store, "2026-07-01T22:00:00.000Z");
+  const [first] = nightlyRun.plan.jobs;
+  await served({ hash: `#/nightly/${idOf(nightlyRun)}` }, async ({ page, text }) => {
+    await text("0 of 25 jobs are done");
+    await page.route("**/*", async (route) => {
+      if (route.request().method() === "GET") await sleep(1600);
+      await route.fallback();
+    });
+    const start = (): void =>
+      nightlyRun.note({ event: "started", at: new Date().toISOString(), job: first!.id });
+    using _changes = setInterval(start, 200);
+    await text("Running now");
+    await page.unrouteAll({ behavior: "ignoreErrors" });
+  });
 });

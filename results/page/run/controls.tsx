@@ -185,6 +185,10 @@ function SearchBox({
   readonly selected: number;
 }): ComponentChild {
   const input = useRef<HTMLInputElement>(null);
+  // The browser's Back changes the text, too.
+  useEffect(() => {
+    input.current!.value = text;
+  }, [text]);
   /** Wraps around at the ends of the history. */
   const selectMatch = (direction: "next" | "previous"): void => {
     if (rows === undefined || rows.length === 0) return;
@@ -209,7 +213,7 @@ function SearchBox({
         type="search"
         placeholder="event, zxid or text"
         aria-label="find an event, a zxid, a client, an operation, a path or a value"
-        defaultValue={text}
+
         onInput={({ currentTarget }) => currentTarget.value === "" && setParameters({ find: undefined })}
       />
       <button type="submit">Find</button>

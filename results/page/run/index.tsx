@@ -13,7 +13,7 @@ import { clientsOf } from "../../store/clients.ts";
 import type { LogPictures } from "../../store/log-pictures.ts";
 import type { Manifest } from "../../store/manifest.ts";
 import type { CheckedFile, Listing } from "../common/data.ts";
-import { EntryHead, EntryPage, Files } from "../common/entry.tsx";
+import { EntryHead, EntryPage, Files, NightLink } from "../common/entry.tsx";
 import { Show, useLoaded } from "../common/loading.tsx";
 import { store } from "../common/store.ts";
 import { Tabs, type Tab } from "../common/tabs.tsx";
@@ -78,7 +78,9 @@ function Loaded({ listing, parameters }: Props): ComponentChild {
           ...listing.entry,
           headline: laterHeadline(incident, new Scale(numbering)) ?? listing.entry.headline,
         }}
-      />
+      >
+        <NightLink listing={listing} />
+      </EntryHead>
       {state === "unreadable" ? (
         <Files listing={listing} />
       ) : (

@@ -236,7 +236,7 @@ test("rows, filters and the search change what is shown, and a link shows the sa
   });
 });
 
-largeTest("the search finds what a report cites", async () => {
+test("the search finds what a report cites", async () => {
   await served({ hash: `#/run/${id}` }, async ({ page, text }) => {
     // The card has both events of its operation, because a sentence may cite either.
     await text("events 612-613");
@@ -256,6 +256,10 @@ largeTest("the search finds what a report cites", async () => {
       'setData /znode-2 "value 305"': 1,
       'setData data="value 305" → ok': 1,
       "event 613": 1,
+      "Event 613": 1,
+      C1: 100,
+      "client 1": 100,
+      " /znode-0 ": 134,
     };
     for (const [cited, count] of Object.entries(counts))
       expect(await find(cited), cited).toMatch(new RegExp(`^in ${count} op`));
@@ -267,6 +271,12 @@ largeTest("the search finds what a report cites", async () => {
     expect(await page.innerText(".found-event")).toContain("faults info kill");
     await page.getByRole("button", { name: "Go to event 200" }).click();
     await text("At the selected time, 1.000 s");
+
+    expect(await find("kill")).toBe("in 0 operations");
+    await page.getByRole("button", { name: "Go to event 200" }).waitFor();
+    await page.evaluate(() => (location.hash = location.hash.replace("find=kill", "find=c1")));
+    await text("in 100 operations");
+    expect(await page.getByRole("searchbox").inputValue()).toBe("c1");
   });
 });
 

@@ -7,7 +7,7 @@ import { periodAround, type Proof } from "./evidence/proof.ts";
 import type { History } from "./history/history.ts";
 import { type Moment, readMoment, selectedRow } from "./history/moment.ts";
 import { type RunFiles, type Servers, useServers } from "./servers/use-servers.ts";
-import { type Band, faultBands, leadershipBands, roleBands } from "./timeline/bands.ts";
+import { type Band, faultBands, leadershipBands, nemesisBands, roleBands } from "./timeline/bands.ts";
 import { clientOfEvent, namesOfWorkers, type Grouping, groupings } from "./timeline/groups.ts";
 import { arrangeLanes, type Filter, outcomes } from "./timeline/lanes.ts";
 import { type Search, useSearch } from "./timeline/search.tsx";
@@ -112,7 +112,13 @@ function useBands(
       involved.size === 0 || roles.length <= rolesAboveMax || involved.has(client);
     const faults = faultBands(read.others, read.originNs, read.spanNs, files.manifest?.cluster.servers);
     return {
-      bands: [...faults, ...leadershipBands(history), ...roles.filter(isAbove), ...servers.bands],
+      bands: [
+        ...faults,
+        ...nemesisBands(read.others, read.originNs),
+        ...leadershipBands(history),
+        ...roles.filter(isAbove),
+        ...servers.bands,
+      ],
       bandsBelow: roles.filter((band) => !isAbove(band)),
     };
   }, [history, servers, claims, proof]);

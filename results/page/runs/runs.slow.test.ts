@@ -1,7 +1,7 @@
-import { mkdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Locator } from "playwright-core";
-import { beforeAll, expect } from "vitest";
+import { beforeAll, expect, onTestFinished } from "vitest";
 import type { RunManifest } from "../../store/manifest.ts";
 import { pageTests } from "../testing/index.ts";
 import { manifestFor } from "../testing/store.ts";
@@ -81,5 +81,24 @@ test("the same works as files on any web server", async () => {
     await text("a path <script>");
     const file = page.getByRole("link", { name: "a#b%2e<img src=x>.txt" });
     expect(await contentOf(file)).toBe("the file");
+  });
+});
+
+test("the filters go by what the list shows", async () => {
+  write("20260103T000003Z-4", JSON.stringify(manifestFor({ seed: 3, status: "interrupted" })));
+  write("20260103T000004Z-5", JSON.stringify(manifestFor({ seed: 31 })));
+  onTestFinished(() => {
+    for (const name of ["20260103T000003Z-4", "20260103T000004Z-5"])
+      rmSync(join(store, "register", name), { recursive: true });
+  });
+  await served({}, async ({ page }) => {
+    const setups = (): Promise<string[]> => page.locator(".results .setup").allInnerTexts();
+    await page.getByLabel("Words").fill("register Seed 3");
+    await expect.poll(setups).toEqual([expect.stringMatching(/seed 3$/)]);
+    await page.getByLabel("Words").fill("zabcheck-results/register/20260103T000004Z-5");
+    await expect.poll(setups).toEqual([expect.stringMatching(/seed 31$/)]);
+    await page.getByLabel("Words").fill("");
+    await page.getByLabel("Verdict").selectOption("ended early");
+    await expect.poll(setups).toEqual([expect.stringMatching(/seed 3$/)]);
   });
 });

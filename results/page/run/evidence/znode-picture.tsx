@@ -152,9 +152,10 @@ function layOutTimes(operations: readonly PicturedOperation[], width: number): R
   return xOfTime;
 }
 
-/** Removes " /a" from "getData /a → 5", but not from "getData /ab → 5". */
+/** Removes " /a" from "getData /a → 5", but neither from "getData /ab → 5" nor from a value. */
 function withoutPath(text: string, path: string | undefined): string {
-  return path === undefined ? text : `${text} `.replace(` ${visible(path)} `, " ").trimEnd();
+  if (path === undefined) return text;
+  return text.replace(new RegExp(`(?<=^\\S+) ${RegExp.escape(visible(path))}(?= |$)`), "");
 }
 
 /** Fits a label into its box. Without a mark, a clipped "version=126" would read as "version=12". */

@@ -7,7 +7,8 @@ const logs = new Map([
   ["b", "   2.500 error: no lock\n"],
 ]);
 const fault = { index: 0, time: 2e9, ...faultEventDraft({ family: "cut-client", id: 0, action: "apply" }) };
-const lines = nodeLines(logs, [fault], { startNs: 3e9, summary: "two leaders" });
+const undone = { index: 1, time: 2e9, ...faultEventDraft({ family: "cut-client", id: 0, action: "undone" }) };
+const lines = nodeLines(logs, [fault, undone], { startNs: 3e9, summary: "two leaders" });
 
 test.for([
   [undefined, "", "a fault fault b violation a"],
@@ -24,3 +25,7 @@ test.for([
     ).toBe(expected);
   },
 );
+
+test("a fault that is still in force has no end", () => {
+  expect(nodeLines(new Map(), [fault]).map(({ text }) => text)).toEqual(["cut-client"]);
+});

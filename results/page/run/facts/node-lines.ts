@@ -43,9 +43,9 @@ export function nodeLines(
     text,
     isEvent: true,
   });
-  const faults = faultIntervals(events).flatMap(({ label, startNs, endNs }) => [
+  const faults = faultIntervals(events, Infinity).flatMap(({ label, startNs, endNs }) => [
     eventAt(startNs, "fault", label),
-    eventAt(endNs, "fault", `${label} ends`),
+    ...(endNs === Infinity ? [] : [eventAt(endNs, "fault", `${label} ends`)]),
   ]);
   const ofNodes = events.flatMap(({ process, f, time }) => {
     const [who, text] = [nameOfNode(process), eventTexts.get(f)];

@@ -1,4 +1,5 @@
 import { firstAtLeast } from "../../../../model/ascending.ts";
+import type { Event } from "../../../../model/history/index.ts";
 import type { OperationTable } from "../../../columns/operation-table.ts";
 import { type CitedValues, hasCitedValues } from "./cited-values.ts";
 import { chunksOf, parseEvent } from "./file-parts.ts";
@@ -17,28 +18,45 @@ export async function findText(
   offsets: LineOffsets,
 ): Promise<Int32Array<ArrayBuffer>> {
   const lineStarts: number[] = [];
-  let unfinishedLine: Uint8Array = new Uint8Array();
   let position = 0;
-  const search = (bytes: Uint8Array): void => {
+  for await (const bytes of wholeLines(url)) {
     const starts =
       typeof sought === "string"
         ? matchingLines(bytewise.decode(bytes), asInFile(sought))
         : linesWithValues(bytes, sought);
     for (const start of starts) lineStarts.push(position + start);
     position += bytes.length;
-  };
+  }
+
+  const rows = lineStarts.map(rowFinder(offsets)).filter((row) => row !== undefined);
+  return Int32Array.from(new Set(rows)).sort();
+}
+
+/** The first event whose `f` is this name. */
+export async function findFirst(url: string, f: string): Promise<Event | undefined> {
+  for await (const bytes of wholeLines(url)) {
+    const lines = bytewise.decode(bytes);
+    const match = lines.indexOf(`"f":"${asInFile(f)}"`);
+    if (match === -1) continue;
+    const end = `${lines}\n`.indexOf("\n", match);
+    const event = parseEvent(bytes.subarray(lines.lastIndexOf("\n", match) + 1, end));
+    if (typeof event === "object") return event;
+  }
+  return undefined;
+}
+
+/** The file, in parts that end with a line. */
+async function* wholeLines(url: string): AsyncGenerator<Uint8Array> {
+  let unfinishedLine: Uint8Array = new Uint8Array();
   for await (const chunk of chunksOf(await fetch(url, { cache: "no-cache" }))) {
     const part = new Uint8Array(unfinishedLine.length + chunk.length);
     part.set(unfinishedLine);
     part.set(chunk, unfinishedLine.length);
     const end = part.lastIndexOf(lineFeed) + 1;
-    search(part.subarray(0, end));
+    yield part.subarray(0, end);
     unfinishedLine = part.subarray(end);
   }
-  search(unfinishedLine);
-
-  const rows = lineStarts.map(rowFinder(offsets)).filter((row) => row !== undefined);
-  return Int32Array.from(new Set(rows)).sort();
+  yield unfinishedLine;
 }
 
 /** With the escapes of JSON, in UTF-8. */

@@ -52,6 +52,11 @@ export class HistoryInWorker implements HistoryDetails {
     return response.event;
   }
 
+  async first(f: string): Promise<Event | undefined> {
+    const response = await this.#ask({ kind: "first", f });
+    return response.event;
+  }
+
   async find(
     sought: string | CitedValues,
     { count, invokedAt, completedAt }: OperationTable,

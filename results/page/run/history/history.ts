@@ -15,6 +15,8 @@ export interface HistoryDetails {
   events(positions: readonly number[]): Promise<readonly (Event | string)[]>;
   /** The event with this index, whose line begins at the byte `from` or later. Undefined if there is none. */
   seek(index: number, from: number): Promise<Event | undefined>;
+  /** The first event whose `f` is this name. */
+  first(f: string): Promise<Event | undefined>;
   /** The operations whose request or answer contains a text or these values, as rows in ascending order. */
   find(sought: string | CitedValues, operations: OperationTable): Promise<Int32Array>;
   /** What clients saw of the znodes. */

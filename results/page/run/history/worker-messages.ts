@@ -15,6 +15,7 @@ export type WorkerRequest =
   /** Reads the lines that begin at these bytes. */
   | { readonly kind: "events"; readonly positions: readonly number[] }
   | { readonly kind: "seek"; readonly index: number; readonly from: number }
+  | { readonly kind: "first"; readonly f: string }
   | { readonly kind: "find"; readonly sought: string | CitedValues; readonly lines: LineOffsets }
   /** What clients saw of the znodes. */
   | { readonly kind: "tree" }
@@ -31,6 +32,7 @@ export interface WorkerResults {
   readonly more: { readonly history: ReadHistory };
   readonly events: { readonly events: readonly (Event | string)[] };
   readonly seek: { readonly event: Event | undefined };
+  readonly first: { readonly event: Event | undefined };
   /** The rows of the operations that contain the text. */
   readonly find: { readonly rows: Int32Array<ArrayBuffer> };
   readonly tree: { readonly tree: Pick<TreeHistory, "changes" | "watches"> };

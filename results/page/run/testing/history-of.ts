@@ -19,6 +19,7 @@ export function historyOf(events: readonly Event[]): History {
         .split("\n")
         .map((line) => JSON.parse(line || "{}") as Event)
         .find((event) => event.index === index),
+    first: () => Promise.reject(new Error("only a file can be searched")),
     find: () => Promise.reject(new Error("only a file can be searched")),
     storyboard: () => Promise.reject(new Error("only a file can be searched")),
     claims: () => Promise.resolve([]),

@@ -80,6 +80,28 @@ export function faultBands(
   return inRows("faults", spans);
 }
 
+/**
+ * What Jepsen's nemesis did. As in its own plots, "stop-X" ends "start-X". Other names, such as "kill" and
+ * then "start", have no rule, and are only moments.
+ */
+export function nemesisBands(events: readonly Event[], originNs: number): readonly Band[] {
+  const moments = events
+    .filter(({ process }) => process === "nemesis")
+    .map(({ f, time }) => ({ at: time - originNs, label: f }));
+  const starts = new Map<string, number>();
+  const spans: Span[] = [];
+  for (const { at, label } of moments) {
+    const start = label.replace(/\bstop\b/, "start");
+    const from = starts.get(start);
+    // Each operation is recorded twice: as it begins, and as it ends.
+    if (start === label) starts.set(label, from ?? at);
+    else if (starts.delete(start))
+      spans.push({ from: from!, to: at, label: start, colour: "--fault", isShading: true });
+  }
+  spans.sort((a, b) => a.from - b.from);
+  return moments.length === 0 ? [] : [...inRows("faults", spans), { label: "nemesis", spans: [], moments }];
+}
+
 /** A period in which a client waited to lead or to lock. `f` is the operation, such as "lead". */
 type Wait = {
   readonly process: Event["process"];

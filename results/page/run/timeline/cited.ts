@@ -10,7 +10,7 @@ import { clientName, shortenSession } from "./groups.ts";
 export interface Found {
   /** Rows of the operation table, in order. */
   readonly rows: Int32Array;
-  /** The event whose number was asked for. It need not belong to an operation. */
+  /** The event whose number or name was asked for. It need not belong to an operation. */
   readonly event: Event | undefined;
 }
 
@@ -23,6 +23,7 @@ export interface Found {
  *     1:757, zxid 1:757           the responses with that zxid, and the text
  *     setData, setData /a "x"     those operations, and the text
  *     read -> 2                   the same, by their result
+ *     NodeDataChanged             the first such event, which belongs to no operation
  */
 export async function findCited(
   history: History,
@@ -31,16 +32,16 @@ export async function findCited(
 ): Promise<Found> {
   const { operations } = history;
   const text = typed.trim();
-  const [, unit, index] = /^(?:(event|line)s? )?(\d+)(?:-\d+)?$/.exec(text) ?? [];
+  const [, unit, index] = /^(?:(event|line)s? )?(\d+)(?:-\d+)?$/i.exec(text) ?? [];
   const isEvent = unit !== undefined || index === text;
   const [event] = isEvent ? await history.eventsWith([Number(index)]) : [];
   const eventRow = event === undefined ? noRow : history.rowOf(event);
 
-  const isOfClient = clientTest(history, text, clients);
+  const isOfClient = clientTest(history, text.toLowerCase().replace(/^client[ -]/, "c"), clients);
   // A name as short as "c7" is also a part of many session ids.
   const isName = unit !== undefined || isOfClient !== undefined;
-  const withText = new Set(isName ? [] : await history.file.find(typed, operations));
-  const zxid = parseZxid(text.replace(/^zxid /, ""));
+  const withText = new Set(isName ? [] : await history.file.find(text, operations));
+  const zxid = parseZxid(text.replace(/^zxid /i, ""));
   const isOperation = await operationTest(history, text);
 
   const rows: number[] = [];
@@ -48,7 +49,8 @@ export async function findCited(
     const isCited = row === eventRow || operations.zxid[row] === zxid || isOperation(row);
     if (isCited || isOfClient?.(row) === true || withText.has(row)) rows.push(row);
   }
-  return { rows: Int32Array.from(rows), event };
+  const isUnanswered = rows.length === 0 && !isEvent;
+  return { rows: Int32Array.from(rows), event: isUnanswered ? await history.file.first(text) : event };
 }
 
 type RowTest = (row: number) => boolean;
@@ -60,7 +62,7 @@ function clientTest(
   clients: readonly string[] | undefined,
 ): RowTest | undefined {
   const ofProcesses = numbersOf(processes, (name) =>
-    [clientName(name, clients), clientName(name, undefined)].includes(text),
+    [clientName(name, clients), clientName(name, undefined)].some((each) => each.toLowerCase() === text),
   );
   const ofSessions = numbersOf(sessions, (id) => [`session ${id}`, shortenSession(id)].includes(text));
   if (text === "" || ofProcesses.size + ofSessions.size === 0) return undefined;

@@ -19,7 +19,7 @@ export function Legend({ bands, shades, messages, focus }: TimelineView): Compon
           {text}
         </span>
       ))}
-      {bands.some(({ moments }) => moments.length > 0) ? <span>● server event</span> : null}
+      {bands.some(({ moments }) => moments.length > 0) ? <span>● event</span> : null}
       {messages.length > 0 ? <span>↓ message</span> : null}
       {shades.some(({ links = [] }) => links.length > 0) ? <span>✕ faulty link</span> : null}
       {focus !== undefined ? (
