@@ -5,7 +5,7 @@ import {
   type SequentialSpecification,
   barrier,
 } from "../../../../model/sequential/index.ts";
-import { type Call, fitOf, proposeRounds } from "./barrier-rounds.ts";
+import { type Call, fitOf, proposeRounds } from "./barrier-order.ts";
 import { decideCalls, earliestFailure } from "./decide.ts";
 
 /** A call that no rounds allow, and how many were `there`, unless that was enough. */
