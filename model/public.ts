@@ -17,6 +17,7 @@ export {
 } from "./specification/model.ts";
 export type { Adding, AddingTo, Additions } from "./specification/additions.ts";
 export type { Fle } from "./fast-leader-election/state.ts";
+export { receiveMessage, sendMessage } from "./fast-leader-election/added-messages.ts";
 export { vocabulary } from "./specification/vocabulary.ts";
 export {
   clients,

@@ -1,8 +1,8 @@
 // A leader answers reads alone while it has a lease from a quorum. A follower grants one when it adopts the
 // leader's history, and helps nobody else to lead until that grant has expired.
-import { disabled, each, nameOf, setOf, table, vacuous } from "zabcheck/model";
+import { disabled, each, nameOf, setOf, table } from "zabcheck/model";
 import type { FiniteSet, PerServer, Server } from "zabcheck/model";
-import { deliveredBy, isInSync, linearizable, type Zab, type ZabVariant } from "zabcheck/model/zab";
+import { beginRead, endRead, linearizable, type Zab, type ZabVariant } from "zabcheck/model/zab";
 
 export interface Lease {
   /** To whom a server has granted a lease. This is on its disk. */
@@ -14,22 +14,18 @@ export interface Lease {
 const hasLease = (zab: Zab & Lease, leader: Server): boolean =>
   zab.term[leader]?.awaits === "ACK" && 2 * (zab.grantors[leader].size + 1) > Object.keys(zab.term).length;
 
-const isCurrent = {
-  name: "LeaseIsCurrent",
-  meaning: "A leader with a lease has all that clients have seen.",
-};
-
-export default {
+/** With `forgets`, a follower keeps its grant only in memory. */
+export const lease = (forgets: boolean): ZabVariant<Lease> => ({
   summary: "a leader with a lease answers reads without asking anybody",
   parameters: { transactions: 1, failures: 1 },
-  read: (zab, _, at) => (hasLease(zab, at) && isInSync(zab, at) ? deliveredBy(zab, at) : undefined),
+  operations: ["getData"],
   expects: [linearizable("ReadsLinearizable", "Every read sees every earlier write.", "getData")],
-  adds: ({ servers, action, invariant }) => ({
+  adds: ({ servers, action }) => ({
     variables: { grantee: table(servers, () => null), grantors: table(servers, () => setOf()) },
     after: {
       Follow(now, next, follower: Server, leader: Server) {
-        if ([follower, leader].some((server) => (now.grantee[server] ?? leader) !== leader)) return disabled;
-        if (now.leader[leader] === null) next.grantors[leader] = setOf();
+        if ([now.grantee[follower], now.grantee[leader]].some((to) => to && to !== leader)) return disabled;
+        if (now.term[leader] === null) next.grantors[leader] = setOf();
       },
       AcceptHistory(now, next, follower: Server) {
         if (now.leader[follower] !== follower) next.grantee[follower] = now.leader[follower];
@@ -37,6 +33,7 @@ export default {
       CountSynced(now, next, leader: Server, follower: Server) {
         if (now.grantee[follower] === leader) next.grantors[leader] = now.grantors[leader].with(follower);
       },
+      ...(forgets && { Crash: (_, next, server: Server) => void (next.grantee[server] = null) }),
     },
     actions: [
       // The leader's timer began first, so it ends no later than the follower's.
@@ -46,14 +43,17 @@ export default {
         next.grantee[follower] = null;
         next.grantors[leader] = now.grantors[leader].without(follower);
       }),
-    ],
-    invariants: [
-      invariant(isCurrent, each(servers), (zab, leader) => {
-        const term = zab.term[leader];
-        if (term?.awaits !== "ACK" || !hasLease(zab, leader)) return vacuous;
-        return term.committed.length >= zab.everDelivered.length;
+      // The lease may expire before the answer. That is safe: it was valid while the read was open.
+      action("Begin", each(servers), (now, next, at) => (hasLease(now, at) ? beginRead(next, at) : disabled)),
+      action("Answer", each(servers), (now, next, at) => {
+        const term = now.term[at];
+        if (term?.awaits !== "ACK" || now.delivered[at] !== term.committed.length) return disabled;
+        return endRead(next, at);
       }),
     ],
-    sentences: { LeaseIsCurrent: (_, leader: Server) => `${nameOf(leader)} has a lease, and old data` },
+    label: (zab, server: Server) => hasLease(zab, server) && "has a lease",
+    sentences: { Expire: (_, follower: Server) => `The grant of ${nameOf(follower)} expires` },
   }),
-} satisfies ZabVariant<Lease>;
+});
+
+export default lease(false);

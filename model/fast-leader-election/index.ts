@@ -165,6 +165,7 @@ export const fastLeaderElection: ModelDefinition = {
       property: "VotesImprove",
     },
   },
+  bounds: ["servers", "rounds", "epochs", "transactions"],
   furtherSearches: (parameters) =>
     parameters["unreduced"] === true
       ? []

@@ -1,4 +1,11 @@
-import { nameOf, type Now, type Presentation, type Server, type Taken } from "../specification/index.ts";
+import {
+  nameOf,
+  showPlainly,
+  type Now,
+  type Presentation,
+  type Server,
+  type Taken,
+} from "../specification/index.ts";
 import { electionSources } from "./sources.ts";
 import type { Fle, FleNotification, FleVote } from "./state.ts";
 
@@ -15,7 +22,9 @@ export function presentation(members: readonly Server[]): Presentation<Fle> {
     sources: electionSources,
     explanation,
     message(message) {
-      const { mvote, mround } = message as FleNotification;
+      const { mtype, ...fields } = message as FleNotification;
+      if (mtype !== "NOTIFICATION") return showPlainly({ type: mtype, ...fields });
+      const { mvote, mround } = fields;
       return `vote for ${candidateOf(mvote)} in round ${mround}`;
     },
     picture: (now) =>

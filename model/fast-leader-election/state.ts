@@ -49,8 +49,11 @@ export type FleTransaction = {
   readonly ackSid: FiniteSet<Server>;
 };
 
-/** The variables of FastLeaderElection.tla. */
-export interface Fle {
+/** What every message of the election has. */
+export type AnyFleMessage = { readonly mtype: string };
+
+/** The variables of FastLeaderElection.tla. `Message` is the union of the messages that a variant adds. */
+export interface Fle<Message extends AnyFleMessage = never> {
   state: PerServer<FleServerState>;
   currentEpoch: PerServer<number>;
   lastProcessed: PerServer<{ readonly index: number; readonly zxid: FleZxid }>;
@@ -67,7 +70,7 @@ export interface Fle {
   waitNotmsg: PerServer<boolean>;
   leadingVoteSet: PerServer<FiniteSet<Server>>;
   /** `electionMsgs[i][j]`: in flight from i to j. */
-  electionMsgs: PerPair<readonly FleNotification[]>;
+  electionMsgs: PerPair<readonly (FleNotification | Message)[]>;
 }
 
 export type State = Now<Fle>;

@@ -5,7 +5,8 @@ import { fle, type Fle, type FleNotification } from "./state.ts";
 export function workerReceiver(servers: IdentitySet<Server>): Action<Fle> {
   return fle.action("ReceiveNotmsg", pairs(servers), (now, next, i, j) => {
     const [notmsg, ...rest] = now.electionMsgs[j][i];
-    if (notmsg === undefined) return disabled;
+    // A message that a variant has added waits for the variant's own step.
+    if (notmsg?.mtype !== "NOTIFICATION") return disabled;
     const isLooking = now.state[i] === "LOOKING";
     if (isLooking) {
       const waiting = now.recvQueue[i].filter(({ mtype }) => mtype !== "NONE");

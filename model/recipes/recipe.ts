@@ -89,6 +89,9 @@ export function furtherSearches(parameters: Parameters): readonly FurtherSearch[
   ];
 }
 
+/** What may be lowered if there are too many states for liveness. */
+export const livenessBounds: readonly string[] = ["clients", "sessions-expire", "connection-losses"];
+
 export function integer(
   summary: string,
   range: { readonly default: number; readonly minimum: number; readonly maximum: number },

@@ -1,9 +1,9 @@
 import { messageOf } from "../errors.ts";
 import { isRecord } from "../json.ts";
-import { isIdentity, nameOf, type Identity } from "./identity.ts";
+import { identityNamed, isIdentity, nameOf, type Identity } from "./identity.ts";
 import { isTable } from "./interpret.ts";
 import type { Presentation, Taken, Traffic } from "./model.ts";
-import type { Picture, PicturePart } from "./picture.ts";
+import type { Breach, BreachDescription, Picture, PicturePart } from "./picture.ts";
 import { FiniteSet, equal, type Value } from "./value.ts";
 
 /* Gives a variant's additions sentences, arrows and a place in the picture, from their values alone. */
@@ -24,6 +24,7 @@ interface Change extends Entry {
 interface Added {
   readonly variables?: object;
   readonly actions?: readonly { readonly name: string }[];
+  readonly label?: (now: never, of: Identity) => string | false | undefined;
   readonly sentences?: { readonly [name: string]: (now: never, ...parameters: readonly Value[]) => string };
 }
 
@@ -54,16 +55,17 @@ export function withAddedPresentation(
   const explanation = (before: State, after: State, taken: Taken): string | undefined => {
     const own = ownSentence(taken.action, after, taken.parameters);
     if (own !== undefined) return `${own}.`;
-    const call = showCall(taken.action, taken.parameters);
-    const changed = isAdded(taken) ? Object.keys(after).filter((name) => !channels.includes(name)) : plain;
+    if (isAdded(taken)) return describeAddedStep(base, channels, { before, after, taken });
     const clauses = [
       ...trafficIn(channels, before, after).map(describeTraffic),
-      ...changesIn(changed, before, after),
+      ...changesIn(plain, before, after),
     ];
+    const ofModel = base.explanation?.(before as never, after as never, taken);
+    if (clauses.length === 0) return ofModel;
     const details = listed(clauses);
-    const ofModel = isAdded(taken) ? undefined : base.explanation?.(before as never, after as never, taken);
-    if (clauses.length === 0) return isAdded(taken) ? `${call} changes nothing.` : ofModel;
-    return ofModel === undefined ? `${call}: ${details}.` : `${ofModel} Also, ${details}.`;
+    return ofModel === undefined
+      ? `${showCall(taken.action, taken.parameters)}: ${details}.`
+      : `${ofModel} Also, ${details}.`;
   };
   return {
     ...base,
@@ -74,20 +76,64 @@ export function withAddedPresentation(
       ...trafficIn(channels, before as State, after as State),
     ],
     ...(base.picture && {
-      picture: (now, earlier) => withFacts(base.picture!(now, earlier), entriesOf(now as State, plain)),
+      picture: (now, earlier) =>
+        withFacts(withLabels(base.picture!(now, earlier), additions, now), entriesOf(now as State, plain)),
     }),
-    finding(breach) {
-      const { property, now, parameters } = breach;
-      if (!addedProperties.includes(property)) return base.finding?.(breach);
-      const own = ownSentence(property, now, parameters);
-      const isOfOthers = ({ keys }: Entry): number => Number(keys.some((key) => !parameters.includes(key)));
-      const facts = entriesOf(now as State, plain)
-        .toSorted((a, b) => isOfOthers(a) - isOfOthers(b))
-        .map(({ variable, keys, value }) => `${variable}${subscripts(keys)} is ${showValue(value)}`);
-      const sentence = [`${showCall(property, parameters)} does not hold`, ...facts];
-      return { sentence: own ?? listed(sentence), marked: parameters.filter(isIdentity).map(nameOf) };
-    },
+    finding: (breach) =>
+      addedProperties.includes(breach.property)
+        ? describeBreach(breach, plain, ownSentence(breach.property, breach.now, breach.parameters))
+        : base.finding?.(breach),
   };
+}
+
+/** Without a sentence of the variant, it lists the added variables, first the entries of the property's servers. */
+function describeBreach(
+  { property, now, parameters }: Breach<object>,
+  variables: readonly string[],
+  own: string | undefined,
+): BreachDescription {
+  const isOfOthers = ({ keys }: Entry): number => Number(keys.some((key) => !parameters.includes(key)));
+  const facts = entriesOf(now as State, variables)
+    .toSorted((a, b) => isOfOthers(a) - isOfOthers(b))
+    .map(({ variable, keys, value }) => `${variable}${subscripts(keys)} is ${showValue(value)}`);
+  const sentence = [`${showCall(property, parameters)} does not hold`, ...facts];
+  return { sentence: own ?? listed(sentence), marked: parameters.filter(isIdentity).map(nameOf) };
+}
+
+/** "Ping(s1): s1 sends PING to s2; round[s1] becomes 1." */
+function describeAddedStep(
+  { added, channel, message = showValue }: Presentation<object>,
+  channels: readonly string[],
+  { before, after, taken }: { readonly before: State; readonly after: State; readonly taken: Taken },
+): string {
+  const ofModel: readonly string[] = channel === undefined ? [] : [channel];
+  const inWords = [...channels, ...ofModel, ...(added?.variables ?? [])];
+  const clauses = [
+    ...(added?.clauses(before, after) ?? []),
+    ...[...trafficIn(ofModel, before, after, message), ...trafficIn(channels, before, after)].map(
+      describeTraffic,
+    ),
+    ...changesIn(
+      Object.keys(after).filter((name) => !inWords.includes(name)),
+      before,
+      after,
+    ),
+  ];
+  const call = showCall(taken.action, taken.parameters);
+  return clauses.length === 0 ? `${call} changes nothing.` : `${call}: ${listed(clauses)}.`;
+}
+
+/** A label becomes part of the role, so that the diagram's lanes show it, too. */
+function withLabels(picture: Picture, { label }: Added, now: object): Picture {
+  return picture.map((part) => {
+    let text: unknown;
+    try {
+      text = /^[sc]\d+$/.test(part.name) && label?.(now as never, identityNamed(part.name));
+    } catch (error) {
+      text = `'label' has failed: ${messageOf(error)}`;
+    }
+    return typeof text === "string" ? { ...part, role: [part.role ?? [], text].flat().join(", ") } : part;
+  });
 }
 
 function showCall(name: string, parameters: readonly Value[]): string {
@@ -132,7 +178,12 @@ function subscripts(keys: readonly Identity[]): string {
 type ChannelTraffic = Traffic & { readonly text: string };
 
 /** A step takes messages from the head of a queue, and appends others. */
-function trafficIn(channels: readonly string[], before: State, after: State): readonly ChannelTraffic[] {
+function trafficIn(
+  channels: readonly string[],
+  before: State,
+  after: State,
+  show: (message: Value) => string = showValue,
+): readonly ChannelTraffic[] {
   return differences(channels, before, after).flatMap(({ variable: channel, keys, ...queues }) => {
     const [old, queue] = [queues.old, queues.value] as unknown as readonly [Value[], Value[]];
     let taken = 0;
@@ -141,7 +192,7 @@ function trafficIn(channels: readonly string[], before: State, after: State): re
     const traffic = (kind: "send" | "receive") => (message: Value) => ({
       ...ends,
       kind,
-      text: showValue(message),
+      text: show(message),
     });
     return [
       ...old.slice(0, taken).map(traffic("receive")),

@@ -1,7 +1,16 @@
 import { withAddedPresentation } from "./added-presentation.ts";
 import { nameOf, type Client, type Identity, type IdentitySet, type Server } from "./identity.ts";
 import { ModelError } from "./model-error.ts";
-import type { Action, Fairness, Model, Now, Parameters, Variant } from "./model.ts";
+import {
+  parameterFunctions,
+  type Action,
+  type Fairness,
+  type Model,
+  type Now,
+  type Parameters,
+  type Variant,
+  type Watch,
+} from "./model.ts";
 import { disabled } from "./returned.ts";
 import type { Value } from "./value.ts";
 import { vocabulary, type Vocabulary } from "./vocabulary.ts";
@@ -20,12 +29,15 @@ export interface Additions<Base, Added> extends Pick<
   readonly fairness?: readonly Fairness[];
   /** By the name of an added action or property: what has happened, in the state after the step. */
   readonly sentences?: { readonly [name: string]: AddedSentence<Base & Added> };
+  /** A few words for a server or client in the picture of a state, such as "has a lease". */
+  readonly label?: Methods<Base & Added>["label"];
 }
 
 /** As methods, these accept functions that declare the types of their parameters. */
 interface Methods<State> {
   effect(this: void, now: Now<State>, next: State, ...parameters: readonly Value[]): void | typeof disabled;
   sentence(this: void, now: Now<State>, ...parameters: readonly Value[]): string;
+  label(this: void, now: Now<State>, of: Identity): string | false | undefined;
 }
 type AddedEffect<State> = Methods<State>["effect"];
 type AddedSentence<State> = Methods<State>["sentence"];
@@ -48,7 +60,7 @@ type AnyAdditions = Additions<State, State>;
 
 const properties = ["invariants", "stepProperties", "temporalProperties", "recoverable"] as const;
 const lists = [...properties, "witnesses", "actions", "fairness"] as const;
-const fields: readonly string[] = [...lists, "variables", "after", "constraint", "sentences"];
+const fields: readonly string[] = [...lists, "variables", "after", "constraint", "sentences", "label"];
 
 /** Calls `adds`. Throws ModelError for what it cannot return, because no compiler may have checked it. */
 export function additionsTo(model: Model<unknown>, adds: NonNullable<AnyVariant["adds"]>): AnyAdditions {
@@ -81,7 +93,8 @@ function requireKnown(what: string, names: readonly string[], known: readonly st
 
 /**
  * A reduction joins steps, or forgets what they leave. An added step could come in between, and an added
- * property could fail there. Only variables and their bound cannot tell.
+ * property could fail there. Only variables and their bound cannot tell. So the model has single steps, of
+ * which a search may join some again (joins.ts).
  */
 export function needsSingleSteps(additions: AnyAdditions): boolean {
   return (
@@ -102,7 +115,7 @@ export function withVariables(model: Model<unknown>, { variables }: AnyAdditions
 export function withAdditions(base: Model<unknown>, additions: AnyAdditions): Model<unknown> {
   const model = withVariables(base, additions) as Model<State>;
   const { after = {}, constraint, sentences = {} } = additions;
-  const actions = (additions.actions ?? []).map((action) => model.adapt?.(action) ?? action);
+  const actions = additions.actions ?? [];
   const addedProperties = properties.flatMap((name) => namesOf(additions[name]));
   requireKnown("'after' names", Object.keys(after), namesOf(model.actions));
   requireKnown("'sentences' names", Object.keys(sentences), [...namesOf(actions), ...addedProperties]);
@@ -117,7 +130,7 @@ export function withAdditions(base: Model<unknown>, additions: AnyAdditions): Mo
   });
   const extended: Model<State> = {
     ...model,
-    actions: [...model.actions.map((action) => withEffect(action, after[action.name])), ...actions],
+    actions: actionsOf(model, additions),
     ...joined("invariants"),
     ...joined("stepProperties"),
     ...joined("witnesses"),
@@ -135,10 +148,34 @@ export function withAdditions(base: Model<unknown>, additions: AnyAdditions): Mo
       properties: addedProperties,
       actions: namesOf(actions),
       witnesses: namesOf(additions.witnesses),
+      variables: Object.keys(additions.variables ?? {}),
       changesSteps: changesSteps(additions),
+      extended: Object.keys(after),
+      actionsWith: (watch) => actionsOf(model, additions, watch),
     },
   };
   return extended as Model<unknown>;
+}
+
+/** The model's actions with what follows them, and then the added ones. */
+function actionsOf(
+  model: Model<State>,
+  { actions = [], after = {} }: AnyAdditions,
+  watch?: Watch,
+): readonly Action<State>[] {
+  const own = model.actions.map((action) => {
+    const addition = after[action.name];
+    return withEffect(action, addition && (watch?.(addition, 2) ?? addition));
+  });
+  const added =
+    watch === undefined
+      ? actions
+      : actions.map((action) => ({
+          ...action,
+          parameters: parameterFunctions(action)?.map((lists) => watch(lists, 1)) ?? action.parameters,
+          effect: watch(action.effect, 2),
+        }));
+  return [...own, ...added.map((action) => model.adapt?.(action) ?? action)];
 }
 
 function namesOf(declared: readonly { readonly name: string }[] = []): readonly string[] {

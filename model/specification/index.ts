@@ -5,6 +5,7 @@ export * from "./freeze.ts";
 export { hashInPlace, hashOfSet, hashPlace, hashText, type Hash } from "./hash.ts";
 export * from "./identity.ts";
 export * from "./interpret.ts";
+export * from "./joins.ts";
 export * from "./literals.ts";
 export * from "./measure.ts";
 export * from "./model.ts";

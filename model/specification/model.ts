@@ -142,6 +142,8 @@ export interface TemporalProperty<State> extends Property {
   readonly from?: (now: Now<State>, ...parameters: readonly Value[]) => boolean;
   /** The states that are guaranteed. */
   readonly to: (now: Now<State>, ...parameters: readonly Value[]) => boolean;
+  /** Where `to` is true only because the wait was given up, as after a crash. A page does not show that as the goal. */
+  readonly isGivenUp?: (now: Now<State>, ...parameters: readonly Value[]) => boolean;
 }
 
 /**
@@ -191,6 +193,11 @@ export interface Presentation<State> {
   readonly picture?: (now: Now<State>, earlier: readonly Now<State>[]) => Picture;
   /** What happened, in one sentence. Undefined if the property's name must do. */
   readonly finding?: (breach: Breach<Now<State>>) => BreachDescription | undefined;
+  /** Puts into words what a variant's added step does to these variables, whose values are hard to read. */
+  readonly added?: {
+    readonly variables: readonly string[];
+    readonly clauses: (before: Now<State>, after: Now<State>) => readonly string[];
+  };
   /** By the action's name: where it is described or implemented. */
   readonly sources?: { readonly [action: string]: readonly Source[] };
 }
@@ -220,6 +227,26 @@ export interface PathHistory<State> {
   readonly of: (states: readonly Now<State>[], steps: readonly Taken[]) => RecordedHistory;
 }
 
+/** What a model knows about joining its own steps (joins.ts). Steps are named by their actions. */
+export interface Joinable<State> {
+  readonly steps: readonly string[];
+  /** The variables on which its argument rests. Additions that write one of them allow no join. */
+  readonly variables: readonly string[];
+  /** Its own actions that only look at those variables. They are watched like added ones. */
+  readonly observers: readonly string[];
+  /** The steps that cannot be joined if a variant extends this action. */
+  readonly preventedBy: (action: string) => readonly string[];
+  /** The steps that may have changed this entry of the state early, if they are joined. */
+  readonly changing: (now: Now<State>, variable: string, keys: readonly Identity[]) => readonly string[];
+  /** A function that takes those of these steps that are due after `taken`, in `next`, and returns them. */
+  readonly joining: (
+    steps: readonly string[],
+  ) => (now: Now<State>, next: State, taken: Taken) => readonly Taken[];
+}
+
+/** Gives a function views of its first arguments, which are one or two states. */
+export type Watch = <F extends (...given: never) => unknown>(watched: F, states: 1 | 2) => F;
+
 /** A model with fixed parameters. This is what gets explored. */
 export interface Model<State> {
   readonly name: string;
@@ -238,9 +265,16 @@ export interface Model<State> {
     readonly properties: readonly string[];
     readonly actions: readonly string[];
     readonly witnesses: readonly string[];
+    readonly variables: readonly string[];
     /** False if the variant only asks a new question of the original. */
     readonly changesSteps: boolean;
+    /** The model's actions that it extends with `after`. */
+    readonly extended: readonly string[];
+    /** All of the model's actions, with each function of the variant passed through `watch`. */
+    readonly actionsWith: (watch: Watch) => readonly Action<State>[];
   };
+  /** The steps that a search may join to others, as far as a variant's additions cannot tell (joins.ts). */
+  readonly joinable?: Joinable<State>;
   /** What the model does to save states, if that can hide a violation: "reduced". Verdicts name it. */
   readonly reduction?: string | undefined;
   /** Every set of identities that occurs in states. */
@@ -345,6 +379,8 @@ export interface FurtherSearch {
   readonly parameters: Parameters;
   /** True leaves out liveness and recoverability, which need the graph of all states. */
   readonly isSafetyOnly?: boolean;
+  /** True if the main search covers its safety. It then ends as soon as it is too large for liveness. */
+  readonly isLivenessOnly?: boolean;
 }
 
 /**
@@ -363,6 +399,8 @@ export interface ModelDefinition {
   readonly variability?: {
     readonly shape: VariantShape;
     build(parameters: Parameters, variant: Variant): Model<unknown>;
+    /** The parameters that such a variant needs, unless it gives others. */
+    defaults?(variant: Variant): Parameters;
   };
   /** Defaults for the options of an exploration that have these names. */
   readonly exploration?: {
@@ -372,6 +410,8 @@ export interface ModelDefinition {
   };
   /** `zabcheck explore` says `holds` for these parameters only after these searches have passed, too. */
   readonly furtherSearches?: (parameters: Parameters) => readonly FurtherSearch[];
+  /** The integer parameters that `zabcheck explore` may lower if there are too many states for liveness. */
+  readonly bounds?: readonly string[];
   /** Why the model with these parameters is not true to its system. `zabcheck explore` then refuses them. */
   readonly refusal?: (parameters: Parameters) => string | undefined;
   /**

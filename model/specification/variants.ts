@@ -25,12 +25,13 @@ export function withVariants<V extends Variant>(
   variants: Variants<V>,
   shape: VariantShape<V>,
   build: (parameters: Parameters, variant: V) => Model<unknown>,
+  defaults: (variant: V) => Parameters = () => ({}),
 ): Pick<ModelDefinition, "variants" | "variability" | "build"> {
   const replacing = (parameters: Parameters, variant: Variant): Model<unknown> =>
     build(parameters, variant as V);
   return {
     variants,
-    variability: { shape, build: replacing },
+    variability: { shape, build: replacing, defaults },
     build(parameters, name) {
       const variant = name === undefined ? {} : variants[name];
       if (variant === undefined) throw new RangeError(`there is no variant ${name}`);
@@ -74,17 +75,18 @@ export function buildVariant(
     ...(limits.length > 0 && { reduction: limits.join(", ") }),
     added: { ...model.added!, changesSteps: replaces || model.added!.changesSteps },
     // With the same variables, so that their steps can be compared.
-    original: () => withVariables(definition.build(parameters), additions),
+    original: () => withVariables(base.original?.() ?? definition.build(parameters), additions),
   };
 }
 
 /** The definition with one more variant. */
 export function addVariant(definition: ModelDefinition, name: string, variant: Variant): ModelDefinition {
+  const parameters = { ...definition.variability?.defaults?.(variant), ...variant.parameters };
   return {
     ...definition,
-    variants: { ...definition.variants, [name]: { summary: "", ...variant } },
-    build: (parameters, chosen) =>
-      chosen === name ? buildVariant(definition, parameters, variant) : definition.build(parameters, chosen),
+    variants: { ...definition.variants, [name]: { summary: "", ...variant, parameters } },
+    build: (given, chosen) =>
+      chosen === name ? buildVariant(definition, given, variant) : definition.build(given, chosen),
   };
 }
 

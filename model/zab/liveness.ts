@@ -39,7 +39,10 @@ export function liveness({ servers, quorum }: Rules, actions: readonly Action<Za
         isBehind,
         (zab, server) => !isBehind(zab, server),
       ),
-    ],
+    ].map((property) => ({
+      ...property,
+      isGivenUp: (zab, server) => zab.delivered[server as Server] === null,
+    })),
     recoverable: [
       {
         name: "QuorumRecovers",

@@ -9,8 +9,11 @@ import {
   type Taken,
   type Traffic,
 } from "../specification/index.ts";
+import { inWords } from "../plural.ts";
 import { javaSource, zabPaper } from "../zookeeper-sources.ts";
 import { perform, type Setting } from "./actions.ts";
+import type { Clients } from "./client-history.ts";
+import { describeOperations } from "./client-sentences.ts";
 import { contains, serversOf } from "./properties.ts";
 import { showZxid, type Transaction } from "./protocol/log.ts";
 import { deliveredBy, type ToFollower, type ToLeader, type Zab } from "./protocol/state.ts";
@@ -28,9 +31,50 @@ export function presentationOf(setting: Setting): Presentation<Zab> {
       taken.action in setting.steps
         ? trafficOf(setting, before, taken)
         : trafficBetween(before, after, taken.action),
+    added: {
+      variables: [
+        "toLeader",
+        "toFollower",
+        "everDelivered",
+        "reads",
+        "seen",
+        "waiting",
+        "history",
+        "addedReads",
+        "addedReadsMax",
+      ],
+      clauses: (before, after) => [...describeQueues(before, after), ...describeOperations(before, after)],
+    },
     sources,
   };
 }
+
+/** The messages that a variant's own step takes and sends, also those from a leader to itself. */
+function describeQueues(before: Zab, after: Zab): readonly string[] {
+  const servers = serversOf(after);
+  const queues = servers.flatMap((to) => [
+    { from: before.leader[to] ?? to, to, old: before.toFollower[to], queue: after.toFollower[to] },
+    ...servers.map((from) => ({ from, to, old: before.toLeader[to][from], queue: after.toLeader[to][from] })),
+  ]) as readonly { from: Server; to: Server; old: readonly Message[]; queue: readonly Message[] }[];
+  const taken = queues.flatMap(({ from, to, old, queue }) =>
+    old
+      .slice(0, Math.max(0, old.length - queue.length))
+      .map(
+        (message) =>
+          `${nameOf(to)} gets ${describeMessage(message)} from ${from === to ? "itself" : nameOf(from)}`,
+      ),
+  );
+  const sent = queues.flatMap(({ from, to, old, queue }) =>
+    queue.slice(old.length).map((message) => ({
+      what: `${nameOf(from)} sends ${describeMessage(message)}`,
+      to: from === to ? "itself" : nameOf(to),
+    })),
+  );
+  const byMessage = Map.groupBy(sent, ({ what }) => what);
+  return [...taken, ...[...byMessage].map(([what, all]) => `${what} to ${inWords(all.map(({ to }) => to))}`)];
+}
+
+type Message = ToFollower | ToLeader;
 
 function serverPicture(zab: Zab, earlier: readonly Zab[], server: Server): PicturePart {
   const leader = zab.leader[server];
@@ -43,6 +87,7 @@ function serverPicture(zab: Zab, earlier: readonly Zab[], server: Server): Pictu
   } else if (leader !== null) facts.push(`follows ${nameOf(leader)}`);
   if (zab.acceptedEpoch[server] !== zab.currentEpoch[server])
     facts.push(`accepted epoch ${zab.acceptedEpoch[server]}`);
+  if ((zab as Partial<Clients>).addedReads?.[server]) facts.push("a read waits");
   return {
     name: nameOf(server),
     ...roleOf(zab, server),

@@ -18,6 +18,7 @@ export {
   lastZxid,
   type Log,
   type Transaction,
+  type ZabZxid,
 } from "./protocol/log.ts";
 export { disconnect, followersAt, leave, receive, reply, send } from "./protocol/network.ts";
 export { candidateOf } from "./protocol/discovery.ts";
@@ -25,5 +26,7 @@ export { sendHistory } from "./protocol/synchronization.ts";
 export { deliverUpTo } from "./protocol/broadcast.ts";
 export { offeredLog } from "./protocol/failures.ts";
 
-// Reads of clients.
-export { isInSync, linearizable, localRead } from "./clients.ts";
+// Operations of clients.
+export { isInSync, localRead } from "./clients.ts";
+export { linearizable } from "./client-guarantees.ts";
+export { beginRead, endRead, endWrite, isReading } from "./added-operations.ts";

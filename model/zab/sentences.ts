@@ -5,10 +5,8 @@
  * The sentences come from the difference between the states before and after a step. So they stay true for a
  * *variant*, which is ZAB with a deliberate change, even if its step does something else than its name says.
  */
-import { fieldsOf } from "../json.ts";
 import { inWords } from "../plural.ts";
 import {
-  eventsOf,
   nameOf,
   showPlainly,
   type Breach,
@@ -16,7 +14,8 @@ import {
   type Server,
   type Taken,
 } from "../specification/index.ts";
-import type { WithClient } from "./clients.ts";
+import type { WithClient } from "./client-history.ts";
+import { describeLastRead, describeWrongRead } from "./client-sentences.ts";
 import { afterFork, contains, rivalOf, serversOf } from "./properties.ts";
 import { offeredLog } from "./protocol/failures.ts";
 import {
@@ -77,8 +76,8 @@ function describeActor(before: Zab, after: Zab, { action, parameters }: Taken): 
       return `${name} has no quorum, and steps down`;
     case "Read":
     case "SyncAndRead": {
-      const { data } = fieldsOf(eventsOf((after as WithClient).history).at(-1)!.value);
-      return `A client ${action === "Read" ? "reads" : "syncs and reads"} at ${name}, and sees ${String(data) || "no write"}`;
+      const seen = describeLastRead((after as WithClient).history);
+      return `A client ${action === "Read" ? "reads" : "syncs and reads"} at ${name}, and sees ${seen}`;
     }
     case "Propose":
       return (other ?? actor) === actor ? undefined : `${nameOf(other)} forwards a request`;
@@ -171,7 +170,7 @@ export function describeHarm(breach: Breach<Zab>): BreachDescription | undefined
   const { property, parameters, now: zab } = breach;
   if (property === "QuorumRecovers") return { sentence: "No quorum can ever serve clients" };
   const [server] = parameters as readonly (Server | undefined)[];
-  if (server === undefined) return undefined;
+  if (server === undefined) return describeWrongRead(breach);
   const delivered = deliveredBy(zab, server);
   const show = (transactions: Log): string => showTransactions(zab, transactions);
   const harm = (rest: string, about: Iterable<Transaction> = []): BreachDescription => ({

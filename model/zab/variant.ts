@@ -7,13 +7,15 @@ import {
   type VariantShape,
 } from "../specification/index.ts";
 import type { ReadRule } from "./clients.ts";
+import { operations, type Operation } from "./client-history.ts";
 import { extended } from "./protocol/log.ts";
 import { rulesOfZab, type Rules } from "./protocol/rules.ts";
-import { deliveredBy, type Outcome, type Zab } from "./protocol/state.ts";
+import { deliveredBy, type AnyMessage, type AnyZab, type Outcome, type Zab } from "./protocol/state.ts";
 import { steps, type Protocol, type StepName, type StepParameters, type Steps } from "./protocol/steps.ts";
 
 /**
- * ZAB with a change: `zabcheck explore zab --variant ./my-variant.ts`. `Added` has the variables that it adds.
+ * ZAB with a change: `zabcheck explore zab --variant ./my-variant.ts`. `Added` has the variables that it adds,
+ * and `Message` is the union of its new messages.
  *
  * @example
  * import type { ZabVariant } from "zabcheck/model/zab";
@@ -23,15 +25,20 @@ import { steps, type Protocol, type StepName, type StepParameters, type Steps } 
  *   rules: { isMoreRecent: (one, other) => one.log.length > other.log.length },
  * } satisfies ZabVariant;
  */
-export interface ZabVariant<Added = object> extends Adding<Zab, Added> {
+export interface ZabVariant<Added = object, Message extends AnyMessage = never> extends Adding<
+  Zab<Message>,
+  Added
+> {
   /** Replaces some of the five decisions in protocol/rules.ts. `quorum` gets the number of servers. */
   readonly rules?: Partial<Pick<Rules, "newEpoch" | "isStale" | "isPromise" | "isMoreRecent">> & {
     readonly quorum?: (servers: number) => number;
   };
   /** Replaces some of the steps in protocol/steps.ts. */
-  readonly steps?: Partial<Steps<Zab & Added>>;
+  readonly steps?: Partial<Steps<Zab<Message> & Added>>;
   /** Replaces what a server answers to a read. */
-  readonly read?: ReadRule<Added>;
+  readonly read?: ReadRule<Added, Message>;
+  /** The operations that its own steps answer in place of the model, with `endRead` or `endWrite`. */
+  readonly operations?: readonly Operation[];
   /** What clients may hope for, although ZooKeeper does not guarantee it. */
   readonly expects?: readonly HistoryGuarantee[];
 }
@@ -40,6 +47,7 @@ export const variantShape: VariantShape<ZabVariant> = {
   rules: { parts: functions(["quorum", "newEpoch", "isStale", "isPromise", "isMoreRecent"]) },
   steps: { parts: functions(Object.keys(steps)) },
   read: "function",
+  operations: { someOf: operations },
   expects: "objects",
 };
 
@@ -88,7 +96,7 @@ function observed(step: AnyStep): AnyStep {
 }
 
 /** For a variant's `steps`: takes ZAB's own step, and then `addition` if that step was possible. */
-export function after<Name extends StepName, State extends Zab = Zab>(
+export function after<Name extends StepName, State extends AnyZab = Zab>(
   name: Name,
   addition: Steps<State>[Name],
 ): Partial<Steps<State>> {

@@ -1,5 +1,6 @@
 import { disabled, type Variant, type Variants } from "../specification/index.ts";
-import { isInSync, linearizable, localRead } from "./clients.ts";
+import { linearizable } from "./client-guarantees.ts";
+import { isInSync, localRead } from "./clients.ts";
 import { deliverUpTo } from "./protocol/broadcast.ts";
 import { emptyLog, isLater, lastZxid, type Transaction } from "./protocol/log.ts";
 import { isMoreRecent } from "./protocol/rules.ts";

@@ -4,6 +4,8 @@ import {
   unreduced,
   type Action,
   type FurtherSearch,
+  type IdentitySet,
+  type Invariant,
   opaque,
   servers as serverSet,
   vocabulary,
@@ -11,18 +13,20 @@ import {
   type Model,
   type ModelDefinition,
   type Parameters,
+  type Server,
 } from "../specification/index.ts";
 import { actionsOf, type Setting } from "./actions.ts";
+import { clientGuarantees } from "./client-guarantees.ts";
+import { workload, type WithClient } from "./client-history.ts";
 import {
-  clientGuarantees,
-  localRead,
+  builtInReads,
   observedHistory,
   recording,
   withIdleClient,
   withClient,
-  workload,
-  type WithClient,
+  type ClientSetting,
 } from "./clients.ts";
+import { joinableSteps } from "./joined-steps.ts";
 import { liveness } from "./liveness.ts";
 import { presentationOf } from "./presentation.ts";
 import { durability, guarantees, isDurable } from "./properties.ts";
@@ -65,7 +69,11 @@ export const zabModel: ModelDefinition = {
   },
   exploration: { symmetry: true },
   furtherSearches,
-  ...withVariants(variants, variantShape, build),
+  bounds: ["servers", "transactions", "failures"],
+  // Only a history can show whether a variant's own operations are right.
+  ...withVariants(variants, variantShape, build, ({ operations = [] }) =>
+    operations.length > 0 ? { reads: 1 } : {},
+  ),
 };
 
 function build(parameters: Parameters, variant: ZabVariant): Model<unknown> {
@@ -84,49 +92,63 @@ function build(parameters: Parameters, variant: ZabVariant): Model<unknown> {
     const action = withDeliveries(added, servers.members);
     return mayStayDown ? whileUp(action, servers.members) : action;
   };
-  const common = {
+  const { read, operations = [], expects = [] } = variant;
+  const client: ClientSetting = { ...setting, readsMax: reads, read, operations };
+  const keepsProtocol = variant.rules === undefined && variant.steps === undefined;
+  const model: Model<Zab> = {
     name: "zab",
     parameters,
     identities: [servers],
     reduction: setting.isReduced ? "reduced" : undefined,
-    invariants: [
-      ...guarantees.map(({ name, meaning, holds }) => invariant({ name, meaning }, each(servers), holds)),
-      {
-        ...invariant(durability, each(servers), (zab, server) => isDurable(zab, setting.rules, server)),
-        isLemma: true,
-      },
-      // Only failures bound the epochs. So without this, the search of a protocol that keeps electing never
-      // ends.
-      invariant(
-        { name: "StableLeader", meaning: "Without a failure, no second epoch begins." },
-        each(servers),
-        (zab, server) =>
-          zab.failures > 0 || zab.acceptedEpoch[server] <= Math.max(1, setting.rules.newEpoch(0, 0)),
-      ),
-    ],
+    initial: [initial],
+    actions,
+    adapt,
+    ...(keepsProtocol && !setting.isReduced && { joinable: joinableSteps(client, Object.keys(initial)) }),
+    invariants: invariantsOf(servers, setting),
     witnesses: witnesses(setting.rules),
     presentation: presentationOf(setting),
+    // The client changes nothing for the servers, so a further search without its history checks liveness.
+    ...(reads === 0 && liveness(setting.rules, actions)),
   };
-  if (reads === 0) {
-    return opaque<Zab>({
-      ...common,
-      ...liveness(setting.rules, actions),
-      initial: [initial],
-      actions,
-      adapt,
-      pathHistory: { as: workload, of: observedHistory },
-    });
-  }
-  // The client changes nothing for the servers, so a further search without it checks their liveness.
+  if (reads === 0 && operations.length === 0)
+    return opaque<Zab>({ ...model, pathHistory: { as: workload, of: observedHistory } });
+
+  const hasSync = [...builtInReads(client), ...operations].includes("sync+getData");
+  const kept = clientGuarantees.filter(({ name }) => hasSync || name !== "SyncedReads");
   return opaque<WithClient>({
-    ...common,
-    initial: [withIdleClient(initial)],
-    actions: withClient(actions, setting, reads, variant.read ?? localRead),
-    adapt: (added) => recording(adapt(added as Action<Zab>), setting.transactionsMax, reads),
-    ghosts: ["history"],
-    history: { variable: "history", guarantees: [...clientGuarantees, ...(variant.expects ?? [])] },
-    pathHistory: { as: workload, of: (states) => states.at(-1)!.history },
+    ...(model as unknown as Model<WithClient>),
+    initial: [withIdleClient(initial, servers, client)],
+    actions: withClient(actions, client),
+    // Their steps can be compared only if they have the same variables.
+    ...(operations.length > 0 && { original: () => build(parameters, { operations }) }),
+    adapt: (added) => recording(adapt(added as Action<Zab>), client, true),
+    ...(reads > 0 && {
+      ghosts: ["history"],
+      history: { variable: "history", guarantees: [...kept, ...expects] },
+      pathHistory: {
+        as: workload,
+        of: (states) => states.findLast(({ history }) => history.length > 0)!.history,
+      },
+    }),
   });
+}
+
+function invariantsOf(servers: IdentitySet<Server>, setting: Setting): readonly Invariant<Zab>[] {
+  return [
+    ...guarantees.map(({ name, meaning, holds }) => invariant({ name, meaning }, each(servers), holds)),
+    {
+      ...invariant(durability, each(servers), (zab, server) => isDurable(zab, setting.rules, server)),
+      isLemma: true,
+    },
+    // Only failures bound the epochs. So without this, the search of a protocol that keeps electing never
+    // ends.
+    invariant(
+      { name: "StableLeader", meaning: "Without a failure, no second epoch begins." },
+      each(servers),
+      (zab, server) =>
+        zab.failures > 0 || zab.acceptedEpoch[server] <= Math.max(1, setting.rules.newEpoch(0, 0)),
+    ),
+  ];
 }
 
 /**
@@ -144,7 +166,7 @@ function furtherSearches(parameters: Parameters): readonly FurtherSearch[] {
   const single = { ...small, unreduced: true };
   const singleWithClient = { ...single, servers: 2, reads: 1 };
   const forLiveness = [
-    ...(hasHistories ? [{ parameters: withoutClient }] : []),
+    ...(hasHistories ? [{ parameters: withoutClient, isLivenessOnly: true }] : []),
     ...withServersDown(parameters),
   ];
   if (!isReduced) return hasHistories ? forLiveness : [...forLiveness, { parameters: singleWithClient }];

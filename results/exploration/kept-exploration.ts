@@ -31,7 +31,7 @@ export interface KeptExploration {
   };
   /** The greatest values of the model's measures. */
   readonly measures?: readonly { readonly name: string; readonly most: number; readonly greatest: number }[];
-  /** Histories that break a guarantee of the model or show a known anomaly. */
+  /** Histories that break a guarantee of the model or show a known anomaly, and that of the shown path. */
   readonly histories?: readonly KeptHistory[];
   /** The command that repeats the exploration. */
   readonly command: string;
@@ -41,7 +41,7 @@ export interface KeptExploration {
 
 export interface KeptHistory {
   readonly property: string;
-  readonly kind: "violation" | "anomaly";
+  readonly kind: "violation" | "anomaly" | "path";
   readonly anomaly: string | null;
   readonly events: readonly Event[];
 }

@@ -6,6 +6,8 @@ import {
 } from "../../checkers/verdicts/incidents/index.ts";
 import { beginsWithNode } from "../../checkers/verdicts/sentences/index.ts";
 import { type Verdict, fromTheWorst } from "../../checkers/verdicts/verdict.ts";
+import { isRecord } from "../../model/json.ts";
+import { inWords } from "../../model/plural.ts";
 import type { RunManifest } from "../store/manifest.ts";
 import { describeScope, describeSpared, endedEarly } from "./run-words.ts";
 
@@ -57,10 +59,21 @@ export function explorationHeadline(verdicts: readonly Verdict[], showsWitness: 
     return `This path shows ${worst.name}. ${worst.meaning ?? ""}`.trim();
   const tested = verdicts.filter(({ vacuous }) => vacuous !== true).length;
   if (worst?.verdict === "holds" && tested > 0) {
-    return `${tested === 1 ? "The only tested property holds" : `All ${tested} tested properties hold`} within these bounds.`;
+    return `${tested === 1 ? "The only tested property holds" : `All ${tested} tested properties hold`} within these bounds${describeSmallerBounds(verdicts)}.`;
   }
   const expected = worst?.verdict === "violated" ? worst.meaning : undefined;
   return expected === undefined ? headlineOf(verdicts) : `${headlineOf(verdicts)}. Expected: ${expected}`;
+}
+
+/** Whether a model's property holds only within smaller bounds than the user gave, which had too many states. */
+export function isWithinSmallerBounds({ evidence }: Verdict): boolean {
+  return isRecord(evidence) && "smallerBounds" in evidence;
+}
+
+/** What follows "within these bounds"; empty if all properties were checked there. */
+export function describeSmallerBounds(verdicts: readonly Verdict[]): string {
+  const names = verdicts.filter(isWithinSmallerBounds).map(({ name }) => name);
+  return names.length === 0 ? "" : `, but ${inWords(names)} only within smaller ones`;
 }
 
 function capitalized(sentence: string): string {

@@ -20,7 +20,7 @@ export {
 export { describeMachineLimits } from "./machine-limits.ts";
 export { describeNotChecked } from "./not-checked.ts";
 export { describeNotExercised } from "./not-exercised.ts";
-export { headlineOf } from "./first-sentence.ts";
+export { describeSmallerBounds, headlineOf, isWithinSmallerBounds } from "./first-sentence.ts";
 export { describeOnset, exercisedCounts, namesOfFaults, outageOf, tallyFaults } from "./run-figures.ts";
 export { hasClock, spacingNs } from "./numbering.ts";
 export { failureLines } from "./ticket.ts";

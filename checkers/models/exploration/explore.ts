@@ -1,7 +1,7 @@
 import { rmSync } from "node:fs";
 import { refuseOverwrite } from "../../support/outputs.ts";
 import { InputError, messageOf } from "../../../model/errors.ts";
-import { equal, type Model, type ModelDefinition } from "../../../model/specification/index.ts";
+import { equal, withJoins, type Model, type ModelDefinition } from "../../../model/specification/index.ts";
 import { enterCall, leaveCall } from "../running-calls.ts";
 import { auditAllIfCheap } from "./audit-all.ts";
 import type { EndedExploration } from "./findings/ended.ts";
@@ -11,6 +11,7 @@ import { chosenViolation, summarise } from "./findings/summary.ts";
 import { checkDefinition, checkModel } from "./input/check-model.ts";
 import { checkVariant, completeParameters } from "./input/parameters.ts";
 import { propertiesOf, selectProperties } from "./input/select-properties.ts";
+import { inSingleSteps, searchJoined } from "./joined-search.ts";
 import {
   checkOptions,
   memoryMax,
@@ -37,7 +38,7 @@ import { CheckpointReader } from "./storage/resume.ts";
 import { makeSharedMemory, type SharedMemory } from "./storage/shared-memory.ts";
 import { makeSpillFolder } from "./storage/spill.ts";
 import { watch } from "./watch-search.ts";
-import { checkWholeGraph, type ExploredSpace } from "./whole-graph.ts";
+import { checkWholeGraph, statesThatFit, type ExploredSpace } from "./whole-graph.ts";
 
 /*
  * The phases of an exploration:
@@ -67,7 +68,10 @@ export async function explore(
 ): Promise<ExplorationResult> {
   const timed = withDeadline(options);
   try {
-    return await continueToHarm(subject, timed, await exploreWithTableDepths(subject, timed));
+    const search = async (own: TimedOptions): Promise<ExplorationResult> =>
+      continueToHarm(subject, own, await exploreWithTableDepths(subject, own));
+    if (options.joinsSteps !== true) return await search(timed);
+    return await searchJoined("kind" in subject ? buildModel(subject, timed) : subject, timed, search);
   } catch (error) {
     throw blameModel(subject.name, error, options.variantModule && options.variant);
   }
@@ -114,13 +118,13 @@ async function exploreWithTableDepths(
   // A default for symmetry is left to the caller, because symmetry changes the counts.
   const { symmetry: _, ...defaults } = (isDefinition ? subject.exploration : undefined) ?? {};
   const options = { ...defaults, ...userOptions };
-  const model = { ...selectProperties(fullModel, options.properties), [tableDepths]: depths };
-  checkOptions({ ...options, model });
+  const single = { ...selectProperties(fullModel, options.properties), [tableDepths]: depths };
+  checkOptions({ ...options, model: single });
 
   if (options.checkpoint !== undefined) refuseOverwrite(options.checkpoint, "checkpoint");
   const spill = options.spill === undefined ? null : makeSpillFolder(options.spill);
   try {
-    const result = await runSearch(subject, model, options, spill);
+    const result = await runSearch(subject, single, options, spill);
     const unselected = propertiesOf(fullModel).filter((name) => options.properties?.includes(name) === false);
     return { ...result, notChecked: [...unselected.map(notSelected), ...result.notChecked] };
   } catch (error) {
@@ -164,10 +168,11 @@ function settingsOf(options: TimedOptions): Settings {
 
 async function runSearch(
   subject: ModelDefinition | Model<unknown>,
-  model: Model<unknown>,
+  single: Model<unknown>,
   options: TimedOptions,
   spill: string | null,
 ): Promise<ExplorationResult> {
+  const model = withJoins(single, options.joins ?? []);
   const { view, symmetry, deadlock, workers, audit } = settingsOf(options);
   const threads: SearchThreads =
     workers === 1
@@ -197,7 +202,7 @@ async function runSearch(
     frontierBytesMax: frontierShare * memoryMax(options),
   });
   const secondsBefore = resumed?.seconds ?? 0;
-  return searchBreadthFirst({ program, memory, identity, threads, spill, secondsBefore }, options);
+  return searchBreadthFirst({ program, single, memory, identity, threads, spill, secondsBefore }, options);
 }
 
 /** Where a search runs. A worker cannot be sent functions, so it builds the model again from `reference`. */
@@ -208,6 +213,8 @@ type SearchThreads =
 /** What a breadth-first search needs besides the user's options. */
 interface SearchSetup {
   readonly program: Program;
+  /** The program's model without joined steps. */
+  readonly single: Model<unknown>;
   readonly memory: SharedMemory;
   /** Computed on demand, because only checkpoints need it. */
   readonly identity: () => ExplorationIdentity;
@@ -238,6 +245,7 @@ async function searchBreadthFirst(setup: SearchSetup, options: TimedOptions): Pr
     spill,
     deadline: options.deadline,
     depthMax: options.depthMax ?? Number.POSITIVE_INFINITY,
+    statesMax: statesThatFit(program, options),
     betweenLevels: (frontier) => checkpoints?.consider(frontier, (performance.now() - started) / 1000),
   };
 
@@ -266,11 +274,15 @@ async function searchBreadthFirst(setup: SearchSetup, options: TimedOptions): Pr
   if (findings.length > 0 && threads.kind === "workers") program.catchUp();
   const { visited, frontier, parentBytes } = mainSearch;
   const { unexpandedCount } = frontier;
+  const violation = chosenViolation(program, memory, findings, unexpandedCount, options.deadline);
   return conclude(options, {
     program,
     memory,
     visited,
-    violation: chosenViolation(program, memory, findings, unexpandedCount, options.deadline),
+    violation:
+      violation && options.joins
+        ? await inSingleSteps(setup.single, violation, visited.distinct, options)
+        : violation,
     seconds,
     unexpanded: unexpandedCount,
     visitedBytes: visited.bytes + parentBytes,
@@ -299,6 +311,7 @@ async function conclude(options: TimedOptions, search: FinishedSearch): Promise<
     visited,
     depth: control.level.value,
     isComplete: !control.isStopped,
+    isTooLarge: control.stopReason === "depth" && visited.distinct > statesThatFit(program, options),
     isInMemory: control.runsOnDisk.value === 0,
   };
 
@@ -316,6 +329,7 @@ async function conclude(options: TimedOptions, search: FinishedSearch): Promise<
     deadlock,
     workers,
     deadline,
+    isJoined: options.joins !== undefined,
     ...searchResult,
     ...checkedResults,
   });
@@ -420,7 +434,7 @@ export function buildModel(
 async function referenceOf(
   subject: ModelDefinition | Model<unknown>,
   model: Model<unknown>,
-  { module, variantModule, properties }: ExplorationOptions,
+  { module, variantModule, properties, joins = [] }: TimedOptions,
 ): Promise<ModelReference> {
   if (module === undefined && !(await isBuiltIn(subject.name))) {
     throw new InputError(
@@ -435,6 +449,7 @@ async function referenceOf(
     variant: model.variant ?? null,
     variantModule: variantModule ?? null,
     properties,
+    joins,
     tableDepths: tableDepthsOf(model),
   };
 }

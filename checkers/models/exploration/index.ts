@@ -42,4 +42,6 @@ export { seekDeparture } from "./seek-departure.ts";
 export { itfOf } from "./findings/itf.ts";
 export { OutdatedCheckpoint } from "./storage/exploration-identity.ts";
 export { decide, undecided } from "./findings/decide.ts";
+export { graphStatesMax } from "./whole-graph.ts";
+export * from "./findings/next-steps.ts";
 export { describeGrowth, findGrowth } from "./growth.ts";

@@ -41,6 +41,16 @@ export interface ExplorationOptions {
   readonly recoverability?: boolean;
   readonly liveness?: boolean;
   /**
+   * End the search as soon as it has too many states for all of those properties (`some`), or for one of them
+   * (`all`). The result's `postponed` then names them.
+   */
+  readonly graphMustFit?: "some" | "all";
+  /**
+   * Join steps of a model as far as its variant's additions cannot tell. Such a search postpones the properties
+   * that need the graph of all states.
+   */
+  readonly joinsSteps?: boolean;
+  /**
    * Which states are executed again on plain objects. By default all, if that takes only seconds and the
    * model is not built in; otherwise a sample.
    */
@@ -106,7 +116,11 @@ export function checkOptions({
 }
 
 /** Options whose time has begun to run. */
-export type TimedOptions = ExplorationOptions & { readonly deadline: number };
+export type TimedOptions = ExplorationOptions & {
+  readonly deadline: number;
+  /** The steps that this search joins. */
+  readonly joins?: readonly string[];
+};
 
 /** Turns `timeMs` into a deadline, which all searches with the returned options share. */
 export function withDeadline({

@@ -33,6 +33,8 @@ export interface ExploredSpace {
   readonly depth: number;
   /** Whether all states were explored. */
   readonly isComplete: boolean;
+  /** Whether it has ended because of `graphMustFit`. */
+  readonly isTooLarge: boolean;
   readonly isInMemory: boolean;
 }
 
@@ -40,7 +42,7 @@ export interface ExploredSpace {
  * Up to this many states, properties of the whole graph are checked by default. It takes a second pass over
  * all states.
  */
-const statesMax = 1_000_000;
+export const graphStatesMax = 1_000_000;
 
 /** What checking a temporal property takes beside the graph, for each state. */
 const temporalBytesPerState = 64;
@@ -50,13 +52,34 @@ const temporalBytesPerState = 64;
  * most this many in each orbit, as with three servers.
  */
 const assumedOrbitMax = 6;
-/** By default, the search of the unreduced states is not even tried if their estimate is above this. */
-const estimatedStatesMax = 2 * statesMax;
+/**
+ * By default, the search of the unreduced states is not even tried if their estimate is above this. In a search
+ * of that size, nearly all orbits are full.
+ */
+const estimatedStatesMax = 1.25 * graphStatesMax;
 
 const timeWasUp = "the time was up; raise --time";
 
 /** The option that switches a kind of property on or off. */
 type Switch = "recoverability" | "liveness";
+
+/** The number of states at which `graphMustFit` ends a search. */
+export function statesThatFit({ model, fingerprints }: Program, options: TimedOptions): number {
+  if (options.graphMustFit === undefined) return Infinity;
+  const withoutSymmetry = graphStatesMax / fingerprints.permutations.length;
+  const limitOf = (option: Switch, properties: readonly object[] = [], limit: number): readonly number[] => {
+    if (properties.length === 0 || options[option] === false) return [];
+    return [options[option] === true ? Infinity : limit];
+  };
+  const limits = [
+    ...limitOf("recoverability", model.recoverable, graphStatesMax),
+    ...limitOf("liveness", model.temporalProperties, withoutSymmetry),
+  ];
+  if (limits.length === 0) return withoutSymmetry;
+  return options.graphMustFit === "all" && !limits.includes(Infinity)
+    ? Math.min(...limits)
+    : Math.max(...limits);
+}
 
 /**
  * Checks what needs the graph of all states. Each `recoverable` and each temporal property gets one result,
@@ -141,19 +164,22 @@ function checkOnGraph(
 /** The reason not to check a kind of property; undefined if it can be checked. */
 function whyUnchecked(
   option: Switch,
-  { visited, isComplete, isInMemory }: ExploredSpace,
+  { visited, isComplete, isTooLarge, isInMemory }: ExploredSpace,
   options: TimedOptions,
 ): WhyUnchecked | undefined {
   if (options[option] === false) return { why: "switched off", option };
+  if (isTooLarge) return tooMany(option);
   if (!isComplete) return { why: "incomplete" };
+  if (options.joins !== undefined)
+    return { why: "postponed", reason: "it needs single steps; use --unreduced" };
   if (!isInMemory) return { why: "impossible", reason: "the states did not fit into memory; raise --memory" };
   const isForced = options[option] === true;
-  return isForced || visited.distinct <= statesMax ? undefined : tooMany(option);
+  return isForced || visited.distinct <= graphStatesMax ? undefined : tooMany(option);
 }
 
 function tooMany(option: Switch, how: "" | " without a view" | " without symmetry" = ""): WhyUnchecked {
-  const reason = `there are more than ${formatCount(statesMax)} states${how}; use --${option} to check it anyway, or --no-${option} to leave it out`;
-  return { why: "impossible", reason };
+  const reason = `there are more than ${formatCount(graphStatesMax)} states${how}; use --${option} to check it anyway, or --no-${option} to leave it out`;
+  return { why: "postponed", reason };
 }
 
 /**
@@ -196,8 +222,7 @@ async function exploreUnreduced(
   const values = makeValueLog();
   const program = unreducedProgram(explored.program.model, values, options);
   const memory = makeSharedMemory(values, program.knowledge.buffer);
-  const isTooLarge = (): boolean => !isForced && search.visited.distinct > statesMax;
-  const search: BreadthFirst = new BreadthFirst(program, memory, {
+  const search = new BreadthFirst(program, memory, {
     deadlock: false,
     worker: 0,
     workers: 1,
@@ -205,10 +230,7 @@ async function exploreUnreduced(
     spill: null,
     deadline: options.deadline,
     depthMax: Number.POSITIVE_INFINITY,
-    betweenLevels: () => {
-      // Any reason would do. It is never shown, because `isTooLarge` is asked again below.
-      if (isTooLarge()) search.stop("depth");
-    },
+    statesMax: isForced ? Infinity : graphStatesMax,
   });
 
   const left = inPhase(`for liveness${how}`, options);
@@ -221,7 +243,7 @@ async function exploreUnreduced(
     search.close();
   }
   if (!search.control.isStopped) return { ...explored, program, visited: search.visited };
-  if (isTooLarge()) return tooMany("liveness", how);
+  if (search.control.stopReason === "depth") return tooMany("liveness", how);
   return { why: "impossible", reason: `not all states were explored${how}; raise --time or --memory` };
 }
 

@@ -31,13 +31,14 @@ const small = "zab --servers 2 --transactions 1 --failures 0";
 
 test("no example is longer than 60 lines", () => {
   const examples = readdirSync(folder).filter((file) => file.endsWith(".ts"));
-  expect(examples).toHaveLength(8);
+  expect(examples).toHaveLength(11);
   for (const file of examples)
     expect(readFileSync(join(folder, file), "utf8").trimEnd().split("\n").length).toBeLessThanOrEqual(60);
 });
 
 const ideas = [
-  ["lease", "lease-forgotten", "LeaseIsCurrent"],
+  ["lease", "lease-forgotten", "ReadsLinearizable"],
+  ["read-index", "read-index-unconfirmed", "ReadsLinearizable"],
   ["pre-vote", "pre-vote-trusted", "PrimaryIntegrity"],
   ["witness", "witness-follows-anybody", "PrimaryIntegrity"],
   ["rollover", "rollover-unasked", "OneLeaderPerEpoch"],
@@ -148,4 +149,18 @@ largeTest("a search that cannot end names the variable and the step", async () =
   const { code, stderr } = await zabcheck(`explore ${small} ${variant} --no-keep --time 3s`);
   expect(stderr).toContain("beats keeps growing, by the step Beat");
   expect(code).toBe(2);
+});
+
+test("the servers' election carries a new message", async () => {
+  const { code, checks } = await explore("fast-leader-election --rounds 0 --variant ./resignation.ts");
+  expect(checks[0]).toMatchObject({ name: "NoRumours", verdict: "holds" });
+  expect(code).toBe(0);
+});
+
+largeTest("several workers find the same joins and the same states as one", async () => {
+  const words = "zab --failures 0 --variant ./lease.ts --property Agreement --reads 0";
+  const [one, two] = [await explore(words), await explore(`${words} --processors 2`)];
+  expect(one.reduction).toMatch(/^reduced/);
+  expect(two).toMatchObject({ reduction: one.reduction, distinct: one.distinct });
+  expect((await explore(`${words} --unreduced`)).distinct).toBeGreaterThan(2 * one.distinct);
 });

@@ -20,7 +20,7 @@ import { printSummary } from "../../io/terminal/summary.ts";
 import { throwsWrongUsage } from "../../io/terminal/wrong-usage.ts";
 import { printVerdictsAsJson } from "../../io/terminal/verdicts.ts";
 import { commandFor, type Flags, refuseIgnored } from "./flags.ts";
-import type { ShownExploration } from "./histories.ts";
+import { withItsGuarantees, type ShownExploration } from "./histories.ts";
 import type { ThreadInput } from "./in-thread.ts";
 import { chooseDefect, withKnownDefects } from "./known-defects.ts";
 import { listModels } from "./list-models.ts";
@@ -113,23 +113,22 @@ async function exploreAndReport(
     await exploreWithProgress(request, limits, store?.log),
     deadline,
   );
-  // A further search may have found the counterexample.
-  const { parameters } = searched.result;
-  const model =
-    definition.furtherSearches === undefined
-      ? request.model
-      : buildModel(definition, omitUndefined({ parameters, variant: flags.variant }));
-  const explored = { ...searched, result: withSentences(model, searched.result) };
-  const labels = labelSteps(model, explored.result);
+  const model = modelBehind(searched, request);
+  // The user has also waited for the model to load, and for the audit. A resumed search has begun earlier still.
+  const seconds = Math.max(searched.result.seconds, (Date.now() - startedAtMs) / 1000);
+  const explored = { ...searched, result: { ...withSentences(model, searched.result), seconds } };
+  // Only with its guarantees can the model tell which departure a history's violation needs.
+  const labels = labelSteps(await withItsGuarantees(model), explored.result);
   // A graph or a walk would fill the heap again.
-  const writtenFileLines = await writeFiles(
+  const { lines: writtenFileLines, history } = await writeFiles(
     foundModel,
     model,
     explored,
     flags,
     hasFilledHeap ? null : deadline,
   );
-  const directory = (await store?.finish(model, explored, deadline)) ?? null;
+  const directory =
+    (await store?.finish(model, { ...explored, ...(history && { history }) }, deadline)) ?? null;
 
   if (flags.json === true)
     printVerdictsAsJson(outputOf(explored, labels, (path) => explain(model, path), directory));
@@ -150,6 +149,15 @@ async function exploreAndReport(
     printSummary(explorationTerminalSummary(view), flags);
   }
   exitWith(worst(explored.result.verdicts.map(({ verdict }) => verdict)));
+}
+
+/** A further search, or one within smaller bounds, may have found the counterexample. */
+function modelBehind(
+  { result }: ShownExploration,
+  { foundModel: { definition }, model, flags }: ExplorationRequest,
+): Model<unknown> {
+  if ((definition.furtherSearches ?? definition.bounds) === undefined) return model;
+  return buildModel(definition, omitUndefined({ parameters: result.parameters, variant: flags.variant }));
 }
 
 function memoryLimit({ memory }: Flags, hasFilledHeap: boolean): { readonly memoryBytesMax?: number } {

@@ -3,44 +3,28 @@
  * searches (`ModelDefinition.furtherSearches`). A property holds only if it holds in each search that has it.
  */
 import {
-  buildModel,
   inPhase,
   noProperty,
-  propertiesOf,
+  undecided,
   type ExplorationOptions,
   type ExplorationResult,
   type SearchSummary,
 } from "../../../checkers/models/exploration/index.ts";
 import { omitUndefined } from "../../../checkers/support/collections.ts";
-import { type Verdict, fromTheWorst } from "../../../checkers/verdicts/verdict.ts";
-import type { Model, ModelDefinition, Parameters } from "../../../model/index.ts";
+import { isUntested, type Verdict } from "../../../checkers/verdicts/verdict.ts";
+import type { ModelDefinition } from "../../../model/index.ts";
 import type { ShownExploration } from "./histories.ts";
-
-interface Search {
-  readonly model: Model<unknown>;
-  /** Absent for the search that the user has asked for. */
-  readonly parameters?: Parameters;
-  readonly isSafetyOnly?: boolean | undefined;
-}
-
-/** The search that the user has asked for, and then the further ones. */
-export function searchesOf(definition: ModelDefinition, main: Model<unknown>): readonly Search[] {
-  const further = (definition.furtherSearches?.(main.parameters) ?? []).map((search) => {
-    const parameters = { ...main.parameters, ...search.parameters };
-    const model = buildModel(definition, omitUndefined({ parameters, variant: main.variant }));
-    return { ...search, parameters, model };
-  });
-  // Some bounds need a reduction, which a variant's additions may have turned off.
-  const affordable = further.filter(
-    ({ model, parameters }) => model.parameters["unreduced"] === parameters["unreduced"],
-  );
-  return [{ model: main }, ...affordable];
-}
-
-/** Guarantees are properties of the histories that the model's clients see, not of single states. */
-export function namesIn(model: Model<unknown>): readonly string[] {
-  return [...propertiesOf(model), ...(model.history?.guarantees ?? []).map(({ name }) => name)];
-}
+import {
+  combineVerdicts,
+  graphNamesIn,
+  namesIn,
+  optionsOf,
+  whyStopped,
+  type MadeSearch,
+  type RunSearch,
+  type Search,
+} from "./searches.ts";
+import { isAbandoned, whatMustFit, withPostponed } from "./smaller-bounds.ts";
 
 /**
  * Runs the searches within one deadline. The first one with a counterexample is the result, so its
@@ -48,84 +32,115 @@ export function namesIn(model: Model<unknown>): readonly string[] {
  * If it `continues`, the later searches add their verdicts to that result, but not their paths.
  */
 export async function searchAll(
+  definition: ModelDefinition,
   searches: readonly Search[],
   options: ExplorationOptions,
-  run: (model: Model<unknown>, options: ExplorationOptions) => Promise<ShownExploration>,
+  run: RunSearch,
   continues: boolean = false,
 ): Promise<ShownExploration> {
-  const startMs = performance.now();
   const [first, ...further] = searches as readonly [Search, ...Search[]];
   const main = await run(first.model, {
     ...options,
     ...(first.parameters && { parameters: first.parameters }),
   });
-  const endsHere = ({ result }: ShownExploration): boolean => result.counterexample !== null && !continues;
-  const isComplete = main.result.ending === "complete" && main.result.mode === "breadth-first";
-  if (!isComplete || endsHere(main) || further.length === 0) return main;
-
-  let shown = main;
-  const results = [main.result];
-  for (const [index, search] of further.entries()) {
-    const phase = `search ${index + 2} of ${searches.length}`;
-    const explored = await run(search.model, optionsOf(search, inPhase(phase, options)));
-    if (endsHere(explored)) return explored;
-    if (shown.result.counterexample === null && explored.result.counterexample !== null) shown = explored;
-    // What only this search leaves out, the user has not switched off.
-    results.push(search.isSafetyOnly === true ? { ...explored.result, notChecked: [] } : explored.result);
+  const { ending, mode } = main.result;
+  if (ending !== "complete" || mode !== "breadth-first") {
+    const isCut = mode === "breadth-first" && whyStopped(options) === ending && further.length > 0;
+    return isCut ? { ...main, result: { ...main.result, skippedSearches: further.length } } : main;
   }
-  const summaries = results.map((result, at) => summaryOf(searches[at]!.model, result));
-  const seconds = (performance.now() - startMs) / 1000;
-  return { ...shown, result: { ...combine(shown.result, results), searches: summaries, seconds } };
+
+  const made = [...(await withPostponed(definition, { model: first.model, explored: main }, options, run))];
+  const broken = (): MadeSearch | undefined =>
+    made.find(({ explored }) => explored.result.counterexample !== null);
+  const skipped = [...further];
+  while (skipped.length > 0 && whyStopped(options) === undefined && (continues || broken() === undefined)) {
+    const phase = inPhase(`search ${searches.length - skipped.length + 1} of ${searches.length}`, options);
+    const search = skipped.shift()!;
+    const explored = await run(search.model, {
+      ...optionsOf(search, phase),
+      ...(search.isLivenessOnly && { graphMustFit: whatMustFit(main.result) }),
+    });
+    made.push(...(await withPostponed(definition, withWhatCounts(search, explored), phase, run)));
+  }
+
+  const shown = (broken() ?? made[0]!).explored;
+  if (broken() !== undefined && !continues) return shown;
+  return further.length === 0 && made.length === 1
+    ? shown
+    : { ...shown, result: combine(shown.result, made, skipped, options) };
 }
 
-/** A further search is small, so it needs none of the options that make a large one possible. */
-function optionsOf({ model, isSafetyOnly }: Search, main: ExplorationOptions) {
-  const { checkpoint: _checkpoint, resume: _resume, depthMax: _depthMax, ...rest } = main;
-  const own = { parameters: model.parameters, workers: 1, view: false, seeksAnomalies: false };
-  // A full audit of each search would take several times as long as all of them.
-  const audit = main.audit ?? (main.variantModule === undefined ? undefined : "sample");
-  return {
-    ...rest,
-    ...own,
-    ...(audit && { audit }),
-    ...(isSafetyOnly && { liveness: false, recoverability: false }),
-  };
+function withWhatCounts({ model, isSafetyOnly }: Search, explored: ShownExploration): MadeSearch {
+  const { result } = explored;
+  // What only this search leaves out, the user has not switched off.
+  const notChecked = isSafetyOnly === true ? [] : result.notChecked;
+  const verdicts = isAbandoned({ model, explored })
+    ? result.verdicts.filter(({ name }) => result.postponed?.includes(name))
+    : result.verdicts;
+  return { model, explored: { ...explored, result: { ...result, verdicts, notChecked } } };
 }
 
-function summaryOf(
-  { reduction }: Model<unknown>,
-  { parameters, ending, distinct, verdicts }: ExplorationResult,
-): SearchSummary {
+function summaryOf({ model, explored: { result } }: MadeSearch): SearchSummary {
+  const { parameters, ending, distinct, verdicts, reduction = model.reduction } = result;
   const histories = verdicts.find(({ counts }) => counts !== undefined)?.counts?.["histories"];
   return omitUndefined({ parameters, ending, distinct, reduction, histories });
 }
 
-function combine(main: ExplorationResult, all: readonly ExplorationResult[]): ExplorationResult {
+function combine(
+  main: ExplorationResult,
+  made: readonly MadeSearch[],
+  skipped: readonly Search[],
+  options: ExplorationOptions,
+): ExplorationResult {
+  const all = made.map(({ explored }) => explored.result);
   const byName = <T extends { readonly name: string }>(items: readonly T[]) => [
     ...Map.groupBy(items, ({ name }) => name).values(),
   ];
+  const searches = made.filter((each) => !isAbandoned(each)).map(summaryOf);
+  const cut = searches.find(({ ending }) => ending !== "complete")?.ending;
+  const ending = (skipped.length > 0 ? whyStopped(options) : cut) ?? "complete";
+  const unfinished = [
+    ...skipped.flatMap(checkedIn),
+    ...all
+      .filter((result) => result.ending === ending)
+      .flatMap(({ verdicts }) => verdicts.map(({ name }) => name)),
+  ];
   const verdicts = byName(
     all.flatMap((result) => result.verdicts.filter(({ name }) => name !== noProperty)),
-  ).map(combineVerdicts);
-  const notChecked = byName(all.flatMap((result) => result.notChecked)).map(([first]) => first!);
+  ).map((group) =>
+    (ending === "interrupted" || ending === "time") && unfinished.includes(group[0]!.name)
+      ? unfinishedVerdict(group, ending)
+      : combineVerdicts(group),
+  );
   const witnesses = main.witnesses.map((witness) => ({
     ...witness,
     seen: all.some((result) => result.witnesses.some(({ name, seen }) => name === witness.name && seen)),
   }));
-  const ending = all.find((result) => result.ending !== "complete")?.ending ?? "complete";
   return {
     ...main,
     ending,
     verdicts: verdicts.length === 0 ? main.verdicts : verdicts,
-    notChecked,
+    notChecked: byName(all.flatMap((result) => result.notChecked)).map(([first]) => first!),
     witnesses,
+    searches,
+    ...(skipped.length > 0 && { skippedSearches: skipped.length }),
   };
 }
 
-/** The verdicts of one property. */
-function combineVerdicts(verdicts: readonly Verdict[]): Verdict {
-  const [worst] = fromTheWorst(verdicts);
-  if (worst!.verdict !== "holds") return worst!;
-  const exercised = verdicts.find(({ vacuous }) => vacuous !== true) ?? verdicts[0]!;
-  return { ...exercised, detail: verdicts.map(({ detail }) => detail).join(". Also: ") };
+function checkedIn({ model, isSafetyOnly }: Search): readonly string[] {
+  return namesIn(model).filter((name) => isSafetyOnly !== true || !graphNamesIn(model).includes(name));
+}
+
+const stops = {
+  interrupted: "a signal stopped zabcheck before its other searches had finished",
+  time: "the time ran out before its other searches had finished; raise --time",
+};
+
+/** For a property that an unfinished search has: says what the finished ones have shown. */
+function unfinishedVerdict(verdicts: readonly Verdict[], ending: keyof typeof stops): Verdict {
+  const combined = combineVerdicts(verdicts);
+  const passed = verdicts.filter(({ verdict }) => verdict === "holds");
+  if (combined.verdict === "violated" || passed.length === 0) return combined;
+  const { name, meaning, brief, detail } = passed.find((verdict) => !isUntested(verdict)) ?? passed[0]!;
+  return { name, ...omitUndefined({ meaning }), ...undecided(`${brief ?? detail}; but ${stops[ending]}`) };
 }

@@ -3,6 +3,7 @@ import {
   type DescribedPath,
   type ExplorationResult,
   describePath,
+  nextStepsOn,
 } from "../../../checkers/models/exploration/index.ts";
 import { runModelUntil } from "../../../checkers/models/running-calls.ts";
 import { terminated } from "../../../checkers/support/watchdog.ts";
@@ -24,6 +25,8 @@ import {
 import { traceFor, type FoundModel } from "./load-model.ts";
 import { labelSteps } from "./step-labels.ts";
 import { lateMs, sampleWalk } from "./written-files.ts";
+
+const choicesMsMax = 2000;
 
 /** Stores an exploration: its progress while it runs, and its result at the end. */
 export interface ExplorationStore {
@@ -71,18 +74,20 @@ async function storeResult(started: StartedExploration, explored: ShownExplorati
   // A counterexample may break a guarantee about histories, which is not a property of the plain model.
   const fullModel = await withItsGuarantees(model);
   const trace = counterexample === null ? null : traceFor(found, fullModel, counterexample);
-  const described = counterexample === null ? undefined : describePath(fullModel, counterexample);
-  const others = otherPaths(started, result, (path) => describePath(fullModel, path));
-  if (departure !== undefined) others.push(describePath(departure.model, departure.path));
+  const about = aboutModel(started, explored);
+  const describe = about.isBuiltIn ? describePath : describeWithChoices;
+  const described = counterexample === null ? undefined : describe(fullModel, counterexample);
+  const others = otherPaths(started, result, (path) => describe(fullModel, path));
+  if (departure !== undefined) others.push(describe(departure.model, departure.path));
 
   const keptExploration: KeptExploration = {
     result,
     spaceTime: described?.spaceTime ?? null,
     words: described?.words ?? [],
     ...omitUndefined({ details: described?.details, others: others.length === 0 ? undefined : others }),
-    about: aboutModel(started, explored),
+    about,
     measures: labelSteps(model, result).measures,
-    histories: keptHistories(explored),
+    histories: await keptHistories(model, explored),
     command,
     startedAt,
   };
@@ -91,6 +96,18 @@ async function storeResult(started: StartedExploration, explored: ShownExplorati
   writeHistories(historyFiles(explored, directory));
   await renderRun(directory);
   return directory;
+}
+
+/** The page does not run a user's code, so it gets the possible steps of each state with the path. */
+function describeWithChoices(model: Model<unknown>, path: Counterexample): DescribedPath {
+  const described = describePath(model, path);
+  try {
+    const next = runModelUntil(performance.now() + choicesMsMax, () => nextStepsOn(model, path));
+    return next === terminated ? described : { ...described, details: { ...described.details, next } };
+  } catch {
+    // The model may fail beyond the counterexample, which must not be lost.
+    return described;
+  }
 }
 
 /** The paths that the report shows besides the first counterexample. */

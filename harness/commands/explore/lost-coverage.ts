@@ -7,8 +7,9 @@ import {
 import { omitUndefined } from "../../../checkers/support/collections.ts";
 import { type Verdict, isUntested } from "../../../checkers/verdicts/verdict.ts";
 import { isMeasuring, type Model, type ModelDefinition, type Property } from "../../../model/index.ts";
-import { namesIn, searchAll, searchesOf } from "./further-searches.ts";
+import { searchAll } from "./further-searches.ts";
 import type { ShownExploration } from "./histories.ts";
+import { namesIn, searchesOf } from "./searches.ts";
 
 /** Checks only these properties of a model. */
 type CheckOnly = (
@@ -39,7 +40,12 @@ export async function withLostCoverage(
   options: ExplorationOptions,
   checkOnly: CheckOnly,
 ): Promise<ExplorationResult> {
-  const all = searchesOf(definition, buildModel(definition, { parameters }));
+  const all = [...searchesOf(definition, buildModel(definition, { parameters }))];
+  if (result.reduction !== undefined) {
+    // Where the variant has needed joined steps, the original needs its reduction.
+    const reduced = { ...parameters, unreduced: false };
+    all[0] = { parameters: reduced, model: buildModel(definition, { parameters: reduced }) };
+  }
   const known = all.flatMap(({ model }) => namesIn(model));
   const untested = result.verdicts
     .filter((verdict) => isUntested(verdict) && known.includes(verdict.name))
@@ -50,7 +56,7 @@ export async function withLostCoverage(
   if (searches.length === 0) return result;
 
   const { variant: _variant, variantModule: _module, checkpoint: _at, resume: _from, ...rest } = options;
-  const { result: original } = await searchAll(searches, { ...rest, parameters }, (model, own) =>
+  const { result: original } = await searchAll(definition, searches, { ...rest, parameters }, (model, own) =>
     checkOnly(model, untested, own),
   );
   const isComplete = (original.searches ?? [original]).every(({ ending }) => ending === "complete");

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { buildModel, type ExplorationOptions } from "../../../checkers/models/exploration/index.ts";
 import { type ModelDefinition, type Parameters, opaque, vacuous, vocabulary } from "../../../model/index.ts";
 import { models } from "../../../model/registry.ts";
-import { namesIn, searchesOf } from "./further-searches.ts";
+import { namesIn, searchesOf } from "./searches.ts";
 import { exploreSelected } from "./selection.ts";
 
 const { action, invariant, witness } = vocabulary<{ count: number }>();

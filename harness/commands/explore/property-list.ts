@@ -12,13 +12,21 @@ import {
 import { omitUndefined } from "../../../checkers/support/collections.ts";
 import { type Verdict, isUntested } from "../../../checkers/verdicts/verdict.ts";
 import { InputError, type Model, type ModelDefinition, type Parameters } from "../../../model/index.ts";
-import { namesIn, searchesOf } from "./further-searches.ts";
+import { namesIn, searchesOf } from "./searches.ts";
 
 /** The properties that some search has, for these parameters and without a variant. */
 function namesWith(definition: ModelDefinition, parameters: Parameters): readonly string[] {
   return searchesOf(definition, buildModel(definition, { parameters })).flatMap(({ model }) =>
     namesIn(model),
   );
+}
+
+/** The properties that only the model's variant has. */
+export function ownNames(definition: ModelDefinition, model: Model<unknown>): readonly string[] {
+  if (model.variant === undefined) return [];
+  const original = namesWith(definition, model.parameters);
+  const all = searchesOf(definition, model).flatMap((search) => namesIn(search.model));
+  return [...new Set(all)].filter((name) => !original.includes(name));
 }
 
 function namesByDefault(definition: ModelDefinition): readonly string[] {

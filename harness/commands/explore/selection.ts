@@ -19,10 +19,11 @@ import {
 import { hintOfNames } from "../../io/terminal/names.ts";
 import { withDeparture } from "./departure.ts";
 import type { Flags } from "./flags.ts";
-import { namesIn, searchAll, searchesOf } from "./further-searches.ts";
+import { searchAll } from "./further-searches.ts";
 import { withoutHistories, type ShownExploration } from "./histories.ts";
 import { missedWitnesses, withAdditionsExercised, withLostCoverage } from "./lost-coverage.ts";
-import { withAllProperties } from "./property-list.ts";
+import { ownNames, withAllProperties } from "./property-list.ts";
+import { namesIn, searchesOf } from "./searches.ts";
 
 /**
  * Explores a model and checks what was asked for: all properties, some of them, or one witness. Throws
@@ -53,15 +54,19 @@ export async function exploreSelected(
     (search) => property === undefined || namesIn(search.model).some((name) => property.includes(name)),
   );
   const searched = await searchAll(
+    definition,
     searches,
-    options,
+    { joinsSteps: options.parameters?.["unreduced"] !== true, ...options },
     (each, own) => exploreProperties(definition, each, flags, own),
     flags.continue,
   );
   if (searched.result.counterexample !== null && flags.continue !== true) return searched;
 
   const all = withAllProperties(definition, model, searched.result, property);
-  const explored = { ...searched, result: withAdditionsExercised(model, all, property === undefined) };
+  const explored = withOwnFirst(
+    { ...searched, result: withAdditionsExercised(model, all, property === undefined) },
+    ownNames(definition, model),
+  );
   const hasPassed = explored.result.verdicts.every(({ verdict }) => verdict === "holds");
   const onlyAsks = model.added?.changesSteps === false && model.added.properties.length > 0;
   if (model.variant === undefined || !hasPassed || onlyAsks) return explored;
@@ -78,6 +83,12 @@ export async function exploreSelected(
     (each, names, own) => exploreProperties(definition, each, { property: names }, own),
   );
   return { ...departed, result };
+}
+
+function withOwnFirst(explored: ShownExploration, own: readonly string[]): ShownExploration {
+  const isOther = ({ name }: { readonly name: string }): number => Number(!own.includes(name));
+  const verdicts = explored.result.verdicts.toSorted((a, b) => isOther(a) - isOther(b));
+  return { ...explored, own, result: { ...explored.result, verdicts } };
 }
 
 /** Throws InputError if a variant from a file names a property that no search has. */

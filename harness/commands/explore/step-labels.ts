@@ -40,7 +40,9 @@ export function withSentences(model: Model<unknown>, result: ExplorationResult):
   const paths = result.counterexamples ?? (result.counterexample === null ? [] : [result.counterexample]);
   const verdicts = result.verdicts.map((verdict) => {
     const path = paths.find(({ property }) => property === verdict.name);
-    const finding = path && verdict.violation && findingOf(model, path);
+    // The checker of a history has the more exact sentence.
+    const isOfHistory = model.history?.guarantees.some(({ name }) => name === verdict.name) === true;
+    const finding = isOfHistory ? undefined : path && verdict.violation && findingOf(model, path);
     if (finding === undefined || finding.isGeneric === true) return verdict;
     const { sentence } = finding;
     return { ...verdict, brief: sentence, violation: { ...verdict.violation!, summary: sentence } };

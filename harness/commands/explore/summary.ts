@@ -1,5 +1,6 @@
 import {
   describeBounds,
+  describeEffort,
   describeKind,
   detailsOf,
   pathRows,
@@ -8,8 +9,8 @@ import {
 } from "../../../checkers/models/exploration/index.ts";
 import type { Incident } from "../../../checkers/verdicts/incidents/index.ts";
 import { type Outcome, type Verdict, isUntested, worst } from "../../../checkers/verdicts/verdict.ts";
-import { inWords, isMeasuring, plural, type Model, type ModelDefinition } from "../../../model/index.ts";
-import { endedEarly } from "../../../results/text/index.ts";
+import { isMeasuring, plural, type Model, type ModelDefinition } from "../../../model/index.ts";
+import { describeSmallerBounds, endedEarly, isWithinSmallerBounds } from "../../../results/text/index.ts";
 import { briefVerdictLines } from "../../io/terminal/brief-verdicts.ts";
 import { marked, namesLine } from "../../io/terminal/marked-lines.ts";
 import {
@@ -73,25 +74,16 @@ export function explorationTerminalSummary(view: ExplorationView): TerminalSumma
 }
 
 function describeOutcome(result: ExplorationResult, outcome: Outcome): string {
-  const { counterexample, distinct, ending } = result;
-  // The user has also waited for the model to load, for the audit and for the report.
-  const seconds = process.uptime();
-  const states = `${ending === "complete" ? "all " : ""}${plural(distinct, "state")} in ${seconds.toFixed(1)} s`;
-  if (counterexample !== null) {
-    const steps = plural(counterexample.steps.length, "step");
-    return `${describeKind(counterexample)}; ${steps}; explored ${states}`;
-  }
+  const { counterexample, ending } = result;
+  const effort = describeEffort(result);
+  if (counterexample !== null)
+    return `${describeKind(counterexample)}; ${plural(counterexample.steps.length, "step")}; ${effort}`;
 
   const isHarmless = result.variant !== null && outcome === "holds";
   const which = result.notChecked.length === 0 ? "property" : "checked property";
   const subject = isHarmless ? `the variant ${result.variant} departs, and breaks no ${which}` : result.model;
-  const { searches } = result;
   const end = ending === "interrupted" ? `; ${endedEarly}` : "";
-  if (searches === undefined) return `${subject} within these bounds; explored ${states}${end}`;
-  const complete = searches.filter((search) => search.ending === "complete").length;
-  const count = complete === searches.length ? complete : `${complete} of ${searches.length}`;
-  const kinds = [...new Set(searches.map(({ reduction }) => reduction ?? "unreduced"))];
-  return `${subject} within these bounds; ${count} searches (${inWords(kinds)}), in ${seconds.toFixed(1)} s${end}`;
+  return `${subject} within these bounds${describeSmallerBounds(result.verdicts)}; ${effort}${end}`;
 }
 
 function nextCommand({ explored, directory, commandArguments }: ExplorationView): string {
@@ -128,7 +120,7 @@ function briefLines(view: ExplorationView): readonly string[] {
 
   for (const [index, path] of paths.entries()) {
     if (index > 0) lines.push("");
-    if (paths.length > 1 || path.kind === "witness") lines.push(...paragraph(pathHeading(path, result.mode)));
+    if (paths.length > 1 || path.kind === "witness") lines.push(...paragraph(pathHeading(path, result)));
     for (const line of briefPath(path, view)) lines.push(line);
   }
   if (paths.length === 0) lines.push(...departureLines(view), ...coverageLines(view));
@@ -153,7 +145,18 @@ function verdictLines(view: ExplorationView): readonly string[] {
   const { result } = view.explored;
   const verdicts = result.verdicts.map(shortenVerdict);
   const violatedVerdicts = verdicts.filter(({ verdict }) => verdict === "violated");
-  if (violatedVerdicts.length === 0) return briefVerdictLines(verdicts);
+  if (violatedVerdicts.length === 0) {
+    // A list of several verdicts may only count some of them, or leave out their reasons.
+    const own = verdicts.filter(({ name }) => view.explored.own?.includes(name));
+    const smaller = verdicts.filter((verdict) => isWithinSmallerBounds(verdict) && !own.includes(verdict));
+    const others = verdicts.filter((verdict) => !own.includes(verdict) && !smaller.includes(verdict));
+    const lists = [
+      ...own.map((verdict) => [verdict]),
+      ...Map.groupBy(smaller, ({ detail }) => detail).values(),
+      others,
+    ];
+    return lists.flatMap((list) => briefVerdictLines(list));
+  }
 
   const explain = ({ title }: Incident): readonly string[] => expressionLines(title, view);
   return [...othersLine(verdicts, result), ...briefVerdictLines(violatedVerdicts, explain)];

@@ -3,6 +3,7 @@ import {
   describeKind,
   describeLoop,
   describeSearch,
+  describeSkipped,
   pathLines,
   type Counterexample,
   type ExplorationResult,
@@ -58,7 +59,7 @@ export function linesOf(
     ...witnessLines(result, shownDetails),
     ...verdictLinesOf(result.verdicts),
     ...notCheckedLines(result),
-    ...paths.flatMap((path) => counterexampleLines(path, result.mode, shownDetails)),
+    ...paths.flatMap((path) => counterexampleLines(path, result, shownDetails)),
     ...exampleLines(explored, shownDetails, directory),
     "",
     `probability that a state was missed (a collision of fingerprints): below ${result.collisionProbability.toExponential(1)}`,
@@ -74,14 +75,12 @@ function statisticsLine(result: ExplorationResult): string {
   return `${states}, ${depth}; ${speed}${rest}`;
 }
 
-export function searchLines({ searches = [], parameters }: ExplorationResult): readonly string[] {
-  // The searches after such an end have run only to leave their properties undecided.
-  const last = searches.findIndex(({ ending }) => ending === "interrupted" || ending === "time");
-  const begun = last === -1 ? searches : searches.slice(0, last + 1);
-  const left = searches.length - begun.length;
+export function searchLines(result: ExplorationResult): readonly string[] {
+  const { searches = [], parameters } = result;
+  const skipped = describeSkipped(result);
   return [
-    ...begun.flatMap((search) => marked("explored", describeSearch(search, parameters))),
-    ...(left === 0 ? [] : marked("skipped", plural(left, "further search", "further searches"))),
+    ...searches.flatMap((search) => marked("explored", describeSearch(search, parameters))),
+    ...(skipped === undefined ? [] : marked("skipped", skipped)),
   ];
 }
 
@@ -154,24 +153,26 @@ function actionLines({ actions, ending }: ExplorationResult): string[] {
 }
 
 /** "Agreement is broken: a shortest path there, of 12 steps" */
-export function pathHeading(path: Counterexample, mode: ExplorationResult["mode"]): string {
+export function pathHeading(path: Counterexample, result: ExplorationResult): string {
   const { loop, steps } = path;
-  const how = loop === undefined ? describePathLength(path, mode) : describeLoop(loop.at, steps.length, loop);
+  const how =
+    loop === undefined ? describePathLength(path, result) : describeLoop(loop.at, steps.length, loop);
   return `${describeKind(path)}: ${how}`;
 }
 
-function describePathLength({ length }: Counterexample, mode: ExplorationResult["mode"]): string {
-  return `${mode === "breadth-first" ? "a shortest path" : "a path"} there, of ${plural(length - 1, "step")}`;
+function describePathLength({ length }: Counterexample, result: ExplorationResult): string {
+  const isShortest = result.mode === "breadth-first" && result.reduction === undefined;
+  return `${isShortest ? "a shortest path" : "a path"} there, of ${plural(length - 1, "step")}`;
 }
 
 function counterexampleLines(
   counterexample: Counterexample,
-  mode: ExplorationResult["mode"],
+  result: ExplorationResult,
   shownDetails: ShownDetails,
 ): readonly string[] {
   return [
     "",
-    pathHeading(counterexample, mode),
+    pathHeading(counterexample, result),
     ...whyLines(shownDetails.whyOf(counterexample)),
     ...stepLines(counterexample, shownDetails),
   ];
@@ -222,7 +223,7 @@ function exampleLines(
     const file = files[index];
     const lines = [
       "",
-      `a history ${what}: ${describePathLength(counterexample, result.mode)}`,
+      `a history ${what}: ${describePathLength(counterexample, result)}`,
       ...stepLines(counterexample, shownDetails),
       file === undefined ? "     the history (--history FILE writes it):" : "     the history:",
       ...events.map(eventLine),

@@ -1,6 +1,5 @@
 import { writeOutput } from "../../../results/store/index.ts";
 import {
-  decodePath,
   dotOf,
   itfOf,
   walksOf,
@@ -9,11 +8,18 @@ import {
 } from "../../../checkers/models/exploration/index.ts";
 import { runModelUntil } from "../../../checkers/models/running-calls.ts";
 import { terminated } from "../../../checkers/support/watchdog.ts";
-import { type Model, eventsOf, plural } from "../../../model/index.ts";
-import { type Recipe, scriptOf } from "../../../model/recipes/index.ts";
+import { type Model, plural } from "../../../model/index.ts";
 import { commandLines, commandOf } from "../../io/terminal/summary.ts";
 import { type Flags, traceFiles } from "./flags.ts";
-import { violatingExample, writeHistory, type ShownExploration, withItsGuarantees } from "./histories.ts";
+import {
+  hasPathHistories,
+  historyOn,
+  type PathHistory,
+  violatingExample,
+  writeHistory,
+  type ShownExploration,
+  withItsGuarantees,
+} from "./histories.ts";
 import { traceFor, type FoundModel } from "./load-model.ts";
 
 /*
@@ -29,8 +35,15 @@ const walkStepsMax = 30;
 export const lateMs = 400;
 const noTimeForWalk = "a limit has left no room for a random walk (raise --time or --memory, or set --walks)";
 
+interface WrittenFiles {
+  /** What to print about them. */
+  readonly lines: readonly string[];
+  /** The history of a path, if one was written. */
+  readonly history?: PathHistory;
+}
+
 /**
- * Writes the files that were asked for, and returns a message about them. With null for the deadline, it takes
+ * Writes the files that were asked for. With null for the deadline, it takes
  * no new step of the model. Throws OperationError.
  */
 export async function writeFiles(
@@ -39,13 +52,15 @@ export async function writeFiles(
   explored: ShownExploration,
   flags: Flags,
   searchDeadline: number | null,
-): Promise<string[]> {
+): Promise<WrittenFiles> {
   const deadline = searchDeadline === null ? -Infinity : Math.max(searchDeadline, performance.now()) + lateMs;
-  const lines: string[] = [];
   const { result, departure } = explored;
   const { counterexample } = result;
-  if (flags.history !== undefined)
-    lines.push(...(await writeShownHistory(model, explored, flags, flags.history, deadline)));
+  const written =
+    flags.history === undefined
+      ? { lines: [] }
+      : await writeShownHistory(model, explored, flags, flags.history, deadline);
+  const lines = [...written.lines];
   if (flags.trace !== undefined) {
     const wantsWalk = flags.simulate === true;
     const path =
@@ -55,7 +70,7 @@ export async function writeFiles(
     else lines.push(writeTrace(found, await withItsGuarantees(departure?.model ?? model), path, flags.trace));
   }
   if (flags.dot !== undefined) lines.push(writeGraph(model, result, flags.dot, deadline));
-  return lines;
+  return { ...written, lines };
 }
 
 function writeGraph(
@@ -76,38 +91,23 @@ async function writeShownHistory(
   flags: Flags,
   file: string,
   deadline: number,
-): Promise<readonly string[]> {
+): Promise<WrittenFiles> {
   const { counterexample } = explored.result;
   // The examples are the histories that the search has kept. Without a violation, they show known anomalies.
   const example = counterexample === null ? explored.examples[0] : violatingExample(explored);
   const check = commandLines(commandOf("check", file), "check it: ");
   if (example !== undefined) {
     writeHistory(file, example.events, example.guarantee);
-    return [`history: ${file}, of ${example.guarantee.name}`, ...check];
+    return { lines: [`history: ${file}, of ${example.guarantee.name}`, ...check] };
   }
-  if (model.pathHistory === undefined && model.recipe === undefined)
-    return [`no history was written to ${file}: the model ${model.name} has none for this result`];
+  if (!hasPathHistories(model))
+    return { lines: [`no history was written to ${file}: the model ${model.name} has none for this result`] };
 
   const path = counterexample ?? drawOneWalk(model, flags, deadline);
-  if (path === undefined) return [`no history was written to ${file}: ${noTimeForWalk}`];
-  await writePathHistory(model, path, file);
-  return [`history: ${file}, of ${path.property}`, ...check];
-}
-
-/** A model either derives the history of a path itself, or has a recipe whose clients can take the path. */
-async function writePathHistory(model: Model<unknown>, path: Counterexample, file: string): Promise<void> {
-  const { states, taken } = decodePath(path);
-  if (model.pathHistory !== undefined) {
-    writeHistory(file, eventsOf(model.pathHistory.of(states, taken)), model.pathHistory);
-    return;
-  }
-
-  // Only the history of a recipe needs this code, so other explorations do not load it.
-  const { modelHistory } = await import("../../run/traces/perform.ts");
-  const script = scriptOf(model.recipe as Recipe, states, taken);
-  // The history names the checks for it: the recipe's own if its clients claim a role, or else ZooKeeper's.
-  const checkAs = script.recipe.role ? model.name : "zookeeper";
-  writeHistory(file, await modelHistory(script), { as: checkAs });
+  if (path === undefined) return { lines: [`no history was written to ${file}: ${noTimeForWalk}`] };
+  const history = await historyOn(model, path);
+  writeHistory(file, history.events, history.type);
+  return { lines: [`history: ${file}, of ${path.property}`, ...check], history };
 }
 
 /** One random walk, short enough to read on a page. */

@@ -40,15 +40,13 @@ test("the examples have no type errors", async () => {
   const compilerOptions = {
     strict: true,
     noEmit: true,
+    allowImportingTsExtensions: true,
     skipLibCheck: true,
     module: "nodenext",
     target: "esnext",
     lib: ["esnext"],
   };
-  writeFileSync(
-    join(project, "tsconfig.json"),
-    JSON.stringify({ compilerOptions, include: ["*.ts", "variants"] }),
-  );
+  writeFileSync(join(project, "tsconfig.json"), JSON.stringify({ compilerOptions, include: ["**/*.ts"] }));
   expect(await tool("tsc")).toMatchObject({ code: 0, stdout: "" });
 });
 

@@ -17,7 +17,7 @@ const publicNames: { readonly [entry: string]: { readonly values: string; readon
     values: `HistoryBuilder HistoryDecoder InputError OperationError appendList casRegister clients complete counter
       disabled each encodeEvent encodeHeader equal fifoQueue forAll invoke keyValue models mutex nameOf opaque ownedMutex pairs
       measuring priorityQueue product readWriteLock refinement register semaphore servers setOf setOfValues stack table uniqueIds
-      update vacuous vocabulary`,
+      receiveMessage sendMessage update vacuous vocabulary`,
     types: `Action Adding AddingTo Additions Fle
       Call Client Event FiniteSet IdentitySet Json PropertyResult Model ModelDefinition Now Parameters PerClient
       PerPair PerServer RecordedHistory SequentialSpecification Server Value`,
@@ -25,8 +25,8 @@ const publicNames: { readonly [entry: string]: { readonly values: string; readon
   "model/zab": {
     values: `after candidateOf commonLength deliverUpTo deliveredBy disabled disconnect emptyLog followersAt
       isInSync isLater isMoreRecent isSameZxid lastZxid leave linearizable localRead offeredLog receive
-      reply send sendHistory setOf steps`,
-    types: `Log Outcome Rules Server Steps ToFollower ToLeader Transaction Variant Variants Zab ZabVariant`,
+      reply send sendHistory setOf steps beginRead endRead endWrite isReading`,
+    types: `Log Outcome Rules Server Steps ToFollower ToLeader Transaction Variant Variants Zab ZabVariant ZabZxid`,
   },
   "model/recipes": {
     values: `childPath inSequence modeOf nodeName outOfElection recipeBlockers rest send`,

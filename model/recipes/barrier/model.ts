@@ -16,6 +16,7 @@ import {
 import {
   exploration,
   furtherSearches,
+  livenessBounds,
   isUnaware,
   reductionOf,
   serviceBounds,
@@ -175,5 +176,6 @@ export const doubleBarrierModel: ModelDefinition = {
   parameters: serviceParameters({ clients: 3, expiries: 1, losses: 1 }),
   exploration,
   furtherSearches,
+  bounds: livenessBounds,
   ...withVariants(variants, clientShape, build),
 };

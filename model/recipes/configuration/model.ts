@@ -18,6 +18,7 @@ import { commandsTakeEffect, withAnswers } from "../answers.ts";
 import {
   exploration,
   furtherSearches,
+  livenessBounds,
   integer,
   isQuiet,
   reductionOf,
@@ -173,5 +174,6 @@ export const configurationModel: ModelDefinition = {
   },
   exploration,
   furtherSearches,
+  bounds: livenessBounds,
   ...withVariants(variants, { reader: { parts: clientShape }, writer: { parts: clientShape } }, build),
 };

@@ -41,6 +41,7 @@ import {
   unorderedPairs,
   exploration,
   furtherSearches,
+  livenessBounds,
   withSideEffects,
   herd,
   herdSize,
@@ -298,13 +299,16 @@ function properties(
       },
     ],
     temporalProperties: [
-      leadsTo(
-        electionTurns.everybody,
-        each(all),
-        (now, client) => wantsToLead(now, client) && !believes(now, client),
-        // A candidate whose session expires need not get its turn.
-        (now, client) => believes(now, client) || !wantsToLead(now, client),
-      ),
+      {
+        ...leadsTo(
+          electionTurns.everybody,
+          each(all),
+          (now, client) => wantsToLead(now, client) && !believes(now, client),
+          // A candidate whose session expires need not get its turn.
+          (now, client) => believes(now, client) || !wantsToLead(now, client),
+        ),
+        isGivenUp: (now, client) => !believes(now, client as Client),
+      },
     ],
     measures: [woken],
   };
@@ -356,5 +360,6 @@ export const leaderElectionModel: ModelDefinition = {
   },
   exploration,
   furtherSearches,
+  bounds: livenessBounds,
   ...withVariants(variants, { ...clientShape, guard: { oneOf: ["resource", "client", "nobody"] } }, build),
 };

@@ -8,6 +8,7 @@ import {
   type Client,
   type Model,
   type ModelDefinition,
+  type TemporalProperty,
   type Now,
   type Parameters,
   type IdentitySet,
@@ -18,6 +19,7 @@ import {
   unorderedPairs,
   exploration,
   furtherSearches,
+  livenessBounds,
   herd,
   herdSize,
   integer,
@@ -186,17 +188,20 @@ function properties(
         to: (now) => all.members.some((client) => holds(now, client) && !isZombie(now, client)),
       },
     ],
-    temporalProperties: [
-      leadsTo(
-        lockTurns.everybody,
-        each(all),
-        (now, client) => wantsLock(now, client) && !holds(now, client),
-        // A client whose session expires need not get its turn.
-        (now, client) => holds(now, client) || !wantsLock(now, client),
-      ),
-    ],
+    temporalProperties: [getsItsTurn(all)],
     measures: [woken],
   };
+}
+
+function getsItsTurn(all: IdentitySet<Client>): TemporalProperty<Locks> {
+  const property = leadsTo(
+    lockTurns.everybody,
+    each(all),
+    (now, client) => wantsLock(now, client) && !holds(now, client),
+    // A client whose session expires need not get its turn.
+    (now, client) => holds(now, client) || !wantsLock(now, client),
+  );
+  return { ...property, isGivenUp: (now, client) => !holds(now, client as Client) };
 }
 
 const times = integer("how often each client asks for it", { default: 1, minimum: 1, maximum: 9 });
@@ -212,6 +217,7 @@ export const lockModel: ModelDefinition = {
   parameters: lockParameters,
   exploration,
   furtherSearches,
+  bounds: livenessBounds,
   ...withVariants(locks, shape, (parameters, variant) => build("lock", parameters, variant)),
 };
 
@@ -224,6 +230,7 @@ export const readWriteLockModel: ModelDefinition = {
   parameters: lockParameters,
   exploration,
   furtherSearches,
+  bounds: livenessBounds,
   ...withVariants(readWriteLocks, shape, (parameters, variant) =>
     build("read-write-lock", parameters, variant),
   ),

@@ -21,6 +21,7 @@ import { commandsTakeEffect, withAnswers } from "../answers.ts";
 import {
   exploration,
   furtherSearches,
+  livenessBounds,
   integer,
   isQuiet,
   isUnaware,
@@ -212,5 +213,6 @@ export const membershipModel: ModelDefinition = {
   },
   exploration,
   furtherSearches,
+  bounds: livenessBounds,
   ...withVariants(variants, { member: { parts: clientShape }, consumer: { parts: clientShape } }, build),
 };

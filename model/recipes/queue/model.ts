@@ -24,6 +24,7 @@ import type { Decisions } from "../decisions.ts";
 import {
   exploration,
   furtherSearches,
+  livenessBounds,
   withSideEffects,
   integer,
   reductionOf,
@@ -290,5 +291,6 @@ export const queueModel: ModelDefinition = {
   },
   exploration,
   furtherSearches,
+  bounds: livenessBounds,
   ...withVariants(variants, shape, build),
 };

@@ -23,7 +23,7 @@ const recipes = "https://zookeeper.apache.org/doc/r3.9.4/recipes.html";
 export function recipePresentation(
   title: string,
   section: string,
-): Required<Omit<Presentation<ServiceState>, "channel" | "message">> {
+): Required<Omit<Presentation<ServiceState>, "channel" | "message" | "added">> {
   const recipe: Source = { title: `ZooKeeper Recipes: ${title}`, url: `${recipes}#${section}` };
   const errors: Source = {
     title: "ZooKeeper Recipes: Recoverable Errors and the GUID",

@@ -17,6 +17,7 @@ import { commandsTakeEffect, withAnswers } from "../answers.ts";
 import {
   exploration,
   furtherSearches,
+  livenessBounds,
   withSideEffects,
   integer,
   reductionOf,
@@ -111,5 +112,6 @@ export const uniqueIdsModel: ModelDefinition = {
   },
   exploration,
   furtherSearches,
+  bounds: livenessBounds,
   ...withVariants(variants, { ...clientShape, idsFrom: { oneOf: ["names", "versions"] } }, build),
 };

@@ -11,7 +11,7 @@ import { disabled, setOf, type Server } from "../../specification/index.ts";
 import { extended, isLater, isSameZxid, lastZxid, type Transaction, type ZabZxid } from "./log.ts";
 import { followersAt, receive, reply, send } from "./network.ts";
 import type { Rules } from "./rules.ts";
-import type { Outcome, Zab } from "./state.ts";
+import type { AnyZab, Outcome, Zab } from "./state.ts";
 
 /**
  * Step l.3.1: a client writes. The leader gives the write the next zxid, and proposes it to all who got its
@@ -72,7 +72,7 @@ export function Deliver(zab: Zab, _: Rules, follower: Server): Outcome {
 }
 
 /** The server lets its clients see its log up to this zxid. */
-export function deliverUpTo(zab: Zab, server: Server, zxid: ZabZxid): void {
+export function deliverUpTo(zab: AnyZab, server: Server, zxid: ZabZxid): void {
   const log = zab.log[server];
   let count = zab.delivered[server] ?? 0;
   while (count < log.length && !isLater(log.at(count)!.zxid, zxid)) count++;

@@ -13,7 +13,7 @@
 import { disabled, setOf, type Server } from "../../specification/index.ts";
 import { followersAt, leave, receive, reply, send } from "./network.ts";
 import type { Rules } from "./rules.ts";
-import type { Candidate, Outcome, Zab } from "./state.ts";
+import type { AnyZab, Candidate, Outcome, Zab } from "./state.ts";
 import { sendHistory } from "./synchronization.ts";
 
 /**
@@ -103,6 +103,6 @@ export function CountPromise(zab: Zab, rules: Rules, leader: Server, follower: S
 }
 
 /** What is on a server's disk, as it offers it to a new leader. */
-export function candidateOf(zab: Zab, server: Server): Candidate {
+export function candidateOf(zab: AnyZab, server: Server): Candidate {
   return { currentEpoch: zab.currentEpoch[server], log: zab.log[server] };
 }

@@ -10,7 +10,7 @@ import { disabled, type Server } from "../../specification/index.ts";
 import { commonLength, type Log } from "./log.ts";
 import { disconnect, followersAt, leave } from "./network.ts";
 import type { Rules } from "./rules.ts";
-import type { Outcome, Zab } from "./state.ts";
+import type { AnyZab, Outcome, Zab } from "./state.ts";
 
 /** A server crashes and restarts with its disk. One that gives up after a timeout does just the same. */
 export function Crash(zab: Zab, rules: Rules, server: Server): Outcome {
@@ -82,9 +82,9 @@ function supporters(zab: Zab, rules: Rules, leader: Server): readonly Server[] {
 }
 
 /** The log that a follower will have when it has processed all messages that are on their way to it. */
-export function offeredLog(zab: Zab, follower: Server): Log {
+export function offeredLog(zab: AnyZab, follower: Server): Log {
   let log = zab.log[follower];
-  for (const message of zab.toFollower[follower]) {
+  for (const message of (zab as Zab).toFollower[follower]) {
     if (message.type === "NEWLEADER") log = message.history;
     if (message.type === "PROPOSE") log = log.concat([message.transaction]);
   }

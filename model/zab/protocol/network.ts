@@ -4,24 +4,33 @@
  */
 import type { Server } from "../../specification/index.ts";
 import type { Rules } from "./rules.ts";
-import type { Progress, ToFollower, ToLeader, Zab } from "./state.ts";
+import type { AnyMessage, AnyZab, Progress, ToFollower, ToLeader, Zab } from "./state.ts";
 
 /** A leader sends a message to these followers. */
-export function send(zab: Zab, leader: Server, followers: readonly Server[], message: ToFollower): void {
+export function send<Message extends AnyMessage>(
+  zab: Zab<Message>,
+  leader: Server,
+  followers: readonly Server[],
+  message: ToFollower | NoInfer<Message>,
+): void {
   for (const follower of followers) {
     if (zab.leader[follower] === leader) zab.toFollower[follower] = [...zab.toFollower[follower], message];
   }
 }
 
 /** A follower sends a message to its leader. */
-export function reply(zab: Zab, follower: Server, message: ToLeader): void {
+export function reply<Message extends AnyMessage>(
+  zab: Zab<Message>,
+  follower: Server,
+  message: ToLeader | NoInfer<Message>,
+): void {
   const leader = zab.leader[follower]!;
   if (zab.progress[leader][follower] === null) return;
   zab.toLeader[leader][follower] = [...zab.toLeader[leader][follower], message];
 }
 
 /** Takes the oldest message from one of these queues, if it has this type. */
-export function receive<Message extends ToFollower | ToLeader, Type extends Message["type"]>(
+export function receive<Message extends AnyMessage, Type extends Message["type"]>(
   queues: { [follower in Server]: readonly Message[] },
   follower: Server,
   type: Type,
@@ -34,7 +43,7 @@ export function receive<Message extends ToFollower | ToLeader, Type extends Mess
 
 /** The followers that have come exactly this far in their handshake with the leader. */
 export function followersAt(
-  zab: Zab,
+  zab: AnyZab,
   rules: Rules,
   leader: Server,
   ...phases: Progress[]
@@ -43,13 +52,13 @@ export function followersAt(
 }
 
 /** The leader closes its end of a connection. */
-export function disconnect(zab: Zab, leader: Server, follower: Server): void {
+export function disconnect(zab: AnyZab, leader: Server, follower: Server): void {
   zab.progress[leader][follower] = null;
   zab.toLeader[leader][follower] = [];
 }
 
 /** The server closes its connections, forgets everything but its disk, and looks for a leader again. */
-export function leave(zab: Zab, rules: Rules, server: Server): void {
+export function leave(zab: AnyZab, rules: Rules, server: Server): void {
   zab.leader[server] = null;
   zab.delivered[server] = null;
   zab.toFollower[server] = [];

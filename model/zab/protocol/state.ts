@@ -11,9 +11,9 @@ import { emptyLog, type Log, type Transaction, type ZabZxid } from "./log.ts";
 
 /**
  * The state of an ensemble. As in the paper, a leader is also its own follower: it sends its proposals to
- * itself, too.
+ * itself, too. `Message` has the messages that a variant adds.
  */
-export interface Zab {
+export interface Zab<Message extends AnyMessage = never> {
   // On disk. Only this survives a crash.
 
   /** The server has promised to follow no older epoch than this one: f.p in the paper. */
@@ -38,9 +38,9 @@ export interface Zab {
 
   // In the network: the two directions of each connection, oldest message first.
 
-  toFollower: PerServer<readonly ToFollower[]>;
+  toFollower: PerServer<readonly (ToFollower | Message)[]>;
   /** `[leader][follower]` */
-  toLeader: PerPair<readonly ToLeader[]>;
+  toLeader: PerPair<readonly (ToLeader | Message)[]>;
 
   // What has happened so far. No server can see this; only bounds and properties use it.
 
@@ -50,6 +50,12 @@ export interface Zab {
   /** The longest log that any server has delivered. If two of them diverge, it follows the first. */
   everDelivered: Log;
 }
+
+/** What every message has. */
+export type AnyMessage = { readonly type: string };
+
+/** The state of ZAB, or of a variant with any further messages. */
+export type AnyZab = Zab<AnyMessage>;
 
 /**
  * A leader waits for a quorum three times, and is then established and awaits only ACKs.
@@ -113,6 +119,6 @@ export function initialState(servers: IdentitySet<Server>, empty: Log = emptyLog
 }
 
 /** What a server's clients can see. */
-export function deliveredBy(zab: Zab, server: Server): Log {
+export function deliveredBy(zab: AnyZab, server: Server): Log {
   return zab.log[server].slice(0, zab.delivered[server] ?? 0);
 }

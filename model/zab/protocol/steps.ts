@@ -3,7 +3,7 @@ import { AcceptProposal, CountAck, Deliver, Propose } from "./broadcast.ts";
 import { AcceptEpoch, CountEpoch, CountPromise, Follow } from "./discovery.ts";
 import { Crash, CrashInSync, DropFollower, LoseFollower, LoseLeader, StepDown } from "./failures.ts";
 import type { Rules } from "./rules.ts";
-import type { Outcome, Zab } from "./state.ts";
+import type { AnyZab, Outcome, Zab } from "./state.ts";
 import { AcceptHistory, CountSynced, StartServing } from "./synchronization.ts";
 
 /** The parameters of each step. The first one is the server that takes it. */
@@ -29,12 +29,12 @@ export interface StepParameters {
 
 export type StepName = keyof StepParameters;
 
-export type Steps<State extends Zab = Zab> = {
+export type Steps<State extends AnyZab = Zab> = {
   readonly [Name in StepName]: (zab: State, rules: Rules, ...parameters: StepParameters[Name]) => Outcome;
 };
 
-/** Everything that can happen. */
-export const steps: Steps = {
+/** Everything that can happen. No step takes a message that a variant has added. */
+export const steps: Steps<AnyZab> = {
   Follow,
   CountEpoch,
   AcceptEpoch,
@@ -52,7 +52,7 @@ export const steps: Steps = {
   LoseFollower,
   LoseLeader,
   StepDown,
-};
+} satisfies Steps as Steps<AnyZab>;
 
 /** ZAB, or a variant of it. */
 export interface Protocol {

@@ -13,7 +13,7 @@ import { deliverUpTo } from "./broadcast.ts";
 import { lastZxid } from "./log.ts";
 import { followersAt, receive, reply, send } from "./network.ts";
 import type { Rules } from "./rules.ts";
-import type { Outcome, Zab } from "./state.ts";
+import type { AnyMessage, Outcome, Zab } from "./state.ts";
 
 /**
  * Steps l.2.1 and l.3.3: the leader sends its history to a follower.
@@ -24,7 +24,11 @@ import type { Outcome, Zab } from "./state.ts";
  * must stay on the follower's disk. ZooKeeper lacks this exception, and can lose a write that way
  * (docs/findings/kept-ack.md).
  */
-export function sendHistory(zab: Zab, leader: Server, follower: Server): void {
+export function sendHistory<Message extends AnyMessage>(
+  zab: Zab<Message>,
+  leader: Server,
+  follower: Server,
+): void {
   const term = zab.term[leader]!;
   if (term.awaits === "ACK-LD") send(zab, leader, [follower], { type: "NEWLEADER", history: term.initial });
   if (term.awaits !== "ACK") return;

@@ -205,6 +205,11 @@ export const exploreOutput: z.ZodType = z.object({
   distinct: z.int().nonnegative(),
   depth: z.int().nonnegative(),
   seconds: z.number().nonnegative(),
+  skippedSearches: z
+    .int()
+    .positive()
+    .optional()
+    .describe("further searches that were not begun, after a signal or the time limit"),
   counterexample: z
     .object({
       property: z.string(),

@@ -3,6 +3,7 @@ import {
   isIdentity,
   ModelError,
   nameOf,
+  parameterLists,
   take,
   type Action,
   type Identity,
@@ -58,7 +59,7 @@ export interface Counterexample {
    */
   readonly trap?: "stuck" | "repeats" | "cut";
   /**
-   * For a temporal property: the steps after the first `at` ones repeat forever. If there are none, nothing
+   * For a temporal property: the steps after the first `at` ones, up to `length`, repeat forever. If there are none, nothing
    * happens any more.
    */
   readonly loop?: {
@@ -125,6 +126,17 @@ export function replayInstances(initial: unknown, instances: readonly Instance[]
     state = next;
     return { action, parameters, state };
   });
+}
+
+/** Like `take`, but also undefined if these are not among the action's parameters in this state. */
+export function takeIfOffered(
+  action: Action<unknown>,
+  state: unknown,
+  parameters: readonly Value[],
+): unknown {
+  const wanted = canonical(parameters);
+  const isOffered = parameterLists(action, state as never).some((list) => canonical(list) === wanted);
+  return isOffered ? take(action, state, parameters) : undefined;
 }
 
 /** Encodes a path, with the actor and the changes of each step. */

@@ -1,6 +1,7 @@
 import { inWords } from "../../../../model/plural.ts";
 import {
   equal,
+  showPlainly,
   stateKey,
   successors,
   type Model,
@@ -12,6 +13,8 @@ import { showCall } from "../states/show-value.ts";
 import { decodeValue, encodeValue } from "../states/value-codec.ts";
 import { changedParts } from "./changes.ts";
 import { changesBetween, type Counterexample } from "./counterexample.ts";
+import { firstViolationOn } from "./finding.ts";
+import { neededSteps, stateAfter } from "./needed-steps.ts";
 
 /** A path as plain values. `states` has the initial state, and the state after each step. */
 export function decodePath({ initial, steps }: Counterexample): {
@@ -24,11 +27,14 @@ export function decodePath({ initial, steps }: Counterexample): {
   };
 }
 
-/** The first step at which a *variant*, such as a model with a seeded defect, differs from its original. */
+/**
+ * A step at which a *variant*, such as a model with a seeded defect, differs from its original: one that the
+ * path's violation needs, or else the first.
+ */
 export interface Departure {
   /** From 1; 0 stands for the initial state. */
   readonly step: number;
-  /** It names the later such steps, too, and what the model would have done. */
+  /** It names the other such steps, too, and what the model would have done. */
   readonly sentence: string;
 }
 
@@ -49,16 +55,45 @@ interface DifferingStep {
  * Takes each step of a path again, without the variant. Undefined if there is no variant, or no step differs.
  */
 export function departureOf(model: Model<unknown>, path: Counterexample): Departure | undefined {
-  const [first, ...later] = findDifferingSteps(model, path);
-  if (first === undefined) return missingStepAtEnd(model, path);
+  const differing = findDifferingSteps(model, path);
+  if (differing.length === 0) return missingStepAtEnd(model, path);
 
-  const { step, comparison } = first;
-  const laterNumbers = later.map((each) => String(each.step));
-  const again = later.length === 0 ? "" : `, and again at ${inWords(laterNumbers)}`;
-  const sentences = [`The variant departs here${again}.`];
+  const numbers = differing.map(({ step }) => step);
+  const needed = neededAmong(model, path, numbers);
+  const [step, ...others] = needed.length > 0 ? needed : numbers;
+  const { comparison } = differing.find((each) => each.step === step)!;
+  const elsewhere = inWords(others.map(String));
+  const sentences =
+    needed.length > 0
+      ? [
+          `The variant departs here. The violation needs that${others.length === 0 ? "" : `, and also what it does at ${elsewhere}`}.`,
+        ]
+      : [`The variant departs here${others.length === 0 ? "" : `, and again at ${elsewhere}`}.`];
   if (comparison.kind === "disabled") sentences.push("Without it, this step is not possible.");
   if (comparison.kind === "other state") sentences.push(`Without it: ${comparison.words}`);
-  return { step, sentence: sentences.join(" ").trim() };
+  return { step: step!, sentence: sentences.join(" ").trim() };
+}
+
+/** Empty for a path without a violation, and if each departure can stand in for the others. */
+function neededAmong(
+  model: Model<unknown>,
+  path: Counterexample,
+  differing: readonly number[],
+): readonly number[] {
+  const broken = path.kind === "walk" ? firstViolationOn(model, path) : path;
+  if (broken === undefined || broken.kind === "witness") return [];
+  const stepCount = broken.length - 1;
+  const plain = decodePath({ ...broken, steps: broken.steps.slice(0, stepCount) });
+  try {
+    const compared = { model, original: model.original!(), property: broken.property, ...plain };
+    return neededSteps(
+      compared,
+      differing.filter((step) => step <= stepCount),
+    );
+  } catch {
+    // As in `findDifferingSteps`.
+    return [];
+  }
 }
 
 /** A variant also departs if it lacks a step that the original has at the end of the path. */
@@ -118,9 +153,7 @@ function compareStep(
   after: Now<unknown>,
   taken: Taken,
 ): Comparison {
-  const expected = successors(original, before).find((each) => isSameStep(each, taken))?.state as
-    | Now<unknown>
-    | undefined;
+  const expected = stateAfter(original, before, taken);
   if (expected === undefined) return { kind: "disabled" };
   if (stateKey(expected) === stateKey(after)) return { kind: "same" };
 
@@ -134,10 +167,16 @@ function compareStep(
 }
 
 const differencesMax = 2;
+/** Two values that are longer together read better as a list of their changed parts. */
+const valuesLengthMax = 40;
 
-/** The first entries in which two states differ, as changes from the variant's to the original's. */
+/** The first entries in which the original's state differs from the variant's. */
 function describeEntries(model: Model<unknown>, expected: unknown, actual: unknown): string {
-  const differences = changesBetween(layoutOf(model), actual, expected).flatMap(changedParts);
-  const shown = differences.slice(0, differencesMax).map(([entry, change]) => `${entry} ${change}`);
-  return `the state would differ: ${[...shown, ...(differences.length > differencesMax ? ["…"] : [])].join("; ")}`;
+  const differences = changesBetween(layoutOf(model), actual, expected).flatMap((change) => {
+    const [is, wouldBe] = [change.before, change.after].map((value) => showPlainly(decodeValue(value)));
+    return is!.length + wouldBe!.length <= valuesLengthMax
+      ? [`${change.entry} would be ${wouldBe}, not ${is}`]
+      : changedParts(change).map(([entry, how]) => `${entry} would differ: ${how}`);
+  });
+  return `${differences.slice(0, differencesMax).join("; ")}${differences.length > differencesMax ? "; …" : "."}`;
 }

@@ -16,6 +16,7 @@ export interface EndedExploration extends GraphResults {
   readonly view: boolean;
   readonly symmetry: boolean;
   readonly deadlock: boolean;
+  readonly isJoined: boolean;
   readonly workers: number;
   readonly seconds: number;
   /** Work that only improves a counterexample ends here. */
@@ -51,4 +52,5 @@ export interface TemporalResult extends TemporalOutcome {
 export type WhyUnchecked =
   | { readonly why: "switched off"; readonly option: string }
   | { readonly why: "incomplete" }
-  | { readonly why: "impossible"; readonly reason: string };
+  /** `postponed`: another search could check it, with single steps or smaller bounds. */
+  | { readonly why: "impossible" | "postponed"; readonly reason: string };

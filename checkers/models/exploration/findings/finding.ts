@@ -28,7 +28,9 @@ export function findingOf(
     const first = firstViolationOn(model, path);
     return first && findingOf(model, first);
   }
-  const { kind, initial, steps } = path;
+  const { kind, initial } = path;
+  // A path that was made by hand may continue after its loop.
+  const steps = path.loop === undefined ? path.steps : path.steps.slice(0, path.length - 1);
   if (kind === "deadlock") return { sentence: "Nothing can happen any more" };
   if (kind === "witness") {
     const meaning = model.witnesses?.find(({ name }) => name === path.property)?.meaning;

@@ -28,7 +28,8 @@ export function itfOf({ model, counterexample }: Trace): object {
     },
     params: [],
     vars: Object.keys(initial),
-    loop: loop && successorOfLast(loop.at, steps.length),
+    // This format has no place for steps after the loop, which a path that was made by hand may have.
+    loop: loop && counterexample.length > steps.length ? successorOfLast(loop.at, steps.length) : undefined,
     states,
   });
 }

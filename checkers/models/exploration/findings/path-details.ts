@@ -17,6 +17,7 @@ import { encodeValue } from "../states/value-codec.ts";
 import type { Counterexample } from "./counterexample.ts";
 import { decodePath, departureOf, type Departure } from "./departures.ts";
 import { findingOf, unlessFailing } from "./finding.ts";
+import type { NextStep } from "./next-steps.ts";
 
 /** Why a property is false in a state: for whom, and what is false if that can be said. */
 export interface BrokenFor extends Partial<FalsePart> {
@@ -54,6 +55,8 @@ export interface PathDetails {
   /** What happened; absent for a walk that breaks nothing. */
   readonly finding?: BreachDescription;
   readonly departure?: Departure;
+  /** What is possible in each state. It is stored only for a model that the page cannot run. */
+  readonly next?: readonly (readonly NextStep[])[];
 }
 
 type Condition = (...args: readonly unknown[]) => unknown;

@@ -72,7 +72,7 @@ export function pathRows(
   { watch, ...details }: StepDetails & { readonly watch: ShownExpressions },
   departure?: Departure,
 ): readonly PathRow[] {
-  const { initial, steps, trap, loop } = path;
+  const { initial, steps, trap } = path;
   // If the model describes its steps in words, raw values are shown only on request.
   const hasWords = (words[0] ?? null) !== null;
   const showsValues = details.changes || !hasWords;
@@ -96,11 +96,10 @@ export function pathRows(
   }
 
   if (trap !== undefined) rows.push(remark(trapEndings[trap]));
-  if (loop !== undefined) rows.push(...loopLines(loop, steps.length).map(remark));
   return rows;
 }
 
-/** The remarks which say that the trap or the loop begins after this many steps. */
+/** The remarks which say that the trap begins after this many steps, or that the loop begins or ends. */
 function announcementsAfter(
   stepsTaken: number,
   { length, steps, trap, loop, property }: Counterexample,
@@ -110,7 +109,9 @@ function announcementsAfter(
   const remarks: PathRow[] = [];
   if (entersTrap && (hasMoreSteps || stepsTaken === 0))
     remarks.push(remark(`from here on, ${property} cannot be reached; the next steps show why:`));
-  if (loop?.at === stepsTaken && hasMoreSteps) remarks.push(remark("the next steps repeat forever:"));
+  if (loop !== undefined && stepsTaken === length - 1)
+    remarks.push(...loopLines(loop, stepsTaken).map(remark));
+  else if (loop?.at === stepsTaken) remarks.push(remark("the next steps repeat forever:"));
   return remarks;
 }
 

@@ -1,4 +1,4 @@
-import { type Parameters, plural } from "../../../../model/index.ts";
+import { type Parameters, inWords, plural } from "../../../../model/index.ts";
 import type { Verdict } from "../../../verdicts/verdict.ts";
 import type { Counterexample } from "./counterexample.ts";
 
@@ -57,6 +57,12 @@ export interface ExplorationResult {
   readonly notChecked: readonly { readonly name: string; readonly reason: string }[];
   /** If the model has further searches: each search behind the verdicts. */
   readonly searches?: readonly SearchSummary[];
+  /** How many further searches were not begun, because one before them had ended early. */
+  readonly skippedSearches?: number;
+  /** If the search has joined steps: that, in the words of `Model.reduction`. Its counterexample need not be a shortest one. */
+  readonly reduction?: string;
+  /** The properties that are `unknown` only because the graph of all states is too large, or has joined steps. */
+  readonly postponed?: readonly string[];
   /** Only for random walks. */
   readonly walks?: { readonly count: number; readonly depthMax: number; readonly seed: number };
   /** An upper estimate of the probability that a state was missed because two fingerprints are equal. */
@@ -97,4 +103,25 @@ export function describeSearch(search: SearchSummary, main: Parameters): string 
     .filter(([name, value]) => value !== main[name] && name !== "unreduced")
     .map(([name, value]) => `, ${name} ${String(value)}`);
   return `${all} ${plural(distinct, "state")}${checked} (${reduction})${bounds.join("")}`;
+}
+
+/** "explored all 20 states in 0.4 s", or "3 of 9 searches (reduced), in 4.7 s". The terminal and the page say the same. */
+export function describeEffort(result: ExplorationResult): string {
+  const { searches, skippedSearches = 0, counterexample, ending, distinct } = result;
+  const duration = `in ${result.seconds.toFixed(1)} s`;
+  if (searches === undefined || counterexample !== null)
+    return `explored ${ending === "complete" ? "all " : ""}${plural(distinct, "state")} ${duration}`;
+  const all = searches.length + skippedSearches;
+  const complete = searches.filter((search) => search.ending === "complete").length;
+  // Each search has a line that says why it is reduced or not.
+  const kinds = searches.map(({ reduction = "unreduced" }) =>
+    reduction.replace(/(?<=^(un)?reduced) [^,]*/, ""),
+  );
+  const count = `${complete === all ? "" : `${complete} of `}${plural(all, "search", "searches")}`;
+  return `${count} (${inWords([...new Set(kinds)])}), ${duration}`;
+}
+
+/** "5 further searches" */
+export function describeSkipped({ skippedSearches = 0 }: ExplorationResult): string | undefined {
+  return skippedSearches === 0 ? undefined : plural(skippedSearches, "further search", "further searches");
 }

@@ -70,9 +70,26 @@ export function summarise(endedExploration: EndedExploration): ExplorationResult
     // Any two values of a variable could collide, too.
     collisionProbability: (distinct * Math.max(1, generated - distinct) + valuePairs) / 2 ** 64,
     memory: { visitedBytes: endedExploration.visitedBytes, frontierBytes: endedExploration.frontierBytes },
-    ...omitUndefined({ walks: endedExploration.walks }),
+    ...omitUndefined({
+      walks: endedExploration.walks,
+      reduction: endedExploration.isJoined ? model.reduction : undefined,
+      postponed: postponedIn(endedExploration),
+    }),
   };
   return { ...withoutVerdicts, ...verdictsOf(endedExploration, withoutVerdicts) };
+}
+
+function postponedIn({
+  program,
+  recoveries,
+  temporalResults,
+}: EndedExploration): readonly string[] | undefined {
+  const { recoverable = [], temporalProperties = [] } = program.model;
+  const results = [...recoveries, ...temporalResults];
+  const names = [...recoverable, ...temporalProperties]
+    .filter((_, at) => "why" in results[at]! && results[at].why === "postponed")
+    .map(({ name }) => name);
+  return names.length === 0 ? undefined : names;
 }
 
 function endingOf({ stopReason }: ControlBlock): Ending {

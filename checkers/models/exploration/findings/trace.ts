@@ -1,19 +1,14 @@
 import { InputError } from "../../../../model/errors.ts";
 import { formatVersions, readStored } from "../../../../model/formats/index.ts";
 import {
-  canonical,
   evaluateInvariant,
   evaluateStepProperty,
-  parameterLists,
   stateKey,
   successors,
-  take,
   ModelError,
-  type Action,
   type Model,
   type ModelDefinition,
   type Parameters,
-  type Value,
 } from "../../../../model/specification/index.ts";
 import { propertiesOf } from "../input/select-properties.ts";
 import { signatureOf } from "../storage/exploration-identity.ts";
@@ -26,6 +21,7 @@ import {
   type EntryChange,
   type Counterexample,
   counterexampleKinds,
+  takeIfOffered,
 } from "./counterexample.ts";
 import { layoutOf } from "../states/layout.ts";
 
@@ -133,13 +129,6 @@ export function replay(definition: ModelDefinition, trace: Trace): TraceReplay {
   return { steps, outcome, differs, detail };
 }
 
-/** Like `take`, but also undefined if these are not among the action's parameters in this state. */
-function takeIfOffered(action: Action<unknown>, state: unknown, parameters: readonly Value[]): unknown {
-  const wanted = canonical(parameters);
-  const isOffered = parameterLists(action, state as never).some((list) => canonical(list) === wanted);
-  return isOffered ? take(action, state, parameters) : undefined;
-}
-
 /** True if the path's property was renamed or removed. The replay then cannot tell whether it holds. */
 function lacksProperty(model: Model<unknown>, { kind, property }: Counterexample): boolean {
   if (kind === "walk" || kind === "deadlock") return false;
@@ -173,10 +162,11 @@ function checkOutcome(
 
 function isTemporalPropertyBroken(
   model: Model<unknown>,
-  { property, initial, steps, loop }: Counterexample,
+  { property, initial, steps, length, loop }: Counterexample,
 ): boolean {
   const brokenProperty = model.temporalProperties?.find(({ name }) => name === property);
-  const states = [initial, ...steps.map(({ state }) => state)].map(decodeValue);
+  // A path that was made by hand may continue after its loop.
+  const states = [initial, ...steps.map(({ state }) => state)].slice(0, length).map(decodeValue);
   return (
     brokenProperty !== undefined && loop !== undefined && isBrokenBy(model, brokenProperty, states, loop.at)
   );

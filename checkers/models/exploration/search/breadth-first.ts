@@ -26,6 +26,8 @@ export interface SearchOptions {
   readonly deadline: number;
   /** Levels beyond this one are not explored. */
   readonly depthMax: number;
+  /** With more states than this, no further level is begun. */
+  readonly statesMax?: number;
   /** Called at the end of each level but the last, while all workers wait. */
   readonly betweenLevels?: (frontier: Frontier) => void;
 }
@@ -250,7 +252,8 @@ export class BreadthFirst {
     if (nextLevelStates === 0) return control.markDone();
 
     control.level.add(1);
-    if (control.level.value >= this.#options.depthMax) this.stop("depth");
+    const { depthMax, statesMax = Infinity } = this.#options;
+    if (control.level.value >= depthMax || control.distinctStates.value > statesMax) this.stop("depth");
     if (control.isStopped) return control.markDone();
 
     this.#options.betweenLevels?.(this.frontier);

@@ -20,6 +20,8 @@ export interface ModelReference {
   readonly variantModule: string | null;
   /** The properties to check; undefined for all. */
   readonly properties: readonly string[] | undefined;
+  /** The steps that the search joins to others. */
+  readonly joins: readonly string[];
   readonly tableDepths: TableDepths;
 }
 

@@ -4,6 +4,7 @@ import {
   ModelError,
   buildVariant,
   variantIn,
+  withJoins,
   type Model,
   type ModelDefinition,
   type Variant,
@@ -73,6 +74,7 @@ async function buildReferencedModel({
   variant,
   variantModule,
   properties,
+  joins,
 }: ModelReference): Promise<Model<unknown>> {
   // The registry is imported on demand, so that a worker for a user's model does not load the built-in ones.
   const knownDefinitions: readonly ModelDefinition[] =
@@ -85,5 +87,5 @@ async function buildReferencedModel({
     variantModule === null
       ? definition.build(parameters, variant ?? undefined)
       : buildVariant(definition, parameters, variantIn(await import(variantModule)) as Variant);
-  return selectProperties(model, properties);
+  return withJoins(selectProperties(model, properties), joins);
 }
