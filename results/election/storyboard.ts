@@ -11,6 +11,8 @@ export interface Storyboard {
   readonly frames: readonly StoryboardFrame[];
   /** The lanes and the items of pictures that the violation is about. */
   readonly marked: readonly string[];
+  /** The step of the violation; by default the last. */
+  readonly violatedAt?: number;
 }
 
 /** One step, and the state after it. */

@@ -89,8 +89,6 @@ function nextAfterKill(manifest: Manifest, directory: string): Entry["next"] {
 }
 
 function displayedOutcome(manifest: Manifest): Entry["outcome"] {
-  // The search for a witness checks no property.
-  if (showsWitness(manifest)) return null;
   return showsDefect(manifest) ? "known-defect" : manifest.outcome;
 }
 

@@ -1,8 +1,13 @@
 import type { ComponentChild } from "preact";
-import { describeBounds, describeSearch } from "../../../checkers/models/exploration/index.ts";
+import {
+  describeBounds,
+  describeEffort,
+  describeSearch,
+  describeSkipped,
+} from "../../../checkers/models/exploration/index.ts";
 import { isMeasuring } from "../../../model/index.ts";
 import type { KeptExploration } from "../../exploration/kept-exploration.ts";
-import { formatCount, duration } from "../common/format.ts";
+import { formatCount } from "../common/format.ts";
 import { Pairs } from "../common/pairs.tsx";
 import "./coverage.css";
 
@@ -26,7 +31,8 @@ function Explored({
 }: {
   readonly exploration: KeptExploration;
 }): ComponentChild {
-  const { distinct, generated, depth, seconds, ending, collisionProbability, mode, workers } = result;
+  const { distinct, generated, depth, ending, collisionProbability, mode, workers } = result;
+  const skipped = describeSkipped(result);
   return (
     <section id="bounds">
       <h2>
@@ -38,9 +44,10 @@ function Explored({
         facts={{
           ...(about === undefined ? {} : { model: about.summary }),
           bounds: describeBounds(result),
-          states: `${formatCount(distinct)} distinct, of ${formatCount(generated)} generated`,
+          [result.searches === undefined ? "states" : "states of search 1"]:
+            `${formatCount(distinct)} distinct, of ${formatCount(generated)} generated`,
           "longest path": `${Math.max(0, depth - 1)} steps`,
-          search: `${mode}, ${workers} ${workers === 1 ? "worker" : "workers"}, ${duration(1000 * seconds)}`,
+          search: `${mode}, ${workers} ${workers === 1 ? "worker" : "workers"}; ${describeEffort(result)}`,
           fingerprints: `the probability that a collision hid a state is below ${collisionProbability.toExponential(0)}`,
         }}
       />
@@ -49,6 +56,7 @@ function Explored({
           Search {at + 1}: {describeSearch(search, result.parameters)}.
         </p>
       ))}
+      {skipped === undefined ? null : <p class="note">Skipped: {skipped}.</p>}
     </section>
   );
 }

@@ -99,7 +99,7 @@ test("the page alone explains the defect: what is expected, what happens instead
   await served({ hash: `#/exploration/${halfQuorum}` }, async ({ page, text }) => {
     const all = await text("half of the servers count as a quorum");
     expect(all).toContain("one has delivered everything that the other has delivered.");
-    expect(all).toContain("The variant departs here, and again at 2, 4");
+    expect(all).toContain("The violation needs that, and also what it does at 2, 4");
     const source = page.getByRole("link", { name: "Follower.processPacket" });
     expect(await source.getAttribute("href")).toContain("/quorum/Follower.java#L");
     await page.getByRole("tab", { name: "Properties" }).click();

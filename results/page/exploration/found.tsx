@@ -22,27 +22,47 @@ export function Found({
   readonly parameters: URLSearchParams;
 }): ComponentChild {
   const { model, variant } = result;
+  const { kind, property, length, loop } = shown.path;
+  const isBuiltIn = about?.isBuiltIn === true;
   const chosen: ChosenPath = {
     model,
     ...(variant === null ? {} : { variant }),
     parameters: result.parameters,
     initial: 0,
     steps: shown.path.steps.map(({ action, parameters: given }) => showCall(action, given)),
+    violation:
+      kind === "temporal" || kind === "recoverable"
+        ? { property, steps: length - 1, loopAt: loop?.at }
+        : undefined,
   };
   const [isOpen, setOpen] = useState(chosen.steps.length <= shortPathMax);
+  const stored = shown.details.next;
+  const list = (step: number): ComponentChild =>
+    stored === undefined ? (
+      <Instead chosen={chosen} at={step} />
+    ) : (
+      <NextSteps chosen={chosen} at={step} next={stored[step] ?? []} hasLinks={false} />
+    );
   const choices = (step: number): ComponentChild => (
     <details class="next" open={isOpen} onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
       <summary>
-        What can happen next <span class="note">choose a step to continue by hand</span>
+        What can happen next{" "}
+        <span class="note">
+          {isBuiltIn
+            ? "choose a step to continue by hand"
+            : "this page does not run your code, so it cannot take these steps"}
+        </span>
       </summary>
-      <div class="choices">{isOpen ? <Instead chosen={chosen} at={step} /> : null}</div>
+      <div class="choices" tabIndex={isBuiltIn ? undefined : 0}>
+        {isOpen ? list(step) : null}
+      </div>
     </details>
   );
   return (
     <Workspace
       shown={shown}
       parameters={parameters}
-      choices={about?.isBuiltIn === true ? choices : undefined}
+      choices={isBuiltIn || stored !== undefined ? choices : undefined}
     />
   );
 }

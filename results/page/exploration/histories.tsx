@@ -3,14 +3,18 @@ import { formatZxid } from "../../../model/zxid.ts";
 import type { KeptHistory } from "../../exploration/kept-exploration.ts";
 import { Data } from "../common/text.tsx";
 
-/** The histories with a violation or an anomaly, as their clients saw them. */
+/** The histories of the path, and those with a violation or an anomaly, as their clients saw them. */
 export function Histories({ histories }: { readonly histories: readonly KeptHistory[] }): ComponentChild {
   return histories.map(({ property, kind, anomaly, events }, index) => (
     <section key={index} class="history">
       <h2>
-        {kind === "violation"
-          ? `A history that violates ${property}`
-          : `A history that shows ${anomaly ?? "an anomaly"}`}
+        {
+          {
+            violation: `A history that violates ${property}`,
+            anomaly: `A history that shows ${anomaly ?? "an anomaly"}`,
+            path: `What clients see on the path of ${property}`,
+          }[kind]
+        }
       </h2>
       <div class="scroll" tabIndex={0}>
         <table>

@@ -1,11 +1,14 @@
 import type { ComponentChild } from "preact";
 import { useMemo } from "preact/hooks";
-import { type DescribedPath, describeKind } from "../../../checkers/models/exploration/index.ts";
+import {
+  type DescribedPath,
+  describeEffort,
+  describeKind,
+} from "../../../checkers/models/exploration/index.ts";
 import type { KeptExploration } from "../../exploration/kept-exploration.ts";
 import { CommandLine } from "../common/command.tsx";
 import type { Entry, Listing } from "../common/data.ts";
 import { EntryBadge, EntryHead, EntryPage, Files, Head } from "../common/entry.tsx";
-import { formatCount } from "../common/format.ts";
 import { Show, useLoaded } from "../common/loading.tsx";
 import { setParameters } from "../common/route.ts";
 import { store } from "../common/store.ts";
@@ -68,7 +71,7 @@ function Details(props: DetailsProps): ComponentChild {
     <>
       {shownPath === undefined || isSample(shownPath) ? (
         <EntryHead entry={entry}>
-          <span>{formatCount(exploration.result.distinct)} distinct states</span>
+          <span>{describeEffort(exploration.result)}</span>
         </EntryHead>
       ) : (
         <PathHead entry={entry} exploration={exploration} shown={shownPath} paths={paths} />

@@ -1,7 +1,7 @@
 import type { ComponentChild } from "preact";
 import { Head } from "../common/entry.tsx";
 import { setParameters } from "../common/route.ts";
-import { hrefOfPath } from "../stepping/address.ts";
+import { hrefOfPath, noPath } from "../stepping/address.ts";
 import type { ModelOption, ChosenPath } from "../stepping/chosen-path.ts";
 
 /** The models that can be explored by hand. */
@@ -34,7 +34,7 @@ export function Choice({
   const { source, variants, parameters } = offered;
   const variant = variants.find((each) => each.name === chosen.variant);
   const restart = (change: { readonly [name: string]: string | undefined }): void =>
-    setParameters({ ...change, steps: undefined, step: undefined, initial: undefined }, { asNewPage: true });
+    setParameters({ ...change, ...noPath, initial: undefined }, { asNewPage: true });
   const defaults = Object.fromEntries(Object.keys(parameters).map((each) => [`p.${each}`, undefined]));
   return (
     <section class="model-choice">
@@ -104,8 +104,9 @@ function ParameterInput({
           type="number"
           min={declared.minimum}
           max={declared.maximum}
+          required
           value={value}
-          onChange={(event) => change(event.currentTarget.value)}
+          onChange={({ currentTarget }) => currentTarget.reportValidity() && change(currentTarget.value)}
         />
       );
     default:

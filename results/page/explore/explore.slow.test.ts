@@ -140,3 +140,63 @@ test("an address that does not fit the model says so", async () => {
     await text("expected a whole number from 2 to 7");
   });
 });
+
+test("Find ends where a server serves, and where it delivers, and not in a crash", async () => {
+  await served({ hash: "#/explore/zab" }, async ({ page, text }) => {
+    for (const [goal, shown] of [
+      ["FollowerServes", /serves? clients/],
+      ["RequestCommits", /delivers? 1:1/],
+    ] as const) {
+      await page.getByLabel("what to look for").selectOption(goal);
+      await page.getByRole("button", { name: "Find" }).click();
+      await text(/^Step [1-9]\d* of/);
+      expect(await page.innerText(".steps [aria-current]")).toMatch(shown);
+      await page.getByRole("button", { name: "Start again" }).click();
+      await text("Step 0 of 0");
+    }
+  });
+});
+
+const byHand = (steps: readonly string[], more: string): string =>
+  `#/explore/zab?steps=${encodeURIComponent(steps.join("\n"))}&${more}`;
+const established = ["Follow(s1, s2)", "AcceptEpoch(s1)", "AcceptHistory(s1)", "AcceptHistory(s2)"];
+
+test("the ring of a violation stays at its step when the path continues", async () => {
+  const rival = established.map((step) => step.replace("s1", "s3").replace("s2", "s4"));
+  const broken = [...established, ...rival, "Propose(s2)", "Propose(s4)"];
+  const logged = ["s1", "s2", "s3", "s4"].map((server) => `AcceptProposal(${server})`);
+  const hash = byHand([...broken, ...logged, "Crash(s1)"], "variant=half-quorum&p.failures=1");
+  await served({ hash }, async ({ page, text }) => {
+    await text("At step 14");
+    const ring = (await page.locator("circle.culprit").first().boundingBox())!;
+    const row = (await page.locator(".steps li", { hasText: /^14\D/ }).boundingBox())!;
+    expect(ring.y + ring.height / 2 - row.y).toSatisfy((below: number) => below > 0 && below < row.height);
+  });
+});
+
+test("Undo removes the step that is shown", async () => {
+  await served({ hash: byHand(established, "step=2") }, async ({ page, text }) => {
+    await page.getByRole("button", { name: "Undo" }).click();
+    expect(await text(/^Step \d of [0-3]/)).toContain("Step 1 of 1");
+  });
+});
+
+test("a step that is not a number shows the last step with its own choices", async () => {
+  await served({ hash: byHand(established, "step=abc") }, async ({ text }) => {
+    expect(await text("Step 4 of 4")).toContain("A client writes w1");
+  });
+});
+
+test("the form refuses more servers than the model takes", async () => {
+  await served({ hash: "#/explore/zab?tab=model" }, async ({ page }) => {
+    for (const [field, value] of [
+      ["servers", "9"],
+      ["failures", "1"],
+    ] as const) {
+      await page.getByRole("spinbutton", { name: field }).fill(value);
+      await page.keyboard.press("Enter");
+    }
+    await page.waitForURL(/p\.failures=1/);
+    expect(page.url()).not.toContain("p.servers");
+  });
+});

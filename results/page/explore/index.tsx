@@ -7,6 +7,7 @@ import { Problem } from "../common/problem.tsx";
 import { Tabs } from "../common/tabs.tsx";
 import { Data } from "../common/text.tsx";
 import type { ViewProps } from "../common/view.ts";
+import { stepOf } from "../workspace/panes.tsx";
 import { Save } from "../workspace/save.tsx";
 import { Workspace } from "../workspace/workspace.tsx";
 import { commandOf, hrefOfPath, chosenPathIn } from "../stepping/address.ts";
@@ -47,8 +48,7 @@ interface ByHandProps {
 
 /** `chosen` is the path that the address asks for. `result` is what the model has computed for it. */
 function ByHand({ offered, chosen, parameters }: ByHandProps): ComponentChild {
-  const requestedStep = parameters.get("step");
-  const at = requestedStep === null ? chosen.steps.length : Number(requestedStep);
+  const at = stepOf(chosen.steps.length, parameters);
   // Each render parses a new `chosen` object from the address, so only its JSON shows whether it has changed.
   const loading = useLoaded(() => askModel("follow", chosen, at), [JSON.stringify(chosen), at]);
   // The reader's display settings persist when the path changes.

@@ -2,7 +2,7 @@ import type { ComponentChild } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { messageOf } from "../../../model/errors.ts";
 import { setParameters } from "../common/route.ts";
-import { type PathSettings, hrefOfPath } from "../stepping/address.ts";
+import { type PathSettings, hrefOfPath, noPath, withSteps } from "../stepping/address.ts";
 import { askModel, modelThread } from "../stepping/ask-model.ts";
 import type { ChosenPath, FollowedPath } from "../stepping/chosen-path.ts";
 
@@ -36,11 +36,7 @@ export function PathTools({
   return (
     <div class="path-tools">
       <h2>What can happen next</h2>
-      <button
-        type="button"
-        disabled={chosen.steps.length === 0}
-        onClick={() => showPath(chosen.steps.slice(0, -1))}
-      >
+      <button type="button" disabled={at === 0} onClick={() => showPath(shown.steps.slice(0, -1))}>
         Undo
       </button>
       <button type="button" disabled={chosen.steps.length === 0} onClick={() => showPath([])}>
@@ -92,7 +88,7 @@ function usePathChanges(chosen: ChosenPath, settings: PathSettings, at: number):
   useEffect(() => cancel, [JSON.stringify(chosen)]);
   const showPath = (steps: readonly string[]): void => {
     setStatus("");
-    location.hash = hrefOfPath({ ...chosen, steps }, settings);
+    location.hash = hrefOfPath(withSteps(chosen, steps), settings);
   };
   // `extended` gives all steps of the longer path, or undefined if a search has found nothing.
   const extendPath = async (
@@ -162,12 +158,9 @@ function InitialStateChoice({
         // The reader counts initial states from 1, and the address from 0. The old steps need not be possible
         // from another initial state, so they are dropped.
         onChange={(event) => {
+          if (!event.currentTarget.reportValidity()) return;
           const initial = Number(event.currentTarget.value) - 1;
-          setParameters({
-            initial: initial === 0 ? undefined : initial,
-            steps: undefined,
-            step: undefined,
-          });
+          setParameters({ ...noPath, initial: initial === 0 ? undefined : initial });
         }}
       />{" "}
       of {initials}

@@ -1,22 +1,24 @@
 import {
   buildModel,
+  callOf,
+  describeNext,
   describePath,
-  encodeValue,
+  nextSteps,
   pathOf,
   showCall,
   traceOf,
+  violatedBy,
   walksOf,
   type DescribedPath,
+  type LivenessViolation,
+  type NextStep,
   type PathStep,
   type Trace,
 } from "../../../checkers/models/exploration/index.ts";
 import { withGuarantees } from "../../../checkers/models/model-histories/index.ts";
 import {
   InputError,
-  evaluateInvariant,
-  evaluateStepProperty,
   stateKey,
-  successors,
   withProperties,
   type Model,
   type ModelDefinition,
@@ -43,16 +45,8 @@ export interface ChosenPath extends ChosenModel {
   /** The number of the initial state, from 0. */
   readonly initial: number;
   readonly steps: readonly string[];
-}
-
-/** A step that is possible in a state. */
-export interface NextStep {
-  readonly call: string;
-  /** In the words of the model's users, if it has any. */
-  readonly words: string | null;
-  readonly fault: boolean;
-  /** The properties that this step breaks. */
-  readonly breaks: readonly string[];
+  /** What a search has found out about its first steps. */
+  readonly violation?: LivenessViolation | undefined;
 }
 
 export interface FollowedPath {
@@ -73,7 +67,7 @@ const soughtStatesMax = 150_000;
 export function follow(chosenPath: ChosenPath, at: number): FollowedPath {
   const model = modelOf(chosenPath);
   const { initial, steps } = takeSteps(model, chosenPath);
-  const path = pathOf(model, initial, steps);
+  const path = pathOf(model, initial, steps, chosenPath.violation);
   // The state after `at` steps, or after the last possible one. Index -1 gives the initial state.
   const here = steps[Math.min(at, steps.length) - 1]?.state ?? initial;
   return {
@@ -201,54 +195,6 @@ function takeSteps(
   return { initial, steps };
 }
 
-/**
- * Each step that is possible in a state. An action may offer the same parameters twice. Both lead to the same
- * state, so only one is kept.
- */
-function nextSteps(model: Model<unknown>, state: unknown): readonly PathStep[] {
-  const actions = new Map(model.actions.map((action) => [action.name, action]));
-  const steps = successors(model, state).map(({ action, parameters, state }) => ({
-    action: actions.get(action)!,
-    parameters,
-    state,
-  }));
-  return [...new Map(steps.map((step) => [callOf(step), step])).values()];
-}
-
-function callOf({ action, parameters }: PathStep): string {
-  return showCall(action.name, parameters.map(encodeValue));
-}
-
-function describeNext(model: Model<unknown>, before: unknown, step: PathStep): NextStep {
-  const { explanation, step: words } = model.presentation ?? {};
-  const old = before as Now<unknown>;
-  const now = step.state as Now<unknown>;
-  const taken = { action: step.action.name, parameters: step.parameters };
-  return {
-    call: callOf(step),
-    words: explanation?.(old, now, taken) ?? words?.(old, now, taken) ?? null,
-    fault: step.action.fault === true,
-    breaks: violatedBy(model, before, step),
-  };
-}
-
-/** The properties that hold before a step and are false after it, or that the step itself breaks. */
-function violatedBy(
-  model: Model<unknown>,
-  before: unknown,
-  { action, parameters, state }: PathStep,
-): readonly string[] {
-  const old = before as Now<unknown>;
-  const now = state as Now<unknown>;
-  const states = (model.invariants ?? []).filter(
-    (invariant) => evaluateInvariant(invariant, now) === false && evaluateInvariant(invariant, old) !== false,
-  );
-  const steps = (model.stepProperties ?? []).filter(
-    (property) => evaluateStepProperty(property, old, now, { action: action.name, parameters }) === false,
-  );
-  return [...states, ...steps].map(({ name }) => name);
-}
-
 function targetPredicate(
   model: Model<unknown>,
   property: string,
@@ -263,7 +209,9 @@ function targetPredicate(
     return (before, { state }) =>
       temporal.parameters.some(
         (list) =>
-          !temporal.to(before as Now<unknown>, ...list) && temporal.to(state as Now<unknown>, ...list),
+          !temporal.to(before as Now<unknown>, ...list) &&
+          temporal.to(state as Now<unknown>, ...list) &&
+          temporal.isGivenUp?.(state as Now<unknown>, ...list) !== true,
       );
   const restricted = withProperties(model, (name) => name === property);
   return (before, step) => violatedBy(restricted, before, step).length > 0;

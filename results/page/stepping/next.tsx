@@ -1,7 +1,8 @@
 import type { ComponentChild } from "preact";
+import type { NextStep } from "../../../checkers/models/exploration/index.ts";
 import { Data } from "../common/text.tsx";
-import { hrefOfPath, type PathSettings } from "./address.ts";
-import type { NextStep, ChosenPath } from "./chosen-path.ts";
+import { hrefOfPath, withSteps, type PathSettings } from "./address.ts";
+import type { ChosenPath } from "./chosen-path.ts";
 import "./next.css";
 
 /** What is possible after the first `at` steps of a path. Each is a link to the path that takes it. */
@@ -10,26 +11,28 @@ export function NextSteps({
   at,
   next,
   settings = {},
+  hasLinks = true,
 }: {
   readonly chosen: ChosenPath;
   readonly at: number;
   readonly next: readonly NextStep[];
   /** Parameters of the address that stay. */
   readonly settings?: PathSettings;
+  /** False for a model that the page cannot run. */
+  readonly hasLinks?: boolean;
 }): ComponentChild {
-  const before = chosen.steps.slice(0, at);
   const taken = chosen.steps[at];
+  const hrefOf = (call: string): string =>
+    call === taken
+      ? hrefOfPath(chosen, { ...settings, step: at + 1 })
+      : hrefOfPath(withSteps(chosen, [...chosen.steps.slice(0, at), call]), settings);
   if (next.length === 0) return <p>No action is enabled in this state.</p>;
   return (
     <ol>
       {next.map(({ call, words, fault, breaks }) => (
         <li key={call}>
           <a
-            href={
-              call === taken
-                ? hrefOfPath(chosen, { ...settings, step: at + 1 })
-                : hrefOfPath({ ...chosen, steps: [...before, call] }, settings)
-            }
+            {...(hasLinks ? { href: hrefOf(call) } : {})}
             class={fault ? "fault" : ""}
             title={call}
             aria-current={call === taken ? "step" : undefined}

@@ -212,19 +212,17 @@ function Epochs({ layout: { epochs }, step }: LayerProps): ComponentChild {
   ));
 }
 
-/** A ring at the last step of each lane that the violation is about. */
-function Culprits({ board: { lanes, marked, frames }, layout: { x, y }, step }: LayerProps): ComponentChild {
-  const last = frames.length - 1;
+/** A ring at the step of the violation, on each lane that it is about. */
+function Culprits({
+  board: { lanes, marked, frames, violatedAt },
+  layout: { x, y },
+  step,
+}: LayerProps): ComponentChild {
+  const at = violatedAt ?? frames.length - 1;
   return lanes
     .filter((lane) => marked.includes(lane))
     .map((lane) => (
-      <circle
-        key={lane}
-        class={`culprit ${timeClass(step, last)}`}
-        cx={x(lane)}
-        cy={y(last)}
-        r={radius + 5}
-      />
+      <circle key={lane} class={`culprit ${timeClass(step, at)}`} cx={x(lane)} cy={y(at)} r={radius + 5} />
     ));
 }
 

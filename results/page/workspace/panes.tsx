@@ -8,8 +8,7 @@ import { Steps } from "./steps.tsx";
 import "./workspace.css";
 
 /** The step that an address names, or else the last, which shows what the headline says. */
-export function stepOf({ frames }: Storyboard, parameters: URLSearchParams): number {
-  const last = frames.length - 1;
+export function stepOf(last: number, parameters: URLSearchParams): number {
   const given = Number(parameters.get("step") ?? last);
   return Number.isInteger(given) && given >= 0 ? Math.min(given, last) : last;
 }
@@ -48,8 +47,8 @@ export function Panes({
   readonly tabs: readonly (Tab | false)[];
   readonly below?: ComponentChild;
 }): ComponentChild {
-  const step = stepOf(board, parameters);
   const last = board.frames.length - 1;
+  const step = stepOf(last, parameters);
   useStepKeys(step, last, chooseStep);
   return (
     <div class="workspace">

@@ -13,5 +13,5 @@ export function storyboardOf(shownPath: DescribedPath): Storyboard {
     isFault: path.steps[step - 1]?.fault === true,
     picture,
   }));
-  return { ...spaceTime, frames, marked: details.finding?.marked ?? [] };
+  return { ...spaceTime, frames, marked: details.finding?.marked ?? [], violatedAt: path.length - 1 };
 }

@@ -19,7 +19,7 @@ export type DiagramRow =
  * - A path with a `loop` violates liveness. Its last steps repeat forever.
  * - A path with a `trap` reaches a state from which a goal is unreachable. Its last steps show why.
  *
- * A `departure` is the first step in which a seeded defect differs from the correct model. Its remark borrows
+ * A `departure` is a step in which a variant differs from the correct model. Its remark borrows
  * the tone "loop", because it is not the violation itself.
  */
 export function rowsOf(shownPath: DescribedPath): readonly DiagramRow[] {
@@ -35,7 +35,8 @@ export function rowsOf(shownPath: DescribedPath): readonly DiagramRow[] {
     if (step === steps.length) break;
     if (trap !== undefined && step === violationStep)
       rows.push({ remark: "From here on, the goal is unreachable. The next steps show why.", tone: "bad" });
-    if (loop?.at === step) rows.push({ remark: "The next steps repeat forever.", tone: "loop" });
+    if (loop !== undefined && step === violationStep) rows.push(loopRemark(loop, step));
+    else if (loop?.at === step) rows.push({ remark: "The next steps repeat forever.", tone: "loop" });
   }
   const closing = closingRemark(shownPath);
   if (closing !== undefined) rows.push(closing);
@@ -46,12 +47,15 @@ export function rowsOf(shownPath: DescribedPath): readonly DiagramRow[] {
 function closingRemark({ path, details }: DescribedPath): DiagramRow | undefined {
   const { steps, trap, loop, kind } = path;
   if (trap !== undefined) return { remark: trapEndings[trap], tone: "bad" };
-  if (loop !== undefined)
-    return { remark: `${loopLines(loop, steps.length).map(capital).join(". ")}.`, tone: "loop" };
+  if (loop !== undefined && path.length > steps.length) return loopRemark(loop, steps.length);
   if (kind === "walk" && details.finding === undefined) return undefined;
   const sentence = details.finding?.sentence ?? describeKind(path);
   const earlier = path.length <= steps.length ? `At step ${path.length - 1}: ` : "";
   return { remark: `${earlier}${sentence}.`, tone: kind === "witness" ? "end" : "bad" };
+}
+
+function loopRemark(loop: NonNullable<Counterexample["loop"]>, steps: number): DiagramRow {
+  return { remark: `${loopLines(loop, steps).map(capital).join(". ")}.`, tone: "loop" };
 }
 
 const trapEndings: { readonly [end in NonNullable<Counterexample["trap"]>]: string } = {

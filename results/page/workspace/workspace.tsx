@@ -22,7 +22,7 @@ export function Workspace({
   readonly choices?: ((step: number) => ComponentChild) | undefined;
 }): ComponentChild {
   const board = useMemo(() => storyboardOf(shown), [shown]);
-  const step = stepOf(board, parameters);
+  const step = stepOf(board.frames.length - 1, parameters);
   const rows = useMemo(() => rowsOf(shown), [shown]);
   const pictures = board.frames.map(({ picture }) => picture);
   const hidden = parameters.get("hide")?.split(",") ?? unchangedVariables(shown);

@@ -59,7 +59,7 @@ export function Counterexample({
 
 function Loaded({ board, sentence, parameters }: Props & { readonly board: Storyboard }): ComponentChild {
   const { frames, marked } = board;
-  const step = stepOf(board, parameters);
+  const step = stepOf(frames.length - 1, parameters);
   const rows: DiagramRow[] = frames.map((_, index) => ({ step: index }));
   rows.push({ remark: `${sentence}.`, tone: "bad" });
   const content = (): ComponentChild => (
