@@ -10,7 +10,9 @@ import {
 } from "./encode.ts";
 import type { Event } from "./events.ts";
 import { LineSplitter } from "./line-splitter.ts";
-import { integerOf, parseExactJson } from "./long-integers.ts";
+import { integerOf, LongTime, parseExactJson } from "./long-integers.ts";
+import { type EventFields, MapReader } from "./map-reader.ts";
+import { nestingProblem } from "./nesting.ts";
 import { HistoryRules } from "./operations.ts";
 import { anEvent, validateEvent } from "./validate-event.ts";
 
@@ -31,22 +33,7 @@ export interface DecoderOptions {
   readonly normalize?: (parsed: unknown) => void;
 }
 
-/**
- * Receives the lines of a history, in order. Both functions throw InputError for an event that breaks a rule.
- */
-export interface LineSink {
-  /** `text` is the event's line. */
-  take(event: Event, text: string): void;
-  /** True if the sink reads `HistoryLines.lineAt`. Lines are then decoded one by one, which is slower. */
-  readonly needsOffsets?: boolean;
-  /**
-   * Reads the event whose line begins at `from` from its bytes. Returns the end of the line, or -1 to have it
-   * decoded.
-   */
-  recognise?(bytes: Uint8Array, from: number): number;
-}
-
-const lineFeed = 10;
+const [lineFeed, carriageReturn, space] = [10, 13, 32];
 
 /**
  * Cuts chunks of bytes into the lines of a history. Chunks may have any size and end anywhere; at most one
@@ -62,7 +49,8 @@ export class HistoryLines {
   declared: DeclaredType | undefined;
   readonly #file: string;
   readonly #lineBytesMax: number;
-  readonly #sink: LineSink;
+  readonly #take: (event: Event) => void;
+  readonly #maps = new MapReader();
   readonly #normalize: DecoderOptions["normalize"];
   readonly #utf8: InstanceType<typeof TextDecoder>;
   readonly #splitter: LineSplitter;
@@ -72,12 +60,13 @@ export class HistoryLines {
   #offset = 0;
   #lineAt = 0;
   /** The first time of a clock whose times are beyond 2^53, such as nanoseconds since 1970. */
-  #clockOrigin: bigint | undefined;
+  #clockOrigin: LongTime | undefined;
 
-  constructor(options: DecoderOptions, sink: LineSink) {
+  /** `take` gets the events in order. It throws InputError for one that breaks a rule. */
+  constructor(options: DecoderOptions, take: (event: Event) => void) {
     this.#file = options.file;
     this.#lineBytesMax = options.lineBytesMax ?? historyLineBytesMax;
-    this.#sink = sink;
+    this.#take = take;
     this.#normalize = options.normalize;
     this.#utf8 = new TextDecoder("utf-8", { fatal: options.isLenient !== true });
     this.#splitter = new LineSplitter(this.#lineBytesMax, {
@@ -93,7 +82,7 @@ export class HistoryLines {
     return this.#line;
   }
 
-  /** The file offset of that line; known only with a sink that needs offsets. */
+  /** The file offset of that line. */
   get lineAt(): number {
     return this.#lineAt;
   }
@@ -129,34 +118,26 @@ export class HistoryLines {
 
   /** Reads bytes that hold whole lines only, without the last line feed. */
   #readLines(bytes: Uint8Array): void {
-    const isByLine = this.#sink.recognise !== undefined || this.#sink.needsOffsets === true;
-    // Invalid UTF-8 is read line by line too, so that the error names its line.
-    const text = isByLine ? undefined : this.#textOf(bytes);
-    if (text === undefined) this.#readLineByLine(bytes);
-    else for (const line of text.split("\n")) this.#readLine(line);
+    this.#maps.load(bytes);
+    // At `from === bytes.length` there is one more line, an empty one, which counts too.
+    for (let from = 0; from <= bytes.length; from++) {
+      this.#lineAt = this.#offset + from;
+      from = this.#readMap(bytes, from) ?? this.#decodeLine(bytes, from);
+    }
     // The extra byte is the last line feed, which `bytes` lacks.
     this.#offset += bytes.length + 1;
   }
 
-  #readLineByLine(bytes: Uint8Array): void {
-    let from = 0;
-    // At `from === bytes.length` there is one more line, an empty one, which counts too.
-    while (from <= bytes.length) {
-      this.#lineAt = this.#offset + from;
-      const end = this.#offerToSink(bytes, from) ?? this.#decodeLine(bytes, from);
-      from = end + 1;
-    }
-  }
-
-  /** The end of a line that the sink recognised; undefined if it did not. The header is never offered. */
-  #offerToSink(bytes: Uint8Array, from: number): number | undefined {
-    if (!this.#hasHeader || this.#sink.recognise === undefined) return undefined;
-    // The line is counted first, because an error of the sink names the current line.
+  /** Reads an event from its bytes, and returns the end of its line; undefined if it has to be decoded. */
+  #readMap(bytes: Uint8Array, from: number): number | undefined {
+    const fields = this.#hasHeader ? this.#maps.read(from) : undefined;
+    if (fields === undefined || this.#maps.lineFeeds > 0) return undefined;
+    let { end } = this.#maps;
+    while (end < bytes.length && (bytes[end] === space || bytes[end] === carriageReturn)) end++;
+    if ((end < bytes.length && bytes[end] !== lineFeed) || end - from > this.#lineBytesMax) return undefined;
     this.#line++;
-    const end = this.#sink.recognise(bytes, from);
-    if (end !== -1) return end;
-    this.#line--;
-    return undefined;
+    this.#readEvent(fields);
+    return end;
   }
 
   /** Decodes a line, and returns its end. */
@@ -191,24 +172,26 @@ export class HistoryLines {
     }
 
     if (parsed === undefined) throw this.#errorAt(this.#line, `this is not valid JSON; expected ${anEvent}`);
-    this.#normalize?.(parsed);
-    const event = this.#withRelativeTime(parsed);
-    const problem = validateEvent(event);
+    const problem = isRecord(parsed) ? nestingProblem(parsed["value"] as Json) : undefined;
     if (problem !== undefined) throw this.#errorAt(this.#line, problem);
-    this.#sink.take(event as Event, text);
+    this.#readEvent(parsed);
   }
 
-  /** Makes times beyond 2^53 relative to the first such time. */
-  #withRelativeTime(event: unknown): unknown {
-    const time = isRecord(event) ? event["time"] : undefined;
-    if (Number.isSafeInteger(time)) return event;
-    // A time that is not an integer stays as it is, so that `validateEvent` can report it.
-    if (typeof time !== "number" && typeof time !== "string") return event;
-    const exact = integerOf(time);
-    if (exact === undefined) return event;
+  #readEvent(parsed: unknown): void {
+    this.#normalize?.(parsed);
+    if (isRecord(parsed) && !Number.isSafeInteger(parsed["time"])) this.#makeTimeRelative(parsed);
+    const problem = validateEvent(parsed);
+    if (problem !== undefined) throw this.#errorAt(this.#line, problem);
+    this.#take(parsed as Event);
+  }
 
-    this.#clockOrigin ??= exact;
-    return { ...(event as object), time: Number(exact - this.#clockOrigin) };
+  /** Counts times beyond 2^53 from the first such time. Others stay, so that `validateEvent` reports them. */
+  #makeTimeRelative(event: EventFields): void {
+    const { time } = event;
+    const isInteger = (typeof time === "number" || typeof time === "string") && integerOf(time) !== undefined;
+    if (!isInteger && !(time instanceof LongTime)) return;
+    const exact = LongTime.of(time);
+    event.time = exact.since((this.#clockOrigin ??= exact));
   }
 
   #readHeader(line: unknown): void {
@@ -247,11 +230,9 @@ export class HistoryDecoder {
 
   constructor(options: DecoderOptions) {
     const rules = new HistoryRules(() => this.#lines.location);
-    this.#lines = new HistoryLines(options, {
-      take: (event) => {
-        rules.accept(event);
-        this.#events.push(event);
-      },
+    this.#lines = new HistoryLines(options, (event) => {
+      rules.accept(event);
+      this.#events.push(event);
     });
   }
 

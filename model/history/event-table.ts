@@ -11,7 +11,7 @@ const rowMask = blockLength - 1;
 const noOffsets = new Float64Array();
 
 /** Numbers names from 0, in the order of their first use. */
-class Names<Name> {
+export class Names<Name> {
   readonly all: Name[] = [];
   readonly #ids: Map<Name, number> = new Map();
 

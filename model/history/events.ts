@@ -12,6 +12,10 @@ export type EventType = "invoke" | "ok" | "fail" | "info";
 
 export const eventTypes: readonly EventType[] = ["invoke", "ok", "fail", "info"];
 
+export function isEventType(value: unknown): value is EventType {
+  return value === "invoke" || value === "ok" || value === "fail" || value === "info";
+}
+
 /**
  * The state of a znode as ZooKeeper reports it; times in ms since 1970, `ephemeralOwner` in hex ("0x0" for
  * none).

@@ -24,6 +24,35 @@ export function integerOf(value: number | string): bigint | undefined {
   return /^-?\d+$/.test(text) ? BigInt(text) : undefined;
 }
 
+/** A time that a number may not hold, such as nanoseconds since 1970, in two exact parts. */
+export class LongTime {
+  static readonly lowDigits = 9;
+  readonly #high: number;
+  readonly #low: number;
+
+  constructor(high: number, low: number) {
+    this.#high = high;
+    this.#low = low;
+  }
+
+  static of(time: number | string | LongTime): LongTime {
+    if (time instanceof LongTime) return time;
+    const exact = integerOf(time);
+    if (exact === undefined) return new LongTime(0, Number(time));
+    return new LongTime(Number(exact / 1_000_000_000n), Number(exact % 1_000_000_000n));
+  }
+
+  /** Exact up to 2^53, which is 104 days in nanoseconds. */
+  since(origin: LongTime): number {
+    return 1e9 * (this.#high - origin.#high) + (this.#low - origin.#low);
+  }
+
+  /** The nearest number. */
+  valueOf(): number {
+    return 1e9 * this.#high + this.#low;
+  }
+}
+
 /**
  * Negative, zero or positive if the first number is less than, equal to or greater than the second. Long
  * integers count as numbers.

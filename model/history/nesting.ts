@@ -13,8 +13,11 @@ export function nestingProblem(value: Json): string | undefined {
 function isDeeper(value: Json, levels: number): boolean {
   if (typeof value !== "object" || value === null) return false;
   if (levels === 0) return true;
-  if (Array.isArray(value)) return value.some((item: Json) => isDeeper(item, levels - 1));
-  // Every event passes here, and Object.values would allocate.
+  // Every event passes here, and a closure or Object.values would allocate.
+  if (Array.isArray(value)) {
+    for (const item of value as readonly Json[]) if (isDeeper(item, levels - 1)) return true;
+    return false;
+  }
   const fields = value as JsonObject;
   for (const key in fields) if (isDeeper(fields[key]!, levels - 1)) return true;
   return false;

@@ -4,12 +4,9 @@ import type { Event, Operation } from "./events.ts";
 /** How messages name an event. File readers give the file and line. */
 export type LocateEvent = (event: Event) => string;
 
-export function byIndex(event: EventHead): string {
+export function byIndex(event: Event): string {
   return `event ${event.index}`;
 }
-
-/** The fields of an event that the rules need. */
-export type EventHead = Pick<Event, "index" | "time" | "process" | "type" | "f">;
 
 /** A process's last invocation. All operations of the process reuse one slot, which saves allocations. */
 interface Slot<Item> {
@@ -27,10 +24,10 @@ interface Slot<Item> {
  * Processes with a name ("faults", "watches") may report something by an `info` that nobody invoked. After an
  * `info` completion the process may continue, but its operation may still take effect at any time.
  */
-export class HistoryRules<Item = Event, Head extends EventHead = Event> {
+export class HistoryRules<Item = Event> {
   readonly #slots = new Map<number | string, Slot<Item>>();
-  readonly #locate: (event: Head) => string;
-  readonly #createItem: (invocation: Head) => Item;
+  readonly #locate: (event: Event) => string;
+  readonly #createItem: (invocation: Event) => Item;
   #lastIndex = -1;
   #lastTime = -Infinity;
 
@@ -39,8 +36,8 @@ export class HistoryRules<Item = Event, Head extends EventHead = Event> {
    * invocation, and `accept` returns it for the completion. By default it is the invocation itself.
    */
   constructor(
-    locate: (event: Head) => string = byIndex,
-    createItem: (invocation: Head) => Item = (event) => event as unknown as Item,
+    locate: (event: Event) => string = byIndex,
+    createItem: (invocation: Event) => Item = (event) => event as unknown as Item,
   ) {
     this.#locate = locate;
     this.#createItem = createItem;
@@ -50,7 +47,7 @@ export class HistoryRules<Item = Event, Head extends EventHead = Event> {
    * Checks the next event of the history, and records it. Call this once for each event, in order. Returns
    * the item of the invocation that the event completes, if any. Throws InputError for a broken rule.
    */
-  accept(event: Head): Item | undefined {
+  accept(event: Event): Item | undefined {
     if (event.index <= this.#lastIndex) {
       throw this.#errorAt(
         event,
@@ -71,7 +68,7 @@ export class HistoryRules<Item = Event, Head extends EventHead = Event> {
     return undefined;
   }
 
-  #invoke(event: Head): void {
+  #invoke(event: Event): void {
     let slot = this.#slots.get(event.process);
     if (slot === undefined) {
       slot = { isOpen: false, f: event.f, index: event.index, item: undefined };
@@ -87,7 +84,7 @@ export class HistoryRules<Item = Event, Head extends EventHead = Event> {
     slot.item = this.#createItem(event);
   }
 
-  #complete(event: Head): Item | undefined {
+  #complete(event: Event): Item | undefined {
     const slot = this.#slots.get(event.process);
     if (slot === undefined || !slot.isOpen) {
       if (event.type === "info" && typeof event.process === "string") return undefined;
@@ -104,7 +101,7 @@ export class HistoryRules<Item = Event, Head extends EventHead = Event> {
     return item;
   }
 
-  #errorAt(event: Head, what: string): InputError {
+  #errorAt(event: Event, what: string): InputError {
     return new InputError(`${this.#locate(event)}: ${what}`, "correct the history, or record it again");
   }
 }

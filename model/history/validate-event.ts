@@ -1,10 +1,8 @@
-import { isRecord, type Json } from "../json.ts";
-import { eventTypes, isStat } from "./events.ts";
-import { nestingProblem } from "./nesting.ts";
+import { isRecord } from "../json.ts";
+import { isEventType, isStat } from "./events.ts";
 
 /** What a line of a history must contain, in the words of error messages. */
 export const anEvent = "an event in JSON: {index, time, process, type, f, value}";
-const types: ReadonlySet<unknown> = new Set(eventTypes);
 
 const shownCharactersMax = 40;
 
@@ -18,26 +16,32 @@ export function validateEvent(value: unknown): string | undefined {
   if (!isCount(process) && !isName(process)) {
     return `process is ${show(process)}; expected a non-negative integer or a name`;
   }
-  if (!types.has(type)) return `type is ${show(type)}; expected invoke, ok, fail or info`;
+  if (!isEventType(type)) return `type is ${show(type)}; expected invoke, ok, fail or info`;
   if (!isName(f)) return `f is ${show(f)}; expected the operation's name`;
   if (value["value"] === undefined) return "value is missing; expected one, or null";
-  return nestingProblem(value["value"] as Json) ?? validateEvidence(value);
+  return validateEvidence(value);
 }
 
 /** Checks the optional fields, in which a ZooKeeper client records what the server told it. */
 function validateEvidence(event: Readonly<Record<string, unknown>>): string | undefined {
-  for (const name of ["zxid", "xid"] as const) {
-    const number = event[name];
-    if (number !== undefined && !Number.isSafeInteger(number))
-      return `${name} is ${show(number)}; expected an integer`;
-  }
-  for (const name of ["server", "session", "error"] as const) {
-    const text = event[name];
-    if (text !== undefined && typeof text !== "string") return `${name} is ${show(text)}; expected text`;
-  }
-  const stat = event["stat"];
+  const { zxid, xid, server, session, error, stat } = event;
+  const problem =
+    unlessInteger("zxid", zxid) ??
+    unlessInteger("xid", xid) ??
+    unlessText("server", server) ??
+    unlessText("session", session) ??
+    unlessText("error", error);
+  if (problem !== undefined) return problem;
   if (stat === undefined || isStat(stat)) return undefined;
   return "stat is incomplete; expected ephemeralOwner in hex and ten integers";
+}
+
+function unlessInteger(name: string, value: unknown): string | undefined {
+  return value === undefined || Number.isSafeInteger(value) ? undefined : `${name} is ${show(value)}; expected an integer`;
+}
+
+function unlessText(name: string, value: unknown): string | undefined {
+  return value === undefined || typeof value === "string" ? undefined : `${name} is ${show(value)}; expected text`;
 }
 
 function isCount(value: unknown): boolean {

@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
-import { expect, test } from "vitest";
-import { HistoryBuilder, encodeEvent, encodeHeader } from "../../model/history/index.ts";
+import { expect, test, vi } from "vitest";
+import { HistoryBuilder, MapReader, encodeEvent, encodeHeader } from "../../model/history/index.ts";
 import type { Json } from "../../model/json.ts";
 import { HistoryIntake } from "./history-intake.ts";
 import { NameList } from "./names.ts";
@@ -8,12 +8,8 @@ import type { ReadHistory } from "./operation-table.ts";
 
 const encoder = new TextEncoder();
 
-function read(
-  text: string | Uint8Array,
-  options?: { readonly recognises: boolean },
-  chunk = Infinity,
-): ReadHistory {
-  const intake = new HistoryIntake("h", options);
+function read(text: string | Uint8Array, chunk = Infinity): ReadHistory {
+  const intake = new HistoryIntake("h");
   const bytes = typeof text === "string" ? encoder.encode(text) : text;
   for (let from = 0; from < bytes.length; from += chunk) intake.write(bytes.subarray(from, from + chunk));
   intake.finish();
@@ -101,8 +97,9 @@ test("recognising lines by their bytes gives the same as decoding them, for any 
         open.delete(process);
       }
       const text = encodeHeader() + builder.events.map(encodeEvent).join("");
-      const fast = read(text, { recognises: true }, chunk);
-      const slow = read(text, { recognises: false });
+      const fast = read(text, chunk);
+      using _ = vi.spyOn(MapReader.prototype, "read").mockReturnValue(undefined);
+      const slow = read(text);
       expect(fast.problem).toBeUndefined();
       expect(rowsOf(fast)).toEqual(rowsOf(slow));
       expect(fast.others).toEqual(slow.others);
@@ -125,11 +122,11 @@ test("keeps the events before a torn or broken line, and reports its position", 
   expect(older.problem).toContain("version 0 of the format; expected version 1");
 });
 
-test.each([true, false])("invalid UTF-8 does not hide an operation (scanner: %s)", (recognises) => {
+test("invalid UTF-8 does not hide an operation", () => {
   const text = `${encodeHeader()}{"index":0,"time":1,"process":0,"type":"invoke","f":"setData","value":{"path":"/a","data":"?"}}\n`;
   const bytes = encoder.encode(text);
   bytes[text.indexOf("?")] = 0xff;
-  const { operations, problem } = read(bytes, { recognises });
+  const { operations, problem } = read(bytes);
   expect(problem).toBeUndefined();
   expect(operations.count).toBe(1);
 });

@@ -4,18 +4,14 @@ import {
   type EventType,
   HistoryLines,
   HistoryRules,
-  type EventHead,
+  Names,
 } from "../../model/history/index.ts";
 import type { Json } from "../../model/json.ts";
-import {
-  EventScanner,
-  notRecognised,
-  newSharedTexts,
-  watchesProcess,
-  type SharedTexts,
-} from "./event-scanner.ts";
-import { Names } from "./names.ts";
-import { kinds, type Kind, type ReadHistory, noName, notCompleted, unknownZxid } from "./operation-table.ts";
+import { nameDataOf } from "./names.ts";
+import { kinds, type Kind, type ReadHistory, notCompleted, unknownZxid } from "./operation-table.ts";
+
+/** As in `model/sequential/znodes/history-form.ts`. Not imported, to avoid loading its models. */
+const watchesProcess = "watches";
 
 const reads = /^(sync\+)?(get\w*|exists|read|list|members|check|multiRead)$/;
 const others =
@@ -47,33 +43,24 @@ function newColumns(rows: number) {
   };
 }
 
-/**
- * What a row needs of an event besides its `EventHead`, which has the index, time, process, type and
- * function. Texts are numbers in the `SharedTexts`.
- */
-type NumberedFields = Pick<EventScanner, "f" | "key" | "server" | "session" | "zxid">;
-
 const firstRows = 1 << 14;
 /** A first event later than this means that the clock did not start with the run. */
 const clockOfRunMaxNs = 60e9;
 
-/**
- * Turns a history's bytes into columns. Frequent lines are recognised by their bytes (EventScanner), and
- * JSON.parse reads the others. `recognises: false` leaves all to JSON.parse, which is the slow twin for
- * tests.
- */
+/** Turns a history's bytes into the columns that the page draws. */
 export class HistoryIntake {
-  readonly #sharedTexts: SharedTexts = newSharedTexts();
-  readonly #scanner = new EventScanner(this.#sharedTexts);
-  readonly #processes = new Names();
-  readonly #numbersOfProcesses = new Map<number | string, number>();
+  readonly #names = {
+    processes: new Names<Event["process"]>(),
+    functions: new Names<string>(),
+    keys: new Names<string>(),
+    servers: new Names<string>(),
+    sessions: new Names<string>(),
+  };
   /** The colours of answered operations, by the numbers of their functions. */
   readonly #kindsOfOk: number[] = [];
-  /** The names of functions, by their numbers, so that each is decoded only once. */
-  readonly #functions: string[] = [];
   readonly #lines: HistoryLines;
   /** Checks the events. For a completion, it returns the row of the invocation. */
-  readonly #rules: HistoryRules<number, EventHead>;
+  readonly #rules: HistoryRules<number>;
   readonly #otherEvents: Event[] = [];
   #columns = newColumns(firstRows);
   #count = 0;
@@ -86,28 +73,15 @@ export class HistoryIntake {
   #problem: string | undefined;
   /** The sentence about an incomplete last line, which `finish` has found. */
   #torn: string | undefined;
-  /** `#addScannedLine` fills this one object for every line, to avoid allocation. */
-  readonly #scannedHead: { -readonly [field in keyof EventHead]: EventHead[field] } = {
-    index: 0,
-    time: 0,
-    process: 0,
-    type: "info",
-    f: "",
-  };
 
-  constructor(file: string, { recognises = true }: { readonly recognises?: boolean } = {}) {
-    this.#rules = new HistoryRules<number, EventHead>(
+  constructor(file: string) {
+    this.#rules = new HistoryRules(
       () => this.#lines.location,
-      // The row that `#addInvocation` fills next.
-      () => this.#count,
+      (invocation) => this.#addInvocation(invocation),
     );
-    this.#lines = new HistoryLines(
-      { file, isLenient: true },
-      {
-        recognise: (bytes, from) => (recognises ? this.#addScannedLine(bytes, from) : notRecognised),
-        take: (event) => this.#addParsedEvent(event),
-      },
-    );
+    this.#lines = new HistoryLines({ file, isLenient: true }, (event) => this.#add(event));
+    // It gets the number `noName`.
+    for (const names of [this.#names.keys, this.#names.servers, this.#names.sessions]) names.idOf("");
   }
 
   get bytes(): number {
@@ -143,13 +117,13 @@ export class HistoryIntake {
     // An open operation is drawn up to the last event. Only the copy says so, as its completion may still
     // come.
     for (let row = 0; row < rows; row++) if (cut.end[row] === notCompleted) cut.end[row] = spanNs;
-    const { functions, keys, servers, sessions } = this.#sharedTexts;
+    const { processes, functions, keys, servers, sessions } = this.#names;
     const names = {
-      processes: this.#processes.data,
-      functions: functions.data,
-      keys: keys.data,
-      servers: servers.data,
-      sessions: sessions.data,
+      processes: nameDataOf(processes.all),
+      functions: nameDataOf(functions.all),
+      keys: nameDataOf(keys.all),
+      servers: nameDataOf(servers.all),
+      sessions: nameDataOf(sessions.all),
     };
     return {
       operations: { count: rows, ...cut, names },
@@ -171,91 +145,43 @@ export class HistoryIntake {
     }
   }
 
-  /** The fast path. Returns the end of the line, or `notRecognised` if JSON.parse has to read it. */
-  #addScannedLine(bytes: Uint8Array, from: number): number {
-    const scanned = this.#scanner;
-    const end = scanned.read(bytes, from);
-    if (end === notRecognised) return notRecognised;
-    const head = this.#scannedHead;
-    head.index = scanned.index;
-    head.time = scanned.time;
-    head.process = scanned.process;
-    head.type = scanned.type;
-    // The scanner reads no `f` from a watch event, and keeps that of an earlier line. That does no harm,
-    // because a watch event gets no row.
-    head.f = this.#functionOf(scanned.f);
-    this.#add(head, scanned);
-    return end;
-  }
-
-  #functionOf(number: number): string {
-    return (this.#functions[number] ??= this.#sharedTexts.functions.text(number));
-  }
-
-  /** The slow path, for an event that JSON.parse has read. */
-  #addParsedEvent(event: Event): void {
-    const { index, time, process, type, f, value, server = "", session = "", zxid = unknownZxid } = event;
-    const head = { index, time, process, type, f };
-    const { functions, keys, servers, sessions } = this.#sharedTexts;
-    const isOperation = this.#add(head, {
-      key: type === "invoke" ? keys.intern(keyOf(f, value)) : noName,
-      f: functions.intern(f),
-      server: servers.intern(server),
-      session: sessions.intern(session),
-      zxid,
-    });
-    if (!isOperation && process !== watchesProcess) this.#otherEvents.push(event);
-  }
-
-  /** An invocation begins a row, and a completion fills it in. Returns false for any other event. */
-  #add(head: EventHead, fields: NumberedFields): boolean {
-    this.#originNs ??= head.time >= 0 && head.time < clockOfRunMaxNs ? 0 : head.time;
+  /** An invocation begins a row, and a completion fills it in. */
+  #add(event: Event): void {
+    this.#originNs ??= event.time >= 0 && event.time < clockOfRunMaxNs ? 0 : event.time;
     this.#events++;
-    const completedRow = this.#rules.accept(head);
-    this.#lastNs = head.time;
-    const sinceOriginNs = head.time - this.#originNs;
-    if (head.type === "invoke") this.#addInvocation(head, fields, sinceOriginNs);
-    else if (completedRow !== undefined) this.#addCompletion(completedRow, head, fields, sinceOriginNs);
-    else return false;
-    return true;
+    const completedRow = this.#rules.accept(event);
+    this.#lastNs = event.time;
+    if (completedRow !== undefined) this.#addCompletion(completedRow, event);
+    else if (event.type !== "invoke" && event.process !== watchesProcess) this.#otherEvents.push(event);
   }
 
-  #addInvocation(head: EventHead, { f, key, server, session }: NumberedFields, startNs: number): void {
+  #addInvocation({ index, time, process, f, value, server = "", session = "" }: Event): number {
     if (this.#count === this.#columns.start.length) this.#grow();
     const row = this.#count++;
-    const columns = this.#columns;
-    columns.start[row] = startNs;
-    columns.process[row] = this.#processOf(head.process);
-    columns.f[row] = f;
-    columns.key[row] = key;
-    columns.server[row] = server;
-    columns.session[row] = session;
-    columns.index[row] = head.index;
+    const [columns, names] = [this.#columns, this.#names];
+    columns.start[row] = time - this.#originNs!;
+    columns.process[row] = names.processes.idOf(process);
+    columns.f[row] = names.functions.idOf(f);
+    columns.key[row] = names.keys.idOf(keyOf(f, value));
+    columns.server[row] = names.servers.idOf(server);
+    columns.session[row] = names.sessions.idOf(session);
+    columns.index[row] = index;
     columns.invokedAt[row] = this.#lines.lineAt;
+    return row;
   }
 
-  #addCompletion(row: number, head: EventHead, fields: NumberedFields, endNs: number): void {
-    const { f, server, session, zxid } = fields;
+  #addCompletion(row: number, { time, type, f, server, session, zxid = unknownZxid }: Event): void {
     const columns = this.#columns;
-    columns.end[row] = endNs;
+    columns.end[row] = time - this.#originNs!;
     columns.kind[row] =
-      head.type === "ok"
-        ? (this.#kindsOfOk[f] ??= kinds.indexOf(kindOf(head.f, "ok")))
-        : kinds.indexOf(kindOf(head.f, head.type));
+      type === "ok"
+        ? (this.#kindsOfOk[columns.f[row]!] ??= kinds.indexOf(kindOf(f, type)))
+        : kinds.indexOf(kindOf(f, type));
     // If the completion names no server or session, those of the invocation stay.
-    if (server !== noName) columns.server[row] = server;
-    if (session !== noName) columns.session[row] = session;
+    if (server) columns.server[row] = this.#names.servers.idOf(server);
+    if (session) columns.session[row] = this.#names.sessions.idOf(session);
     columns.zxid[row] = zxid;
     columns.completedAt[row] = this.#lines.lineAt;
-  }
-
-  #processOf(process: number | string): number {
-    let number = this.#numbersOfProcesses.get(process);
-    if (number === undefined) {
-      number = this.#processes.intern(String(process));
-      this.#numbersOfProcesses.set(process, number);
-    }
-    return number;
   }
 
   #grow(): void {

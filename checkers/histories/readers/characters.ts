@@ -1,6 +1,7 @@
 /** The codes of the characters that structure EDN and JSON. Parsers compare codes, which is faster. */
 export const ascii = {
   tab: 9,
+  lineFeed: 10,
   carriageReturn: 13,
   space: 32,
   quote: 34,
@@ -16,10 +17,8 @@ export const ascii = {
   backslash: 92,
   closeBracket: 93,
   caret: 94,
-  underscore: 95,
   openBrace: 123,
   closeBrace: 125,
-  tilde: 126,
 } as const;
 
 /** In EDN, a comma is white space too. */

@@ -1,11 +1,10 @@
-import { integerOf } from "../../../model/history/index.ts";
+import { LongTime } from "../../../model/history/index.ts";
 
-/** A time as a file has it: a number, decimal digits beyond 2^53, or nothing. */
-export type WrittenTime = number | string | undefined;
+/** A time as a file has it. A text has the decimal digits of one beyond 2^53. */
+export type WrittenTime = number | string | LongTime;
 
-/** True for a number, or a text of decimal digits. */
-export function isTime(value: unknown): value is number | string {
-  return typeof value === "number" || (typeof value === "string" && /^\d+$/.test(value));
+export function isTime(value: unknown): value is WrittenTime {
+  return typeof value === "number" || value instanceof LongTime || (typeof value === "string" && /^\d+$/.test(value));
 }
 
 /**
@@ -23,39 +22,34 @@ const untilFactor = 4;
 const gapMinNs = 10_000;
 
 /**
- * Times in nanoseconds. A clock that counts from 1970 (in milliseconds, microseconds or nanoseconds) is
- * shifted to start at the first event. Otherwise its nanoseconds would be beyond 2^53, where a number cannot
- * tell neighbours apart.
+ * The clock of a file. Its unit is known only at the end, so each time is first kept as a *reading*: a number
+ * that loses no digit.
  */
-export function inNanoseconds(times: readonly WrittenTime[]): (number | undefined)[] {
-  const first = times.find((time) => time !== undefined);
-  if (first === undefined) return times.map(() => undefined);
+export class FileClock {
+  #first: number | undefined;
+  #last = 0;
+  /** The first time, if it is a long one. Readings then count from it. */
+  #origin: LongTime | undefined;
 
-  const last = times.findLast((time) => time !== undefined) ?? first;
-  return times.map(clockOf(first, last, times.length));
-}
+  /** Call it in the order of the file. */
+  read(time: WrittenTime): number {
+    if (this.#first === undefined) {
+      this.#first = Number(time);
+      if (typeof time !== "number" || time > Number.MAX_SAFE_INTEGER) this.#origin = LongTime.of(time);
+    }
+    return (this.#last = this.#origin === undefined ? Number(time) : LongTime.of(time).since(this.#origin));
+  }
 
-/** Like `inNanoseconds`, for one time after the other. `first` and `last` are those of the whole history. */
-export function clockOf(
-  first: number | string,
-  last: number | string,
-  eventCount: number,
-): (time: WrittenTime) => number | undefined {
-  const convert = converterFor(first, last, eventCount);
-  return (time) => (time === undefined ? undefined : Math.round(convert(time)));
-}
-
-function converterFor(
-  first: number | string,
-  last: number | string,
-  eventCount: number,
-): (time: number | string) => number {
-  const sinceFirst = elapsedSince(first);
-  const unitNs = unitOf(Number(first), sinceFirst(last) / eventCount);
-  if (unitNs !== undefined) return (time) => sinceFirst(time) * unitNs;
-
-  // Any other clock counts nanoseconds. It is shifted only if it is written as text, as long integers are.
-  return typeof first === "string" ? sinceFirst : Number;
+  /**
+   * Turns readings into nanoseconds. A clock that counts from 1970 (in milliseconds, microseconds or
+   * nanoseconds) is shifted to start at the first event. Any other clock counts nanoseconds.
+   */
+  converter(eventCount: number): (reading: number) => number {
+    const first = this.#first ?? 0;
+    const firstReading = this.#origin === undefined ? first : 0;
+    const unitNs = unitOf(first, (this.#last - firstReading) / eventCount);
+    return unitNs === undefined ? Math.round : (reading) => Math.round((reading - firstReading) * unitNs);
+  }
 }
 
 /**
@@ -68,16 +62,4 @@ function unitOf(first: number, gap: number): number | undefined {
   // counts milliseconds from 1970.
   const isRunTime = clock?.unitNs === 1e6 && gap >= gapMinNs;
   return isRunTime ? undefined : clock?.unitNs;
-}
-
-/** Returns a function that subtracts `first` from a time. Beyond 2^53 it uses bigints, to stay exact. */
-function elapsedSince(first: number | string): (time: number | string) => number {
-  const roundedDifference = (time: number | string): number => Number(time) - Number(first);
-  const origin = integerOf(first);
-  if (origin === undefined || Number.isSafeInteger(first)) return roundedDifference;
-
-  return (time) => {
-    const integer = integerOf(time);
-    return integer === undefined ? roundedDifference(time) : Number(integer - origin);
-  };
 }

@@ -1,18 +1,15 @@
 import { InputError } from "../../../model/errors.ts";
 import { EventTable, parseExactJson } from "../../../model/history/index.ts";
 import type { Event, Json } from "../../../model/index.ts";
-import { inNanoseconds, isTime } from "./clock.ts";
-import { type TopForm, TopForms } from "./forms.ts";
+import { FileClock, isTime, type WrittenTime } from "./clock.ts";
+import { TopForms } from "./forms.ts";
 import { type ParsedHistory, type HistoryReader, textBytesMax } from "./history-reader.ts";
-import { Lines } from "./lines.ts";
 
 /** An event before all events are known, sorted and numbered. */
 type UnnumberedEvent = { -readonly [field in keyof Event]: Event[field] };
 
 interface LocatedEvent {
   readonly event: UnnumberedEvent;
-  /** As written in the file. */
-  readonly time: number | string;
   readonly file: string;
   readonly line: number;
 }
@@ -23,8 +20,8 @@ interface ReportedOperation {
   readonly f: string;
   readonly argument: Json;
   readonly response: { readonly [name: string]: unknown };
-  readonly callTime: number | string;
-  readonly returnTime: number | string;
+  readonly callTime: WrittenTime;
+  readonly returnTime: WrittenTime;
 }
 
 const neverReturned = 0;
@@ -38,8 +35,8 @@ const firstRevision = 1;
  */
 export class EtcdReportReader implements HistoryReader {
   #file: string;
-  #lines: Lines;
-  #forms: TopForms = new TopForms();
+  #forms: TopForms;
+  readonly #clock: FileClock = new FileClock();
   /** Where the current operation begins. */
   #line = 0;
   readonly #events: LocatedEvent[] = [];
@@ -47,19 +44,18 @@ export class EtcdReportReader implements HistoryReader {
 
   constructor(file: string) {
     this.#file = file;
-    this.#lines = new Lines(file, (line) => this.#readLine(line));
+    this.#forms = this.#formsOfFile();
   }
 
   write(chunk: Uint8Array): void {
-    this.#lines.write(chunk);
+    this.#forms.write(chunk);
   }
 
   /** Begins another client's file of the same report. */
   nextFile(file: string): void {
     this.#endFile();
-    this.#forms = new TopForms();
     this.#file = file;
-    this.#lines = new Lines(file, (line) => this.#readLine(line));
+    this.#forms = this.#formsOfFile();
   }
 
   end(): ParsedHistory {
@@ -68,7 +64,7 @@ export class EtcdReportReader implements HistoryReader {
     if (located.length === 0)
       throw this.#inputError("there is no operation; expected etcd's report", { line: 1 });
 
-    sortAndNumber(located);
+    sortAndNumber(located, this.#clock.converter(located.length));
     const events = located.map(({ event }) => event);
     const locate: ParsedHistory["locate"] = ({ index }) => {
       const source = located[index];
@@ -89,19 +85,19 @@ export class EtcdReportReader implements HistoryReader {
   }
 
   #endFile(): void {
-    this.#lines.end();
-    const open = this.#forms.unfinishedForm;
+    const open = this.#forms.end();
     if (open !== undefined) throw this.#inputError("this is not valid JSON: the file ends within it", open);
   }
 
-  #readLine(text: string): void {
-    const problem = this.#forms.line(text, this.#lines.line, (form) => this.#readOperation(form));
-    if (problem !== undefined) throw this.#inputError("this is not valid JSON", this.#lines);
-    if (this.#forms.pending > textBytesMax)
-      throw this.#inputError(`an operation is longer than ${textBytesMax} bytes`, this.#lines);
+  #formsOfFile(): TopForms {
+    const tooLong = `an operation is longer than ${textBytesMax} bytes`;
+    return new TopForms(this.#file, {
+      take: (text, line) => this.#readOperation(text, line),
+      refuse: (line, problem) => this.#inputError(problem === "too long" ? tooLong : "this is not valid JSON", { line }),
+    });
   }
 
-  #readOperation({ text, line }: TopForm): void {
+  #readOperation(text: string, line: number): void {
     this.#line = line;
     const { process, f, argument, response, callTime, returnTime } = this.#parseOperation(text);
 
@@ -145,9 +141,10 @@ export class EtcdReportReader implements HistoryReader {
     return { process, f, argument, response: fields(Output), callTime, returnTime };
   }
 
-  #addEvent(time: number | string, { process, type, f, value }: Omit<Event, "index" | "time">): void {
-    const event: UnnumberedEvent = { index: 0, time: 0, process, type, f, value: withoutZeros(value) };
-    this.#events.push({ event, time, file: this.#file, line: this.#line });
+  #addEvent(written: WrittenTime, { process, type, f, value }: Omit<Event, "index" | "time">): void {
+    const time = this.#clock.read(written);
+    const event: UnnumberedEvent = { index: 0, time, process, type, f, value: withoutZeros(value) };
+    this.#events.push({ event, file: this.#file, line: this.#line });
   }
 
   #inputError(what: string, { line }: { readonly line: number } = { line: this.#line }): InputError {
@@ -159,9 +156,8 @@ export class EtcdReportReader implements HistoryReader {
 }
 
 /** Merges the clients' events into one history, in place, and gives each its `time` and `index`. */
-function sortAndNumber(located: LocatedEvent[]): void {
-  const times = inNanoseconds(located.map(({ time }) => time));
-  for (const [index, { event }] of located.entries()) event.time = times[index]!;
+function sortAndNumber(located: LocatedEvent[], inNanoseconds: (reading: number) => number): void {
+  for (const { event } of located) event.time = inNanoseconds(event.time);
   located.sort(inOrder);
   // If the times counted from 1970, `inNanoseconds` has made them relative to the first call in the first
   // file. Another client may have begun earlier, so all times are shifted until none is negative.

@@ -1,28 +1,15 @@
 import { InputError } from "../../../model/errors.ts";
-import { EventTable, HistoryRules, nestingProblem } from "../../../model/history/index.ts";
-import type { Event, Evidence, EventType, Json } from "../../../model/index.ts";
+import { EventTable, HistoryRules } from "../../../model/history/index.ts";
+import type { Event, EventType, Json } from "../../../model/index.ts";
 import { inKeyOrder } from "../../../model/key-order.ts";
-import { clockOf, type WrittenTime } from "./clock.ts";
+import { FileClock, type WrittenTime } from "./clock.ts";
 import { wasSet } from "./edn.ts";
 import { type Format, lineOfIndex, type ParsedHistory } from "./history-reader.ts";
 
-/** An event as a foreign format represents it. */
-export interface ForeignEvent extends Evidence {
-  readonly process: number | string;
-  readonly type: EventType;
-  readonly f: string;
-  readonly value: Json;
-}
-
 type Mutable<T> = { -readonly [field in keyof T]: T[field] };
 
-/** What the file says about an event's position. */
-interface SourcePosition {
-  readonly line: number;
-  /** Its number in the file, if it has one. */
-  readonly index: number | undefined;
-  readonly time: WrittenTime;
-}
+/** An event as a foreign file has it. Its index is NaN if the file does not number it. */
+export type ForeignEvent = Mutable<Omit<Event, "time">> & { time: WrittenTime | undefined };
 
 /** A process that reports faults, and whose events belong to no client's operation. */
 const bystander = "nemesis";
@@ -41,10 +28,9 @@ const fileOfOneKey = /[/\\]independent[/\\][^/\\]+[/\\]history\.[^/\\]+$/;
  */
 export class EventList {
   readonly #file: string;
-  /** Until `end`, it has the file's own indexes and times, and NaN for missing ones. */
+  /** Until `end`, it has the file's own indexes and the clock's readings, and NaN for missing ones. */
   readonly #table: EventTable = new EventTable();
-  /** By position: the times that a number cannot hold. */
-  readonly #longTimes: (string | undefined)[] = [];
+  readonly #clock: FileClock = new FileClock();
 
   constructor(file: string) {
     this.#file = file;
@@ -54,27 +40,13 @@ export class EventList {
     return this.#table.length;
   }
 
-  add(foreign: ForeignEvent, { line, index = Number.NaN, time = Number.NaN }: SourcePosition): void {
-    const { process, type, f } = foreign;
-    const problem = nestingProblem(foreign.value);
-    if (problem !== undefined)
-      throw new InputError(`${this.#file}:${line}: ${problem}`, "use values with less nesting");
+  /** It may change the event, and keep it. */
+  add(event: ForeignEvent, line: number): void {
+    const { time, f, value } = event;
+    event.time = time === undefined ? Number.NaN : this.#clock.read(time);
     // A drain that returns a set says nothing about the order of the queue, but a plain array would.
-    const isUnorderedDrain = f === "drain" && wasSet(foreign.value);
-    const value = inKeyOrder(isUnorderedDrain ? { unordered: foreign.value } : foreign.value);
-    if (typeof time === "string") this.#longTimes[this.length] = time;
-
-    const event = { index, time: Number(time), process, type, f, value };
-    // The remaining fields are the evidence, such as the zxid and the server.
-    for (const field in foreign) {
-      if (!(field in event)) Object.assign(event, { [field]: foreign[field as keyof Evidence] });
-    }
-    this.#table.add(event, line);
-  }
-
-  /** Like `add`, for an event of `PlainLines`. */
-  addPlain(event: Event, line: number): void {
-    this.#table.add(event, line);
+    event.value = inKeyOrder(f === "drain" && wasSet(value) ? { unordered: value } : value);
+    this.#table.add(event as Event, line);
   }
 
   /** Throws InputError for events that break a rule of histories. */
@@ -119,22 +91,22 @@ export class EventList {
   /** Gives the events strictly ascending times. */
   #assignTimes(): OddTimes {
     const table = this.#table;
-    const inNanoseconds = this.#clock();
+    const inNanoseconds = this.#clock.converter(table.length);
     const jumpLines: number[] = [];
     let tieCount = 0;
     let greatestTime = -Infinity;
     let greatestAt = 0;
-    let previous: WrittenTime;
+    let previous = Number.NaN;
 
     for (let position = 0; position < table.length; position++) {
-      const written = this.#writtenTimeAt(position);
-      const isTied = written !== undefined && written === previous;
+      const reading = table.timeAt(position);
+      const isTied = reading === previous;
       if (isTied && table.typeAt(position) === "invoke" && table.typeAt(position - 1) !== "invoke")
         tieCount++;
-      previous = written;
+      previous = reading;
 
       // An event comes at least 1 ns after the one before it, also if the clock is coarse or it has no time.
-      const fileTime = inNanoseconds(written);
+      const fileTime = Number.isNaN(reading) ? undefined : inNanoseconds(reading);
       const earliestTime = position === 0 ? (fileTime ?? 0) : table.timeAt(position - 1) + 1;
       const time = fileTime ?? earliestTime;
       table.setTime(position, Math.max(time, earliestTime));
@@ -164,20 +136,6 @@ export class EventList {
         `${this.#file}:${table.lineAt(position)}: this operation ends before the time of line ${table.lineAt(laterAt)}, but begins after that line`,
         "sort the lines by time; if the times are from several clocks, remove them",
       );
-  }
-
-  #clock(): ReturnType<typeof clockOf> {
-    const hasTime = (position: number): boolean => this.#writtenTimeAt(position) !== undefined;
-    const last = this.#table.findLast(hasTime, this.length);
-    if (last === undefined) return () => undefined;
-    let first = 0;
-    while (!hasTime(first)) first++;
-    return clockOf(this.#writtenTimeAt(first)!, this.#writtenTimeAt(last)!, this.length);
-  }
-
-  #writtenTimeAt(position: number): WrittenTime {
-    const time = this.#table.timeAt(position);
-    return Number.isNaN(time) ? undefined : (this.#longTimes[position] ?? time);
   }
 }
 

@@ -1,7 +1,7 @@
 import { stripVTControlCharacters } from "node:util";
 import { InputError } from "../../../model/errors.ts";
-import { parseExactJson } from "../../../model/history/index.ts";
-import type { EventType, Json } from "../../../model/index.ts";
+import { eventTypes, parseExactJson } from "../../../model/history/index.ts";
+import type { Json } from "../../../model/index.ts";
 import { EdnError, parseFirstEdn } from "./edn.ts";
 import { EventList } from "./event-list.ts";
 import type { ParsedHistory, HistoryReader } from "./history-reader.ts";
@@ -64,16 +64,14 @@ export class JepsenLogReader implements HistoryReader {
     const { value, error } = this.#parseValue(rest, mustBeEdn);
     const functionName = f.startsWith("[") ? (nameOfVector([f]) ?? f) : f;
     const event = {
+      index: Number.NaN,
+      time: undefined,
       process,
-      type: this.#texts.intern(type) as EventType,
+      type: eventTypes.find((each) => each === type)!,
       f: this.#texts.intern(functionName),
       value,
     };
-    this.#list.add(error === "" ? event : { ...event, error }, {
-      line: this.#lines.line,
-      time: undefined,
-      index: undefined,
-    });
+    this.#list.add(error === "" ? event : { ...event, error }, this.#lines.line);
   }
 
   /** The first form is the value, and the rest is the error. Invalid EDN stays text, unless `mustBeEdn`. */

@@ -1,21 +1,25 @@
 import { InputError } from "../../../model/errors.ts";
-import { eventTypes, isStat, parseExactJson } from "../../../model/history/index.ts";
+import { isEventType, isStat, MapReader, nestingProblem, parseExactJson, uniqueString } from "../../../model/history/index.ts";
 import { type EventType, type Evidence, type Json, isRecord } from "../../../model/index.ts";
 import { omitUndefined } from "../../support/collections.ts";
 import { isTime, type WrittenTime } from "./clock.ts";
 import { normalizeEvent } from "../../../model/sequential/znodes/index.ts";
 import { EdnError, parseEdn } from "./edn.ts";
 import { EventList } from "./event-list.ts";
-import { TopForms, type TopForm } from "./forms.ts";
+import { TopForms } from "./forms.ts";
 import { textBytesMax, type ParsedHistory, type HistoryReader } from "./history-reader.ts";
 import { nameOfVector } from "./jepsen-log-lines.ts";
-import { Lines } from "./lines.ts";
-import { notations, notPlain, PlainLines } from "./plain-lines.ts";
 import { StringPool } from "./texts.ts";
 
 type Fields = { readonly [name: string]: Json };
 
-const knownTypes: ReadonlySet<unknown> = new Set(eventTypes);
+/** The fields under which a map may hold a whole history. */
+const historyFields = ["history", "events", "operations", "ops"];
+/** All that this file looks at. */
+const usedFields: ReadonlySet<string> = new Set([
+  ..."index time process type f key value error zxid xid server session stat valid?".split(" "),
+  ...historyFields,
+]);
 const notation = {
   "jepsen-edn": { name: "EDN", map: "{:process ..., :type ..., :f ...}" },
   "jepsen-json": { name: "JSON", map: '{"process": ..., "type": ..., "f": ...}' },
@@ -29,30 +33,43 @@ const notation = {
 export class JepsenMapsReader implements HistoryReader {
   readonly #file: string;
   readonly #format: keyof typeof notation;
-  readonly #lines: Lines;
-  readonly #forms: TopForms = new TopForms();
+  readonly #forms: TopForms;
+  readonly #maps: MapReader;
   readonly #list: EventList;
   readonly #texts: StringPool = new StringPool();
-  #plainLines: PlainLines | undefined;
+  /** "read" for `:read`. */
+  readonly #names: Map<string, string> = new Map();
 
   constructor(file: string, format: keyof typeof notation) {
     this.#file = file;
     this.#format = format;
-    this.#lines = new Lines(
-      file,
-      (line) => this.#readLine(line),
-      (bytes, from) => this.#readPlainLine(bytes, from),
-    );
     this.#list = new EventList(file);
+    this.#maps = new MapReader({
+      parseEdn: format === "jepsen-edn" ? (text) => parseEdn(text, this.#texts) : undefined,
+      isUsed: (name) => usedFields.has(bareName(name)),
+    });
+    this.#forms = new TopForms(file, {
+      load: (bytes) => this.#maps.load(bytes),
+      tryRead: (from, line) => {
+        const map = this.#maps.read(from);
+        if (map !== undefined) this.#addMap(map as Fields, line);
+        return map && this.#maps;
+      },
+      take: (text, line) => this.#addMap(this.#parse(text, line), line),
+      refuse: (line, problem) =>
+        this.#inputError(
+          line,
+          problem === "too long" ? `an event is longer than ${textBytesMax} bytes` : `${problem.unexpected}; ${this.#expected()}`,
+        ),
+    });
   }
 
   write(chunk: Uint8Array): void {
-    this.#lines.write(chunk);
+    this.#forms.write(chunk);
   }
 
   end(): ParsedHistory {
-    const lacksLineFeed = this.#lines.end();
-    const warnings = this.#checkEndOfFile(lacksLineFeed);
+    const warnings = this.#checkEndOfFile();
     if (this.#list.length === 0) {
       const firstLine = 1;
       throw this.#inputError(
@@ -64,61 +81,45 @@ export class JepsenMapsReader implements HistoryReader {
   }
 
   /** Throws if the file ends within a form, unless that is only a torn last line. Returns the warnings. */
-  #checkEndOfFile(lacksLineFeed: boolean): string[] {
-    const { unfinishedForm, isList } = this.#forms;
+  #checkEndOfFile(): string[] {
+    const unfinishedForm = this.#forms.end();
     if (unfinishedForm === undefined) return [];
     const problem = `the file ends within ${unfinishedForm.what} that begins here`;
 
     // A program that writes one event on each line may have been cut off in the last one.
-    const isJsonLines = this.#format === "jepsen-json" && !isList;
-    const lacksOnlyLastLine = unfinishedForm.line === this.#lines.line && this.#list.length > 0;
-    if (isJsonLines && lacksOnlyLastLine && lacksLineFeed)
+    const isJsonLines = this.#format === "jepsen-json" && !this.#forms.isList;
+    const lacksOnlyLastLine = unfinishedForm.line === this.#forms.line && this.#list.length > 0;
+    if (isJsonLines && lacksOnlyLastLine)
       return [`${this.#file}:${unfinishedForm.line}: ${problem}; it was left out`];
 
     throw this.#inputError(unfinishedForm.line, `${problem}; expected its end`);
   }
 
-  #readPlainLine(bytes: Uint8Array, from: number): number {
-    if (this.#plainLines === undefined || !this.#forms.isBetweenForms) return notPlain;
-    const end = this.#plainLines.read(bytes, from);
-    if (end !== notPlain) this.#list.addPlain(this.#plainLines.event, this.#lines.line + 1);
-    return end;
+  /** A map is one event, or holds a whole history. */
+  #addMap(parsed: Fields, line: number): void {
+    const map = withoutNamespace(parsed);
+    const events = historyIn(map);
+    if (events === undefined) this.#addEvent(map, line);
+    else for (const event of events) this.#addEvent(withoutNamespace(event), line);
   }
 
-  #readLine(text: string): void {
-    const problem = this.#forms.line(text, this.#lines.line, (form) => this.#readForm(form, text));
-    if (problem !== undefined) throw this.#inputError(this.#lines.line, `${problem}; ${this.#expected()}`);
-    if (this.#forms.pending > textBytesMax) {
-      throw this.#inputError(this.#lines.line, `an event is longer than ${textBytesMax} bytes`);
-    }
-  }
-
-  /** A form is a top-level value of the file: one event, or a map that holds a whole history. */
-  #readForm({ text, line }: TopForm, lastLine: string): void {
-    const parsed = this.#parse(text, line);
-    if (!isRecord(parsed)) throw this.#inputError(line, this.#expected());
-
-    const map = withoutNamespace(parsed as Fields);
-    const events = historyIn(map)?.map(withoutNamespace) ?? [map];
-    for (const event of events) this.#addEvent(event, line);
-    // The nemesis may order its fields differently from the clients.
-    if (typeof map["process"] === "number")
-      this.#plainLines ??= PlainLines.like(
-        lastLine,
-        Object.keys(map),
-        notations[this.#format === "jepsen-edn" ? "edn" : "json"],
-      );
-  }
-
-  #parse(text: string, line: number): unknown {
+  /** The general parser, for the maps that `MapReader` declines. */
+  #parse(text: string, line: number): Fields {
+    let parsed: Json;
     try {
-      return this.#format === "jepsen-edn" ? parseEdn(text, this.#texts) : parseExactJson(text);
+      parsed = this.#format === "jepsen-edn" ? parseEdn(text, this.#texts) : (parseExactJson(text) as Json);
     } catch (error) {
       if (error instanceof SyntaxError) throw this.#inputError(line, "this is not valid JSON");
       if (!(error instanceof EdnError)) throw error;
       const linesBefore = text.slice(0, error.offset).match(/\n/g)?.length ?? 0;
       throw this.#inputError(line + linesBefore, `this is not valid EDN: ${error.message}`);
     }
+    if (!isRecord(parsed)) throw this.#inputError(line, this.#expected());
+    for (const field of Object.values(parsed)) {
+      const problem = nestingProblem(field);
+      if (problem !== undefined) throw new InputError(`${this.#file}:${line}: ${problem}`, "use values with less nesting");
+    }
+    return parsed;
   }
 
   #addEvent(map: Fields, line: number): void {
@@ -136,17 +137,19 @@ export class JepsenMapsReader implements HistoryReader {
     const f = this.#readFunction(map, line);
     const time = this.#readTime(map, line);
 
-    const { index, key, value = null } = map;
-    const event = { process, type, f, value: key === undefined ? value : { key, value }, ...evidenceOf(map) };
-    this.#list.add(event, { line, time, index: ifInteger(index) });
+    const { index, key, value: given = null } = map;
+    const value = key === undefined ? given : { key, value: given };
+    const event = { index: ifInteger(index) ?? Number.NaN, time, process, type, f, value };
+    const evidence = evidenceOf(map);
+    this.#list.add(evidence === undefined ? event : Object.assign(event, evidence), line);
   }
 
   #readType(map: Fields, line: number): EventType {
     const name = this.#nameOf(map["type"]);
-    // "OK" is accepted too. The usual spelling is tested first, so that it keeps its interned string.
-    const type = knownTypes.has(name) ? name : name?.toLowerCase();
-    if (!knownTypes.has(type)) throw this.#fieldError(map, "type", line, "invoke, ok, fail or info");
-    return type as EventType;
+    // "OK" is accepted too.
+    const type = isEventType(name) ? name : name?.toLowerCase();
+    if (!isEventType(type)) throw this.#fieldError(map, "type", line, "invoke, ok, fail or info");
+    return type;
   }
 
   #readProcess(map: Fields, line: number): number | string {
@@ -165,20 +168,25 @@ export class JepsenMapsReader implements HistoryReader {
     return f;
   }
 
-  #readTime(map: Fields, line: number): WrittenTime {
+  #readTime(map: Fields, line: number): WrittenTime | undefined {
     const { time = null } = map;
     if (time === null) return undefined;
     if (!isTime(time)) throw this.#fieldError(map, "time", line, "a number of nanoseconds");
 
     // Jepsen gives the time -1 to events that have none.
-    return Number(time) < 0 ? undefined : time;
+    return typeof time === "number" && time < 0 ? undefined : time;
   }
 
   /** "read" for the keyword `:read` or the text "read"; undefined if there is no name. */
   #nameOf(value: Json | undefined): string | undefined {
     if (typeof value !== "string") return undefined;
-    const nameStart = value.startsWith(":") ? 1 : 0;
-    return nameStart < value.length ? this.#texts.internSlice(value, nameStart, value.length) : undefined;
+    return (this.#names.get(value) ?? this.#addName(value)) || undefined;
+  }
+
+  #addName(written: string): string {
+    const name = uniqueString(written.replace(/^:/, ""));
+    this.#names.set(written, name);
+    return name;
   }
 
   #fieldError(map: Fields, field: string, line: number, expected: string): InputError {
@@ -205,9 +213,11 @@ export class JepsenMapsReader implements HistoryReader {
  */
 function withoutNamespace(map: Fields): Fields {
   if (map["type"] !== undefined) return map;
-  return Object.fromEntries(
-    Object.entries(map).map(([name, value]) => [name.replace(/^(?:.*\/|:)/, ""), value]),
-  );
+  return Object.fromEntries(Object.entries(map).map(([name, value]) => [bareName(name), value]));
+}
+
+function bareName(name: string): string {
+  return name.replace(/^(?:.*\/|:)/, "");
 }
 
 /** The events of a map that holds a whole history; undefined if it holds none. */
@@ -215,7 +225,7 @@ function historyIn(map: Fields): readonly Fields[] | undefined {
   const isEvent = map["type"] !== undefined;
   if (isEvent) return undefined;
 
-  const list = [map["history"], map["events"], map["operations"], map["ops"]].find(Array.isArray);
+  const list = historyFields.map((name) => map[name]).find(Array.isArray);
   const isHistory = list?.every((item) => isRecord(item));
   return isHistory === true ? (list as readonly Fields[]) : undefined;
 }

@@ -77,7 +77,7 @@ export function headerOfWholeHistory(
   const beginning = bytesAt(path, 0, detectionBytes);
   const header = wholeBeginning.exec(beginning.toString())?.[0];
   if (header === undefined) return undefined;
-  const lines = new HistoryLines({ file: path }, { take: () => {} });
+  const lines = new HistoryLines({ file: path }, () => {});
   lines.write(Buffer.from(header));
   return lines.declared === undefined ? {} : { declared: lines.declared };
 }

@@ -168,16 +168,19 @@ describe("detection", () => {
   });
 });
 
-test.each(["jepsen-edn", "jepsen-log", "etcd-report", "zabcheck"] as const)(
-  "an endless line is an error and does not exhaust memory (%s)",
-  (format) => {
-    const reader = readerFor(format);
-    const chunk = new Uint8Array(1 << 20).fill(97);
-    expect(() => {
-      for (let i = 0; i < 100; i++) reader.write(chunk);
-    }).toThrow(/file:1: the line is longer than \d+ bytes/);
-  },
-);
+test.each([
+  ["jepsen-edn", "an event"],
+  ["jepsen-log", "the line"],
+  ["etcd-report", "an operation"],
+  ["zabcheck", "the line"],
+] as const)("an endless event is an error and does not exhaust memory (%s)", (format, what) => {
+  const reader = readerFor(format);
+  const chunk = new Uint8Array(1 << 20).fill(97);
+  reader.write(Buffer.from("{"));
+  expect(() => {
+    for (let i = 0; i < 100; i++) reader.write(chunk);
+  }).toThrow(new RegExp(`file:1: ${what} is longer than \\d+ bytes`));
+});
 
 test("a file that does not exist is an error that says so", async () => {
   await expect(readHistory("/nowhere/history.edn")).rejects.toThrow("there is no such file");

@@ -1,10 +1,9 @@
-import { EventTable, HistoryLines, HistoryRules, type LineSink } from "../../../model/history/index.ts";
+import { EventTable, HistoryLines, HistoryRules } from "../../../model/history/index.ts";
 import type { Event } from "../../../model/index.ts";
 import { normalizeEvent } from "../../../model/sequential/znodes/index.ts";
 import { omitUndefined } from "../../support/collections.ts";
 import { EventList } from "./event-list.ts";
 import { lineOfIndex, tornWarnings, type ParsedHistory, type HistoryReader } from "./history-reader.ts";
-import { notations, notPlain, PlainLines } from "./plain-lines.ts";
 
 /** Turns the events of a file into a history. */
 interface Collector {
@@ -21,21 +20,10 @@ export class ZabcheckReader implements HistoryReader {
   readonly #lines: HistoryLines;
   /** The first event chooses it. */
   #collector: Collector | undefined;
-  #plainLines: PlainLines | undefined;
 
   constructor(file: string) {
     this.#file = file;
-    const sink: LineSink = {
-      take: (event, text) => {
-        this.#addEvent(event);
-        if (typeof event.process !== "number" || event.session !== undefined) return;
-        this.#plainLines ??= PlainLines.like(text, Object.keys(event), notations.json);
-        // Only now are lines offered one by one. That would slow down a history of ZooKeeper, which has none.
-        if (this.#plainLines !== undefined)
-          sink.recognise ??= (bytes, from) => this.#readPlainLine(bytes, from);
-      },
-    };
-    this.#lines = new HistoryLines({ file, normalize: normalizeEvent }, sink);
+    this.#lines = new HistoryLines({ file, normalize: normalizeEvent }, (event) => this.#addEvent(event));
   }
 
   write(chunk: Uint8Array): void {
@@ -48,12 +36,6 @@ export class ZabcheckReader implements HistoryReader {
     const history = (this.#collector ?? new WholeHistory(this.#file)).end(warnings);
     const { partial, declared } = this.#lines;
     return { ...history, ...omitUndefined({ partial, declared }) };
-  }
-
-  #readPlainLine(bytes: Uint8Array, from: number): number {
-    const end = this.#plainLines!.read(bytes, from);
-    if (end !== notPlain) this.#addEvent(this.#plainLines!.event);
-    return end;
   }
 
   #addEvent(event: Event): void {
@@ -94,8 +76,8 @@ class Excerpt implements Collector {
     this.#list = new EventList(file);
   }
 
-  add({ index, time, ...event }: Event, line: number): void {
-    this.#list.add(event, { line, index, time });
+  add(event: Event, line: number): void {
+    this.#list.add(event, line);
   }
 
   end(warnings: readonly string[]): ParsedHistory {

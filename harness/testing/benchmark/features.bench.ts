@@ -3,10 +3,12 @@ import { mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, statSync, sy
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { Command as Program } from "commander";
+import { maxBy } from "../../../checkers/support/collections.ts";
 import { Random } from "../../../model/index.ts";
 import { diagnosisRows } from "./diagnosis-rows.ts";
 import { type Cost, excessesOf, growthOf, sizeFactor } from "./growth.ts";
 import { illegalRows } from "./illegal-rows.ts";
+import { layoutRows } from "./layout-rows.ts";
 import { objectRows } from "./object-rows.ts";
 import { type Row, zabcheck } from "./row.ts";
 import { runRows } from "./run-rows.ts";
@@ -58,7 +60,7 @@ function measure(row: Row, size: number): { readonly ours: Cost; readonly theirs
   const folder = join(scratch, `${row.name} ${size}`.replaceAll(/\W+/g, "-"));
   mkdirSync(folder);
   process.chdir(folder);
-  const command = row.prepare(size, new Random(flags.seed).fork(row.name));
+  const command = row.prepare(size, new Random(flags.seed).fork(row.family ?? row.name));
   const ours = costOf(process.execPath, ...command);
   const peer = process.env["PORCUPINE"];
   const theirs = peer && row.porcupine ? costOf(peer, ...row.porcupine(command)) : undefined;
@@ -73,8 +75,25 @@ function describe({ ours, theirs }: ReturnType<typeof measure>): string {
   return text(ours) + (theirs === undefined ? "" : ` (Porcupine: ${text(theirs)}, exit ${theirs.exit})`);
 }
 
+type Measured = ReturnType<typeof measure> & { readonly row: Row };
+
+/** The slowest row for each byte, and the slowest beside Porcupine. */
+function describeWorst(family: readonly Measured[]): string {
+  const worstBy = (ratioOf: (each: Measured) => number, what: string): string => {
+    const worst = maxBy(family, ratioOf)!;
+    return `- "${worst.row.name}" takes ${ratioOf(worst).toFixed(2)} times as long ${what}.\n`;
+  };
+  const first = family[0]!;
+  const perByte = ({ ours }: Measured): number => ours.cpuSeconds / ours.inputBytes;
+  return (
+    worstBy((each) => perByte(each) / perByte(first), `for each byte as "${first.row.name}"`) +
+    (first.theirs ? worstBy(({ ours, theirs }) => ours.cpuSeconds / theirs!.cpuSeconds, "as Porcupine") : "")
+  );
+}
+
+const measured: Measured[] = [];
 const pattern = new RegExp(program.args[0] ?? "");
-const rows = [...objectRows, ...illegalRows, ...zookeeperRows, ...diagnosisRows, ...runRows];
+const rows = [...layoutRows, ...objectRows, ...illegalRows, ...zookeeperRows, ...diagnosisRows, ...runRows];
 const start = measure({ name: "start", prepare: () => zabcheck("--version") }, 0).ours;
 console.log(`seed ${flags.seed}${flags.keep === true ? `, inputs in ${scratch}` : ""}\n`);
 console.log("| work | usual size | usual | ten times | growth | flags |\n|-|-:|-:|-:|-:|-|");
@@ -83,6 +102,7 @@ for (const row of rows.filter(({ name }) => pattern.test(name))) {
   const size = Math.ceil((row.size ?? 0) * flags.scale);
   const usual = measure(row, size);
   const large = size === 0 ? undefined : measure(row, sizeFactor * size);
+  if (row.family !== undefined) measured.push({ row, ...(large ?? usual) });
   const exits = [usual, large].flatMap((each) => each?.ours.exit ?? []);
   const flagged = [
     ...(large === undefined ? [] : excessesOf(start, usual.ours, large.ours)),
@@ -93,4 +113,6 @@ for (const row of rows.filter(({ name }) => pattern.test(name))) {
   console.log(`| ${cells.join(" | ")} |`);
   if (flagged.length > 0) process.exitCode = 1;
 }
+for (const [name, family] of Map.groupBy(measured, ({ row }) => row.family))
+  process.stdout.write(`\nThe worst ${name}:\n\n${describeWorst(family)}`);
 if (flags.keep !== true) rmSync(scratch, { recursive: true });

@@ -9,6 +9,8 @@ export type Command = readonly string[];
 export interface Row {
   /** Ends with the unit of its size. */
   readonly name: string;
+  /** The rows of a family get the same random numbers. Each is compared with the first, and the worst is named. */
+  readonly family?: string;
   /** The usual one. Without it, the row is timed once. */
   readonly size?: number;
   /** The right exit codes; by default 0. */

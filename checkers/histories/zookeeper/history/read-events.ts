@@ -2,7 +2,6 @@ import {
   nameOfNode,
   byIndex,
   bystanders,
-  type EventHead,
   HistoryRules,
   type Event,
   isResponse,
@@ -73,7 +72,7 @@ export class CallReader {
   /** By process: the index of its last such read. */
   readonly #otherRequests = new Map<Event["process"], number>();
   #firstUnknownRequest: ZookeeperHistory["unknown"];
-  readonly #locate: (event: EventHead) => string;
+  readonly #locate: (event: Event) => string;
   readonly #ops = new Set<ClientRequest["op"]>();
   readonly #globalSessions = new Set<string>();
   #firstIndex: number | undefined;
@@ -81,7 +80,7 @@ export class CallReader {
   operations = 0;
 
   /** `locate` names an event in error messages. */
-  constructor(events: RecordedEvents, locate: (event: EventHead) => string = byIndex) {
+  constructor(events: RecordedEvents, locate: (event: Event) => string = byIndex) {
     this.#events = events;
     this.#locate = locate;
     this.#rules = new HistoryRules(locate, (event: Event) => this.#createCall(event));

@@ -30,16 +30,10 @@ export interface FiledHistory {
 export function readZookeeperFile(file: string): FiledHistory {
   const events = new FiledEvents(file);
   const reader = new CallReader(events, () => lines.location);
-  const lines = new HistoryLines(
-    { file, normalize: normalizeEvent },
-    {
-      needsOffsets: true,
-      take: (event) => {
-        reader.addEvent(event);
-        events.table.addInFile(event, lines.lineAt);
-      },
-    },
-  );
+  const lines = new HistoryLines({ file, normalize: normalizeEvent }, (event) => {
+    reader.addEvent(event);
+    events.table.addInFile(event, lines.lineAt);
+  });
   let torn: TornLine | undefined;
   try {
     for (const chunk of chunksOf(file)) lines.write(chunk);

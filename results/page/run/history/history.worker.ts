@@ -61,7 +61,7 @@ async function seek(index: number, from: number): Promise<Event | undefined> {
 
 /** Reads the file once more, because the columns do not hold the responses. */
 async function forEachEvent(take: (event: Event) => void): Promise<void> {
-  const lines = new HistoryLines({ file: "history.jsonl", isLenient: true }, { take });
+  const lines = new HistoryLines({ file: "history.jsonl", isLenient: true }, take);
   const response = await fetch(address, { cache: "no-cache" });
   if (!response.ok) throw new Error(`The server responds with status ${response.status}.`);
   try {
