@@ -12,8 +12,7 @@ export function canonicalJson(value: Json | undefined): string {
 export function inKeyOrder(value: Json): Json {
   if (typeof value !== "object" || value === null) return value;
   if (Array.isArray(value)) {
-    const isFlat = value.every((item) => typeof item !== "object" || item === null);
-    if (isFlat) return value;
+    if (!hasObject(value as readonly Json[])) return value;
     const items = (value as readonly Json[]).map(inKeyOrder);
     // A part that was in order comes back as the same object, so `!==` finds those that have changed.
     const hasChangedItem = items.some((item, index) => item !== value[index]);
@@ -25,4 +24,13 @@ export function inKeyOrder(value: Json): Json {
   const hasSortedNames = fields.every(([name], index) => index === 0 || name > fields[index - 1]![0]);
   if (hasSortedNames && newFields.every(([, field], index) => field === fields[index]![1])) return value;
   return Object.fromEntries(newFields.sort(([one], [other]) => (one < other ? -1 : 1)));
+}
+
+/** Every event of a foreign history passes here, so it allocates nothing. */
+function hasObject(list: readonly Json[]): boolean {
+  for (let at = 0; at < list.length; at++) {
+    const item = list[at];
+    if (typeof item === "object" && item !== null && (!Array.isArray(item) || hasObject(item))) return true;
+  }
+  return false;
 }

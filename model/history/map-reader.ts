@@ -1,7 +1,7 @@
 import type { Json } from "../json.ts";
 import { LongTime, parseExactJson } from "./long-integers.ts";
-import { literalBytesMax, MapKey, MapKeys } from "./map-keys.ts";
-import { TokenCache, tokenBytesMax } from "./token-cache.ts";
+import { literalBytesMax, MapKey, MapKeys, uniqueString } from "./map-keys.ts";
+import { TokenCache } from "./token-cache.ts";
 
 /** The fields of an event as its file has them. A missing one may be there as undefined. */
 export type EventFields = { time?: Json | LongTime | undefined; [name: string]: unknown };
@@ -23,8 +23,11 @@ const isAtomByte = Uint8Array.from({ length: 256 }, (_, code) =>
 );
 /** Far below the general parsers' limit, which so need not be checked. */
 const depthMax = 32;
-/** Up to this length, the general parser makes a string that V8 compares faster. */
-const shortStringBytes = 14;
+/** Such short strings in an event's own fields are names, which are compared very often. */
+const nameBytesMax = 24;
+/** The beginning by which an inner map is looked up. That of a Stat has its first two zxids. */
+const mapPrefixBytes = 40;
+const noSlot = -1;
 const longTimeDigitsMax = 21;
 const powersOfTen = Float64Array.of(1, 10, 100, 1000, 10_000);
 
@@ -44,7 +47,9 @@ export class MapReader {
   readonly #isEdn: boolean;
   readonly #parse: (text: string) => unknown;
   readonly #keys: MapKeys;
-  readonly #tokens = new TokenCache();
+  readonly #tokens = new TokenCache(16);
+  /** For the maps within a value, such as the Stat that each read of a znode repeats. */
+  #innerMaps: TokenCache | undefined;
   readonly #utf8 = new TextDecoder("utf-8", { fatal: true });
   /** The items of the open lists. */
   readonly #items: Json[] = [];
@@ -61,7 +66,7 @@ export class MapReader {
 
   /** Takes the bytes that `read` refers to. Its copy ends with zeros, at which every loop stops. */
   load(bytes: Uint8Array): void {
-    const length = bytes.length + 2 * literalBytesMax;
+    const length = bytes.length + 3 * literalBytesMax;
     if (length > this.#bytes.length) {
       this.#bytes = new Uint8Array(length);
       this.#view = new DataView(this.#bytes.buffer);
@@ -97,7 +102,8 @@ export class MapReader {
       this.lineFeeds += literal.lineFeeds;
 
       const isUsed = map !== undefined && key.isUsed;
-      const value = this.#readValue(key, isUsed, depth);
+      const isInnerMap = depth === 1 && isUsed && this.#bytes[this.end] === openBrace;
+      const value = isInnerMap ? this.#readInnerMap(key) : this.#readValue(key, isUsed, depth);
       if (value === undefined) return false;
       if (!isUsed) continue;
       if (depth === 0) setEventField(map, key.name, value);
@@ -105,6 +111,18 @@ export class MapReader {
     }
     this.end++;
     return true;
+  }
+
+  /** `normalizeEvent` changes an event's value and the maps in its lists, but not these. So they are shared. */
+  #readInnerMap(key: MapKey): Json | undefined {
+    const { end: from, lineFeeds } = this;
+    const cache = (this.#innerMaps ??= new TokenCache(64));
+    const slot = cache.slotOf(this.#view, from, from + mapPrefixBytes);
+    this.end += cache.match(slot, this.#view, from);
+    if (this.end > from) return cache.valueAt(slot);
+    const map = this.#readValue(key, true, 1) as Json | undefined;
+    if (map !== undefined && this.lineFeeds === lineFeeds) cache.set(slot, this.#view, from, this.end, map);
+    return map;
   }
 
   /** Moves to the closing brace if only blanks come before it. */
@@ -143,7 +161,7 @@ export class MapReader {
   #readValue(key: MapKey, isUsed: boolean, depth: number): Json | LongTime | undefined {
     const byte = this.#bytes[this.end]!;
     if (isDigit(byte) || byte === minus) return this.#readNumber(isUsed, depth === 0 && key.name === "time");
-    if (byte === quote) return this.#readString(isUsed);
+    if (byte === quote) return this.#readString(isUsed, depth === 0);
     if (isAtomByte[byte] === 1) return this.#readToken(this.end, this.#atomEnd(this.end));
     if (depth === depthMax) return undefined;
     if (byte === openBracket) return this.#readList(key, isUsed, depth + 1, closeBracket);
@@ -185,13 +203,9 @@ export class MapReader {
 
     const itemEnd = this.#itemCount;
     this.#itemCount = firstItem;
-    // `normalizeEvent` changes maps in place, so events must not share them.
-    if (this.end - from > tokenBytesMax || this.#mapCount > mapCount) return this.#items.slice(firstItem, itemEnd);
-    const known = this.#tokens.find(this.#view, from, this.end);
-    if (known !== undefined) return known;
-    const list = this.#items.slice(firstItem, itemEnd);
-    this.#tokens.add(this.#view, from, this.end, list);
-    return list;
+    const slot = this.#mapCount > mapCount ? noSlot : this.#slotOf(from);
+    const known = this.#find(slot, from);
+    return known === undefined ? this.#remember(slot, from, this.#items.slice(firstItem, itemEnd)) : known;
   }
 
   #readNumber(isUsed: boolean, isTime: boolean): Json | LongTime | undefined {
@@ -229,7 +243,7 @@ export class MapReader {
     return number;
   }
 
-  #readString(isUsed: boolean): Json | undefined {
+  #readString(isUsed: boolean, mayBeName: boolean): Json | undefined {
     const bytes = this.#bytes;
     const from = this.end;
     let isPlain = true;
@@ -240,7 +254,14 @@ export class MapReader {
       isPlain = false;
     }
     this.end = at + 1;
-    return isPlain && !isUsed ? null : this.#readToken(from, at + 1, isPlain);
+    if (!isPlain) return this.#readToken(from, this.end);
+    if (!isUsed) return null;
+
+    const slot = this.#slotOf(from);
+    const known = this.#find(slot, from);
+    if (known !== undefined) return known;
+    const text = this.#utf8.decode(bytes.subarray(from + 1, at));
+    return this.#remember(slot, from, mayBeName && text.length <= nameBytesMax ? uniqueString(text) : text);
   }
 
   #atomEnd(from: number): number {
@@ -250,24 +271,33 @@ export class MapReader {
     return at;
   }
 
-  #readToken(from: number, to: number, isPlainString: boolean = false): Json | undefined {
+  /** Gives a text to the general parser, unless its value is known. */
+  #readToken(from: number, to: number): Json | undefined {
     this.end = to;
-    if (to - from > tokenBytesMax) return this.#parseToken(from, to, isPlainString);
-    let value = this.#tokens.find(this.#view, from, to);
-    if (value !== undefined) return value;
-    value = this.#parseToken(from, to, isPlainString);
-    if (value !== undefined) this.#tokens.add(this.#view, from, to, value);
-    return value;
-  }
-
-  #parseToken(from: number, to: number, isPlainString: boolean): Json | undefined {
-    if (isPlainString && to - from > shortStringBytes)
-      return this.#utf8.decode(this.#bytes.subarray(from + 1, to - 1));
+    const slot = this.#slotOf(from);
+    const known = this.#find(slot, from);
+    if (known !== undefined) return known;
     try {
-      return this.#parse(this.#utf8.decode(this.#bytes.subarray(from, to))) as Json;
+      return this.#remember(slot, from, this.#parse(this.#utf8.decode(this.#bytes.subarray(from, to))) as Json);
     } catch {
       return undefined;
     }
+  }
+
+  // These three are about the text from `from` to `end`.
+
+  #slotOf(from: number): number {
+    return this.end - from > this.#tokens.bytesMax ? noSlot : this.#tokens.slotOf(this.#view, from, this.end);
+  }
+
+  #find(slot: number, from: number): Json | undefined {
+    const isKnown = slot !== noSlot && this.#tokens.match(slot, this.#view, from) === this.end - from;
+    return isKnown ? this.#tokens.valueAt(slot) : undefined;
+  }
+
+  #remember(slot: number, from: number, value: Json): Json {
+    if (slot !== noSlot) this.#tokens.set(slot, this.#view, from, this.end, value);
+    return value;
   }
 }
 

@@ -1,49 +1,64 @@
 import type { Json } from "../json.ts";
 
 const slotBits = 13;
-/** A slot has the length of a text, and then its bytes. */
-const slotWords = 16;
-
-/** The longest text that a `TokenCache` takes. */
-export const tokenBytesMax: number = 4 * (slotWords - 1);
 
 /**
- * The values of short texts, by their bytes. A history repeats few of them very often, so its events share
- * them, and each is parsed once. A text has one slot, and drives out the one that was there.
+ * The values of texts, by their bytes. A history repeats few of them very often, so its events share them, and
+ * each is parsed once. A text has one slot, and drives out the one that was there. Views must have `bytesMax`
+ * bytes after the text's beginning.
  */
 export class TokenCache {
-  readonly #words = new Int32Array(slotWords << slotBits);
+  /** The longest text that it keeps. */
+  readonly bytesMax: number;
+  /** A slot has the length of a text, and then its bytes. */
+  readonly #slotWords: number;
+  readonly #words: Int32Array;
   readonly #values: Json[] = Array<Json>(1 << slotBits).fill(null);
-  /** That of the last `find`. */
-  #slot = 0;
 
-  /** The view must have three more bytes after `to`. */
-  find(view: DataView, from: number, to: number): Json | undefined {
-    const lastAt = from + ((to - from - 1) & ~3);
-    const last = lastWord(view, lastAt, to);
-    let hash = last;
-    for (let at = from; at < lastAt; at += 4)
-      hash = Math.imul(hash ^ (hash >>> 15), 0x85ebca6b) ^ view.getInt32(at, true);
-    const slot = (this.#slot = Math.imul(hash ^ (hash >>> 15), 0x9e3779b1) >>> (32 - slotBits));
-
-    const words = this.#words;
-    let word = slot * slotWords;
-    if (words[word++] !== to - from) return undefined;
-    for (let at = from; at < lastAt; at += 4) if (words[word++] !== view.getInt32(at, true)) return undefined;
-    return words[word] === last ? this.#values[slot] : undefined;
+  constructor(slotWords: number) {
+    this.bytesMax = 4 * (slotWords - 1);
+    this.#slotWords = slotWords;
+    this.#words = new Int32Array(slotWords << slotBits);
   }
 
-  /** Adds the text that the last `find` has missed. */
-  add(view: DataView, from: number, to: number, value: Json): void {
-    let word = this.#slot * slotWords;
+  /** The slot for these bytes: a whole text, or the beginning of one whose end is not known yet. */
+  slotOf(view: DataView, from: number, to: number): number {
+    let hash = 0;
+    let at = from;
+    for (; at + 4 < to; at += 4) hash = mixed(hash, view.getInt32(at, true));
+    return mixed(hash, lastWord(view, at, to)) >>> (32 - slotBits);
+  }
+
+  /** The length of the slot's text if that stands at `from`; otherwise 0. */
+  match(slot: number, view: DataView, from: number): number {
+    const words = this.#words;
+    let word = slot * this.#slotWords;
+    const to = from + words[word++]!;
+    let at = from;
+    for (; at + 4 < to; at += 4) if (words[word++] !== view.getInt32(at, true)) return 0;
+    return words[word] === lastWord(view, at, to) ? to - from : 0;
+  }
+
+  valueAt(slot: number): Json {
+    return this.#values[slot] as Json;
+  }
+
+  set(slot: number, view: DataView, from: number, to: number, value: Json): void {
+    if (to - from > this.bytesMax) return;
+    let word = slot * this.#slotWords;
     this.#words[word++] = to - from;
-    for (let at = from; at < to; at += 4)
-      this.#words[word++] = to - at > 4 ? view.getInt32(at, true) : lastWord(view, at, to);
-    this.#values[this.#slot] = value;
+    let at = from;
+    for (; at + 4 < to; at += 4) this.#words[word++] = view.getInt32(at, true);
+    this.#words[word] = lastWord(view, at, to);
+    this.#values[slot] = value;
   }
 }
 
 /** One to four bytes. The shift drops those after `to`. */
-function lastWord(view: DataView, from: number, to: number): number {
-  return view.getInt32(from, true) << (32 - 8 * (to - from));
+function lastWord(view: DataView, at: number, to: number): number {
+  return view.getInt32(at, true) << (8 * (at + 4 - to));
+}
+
+function mixed(hash: number, word: number): number {
+  return Math.imul(hash ^ (hash >>> 15) ^ word, 0x9e3779b1);
 }

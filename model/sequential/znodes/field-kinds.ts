@@ -112,18 +112,20 @@ export function readInteger(value: Json): Json {
   return Number.isSafeInteger(number) ? number : value;
 }
 
-const writtenSession = /^0x(?:0|[1-9a-f][\da-f]*)$/;
+export function isWrittenSession(value: Json): boolean {
+  return value === "0x0" || (typeof value === "string" && /^0x[1-9a-f][\da-f]*$/.test(value));
+}
 
 /** A session's id in hex, without a sign: Java's are negative from server 128 on. A name stays. */
 export function readSession(value: Json): Json {
-  if (typeof value === "string" && writtenSession.test(value)) return value;
+  if (isWrittenSession(value)) return value;
   const id = bigIntegerOf(value);
   if (id === undefined || id < -(2n ** 63n) || id >= 2n ** 64n) return value;
   return `0x${BigInt.asUintN(64, id).toString(16)}`;
 }
 
 export function readStat(value: Json): Json {
-  if (isStat(value) && writtenSession.test(value.ephemeralOwner)) return value;
+  if (isStat(value) && isWrittenSession(value.ephemeralOwner)) return value;
   const isTuple = Array.isArray(value) && value.length === statFields.length;
   if (!isTuple && !isRecord(value)) return value;
 

@@ -126,7 +126,7 @@ function checkNames(event: Event, value: JsonObject): void {
 }
 
 function checkFields(event: Event, value: JsonObject, fields: readonly Field[], place = ""): void {
-  for (const [name, kind, presence] of fields) {
+  for (const { 0: name, 1: kind, 2: presence } of fields) {
     if (presence !== "optional" || value[name] !== undefined) checkField(event, value, name, kind, place);
   }
 }

@@ -1,5 +1,5 @@
 import { type Json, isRecord } from "../../json.ts";
-import { fieldKinds, readInteger, readSession, readStat } from "./field-kinds.ts";
+import { fieldKinds, isWrittenSession, readInteger, readSession, readStat } from "./field-kinds.ts";
 import { operationNamed } from "./history-fields.ts";
 import { watchesProcess } from "./history-form.ts";
 import {
@@ -34,7 +34,8 @@ export function normalizeEvent(parsed: unknown): void {
   if (!isRecord(parsed)) return;
   const event = parsed as Fields;
   const { process, f, value } = event;
-  if (event["session"] !== undefined) setOrDelete(event, "session", readSession(event["session"]));
+  const { session } = event;
+  if (session !== undefined && !isWrittenSession(session)) setOrDelete(event, "session", readSession(session));
   if (!isRecord(value)) return;
 
   const op = typeof f === "string" ? operationNamed(f) : undefined;
@@ -107,12 +108,13 @@ function normalizeEvidence(event: Fields): void {
 }
 
 function normalizeFields(value: Fields, fields: readonly Field[] | undefined): void {
-  for (const [name, kind, presence] of fields ?? []) {
+  for (const { 0: name, 1: kind, 2: presence } of fields ?? []) {
     const given = value[name];
     if (given === undefined) continue;
     const { is, read } = fieldKinds[kind];
+    const normal = read === undefined ? given : read(given);
     if (given === null && presence === "optional" && !is(null)) delete value[name];
-    else if (read !== undefined) value[name] = read(given);
+    else if (normal !== given) value[name] = normal;
   }
 }
 

@@ -6,9 +6,7 @@ import { firstAtLeast } from "../../../../model/ascending.ts";
 export type CallLists = CompletionLists & InvocationLists;
 
 interface CompletionLists {
-  /** Operations with a completion, in the order of the completions. */
-  readonly completed: readonly ZnodeCall[];
-  /** Those among `completed` that a server has accepted or rejected, unlike those that timed out. */
+  /** The operations that a server has accepted or rejected, in the order of their completions. */
   readonly answered: readonly ZnodeCall[];
   /** Transactions below this zxid may be older than the history. Infinity if no response has a zxid. */
   readonly floor: Zxid;
@@ -34,7 +32,6 @@ interface InvocationLists {
 }
 
 export class CompletionListsBuilder {
-  readonly #completed: ZnodeCall[] = [];
   readonly #answered: ZnodeCall[] = [];
   /** The least zxid among the `writesWithZxid` writes, and among all other responses. */
   #firstWrite: Zxid = Infinity;
@@ -44,7 +41,6 @@ export class CompletionListsBuilder {
 
   /** Adds a call whose outcome is known. Call it in the order of the completions. */
   add(call: ZnodeCall): void {
-    this.#completed.push(call);
     if (!call.isAnswered) return;
     this.#answered.push(call);
     const { zxid, op, session } = call;
@@ -65,7 +61,6 @@ export class CompletionListsBuilder {
 
   build(): CompletionLists {
     return {
-      completed: this.#completed,
       answered: this.#answered,
       // A read has the zxid of the last transaction before it, which may itself be older than the history.
       floor: this.#firstWrite === Infinity ? this.#firstRead + 1 : this.#firstWrite,

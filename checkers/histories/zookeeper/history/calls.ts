@@ -41,14 +41,30 @@ export const anyVersion = -1;
 /** A write, or one part of a multi. */
 export type WritePart = SubRequest | Extract<WriteRequest, { op: "setACL" }>;
 
-const flags = { setsWatches: 1, isFinal: 2, hasOwnZxid: 4 } as const;
+const flags = { setsWatches: 1, isFinal: 2, hasOwnZxid: 4, mayHaveMoreIdentities: 8 } as const;
+
+/** What most calls do not have. Those share `usual`. */
+class RareFields {
+  mode: CreateMode | undefined = undefined;
+  /** Kept only if path, data, version and mode do not describe the request completely. */
+  request: JsonObject | undefined = undefined;
+  syncedSince: number | undefined = undefined;
+  identities: readonly AuthId[] = noIdentities;
+  /** The error of a rejected request, or the path of the created node. */
+  errorOrCreatedPath = "";
+  /** The names that a getChildren returned, the results of a multi's parts, or the result of a rarer read. */
+  result: readonly string[] | readonly SubResult[] | ZnodeResult | undefined = undefined;
+}
+
+export const noIdentities: readonly AuthId[] = [];
+const usual = new RareFields();
 
 /**
  * One operation of a client: an invocation and its outcome. A call holds only what checks use. The history
  * keeps the events, which are read again when they are shown.
  *
- * A history has millions of calls. To keep them small, values that exclude each other share a private field,
- * and booleans are bits. The getters hide that.
+ * A history has millions of calls. To keep them small, rare fields are apart, and booleans are bits. The
+ * getters hide that.
  */
 export class ZnodeCall {
   readonly kind: OperationKind;
@@ -56,13 +72,6 @@ export class ZnodeCall {
   /** The data that a create or setData writes or that a getData has read; undefined if unknown. */
   data: string | null | undefined;
   readonly version: number;
-  readonly mode: CreateMode | undefined;
-  /** The index of the invocation of the sync that this read follows; undefined for plain reads. */
-  syncedSince: number | undefined;
-  /** The identities with which the connection was authenticated when it sent the request. */
-  identities: readonly AuthId[] = noIdentities;
-  /** True if the history does not show whether an addAuth has given it more. */
-  mayHaveMoreIdentities = false;
   /** The request's number, which its transaction repeats. */
   xid: number | undefined = undefined;
   /** The indexes of the invocation and of the completion; `neverCompleted` if there is no completion. */
@@ -76,26 +85,19 @@ export class ZnodeCall {
   server: string;
   /** The Stat that the response shows of `path` or of the created node; undefined for other answers. */
   stat: Stat | undefined = undefined;
-  /** The error of a rejected request, or the path of the created node. */
-  #errorOrCreatedPath = "";
-  /** The names that a getChildren returned, the results of a multi's parts, or the result of a rarer read. */
-  #result: readonly string[] | readonly SubResult[] | ZnodeResult | undefined = undefined;
+  #rare: RareFields = usual;
   #flags = 0;
   /** The request's path, shared with the other calls on it. */
   readonly #seenPath: SeenZnodePath;
-  /** Kept only if the fields above do not describe the request completely. */
-  readonly #request: JsonObject | undefined;
-  readonly #events: RecordedEvents;
 
   /** The form of the invocation must have been checked. */
-  constructor(invocation: Event, kind: OperationKind, paths: SeenZnodePaths, events: RecordedEvents) {
+  constructor(invocation: Event, kind: OperationKind, paths: SeenZnodePaths) {
     const { index, process, session, server = unknownServer } = invocation;
     this.kind = kind;
     this.process = process;
     this.invokedAt = index;
     this.session = session || `${unknownSessionPrefix}${index}`;
     this.server = server;
-    this.#events = events;
 
     const request = fieldsOf(invocation.value);
     const { path, data, version, mode, watch, acl, ttlMs } = request;
@@ -103,13 +105,13 @@ export class ZnodeCall {
     this.#seenPath = paths.intern(typeof path === "string" ? path : "");
     this.data = op === "create" || op === "setData" ? (data as string | null) : undefined;
     this.version = typeof version === "number" ? version : anyVersion;
-    this.mode = op === "create" ? (mode as CreateMode) : undefined;
+    if (op === "create") this.ownRareFields.mode = mode as CreateMode;
     // The fields above describe a plain request completely, so its object can be freed.
     const hasRareFields = acl !== undefined || ttlMs !== undefined;
-    this.#request = kind.isPlain && !hasRareFields ? undefined : request;
+    if (!kind.isPlain || hasRareFields) this.ownRareFields.request = request;
 
     // A composite operation is a sync and a read in one, so it is its own sync.
-    this.syncedSince = kind.isComposite ? index : undefined;
+    if (kind.isComposite) this.syncedSince = index;
     const asksForWatch = watch === true || op === "addWatch" || op === "setWatches";
     if (asksForWatch) this.#flags |= flags.setsWatches;
     if (isFinalRead(invocation)) this.#flags |= flags.isFinal;
@@ -134,10 +136,10 @@ export class ZnodeCall {
     checkResponse(completion, op);
     const result = fieldsOf(completion.value) as ZnodeResult;
     // A rejected multi has results, too.
-    if (op === "multi") this.#result = result.results;
-    else if (!this.isWrite && !this.readsTree && this.outcome === "ok") this.#result = result;
-    if (this.outcome === "ok") this.#recordSuccess(result, paths);
-    else this.#errorOrCreatedPath = error;
+    if (op === "multi") this.ownRareFields.result = result.results;
+    else if (!this.isWrite && !this.readsTree && this.outcome === "ok") this.ownRareFields.result = result;
+    if (this.outcome === "ok") this.recordSuccess(result, paths);
+    else this.ownRareFields.errorOrCreatedPath = error;
 
     // The end of a local session is no transaction, so its reply has the zxid of another one.
     if (op === "closeSession" && !globalSessions.has(this.session)) return;
@@ -146,17 +148,17 @@ export class ZnodeCall {
     if (isTransaction && hasZxid(this)) this.#flags |= flags.hasOwnZxid;
   }
 
-  #recordSuccess({ path, data, stat, children }: ZnodeResult, paths: SeenZnodePaths): void {
+  private recordSuccess({ path, data, stat, children }: ZnodeResult, paths: SeenZnodePaths): void {
     const { op } = this;
     // A sequential create returns another path than it asked for.
     const seenPath = op === "create" ? paths.intern(path!) : this.#seenPath;
-    if (op === "create") this.#errorOrCreatedPath = seenPath.path;
+    if (op === "create") this.ownRareFields.errorOrCreatedPath = seenPath.path;
     else if (op === "getData") this.data = data;
-    else if (op === "getChildren") this.#result = children;
+    else if (op === "getChildren") this.ownRareFields.result = children;
 
     // A history may lack the zxids of replies. A Stat can then supply that of a write; a multi has its Stats
     // in its results.
-    if (stat !== undefined) this.#recordStat(seenPath, stat);
+    if (stat !== undefined) this.recordStat(seenPath, stat);
     else if (this.zxid === unknownZxid) this.zxid = zxidInResults(this.results);
   }
 
@@ -164,7 +166,7 @@ export class ZnodeCall {
    * Takes the Stat in a response. It also reveals the zxid of a write, and the session of an ephemeral node,
    * if nothing else does.
    */
-  #recordStat(seenPath: SeenZnodePath, stat: Stat): void {
+  private recordStat(seenPath: SeenZnodePath, stat: Stat): void {
     this.stat = seenPath.internStat(stat);
     if (this.zxid === unknownZxid) {
       if (this.op === "create") this.zxid = stat.czxid;
@@ -173,6 +175,42 @@ export class ZnodeCall {
 
     const showsOwnSession = this.createsEphemeral && stat.ephemeralOwner !== noOwner;
     if (showsOwnSession && isUnknownSession(this.session)) this.session = stat.ephemeralOwner;
+  }
+
+  // A method with `#` would add a word to each call.
+  private get ownRareFields(): RareFields {
+    return this.#rare === usual ? (this.#rare = new RareFields()) : this.#rare;
+  }
+
+  get mode(): CreateMode | undefined {
+    return this.#rare.mode;
+  }
+
+  /** The index of the invocation of the sync that this read follows; undefined for plain reads. */
+  get syncedSince(): number | undefined {
+    return this.#rare.syncedSince;
+  }
+
+  set syncedSince(index: number | undefined) {
+    this.ownRareFields.syncedSince = index;
+  }
+
+  /** The identities with which the connection was authenticated when it sent the request. */
+  get identities(): readonly AuthId[] {
+    return this.#rare.identities;
+  }
+
+  set identities(identities: readonly AuthId[]) {
+    if (identities !== this.identities) this.ownRareFields.identities = identities;
+  }
+
+  /** True if the history does not show whether an addAuth has given it more. */
+  get mayHaveMoreIdentities(): boolean {
+    return (this.#flags & flags.mayHaveMoreIdentities) !== 0;
+  }
+
+  doubtIdentities(): void {
+    this.#flags |= flags.mayHaveMoreIdentities;
   }
 
   get is(): "call" {
@@ -220,16 +258,16 @@ export class ZnodeCall {
 
   /** True if the response says something about the tree. A refusal does not. */
   get observesTree(): boolean {
-    return this.outcome === "ok" || (this.outcome === "rejected" && isErrorOfTree(this.#errorOrCreatedPath));
+    return this.outcome === "ok" || (this.outcome === "rejected" && isErrorOfTree(this.#rare.errorOrCreatedPath));
   }
 
   get error(): ErrorCode | undefined {
-    return this.outcome === "rejected" ? (this.#errorOrCreatedPath as ErrorCode) : undefined;
+    return this.outcome === "rejected" ? (this.#rare.errorOrCreatedPath as ErrorCode) : undefined;
   }
 
   /** The path that a successful create returned; "" for other calls. */
   get createdPath(): string {
-    return this.outcome === "ok" ? this.#errorOrCreatedPath : "";
+    return this.outcome === "ok" ? this.#rare.errorOrCreatedPath : "";
   }
 
   /** The znode that the response is about. For a sequential create, that is not the requested path. */
@@ -238,16 +276,16 @@ export class ZnodeCall {
   }
 
   get children(): readonly string[] | undefined {
-    return this.op === "getChildren" ? (this.#result as readonly string[] | undefined) : undefined;
+    return this.op === "getChildren" ? (this.#rare.result as readonly string[] | undefined) : undefined;
   }
 
   get results(): readonly SubResult[] | undefined {
-    return this.op === "multi" ? (this.#result as readonly SubResult[] | undefined) : undefined;
+    return this.op === "multi" ? (this.#rare.result as readonly SubResult[] | undefined) : undefined;
   }
 
   /** The result of a read other than exists, getData and getChildren. */
   get result(): ZnodeResult {
-    return this.isWrite || this.readsTree ? noFields : ((this.#result ?? noFields) as ZnodeResult);
+    return this.isWrite || this.readsTree ? noFields : ((this.#rare.result ?? noFields) as ZnodeResult);
   }
 
   /** The Stat in the result of one of `parts`. */
@@ -263,7 +301,7 @@ export class ZnodeCall {
   }
 
   get invocation(): EventReference {
-    return new EventReference(this.#events, this.invokedAt);
+    return new EventReference(this.#seenPath.events, this.invokedAt);
   }
 
   get completion(): EventReference | undefined {
@@ -272,7 +310,7 @@ export class ZnodeCall {
 
   /** Like `completion`, for callers that know that there is one. */
   get reply(): EventReference {
-    return new EventReference(this.#events, this.completedAt);
+    return new EventReference(this.#seenPath.events, this.completedAt);
   }
 
   get createsEphemeral(): boolean {
@@ -287,9 +325,9 @@ export class ZnodeCall {
    * The request's fields, for requests that `path`, `data`, `version` and `mode` do not describe completely.
    */
   get request(): JsonObject {
-    if (this.#request === undefined)
+    if (this.#rare.request === undefined)
       throw new Error(`${this.op} has all that it asks for in fields of its own`);
-    return this.#request;
+    return this.#rare.request;
   }
 
   /** What it asks to change in znodes. */
@@ -311,7 +349,7 @@ export class ZnodeCall {
     if (op === "delete" || op === "check") return { op, path, version };
 
     if (op === "create") {
-      const { acl, ttlMs } = this.#request ?? noFields;
+      const { acl, ttlMs } = this.#rare.request ?? noFields;
       return { op, path, data, mode: this.mode, acl, ttlMs } as unknown as WriteRequest;
     }
     return { ...this.request, op } as unknown as WriteRequest;
@@ -353,20 +391,28 @@ function zxidInResults(results: readonly SubResult[] | undefined): Zxid {
 }
 
 const noFields: JsonObject = {};
-export const noIdentities: readonly AuthId[] = [];
 
-/** A path with the last Stat that a response has shown. */
+/** A path in a history, with the last Stat that a response has shown. */
 export class SeenZnodePath {
   readonly path: string;
+  readonly events: RecordedEvents;
   #stat: Stat | undefined = undefined;
+  #given: Stat | undefined = undefined;
 
-  constructor(path: string) {
+  constructor(path: string, events: RecordedEvents) {
     this.path = path;
+    this.events = events;
   }
 
-  /** Returns a shared copy of the Stat. The caller may reuse the argument. */
-  internStat(stat: Stat): Stat {
-    if (this.#stat === undefined || !areEqual(this.#stat, stat)) this.#stat = { ...stat };
+  /** Returns a shared copy of the Stat. A reader may share the argument itself, which saves comparing it. */
+  internStat(given: Stat): Stat {
+    if (this.#stat === undefined || (given !== this.#given && !areEqual(this.#stat, given))) {
+      // Unlike a spread, a literal has all its fields in one piece of memory.
+      const { czxid, mzxid, pzxid, ctime, mtime, version, cversion, aversion } = given;
+      const { ephemeralOwner, dataLength, numChildren } = given;
+      this.#stat = { czxid, mzxid, pzxid, ctime, mtime, version, cversion, aversion, ephemeralOwner, dataLength, numChildren };
+    }
+    this.#given = given;
     return this.#stat;
   }
 }
@@ -377,10 +423,15 @@ export class SeenZnodePath {
  */
 export class SeenZnodePaths {
   readonly #paths = new Map<string, SeenZnodePath>();
+  readonly #events: RecordedEvents;
+
+  constructor(events: RecordedEvents) {
+    this.#events = events;
+  }
 
   intern(path: string): SeenZnodePath {
     let seenPath = this.#paths.get(path);
-    if (seenPath === undefined) this.#paths.set(path, (seenPath = new SeenZnodePath(path)));
+    if (seenPath === undefined) this.#paths.set(path, (seenPath = new SeenZnodePath(path, this.#events)));
     return seenPath;
   }
 }

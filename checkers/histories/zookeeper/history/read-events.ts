@@ -56,7 +56,7 @@ export function isReport({ process, type, f }: Event): boolean {
 export class CallReader {
   readonly #events: RecordedEvents;
   readonly #rules: HistoryRules<ZnodeCall | undefined>;
-  readonly #paths = new SeenZnodePaths();
+  readonly #paths: SeenZnodePaths;
   readonly #completions = new CompletionListsBuilder();
   readonly #calls: ZnodeCall[] = [];
   readonly #watches: WatchCall[] = [];
@@ -82,6 +82,7 @@ export class CallReader {
   /** `locate` names an event in error messages. */
   constructor(events: RecordedEvents, locate: (event: Event) => string = byIndex) {
     this.#events = events;
+    this.#paths = new SeenZnodePaths(events);
     this.#locate = locate;
     this.#rules = new HistoryRules(locate, (event: Event) => this.#createCall(event));
   }
@@ -176,7 +177,7 @@ export class CallReader {
       this.#noteOther(event);
       return undefined;
     }
-    const call = new ZnodeCall(event, findOperationKind(event.f) as OperationKind, this.#paths, this.#events);
+    const call = new ZnodeCall(event, findOperationKind(event.f) as OperationKind, this.#paths);
     this.#ops.add(call.op);
     this.#calls.push(call);
     return call;
@@ -203,13 +204,14 @@ function assignIdentities(
   ofHandshake: readonly AuthId[],
 ): void {
   // An addAuth without a session may have been that of any.
-  const unnamedAt =
-    calls.find(({ op, session }) => op === "addAuth" && isUnknownSession(session))?.invokedAt ?? Infinity;
+  const addAuths = calls.filter(({ op }) => op === "addAuth");
+  const hasAddAuth = addAuths.length > 0;
+  const unnamedAt = addAuths.find(({ session }) => isUnknownSession(session))?.invokedAt ?? Infinity;
   const logins = new Map<string, Login>();
   const sessionEvents = new SortedCursor(sessions, ({ index }) => index);
   for (const call of calls) {
     if (isUnknownSession(call.session)) {
-      call.mayHaveMoreIdentities = true;
+      call.doubtIdentities();
       continue;
     }
     while (sessionEvents.nextKey <= call.invokedAt) {
@@ -227,8 +229,8 @@ function assignIdentities(
       logins.set(call.session, login);
     }
     call.identities = login.identities;
-    call.mayHaveMoreIdentities = login.isOpen || call.completedAt > unnamedAt;
-    login.sent.push(call);
+    if (login.isOpen || call.completedAt > unnamedAt) call.doubtIdentities();
+    if (hasAddAuth) login.sent.push(call);
     if (call.op === "addAuth") addAuth(login, call);
   }
 }
@@ -252,7 +254,7 @@ function addAuth(login: Login, call: ZnodeCall): void {
   login.lastAddAuth = call;
   // An addAuth overtakes the requests that still wait in the server.
   for (const earlier of login.sent.splice(0))
-    if (earlier.completedAt > call.invokedAt) earlier.mayHaveMoreIdentities = true;
+    if (earlier.completedAt > call.invokedAt) earlier.doubtIdentities();
   const identity = identityAddedBy(call);
   if (identity !== undefined) login.identities = [...login.identities, identity];
   else if (call.outcome === "unknown" || call.outcome === "ok") login.isOpen = true;

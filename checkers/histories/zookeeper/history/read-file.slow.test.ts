@@ -45,9 +45,8 @@ function told(call: ZnodeCall): unknown {
 /** Everything that checks use. */
 function whole(history: ZookeeperHistory): unknown {
   const { calls, watches, sessions, floor, lastAlive, deletablePaths } = history;
-  const { completed, answered, writesWithZxid, open, creates, closings, watching, syncedReads } = history;
+  const { answered, writesWithZxid, open, creates, closings, watching, syncedReads } = history;
   const lists = [
-    completed,
     answered,
 
     writesWithZxid,

@@ -16,8 +16,7 @@ function write(at: number, completedAt: number): ZnodeCall {
   const made = new ZnodeCall(
     invocation,
     findOperationKind(invocation.f)!,
-    new SeenZnodePaths(),
-    new ListedEvents([]),
+    new SeenZnodePaths(new ListedEvents([])),
   );
   made.zxid = at;
   made.completedAt = completedAt;

@@ -14,10 +14,10 @@ import { beginCheck } from "../../../verdicts/checks/index.ts";
 
 /** What each server saw. Without a common clock, the order of two events is known only within one server. */
 export function splitByServer(history: ZookeeperHistory): readonly ZookeeperHistory[] {
-  const completed = Map.groupBy(history.completed, ({ server }) => server);
+  const answered = Map.groupBy(history.answered, ({ server }) => server);
   return [...Map.groupBy(history.calls, ({ server }) => server)].map(([server, calls]) => {
     const completions = new CompletionListsBuilder();
-    for (const call of completed.get(server) ?? []) completions.add(call);
+    for (const call of answered.get(server) ?? []) completions.add(call);
     const sessions = history.sessions.filter(({ event }) => "server" in event && event.server === server);
     return { ...history, ...completions.build(), ...listByInvocation(calls), calls, sessions };
   });

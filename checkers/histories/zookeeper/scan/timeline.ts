@@ -82,7 +82,7 @@ export function buildTimeline(history: ZookeeperHistory, isWhole: boolean, log?:
   const commits: Commit[] = [...logged];
   for (const { call, zxid, paths, shownAt } of placement.placed)
     if (paths !== undefined) commits.push({ is: "commit", zxid, call, paths, shownAt });
-  const responses: ZnodeCall[] = [];
+  const observations: (ZnodeCall | Snapshot)[] = knownTrees(history, log);
   const uncommitted: ZnodeCall[] = [];
   history.answered.forEach((call) => {
     const { zxid } = call;
@@ -90,18 +90,17 @@ export function buildTimeline(history: ZookeeperHistory, isWhole: boolean, log?:
     if (!hasZxid(call) || call.op === "addAuth") return;
     if (!isLogged(zxid)) {
       if (call.hasOwnZxid) commits.push({ is: "commit", zxid, call });
-      else responses.push(call);
+      else observations.push(call);
       return;
     }
     // A zxid such as 2:0 only marks the start of an epoch, and is in no log.
     if (!loggedByZxid.has(zxid) && counterOf(zxid) > 0) uncommitted.push(call);
-    else if (loggedByZxid.get(zxid)?.call !== call) responses.push(call);
+    else if (loggedByZxid.get(zxid)?.call !== call) observations.push(call);
   });
   commits.sort(byZxid);
 
-  const snapshots = knownTrees(history, log);
   const isCovered = (after: Zxid, upTo: Zxid): boolean => after >= loggedAfter && upTo <= loggedUpTo;
-  const moments = withGaps(commits, [...snapshots, ...responses].sort(byZxid), isCovered);
+  const moments = withGaps(commits, observations.sort(byZxid), isCovered);
   const gaps = moments.filter((moment) => moment.is === "gap");
   return {
     ...placement,
