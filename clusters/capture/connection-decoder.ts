@@ -151,6 +151,7 @@ export class ConnectionDecoder {
    * `missingPackets` and `captureEnded` mean that the connection may continue. Any other counts as its close.
    */
   end(reason: string): void {
+    this.#recording.messageBytes = 0;
     for (const request of this.#inFlight.splice(0)) {
       this.#complete(request, { outcome: "unknown", reason, xid: request.xid });
     }
@@ -208,6 +209,7 @@ export class ConnectionDecoder {
     try {
       stream.write(bytes, (frame) => {
         this.#connectionNumber ??= this.#recording.options.legs?.addConnection();
+        this.#recording.messageBytes = frame.length;
         if (decode(frame) === "decoded") this.decodedBytes += prefixBytes + frame.length;
       });
     } catch (error) {

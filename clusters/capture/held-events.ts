@@ -5,6 +5,8 @@ import type { EventSource } from "./recording.ts";
 export interface CapturedEvent {
   readonly timeUs: number;
   readonly event: EventDraft;
+  /** See `Recording`. */
+  readonly messageBytes: number;
 }
 
 interface HeldEvent extends CapturedEvent {

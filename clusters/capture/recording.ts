@@ -38,6 +38,8 @@ export class Recording {
   /** Replaces credentials, in the same way for all connections. */
   readonly disguiseId: Disguise = newDisguise();
   readonly options: RecordingOptions;
+  /** The length of the message that is being decoded, without the data that a disguise has dropped. */
+  messageBytes = 0;
   readonly #idleProcesses: number[] = [];
   #processCount = 0;
 
@@ -80,7 +82,10 @@ export class Recording {
     // A password is never recorded. The embedded ensemble's history gets a substitute, so that its ACLs can
     // still be checked.
     if (field === "auth") return isEmbedded ? disguisedAuth(text, this.disguiseId) : "";
-    if (field === "data") return disguise?.(text) ?? text;
+    if (field === "data" && disguise !== undefined) {
+      this.messageBytes -= text.length;
+      return disguise(text);
+    }
     return field === "path" || field === "prefix" ? this.#disguisePath(text) : text;
   }
 

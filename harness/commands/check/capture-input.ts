@@ -22,6 +22,8 @@ interface InputOptions {
   readonly servers: readonly string[] | undefined;
 }
 
+type OnEvent = (event: Event, messageBytes: number) => void;
+
 /** The files that one capture was rotated into, in order. All their packets have times of the same clock. */
 type CaptureFiles = readonly string[];
 
@@ -72,13 +74,13 @@ export class CaptureInput {
   /** The files that were not read to their end. */
   readonly unfinishedFiles: string[] = [];
   readonly #sources: readonly { readonly files: readonly string[]; readonly reader: CaptureReader }[];
-  readonly #onEvent: (event: Event) => void;
+  readonly #onEvent: OnEvent;
   #index = 0;
   /** The time of the first event, which becomes the history's time 0. */
   #zeroUs: number | undefined;
   #isStopped = false;
 
-  constructor(captures: readonly CaptureFiles[], options: InputOptions, onEvent: (event: Event) => void) {
+  constructor(captures: readonly CaptureFiles[], options: InputOptions, onEvent: OnEvent) {
     // Several captures may contain the same connection. Their readers share which bytes they have seen.
     const shared: SeenBytes | undefined = captures.length === 1 ? undefined : new Map();
     const common = { ...options, shared, account: this.account, legs: new ProxyLegs() };
@@ -127,11 +129,11 @@ export class CaptureInput {
     endPipes();
   }
 
-  #emit({ timeUs, event }: CapturedEvent): void {
+  #emit({ timeUs, event, messageBytes }: CapturedEvent): void {
     this.#zeroUs ??= timeUs;
     // A corrupt timestamp can be far in the future, but an event's time in ns must be a safe integer.
     const time = Math.min(Number.MAX_SAFE_INTEGER, Math.round(1000 * (timeUs - this.#zeroUs)));
-    this.#onEvent({ index: this.#index++, time, ...event });
+    this.#onEvent({ index: this.#index++, time, ...event }, messageBytes);
   }
 
   async *#readBatches(

@@ -89,7 +89,7 @@ export class WindowCheck {
     this.#announcer = new ViolationAnnouncer(options.onViolation);
   }
 
-  add(event: Event): void {
+  add(event: Event, messageBytes: number): void {
     if (this.#window.isFull || this.#logs?.overflowsWith(event) === true) {
       this.#closeWindow();
       const seconds = (event.time - this.#window.completeSince) / 1e9;
@@ -99,13 +99,13 @@ export class WindowCheck {
     }
     if (event.type === "invoke") this.operations++;
     this.#previews.onEvent();
-    this.#window.add(event);
+    this.#window.add(event, messageBytes);
     this.#logs?.add(event);
     if (this.#previewWindow?.isFull === true) {
       this.preview();
       this.#previewWindow.forget();
     }
-    this.#previewWindow?.add(event);
+    this.#previewWindow?.add(event, messageBytes);
   }
 
   /** Announces the violations in a window that is not full yet. It uses at most a fifth of the time. */

@@ -23,7 +23,6 @@ import { commandFor, type Flags, refuseIgnored } from "./flags.ts";
 import type { ShownExploration } from "./histories.ts";
 import type { ThreadInput } from "./in-thread.ts";
 import { chooseDefect, withKnownDefects } from "./known-defects.ts";
-import { listModels } from "./list-models.ts";
 import { loadModel, withVariantFile, type FoundModel } from "./load-model.ts";
 import { memoryLeft } from "./memory-left.ts";
 import { outputOf } from "./output.ts";
@@ -50,9 +49,7 @@ export async function exploreCommand(
   words: readonly string[],
   start: Start = { startedAtMs: Date.now(), hasFilledHeap: false },
 ): Promise<void> {
-  const [name, ...rest] = words;
-  const wantsJsonList = name === "--json" && rest.length === 0;
-  if (name === undefined || wantsJsonList) return listModels(wantsJsonList);
+  const [name = "", ...rest] = words;
   if (name.startsWith("-")) {
     // For --help, `parse` prints the help and does not return. Any other option is in the wrong place.
     generalCommand().parse(words, { from: "user" });

@@ -1,5 +1,6 @@
 import { isMainThread } from "node:worker_threads";
 import type { Command } from "commander";
+import { listsModels } from "../../io/terminal/bundled.ts";
 
 /**
  * `zabcheck explore NAME|FILE`: a model's parameters are its options, so they are declared once the model is
@@ -14,6 +15,7 @@ export function defineExplore(command: Command): void {
     .allowUnknownOption()
     .allowExcessArguments()
     .action(async () => {
+      if (listsModels(command.args)) return (await import("./list-models.ts")).listModels(command.args.length > 0);
       // A model's function or the graph of all states can block a thread, and Ctrl-C must still work.
       if (isMainThread) {
         const { exploreInThread } = await import("./in-thread.ts");

@@ -9,6 +9,11 @@ test.for([
   ["run lock --variant=./mine.ts", false],
   ["run register --schedule model:4925", false],
   ["explore zab", false],
+  ["explore --json", true],
+  ["defects 3.9.3", true],
+  ["nightly embedded --print", true],
+  ["nightly package.json --print", false],
+  ["nightly embedded", false],
 ] as const)("the bundle serves '%s': %s", ([line, expected]) =>
   expect(isBundled(line.split(" "))).toBe(expected),
 );

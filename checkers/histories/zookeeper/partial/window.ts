@@ -9,6 +9,8 @@ import { sumBy } from "../../../support/collections.ts";
  *     | old events: some operations are chosen, up to 1/4 | newest events: 1/8 |
  */
 const retainedShares = { newest: 1 / 8, chosen: 1 / 4 };
+/** A list of names takes three times as much heap as its message, and an ordinary event about 500 bytes. */
+const ordinaryMessageBytes = 170;
 /**
  * The effect of these operations depends on all later watch events, so the window never retains their
  * responses.
@@ -33,6 +35,8 @@ export class HistoryWindow {
   readonly forgotten: { operations: number; watches: number } = { operations: 0, watches: 0 };
   readonly #size: number;
   #weight = 0;
+  /** By index: the weights of the events that count as more than one. */
+  #heavy = new Map<number, number>();
   #completeSince: number | undefined;
   /** The processes whose open invocation was forgotten, with its index. */
   readonly #orphans = new Map<Event["process"], number>();
@@ -55,27 +59,34 @@ export class HistoryWindow {
     return this.#completeSince ?? 0;
   }
 
-  add(event: Event): void {
+  /** `messageBytes` is the length of the message that the event has come from. */
+  add(event: Event, messageBytes: number = 0): void {
+    if (messageBytes > ordinaryMessageBytes) this.#heavy.set(event.index, messageBytes / ordinaryMessageBytes);
     this.#completeSince ??= event.time;
     // A completion without its invocation would make the history invalid.
     const completesForgotten = takeIfCompleted(this.#orphans, event);
     if (completesForgotten) return;
     // Without its response, a request explains events, but demands none.
     this.events.push(takeIfCompleted(this.#interrupted, event) ? { ...event, type: "info" } : event);
-    this.#weight += weightOf(event);
+    this.#weight += this.#weightOf(event);
   }
+
+  /** The size of an event, in ordinary events. */
+  readonly #weightOf = ({ index }: Event): number => this.#heavy.get(index) ?? 1;
 
   /** Evicts most of the old events. O(n). */
   forget(): void {
-    const firstNewest = startOfNewest(this.events, retainedShares.newest * this.#size);
+    const firstNewest = startOfNewest(this.events, retainedShares.newest * this.#size, this.#weightOf);
     const old = this.events.slice(0, firstNewest);
     const newestEvents = this.events.slice(firstNewest);
 
     this.events = this.#retainOrEvict(operationsNewestFirst(old, newestEvents));
-    this.#weight = sumBy(this.events, weightOf);
+    this.#weight = sumBy(this.events, this.#weightOf);
     this.#completeSince = undefined;
     // They pass through `add` again, which drops the completions whose invocations were just evicted.
     for (const event of newestEvents) this.add(event);
+    const heavyEvents = this.events.filter(({ index }) => this.#heavy.has(index));
+    this.#heavy = new Map(heavyEvents.map((event) => [event.index, this.#weightOf(event)]));
   }
 
   /**
@@ -110,7 +121,7 @@ export class HistoryWindow {
 
       for (const event of eventsToRetain(operation)) {
         chosenEvents.push(event);
-        capacity -= weightOf(event);
+        capacity -= this.#weightOf(event);
       }
       // The operation stays, but `eventsToRetain` has removed a watch that may still be pending.
       if (operation.watch === "untraceable") this.forgotten.watches++;
@@ -131,7 +142,7 @@ function takeIfCompleted(open: Map<Event["process"], number>, { process, index }
 }
 
 /** The index from which the last events fill this capacity. */
-function startOfNewest(events: readonly Event[], capacity: number): number {
+function startOfNewest(events: readonly Event[], capacity: number, weightOf: (event: Event) => number): number {
   let start = events.length;
   let remaining = capacity;
   while (start > 0 && remaining > 0) {
@@ -242,20 +253,4 @@ function waitingWatches(events: readonly Event[]): ReadonlySet<Event> {
 function withoutWatch(event: Event): Event {
   const fields = fieldsOf(event.value);
   return fields["watch"] === true ? { ...event, value: { ...fields, watch: false } } : event;
-}
-
-/** Rough sizes on the heap, in bytes. */
-const heapBytes = { ordinaryEvent: 500, header: 24, primitive: 8 };
-
-/** The size of an event, in ordinary events. */
-function weightOf({ value }: Event): number {
-  return Math.max(1, estimateBytes(value) / heapBytes.ordinaryEvent);
-}
-
-function estimateBytes(value: unknown): number {
-  if (typeof value === "string") return heapBytes.header + value.length;
-  if (typeof value !== "object" || value === null) return heapBytes.primitive;
-  let bytes = heapBytes.header;
-  for (const name in value) bytes += estimateBytes(value[name as keyof object]);
-  return bytes;
 }
