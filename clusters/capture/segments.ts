@@ -72,29 +72,29 @@ function parseTcp({ bytes, wireBytes, addresses }: IpPayload): Segment | PacketF
 }
 
 /** Building and hashing these names for each packet would take longer than decoding it. */
-const recentDirections = new Map<number, { readonly addresses: Buffer; readonly direction: Direction }>();
+const recentDirections = new Map<number, { readonly addresses: Buffer; readonly ports: number; readonly direction: Direction }>();
 const recentDirectionsMax = 100_000;
 
 function directionOf(addresses: Buffer, tcp: Buffer): Direction {
-  const [sourcePort, destinationPort] = [
-    tcp.readUInt16BE(tcpField.sourcePort),
-    tcp.readUInt16BE(tcpField.destinationPort),
-  ];
-  const key = (onesComplementSum(addresses, 0) * 0x10000 + sourcePort) * 0x10000 + destinationPort;
+  const ports = tcp.readInt32BE(tcpField.sourcePort);
+  // V8 hashes a small integer much faster than a larger number.
+  const key = (Math.imul(onesComplementSum(addresses, 0), 0x9e3779b1) ^ ports ^ (ports << 7)) >> 1;
   const recent = recentDirections.get(key);
-  if (
-    recent?.addresses.every((byte, at) => byte === addresses[at]) &&
-    recent.addresses.length === addresses.length
-  )
-    return recent.direction;
+  if (recent?.ports === ports && areEqual(recent.addresses, addresses)) return recent.direction;
 
   const host = formatAddress(addresses.subarray(0, addresses.length / 2));
-  const from = `${host}:${sourcePort}`;
-  const to = `${formatAddress(addresses.subarray(addresses.length / 2))}:${destinationPort}`;
+  const from = `${host}:${tcp.readUInt16BE(tcpField.sourcePort)}`;
+  const to = `${formatAddress(addresses.subarray(addresses.length / 2))}:${tcp.readUInt16BE(tcpField.destinationPort)}`;
   const direction = { from, to, host, connection: from < to ? `${from} ${to}` : `${to} ${from}` };
   if (recentDirections.size >= recentDirectionsMax) recentDirections.clear();
-  recentDirections.set(key, { addresses: Buffer.from(addresses), direction });
+  recentDirections.set(key, { addresses: Buffer.from(addresses), ports, direction });
   return direction;
+}
+
+/** For so few bytes, this is faster than `equals`. */
+function areEqual(one: Buffer, other: Buffer): boolean {
+  for (let at = 0; at < one.length; at++) if (one[at] !== other[at]) return false;
+  return one.length === other.length;
 }
 
 function formatAddress(bytes: Buffer): string {

@@ -44,7 +44,7 @@ export async function checkCaptures(files: readonly string[], flags: CheckFlags)
     ...flags,
     hasOneClock,
     disguise,
-    window: windowEvents(flags),
+    window: windowEvents(flags, { isLive }),
     // The check sees hashed paths in the events, so the paths in the options must be hashed in the same way.
     election: flags.election && hashed(flags.election),
     guards: flags.guards?.map(hashed),

@@ -18,6 +18,8 @@ const heapPerEvent = 2000;
 /** The heap that a check of captures needs besides its events. */
 const baseBytes = 32 * 2 ** 20;
 const windowEventsMin = 1000;
+/** A live check may run for days beside a server, so it stays at about 1 GB. */
+const liveWindowEventsMax = 300_000;
 
 /**
  * The heap that the check of these files may need. We must not look into a pipe: if a process with a larger
@@ -43,13 +45,14 @@ function captureBytesOf(file: string): number {
 }
 
 /** How many events of a capture are checked together: as many as fit into memory, unless the user says. */
-export function windowEvents(flags: CheckFlags): number {
+export function windowEvents(flags: CheckFlags, { isLive }: { readonly isLive: boolean }): number {
   if (needsAllEvents(flags)) return Infinity;
   if (flags.window !== undefined) return flags.window;
   const heapBytes = Math.min(usableHeapBytes(), availableMemory()) - baseBytes;
   // Of a long log, only the transactions of one window are in memory.
   const eventBytes = heapBytes - Math.min(heapBytes / 2, heapForDisks(flags));
-  return Math.max(windowEventsMin, Math.floor(eventBytes / heapPerEvent));
+  const fitting = Math.max(windowEventsMin, Math.floor(eventBytes / heapPerEvent));
+  return isLive ? Math.min(fitting, liveWindowEventsMax) : fitting;
 }
 
 function heapForDisks({ logs = [] }: CheckFlags): number {

@@ -62,8 +62,6 @@ export class WindowCheck {
   seconds = 0;
   readonly #options: WindowOptions;
   readonly #window: HistoryWindow;
-  /** Only for live input whose window is too large to preview. */
-  readonly #previewWindow: HistoryWindow | undefined;
   readonly #logs: GivenLogs | undefined;
   /** Groups the servers that share a session or a znode. */
   readonly #servers = new ServerGroups();
@@ -80,11 +78,6 @@ export class WindowCheck {
   constructor(options: WindowOptions) {
     this.#options = options;
     this.#window = new HistoryWindow(options.window);
-    const needsPreviewWindow =
-      options.onViolation !== undefined &&
-      options.election === undefined &&
-      options.window > previewEventsMax;
-    this.#previewWindow = needsPreviewWindow ? new HistoryWindow(previewEventsMax) : undefined;
     this.#logs = options.logs && new GivenLogs(options.logs, options.window, options.disguise);
     this.#announcer = new ViolationAnnouncer(options.onViolation);
   }
@@ -101,16 +94,12 @@ export class WindowCheck {
     this.#previews.onEvent();
     this.#window.add(event, messageBytes);
     this.#logs?.add(event);
-    if (this.#previewWindow?.isFull === true) {
-      this.preview();
-      this.#previewWindow.forget();
-    }
-    this.#previewWindow?.add(event, messageBytes);
   }
 
   /** Announces the violations in a window that is not full yet. It uses at most a fifth of the time. */
   preview(): void {
-    if (this.#previews.isDue) this.#checkAndAnnounce(this.#previewWindow ?? this.#window);
+    const size = this.#options.election === undefined ? previewEventsMax : Infinity;
+    if (this.#previews.isDue) this.#checkAndAnnounce(this.#window.newest(size));
   }
 
   /** `file` names the input in warnings. */
@@ -127,7 +116,7 @@ export class WindowCheck {
     if (this.#closedWindows > 1)
       warnings.push(
         `checked in ${this.#closedWindows} windows: ${plural(operations, "operation")} were forgotten after their window, ${watches} of them with ` +
-          "watches that could still fire. Each verdict has the counts of one window. More memory or a larger --window forgets less",
+          "watches that could still fire. Each verdict has the counts of one window. A larger --window, or more memory for a file, forgets less",
       );
 
     return {
@@ -142,7 +131,7 @@ export class WindowCheck {
 
   /** Checks the window and, unlike a preview, keeps its verdicts. Returns its parsed events. */
   #closeWindow(): ZookeeperHistory {
-    const { steps, verdicts } = this.#checkAndAnnounce(this.#window);
+    const { steps, verdicts } = this.#checkAndAnnounce(this.#window.events);
     this.#closedWindows++;
     // No copy is needed, because `forget` gives the window a new array.
     if (verdicts.some(isViolated)) this.#violatingEvents ??= this.#window.events;
@@ -155,7 +144,7 @@ export class WindowCheck {
   }
 
   /** Checks the window, announces new violations, and sets the time of the next preview. */
-  #checkAndAnnounce({ events }: HistoryWindow): {
+  #checkAndAnnounce(events: readonly Event[]): {
     readonly steps: ZookeeperHistory;
     readonly verdicts: readonly Verdict[];
   } {

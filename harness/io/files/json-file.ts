@@ -15,11 +15,13 @@ export function readJsonFile(path: string, hint: string): unknown {
 }
 
 const fileMiBMax = 64;
+/** One for all files, because each new one of this size starts a garbage collection. */
+let buffer: Buffer | undefined;
 
 /** Reads a file that a user named. Throws InputError if it cannot be read, or is too large. */
 export function readTextFile(path: string, hint: string): string {
   // A pipe or a device has no size, and may have no end. Untouched pages of this buffer cost nothing.
-  const buffer = Buffer.allocUnsafeSlow(fileMiBMax * 2 ** 20 + 1);
+  buffer ??= Buffer.allocUnsafeSlow(fileMiBMax * 2 ** 20 + 1);
   let length = 0;
   try {
     const descriptor = openSync(path, "r");

@@ -63,7 +63,7 @@ export function checkResumedSessions({ calls, sessions, events }: ZookeeperHisto
       if (event.f === "connect" && event.lastZxidSeen > 0)
         uncheckedHandshakes.set(connectionKey(event), { zxid: event.lastZxidSeen, index });
     }
-    if (!hasZxid(call)) continue;
+    if (!hasZxid(call) || uncheckedHandshakes.size === 0) continue;
     const handshake = uncheckedHandshakes.get(connectionKey(call));
     if (handshake === undefined) continue;
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Event } from "../../../../model/index.ts";
+import { type Event, HistoryBuilder } from "../../../../model/index.ts";
 import { ScriptedHistory } from "../testing/scripts/scripted-history.ts";
 import { checkZookeeper } from "../check.ts";
 import { HistoryWindow } from "./window.ts";
@@ -54,4 +54,15 @@ test.each([
 ])("across several windows: %s", (_, script, expected) => {
   const { events } = new ScriptedHistory(script.replaceAll("...", noise).split("; "), undefined);
   for (const size of [64, 77, Infinity]) expect(failedIn(events, size)).toEqual(expected);
+});
+
+test("an event counts by the length of its message, also after others were forgotten", () => {
+  const { events } = new HistoryBuilder().invoke(0, "getChildren", { path: "/" }).ok(0);
+  const window = new HistoryWindow(100);
+  window.add(events[0]!, 20);
+  expect(window.isFull).toBe(false);
+  window.add(events[1]!, 100_000);
+  expect(window.isFull).toBe(true);
+  window.forget();
+  expect([window.events, window.isFull]).toEqual([events, true]);
 });

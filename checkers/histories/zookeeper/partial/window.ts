@@ -74,6 +74,17 @@ export class HistoryWindow {
   /** The size of an event, in ordinary events. */
   readonly #weightOf = ({ index }: Event): number => this.#heavy.get(index) ?? 1;
 
+  /** The newest events that fill this size, as a history: like a capture that has begun later. */
+  newest(size: number): readonly Event[] {
+    const start = startOfNewest(this.events, size, this.#weightOf);
+    if (start === 0) return this.events;
+    const begun = new Set<Event["process"]>();
+    return this.events.slice(start).filter(({ process, type }) => {
+      if (type === "invoke") begun.add(process);
+      return typeof process === "string" || begun.has(process);
+    });
+  }
+
   /** Evicts most of the old events. O(n). */
   forget(): void {
     const firstNewest = startOfNewest(this.events, retainedShares.newest * this.#size, this.#weightOf);

@@ -61,6 +61,7 @@ function* viewsOf(
     window.add(event);
     if (!random.chance(0.1) && event !== events.at(-1)) continue;
     yield ["window", window.events, random.chance(0.3) ? { partial, log } : { partial }];
+    yield ["preview", window.newest(window.events.length * 0.9), { partial }];
     window.forget();
   }
 }
