@@ -79,7 +79,12 @@ export class CaptureReader {
     this.#options = options;
     this.#file = this.#newFile();
     const record = (event: EventDraft, source: EventSource = { isSecondLeg: false }): void => {
-      this.#heldEvents.add({ timeUs: this.#timeUs, event, source, messageBytes: this.#recording.messageBytes });
+      this.#heldEvents.add({
+        timeUs: this.#timeUs,
+        event,
+        source,
+        messageBytes: this.#recording.messageBytes,
+      });
     };
     this.#recording = new Recording({ ...options, record });
     for (const server of options.servers ?? []) options.account.addServer(server);

@@ -72,7 +72,10 @@ function parseTcp({ bytes, wireBytes, addresses }: IpPayload): Segment | PacketF
 }
 
 /** Building and hashing these names for each packet would take longer than decoding it. */
-const recentDirections = new Map<number, { readonly addresses: Buffer; readonly ports: number; readonly direction: Direction }>();
+const recentDirections = new Map<
+  number,
+  { readonly addresses: Buffer; readonly ports: number; readonly direction: Direction }
+>();
 const recentDirectionsMax = 100_000;
 
 function directionOf(addresses: Buffer, tcp: Buffer): Direction {

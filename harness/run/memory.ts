@@ -7,7 +7,7 @@ import { effectOfRun } from "./dimensions/choose.ts";
 import type { Schedule } from "../schedules/schedule.ts";
 import { formatDuration } from "../io/terminal/command-line.ts";
 import { chosenHeapBytes, largestHeapBytes, usableHeapBytes } from "../io/terminal/larger-heap.ts";
-import type { RunSpec } from "./spec.ts";
+import { type RunSpec, clusterKindOf } from "./spec.ts";
 
 /* A run's events go to disk, but its check needs them all in the heap. */
 
@@ -15,8 +15,8 @@ const mebibyte = 2 ** 20;
 
 /** The heap that a run needs besides its events. */
 const baseBytes = 48 * mebibyte;
-/** What one operation adds to the history and to the servers' messages. */
-const fileBytesPerOperation = 900;
+/** What one operation adds to each file. */
+const bytesPerOperation = { history: 600, messages: 300 };
 /**
  * An operation of a recipe, such as a lock, is several requests, and so needs this many times more memory.
  * But clients of recipes often wait for each other and miss their rate. So no run is refused because of this
@@ -29,11 +29,21 @@ const ownRateMax = 50_000;
 const plainWorkloads = ["register", "compare-and-set", "set"];
 
 /**
- * The bytes of heap that the check needs for each byte of the history and of the servers' messages. Up to
- * three servers get 6, the most that was measured. Each further one adds 1, because its log is read too.
+ * The heap that the check of these files needs. A byte of the history was measured to take up to 2.5, and the
+ * rest is for the garbage collector. Each further server has a log, and connections to the others.
  */
-function heapPerByte(servers: number): number {
-  return 3 + Math.max(3, servers);
+function heapFor({ history, messages }: typeof bytesPerOperation, servers: number): number {
+  const further = Math.max(0, servers - 3);
+  return history * (3 + further / 4) + messages * (6 + further);
+}
+
+function heapPerOperation(spec: RunSpec): number {
+  const { servers = 0, observers = 0 } = spec;
+  const hasMessages = spec.messages && clusterKindOf(spec) === "docker";
+  return heapFor(
+    hasMessages ? bytesPerOperation : { ...bytesPerOperation, messages: 0 },
+    servers + observers,
+  );
 }
 
 /** The heap in bytes that is left for a run's events. */
@@ -44,11 +54,10 @@ function availableHeapBytes(): number {
 /** The most heap that a run may need; 0 if the user has chosen its size. */
 export function heapBytesMax(spec: RunSpec): number {
   if (chosenHeapBytes() !== undefined) return 0;
-  const { workload, rate, time, servers = 0, observers = 0 } = spec;
+  const { workload, rate, time } = spec;
   const hasOwnRate = clientsOf(spec).has("processes") || rate === 0;
   const requestsPerSecond = hasOwnRate ? ownRateMax : rate * factorOf(workload);
-  const fileBytes = ((requestsPerSecond * time) / 1000 + weightOfLoads(spec)) * fileBytesPerOperation;
-  return baseBytes + fileBytes * heapPerByte(servers + observers);
+  return baseBytes + ((requestsPerSecond * time) / 1000 + weightOfLoads(spec)) * heapPerOperation(spec);
 }
 
 /** The memory that the loads of a run's dimensions add, as a number of ordinary operations. */
@@ -62,7 +71,7 @@ function factorOf(workload: string): number {
 
 /** Throws InputError, with a rate and a time that fit, if the check of this run would not fit into memory. */
 export function requireMemory(spec: RunSpec, schedule: Schedule | undefined): void {
-  const { rate, time, servers = 0, observers = 0 } = spec;
+  const { rate, time } = spec;
   // The number of operations is unknown if programs choose their own rate, or if the step `end` decides how
   // long the run takes. `isMemoryFull` guards such runs while they work.
   const hasOwnRate = clientsOf(spec).has("realTime");
@@ -70,7 +79,7 @@ export function requireMemory(spec: RunSpec, schedule: Schedule | undefined): vo
   if (hasOwnRate || hasOwnEnd) return;
 
   const operations = Math.round((rate * time) / 1000);
-  const neededBytes = operations * fileBytesPerOperation * heapPerByte(servers + observers);
+  const neededBytes = operations * heapPerOperation(spec);
   if (neededBytes <= availableHeapBytes()) return;
 
   const needed = totalMebibytes(neededBytes);
@@ -108,6 +117,6 @@ function remediesFor({ workload, time, rate }: RunSpec, neededBytes: number): re
 export function isMemoryFull(directory: RunDirectory): boolean {
   const size = (file: "history" | "messages"): number =>
     statSync(directory.file(file), { throwIfNoEntry: false })?.size ?? 0;
-  const fileBytes = size("history") + size("messages");
-  return fileBytes * heapPerByte(directory.manifest.cluster.servers.length) > availableHeapBytes();
+  const sizes = { history: size("history"), messages: size("messages") };
+  return heapFor(sizes, directory.manifest.cluster.servers.length) > availableHeapBytes();
 }

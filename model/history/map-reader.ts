@@ -278,7 +278,11 @@ export class MapReader {
     const known = this.#find(slot, from);
     if (known !== undefined) return known;
     try {
-      return this.#remember(slot, from, this.#parse(this.#utf8.decode(this.#bytes.subarray(from, to))) as Json);
+      return this.#remember(
+        slot,
+        from,
+        this.#parse(this.#utf8.decode(this.#bytes.subarray(from, to))) as Json,
+      );
     } catch {
       return undefined;
     }

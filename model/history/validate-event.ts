@@ -37,11 +37,15 @@ function validateEvidence(event: Readonly<Record<string, unknown>>): string | un
 }
 
 function unlessInteger(name: string, value: unknown): string | undefined {
-  return value === undefined || Number.isSafeInteger(value) ? undefined : `${name} is ${show(value)}; expected an integer`;
+  return value === undefined || Number.isSafeInteger(value)
+    ? undefined
+    : `${name} is ${show(value)}; expected an integer`;
 }
 
 function unlessText(name: string, value: unknown): string | undefined {
-  return value === undefined || typeof value === "string" ? undefined : `${name} is ${show(value)}; expected text`;
+  return value === undefined || typeof value === "string"
+    ? undefined
+    : `${name} is ${show(value)}; expected text`;
 }
 
 function isCount(value: unknown): boolean {

@@ -1,11 +1,5 @@
 import { messageOf } from "../../model/errors.ts";
-import {
-  type Event,
-  type EventType,
-  HistoryLines,
-  HistoryRules,
-  Names,
-} from "../../model/history/index.ts";
+import { type Event, type EventType, HistoryLines, HistoryRules, Names } from "../../model/history/index.ts";
 import type { Json } from "../../model/json.ts";
 import { nameDataOf } from "./names.ts";
 import { kinds, type Kind, type ReadHistory, notCompleted, unknownZxid } from "./operation-table.ts";

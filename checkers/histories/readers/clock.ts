@@ -4,7 +4,11 @@ import { LongTime } from "../../../model/history/index.ts";
 export type WrittenTime = number | string | LongTime;
 
 export function isTime(value: unknown): value is WrittenTime {
-  return typeof value === "number" || value instanceof LongTime || (typeof value === "string" && /^\d+$/.test(value));
+  return (
+    typeof value === "number" ||
+    value instanceof LongTime ||
+    (typeof value === "string" && /^\d+$/.test(value))
+  );
 }
 
 /**

@@ -93,7 +93,8 @@ export class EtcdReportReader implements HistoryReader {
     const tooLong = `an operation is longer than ${textBytesMax} bytes`;
     return new TopForms(this.#file, {
       take: (text, line) => this.#readOperation(text, line),
-      refuse: (line, problem) => this.#inputError(problem === "too long" ? tooLong : "this is not valid JSON", { line }),
+      refuse: (line, problem) =>
+        this.#inputError(problem === "too long" ? tooLong : "this is not valid JSON", { line }),
     });
   }
 

@@ -83,7 +83,8 @@ export class TopForms {
   #read(bytes: Buffer): void {
     requireText(bytes, this.#file, this.line);
     this.#receiver.load?.(bytes);
-    const hasMark = this.#arrangement === "unknown" && bytes.length >= 3 && bytes.readUIntBE(0, 3) === byteOrderMark;
+    const hasMark =
+      this.#arrangement === "unknown" && bytes.length >= 3 && bytes.readUIntBE(0, 3) === byteOrderMark;
     for (let at = hasMark ? 3 : 0; at < bytes.length;) {
       const byte = bytes[at]!;
       if (this.#form !== undefined) at = this.#extend(this.#form, bytes, at);
@@ -96,7 +97,8 @@ export class TopForms {
   /** Counts the line, and ends its comment. A lone CR counts too, or a comment would swallow all that follows. */
   #endsLine(bytes: Buffer, at: number): boolean {
     const byte = bytes[at];
-    if (byte !== ascii.lineFeed && (byte !== ascii.carriageReturn || bytes[at + 1] === ascii.lineFeed)) return false;
+    if (byte !== ascii.lineFeed && (byte !== ascii.carriageReturn || bytes[at + 1] === ascii.lineFeed))
+      return false;
     this.line++;
     this.#isInComment = false;
     return true;
@@ -106,7 +108,10 @@ export class TopForms {
   #begin(bytes: Buffer, at: number): number {
     const byte = bytes[at];
     const arrangement = this.#arrangement;
-    if (arrangement !== "closed list" && (byte === ascii.openBrace || byte === ascii.hash || byte === ascii.caret)) {
+    if (
+      arrangement !== "closed list" &&
+      (byte === ascii.openBrace || byte === ascii.hash || byte === ascii.caret)
+    ) {
       if (arrangement === "unknown") this.#arrangement = "sequence";
       const read = this.#receiver.tryRead?.(at, this.line);
       if (read !== undefined) this.line += read.lineFeeds;
@@ -115,7 +120,8 @@ export class TopForms {
     }
 
     const character = bytes.toString("utf8", at, at + 4).charAt(0);
-    if (arrangement === "unknown" && "[(".includes(character)) this.#arrangement = character === "[" ? "]" : ")";
+    if (arrangement === "unknown" && "[(".includes(character))
+      this.#arrangement = character === "[" ? "]" : ")";
     else if (arrangement === character) this.#arrangement = "closed list";
     else {
       const expected = arrangement === "closed list" ? "nothing after the list of all events" : "a map";
@@ -138,7 +144,8 @@ export class TopForms {
       else if (byte === ascii.semicolon) this.#isInComment = true;
       else if (opensCollection(byte)) form.openBrackets++;
       // A stray closing bracket, as in `#tag]`, ends the form too. The parser then reports it.
-      else if (closesCollection(byte)) isClosed = (form.openBrackets = Math.max(0, form.openBrackets - 1)) === 0;
+      else if (closesCollection(byte))
+        isClosed = (form.openBrackets = Math.max(0, form.openBrackets - 1)) === 0;
     }
     form.text += bytes.toString("utf8", from, at).replaceAll(/\r\n?/g, "\n");
     if (form.text.length > textBytesMax) throw this.#receiver.refuse(this.line, "too long");

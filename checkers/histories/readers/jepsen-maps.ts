@@ -1,5 +1,12 @@
 import { InputError } from "../../../model/errors.ts";
-import { isEventType, isStat, MapReader, nestingProblem, parseExactJson, uniqueString } from "../../../model/history/index.ts";
+import {
+  isEventType,
+  isStat,
+  MapReader,
+  nestingProblem,
+  parseExactJson,
+  uniqueString,
+} from "../../../model/history/index.ts";
 import { type EventType, type Evidence, type Json, isRecord } from "../../../model/index.ts";
 import { omitUndefined } from "../../support/collections.ts";
 import { isTime, type WrittenTime } from "./clock.ts";
@@ -59,7 +66,9 @@ export class JepsenMapsReader implements HistoryReader {
       refuse: (line, problem) =>
         this.#inputError(
           line,
-          problem === "too long" ? `an event is longer than ${textBytesMax} bytes` : `${problem.unexpected}; ${this.#expected()}`,
+          problem === "too long"
+            ? `an event is longer than ${textBytesMax} bytes`
+            : `${problem.unexpected}; ${this.#expected()}`,
         ),
     });
   }
@@ -117,7 +126,8 @@ export class JepsenMapsReader implements HistoryReader {
     if (!isRecord(parsed)) throw this.#inputError(line, this.#expected());
     for (const field of Object.values(parsed)) {
       const problem = nestingProblem(field);
-      if (problem !== undefined) throw new InputError(`${this.#file}:${line}: ${problem}`, "use values with less nesting");
+      if (problem !== undefined)
+        throw new InputError(`${this.#file}:${line}: ${problem}`, "use values with less nesting");
     }
     return parsed;
   }

@@ -55,11 +55,15 @@ export async function checkCaptures(files: readonly string[], flags: CheckFlags)
   const header = { partial: { hasOneClock }, source: "capture" } as const;
   const history = historyFile && new HistoryRecorder(historyFile, false, header);
   let hasResponses = false;
-  const input = new CaptureInput(captures, { disguise, disguiseName, servers: flags.servers }, (event, bytes) => {
-    hasResponses ||= event.zxid !== undefined;
-    history?.append(event);
-    check.add(event, bytes);
-  });
+  const input = new CaptureInput(
+    captures,
+    { disguise, disguiseName, servers: flags.servers },
+    (event, bytes) => {
+      hasResponses ||= event.zxid !== undefined;
+      history?.append(event);
+      check.add(event, bytes);
+    },
+  );
 
   const deadlineMs = flags.given.has("--time") ? began + flags.time : Infinity;
   await readUntilStopped(input, deadlineMs, () => {

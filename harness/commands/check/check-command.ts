@@ -14,6 +14,9 @@ import type { CheckFlags } from "./flags.ts";
 import { neededHeapBytes } from "./memory.ts";
 import { checkTerminalSummary } from "./summary.ts";
 
+/** Nobody reads the explanations for more files than this, unless they ask for them. */
+const explainedFilesMax = 10;
+
 /**
  * Checks each file and prints the verdicts. A file that cannot be checked does not stop the others. The exit
  * code is 1 after any violation; otherwise that of a file that cannot be checked, if there is one; otherwise
@@ -38,7 +41,9 @@ export async function checkFiles(
     return;
   }
 
-  const { checked, reported, failureCode } = await checkEach(files, flags);
+  const asksForDetails = flags.verbose === true || flags.json === true || flags.report !== undefined;
+  const isUnexplained = files.length > explainedFilesMax && !asksForDetails;
+  const { checked, reported, failureCode } = await checkEach(files, { ...flags, isUnexplained });
   if (reported !== undefined) {
     // The page's code is imported only now, so that a check without a report starts fast.
     const { writeHistoryPage } = await import("./history-page.ts");

@@ -26,6 +26,7 @@ import { explainByFailedWrite, withFailedWrite } from "./failed-write.ts";
 import type { CheckFlags } from "./flags.ts";
 import type { InitialValue } from "./initial-value.ts";
 import { downgradeForExcerpt, downgradeToUnknown } from "../../../checkers/verdicts/uncertain.ts";
+import { violatedWith } from "../../../checkers/verdicts/verdict.ts";
 
 /*
  * A violation is only as certain as the object's initial state. An *excerpt* is a history that begins in the
@@ -53,7 +54,7 @@ export async function checkObject(
   whole: FileTable,
   name: string,
   givenInitial: Json | undefined,
-  flags: Pick<CheckFlags, "time" | "memory" | "allKeys" | "independentKeys">,
+  flags: Pick<CheckFlags, "time" | "memory" | "allKeys" | "independentKeys" | "isUnexplained">,
 ): Promise<HistoryAnalysis> {
   const specification = specificationNamed(name, givenInitial);
   const isRefused = ({ f, value }: Event): boolean =>
@@ -77,10 +78,13 @@ export async function checkObject(
 
   // The specification of zookeeper-register remembers the calls that it has seen, so another thread cannot
   // use it.
-  const plainVerdict =
+  const decided =
     name === "zookeeper-register"
       ? linearizableTable(history.table, specification, options)
       : await linearizableInParallel(history.table, specification, { name, initial: givenInitial }, options);
+  // In a history of ZooKeeper, the explanation may lead to a known defect, and so decide the exit code.
+  const isForeign = history.format !== "zabcheck" && name !== "zookeeper-register";
+  const plainVerdict = flags.isUnexplained === true && isForeign ? withoutExplanation(decided) : decided;
   const verdict = withFailedWrite(plainVerdict, history.table);
   const initial = initialValueOf(name, givenInitial);
   const fitting =
@@ -90,6 +94,13 @@ export async function checkObject(
     warnings,
     ...omitUndefined({ initial: initial && { ...initial, ...omitUndefined({ fitting }) } }),
   };
+}
+
+/** It leaves the fields alone whose first reading searches for the explanation. */
+function withoutExplanation(decided: LinearizabilityVerdict): LinearizabilityVerdict {
+  if (decided.verdict !== "violated") return decided;
+  const detail = `${decided.detail}; --verbose explains why`;
+  return { name: decided.name, ...violatedWith(detail), findings: [], objects: [] };
 }
 
 /** The second check only leads to a suggestion, so it must not delay the verdict for long. */

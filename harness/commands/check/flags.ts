@@ -13,6 +13,8 @@ export interface CheckFlags extends Verbosity {
   readonly memory: number;
   readonly independentKeys?: boolean;
   readonly allKeys?: boolean;
+  /** True if violations of objects get no explanation, which takes longer than finding them. */
+  readonly isUnexplained?: boolean;
   readonly knownDefects?: KnownDefects;
   readonly json?: boolean;
   readonly report?: string;

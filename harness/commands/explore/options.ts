@@ -15,7 +15,8 @@ export function defineExplore(command: Command): void {
     .allowUnknownOption()
     .allowExcessArguments()
     .action(async () => {
-      if (listsModels(command.args)) return (await import("./list-models.ts")).listModels(command.args.length > 0);
+      if (listsModels(command.args))
+        return (await import("./list-models.ts")).listModels(command.args.length > 0);
       // A model's function or the graph of all states can block a thread, and Ctrl-C must still work.
       if (isMainThread) {
         const { exploreInThread } = await import("./in-thread.ts");

@@ -14,7 +14,8 @@ function casRegisters(size: number, random: Random): readonly Event[] {
   const object: SoundObject = {
     ask(_client, _last, fresh) {
       const f = random.pick(["read", "write", "cas"]);
-      const argument = f === "read" ? null : f === "write" ? random.below(5) : [random.below(5), random.below(5)];
+      const argument =
+        f === "read" ? null : f === "write" ? random.below(5) : [random.below(5), random.below(5)];
       return { f, value: [Math.floor(fresh / operationsPerKey), argument] };
     },
     apply({ f, value }) {

@@ -35,7 +35,8 @@ export function normalizeEvent(parsed: unknown): void {
   const event = parsed as Fields;
   const { process, f, value } = event;
   const { session } = event;
-  if (session !== undefined && !isWrittenSession(session)) setOrDelete(event, "session", readSession(session));
+  if (session !== undefined && !isWrittenSession(session))
+    setOrDelete(event, "session", readSession(session));
   if (!isRecord(value)) return;
 
   const op = typeof f === "string" ? operationNamed(f) : undefined;

@@ -20,10 +20,13 @@ const commonAtoms = fc.oneof(
   fc.stringMatching(/^"[a-c/]{0,20}"$/),
 );
 const ednAtoms = fc.oneof(
-  oneOf("nil :a :a/b a.b$c - 010 0x1f 1N 1. 1.5M 4/2 \\a \\} ##Inf #'a #\"a\" #inst\"1\" :a#b :é"),
+  oneOf('nil :a :a/b a.b$c - 010 0x1f 1N 1. 1.5M 4/2 \\a \\} ##Inf #\'a #"a" #inst"1" :a#b :é'),
   fc.constantFrom('#uuid "1"', "^:a b", "#_ 1 2", '"a\nb"', '"a\tb"', "; }\n1", "#a #b 1"),
 );
-const brokenAtoms = fc.constantFrom(...`08 1x 1.2.3 - : [ ] } ) " "\\x" "\\u12" # #1 , 1,2 "a""b"`.split(" "), "");
+const brokenAtoms = fc.constantFrom(
+  ...`08 1x 1.2.3 - : [ ] } ) " "\\x" "\\u12" # #1 , 1,2 "a""b"`.split(" "),
+  "",
+);
 
 interface Syntax {
   readonly atom: fc.Arbitrary<string>;
@@ -62,9 +65,16 @@ function syntaxOf(format: MapFormat): Syntax {
 type Field = readonly [name: string, value: fc.Arbitrary<string>];
 
 function mapOf(syntax: Syntax, fields: readonly Field[]): fc.Arbitrary<string> {
-  const entries = fields.map(([name, value]) => fc.tuple(syntax.key(name), value).map((both) => both.join("")));
+  const entries = fields.map(([name, value]) =>
+    fc.tuple(syntax.key(name), value).map((both) => both.join("")),
+  );
   return fc
-    .tuple(syntax.opening, fc.tuple(...entries), syntax.separator, mostly(fc.constant("}"), fc.constant(" }"), 9))
+    .tuple(
+      syntax.opening,
+      fc.tuple(...entries),
+      syntax.separator,
+      mostly(fc.constant("}"), fc.constant(" }"), 9),
+    )
     .map(([opening, texts, separator, closing]) => opening + texts.join(separator) + closing);
 }
 
@@ -74,9 +84,12 @@ function valueOf(syntax: Syntax, depth: number): fc.Arbitrary<string> {
   const list = fc
     .tuple(syntax.brackets, fc.array(inner, { maxLength: 3 }), syntax.separator)
     .map(([brackets, items, separator]) => brackets.replace("@", () => items.join(separator)));
-  const map = fc
-    .array(oneOf("path stat version op time a b 1 __proto__"), { maxLength: 3 })
-    .chain((names) => mapOf(syntax, names.map((name) => [name, inner])));
+  const map = fc.array(oneOf("path stat version op time a b 1 __proto__"), { maxLength: 3 }).chain((names) =>
+    mapOf(
+      syntax,
+      names.map((name) => [name, inner]),
+    ),
+  );
   return fc.oneof(syntax.atom, syntax.atom, list, map);
 }
 
@@ -106,10 +119,27 @@ export function writtenMaps(format: MapFormat): fc.Arbitrary<string> {
   const frames: readonly (readonly [string, string, string])[] =
     format === "zabcheck"
       ? ["\n", "\r\n", " \n\n"].map((end) => ['{"format":"zabcheck-history","version":1}\n', end, end])
-      : [["", "\n", "\n"], ["", "\r\n", ""], ["[", ",", "]"], ["[\n", ",\n ", "]\n"], ["; {\r", "", " ; }"]];
-  const origins = fc.constantFrom(0n, 1_700_000_000_000n, 2n ** 53n - 2n, 1_700_000_000_999_999_998n, 10n ** 22n);
+      : [
+          ["", "\n", "\n"],
+          ["", "\r\n", ""],
+          ["[", ",", "]"],
+          ["[\n", ",\n ", "]\n"],
+          ["; {\r", "", " ; }"],
+        ];
+  const origins = fc.constantFrom(
+    0n,
+    1_700_000_000_000n,
+    2n ** 53n - 2n,
+    1_700_000_000_999_999_998n,
+    10n ** 22n,
+  );
   return fc
-    .tuple(fc.constantFrom(...frames), origins, oneOf("read exists multi drain"), fc.integer({ min: 1, max: 4 }))
+    .tuple(
+      fc.constantFrom(...frames),
+      origins,
+      oneOf("read exists multi drain"),
+      fc.integer({ min: 1, max: 4 }),
+    )
     .chain(([[before, between, after], origin, f, length]) =>
       fc
         .tuple(...Array.from({ length }, (_, index) => event(index, origin, f)))
@@ -119,7 +149,9 @@ export function writtenMaps(format: MapFormat): fc.Arbitrary<string> {
 
 /** Mostly the text as it is. Otherwise one byte is changed, added or left out, or the end is cut off. */
 export function withDamage(texts: fc.Arbitrary<string>): fc.Arbitrary<Uint8Array> {
-  const inserted = fc.array(fc.oneof(fc.nat(255), fc.constantFrom(...Buffer.from('{}[]",:\\\n\r #0'))), { maxLength: 1 });
+  const inserted = fc.array(fc.oneof(fc.nat(255), fc.constantFrom(...Buffer.from('{}[]",:\\\n\r #0'))), {
+    maxLength: 1,
+  });
   const damage = fc.tuple(fc.noBias(fc.nat(10_000)), fc.constantFrom(0, 1, 1, Infinity), inserted);
   return fc.tuple(texts, mostly(fc.constant(undefined), damage, 2)).map(([text, how]) => {
     const bytes = [...Buffer.from(text)];

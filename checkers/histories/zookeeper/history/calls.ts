@@ -258,7 +258,9 @@ export class ZnodeCall {
 
   /** True if the response says something about the tree. A refusal does not. */
   get observesTree(): boolean {
-    return this.outcome === "ok" || (this.outcome === "rejected" && isErrorOfTree(this.#rare.errorOrCreatedPath));
+    return (
+      this.outcome === "ok" || (this.outcome === "rejected" && isErrorOfTree(this.#rare.errorOrCreatedPath))
+    );
   }
 
   get error(): ErrorCode | undefined {
@@ -410,7 +412,19 @@ export class SeenZnodePath {
       // Unlike a spread, a literal has all its fields in one piece of memory.
       const { czxid, mzxid, pzxid, ctime, mtime, version, cversion, aversion } = given;
       const { ephemeralOwner, dataLength, numChildren } = given;
-      this.#stat = { czxid, mzxid, pzxid, ctime, mtime, version, cversion, aversion, ephemeralOwner, dataLength, numChildren };
+      this.#stat = {
+        czxid,
+        mzxid,
+        pzxid,
+        ctime,
+        mtime,
+        version,
+        cversion,
+        aversion,
+        ephemeralOwner,
+        dataLength,
+        numChildren,
+      };
     }
     this.#given = given;
     return this.#stat;

@@ -61,7 +61,8 @@ export class HistoryWindow {
 
   /** `messageBytes` is the length of the message that the event has come from. */
   add(event: Event, messageBytes: number = 0): void {
-    if (messageBytes > ordinaryMessageBytes) this.#heavy.set(event.index, messageBytes / ordinaryMessageBytes);
+    if (messageBytes > ordinaryMessageBytes)
+      this.#heavy.set(event.index, messageBytes / ordinaryMessageBytes);
     this.#completeSince ??= event.time;
     // A completion without its invocation would make the history invalid.
     const completesForgotten = takeIfCompleted(this.#orphans, event);
@@ -153,7 +154,11 @@ function takeIfCompleted(open: Map<Event["process"], number>, { process, index }
 }
 
 /** The index from which the last events fill this capacity. */
-function startOfNewest(events: readonly Event[], capacity: number, weightOf: (event: Event) => number): number {
+function startOfNewest(
+  events: readonly Event[],
+  capacity: number,
+  weightOf: (event: Event) => number,
+): number {
   let start = events.length;
   let remaining = capacity;
   while (start > 0 && remaining > 0) {

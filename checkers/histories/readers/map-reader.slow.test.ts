@@ -2,6 +2,7 @@ import * as fc from "fast-check";
 import { expect, test, vi } from "vitest";
 import { MapReader } from "../../../model/history/index.ts";
 import { InputError } from "../../../model/index.ts";
+import { sized } from "../../../model/testing/index.ts";
 import type { Format } from "./history-reader.ts";
 import { readPieces, type ReadHistory } from "./testing/pieces.ts";
 import { withDamage, writtenMaps } from "./testing/written-maps.ts";
@@ -42,17 +43,25 @@ test.each(["jepsen-edn", "jepsen-json", "zabcheck"] as const)(
       spy.mockReturnValue(undefined);
       expect(fast).toEqual(outcomeOf(format, bytes, size));
     });
-    await fc.assert(property, { numRuns: Number(process.env["RUNS"] ?? 150), seed: 1 });
-    if (process.env["RUNS"]) console.log(seen);
+    await fc.assert(property, { numRuns: sized(200, 20_000), seed: 1 });
     expect(Math.min(...Object.values(seen))).toBeGreaterThan(20);
   },
 );
 
 test.each([
   ["jepsen-edn", '{:process 0, :type :invoke, :f :read, :node "n1", :latency 0.125, :value [1 {:a #{2}}]}'],
-  ["jepsen-edn", '#jepsen.history.Op{:f :read,\r\n  :debug {1 (2), "a" #inst "3"}, :type :invoke :process 0 }'],
-  ["jepsen-edn", '{:time 1700000000000000001, :error [:lost "é \\"a\\""], :process 0, :type :invoke, :f :read}'],
-  ["jepsen-json", '{ "process" : 0, "type": "invoke", "f": "read", "value": {}, "trace": [ {"a": [] }, -1 ] }'],
+  [
+    "jepsen-edn",
+    '#jepsen.history.Op{:f :read,\r\n  :debug {1 (2), "a" #inst "3"}, :type :invoke :process 0 }',
+  ],
+  [
+    "jepsen-edn",
+    '{:time 1700000000000000001, :error [:lost "é \\"a\\""], :process 0, :type :invoke, :f :read}',
+  ],
+  [
+    "jepsen-json",
+    '{ "process" : 0, "type": "invoke", "f": "read", "value": {}, "trace": [ {"a": [] }, -1 ] }',
+  ],
 ] as const)("needs no general parser for the map in %s: %s", (format, text) => {
   using spy = vi.spyOn(MapReader.prototype, "read");
   expect(read(format, text).events).toHaveLength(1);
@@ -68,7 +77,9 @@ test("keeps the last digit of nanoseconds since 1970", () => {
 
 test("reads more different values and keys than it remembers", () => {
   const values = Array.from({ length: 12_000 }, (_, at) => ({ [`k${at % 40}`]: [at % 9001, `v${at}`] }));
-  const lines = values.map((value, process) => JSON.stringify({ process, type: "invoke", f: "write", value }));
+  const lines = values.map((value, process) =>
+    JSON.stringify({ process, type: "invoke", f: "write", value }),
+  );
   expect(read("jepsen-json", lines.join("\n")).events.map(({ value }) => value)).toEqual(values);
 });
 
