@@ -3,12 +3,9 @@ import { LongTime } from "../../../model/history/index.ts";
 /** A time as a file has it. A text has the decimal digits of one beyond 2^53. */
 export type WrittenTime = number | string | LongTime;
 
-export function isTime(value: unknown): value is WrittenTime {
-  return (
-    typeof value === "number" ||
-    value instanceof LongTime ||
-    (typeof value === "string" && /^\d+$/.test(value))
-  );
+/** True for a number, or a text of decimal digits. */
+export function isTime(value: unknown): value is number | string {
+  return typeof value === "number" || (typeof value === "string" && /^\d+$/.test(value));
 }
 
 /**

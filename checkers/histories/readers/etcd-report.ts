@@ -1,7 +1,7 @@
 import { InputError } from "../../../model/errors.ts";
 import { EventTable, parseExactJson } from "../../../model/history/index.ts";
 import type { Event, Json } from "../../../model/index.ts";
-import { FileClock, isTime, type WrittenTime } from "./clock.ts";
+import { FileClock, isTime } from "./clock.ts";
 import { TopForms } from "./forms.ts";
 import { type ParsedHistory, type HistoryReader, textBytesMax } from "./history-reader.ts";
 
@@ -20,8 +20,8 @@ interface ReportedOperation {
   readonly f: string;
   readonly argument: Json;
   readonly response: { readonly [name: string]: unknown };
-  readonly callTime: WrittenTime;
-  readonly returnTime: WrittenTime;
+  readonly callTime: number | string;
+  readonly returnTime: number | string;
 }
 
 const neverReturned = 0;
@@ -142,7 +142,7 @@ export class EtcdReportReader implements HistoryReader {
     return { process, f, argument, response: fields(Output), callTime, returnTime };
   }
 
-  #addEvent(written: WrittenTime, { process, type, f, value }: Omit<Event, "index" | "time">): void {
+  #addEvent(written: number | string, { process, type, f, value }: Omit<Event, "index" | "time">): void {
     const time = this.#clock.read(written);
     const event: UnnumberedEvent = { index: 0, time, process, type, f, value: withoutZeros(value) };
     this.#events.push({ event, file: this.#file, line: this.#line });

@@ -2,6 +2,7 @@ import { InputError } from "../../../model/errors.ts";
 import {
   isEventType,
   isStat,
+  LongTime,
   MapReader,
   nestingProblem,
   parseExactJson,
@@ -181,10 +182,11 @@ export class JepsenMapsReader implements HistoryReader {
   #readTime(map: Fields, line: number): WrittenTime | undefined {
     const { time = null } = map;
     if (time === null) return undefined;
+    if (time instanceof LongTime) return time;
     if (!isTime(time)) throw this.#fieldError(map, "time", line, "a number of nanoseconds");
 
     // Jepsen gives the time -1 to events that have none.
-    return typeof time === "number" && time < 0 ? undefined : time;
+    return Number(time) < 0 ? undefined : time;
   }
 
   /** "read" for the keyword `:read` or the text "read"; undefined if there is no name. */

@@ -3,7 +3,8 @@ import { InputError } from "../../../model/errors.ts";
 import { LineSplitter } from "../../../model/history/index.ts";
 import { textBytesMax } from "./history-reader.ts";
 
-const lineFeed = 10;
+/** A lone CR ends a line too. Otherwise a line of a log would swallow all that follows. */
+const lineBreak = /\r\n?|\n/;
 const byteOrderMark = "\uFEFF";
 
 /**
@@ -45,8 +46,7 @@ export class Lines {
     requireText(bytes, this.#file, this.#line + 1);
     const decoded = bytes.toString();
     const text = this.#line === 0 && decoded.startsWith(byteOrderMark) ? decoded.slice(1) : decoded;
-    // A lone CR ends a line too. Otherwise a line of a log would swallow all that follows.
-    for (const line of text.includes("\r") ? text.replace(/\r$/, "").split(/\r\n?|\n/) : text.split("\n")) {
+    for (const line of text.replace(/\r$/, "").split(lineBreak)) {
       if (line.length > textBytesMax) this.#refuseEndless();
       this.#line++;
       this.#take(line);
@@ -64,13 +64,10 @@ export class Lines {
 /** Throws InputError for NUL bytes and invalid UTF-8. It names the first line with a bad byte. */
 export function requireText(bytes: Buffer, file: string, firstLine: number): void {
   if (isText(bytes)) return;
-  let line = firstLine;
-  let rest = bytes;
-  for (let end = rest.indexOf(lineFeed); end !== -1 && isText(rest.subarray(0, end)); line++) {
-    rest = rest.subarray(end + 1);
-    end = rest.indexOf(lineFeed);
-  }
-  const what = rest.includes(0) ? "a NUL byte" : "bytes that are not UTF-8";
+  const lines = bytes.toString("latin1").split(lineBreak);
+  const bad = lines.findIndex((each) => !isText(Buffer.from(each, "latin1")));
+  const line = firstLine + bad;
+  const what = lines[bad]!.includes("\0") ? "a NUL byte" : "bytes that are not UTF-8";
   throw new InputError(
     `${file}:${line}: the line holds ${what}; expected a history as text in UTF-8`,
     "is the file damaged, or text of another encoding? copy it again, or convert it with iconv",

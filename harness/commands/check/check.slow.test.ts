@@ -40,6 +40,16 @@ test("exits 0 for a history that holds, and 1 with the operations for one that d
   expect(stdout).toContain("read -> null (process 1, lines 3-4) can't be explained together with write 1");
 });
 
+test("explains the violations in more than ten files only on request", async () => {
+  const files = Array.from({ length: 11 }, (_, at) => file(`${at}.log`, log(at === 3 ? "nil" : "1")));
+  const words = ["check", ...files, "--as", "register"];
+  expect(await main(words)).toBe(1);
+  expect(stdout).toContain("3.log: violated");
+  expect(stdout).not.toContain("lines 3-4");
+  expect(await main([...words, "--verbose"])).toBe(1);
+  expect(stdout).toContain("lines 3-4");
+});
+
 test("suggests the initial value with which a violation disappears, and no other", async () => {
   const firstRead = "INFO  jepsen.util - 2\t:invoke\t:read\tnil\nINFO  jepsen.util - 2\t:ok\t:read\t0\n";
   expect(await main(["check", file("late.log", log("0")), "--as", "register"])).toBe(1);

@@ -82,7 +82,7 @@ export class WindowCheck {
     this.#announcer = new ViolationAnnouncer(options.onViolation);
   }
 
-  add(event: Event, messageBytes: number): void {
+  add(event: Event, messageBytes?: number): void {
     if (this.#window.isFull || this.#logs?.overflowsWith(event) === true) {
       this.#closeWindow();
       const seconds = (event.time - this.#window.completeSince) / 1e9;
