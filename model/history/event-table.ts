@@ -38,6 +38,8 @@ class Block {
   readonly offsets: Float64Array;
   /** The events that were kept as objects. Most histories have none of them, or only such. */
   objects: (Event | undefined)[] | undefined;
+  /** The errors of the events that have no other further field, as in Jepsen's histories. */
+  errors: (string | undefined)[] | undefined;
 
   constructor(length: number, isInFile: boolean = false) {
     this.times = new Float64Array(length);
@@ -95,7 +97,8 @@ export class EventTable {
   add(event: Event, line: number): void {
     let count = 0;
     for (const _ in event) count++;
-    this.#append(event, line, count > fieldCount);
+    const hasOnlyError = count === fieldCount + 1 && event.error !== undefined;
+    this.#append(event, line, count > fieldCount && !hasOnlyError);
   }
 
   addInFile(event: Event, offset: number): void {
@@ -110,6 +113,7 @@ export class EventTable {
     block.lines[row] = line;
     block.values[row] = event.value;
     if (isKept) (block.objects ??= Array<Event | undefined>(block.values.length))[row] = event;
+    else if (event.error !== undefined) (block.errors ??= Array<string | undefined>(blockLength))[row] = event.error;
   }
 
   /** Returns the new position. */
@@ -204,7 +208,11 @@ export class EventTable {
 
   /** False if the event is known to have no further fields. */
   mayHaveEvidenceAt(position: number): boolean {
-    return this.#read !== undefined || this.#keptAt(position) !== undefined;
+    return this.#read !== undefined || (this.#keptAt(position) ?? this.#errorAt(position)) !== undefined;
+  }
+
+  #errorAt(position: number): string | undefined {
+    return this.#blockAt(position).errors?.[position & rowMask];
   }
 
   at(position: number): Event {
@@ -218,14 +226,12 @@ export class EventTable {
     const kept = this.#keptAt(position);
     if (kept !== undefined)
       return kept.index === index && kept.time === time ? kept : { ...kept, index, time };
-    return {
-      index,
-      time,
-      process: this.processAt(position),
-      type: this.typeAt(position),
-      f: this.functionAt(position),
-      value: this.valueAt(position),
-    };
+    const process = this.processAt(position);
+    const type = this.typeAt(position);
+    const f = this.functionAt(position);
+    const value = this.valueAt(position);
+    const error = this.#errorAt(position);
+    return error === undefined ? { index, time, process, type, f, value } : { index, time, process, type, f, value, error };
   }
 
   /** As objects: the events whose positions pass the test, or else all. */

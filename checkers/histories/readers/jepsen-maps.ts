@@ -8,12 +8,11 @@ import {
   parseExactJson,
   uniqueString,
 } from "../../../model/history/index.ts";
-import { type EventType, type Evidence, type Json, isRecord } from "../../../model/index.ts";
-import { omitUndefined } from "../../support/collections.ts";
+import { type EventType, type Json, isRecord } from "../../../model/index.ts";
 import { isTime, type WrittenTime } from "./clock.ts";
 import { normalizeEvent } from "../../../model/sequential/znodes/index.ts";
 import { EdnError, parseEdn } from "./edn.ts";
-import { EventList } from "./event-list.ts";
+import { EventList, type ForeignEvent } from "./event-list.ts";
 import { TopForms } from "./forms.ts";
 import { textBytesMax, type ParsedHistory, type HistoryReader } from "./history-reader.ts";
 import { nameOfVector } from "./jepsen-log-lines.ts";
@@ -150,9 +149,9 @@ export class JepsenMapsReader implements HistoryReader {
 
     const { index, key, value: given = null } = map;
     const value = key === undefined ? given : { key, value: given };
-    const event = { index: ifInteger(index) ?? Number.NaN, time, process, type, f, value };
-    const evidence = evidenceOf(map);
-    this.#list.add(evidence === undefined ? event : Object.assign(event, evidence), line);
+    const event = { index: Number.isSafeInteger(index) ? (index as number) : Number.NaN, time, process, type, f, value };
+    addEvidence(event, map);
+    this.#list.add(event, line);
   }
 
   #readType(map: Fields, line: number): EventType {
@@ -242,34 +241,15 @@ function historyIn(map: Fields): readonly Fields[] | undefined {
   return isHistory === true ? (list as readonly Fields[]) : undefined;
 }
 
-/** The extra fields of this project's own events, if a history without its header has them. */
-function evidenceOf({ error, zxid, xid, server, session, stat }: Fields): Evidence | undefined {
-  // Most foreign events have none of these fields, so this shortcut saves building an object for each.
-  const anyEvidence = error ?? zxid ?? xid ?? server ?? session ?? stat;
-  if (anyEvidence === undefined) return undefined;
-
-  return omitUndefined({
-    zxid: ifInteger(zxid),
-    server: ifText(server),
-    session: ifText(session),
-    xid: ifInteger(xid),
-    stat: isStat(stat) ? stat : undefined,
-    error: errorText(error),
-  });
-}
-
-function ifInteger(value: Json | undefined): number | undefined {
-  return Number.isSafeInteger(value) ? (value as number) : undefined;
-}
-
-function ifText(value: Json | undefined): string | undefined {
-  return typeof value === "string" ? value : undefined;
-}
-
-/** An error may be any value, such as `[:timeout 5]`. */
-function errorText(error: Json | undefined): string | undefined {
-  if (error === undefined || error === null) return undefined;
-  return ifText(error) ?? quoteValue(error);
+/** Adds an error, and the other fields of this project's own events, if a history without its header has them. */
+function addEvidence(event: ForeignEvent, { error = null, zxid, xid, server, session, stat }: Fields): void {
+  if (Number.isSafeInteger(zxid)) event.zxid = zxid as number;
+  if (typeof server === "string") event.server = server;
+  if (typeof session === "string") event.session = session;
+  if (Number.isSafeInteger(xid)) event.xid = xid as number;
+  if (isStat(stat)) event.stat = stat;
+  // An error may be any value, such as `[:timeout 5]`.
+  if (error !== null) event.error = typeof error === "string" ? error : quoteValue(error);
 }
 
 function quoteValue(value: Json | undefined): string {
