@@ -113,7 +113,8 @@ export class EventTable {
     block.lines[row] = line;
     block.values[row] = event.value;
     if (isKept) (block.objects ??= Array<Event | undefined>(block.values.length))[row] = event;
-    else if (event.error !== undefined) (block.errors ??= Array<string | undefined>(blockLength))[row] = event.error;
+    else if (event.error !== undefined)
+      (block.errors ??= Array<string | undefined>(blockLength))[row] = event.error;
   }
 
   /** Returns the new position. */
@@ -231,7 +232,9 @@ export class EventTable {
     const f = this.functionAt(position);
     const value = this.valueAt(position);
     const error = this.#errorAt(position);
-    return error === undefined ? { index, time, process, type, f, value } : { index, time, process, type, f, value, error };
+    return error === undefined
+      ? { index, time, process, type, f, value }
+      : { index, time, process, type, f, value, error };
   }
 
   /** As objects: the events whose positions pass the test, or else all. */

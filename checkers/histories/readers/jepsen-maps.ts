@@ -149,7 +149,14 @@ export class JepsenMapsReader implements HistoryReader {
 
     const { index, key, value: given = null } = map;
     const value = key === undefined ? given : { key, value: given };
-    const event = { index: Number.isSafeInteger(index) ? (index as number) : Number.NaN, time, process, type, f, value };
+    const event = {
+      index: Number.isSafeInteger(index) ? (index as number) : Number.NaN,
+      time,
+      process,
+      type,
+      f,
+      value,
+    };
     addEvidence(event, map);
     this.#list.add(event, line);
   }
