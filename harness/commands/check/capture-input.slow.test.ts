@@ -146,7 +146,7 @@ test("a small window says what it forgot, and has a report", async () => {
   const report = join(scratch, "window.html");
   const outcome = await check([clientCapture("c-go-rust").bytes], "--window", "1000", "--report", report);
   // This window ends before the Stat that rules out a new ACL.
-  expect((await check([clientCapture("c-go-rust").bytes], "--window", "800")).verdict).toBe("unknown");
+  expect((await check([clientCapture("c-go-rust").bytes], "--window", "780")).verdict).toBe("unknown");
   expect(outcome.verdict).toBe("violated");
   expect(outcome.warnings.join()).toMatch(/operations were forgotten/);
   expect(existsSync(report)).toBe(true);

@@ -172,6 +172,10 @@ export const runRows: readonly Row[] = [
     size: 1,
     prepare: (size) => zabcheck("nightly", "docker", "--time", `${size}h`, "--print"),
   },
+  ...["explore", "nightly embedded --print", "defects 3.9.3"].map((line): Row => ({
+    name: `start of ${line}`,
+    prepare: () => zabcheck(...line.split(" ")),
+  })),
   ...models.split(" ").map((name): Row => ({
     name: `explore ${name}`,
     exits: [name === "zookeeper" ? 1 : 0],
