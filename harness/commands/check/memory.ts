@@ -18,7 +18,7 @@ const heapPerEvent = 2000;
 /** The heap that a check of captures needs besides its events. */
 const baseBytes = 32 * 2 ** 20;
 const windowEventsMin = 1000;
-/** A live check may run for days beside a server, so it stays at about 1 GB. */
+/** A live check may run for days beside a server, so it stays below 1.5 GB. */
 const liveWindowEventsMax = 300_000;
 
 /**
