@@ -29,12 +29,12 @@ const ownRateMax = 50_000;
 const plainWorkloads = ["register", "compare-and-set", "set"];
 
 /**
- * The heap that the check of these files needs. A byte of the history was measured to take up to 2.5, and the
- * rest is for the garbage collector. Each further server has a log, and connections to the others.
+ * The heap that the check of these files needs. A byte of the history takes about 2, and up to 3.5 with many
+ * short writes. The rest is for the garbage collector. Each further server has a log, and connections.
  */
 function heapFor({ history, messages }: typeof bytesPerOperation, servers: number): number {
   const further = Math.max(0, servers - 3);
-  return history * (3 + further / 4) + messages * (6 + further);
+  return history * (4.5 + further / 4) + messages * (6 + further);
 }
 
 function heapPerOperation(spec: RunSpec): number {
