@@ -40,6 +40,8 @@ export class HistoryTally {
   readonly lastWritesNs: Map<ServerName, number> = new Map();
   /** The responses to all processes. */
   responses = 0;
+  /** The writes that all processes have begun. */
+  writes = 0;
   hasWatchEvents = false;
   hasClockFaults = false;
   /** Infinity until a fault begins. */
@@ -58,6 +60,7 @@ export class HistoryTally {
     const { process, f, type } = event;
     this.outages.add(event);
     if (isResponse(event)) this.responses++;
+    if (type === "invoke" && isWrite(event)) this.writes++;
     if (event.server !== undefined && isWrite(event) && showsAvailability(event))
       this.lastWritesNs.set(event.server, event.time);
     this.hasWatchEvents ||= process === watchesProcess;

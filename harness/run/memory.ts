@@ -15,8 +15,15 @@ const mebibyte = 2 ** 20;
 
 /** The heap that a run needs besides its events. */
 const baseBytes = 48 * mebibyte;
-/** What one operation adds to each file. */
-const bytesPerOperation = { history: 600, messages: 300 };
+/** The size of a run: the bytes of two of its files, and the number of its writes. */
+interface RunSize {
+  readonly history: number;
+  readonly messages: number;
+  readonly writes: number;
+}
+
+/** What one operation usually adds. */
+const sizeOfOperation: RunSize = { history: 600, messages: 300, writes: 0.5 };
 /**
  * An operation of a recipe, such as a lock, is several requests, and so needs this many times more memory.
  * But clients of recipes often wait for each other and miss their rate. So no run is refused because of this
@@ -29,21 +36,18 @@ const ownRateMax = 50_000;
 const plainWorkloads = ["register", "compare-and-set", "set"];
 
 /**
- * The heap that the check of these files needs. A byte of the history takes about 2, and up to 3.5 with many
- * short writes. The rest is for the garbage collector. Each further server has a log, and connections.
+ * The heap that a run's check needs, with room for the garbage collector. A write also has a transaction, and a
+ * place in a search. Each further server has a log, and connections to the others.
  */
-function heapFor({ history, messages }: typeof bytesPerOperation, servers: number): number {
+function heapFor({ history, messages, writes }: RunSize, servers: number): number {
   const further = Math.max(0, servers - 3);
-  return history * (4.5 + further / 4) + messages * (6 + further);
+  return 2.5 * history + (6 + further) * messages + (2100 + 200 * further) * writes;
 }
 
 function heapPerOperation(spec: RunSpec): number {
   const { servers = 0, observers = 0 } = spec;
   const hasMessages = spec.messages && clusterKindOf(spec) === "docker";
-  return heapFor(
-    hasMessages ? bytesPerOperation : { ...bytesPerOperation, messages: 0 },
-    servers + observers,
-  );
+  return heapFor(hasMessages ? sizeOfOperation : { ...sizeOfOperation, messages: 0 }, servers + observers);
 }
 
 /** The heap in bytes that is left for a run's events. */
@@ -114,9 +118,9 @@ function remediesFor({ workload, time, rate }: RunSpec, neededBytes: number): re
  * True if a run must end now, so that its check still fits. Its operations may be larger or faster than was
  * expected.
  */
-export function isMemoryFull(directory: RunDirectory): boolean {
+export function isMemoryFull(directory: RunDirectory, writes: number): boolean {
   const size = (file: "history" | "messages"): number =>
     statSync(directory.file(file), { throwIfNoEntry: false })?.size ?? 0;
-  const sizes = { history: size("history"), messages: size("messages") };
+  const sizes = { history: size("history"), messages: size("messages"), writes };
   return heapFor(sizes, directory.manifest.cluster.servers.length) > availableHeapBytes();
 }

@@ -176,7 +176,7 @@ const sliceMs = 100;
 
 /** A shorter run with a verdict is worth more than a long one without. */
 function guardMemory({ clients }: PreparedRun, context: RunContext, directory: RunDirectory): void {
-  if (!isMemoryFull(directory)) return;
+  if (!isMemoryFull(directory, context.tally.writes)) return;
   if (clients.stopRecording !== undefined)
     return clients.stopRecording("the check of a longer history would not fit into memory");
   context.stop();
