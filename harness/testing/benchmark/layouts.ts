@@ -98,7 +98,7 @@ export const layouts: Readonly<Record<string, (random: Random) => Layout>> = {
 };
 
 /** A string that begins with `=` stands for the digits after it. */
-export function textOf(value: Json, notation: Notation, separator: string = ", "): string {
+function textOf(value: Json, notation: Notation, separator: string = ", "): string {
   const isEdn = notation === "edn";
   if (value === null) return isEdn ? "nil" : "null";
   if (typeof value === "string" && value.startsWith("=")) return value.slice(1);
