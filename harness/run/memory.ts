@@ -7,7 +7,7 @@ import { effectOfRun } from "./dimensions/choose.ts";
 import type { Schedule } from "../schedules/schedule.ts";
 import { formatDuration } from "../io/terminal/command-line.ts";
 import { chosenHeapBytes, largestHeapBytes, usableHeapBytes } from "../io/terminal/larger-heap.ts";
-import type { RunSpec } from "./spec.ts";
+import { type RunSpec, clusterKindOf } from "./spec.ts";
 
 /* A run's events go to disk, but its check needs them all in the heap. */
 
@@ -15,8 +15,15 @@ const mebibyte = 2 ** 20;
 
 /** The heap that a run needs besides its events. */
 const baseBytes = 48 * mebibyte;
-/** What one operation adds to the history and to the servers' messages. */
-const fileBytesPerOperation = 900;
+/** The size of a run: the bytes of two of its files, and the number of its writes. */
+interface RunSize {
+  readonly history: number;
+  readonly messages: number;
+  readonly writes: number;
+}
+
+/** What one operation usually adds. */
+const sizeOfOperation: RunSize = { history: 600, messages: 300, writes: 0.5 };
 /**
  * An operation of a recipe, such as a lock, is several requests, and so needs this many times more memory.
  * But clients of recipes often wait for each other and miss their rate. So no run is refused because of this
@@ -29,11 +36,18 @@ const ownRateMax = 50_000;
 const plainWorkloads = ["register", "compare-and-set", "set"];
 
 /**
- * The bytes of heap that the check needs for each byte of the history and of the servers' messages. Up to
- * three servers get 6, the most that was measured. Each further one adds 1, because its log is read too.
+ * The heap that a run's check needs, with room for the garbage collector. A write also has a transaction, and a
+ * place in a search. Each further server has a log, and connections to the others.
  */
-function heapPerByte(servers: number): number {
-  return 3 + Math.max(3, servers);
+function heapFor({ history, messages, writes }: RunSize, servers: number): number {
+  const further = Math.max(0, servers - 3);
+  return 2.5 * history + (6 + further) * messages + (2100 + 200 * further) * writes;
+}
+
+function heapPerOperation(spec: RunSpec): number {
+  const { servers = 0, observers = 0 } = spec;
+  const hasMessages = spec.messages && clusterKindOf(spec) === "docker";
+  return heapFor(hasMessages ? sizeOfOperation : { ...sizeOfOperation, messages: 0 }, servers + observers);
 }
 
 /** The heap in bytes that is left for a run's events. */
@@ -44,11 +58,10 @@ function availableHeapBytes(): number {
 /** The most heap that a run may need; 0 if the user has chosen its size. */
 export function heapBytesMax(spec: RunSpec): number {
   if (chosenHeapBytes() !== undefined) return 0;
-  const { workload, rate, time, servers = 0, observers = 0 } = spec;
+  const { workload, rate, time } = spec;
   const hasOwnRate = clientsOf(spec).has("processes") || rate === 0;
   const requestsPerSecond = hasOwnRate ? ownRateMax : rate * factorOf(workload);
-  const fileBytes = ((requestsPerSecond * time) / 1000 + weightOfLoads(spec)) * fileBytesPerOperation;
-  return baseBytes + fileBytes * heapPerByte(servers + observers);
+  return baseBytes + ((requestsPerSecond * time) / 1000 + weightOfLoads(spec)) * heapPerOperation(spec);
 }
 
 /** The memory that the loads of a run's dimensions add, as a number of ordinary operations. */
@@ -62,7 +75,7 @@ function factorOf(workload: string): number {
 
 /** Throws InputError, with a rate and a time that fit, if the check of this run would not fit into memory. */
 export function requireMemory(spec: RunSpec, schedule: Schedule | undefined): void {
-  const { rate, time, servers = 0, observers = 0 } = spec;
+  const { rate, time } = spec;
   // The number of operations is unknown if programs choose their own rate, or if the step `end` decides how
   // long the run takes. `isMemoryFull` guards such runs while they work.
   const hasOwnRate = clientsOf(spec).has("realTime");
@@ -70,7 +83,7 @@ export function requireMemory(spec: RunSpec, schedule: Schedule | undefined): vo
   if (hasOwnRate || hasOwnEnd) return;
 
   const operations = Math.round((rate * time) / 1000);
-  const neededBytes = operations * fileBytesPerOperation * heapPerByte(servers + observers);
+  const neededBytes = operations * heapPerOperation(spec);
   if (neededBytes <= availableHeapBytes()) return;
 
   const needed = totalMebibytes(neededBytes);
@@ -105,9 +118,9 @@ function remediesFor({ workload, time, rate }: RunSpec, neededBytes: number): re
  * True if a run must end now, so that its check still fits. Its operations may be larger or faster than was
  * expected.
  */
-export function isMemoryFull(directory: RunDirectory): boolean {
+export function isMemoryFull(directory: RunDirectory, writes: number): boolean {
   const size = (file: "history" | "messages"): number =>
     statSync(directory.file(file), { throwIfNoEntry: false })?.size ?? 0;
-  const fileBytes = size("history") + size("messages");
-  return fileBytes * heapPerByte(directory.manifest.cluster.servers.length) > availableHeapBytes();
+  const sizes = { history: size("history"), messages: size("messages"), writes };
+  return heapFor(sizes, directory.manifest.cluster.servers.length) > availableHeapBytes();
 }

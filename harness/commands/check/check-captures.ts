@@ -44,7 +44,7 @@ export async function checkCaptures(files: readonly string[], flags: CheckFlags)
     ...flags,
     hasOneClock,
     disguise,
-    window: windowEvents(flags),
+    window: windowEvents(flags, { isLive }),
     // The check sees hashed paths in the events, so the paths in the options must be hashed in the same way.
     election: flags.election && hashed(flags.election),
     guards: flags.guards?.map(hashed),
@@ -55,11 +55,15 @@ export async function checkCaptures(files: readonly string[], flags: CheckFlags)
   const header = { partial: { hasOneClock }, source: "capture" } as const;
   const history = historyFile && new HistoryRecorder(historyFile, false, header);
   let hasResponses = false;
-  const input = new CaptureInput(captures, { disguise, disguiseName, servers: flags.servers }, (event) => {
-    hasResponses ||= event.zxid !== undefined;
-    history?.append(event);
-    check.add(event);
-  });
+  const input = new CaptureInput(
+    captures,
+    { disguise, disguiseName, servers: flags.servers },
+    (event, bytes) => {
+      hasResponses ||= event.zxid !== undefined;
+      history?.append(event);
+      check.add(event, bytes);
+    },
+  );
 
   const deadlineMs = flags.given.has("--time") ? began + flags.time : Infinity;
   await readUntilStopped(input, deadlineMs, () => {

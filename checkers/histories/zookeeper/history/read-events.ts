@@ -2,7 +2,6 @@ import {
   nameOfNode,
   byIndex,
   bystanders,
-  type EventHead,
   HistoryRules,
   type Event,
   isResponse,
@@ -57,7 +56,7 @@ export function isReport({ process, type, f }: Event): boolean {
 export class CallReader {
   readonly #events: RecordedEvents;
   readonly #rules: HistoryRules<ZnodeCall | undefined>;
-  readonly #paths = new SeenZnodePaths();
+  readonly #paths: SeenZnodePaths;
   readonly #completions = new CompletionListsBuilder();
   readonly #calls: ZnodeCall[] = [];
   readonly #watches: WatchCall[] = [];
@@ -73,7 +72,7 @@ export class CallReader {
   /** By process: the index of its last such read. */
   readonly #otherRequests = new Map<Event["process"], number>();
   #firstUnknownRequest: ZookeeperHistory["unknown"];
-  readonly #locate: (event: EventHead) => string;
+  readonly #locate: (event: Event) => string;
   readonly #ops = new Set<ClientRequest["op"]>();
   readonly #globalSessions = new Set<string>();
   #firstIndex: number | undefined;
@@ -81,8 +80,9 @@ export class CallReader {
   operations = 0;
 
   /** `locate` names an event in error messages. */
-  constructor(events: RecordedEvents, locate: (event: EventHead) => string = byIndex) {
+  constructor(events: RecordedEvents, locate: (event: Event) => string = byIndex) {
     this.#events = events;
+    this.#paths = new SeenZnodePaths(events);
     this.#locate = locate;
     this.#rules = new HistoryRules(locate, (event: Event) => this.#createCall(event));
   }
@@ -177,7 +177,7 @@ export class CallReader {
       this.#noteOther(event);
       return undefined;
     }
-    const call = new ZnodeCall(event, findOperationKind(event.f) as OperationKind, this.#paths, this.#events);
+    const call = new ZnodeCall(event, findOperationKind(event.f) as OperationKind, this.#paths);
     this.#ops.add(call.op);
     this.#calls.push(call);
     return call;
@@ -204,13 +204,14 @@ function assignIdentities(
   ofHandshake: readonly AuthId[],
 ): void {
   // An addAuth without a session may have been that of any.
-  const unnamedAt =
-    calls.find(({ op, session }) => op === "addAuth" && isUnknownSession(session))?.invokedAt ?? Infinity;
+  const addAuths = calls.filter(({ op }) => op === "addAuth");
+  const hasAddAuth = addAuths.length > 0;
+  const unnamedAt = addAuths.find(({ session }) => isUnknownSession(session))?.invokedAt ?? Infinity;
   const logins = new Map<string, Login>();
   const sessionEvents = new SortedCursor(sessions, ({ index }) => index);
   for (const call of calls) {
     if (isUnknownSession(call.session)) {
-      call.mayHaveMoreIdentities = true;
+      call.doubtIdentities();
       continue;
     }
     while (sessionEvents.nextKey <= call.invokedAt) {
@@ -228,8 +229,8 @@ function assignIdentities(
       logins.set(call.session, login);
     }
     call.identities = login.identities;
-    call.mayHaveMoreIdentities = login.isOpen || call.completedAt > unnamedAt;
-    login.sent.push(call);
+    if (login.isOpen || call.completedAt > unnamedAt) call.doubtIdentities();
+    if (hasAddAuth) login.sent.push(call);
     if (call.op === "addAuth") addAuth(login, call);
   }
 }
@@ -253,7 +254,7 @@ function addAuth(login: Login, call: ZnodeCall): void {
   login.lastAddAuth = call;
   // An addAuth overtakes the requests that still wait in the server.
   for (const earlier of login.sent.splice(0))
-    if (earlier.completedAt > call.invokedAt) earlier.mayHaveMoreIdentities = true;
+    if (earlier.completedAt > call.invokedAt) earlier.doubtIdentities();
   const identity = identityAddedBy(call);
   if (identity !== undefined) login.identities = [...login.identities, identity];
   else if (call.outcome === "unknown" || call.outcome === "ok") login.isOpen = true;

@@ -14,10 +14,10 @@ import { beginCheck } from "../../../verdicts/checks/index.ts";
 
 /** What each server saw. Without a common clock, the order of two events is known only within one server. */
 export function splitByServer(history: ZookeeperHistory): readonly ZookeeperHistory[] {
-  const completed = Map.groupBy(history.completed, ({ server }) => server);
+  const answered = Map.groupBy(history.answered, ({ server }) => server);
   return [...Map.groupBy(history.calls, ({ server }) => server)].map(([server, calls]) => {
     const completions = new CompletionListsBuilder();
-    for (const call of completed.get(server) ?? []) completions.add(call);
+    for (const call of answered.get(server) ?? []) completions.add(call);
     const sessions = history.sessions.filter(({ event }) => "server" in event && event.server === server);
     return { ...history, ...completions.build(), ...listByInvocation(calls), calls, sessions };
   });
@@ -63,7 +63,7 @@ export function checkResumedSessions({ calls, sessions, events }: ZookeeperHisto
       if (event.f === "connect" && event.lastZxidSeen > 0)
         uncheckedHandshakes.set(connectionKey(event), { zxid: event.lastZxidSeen, index });
     }
-    if (!hasZxid(call)) continue;
+    if (!hasZxid(call) || uncheckedHandshakes.size === 0) continue;
     const handshake = uncheckedHandshakes.get(connectionKey(call));
     if (handshake === undefined) continue;
 
