@@ -10,7 +10,7 @@ import { fle, noVotes, type Fle } from "./state.ts";
  * Differs: here a server handles the entry in the step in which it arrives (`withHandling`), and then resets
  * the variables that it will never read (`forgetUnread`). The specification allows `messages` notifications
  * on each link, and as many again in each `recvQueue`. Here they do not pile up in a queue, so the same bound
- * leaves room for fewer. `reduction.large.test.ts` compares both models in small bounds; there is no proof.
+ * leaves room for fewer. `reduction.soak.test.ts` compares both models in small bounds; there is no proof.
  */
 export function reduced(
   servers: IdentitySet<Server>,

@@ -61,7 +61,7 @@ const mistakes: readonly (readonly [ModelDefinition, string, number])[] = [
 
 /**
  * Correct recipes, within bounds that take a second or two. See
- * harness/testing/package/shipped-models.large.test.ts for the default bounds.
+ * harness/testing/package/shipped-models.soak.test.ts for the default bounds.
  */
 const right: readonly (readonly [ModelDefinition, string | undefined, Parameters])[] = [
   [

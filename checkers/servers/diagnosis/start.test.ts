@@ -14,7 +14,7 @@ import { snapshot } from "../transaction-logs/testing/server-disks.ts";
 import type { StartConditions } from "./start-outlook.ts";
 import { predictStart } from "./start.ts";
 
-/* drawn-starts.large.test.ts in harness/commands/diagnose compares these predictions with real servers. */
+/* drawn-starts.release.test.ts in harness/commands/diagnose compares these predictions with real servers. */
 
 const sound = s1([11, 12]);
 const strange = (path: string, more = {}, disk = sound): ServerDisk => ({

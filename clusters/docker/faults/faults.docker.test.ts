@@ -48,7 +48,7 @@ async function exitCodeAfterStop(cluster: DockerCluster, server: ServerName): Pr
 
 /**
  * Every fault has an effect that is visible without ZooKeeper's help, and the ensemble serves after it is
- * undone. Slower tests are in faults.large.test.ts. Those that measure a time or a share
+ * undone. Slower tests are in faults.release.test.ts. Those that measure a time or a share
  * are not in the gate, because a busy machine distorts both.
  */
 describe.skipIf(docker.reason !== undefined)(docker.title("faults on real servers"), () => {
