@@ -1,6 +1,11 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
-import { defineConfig, type Plugin, type ViteUserConfigFnObject } from "vitest/config";
+import {
+  defineConfig,
+  type Plugin,
+  type TestTagDefinition,
+  type ViteUserConfigFnObject,
+} from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
 
 const root = import.meta.dirname;
@@ -37,37 +42,71 @@ const testFiles = ["model", "checkers", "clusters", "results", "harness"]
 
 /** The files named `x.KIND.test.ts`. A fast file has no kind. */
 const named = (...kinds: readonly (string | undefined)[]): string[] =>
-  testFiles.filter((file) => kinds.includes(/\.(slow|docker|large|soak)\.test\.ts$/.exec(file)?.[1]));
+  testFiles.filter((file) => kinds.includes(/\.(slow|docker|release|soak)\.test\.ts$/.exec(file)?.[1]));
 
-const drawsCases = (file: string): boolean =>
-  /"fast-check"|\btestSeed\b/.test(readFileSync(join(root, file), "utf8"));
+const contains =
+  (pattern: RegExp) =>
+  (file: string): boolean =>
+    pattern.test(readFileSync(join(root, file), "utf8"));
 
-/** One file at a time, each in a new process, at the full size of model/testing/index.ts. */
+const startsServers = contains(/"docker"|\bdockerForTests\b/);
+const hasMoreCases = contains(/"fast-check"|\btestSeed\b|\bsized\(|tags: "soak"/);
+
+const isFullSize = process.env["ZABCHECK_TEST_SIZE"] === "full";
+
+/** A tag moves one test of a gate's file to a long series. The other series report it as skipped. */
+const tagsOf = (...series: readonly string[]): TestTagDefinition[] =>
+  ["release", "soak"].map((name) => ({ name, skip: !isFullSize && !series.includes(name) }));
+
+/** One file at a time, each in a new process. */
 const longSeries = {
   testTimeout: 3_600_000,
   hookTimeout: 600_000,
   maxWorkers: 1,
   isolate: true,
   sequence: { groupOrder: 1 },
-  env: { ZABCHECK_TEST_SIZE: "full" },
 };
-const soak = { ...longSeries, setupFiles: ["harness/testing/soak-round.ts"] };
+
+const soak = {
+  ...longSeries,
+  tags: tagsOf("release", "soak"),
+  env: { ZABCHECK_TEST_SIZE: "full" },
+  setupFiles: ["harness/testing/soak-round.ts"],
+};
 
 const projects = [
   // `npm test`: they need nothing but Node, and each file takes under 2 s.
-  { name: "fast", include: named(undefined) },
+  { name: "fast", include: named(undefined), tags: tagsOf() },
   // `npm run test:all` adds those that take longer, or need Docker, a browser, Java or Redis.
   // Three files share the processors, so the limit only has to catch a hang.
-  { name: "slow", include: named("slow", "docker"), testTimeout: 400_000, hookTimeout: 400_000 },
+  {
+    name: "slow",
+    include: named("slow", "docker"),
+    tags: tagsOf(),
+    testTimeout: 400_000,
+    hookTimeout: 400_000,
+  },
   {
     ...longSeries,
     name: "release",
-    include: named("slow", "docker", "large"),
-    env: { ...longSeries.env, ZABCHECK_TEST_SEED: "1" },
+    include: [...named("release"), ...named("docker").filter(contains(/tags: "release"/))],
+    tags: tagsOf("release"),
+    env: { ZABCHECK_TEST_SEED: "1" },
   },
   // `npm run test:soak` (.ci/soak.mjs) chooses among these files.
-  { ...soak, name: "soak-servers", include: named("soak") },
-  { ...soak, name: "soak-seeds", include: named(undefined, "slow", "docker", "large").filter(drawsCases) },
+  {
+    ...soak,
+    name: "soak-servers",
+    include: [...named("soak").filter(startsServers), ...named("docker", "release").filter(hasMoreCases)],
+  },
+  {
+    ...soak,
+    name: "soak-sizes",
+    include: [
+      ...named("soak").filter((file) => !startsServers(file)),
+      ...named(undefined, "slow").filter(hasMoreCases),
+    ],
+  },
 ];
 
 const config: ViteUserConfigFnObject = defineConfig(({ mode }) => ({

@@ -1,8 +1,9 @@
 /**
- * count-tests.mjs REPORT FAILURES
+ * count-tests.mjs REPORT FAILURES [SERIES]
  *
- * Prints "passed failed" of a JSON report of vitest. A skipped test counts as failed, unless it is allowed below. A file
- * without a failed test that failed all the same counts as one. It also lists the fast files that took too long.
+ * Prints "passed failed" of a JSON report of vitest. A skipped test counts as failed, unless it is allowed below or its tag
+ * leaves it to another series. A file without a failed test that failed all the same counts as one. It also lists the fast
+ * files that took too long.
  * It appends two lines for each failure to the file FAILURES.
  */
 import { appendFileSync, readFileSync } from "node:fs";
@@ -35,9 +36,11 @@ function noteFailure(file, title, message) {
 const report = JSON.parse(readFileSync(process.argv[2], "utf8"));
 let passed = 0;
 let failed = 0;
+const left = [];
+const seriesOf = ({ tags }) => tags.find((tag) => tag !== process.argv[4]);
 for (const { name, status, message, startTime, endTime, assertionResults: tests } of report.testResults) {
   const ms = endTime - startTime;
-  if (ms > fastFileMsMax && !/(?:\.slow|\.docker|\.large|\/rules)\.test\.ts$/.test(name))
+  if (ms > fastFileMsMax && !/(?:\.slow|\.docker|\.release|\/rules)\.test\.ts$/.test(name))
     console.error(`${(ms / 1000).toFixed(1)} s is too long for npm test; name it .slow: ${name}`);
 
   const failures = tests.filter((test) => test.status === "failed");
@@ -49,7 +52,9 @@ for (const { name, status, message, startTime, endTime, assertionResults: tests 
     noteFailure(name, "outside its tests", message || "a hook of a group has failed");
   }
 
-  const skipped = tests.filter((test) => test.status !== "passed" && test.status !== "failed");
+  const notRun = tests.filter((test) => test.status !== "passed" && test.status !== "failed");
+  left.push(...notRun.flatMap((test) => seriesOf(test) ?? []));
+  const skipped = notRun.filter((test) => seriesOf(test) === undefined);
   if (skipped.length === 0) continue;
   const allowed = allowedSkips.find(({ file, applies }) => applies && name.endsWith(file));
   if (allowed === undefined) {
@@ -58,4 +63,6 @@ for (const { name, status, message, startTime, endTime, assertionResults: tests 
     noteFailure(name, skipped[0].fullName, `skipped tests in this file: ${skipped.length}`);
   } else console.error(`${skipped.length} tests of ${allowed.file} were skipped: ${allowed.reason}`);
 }
+for (const [series, { length }] of Map.groupBy(left, String))
+  console.error(`${length} tests are left to test:${series}`);
 console.log(`${passed} ${failed}`);

@@ -60,7 +60,7 @@ function listGroups() {
 function runRound(project, file, seed) {
   const words = ["vitest", "run", file, "--mode", "built", "--project", project];
   // These files outlast a round. In a fixed order, their last tests would never run.
-  if (/\.(?:soak|large)\./.test(file)) words.push("--sequence.shuffle.tests", `--sequence.seed=${seed}`);
+  if (/\.(?:soak|release)\./.test(file)) words.push("--sequence.shuffle.tests", `--sequence.seed=${seed}`);
   const command = `ZABCHECK_TEST_SEED=${seed} npx ${words.join(" ")}`;
   console.log(command);
 

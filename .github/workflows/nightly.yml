@@ -12,18 +12,7 @@ jobs:
       fail-fast: false
       matrix:
         series:
-          - release --shard=1/12
-          - release --shard=2/12
-          - release --shard=3/12
-          - release --shard=4/12
-          - release --shard=5/12
-          - release --shard=6/12
-          - release --shard=7/12
-          - release --shard=8/12
-          - release --shard=9/12
-          - release --shard=10/12
-          - release --shard=11/12
-          - release --shard=12/12
+          - release
           - docker --time 5h
           - defects
           - soak --minutes 240

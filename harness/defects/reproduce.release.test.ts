@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
+import { sized } from "../../model/testing/index.ts";
 import { dockerForTests } from "../../clusters/testing/index.ts";
 import { isServerDefect } from "../../model/index.ts";
 import { main } from "../main.ts";
@@ -14,7 +15,9 @@ const results = mkdtempSync(join(tmpdir(), "zabcheck-reproduce-"));
 afterAll(() => rmSync(results, { recursive: true, force: true }));
 
 describe.skipIf(docker.reason !== undefined)(docker.title("client libraries and other systems"), () => {
-  test.each(reproductions.filter(({ defect }) => !isServerDefect(defect)).map(({ name }) => name))(
+  // systems.release.test.ts has the other systems.
+  const all = reproductions.filter(({ defect }) => !isServerDefect(defect)).map(({ name }) => name);
+  test.each(sized(["CURATOR-696", "etcd3-election", "kazoo-lock"], all))(
     "%s shows on one side only",
     async (name) => {
       expect(await main(["reproduce", name, "--results", results]), stdout + stderr).toBe(0);

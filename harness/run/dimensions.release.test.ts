@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { sized } from "../../model/testing/index.ts";
 import { dockerForTests } from "../../clusters/testing/index.ts";
 import { chooseFaults } from "../schedules/choose-faults.ts";
 import { runWithExit } from "../testing/passing-run.ts";
@@ -28,7 +29,7 @@ function runFor(faults: readonly string[], { dimensions }: DimensionRun): Dimens
 }
 
 describe.skipIf(docker.reason !== undefined)(docker.title("stock servers raise no false alarm"), () => {
-  for (const [seed, run] of dimensionRuns().entries()) {
+  for (const [seed, run] of [...dimensionRuns().entries()].filter(([at]) => sized(at % 15 === 0, true))) {
     const title = `run ${seed}: ${run.faults.join()} with ${run.dimensions.join()}`;
     test(title, { timeout: 1_200_000 }, async () => {
       const faults = await leftOutBy(run, seed);

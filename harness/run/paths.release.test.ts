@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { sized } from "../../model/testing/index.ts";
 import { dockerForTests } from "../../clusters/testing/index.ts";
 import { coveringPaths } from "../../model/zookeeper/index.ts";
 import { analyzeRun } from "./analysis/analyze-run.ts";
@@ -8,7 +9,7 @@ import { run } from "./library.ts";
 const docker = await dockerForTests();
 
 describe.skipIf(docker.reason !== undefined)(docker.title("the model's paths on stock servers"), () => {
-  test.each(Object.keys(coveringPaths))("%s", async (path) => {
+  test.each(sized(["truncation", "disk-errors"], Object.keys(coveringPaths)))("%s", async (path) => {
     const { directory, verdict } = await run({
       workload: "register",
       cluster: "docker",

@@ -3,6 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
+import { sized } from "../../../model/testing/index.ts";
 import { historyOf, packetsOf, pcapOf, recorded } from "../../../clusters/capture/testing/index.ts";
 import { run } from "../../run/library.ts";
 import {
@@ -82,6 +83,7 @@ function findPlantedFaults(capture: Buffer, logs: string): readonly PlantedFault
 
 test.each(["kafka", "recipes"] as const)(
   "the recorded capture of %s holds in every view, and shows planted faults",
+  { tags: "soak" },
   async (name) => {
     const { bytes, folder } = recorded(name);
     await assertViewsHold(bytes, folder, 200);
@@ -89,21 +91,22 @@ test.each(["kafka", "recipes"] as const)(
   },
 );
 
-test("100,000 damaged captures cause no crash and no violation", () =>
-  assertDamageIsHarmless(recorded("kafka").bytes, 100_000));
+test("100,000 damaged captures cause no crash and no violation", { tags: "soak" }, () =>
+  assertDamageIsHarmless(recorded("kafka").bytes, 100_000),
+);
 
 test.each(["kafka", "curator"])(
   "a fresh run of %s holds, and so does each view of its capture",
   async (example) => {
     const { report, file, logs } = await captured(example);
     expect(report.verdict).toBe("holds");
-    await assertViewsHold(readFileSync(file), logs, 100);
+    await assertViewsHold(readFileSync(file), logs, sized(10, 100));
     // A stale read or a lost write needs two versions of a znode, which a short run of Kafka may not show.
     expect(findPlantedFaults(readFileSync(file), logs)).toContain("missed event");
   },
 );
 
-test.each(["m04-read-overtakes-write", "m11-version-off-by-one", "m15-response-cache-stale"])(
+test.each(["m11-version-off-by-one", ...sized([], ["m04-read-overtakes-write", "m15-response-cache-stale"])])(
   "a capture of Curator shows %s",
   async (mutant) => {
     const { file } = await captured("curator", `harness/nightly/mutants/rules/${mutant}.btm`);

@@ -2,6 +2,7 @@ import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
+import { sized } from "../../../model/testing/index.ts";
 import { incidentsOf } from "../../../checkers/verdicts/incidents/index.ts";
 import { dockerForTests } from "../../../clusters/testing/index.ts";
 import { sourceOf } from "../../../model/findings/index.ts";
@@ -15,7 +16,9 @@ import { readWitness } from "./witness.ts";
 
 const { zabcheck } = await installed();
 const docker = await dockerForTests();
-const witnessed = findMutants("real").filter((rules) => existsSync(witnessFileOf(rules)));
+const witnessed = findMutants("real")
+  .filter((rules) => existsSync(witnessFileOf(rules)))
+  .slice(0, sized(1, Infinity));
 
 describe.skipIf(docker.reason !== undefined)(docker.title("the witnesses of real bugs"), () => {
   const place = { directory: mkdtempSync(join(tmpdir(), "zabcheck-witnesses-")), command: [zabcheck] };

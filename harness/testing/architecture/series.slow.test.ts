@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
-import { join } from "node:path";
+import { join, relative } from "node:path";
 import { expect, test } from "vitest";
 import { filesBelow } from "../../../clusters/index.ts";
 
@@ -12,21 +12,22 @@ function listed(...projects: readonly string[]): readonly { file: string; projec
   return JSON.parse(execFileSync("npx", words, { cwd: root, encoding: "utf8" })) as ReturnType<typeof listed>;
 }
 
-test("every test file is fast, in the release series, or only in the soak", () => {
+test("every test file is in the gate, the release series or the soak", () => {
   const files = ["model", "checkers", "clusters", "results", "harness"]
     .flatMap((name) => [...filesBelow(join(root, name))])
     .filter((file) => file.endsWith(".test.ts"));
-  const inProjects = listed("fast", "release", "soak-servers").map(({ file }) => file);
-  expect(inProjects.sort()).toEqual(files.sort());
+  const inProjects = listed("fast", "slow", "release", "soak-*").map(({ file }) => file);
+  expect(new Set(inProjects)).toEqual(new Set(files));
 });
 
 test("a long series runs only if it is named", () => {
   expect(new Set(listed().map(({ projectName }) => projectName))).toEqual(new Set(["fast", "slow"]));
 });
 
-test("the workflow has a job for every shard of the release series", () => {
-  const workflow = readFileSync(join(root, ".github/workflows/nightly.yml"), "utf8");
-  const shards = [...workflow.matchAll(/^ +- release --shard=(\S+)$/gm)].map(([, shard]) => shard);
-  expect(shards).not.toEqual([]);
-  expect(shards).toEqual(shards.map((_, at) => `${at + 1}/${shards.length}`));
+test("the release series takes at most two hours, by its recorded durations", () => {
+  const record = readFileSync(join(root, "harness/testing/release-seconds.json"), "utf8");
+  const seconds = JSON.parse(record) as Record<string, number>;
+  const files = listed("release").map(({ file }) => relative(root, file));
+  expect(files).toEqual(expect.arrayContaining(Object.keys(seconds)));
+  expect(Object.values(seconds).reduce((sum, each) => sum + each, 0)).toBeLessThan(2 * 3600);
 });

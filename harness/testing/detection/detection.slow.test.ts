@@ -46,25 +46,29 @@ test("a corrupted history is well formed", () => {
   }
 });
 
-test("the recordings hold by every evidence, and each finds its share of a sample", async () => {
-  const found: string[] = [];
-  for (const recording of recordings) {
-    const baseline = await baselineOf(recording, evidenceNames);
-    for (const { outcome, detail } of baseline.judgements.values()) expect(outcome, detail).toBe("holds");
-    for (const corruption of oneOfEachKind().filter((each) => each.recording === recording)) {
-      for (const [evidence, { outcome, detail }] of await judgeCorruption(corruption, baseline)) {
-        expect(outcome, detail).not.toBe("error");
-        if (outcome === "violated") found.push(evidence);
+test(
+  "the recordings hold by every evidence, and each finds its share of a sample",
+  { tags: "soak" },
+  async () => {
+    const found: string[] = [];
+    for (const recording of recordings) {
+      const baseline = await baselineOf(recording, evidenceNames);
+      for (const { outcome, detail } of baseline.judgements.values()) expect(outcome, detail).toBe("holds");
+      for (const corruption of oneOfEachKind().filter((each) => each.recording === recording)) {
+        for (const [evidence, { outcome, detail }] of await judgeCorruption(corruption, baseline)) {
+          expect(outcome, detail).not.toBe("error");
+          if (outcome === "violated") found.push(evidence);
+        }
       }
     }
-  }
-  // Of 36. Raise these when the checkers improve.
-  const foundMin = { logs: 35, whole: 35, capture: 34, server: 32, window: 32 };
-  for (const evidence of evidenceNames)
-    expect(found.filter((name) => name === evidence).length, evidence).toBeGreaterThanOrEqual(
-      foundMin[evidence],
-    );
-}, 300_000);
+    // Of 36. Raise these when the checkers improve.
+    const foundMin = { logs: 35, whole: 35, capture: 34, server: 32, window: 32 };
+    for (const evidence of evidenceNames)
+      expect(found.filter((name) => name === evidence).length, evidence).toBeGreaterThanOrEqual(
+        foundMin[evidence],
+      );
+  },
+);
 
 test("a share counts only violated verdicts, among the corruptions that the logs expose", () => {
   const outcomes = [

@@ -6,7 +6,6 @@ import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { chromium, type Browser, type Page } from "playwright-core";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { sized } from "../../../model/testing/index.ts";
 import {
   inlineEntry,
   readPageFiles,
@@ -74,9 +73,7 @@ export interface PageTests {
   /** For a test that looks at a page besides its own work. */
   readonly hasBrowser: boolean;
   /** A test in the browser. It is skipped if there is none; set CHROMIUM to the path of yours. */
-  readonly test: (name: string, body: () => Promise<void>) => void;
-  /** The same, but only `test:release` has it. */
-  readonly largeTest: PageTests["test"];
+  readonly test: ReturnType<typeof test.skipIf>;
 }
 
 /**
@@ -109,8 +106,7 @@ export function pageTests(): PageTests {
 
   const look = (url: string, how: Look, body: (seen: Seen) => Promise<void>): Promise<void> =>
     openPage(browser!, url, how, body);
-  const inBrowser: PageTests["test"] = (name, body) =>
-    test.skipIf(!hasBrowser)(name, { timeout: 600_000 }, body);
+
   return {
     store,
     hasBrowser,
@@ -143,8 +139,7 @@ export function pageTests(): PageTests {
       await look(pathToFileURL(file).href, {}, body);
     },
     opened: (url, body) => look(url, {}, body),
-    test: inBrowser,
-    largeTest: sized(() => {}, inBrowser),
+    test: test.skipIf(!hasBrowser),
   };
 }
 
