@@ -5,7 +5,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createServer } from "node:tls";
 import { afterEach, expect, test } from "vitest";
-import { largeTest } from "../../model/testing/index.ts";
 import { type ZnodeRequest, permission } from "../../model/index.ts";
 import type { ClusterClient } from "../cluster.ts";
 import { connectToServer } from "../protocol/index.ts";
@@ -146,7 +145,7 @@ test("a name and password are sent to the servers", async () => {
   await result.client.close();
 });
 
-largeTest("the liveness marker moves to another server when its own dies", async () => {
+test("the liveness marker moves to another server when its own dies", { tags: "soak" }, async () => {
   const served = await ensemble();
   const cluster = await connected(served);
   const watcher = await outside(served, "s2");

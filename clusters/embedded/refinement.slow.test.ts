@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { largeTest, sized } from "../../model/testing/index.ts";
+import { sized } from "../../model/testing/index.ts";
 import type { ServerName } from "../../model/server-names.ts";
 import { Random } from "../../model/random.ts";
 import { drawFaults, drive, type DrivenFault, drawFault } from "../testing/embedded-driver.ts";
@@ -70,7 +70,7 @@ const actions = [
 ];
 
 describe("the embedded ensemble refines the model of Zab", () => {
-  largeTest("takes only steps of the model under faults, and every one of them", async () => {
+  it("takes only steps of the model under faults, and every one of them", async () => {
     const taken = new Set<string>();
     const synchronizations = new Set<string>();
     for (const seed of [1, 2, 3, 4, 5, 6]) {

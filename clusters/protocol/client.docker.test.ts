@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { sampled } from "../../model/testing/index.ts";
+import { sized } from "../../model/testing/index.ts";
 
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 
@@ -19,7 +19,7 @@ import { readServerDisks } from "./disk/index.ts";
 const docker = await dockerForTests();
 const releases = ["3.9.5", "3.4.14"] as const;
 
-describe.skipIf(docker.reason !== undefined).each(sampled(releases, (_, at) => at === 0))(
+describe.skipIf(docker.reason !== undefined).each(releases.filter((_, at) => sized(at === 0, true)))(
   docker.title("the wire client beside ZooKeeper %s"),
   (release) => {
     const dialect: Dialect = dialectOf(release);

@@ -1,6 +1,5 @@
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { largeTest } from "../../model/testing/index.ts";
 import { connectEngine, imageOfRelease } from "../../clusters/index.ts";
 import { dockerForTests } from "../../clusters/testing/index.ts";
 import { pageTests } from "../../results/page/testing/index.ts";
@@ -15,20 +14,24 @@ describe.skipIf(docker.reason !== undefined)(docker.title("reproduce on a user's
   const reproduce = (...words: readonly string[]): Promise<number> =>
     main(["reproduce", "truncated-commit", ...words, "--results", store]);
 
-  largeTest("finds the defect in an image, and tells Git that the fix comes later", async () => {
-    const image = await imageOfRelease(await connectEngine(), "3.9.6", () => {});
-    expect(await reproduce("--image", image, "--bisect", "fix", "--json")).toBe(0);
-    expect(JSON.parse(stdout)).toMatchObject({
-      defects: [{ presence: "present" }],
-      checks: [{ verdict: "violated", causedBy: "truncated-commit" }],
-    });
-    if (!hasBrowser) return;
-    await served({}, async ({ page, text, flaws }) => {
-      await page.locator(".results a", { hasText: "reproduc" }).first().click();
-      expect(await text("What a fix must do")).toContain("truncated-commit");
-      expect(await flaws("#defect li")).toEqual([]);
-    });
-  });
+  test(
+    "finds the defect in an image, and tells Git that the fix comes later",
+    { tags: "release" },
+    async () => {
+      const image = await imageOfRelease(await connectEngine(), "3.9.6", () => {});
+      expect(await reproduce("--image", image, "--bisect", "fix", "--json")).toBe(0);
+      expect(JSON.parse(stdout)).toMatchObject({
+        defects: [{ presence: "present" }],
+        checks: [{ verdict: "violated", causedBy: "truncated-commit" }],
+      });
+      if (!hasBrowser) return;
+      await served({}, async ({ page, text, flaws }) => {
+        await page.locator(".results a", { hasText: "reproduc" }).first().click();
+        expect(await text("What a fix must do")).toContain("truncated-commit");
+        expect(await flaws("#defect li")).toEqual([]);
+      });
+    },
+  );
 
   test("has Git skip a commit whose build is missing", async () => {
     const missing = ["--distribution", join(store, "missing")];

@@ -3,7 +3,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, expect, test, vi } from "vitest";
 import { incidentsOf } from "../../checkers/index.ts";
-import { largeTest } from "../../model/testing/index.ts";
 import { findRun, readManifest, readRunManifest } from "../../results/index.ts";
 import { shrinkOutput } from "../../results/schemas/testing/index.ts";
 import { main } from "../main.ts";
@@ -87,7 +86,7 @@ function endAfterTrials(count: number): void {
   });
 }
 
-largeTest("accepts a later incident, and refuses one that the run does not have", async () => {
+test("accepts a later incident, and refuses one that the run does not have", async () => {
   const incidents = incidentsOf(readManifest(original).verdicts);
   const last = incidents.at(-1)?.title ?? "";
   expect(incidents.length).toBeGreaterThan(1);
@@ -125,7 +124,7 @@ test.each(["shrink", "replay"])("%s does not take another incident for the origi
   expect(stdout).toContain("the incident 'Exclusion' did not return");
 });
 
-largeTest("is unknown if the run does not fail again, and refuses a run that never failed", async () => {
+test("is unknown if the run does not fail again, and refuses a run that never failed", async () => {
   const other = join(results, "other");
   cpSync(original, other, { recursive: true });
   const path = join(other, "manifest.json");

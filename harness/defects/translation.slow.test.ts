@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { largeRows, sampled } from "../../model/testing/index.ts";
+import { sized } from "../../model/testing/index.ts";
 import {
   explore,
   buildModel,
@@ -28,8 +28,9 @@ async function translationOf(id: string): Promise<Translation> {
 
 // Stock servers have shown each defect with these steps. After a change, run `zabcheck reproduce` before you
 // update them.
-test.each(largeRows(reproductions.filter(({ reproduction }) => reproduction.steps === "from the model")))(
+test.each(reproductions.filter(({ reproduction }) => reproduction.steps === "from the model"))(
   "the steps of $name stay the same",
+  { tags: "soak" },
   async (chosen) => {
     const { steps = [], model } = await stepsOf(chosen, noProgress);
     expect(Object.keys(model?.cast ?? {})).toEqual(["L", "A", "B"]);
@@ -39,18 +40,15 @@ test.each(largeRows(reproductions.filter(({ reproduction }) => reproduction.step
 
 // Stock 3.9.6 has taken these steps, and shown each defect.
 test.each(
-  sampled(
-    [
-      "kept-ack",
-      "growing-snapshot",
-      "session-returns",
-      "unwritten-epoch",
-      "observer-sync",
-      "snapshot-in-place",
-      "sync-disk-error",
-    ],
-    (id) => id === "observer-sync",
-  ),
+  [
+    "kept-ack",
+    "growing-snapshot",
+    "session-returns",
+    "unwritten-epoch",
+    "observer-sync",
+    "snapshot-in-place",
+    "sync-disk-error",
+  ].filter((id) => sized(id === "observer-sync", true)),
 )("the steps and the options for %s stay the same", async (id) => {
   const { steps, options } = (await translationOf(id)) as TranslatedSchedule;
   const lines = [JSON.stringify(options), ...steps.map(formatStep)];

@@ -3,7 +3,7 @@ import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { sampled, sized } from "../../model/testing/index.ts";
+import { sized } from "../../model/testing/index.ts";
 import {
   type Verdict,
   attribute,
@@ -124,7 +124,7 @@ async function decisions(name: string, directory: string, change: typeof without
   };
 }
 
-test.each(sampled([...Object.keys(explained), "1653"], (_, at) => at === 0))(
+test.each([...Object.keys(explained), "1653"].filter((_, at) => sized(at === 0, true)))(
   'in %s, replacing every sentence by "x" changes no outcome, cause or reproduction',
   async (name) => {
     const directory = unpack(name);
@@ -173,65 +173,60 @@ function blamedIn(verdicts: readonly Verdict[]): readonly Finding[] {
     .filter(({ causes, severity }) => causes !== undefined && severity !== "warning");
 }
 
-describe.each(sampled(Object.entries(explained), ([name]) => name === "kept-ack" || name === "torn-record"))(
-  "a run of %s",
-  (name, defect) => {
-    const directory = unpack(name);
+describe.each(
+  Object.entries(explained).filter(([name]) => sized(name === "kept-ack" || name === "torn-record", true)),
+)("a run of %s", (name, defect) => {
+  const directory = unpack(name);
 
-    test("is blamed on that defect alone, and each of its checks counts what it examined", async () => {
-      const { verdicts } = await analyzeRun(directory);
-      const failed = collapseKnownDefects(verdicts).filter(
-        ({ verdict }) => verdict !== "holds" && verdict !== "unknown",
-      );
-      expect(failed.map((each) => `${shortId(each.name)} ${each.verdict}`)).toEqual([
-        `${defect} known-defect`,
-      ]);
-      expect(verdicts).toContainEqual(
-        expect.objectContaining({ name: "checked-to-end", verdict: "unknown" }),
-      );
-      expect(
-        verdicts.filter(
-          ({ coverage, name }) => coverage === undefined && !["recovery", "checked-to-end"].includes(name),
-        ),
-      ).toEqual([]);
-    });
+  test("is blamed on that defect alone, and each of its checks counts what it examined", async () => {
+    const { verdicts } = await analyzeRun(directory);
+    const failed = collapseKnownDefects(verdicts).filter(
+      ({ verdict }) => verdict !== "holds" && verdict !== "unknown",
+    );
+    expect(failed.map((each) => `${shortId(each.name)} ${each.verdict}`)).toEqual([`${defect} known-defect`]);
+    expect(verdicts).toContainEqual(expect.objectContaining({ name: "checked-to-end", verdict: "unknown" }));
+    expect(
+      verdicts.filter(
+        ({ coverage, name }) => coverage === undefined && !["recovery", "checked-to-end"].includes(name),
+      ),
+    ).toEqual([]);
+  });
 
-    test.each(Object.entries(plants))(
-      "never passes with %s, and gives it no known cause",
-      async (_, { fits, change }) => {
-        const events = await eventsIn(directory);
-        const statOf = ({ value }: Event): JsonObject => fieldsOf(fieldsOf(value)["stat"]);
-        const places = events.filter((event) => event.type === "ok" && fits(event));
-        const before = blamedIn((await analyzeRun(directory)).verdicts);
-        const property = fc.property(fc.constantFrom(...places), async (event) => {
-          const planted = events.with(event.index, {
-            ...event,
-            ...change(fieldsOf(event.value), statOf(event)),
-          });
-          const result = await analyzeRun(directory, { events: planted });
-          expect(exitOutcome(result, "report")).toMatch(/violated|unknown/);
-          const aboutPlant = blamedIn(result.verdicts).filter((each) => each.events.includes(event.index));
-          for (const { kind, events } of aboutPlant)
-            expect(before).toContainEqual(expect.objectContaining({ kind, events }));
+  test.each(Object.entries(plants))(
+    "never passes with %s, and gives it no known cause",
+    async (_, { fits, change }) => {
+      const events = await eventsIn(directory);
+      const statOf = ({ value }: Event): JsonObject => fieldsOf(fieldsOf(value)["stat"]);
+      const places = events.filter((event) => event.type === "ok" && fits(event));
+      const before = blamedIn((await analyzeRun(directory)).verdicts);
+      const property = fc.property(fc.constantFrom(...places), async (event) => {
+        const planted = events.with(event.index, {
+          ...event,
+          ...change(fieldsOf(event.value), statOf(event)),
         });
-        await fc.assert(property, { numRuns: Number(process.env["ZABCHECK_PLANTS"] ?? sized(1, 3)) });
-      },
-    );
+        const result = await analyzeRun(directory, { events: planted });
+        expect(exitOutcome(result, "report")).toMatch(/violated|unknown/);
+        const aboutPlant = blamedIn(result.verdicts).filter((each) => each.events.includes(event.index));
+        for (const { kind, events } of aboutPlant)
+          expect(before).toContainEqual(expect.objectContaining({ kind, events }));
+      });
+      await fc.assert(property, { numRuns: Number(process.env["ZABCHECK_PLANTS"] ?? sized(1, 3)) });
+    },
+  );
 
-    test.each(["s1", "s2", "s3"])(
-      "gives no cause if %s refuses to start for another reason",
-      async (server) => {
-        const own = unpack(name);
-        const line =
-          "2030-01-01 00:00:00,000 [main] ERROR X - The accepted epoch, 1 is less than the current epoch";
-        appendFileSync(join(own, runFiles.servers, server, "server.log"), `${line}\n`);
-        const findings = (await analyzeRun(own)).verdicts.flatMap((verdict) => verdict.findings ?? []);
-        const refusal = findings.find(({ kind }) => kind === "refuses-accepted-epoch");
-        expect([refusal?.isUnchecked, refusal?.causes]).toEqual([true, undefined]);
-      },
-    );
-  },
-);
+  test.each(["s1", "s2", "s3"])(
+    "gives no cause if %s refuses to start for another reason",
+    async (server) => {
+      const own = unpack(name);
+      const line =
+        "2030-01-01 00:00:00,000 [main] ERROR X - The accepted epoch, 1 is less than the current epoch";
+      appendFileSync(join(own, runFiles.servers, server, "server.log"), `${line}\n`);
+      const findings = (await analyzeRun(own)).verdicts.flatMap((verdict) => verdict.findings ?? []);
+      const refusal = findings.find(({ kind }) => kind === "refuses-accepted-epoch");
+      expect([refusal?.isUnchecked, refusal?.causes]).toEqual([true, undefined]);
+    },
+  );
+});
 
 test("a defect that the build has fixed fails a nightly run", async () => {
   const directory = unpack("4882-disk-full");

@@ -6,7 +6,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createServer as createTlsServer } from "node:tls";
 import { afterAll, expect, onTestFinished, test } from "vitest";
-import { largeTest } from "../../model/testing/index.ts";
 import { type ClusterClient, ServedCluster, connectToServer, packagePath } from "../../clusters/index.ts";
 import { findRun } from "../../results/index.ts";
 import { type Child, startProcess } from "../../results/testing/index.ts";
@@ -185,35 +184,46 @@ test("Ctrl-C ends a recording with a verdict, which warns of a client that can b
   expect(ended.code, ended.stdout + ended.stderr).toBe(0);
 });
 
-largeTest("a history that can grow no more breaks no connection, and the run does not hold", async () => {
-  const relay = await listening(await ensemble(), "ulimit -f 64");
-  const client = await clientAt(relay.port);
-  for (let count = 0; count < 300; count++)
-    expect(await client.request(write(`${count}`))).toMatchObject({ response: { error: null } });
-  await client.close();
-  relay.process.kill("SIGINT");
-  const ended = await relay.ended;
-  expect(ended.stderr).toMatch(/the relay keeps forwarding, but records nothing from .*EFBIG/);
-  expect(ended.stderr).not.toContain("internal error");
-  expect(ended.code).toBe(70);
-  const [, directory] = /(\S+)\/history\.jsonl/.exec(ended.stderr)!;
-  expect(await main(["check", directory!]), stdout + stderr).toBe(2);
-});
+test(
+  "a history that can grow no more breaks no connection, and the run does not hold",
+  { tags: "soak" },
+  async () => {
+    const relay = await listening(await ensemble(), "ulimit -f 64");
+    const client = await clientAt(relay.port);
+    for (let count = 0; count < 300; count++)
+      expect(await client.request(write(`${count}`))).toMatchObject({ response: { error: null } });
+    await client.close();
+    relay.process.kill("SIGINT");
+    const ended = await relay.ended;
+    expect(ended.stderr).toMatch(/the relay keeps forwarding, but records nothing from .*EFBIG/);
+    expect(ended.stderr).not.toContain("internal error");
+    expect(ended.code).toBe(70);
+    const [, directory] = /(\S+)\/history\.jsonl/.exec(ended.stderr)!;
+    expect(await main(["check", directory!]), stdout + stderr).toBe(2);
+  },
+);
 
-largeTest("a history that fills the memory breaks no connection, and the run does not hold", async () => {
-  const relay = await listening(await ensemble(), "export NODE_OPTIONS=--max-old-space-size=100");
-  let isFull = false;
-  relay.process.stderr!.on("data", (text) => (isFull ||= String(text).includes("would not fit into memory")));
-  const client = await clientAt(relay.port);
-  const read = { op: "exists", path: `/${"x".repeat(100_000)}` } as const;
-  for (let count = 0; count < 2000; count++) {
-    expect(await client.request(read)).toMatchObject({ outcome: "answered" });
-    if (isFull) break;
-  }
-  expect(await client.request(write("later"))).toMatchObject({ response: { error: null } });
-  await client.close();
-  relay.process.kill("SIGINT");
-  const ended = await relay.ended;
-  expect(ended.stdout, ended.stderr).toMatch(/^unknown +relay +It forwarded traffic without recording it/m);
-  expect(ended.code).toBe(2);
-});
+test(
+  "a history that fills the memory breaks no connection, and the run does not hold",
+  { tags: "soak" },
+  async () => {
+    const relay = await listening(await ensemble(), "export NODE_OPTIONS=--max-old-space-size=100");
+    let isFull = false;
+    relay.process.stderr!.on(
+      "data",
+      (text) => (isFull ||= String(text).includes("would not fit into memory")),
+    );
+    const client = await clientAt(relay.port);
+    const read = { op: "exists", path: `/${"x".repeat(100_000)}` } as const;
+    for (let count = 0; count < 2000; count++) {
+      expect(await client.request(read)).toMatchObject({ outcome: "answered" });
+      if (isFull) break;
+    }
+    expect(await client.request(write("later"))).toMatchObject({ response: { error: null } });
+    await client.close();
+    relay.process.kill("SIGINT");
+    const ended = await relay.ended;
+    expect(ended.stdout, ended.stderr).toMatch(/^unknown +relay +It forwarded traffic without recording it/m);
+    expect(ended.code).toBe(2);
+  },
+);

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { largeTest, sampled } from "../../model/testing/index.ts";
+import { sized } from "../../model/testing/index.ts";
 import { connectToServer, ServedCluster } from "../../clusters/index.ts";
 import { findRun } from "../../results/index.ts";
 import { installedCommand } from "../testing/index.ts";
@@ -82,7 +82,7 @@ test("a run against an ensemble that is already running, with a fault by a comma
   await served.stop();
 });
 
-largeTest("a program gets a path in the run's own folder", async () => {
+test("a program gets a path in the run's own folder", async () => {
   const served = new ServedCluster({ seed: 1, port: 0 });
   await served.start();
   const { host, port } = served.endpoints().get("s1")!;
@@ -98,7 +98,7 @@ test("an ensemble on other machines is not touched without confirmation", async 
   expect(code).toBe(64);
 });
 
-largeTest("a fault that cannot be undone is a warning beside the verdict", async () => {
+test("a fault that cannot be undone is a warning beside the verdict", { tags: "soak" }, async () => {
   const served = new ServedCluster({ seed: 1, port: 0 });
   await served.start();
   const faults = ["--fault-command", "test apply =", "--time", "6s", "--seed", "1"];
@@ -109,32 +109,36 @@ largeTest("a fault that cannot be undone is a warning beside the verdict", async
   expect(code).toBe(2);
 });
 
-largeTest("the workload api stays in its folder, and its ACLs do not block the cleanup", async () => {
-  const paths = new Set<string>();
-  const served = new ServedCluster({
-    seed: 1,
-    port: 0,
-    record: ({ value }) => {
-      for (const [, path] of JSON.stringify(value).matchAll(/"path":"(\/[^/"]*)/g)) paths.add(path!);
-    },
-  });
-  await served.start();
-  const { code, text } = await runWorkload(
-    "api",
-    "--connect",
-    served.addresses,
-    "--time",
-    "4s",
-    "--rate",
-    "500",
-  );
-  await served.stop();
-  expect(code, text).toBe(0);
-  expect(text).not.toContain("the cleanup failed");
-  expect([...paths]).toEqual(["/zabcheck-runs"]);
-});
+test(
+  "the workload api stays in its folder, and its ACLs do not block the cleanup",
+  { tags: "soak" },
+  async () => {
+    const paths = new Set<string>();
+    const served = new ServedCluster({
+      seed: 1,
+      port: 0,
+      record: ({ value }) => {
+        for (const [, path] of JSON.stringify(value).matchAll(/"path":"(\/[^/"]*)/g)) paths.add(path!);
+      },
+    });
+    await served.start();
+    const { code, text } = await runWorkload(
+      "api",
+      "--connect",
+      served.addresses,
+      "--time",
+      "4s",
+      "--rate",
+      "500",
+    );
+    await served.stop();
+    expect(code, text).toBe(0);
+    expect(text).not.toContain("the cleanup failed");
+    expect([...paths]).toEqual(["/zabcheck-runs"]);
+  },
+);
 
-test.each(sampled(["loneCheck", "lateUpgrade", "writeRoot"], (_, at) => at === 0))(
+test.each(["loneCheck", "lateUpgrade", "writeRoot"].filter((_, at) => sized(at === 0, true)))(
   "api -o %s is refused, because it harms servers",
   async (option) => {
     const { code, text } = await runWorkload("api", "--connect", "127.0.0.1:1", "-o", `${option}=1`);

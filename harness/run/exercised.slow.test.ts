@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
-import { sampled } from "../../model/testing/index.ts";
+import { sized } from "../../model/testing/index.ts";
 import { outcomeOf } from "../../checkers/index.ts";
 import { trial } from "../testing/trial.ts";
 import { workloadNames } from "../workloads/index.ts";
 
-test.each(sampled(workloadNames, (_, at) => at % 3 === 0))(
+test.each(workloadNames.filter((_, at) => sized(at % 3 === 0, true)))(
   "one client for 10 ms is no test of %s",
   async (workload) => {
     const { verdicts } = await trial(workload, { clients: 1, time: "10ms", rate: 100 });
@@ -13,15 +13,12 @@ test.each(sampled(workloadNames, (_, at) => at % 3 === 0))(
 );
 
 test.each(
-  sampled(
-    [
-      ["leader-election", "OneLeader Fencing SomebodyWillLead"],
-      ["lock", "Exclusion guard-writers WhoWaitsHolds"],
-      ["read-write-lock", "Exclusion guard-writers guard-readers"],
-      ["queue", "progress"],
-    ],
-    (_, at) => at === 0,
-  ),
+  [
+    ["leader-election", "OneLeader Fencing SomebodyWillLead"],
+    ["lock", "Exclusion guard-writers WhoWaitsHolds"],
+    ["read-write-lock", "Exclusion guard-writers guard-readers"],
+    ["queue", "progress"],
+  ].filter((_, at) => sized(at === 0, true)),
 )("%s needs a second client for %s, and two are enough", async (workload, names) => {
   const run = (clients: number) => trial(workload, { clients, time: "3s", rate: 100 });
   const [alone, pair] = [await run(1), await run(2)];

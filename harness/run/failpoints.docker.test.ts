@@ -2,7 +2,6 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { largeTest } from "../../model/testing/index.ts";
 import { dockerForTests } from "../../clusters/testing/index.ts";
 import { readRunManifest } from "../../results/index.ts";
 import { main } from "../main.ts";
@@ -22,7 +21,7 @@ async function run(...words: readonly string[]): Promise<string> {
 }
 
 describe.skipIf(docker.reason !== undefined)(docker.title("failpoints"), () => {
-  largeTest("a search stores what it has injected", async () => {
+  test("a search stores what it has injected", { tags: "release" }, async () => {
     // On a busy machine, the server reaches too few failpoints in five seconds.
     const directory = await run("--faults", "failpoints", "--time", "20s");
     const { schedule, failpoints, command } = readRunManifest(directory);

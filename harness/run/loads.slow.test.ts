@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { sampled } from "../../model/testing/index.ts";
+import { sized } from "../../model/testing/index.ts";
 import { readHistory } from "../../checkers/index.ts";
 import { type Event, faultEvents, fieldsOf, parseSessionEvent } from "../../model/index.ts";
 import { beginsIdle } from "../../model/recipes/index.ts";
@@ -42,9 +42,8 @@ function partsOfMultis(events: readonly Event[]): readonly ReturnType<typeof fie
 }
 
 test.each(
-  sampled(
-    ["api", "leader-election", "lock", "membership", "configuration", "queue", "double-barrier"],
-    (_, at) => at === 0,
+  ["api", "leader-election", "lock", "membership", "configuration", "queue", "double-barrier"].filter(
+    (_, at) => sized(at === 0, true),
   ),
 )("in an idle phase, the clients of %s only keep their sessions", async (workload) => {
   const events = await eventsWith("idle", workload, "kill,partition");

@@ -2,7 +2,6 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
-import { largeTest } from "../../model/testing/index.ts";
 import { dockerForTests, engineWithout } from "../../clusters/testing/index.ts";
 import { main } from "../main.ts";
 import { catchPrinted, stderr, stdout } from "../testing/printed.ts";
@@ -48,16 +47,20 @@ describe.skipIf(docker.reason !== undefined)(docker.title("on an Engine that wit
     expect(readdirSync(folder)).toEqual([]);
   });
 
-  largeTest("a fault that is left out is in the manifest and in every summary, with the reason", async () => {
-    await useEngineWithout("SYS_ADMIN");
-    await nightly("disks");
-    const nightlyRun = join(folder, "nightly-plan/latest");
-    const read = (name: string): string => readFileSync(join(nightlyRun, name), "utf8");
-    const [job] = JSON.parse(read("summary.json")).jobs;
-    const machineLimits = [{ name: "disk-full", reason: expect.stringContaining("loop device") }];
-    expect(job).toMatchObject({ machineLimits });
-    expect(JSON.parse(read(`${job.directory}/manifest.json`))).toMatchObject({ machineLimits });
-    for (const text of [stdout, read("summary.md"), read("junit.xml")])
-      expect(text).toContain("The machine cannot do disk-full: ");
-  });
+  test(
+    "a fault that is left out is in the manifest and in every summary, with the reason",
+    { tags: "release" },
+    async () => {
+      await useEngineWithout("SYS_ADMIN");
+      await nightly("disks");
+      const nightlyRun = join(folder, "nightly-plan/latest");
+      const read = (name: string): string => readFileSync(join(nightlyRun, name), "utf8");
+      const [job] = JSON.parse(read("summary.json")).jobs;
+      const machineLimits = [{ name: "disk-full", reason: expect.stringContaining("loop device") }];
+      expect(job).toMatchObject({ machineLimits });
+      expect(JSON.parse(read(`${job.directory}/manifest.json`))).toMatchObject({ machineLimits });
+      for (const text of [stdout, read("summary.md"), read("junit.xml")])
+        expect(text).toContain("The machine cannot do disk-full: ");
+    },
+  );
 });

@@ -3,7 +3,6 @@ import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { largeTest } from "../../model/testing/index.ts";
 import { packagePath } from "../../clusters/index.ts";
 import { readRunManifest } from "../../results/index.ts";
 
@@ -43,7 +42,7 @@ test("the limit of a container counts, if it is below the heap's", async () => {
   expect(stderr).not.toContain("NODE_OPTIONS");
 });
 
-largeTest("a run without a rate ends while its check still fits, and says so", async () => {
+test("a run without a rate ends while its check still fits, and says so", { tags: "soak" }, async () => {
   const { code, stderr, results } = await run("--time 1h --rate 0");
   expect(code, stderr).toBe(2);
   expect(readRunManifest(join(results, "register/latest"))).toMatchObject({

@@ -7,47 +7,51 @@ import { type Look, pageTests } from "../../results/page/testing/index.ts";
 import { main } from "../main.ts";
 import { catchPrinted, stdout } from "../testing/printed.ts";
 
-const { store, served, reported, test, largeTest } = pageTests();
+const { store, served, reported, test } = pageTests();
 catchPrinted();
 
-largeTest("the page of a run shows what its servers did, and a lost write in the tree", async () => {
-  const run =
-    "run register --variant commit-without-quorum --faults partition --time 20s --rate 200 --seed 1";
-  expect(await main([...run.split(" "), "--json", "--results", store])).toBe(1);
-  const { directory } = JSON.parse(stdout) as { readonly directory: string };
-  await served({ hash: `#/run/${relative(store, directory)}` }, async ({ page, text, flaws }) => {
-    await page.getByRole("tab", { name: "Verdicts" }).click();
-    await page
-      .locator(".verdict", { hasText: "writes were lost" })
-      .locator(".incident-buttons button")
-      .first()
-      .click();
-    const [, lost = ""] = /lost:\s+setData \S+ "([\d.]+)"/.exec(await text("Why this is a violation"))!;
-    await page.waitForURL(/from=/);
-    expect(await page.locator(".figures .bad").innerText()).toMatch(/^Lost writes\s+[1-9]/);
-    expect(await flaws(".figures", "#timeline .rows", "#evidence li", ".log-lines")).toEqual([]);
+test(
+  "the page of a run shows what its servers did, and a lost write in the tree",
+  { tags: "soak" },
+  async () => {
+    const run =
+      "run register --variant commit-without-quorum --faults partition --time 20s --rate 200 --seed 1";
+    expect(await main([...run.split(" "), "--json", "--results", store])).toBe(1);
+    const { directory } = JSON.parse(stdout) as { readonly directory: string };
+    await served({ hash: `#/run/${relative(store, directory)}` }, async ({ page, text, flaws }) => {
+      await page.getByRole("tab", { name: "Verdicts" }).click();
+      await page
+        .locator(".verdict", { hasText: "writes were lost" })
+        .locator(".incident-buttons button")
+        .first()
+        .click();
+      const [, lost = ""] = /lost:\s+setData \S+ "([\d.]+)"/.exec(await text("Why this is a violation"))!;
+      await page.waitForURL(/from=/);
+      expect(await page.locator(".figures .bad").innerText()).toMatch(/^Lost writes\s+[1-9]/);
+      expect(await flaws(".figures", "#timeline .rows", "#evidence li", ".log-lines")).toEqual([]);
 
-    const bands = page.locator(".timeline > canvas").first();
-    const pointAtFirstServer = async (): Promise<string> => {
-      const { width, height } = (await bands.boundingBox())!;
-      await bands.hover({ position: { x: width - 20, y: height / 2 } });
-      return page.innerText("#timeline");
-    };
-    await expect.poll(pointAtFirstServer).toContain("follows s2, epoch 2");
+      const bands = page.locator(".timeline > canvas").first();
+      const pointAtFirstServer = async (): Promise<string> => {
+        const { width, height } = (await bands.boundingBox())!;
+        await bands.hover({ position: { x: width - 20, y: height / 2 } });
+        return page.innerText("#timeline");
+      };
+      await expect.poll(pointAtFirstServer).toContain("follows s2, epoch 2");
 
-    await text("partition leader-alone: s3 (s3↔s1, s3↔s2), at 4.9");
+      await text("partition leader-alone: s3 (s3↔s1, s3↔s2), at 4.9");
 
-    await page.getByRole("button", { name: "show operation 1 in the timeline" }).first().click();
-    await page.getByText("Show the znodes").click();
-    await text("This source has no transaction");
-    await page.getByLabel("Read from").selectOption("responses");
-    await text("What clients' responses showed");
-    const tree = page.locator("#tree");
-    await tree.getByRole("button", { name: "Compare" }).click();
-    await text("Show all znodes");
-    expect(await tree.innerText()).toContain(lost);
-  });
-});
+      await page.getByRole("button", { name: "show operation 1 in the timeline" }).first().click();
+      await page.getByText("Show the znodes").click();
+      await text("This source has no transaction");
+      await page.getByLabel("Read from").selectOption("responses");
+      await text("What clients' responses showed");
+      const tree = page.locator("#tree");
+      await tree.getByRole("button", { name: "Compare" }).click();
+      await text("Show all znodes");
+      expect(await tree.innerText()).toContain(lost);
+    });
+  },
+);
 
 test("two leaders in a run open as a counterexample", async () => {
   const run = "run leader-election --variant lead-when-notified --time 1s --seed 1";
@@ -63,33 +67,39 @@ test("two leaders in a run open as a counterexample", async () => {
   });
 });
 
-largeTest("the page of a system names its nodes, who led when, and what they wrote", async () => {
-  const candidate = join(import.meta.dirname, "../workloads/nodes/testing/candidate.mjs");
-  const words = [
-    ["--node", `left,right=echo '<b>up</b>'; ZABCHECK_SESSION_MS=3000 node ${candidate}`],
-    ["--probe", 'test -e "$ZABCHECK_DATA/$ZABCHECK_NODE"'],
-    ["--schedule", '["freeze node leader", "wait 6s", "heal", "wait 1s", "end"]'],
-  ];
-  expect(await main(["run", ...words.flat(), "--json", "--results", store])).toBe(1);
-  const { directory } = JSON.parse(stdout) as { readonly directory: string };
-  await served({ hash: `#/run/${relative(store, directory)}` }, async ({ page, text, flaws }) => {
-    expect(await text("both led")).toMatch(/(left|right) and (left|right) both led .* 'freeze node \1'/);
-    const [, sent] = / sent (\d+ operations)/.exec(await text("What ran"))!;
-    await text(`${sent}, and`);
-    await page.getByRole("tab", { name: "Application" }).click();
-    await text("What the nodes wrote");
-    expect(await page.innerText("#observations")).toMatch(/(left|right) and (left|right)\s+[\d.]+\s+[\d.]+/);
-    await expect
-      .poll(() => page.innerText("#node-output"))
-      .toMatch(/<b>up<\/b>.*freeze node \w+.*I lead.*freeze node \w+ ends.*I follow/s);
-    await page.getByRole("searchbox", { name: "Search the output" }).fill("follow");
-    await expect.poll(() => page.innerText("#node-output")).not.toContain("I lead");
-    await page.getByRole("button", { name: "Jump to the violation" }).click();
-    const row = page.locator("#node-output tr", { hasText: "both led" });
-    await expect.poll(async () => (await row.boundingBox())!.y).toBeLessThan(page.viewportSize()!.height);
-    expect(await flaws("#observations", "#node-output")).toEqual([]);
-  });
-});
+test(
+  "the page of a system names its nodes, who led when, and what they wrote",
+  { tags: "soak" },
+  async () => {
+    const candidate = join(import.meta.dirname, "../workloads/nodes/testing/candidate.mjs");
+    const words = [
+      ["--node", `left,right=echo '<b>up</b>'; ZABCHECK_SESSION_MS=3000 node ${candidate}`],
+      ["--probe", 'test -e "$ZABCHECK_DATA/$ZABCHECK_NODE"'],
+      ["--schedule", '["freeze node leader", "wait 6s", "heal", "wait 1s", "end"]'],
+    ];
+    expect(await main(["run", ...words.flat(), "--json", "--results", store])).toBe(1);
+    const { directory } = JSON.parse(stdout) as { readonly directory: string };
+    await served({ hash: `#/run/${relative(store, directory)}` }, async ({ page, text, flaws }) => {
+      expect(await text("both led")).toMatch(/(left|right) and (left|right) both led .* 'freeze node \1'/);
+      const [, sent] = / sent (\d+ operations)/.exec(await text("What ran"))!;
+      await text(`${sent}, and`);
+      await page.getByRole("tab", { name: "Application" }).click();
+      await text("What the nodes wrote");
+      expect(await page.innerText("#observations")).toMatch(
+        /(left|right) and (left|right)\s+[\d.]+\s+[\d.]+/,
+      );
+      await expect
+        .poll(() => page.innerText("#node-output"))
+        .toMatch(/<b>up<\/b>.*freeze node \w+.*I lead.*freeze node \w+ ends.*I follow/s);
+      await page.getByRole("searchbox", { name: "Search the output" }).fill("follow");
+      await expect.poll(() => page.innerText("#node-output")).not.toContain("I lead");
+      await page.getByRole("button", { name: "Jump to the violation" }).click();
+      const row = page.locator("#node-output tr", { hasText: "both led" });
+      await expect.poll(async () => (await row.boundingBox())!.y).toBeLessThan(page.viewportSize()!.height);
+      expect(await flaws("#observations", "#node-output")).toEqual([]);
+    });
+  },
+);
 
 test("a diagnosis shows the broken server and the next step on its first screen", async () => {
   const disks = ["zk1", "zk2", "zk3"].map((name) => `examples/broken-ensemble/${name}.tar.gz`);
@@ -180,8 +190,9 @@ test("a proof has the terminal's sentence, and the failed and unanswered operati
   });
 });
 
-largeTest(
+test(
   "a red night prints an entry that accepts an incident, whose link then still opens it",
+  { tags: "soak" },
   async () => {
     const plan = join(store, "..", "plan.json");
     const triage = join(store, "..", "triage.json");
@@ -223,28 +234,32 @@ async function explored(options: string): Promise<string> {
   return `#/exploration/${relative(store, realpathSync(join(store, "explore-zab", "latest")))}`;
 }
 
-largeTest("the page of a witness claims no proof", async () => {
+test("the page of a witness claims no proof", async () => {
   await served({ hash: await explored("--servers 2 --show TwoEpochsCommit") }, async ({ page, text }) => {
     await text("A server delivers transactions of two epochs");
     expect(await page.title()).not.toContain("holds");
   });
 });
 
-largeTest("the page of a simulation shows an ordinary walk", async () => {
+test("the page of a simulation shows an ordinary walk", async () => {
   await served({ hash: await explored("--simulate --walks 1 --depth 7") }, async ({ page, text }) => {
     await page.getByRole("tab", { name: "A random walk" }).click();
     await text("7 of 7");
   });
 });
 
-largeTest("a liveness violation names the steps that are never taken, as the terminal does", async () => {
-  await served({ hash: await explored("--variant silent-commits --verbose") }, async ({ text }) => {
-    const [starved] = /enabled and never taken: .*/.exec(stdout)!;
-    expect(await text("everything can stop forever")).toContain(starved);
-  });
-});
+test(
+  "a liveness violation names the steps that are never taken, as the terminal does",
+  { tags: "soak" },
+  async () => {
+    await served({ hash: await explored("--variant silent-commits --verbose") }, async ({ text }) => {
+      const [starved] = /enabled and never taken: .*/.exec(stdout)!;
+      expect(await text("everything can stop forever")).toContain(starved);
+    });
+  },
+);
 
-largeTest("the history of a model has the numbers of the events that its verdict cites", async () => {
+test("the history of a model has the numbers of the events that its verdict cites", async () => {
   await served(
     { hash: `${await explored("--variant stale-read")}?tab=histories` },
     async ({ page, text }) => {
@@ -259,7 +274,7 @@ for (const [unfit, advice] of [
   [[], "With --patches all, the servers get a patch for it"],
   [[{ name: "ZOOKEEPER-4882", reason: "a rule did not fit" }], "Its patch does not fit these servers"],
 ] as const) {
-  largeTest(`the page of a run that has met a known defect says: ${advice}`, async () => {
+  test(`the page of a run that has met a known defect says: ${advice}`, async () => {
     const directory = join(store, `unfit-${unfit.length}`);
     mkdirSync(directory, { recursive: true });
     const archive = join(import.meta.dirname, "analysis/testing/runs/4882-disk-full.tar.gz");

@@ -2,7 +2,6 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { largeTest } from "../../model/testing/index.ts";
 import { dockerForTests } from "../../clusters/testing/index.ts";
 import { readRunManifest } from "../../results/index.ts";
 import { main } from "../main.ts";
@@ -20,40 +19,44 @@ DO return
 ENDRULE`;
 
 describe.skipIf(docker.reason !== undefined)(docker.title("a run with patches"), () => {
-  largeTest("loads those that fit, and its crash states show a log that is not flushed", async () => {
-    const results = mkdtempSync(join(tmpdir(), "zabcheck-patches-"));
-    onTestFinished(() => rmSync(results, { recursive: true }));
-    const mutant = join(results, "mutant.btm");
-    const unfit = join(results, "unfit.btm");
-    writeFileSync(mutant, skipping("commit"));
-    writeFileSync(unfit, skipping("renamed"));
-    const words =
-      "run register --cluster docker --faults failpoints --time 4s --rate 200 --seed 2 --set snapCount=20 --patches all --fixed kept-ack --coverage";
-    const code = await main([
-      ...words.split(" "),
-      "--mutant",
-      mutant,
-      "--own-patch",
-      unfit,
-      "--results",
-      results,
-    ]);
-    expectRunExit({ code, stderr }, results, [1]);
+  test(
+    "loads those that fit, and its crash states show a log that is not flushed",
+    { tags: "release" },
+    async () => {
+      const results = mkdtempSync(join(tmpdir(), "zabcheck-patches-"));
+      onTestFinished(() => rmSync(results, { recursive: true }));
+      const mutant = join(results, "mutant.btm");
+      const unfit = join(results, "unfit.btm");
+      writeFileSync(mutant, skipping("commit"));
+      writeFileSync(unfit, skipping("renamed"));
+      const words =
+        "run register --cluster docker --faults failpoints --time 4s --rate 200 --seed 2 --set snapCount=20 --patches all --fixed kept-ack --coverage";
+      const code = await main([
+        ...words.split(" "),
+        "--mutant",
+        mutant,
+        "--own-patch",
+        unfit,
+        "--results",
+        results,
+      ]);
+      expectRunExit({ code, stderr }, results, [1]);
 
-    const { build, verdicts } = readRunManifest(join(results, "latest"));
-    expect(build?.patches).toMatchObject({
-      loaded: expect.arrayContaining(["lost-child"]),
-      unfit: [{ name: unfit }],
-    });
-    // The release has fixed the first, and the user the second.
-    for (const id of ["stale-acl", "kept-ack"]) expect(build?.patches?.loaded).not.toContain(id);
-    const kinds = verdicts.find(({ name }) => name === "crash-states")?.findings?.map(({ kind }) => kind);
-    expect(kinds).toContain("crash-loses-acknowledged");
+      const { build, verdicts } = readRunManifest(join(results, "latest"));
+      expect(build?.patches).toMatchObject({
+        loaded: expect.arrayContaining(["lost-child"]),
+        unfit: [{ name: unfit }],
+      });
+      // The release has fixed the first, and the user the second.
+      for (const id of ["stale-acl", "kept-ack"]) expect(build?.patches?.loaded).not.toContain(id);
+      const kinds = verdicts.find(({ name }) => name === "crash-states")?.findings?.map(({ kind }) => kind);
+      expect(kinds).toContain("crash-loses-acknowledged");
 
-    // JaCoCo works beside Byteman, in the servers and in the JVM that loads the crash states.
-    for (const file of ["servers/s1/logs/jacoco.exec", "restores/jacoco.exec"])
-      expect(readFileSync(join(results, "latest", file), "latin1")).toContain("server/ZKDatabase");
-  });
+      // JaCoCo works beside Byteman, in the servers and in the JVM that loads the crash states.
+      for (const file of ["servers/s1/logs/jacoco.exec", "restores/jacoco.exec"])
+        expect(readFileSync(join(results, "latest", file), "latin1")).toContain("server/ZKDatabase");
+    },
+  );
 
   test("lets a leader resign whose followers all wait for the patch of kept-ack", async () => {
     const results = mkdtempSync(join(tmpdir(), "zabcheck-patches-"));

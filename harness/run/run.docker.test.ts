@@ -4,7 +4,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { largeTest } from "../../model/testing/index.ts";
 import { checkZookeeper, readHistory } from "../../checkers/index.ts";
 import { connectEngine, sweep } from "../../clusters/index.ts";
 import { dockerForTests } from "../../clusters/testing/index.ts";
@@ -91,33 +90,37 @@ describe.skipIf(docker.reason !== undefined)(docker.title("runs against real ser
     if (hasBrowser) await expectPageOfRealServers(directory);
   });
 
-  largeTest("a user's zoo.cfg is in force, and a setting that stops the server gets its reason", async () => {
-    const config = ["tickTime=500", "initLimit=10", "syncLimit=4", "snapCount=20", "dataDir=/var/zk"];
-    const { code, stderr } = await zabcheck(
-      "--servers",
-      "1",
-      "--time",
-      "2s",
-      "--rate",
-      "100",
-      "--config",
-      JSON.stringify(config),
-    );
-    expectRunExit({ code, stderr }, results, [0]);
-    expect(stderr).toContain("dataDir=/data instead of /var/zk");
-    const directory = findRun("latest", results);
-    expect(readFileSync(join(directory, "servers", "s1", "server.log"), "utf8")).toContain(
-      "Created server with tickTime 500",
-    );
-    expect(readRunManifest(directory).build?.settings).toMatchObject({ snapCount: "20" });
-    const refused = await zabcheck("--servers", "1", "--set", "serverCnxnFactory=no.such.Class");
-    expect([refused.code, refused.stderr.trimEnd().split("\n").at(-1)]).toEqual([
-      70,
-      expect.stringContaining("no.such.Class"),
-    ]);
-  });
+  test(
+    "a user's zoo.cfg is in force, and a setting that stops the server gets its reason",
+    { tags: "release" },
+    async () => {
+      const config = ["tickTime=500", "initLimit=10", "syncLimit=4", "snapCount=20", "dataDir=/var/zk"];
+      const { code, stderr } = await zabcheck(
+        "--servers",
+        "1",
+        "--time",
+        "2s",
+        "--rate",
+        "100",
+        "--config",
+        JSON.stringify(config),
+      );
+      expectRunExit({ code, stderr }, results, [0]);
+      expect(stderr).toContain("dataDir=/data instead of /var/zk");
+      const directory = findRun("latest", results);
+      expect(readFileSync(join(directory, "servers", "s1", "server.log"), "utf8")).toContain(
+        "Created server with tickTime 500",
+      );
+      expect(readRunManifest(directory).build?.settings).toMatchObject({ snapCount: "20" });
+      const refused = await zabcheck("--servers", "1", "--set", "serverCnxnFactory=no.such.Class");
+      expect([refused.code, refused.stderr.trimEnd().split("\n").at(-1)]).toEqual([
+        70,
+        expect.stringContaining("no.such.Class"),
+      ]);
+    },
+  );
 
-  largeTest("a user's pattern makes a run violated, and `check` agrees", async () => {
+  test("a user's pattern makes a run violated, and `check` agrees", { tags: "release" }, async () => {
     const patterns = [
       { pattern: "LEADER ELECTION TOOK", verdict: "violated", summary: "An election happened." },
     ];
@@ -133,8 +136,9 @@ describe.skipIf(docker.reason !== undefined)(docker.title("runs against real ser
     await expectSameWhenChecked(findRun("latest", results));
   });
 
-  largeTest(
+  test(
     "a killed run leaves a history that can be checked, and nothing on the machine after a sweep",
+    { tags: "release" },
     async () => {
       const child = startProcess(zabcheckPath, words("--faults", "pause", "--time", "120s", "--seed", "1"));
       const directory = await begun();
@@ -156,22 +160,26 @@ describe.skipIf(docker.reason !== undefined)(docker.title("runs against real ser
     },
   );
 
-  largeTest("an interrupted run is checked and kept, and its containers are removed", async () => {
-    const child = startProcess(
-      zabcheckPath,
-      words("--faults", "pause", "--time", "600s", "--rate", "200", "--seed", "2", "--json"),
-    );
-    const directory = await begun();
-    await recorded(directory, 20_000);
-    child.process.kill("SIGINT");
-    const { code, stdout, stderr } = await child.ended;
-    // Its first fault had not started yet.
-    expectRunExit({ code, stderr }, results, [2]);
-    expect((JSON.parse(stdout) as { operations: number }).operations).toBeGreaterThan(0);
-    expect(readManifest(directory).status).toBe("interrupted");
-  });
+  test(
+    "an interrupted run is checked and kept, and its containers are removed",
+    { tags: "release" },
+    async () => {
+      const child = startProcess(
+        zabcheckPath,
+        words("--faults", "pause", "--time", "600s", "--rate", "200", "--seed", "2", "--json"),
+      );
+      const directory = await begun();
+      await recorded(directory, 20_000);
+      child.process.kill("SIGINT");
+      const { code, stdout, stderr } = await child.ended;
+      // Its first fault had not started yet.
+      expectRunExit({ code, stderr }, results, [2]);
+      expect((JSON.parse(stdout) as { operations: number }).operations).toBeGreaterThan(0);
+      expect(readManifest(directory).status).toBe("interrupted");
+    },
+  );
 
-  largeTest("an unknown image gives one line and leaves nothing behind", async () => {
+  test("an unknown image gives one line and leaves nothing behind", { tags: "release" }, async () => {
     const unknown = await zabcheck("--image", "zabcheck/no-such-image:1", "--time", "1s");
     expect([unknown.code, unknown.stdout]).toEqual([70, ""]);
     expect(unknown.stderr.trimEnd().split("\n").at(-1)).toMatch(/^zabcheck: .*no-such-image.* \(.+\)$/);

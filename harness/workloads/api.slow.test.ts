@@ -2,7 +2,6 @@ import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { largeTest } from "../../model/testing/index.ts";
 import { checkZookeeper, committedLog, readHistory, type Verdict } from "../../checkers/index.ts";
 import { describeFinding } from "../../checkers/verdicts/sentences/index.ts";
 import { readServerDisks } from "../../clusters/index.ts";
@@ -136,7 +135,7 @@ describe("the log shows", () => {
     expect(violations(planted(isEvent, (event) => [event, event]))).toMatchObject([{ name: "watches" }]);
   });
 
-  largeTest("a write that was accepted against its version, also if nobody heard the response", () => {
+  test("a write that was accepted against its version, also if nobody heard the response", () => {
     const { process, index } = events.find(respond("setData"))!;
     const changed = events.map((event): Event => {
       if (event.index === index) {

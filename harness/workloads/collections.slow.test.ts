@@ -1,5 +1,4 @@
 import { describe, expect, test } from "vitest";
-import { largeTest } from "../../model/testing/index.ts";
 import { checkSetBySearch } from "../../checkers/index.ts";
 import { HistoryBuilder } from "../../model/index.ts";
 import { trial, trouble } from "../testing/trial.ts";
@@ -21,7 +20,7 @@ describe("queue", () => {
       expect([name, outcome(name)]).toEqual([name, "holds"]);
   });
 
-  largeTest("moves elements in one multi, or deletes them after they were processed", async () => {
+  test("moves elements in one multi, or deletes them after they were processed", async () => {
     for (const delivery of ["multi", "at-least-once"]) {
       const { violated, outcome } = await trial("queue", { options: { delivery }, time: "2s" });
       expect(violated).toEqual([]);
@@ -34,7 +33,7 @@ describe("queue", () => {
     expect(violated).toEqual(["queue-elements", "queue-order"]);
   });
 
-  largeTest("has lost elements at the end if servers lose acknowledged writes", async () => {
+  test("has lost elements at the end if servers lose acknowledged writes", async () => {
     const { violated } = await trial("queue", forgetful);
     expect(violated).toContain("queue-remains");
   });
@@ -61,7 +60,7 @@ describe("sequential ids", () => {
     expect(violated).toEqual(["unique-ids-by-versions", "increasing-ids-by-versions"]);
   });
 
-  largeTest("are not unique if servers lose acknowledged writes", async () => {
+  test("are not unique if servers lose acknowledged writes", async () => {
     const { violated } = await trial("sequential-ids", forgetful);
     expect(violated).toEqual(expect.arrayContaining(names));
   });

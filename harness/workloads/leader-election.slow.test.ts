@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import { leaderElectionModel } from "../../model/recipes/index.ts";
-import { sampled } from "../../model/testing/index.ts";
+import { sized } from "../../model/testing/index.ts";
 import { trial, trouble } from "../testing/trial.ts";
 
-test.each(sampled([1, 2, 3, 4, 5, 6], (seed) => seed === 1))(
+test.each([1, 2, 3, 4, 5, 6].filter((seed) => sized(seed === 1, true)))(
   "the recipe holds under faults, seed %i",
   async (seed) => {
     const { violated, outcome } = await trial("leader-election", { faults: trouble, seed });
@@ -25,7 +25,7 @@ const metAtRandom = [
   "lock-kept-by-the-dead",
 ];
 
-test.each(sampled(metAtRandom, (variant) => variant === "no-fencing"))(
+test.each(metAtRandom.filter((variant) => sized(variant === "no-fencing", true)))(
   "%s breaks what it breaks in the model",
   async (variant) => {
     const { violated } = await trial("leader-election", { variant, faults: trouble, time: "20s" });

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { largeTest, sampled } from "../../model/testing/index.ts";
+import { sized } from "../../model/testing/index.ts";
 import { headlineOf, readRunManifest } from "../../results/index.ts";
 import { analyzeRun } from "../run/analysis/analyze-run.ts";
 import { type RunReport, type RunRequest, run } from "../run/library.ts";
@@ -32,20 +32,23 @@ const workloads = [
 ] as const;
 
 describe.concurrent("the copies of a program beside nodes", () => {
-  test.for(sampled(workloads, ([name]) => name === "set"))("pass with a correct %s", async ([workload]) => {
-    const { checks, directory } = await runLoad(
-      workload,
-      "",
-      workload === "lock" ? { options: { keepMs: 50 } } : {},
-    );
-    expect(checks.filter(({ verdict }) => verdict !== "holds")).toEqual([]);
-    const names = checks.map(({ name }) => name);
-    expect(checks[names.indexOf("load")]!.detail).toMatch(/final reads went through a and b$/);
-    expect(names.indexOf("load")).toBeLessThan(names.indexOf("run-coverage"));
-    expect((await analyzeRun(directory)).verdicts).toEqual(checks);
-  });
+  test.for(workloads.filter(([name]) => sized(name === "set", true)))(
+    "pass with a correct %s",
+    async ([workload]) => {
+      const { checks, directory } = await runLoad(
+        workload,
+        "",
+        workload === "lock" ? { options: { keepMs: 50 } } : {},
+      );
+      expect(checks.filter(({ verdict }) => verdict !== "holds")).toEqual([]);
+      const names = checks.map(({ name }) => name);
+      expect(checks[names.indexOf("load")]!.detail).toMatch(/final reads went through a and b$/);
+      expect(names.indexOf("load")).toBeLessThan(names.indexOf("run-coverage"));
+      expect((await analyzeRun(directory)).verdicts).toEqual(checks);
+    },
+  );
 
-  test.for(sampled(workloads, ([name]) => name === "sequential-ids"))(
+  test.for(workloads.filter(([name]) => sized(name === "sequential-ids", true)))(
     "show a %s whose nodes share nothing",
     async ([workload, title]) => {
       const { incidents, checks } = await runLoad(
@@ -58,7 +61,7 @@ describe.concurrent("the copies of a program beside nodes", () => {
     },
   );
 
-  largeTest("show who leads, if only one node takes writes", async () => {
+  test("show who leads, if only one node takes writes", { tags: "soak" }, async () => {
     const { directory, evidence } = await runLoad("set", "primary", {
       schedule: undefined,
       faults: "kill-client",
@@ -70,7 +73,7 @@ describe.concurrent("the copies of a program beside nodes", () => {
     expect(evidence!.faults.map(({ label }) => label)).toEqual(Array(2).fill("kill-client a"));
   });
 
-  largeTest("are replaced if they hang", async () => {
+  test("are replaced if they hang", { tags: "soak" }, async () => {
     const { verdict, checks } = await runLoad("set", "hangs", { options: { timeoutMs: 2000 }, clients: 1 });
     expect(verdict).toBe("holds");
     expect(checks.find(({ name }) => name === "load")!.detail).toMatch(/through a$/);

@@ -1,5 +1,4 @@
 import { describe, expect, test } from "vitest";
-import { largeTest } from "../../model/testing/index.ts";
 import { trial, trouble } from "../testing/trial.ts";
 
 describe("double barrier", () => {
@@ -9,7 +8,7 @@ describe("double barrier", () => {
     for (const name of ["double-barrier", "progress"]) expect([name, outcome(name)]).toEqual([name, "holds"]);
   });
 
-  largeTest("is violated if a client does not wait to enter or to leave", async () => {
+  test("is violated if a client does not wait to enter or to leave", async () => {
     for (const variant of ["enters-early", "leaves-early"]) {
       const { violated } = await trial("double-barrier", { variant, time: "2s" });
       expect([variant, violated]).toEqual([variant, ["double-barrier"]]);
@@ -36,7 +35,7 @@ describe("multi", () => {
     expect(violated).toContain("audits");
   });
 
-  largeTest("leaves wrong balances if servers lose acknowledged writes", async () => {
+  test("leaves wrong balances if servers lose acknowledged writes", async () => {
     const flags = { variant: "commit-without-quorum", faults: "partition", time: "20s", rate: 300 };
     const { violated } = await trial("multi", flags);
     expect(violated).toContain("final-balances");
@@ -63,7 +62,7 @@ describe("sessions", () => {
     expect(violated).toEqual(expect.arrayContaining(["ephemerals-go", "progress"]));
   });
 
-  largeTest("do not find their znodes if a server that lags behind accepts them", async () => {
+  test("do not find their znodes if a server that lags behind accepts them", async () => {
     const flags = { variant: "session-from-the-future", faults: "partition", time: "20s", rate: 1000 };
     const found = new Set<string>();
     // A session has to move at the right moment, which happens with most seeds.
@@ -75,7 +74,7 @@ describe("sessions", () => {
   });
 });
 
-largeTest("sessions that take long to expire violate nothing", async () => {
+test("sessions that take long to expire violate nothing", async () => {
   const liveness = {
     lock: "WhoWaitsHolds",
     membership: "progress",

@@ -1,5 +1,4 @@
 import { describe, expect, test } from "vitest";
-import { largeTest } from "../../model/testing/index.ts";
 import { trial, trouble } from "../testing/trial.ts";
 
 describe("membership", () => {
@@ -16,7 +15,7 @@ describe("membership", () => {
     expect(violated).toEqual(["final-members"]);
   });
 
-  largeTest("a consumer that sets its watch after reading misses a change", async () => {
+  test("a consumer that sets its watch after reading misses a change", { tags: "soak" }, async () => {
     const seeded = {
       variant: "watch-after-read",
       options: { crash: "0", stayMs: "0", awayMs: "0", consumers: "6" },

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { largeTest, sampled } from "../testing/index.ts";
+import { sized } from "../testing/index.ts";
 import { fastLeaderElection } from "../fast-leader-election/index.ts";
 import { fencingLock, paxos, raft, redlock, threePhaseCommit, twoPhaseCommit } from "./index.ts";
 import type { ModelDefinition, Parameters } from "../index.ts";
@@ -33,7 +33,9 @@ const rows: readonly Row[] = [
 ];
 
 it.each(
-  sampled(rows, ([, , , [generated]]) => generated < 3000).map((row) => [row[0].name, ...row] as const),
+  rows
+    .filter(([, , , [generated]]) => sized(generated < 3000, true))
+    .map((row) => [row[0].name, ...row] as const),
 )("counts %s as TLC does", async (_, definition, parameters, symmetry, counts) => {
   const result = await explore(definition, { parameters, symmetry: symmetry === "symmetry" });
   expect([result.generated, result.distinct, result.depth]).toEqual(counts);
@@ -41,7 +43,7 @@ it.each(
   expect(result.witnesses.filter(({ seen }) => !seen)).toEqual([]);
 });
 
-largeTest("counts redlock without its invariant as TLC does", async () => {
+it("counts redlock without its invariant as TLC does", async () => {
   const model = redlock.build(completeParameters(redlock, { ttl: 1, maxTime: 1 }));
   const { generated, distinct, depth } = await explore({ ...model, invariants: [] });
   expect([generated, distinct, depth]).toEqual([72_384, 22_855, 23]);
@@ -61,9 +63,9 @@ const lengths: readonly (readonly [ModelDefinition, string, number])[] = [
 
 describe("a seeded defect", () => {
   it.each(
-    sampled(lengths, ([, , states]) => states < 9).map(
-      (row) => [row[0].name, row[1], row[2], row[0]] as const,
-    ),
+    lengths
+      .filter(([, , states]) => sized(states < 9, true))
+      .map((row) => [row[0].name, row[1], row[2], row[0]] as const),
   )("of %s, %s, is found in %i states", async (_, variant, states, definition) => {
     const declared = definition.variants?.[variant];
     const { verdicts, counterexample } = await explore(definition, {
@@ -76,7 +78,7 @@ describe("a seeded defect", () => {
   });
 });
 
-largeTest("finds Kleppmann's objection to Redlock in 15 states", async () => {
+it("finds Kleppmann's objection to Redlock in 15 states", async () => {
   const { verdicts, counterexample } = await explore(redlock);
   expect(verdicts).toMatchObject([{ name: "MutualExclusion", verdict: "violated" }]);
   expect(counterexample?.length).toBe(15);

@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { largeRows, sized } from "../testing/index.ts";
+import { sized } from "../testing/index.ts";
 import { draft, stateKey, successors, take } from "./interpret.ts";
 import { each, pairs, servers, table, type PerServer, type Server } from "./identity.ts";
 import { forAll, evaluateInvariant, evaluateStepProperty, update, type Model, type Taken } from "./model.ts";
@@ -94,13 +94,11 @@ describe("a value", () => {
     expect([0, 1].map((side) => new Set(pairs.map((pair) => pair[side])).size)).toEqual([size, size]);
   });
 
-  it.each<[string, (n: number) => Value]>(
-    largeRows([
-      ["records in lists", (n) => [n & 63, { x: (n >> 6) & 63, y: n >> 12 }]],
-      ["lists of small numbers", (n) => Array.from(n.toString(3), Number)],
-      ["lists of high bits", (n) => [(n & 1023) << 22, (n >> 10) << 22]],
-    ]),
-  )("has a hash whose halves collide as rarely as random numbers: %s", (_, valueOf) => {
+  it.each<[string, (n: number) => Value]>([
+    ["records in lists", (n) => [n & 63, { x: (n >> 6) & 63, y: n >> 12 }]],
+    ["lists of small numbers", (n) => Array.from(n.toString(3), Number)],
+    ["lists of high bits", (n) => [(n & 1023) << 22, (n >> 10) << 22]],
+  ])("has a hash whose halves collide as rarely as random numbers: %s", { tags: "soak" }, (_, valueOf) => {
     const hashes = Array.from({ length: 2 ** 19 }, (_, n) => halvesOf(valueOf(n)));
     expect(new Set(hashes.map((each) => each.join())).size).toBe(hashes.length);
     // 32 collisions are expected in each half.

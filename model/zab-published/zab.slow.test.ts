@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { sampled } from "../testing/index.ts";
+import { sized } from "../testing/index.ts";
 import { publishedZab } from "./index.ts";
 import { exploreNaively } from "../../checkers/models/exploration/testing/slow-twin.ts";
 import { completeParameters } from "../../checkers/models/exploration/input/parameters.ts";
@@ -17,7 +17,7 @@ const separate = [
   },
 ] as const;
 
-it.each(sampled(separate, (_, at) => at === 0))(
+it.each(separate.filter((_, at) => sized(at === 0, true)))(
   "counts Zab with separate budgets as published: $parameters",
   async (row) => {
     const parameters = { ...row.parameters, separateBudgets: true };

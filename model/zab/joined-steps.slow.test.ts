@@ -13,7 +13,7 @@ import {
   type Parameters,
   type Server,
 } from "../specification/index.ts";
-import { sampled, sized, testSeed } from "../testing/index.ts";
+import { sized, testSeed } from "../testing/index.ts";
 import { beginRead, endRead } from "./added-operations.ts";
 import type { WithClient } from "./client-history.ts";
 import { leave } from "./protocol/network.ts";
@@ -234,7 +234,7 @@ const telling: readonly (readonly [string, Idea, Bounds])[] = [
   ["a stale read in two steps", { ...looking(["nothing", "step"]), reads: "all" }, [2, 1, 1]],
 ];
 
-test.each(sampled(telling, (_, at) => at < 4))(
+test.each(telling.filter((_, at) => sized(at < 4, true)))(
   "an addition that sees %s would miss that if all steps stayed joined",
   async (_, telling, within) => {
     const model = modelFor(telling, within);

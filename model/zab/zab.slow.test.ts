@@ -12,7 +12,7 @@ import { exploreNaively } from "../../checkers/models/exploration/testing/slow-t
 import { exploreHistories } from "../../checkers/models/model-histories/index.ts";
 import { checkZookeeper } from "../../checkers/histories/zookeeper/index.ts";
 import { disabled, eventsOf, withProperties, type Model, type Parameters } from "../index.ts";
-import { largeRows, largeTest, sampled, sized } from "../testing/index.ts";
+import { sized } from "../testing/index.ts";
 import { zabModel } from "./index.ts";
 import { guarantees } from "./properties.ts";
 import { variants } from "./variants.ts";
@@ -36,12 +36,12 @@ it("keeps and exercises every property within its default bounds", async () => {
   expect(actions.filter(({ generated }) => generated === 0)).toEqual([]);
 });
 
-largeTest("has as many states in a plain search as in the engine", async () => {
+it("has as many states in a plain search as in the engine", async () => {
   const model = buildModel(zabModel, { parameters: { failures: 1 } });
   expect(exploreNaively(model).distinct).toBe((await explore(model)).distinct);
 });
 
-largeTest("holds with five servers, and with three failures", async () => {
+it("holds with five servers, and with three failures", { tags: "soak" }, async () => {
   for (const parameters of [
     { servers: 5, failures: 1 },
     { transactions: 3, failures: 3 },
@@ -64,7 +64,7 @@ it("gives histories in which the checker of real runs finds nothing wrong", () =
 
 const ofProtocol = Object.entries(variants).filter(([, { rules, steps }]) => (rules ?? steps) !== undefined);
 
-it.each(sampled(ofProtocol, ([name]) => name === "own-history" || name === "silent-commits"))(
+it.each(ofProtocol.filter(([name]) => sized(name === "own-history" || name === "silent-commits", true)))(
   "%s ends as it is listed, departs from ZAB at a marked step, and shows its harm in its history",
   async (variant, { property: breaks }) => {
     const model = buildModel(zabModel, { variant });
@@ -81,8 +81,9 @@ it.each(sampled(ofProtocol, ([name]) => name === "own-history" || name === "sile
   },
 );
 
-it.each(largeRows(ofProtocol))(
+it.each(ofProtocol)(
   "%s ends the same without the reduction",
+  { tags: "soak" },
   async (variant, { property: breaks }) => {
     const options = { variant, parameters: { unreduced: true }, symmetry: true };
     expect((await explore(zabModel, options)).counterexample?.property).toBe(breaks);
@@ -97,8 +98,9 @@ function asMistake(variant: string, parameters: Parameters = {}): Model<unknown>
 
 const harmful = ofProtocol.filter(([, { property: breaks }]) => breaks !== undefined);
 
-it.each(largeRows(harmful.filter(([, { parameters }]) => parameters?.["servers"] === undefined)))(
+it.each(harmful.filter(([, { parameters }]) => parameters?.["servers"] === undefined))(
   "the default bounds refute %s, and the path reaches the harm",
+  { tags: "soak" },
   async (variant) => {
     const { counterexample } = await explore(asMistake(variant), { symmetry: true });
     expect(counterexample).not.toBeNull();
@@ -128,7 +130,7 @@ const widerBounds: { readonly [variant: string]: Parameters } = {
   "reversed-history": { failures: 1 },
 };
 
-it.each(largeRows(harmingData))("histories alone refute %s", async (variant) => {
+it.each(harmingData)("histories alone refute %s", { tags: "soak" }, async (variant) => {
   const model = withProperties(
     buildModel(zabModel, { variant, parameters: { reads: 1, ...widerBounds[variant] } }),
     () => false,

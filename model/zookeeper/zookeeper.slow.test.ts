@@ -1,5 +1,5 @@
 import { expect, it, vi } from "vitest";
-import { largeTest, sampled } from "../testing/index.ts";
+import { sized } from "../testing/index.ts";
 import { exploreEachDefect } from "../../checkers/models/exploration/explore-each-defect.ts";
 import { explore } from "../../checkers/models/exploration/explore.ts";
 import type { ExplorationResult } from "../../checkers/models/exploration/findings/result.ts";
@@ -13,20 +13,16 @@ import { patched, testDefects, testPatches, defectRows } from "./testing/index.t
 vi.setConfig({ testTimeout: 900_000 });
 
 testDefects(
-  sampled(
-    defectRows.filter(({ large }) => large !== "both"),
-    ({ id }) => id === "ZOOKEEPER-1549",
-  ),
+  defectRows.filter(({ large }) => large !== "both").filter(({ id }) => sized(id === "ZOOKEEPER-1549", true)),
 );
 // The rows without bounds share one exploration.
 testPatches(
-  sampled(
-    defectRows.filter(({ large }) => large === undefined),
-    ({ release, bounds }) => bounds === undefined && !release.startsWith("3.4."),
-  ),
+  defectRows
+    .filter(({ large }) => large === undefined)
+    .filter(({ release, bounds }) => sized(bounds === undefined && !release.startsWith("3.4."), true)),
 );
 
-largeTest("finds each defect of a release, one after the other", async () => {
+it("finds each defect of a release, one after the other", { tags: "soak" }, async () => {
   const { counterexamples, verdicts } = await exploreEachDefect(zookeeperModel, {
     parameters: { release: "3.9.3" },
     symmetry: true,
@@ -46,7 +42,7 @@ it("counts the states of a patched server", async () => {
   expect(witnesses.filter(({ seen }) => !seen)).toEqual([]);
 });
 
-largeTest("finds a leader by votes, in place of one step", async () => {
+it("finds a leader by votes, in place of one step", async () => {
   const parameters = {
     ...{ rounds: 2, epochs: 2, transactions: 0, departures: 0, crashesBetweenWrites: false },
     with: patches("3.9.5", []),
@@ -73,7 +69,7 @@ it("refuses a fix that a release has already, and to take away one that it lacks
   await expect(exploring({ release: "3.9.x" })).rejects.toThrow(InputError);
 });
 
-largeTest("agrees with the slow twin", async () => {
+it("agrees with the slow twin", async () => {
   const parameters = { with: patches("3.9.5", []), transactions: 1, crashes: 0, epochs: 2 };
   const fast = await explore(zookeeperModel, { parameters });
   const slow = exploreNaively(zookeeperModel.build(completeParameters(zookeeperModel, parameters)));

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Trace } from "../../checkers/models/exploration/index.ts";
-import { worst } from "../../checkers/verdicts/verdict.ts";
+import { outcomeOf } from "../../checkers/verdicts/verdict.ts";
 import { InputError } from "../../model/index.ts";
 import type { Manifest, ExplorationManifest } from "../store/manifest.ts";
 import { RunDirectory, refuseSpecialFiles } from "../store/run-directory.ts";
@@ -38,7 +38,7 @@ export function storeExploration(
     ...(finding === undefined ? {} : { finding: finding.sentence }),
     endedAt: new Date(Date.parse(startedAt) + Math.round(1000 * result.seconds)).toISOString(),
     status: result.ending === "interrupted" ? "interrupted" : "complete",
-    outcome: worst(result.verdicts.map(({ verdict }) => verdict)),
+    outcome: outcomeOf(result.verdicts),
     verdicts: result.verdicts,
   };
   const run = begunDirectory ?? RunDirectory.create(root, manifest);

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { sampled } from "../../../model/testing/index.ts";
+import { sized } from "../../../model/testing/index.ts";
 import {
   casRegister,
   fifoQueue,
@@ -107,7 +107,7 @@ test("a custom model takes few lines", () => {
 });
 
 describe("the slow twin agrees on random histories", () => {
-  test.each(sampled(["search", "auto"] as const, (algorithm) => algorithm === "auto"))(
+  test.each((["search", "auto"] as const).filter((algorithm) => sized(algorithm === "auto", true)))(
     "with algorithm %s",
     async (algorithm) => {
       const comparison = await compareWithSlowTwin(4_000, 6, algorithm, 1_000_000);

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { sampled, sized } from "../../../model/testing/index.ts";
+import { sized } from "../../../model/testing/index.ts";
 import { linearizable } from "./linearizable.ts";
 import { operationsOf } from "./operations.ts";
 import { searchPlainly } from "./testing/plain-search.ts";
@@ -37,7 +37,7 @@ test.each(names)(
   },
 );
 
-test.each(sampled(["queue", "growing set", "append-list"], (name) => name === "queue"))(
+test.each(["queue", "growing set", "append-list"].filter((name) => sized(name === "queue", true)))(
   "a %s of 60 operations that all overlap is decided, although the plain search gives up",
   (name) => {
     let lost = 0;

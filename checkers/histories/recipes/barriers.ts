@@ -22,7 +22,7 @@ import { Sessions } from "./sessions.ts";
 type Early = EarlyPass<AttemptCall>;
 
 /** What a history may not show. If only one of these explains it, the verdict is `unknown`. */
-export const doubts: readonly Doubt[] = ["unseen-expiry", "unanswered-arrival", "thread-pool"];
+const doubts: readonly Doubt[] = ["unseen-expiry", "unanswered-arrival", "thread-pool"];
 
 /** Checks double barriers, as docs/histories.md defines them, against the specification `barrier`. */
 export function checkBarriers(events: readonly Event[], options: RecipeOptions = {}): Verdict[] {

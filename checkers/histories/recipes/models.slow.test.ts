@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { largeSuite, sampled } from "../../../model/testing/index.ts";
+import { sized } from "../../../model/testing/index.ts";
 import {
   configurationModel,
   doubleBarrierModel,
@@ -87,14 +87,14 @@ const herds: readonly (readonly [ModelDefinition, string, number])[] = [
 
 describe("a recipe", () => {
   it.each(
-    sampled(right, ([definition]) => [configurationModel, membershipModel].includes(definition)).map(
-      ([definition, variant, parameters]) => ({
+    right
+      .filter(([definition]) => sized([configurationModel, membershipModel].includes(definition), true))
+      .map(([definition, variant, parameters]) => ({
         name: definition.name,
         definition,
         variant,
         parameters,
-      }),
-    ),
+      })),
   )(
     "$name $variant keeps its guarantees, each of them exercised: $parameters",
     async ({ definition, variant, parameters }) => {
@@ -114,12 +114,14 @@ describe("a recipe", () => {
   );
 
   it.each(
-    sampled(herds, ([, variant]) => variant === "single-node").map(([definition, variant, woken]) => ({
-      name: definition.name,
-      definition,
-      variant,
-      woken,
-    })),
+    herds
+      .filter(([, variant]) => sized(variant === "single-node", true))
+      .map(([definition, variant, woken]) => ({
+        name: definition.name,
+        definition,
+        variant,
+        woken,
+      })),
   )(
     "$name $variant is right, and one departure wakes $woken of three clients",
     async ({ definition, variant, woken }) => {
@@ -138,7 +140,7 @@ describe("a client that waits", () => {
     name: definition.name,
     definition,
   }));
-  it.each(sampled(waiting, ({ definition }) => definition === leaderElectionModel))(
+  it.each(waiting.filter(({ definition }) => sized(definition === leaderElectionModel, true)))(
     "gets its turn in $name, under failures, too",
     async ({ definition }) => {
       const parameters = { clients: 2, "sessions-expire": 1, "connection-losses": 1 };
@@ -153,7 +155,7 @@ describe("a client that waits", () => {
   );
 });
 
-largeSuite("the service's reductions", () => {
+describe("the service's reductions", () => {
   it.each(
     recipeModels.map((definition) => ({
       name: definition.name,
@@ -174,9 +176,9 @@ largeSuite("the service's reductions", () => {
 describe("a mistake in a recipe", () => {
   // The gate takes the last mistake of each recipe.
   it.each(
-    sampled(mistakes, ([definition], at) => mistakes[at + 1]?.[0] !== definition).map(
-      ([definition, variant, states]) => ({ name: definition.name, definition, variant, states }),
-    ),
+    mistakes
+      .filter(([definition], at) => sized(mistakes[at + 1]?.[0] !== definition, true))
+      .map(([definition, variant, states]) => ({ name: definition.name, definition, variant, states })),
   )("$name $variant is found in $states states", async ({ definition, variant, states }) => {
     // A mistake that makes the goal unreachable breaks the temporal property, too.
     const liveness = variant.startsWith("never-re");

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { largeTest, sampled } from "../../../model/testing/index.ts";
+import { sized } from "../../../model/testing/index.ts";
 import { dieHard } from "../../../model/examples/index.ts";
 import {
   each,
@@ -91,14 +91,11 @@ describe("a model that", () => {
   });
 
   it.each(
-    sampled<[string, (list: number[]) => unknown]>(
-      [
-        ["sort", (list) => list.sort((a, b) => b - a)],
-        ["pop", (list) => list.pop()],
-        ["an assignment", (list) => (list[1] = 7)],
-      ],
-      (_, at) => at === 0,
-    ),
+    [
+      ["sort", (list) => list.sort((a, b) => b - a)],
+      ["pop", (list) => list.pop()],
+      ["an assignment", (list) => (list[1] = 7)],
+    ].filter((_, at) => sized(at === 0, true)),
   )("changes a list by %s is refused in every kind of function", async (_, change) => {
     const initial = [{ role: table(set, () => "idle"), list: [1, 2] }];
     const changes = (now: { readonly list: readonly number[] }): boolean =>
@@ -263,7 +260,7 @@ it("refuses more workers than the machine can run", async () => {
   await expect(explore(dieHard, { workers: 100_000 })).rejects.toThrow(/100000 workers/);
 });
 
-largeTest("reports unknown when memory runs out, and what was explored", async () => {
+it("reports unknown when memory runs out, and what was explored", { tags: "soak" }, async () => {
   // The real heap also holds what other tests have left.
   using _ = vi.spyOn(Heaps.prototype, "bytes", "get").mockReturnValue(30 * 2 ** 20);
   const result = await explore(publishedZab, { memoryBytesMax: 100 * 2 ** 20 });
@@ -298,7 +295,7 @@ describe("a checkpoint", () => {
   });
   afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-  largeTest("of a model with other witnesses, initial states or parameter lists is refused", async () => {
+  it("of a model with other witnesses, initial states or parameter lists is refused", async () => {
     const model = buildModel(publishedZab, { parameters });
     await explore(model, { checkpoint: folder, depthMax: 8 });
     const changes: readonly Partial<Model<unknown>>[] = [

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { largeTest, sampled } from "../../../model/testing/index.ts";
+import { sized } from "../../../model/testing/index.ts";
 import { dieHard } from "../../../model/examples/index.ts";
 import { disabled, opaque, update, vocabulary } from "../../../model/index.ts";
 import { publishedZab } from "../../../model/zab-published/index.ts";
@@ -72,7 +72,7 @@ const rows = [
   },
 ] as const;
 
-it.each(sampled(rows, ({ counts: [generated] }) => generated < 20_000))(
+it.each(rows.filter(({ counts: [generated] }) => sized(generated < 20_000, true)))(
   "counts Zab as TLC does: $parameters, symmetry $symmetry",
   async ({ parameters, symmetry, counts }) => {
     const result = await explore(publishedZab, { parameters, symmetry });
@@ -81,7 +81,7 @@ it.each(sampled(rows, ({ counts: [generated] }) => generated < 20_000))(
   },
 );
 
-largeTest("leaves the ghosts out of a view", async () => {
+it("leaves the ghosts out of a view", async () => {
   const parameters = { servers: 2, transactions: 2, timeouts: 2, restarts: 0, epochs: 10 };
   const result = await explore(publishedZab, { parameters, view: true });
   expect([result.generated, result.distinct, result.depth]).toEqual([33_521, 26_695, 38]);

@@ -9,7 +9,7 @@ import {
   vocabulary,
   type Model,
 } from "../../../model/specification/index.ts";
-import { sampled } from "../../../model/testing/index.ts";
+import { sized } from "../../../model/testing/index.ts";
 import { buildModel } from "./explore.ts";
 import { departureOf } from "./findings/departures.ts";
 import { seekDeparture } from "./seek-departure.ts";
@@ -38,7 +38,7 @@ const rows = models
 // Another result, a step more, a step less, a ghost, and no departure at all.
 const inGate = ["no-protection", "asks-before-it-writes", "never-resigns", "old-snapshot", "stale-read"];
 
-test.each(sampled(rows, ([, variant]) => inGate.includes(variant)))(
+test.each(rows.filter(([, variant]) => sized(inGate.includes(variant), true)))(
   "the departure of %s %s is as near as plain execution says",
   async (name, variant) => {
     const definition = models.find((each) => each.name === name)!;

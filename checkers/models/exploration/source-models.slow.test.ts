@@ -1,10 +1,9 @@
 import { expect, it } from "vitest";
-import { largeTest } from "../../../model/testing/index.ts";
 import { InputError } from "../../../model/errors.ts";
 import { compareSourceModel, compareSourceModels } from "./testing/source-comparison.ts";
 import type { SourceModel } from "./testing/source-models.ts";
 
-largeTest("refuses a model in ordinary JavaScript, or agrees with a plain search", async () => {
+it("refuses a model in ordinary JavaScript, or agrees with a plain search", { tags: "soak" }, async () => {
   await compareSourceModels(60);
 });
 

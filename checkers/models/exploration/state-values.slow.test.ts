@@ -2,7 +2,7 @@ import assert from "node:assert";
 import { inspect, isDeepStrictEqual } from "node:util";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { sampled } from "../../../model/testing/index.ts";
+import { sized } from "../../../model/testing/index.ts";
 import { canonical, equal, refinement, setOf, type Model, type Value } from "../../../model/index.ts";
 import { explore } from "./explore.ts";
 import { describePath } from "./findings/described-path.ts";
@@ -26,25 +26,22 @@ function modelOf(initial: string, effect: string, holds: string = "true"): Model
 }
 
 describe.each(
-  sampled(
-    [
-      ["the order of a Set", "new Set()", "next.v = new Set(now.v).add(s)", "[...v][1] !== s1"],
-      ["the order of a Map", "new Map()", "next.v = new Map(now.v).set(s, [1n])", "[...v.keys()][1] !== s1"],
-      ["a Map in place of a Set", "new Set()", "next.v = new Map()", "v instanceof Set"],
-      ["the sign of zero", "[0]", "next.v = [-now.v[0]]", "1 / v[0] > 0"],
-      ["NaN", "Infinity", "next.v = now.v - now.v", "!Number.isNaN(v)"],
-      ["fractions", "1", "next.v = Math.max(0.1, now.v / 2)", "v > 0.2"],
-      ["a bigint in place of a number", "1", "next.v = 1n", "v === 1"],
-      ["an undefined variable", "null", "next.v = undefined; next.v = next.v", "v === null"],
-      ["an undefined field", "{}", "next.v = { a: undefined }", "!('a' in v)"],
-      ["a record that grows", "{ [s1]: 1 }", "next.v = { ...now.v, [s]: 1 }", "!v[s2]"],
-      ["a table that shrinks", "table(S, () => 1)", "const { [s]: _, ...v } = now.v; next.v = v", "s1 in v"],
-      ["a table that goes away", "table(S, () => 1)", "next.v = null", "v !== null"],
-      ["rows that grow", "table(S, (s) => ({ [s]: 1 }))", "next.v[s] = table(S, () => 1)", "!v[s1][s2]"],
-      ["a table that is asked for nobody", "table(S, () => null)", "next.v[s] = s", "!v[v[s1]]"],
-    ],
-    (_, at) => at % 4 === 0,
-  ),
+  [
+    ["the order of a Set", "new Set()", "next.v = new Set(now.v).add(s)", "[...v][1] !== s1"],
+    ["the order of a Map", "new Map()", "next.v = new Map(now.v).set(s, [1n])", "[...v.keys()][1] !== s1"],
+    ["a Map in place of a Set", "new Set()", "next.v = new Map()", "v instanceof Set"],
+    ["the sign of zero", "[0]", "next.v = [-now.v[0]]", "1 / v[0] > 0"],
+    ["NaN", "Infinity", "next.v = now.v - now.v", "!Number.isNaN(v)"],
+    ["fractions", "1", "next.v = Math.max(0.1, now.v / 2)", "v > 0.2"],
+    ["a bigint in place of a number", "1", "next.v = 1n", "v === 1"],
+    ["an undefined variable", "null", "next.v = undefined; next.v = next.v", "v === null"],
+    ["an undefined field", "{}", "next.v = { a: undefined }", "!('a' in v)"],
+    ["a record that grows", "{ [s1]: 1 }", "next.v = { ...now.v, [s]: 1 }", "!v[s2]"],
+    ["a table that shrinks", "table(S, () => 1)", "const { [s]: _, ...v } = now.v; next.v = v", "s1 in v"],
+    ["a table that goes away", "table(S, () => 1)", "next.v = null", "v !== null"],
+    ["rows that grow", "table(S, (s) => ({ [s]: 1 }))", "next.v[s] = table(S, () => 1)", "!v[s1][s2]"],
+    ["a table that is asked for nobody", "table(S, () => null)", "next.v[s] = s", "!v[v[s1]]"],
+  ].filter((_, at) => sized(at % 4 === 0, true)),
 )("a model with %s", (_, initial, effect, holds) => {
   const plain = () =>
     searchPlainly(modelOf(initial, effect, holds), { deadlock: false, aliasing: false, statesMax: 99 })!;

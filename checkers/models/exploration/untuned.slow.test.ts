@@ -1,9 +1,8 @@
 import { expect, it } from "vitest";
-import { largeTest } from "../../../model/testing/index.ts";
 import { buildModel, explore } from "./explore.ts";
 import { untuned } from "./testing/published/untuned.ts";
 
-largeTest("counts the boards of the sliding puzzle as TLC does", async () => {
+it("counts the boards of the sliding puzzle as TLC does", async () => {
   const { generated, distinct } = await explore(untuned, {
     audit: "sample",
     parameters: { port: "sliding-puzzle" },

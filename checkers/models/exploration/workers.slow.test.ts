@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import * as fc from "fast-check";
 import { expect, it, onTestFinished } from "vitest";
-import { largeTest, sampled, sized } from "../../../model/testing/index.ts";
+import { sized } from "../../../model/testing/index.ts";
 import * as engine from "../../../model/index.ts";
 import { zabModel } from "../../../model/zab/index.ts";
 import { publishedZab } from "../../../model/zab-published/index.ts";
@@ -38,13 +38,10 @@ function withoutAudit(verdicts: ExplorationResult["verdicts"]): ExplorationResul
 const parameters = { servers: 2, transactions: sized(1, 2), timeouts: 1, restarts: 1, epochs: 3 };
 
 it.each(
-  sampled(
-    [
-      { workers: 2, symmetry: false },
-      { workers: 3, symmetry: true },
-    ],
-    ({ symmetry }) => symmetry,
-  ),
+  [
+    { workers: 2, symmetry: false },
+    { workers: 3, symmetry: true },
+  ].filter(({ symmetry }) => sized(symmetry, true)),
 )("counts the same with $workers workers, symmetry $symmetry", async ({ workers, symmetry }) => {
   const alone = await explore(publishedZab, { parameters, symmetry });
   const together = await explore(publishedZab, { parameters, symmetry, workers });
@@ -60,13 +57,13 @@ it.each(
   expect(together.witnesses).toEqual(alone.witnesses);
 });
 
-largeTest("finds a shortest counterexample with several workers", async () => {
+it("finds a shortest counterexample with several workers", { tags: "soak" }, async () => {
   const result = await explore(zabModel, { variant: "early-commit", workers: 2 });
   const alone = await explore(zabModel, { variant: "early-commit" });
   expect(result.counterexample).toEqual(alone.counterexample);
 });
 
-largeTest("resumes with another number of workers", async () => {
+it("resumes with another number of workers", { tags: "soak" }, async () => {
   const folder = mkdtempSync(join(tmpdir(), "zabcheck-workers-"));
   try {
     const whole = await explore(publishedZab, { parameters });
@@ -158,7 +155,7 @@ async function withWalk(run: (walk: ModelDefinition, module: string) => Promise<
   }
 }
 
-largeTest("shows a path whose steps only workers have met", async () => {
+it("shows a path whose steps only workers have met", async () => {
   await withWalk(async (walk, module) => {
     const size = 37;
     const { counterexample, distinct } = await explore(walk, {
@@ -172,7 +169,7 @@ largeTest("shows a path whose steps only workers have met", async () => {
   });
 });
 
-largeTest("counts the same with several workers if states differ only in ghosts", async () => {
+it("counts the same with several workers if states differ only in ghosts", async () => {
   await withWalk(async (walk, module) => {
     const distance = fc.oneof(
       { weight: 2, arbitrary: fc.constant(0) },
@@ -209,7 +206,7 @@ largeTest("counts the same with several workers if states differ only in ghosts"
   });
 });
 
-it.each(sampled([0, 3999], (bad) => bad > 0))(
+it.each([0, 3999].filter((bad) => sized(bad > 0, true)))(
   "checks state %i while another worker reads a variable for the first time",
   async (bad) => {
     // The first worker to reach the last level pauses before it reads x. Meanwhile the other one takes all
@@ -235,7 +232,7 @@ it.each(sampled([0, 3999], (bad) => bad > 0))(
   },
 );
 
-largeTest("exchanges many values between workers, also after a checkpoint", async () => {
+it("exchanges many values between workers, also after a checkpoint", { tags: "soak" }, async () => {
   const checkpoint = join(scratch(), "checkpoint");
   // Each level has eight times as many queues as the one before. Each queue occurs in two states.
   const { model, module } = await written(

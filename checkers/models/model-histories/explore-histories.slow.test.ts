@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { largeTest, sampled } from "../../../model/testing/index.ts";
+import { sized } from "../../../model/testing/index.ts";
 import { zabModel } from "../../../model/zab/index.ts";
 import {
   successors,
@@ -38,7 +38,7 @@ const symmetric: ExplorationOptions = { symmetry: true };
 const oneRead = { transactions: 1, failures: 0, reads: 1 };
 
 describe("the histories of ZAB", () => {
-  largeTest("keep every guarantee, although a sync at a deposed leader is stale", async () => {
+  it("keep every guarantee, although a sync at a deposed leader is stale", { tags: "soak" }, async () => {
     const exploration = await exploreHistories(
       modelOf({ transactions: 1, failures: 1, reads: 2 }),
       symmetric,
@@ -55,23 +55,22 @@ describe("the histories of ZAB", () => {
     expect(exploration.examples[0]?.events.at(-1)).toMatchObject({ f: "sync+getData", value: { data: "" } });
   });
 
-  largeTest("are linearizable in their reads, too, if reads ask a quorum", async () => {
+  it("are linearizable in their reads, too, if reads ask a quorum", async () => {
     const exploration = await exploreHistories(modelOf({}, "quorum-reads"), symmetric);
     expect(said(exploration)).toMatchObject({ ReadsLinearizable: "holds", SyncsLinearizable: "holds" });
     expect(exploration.examples).toEqual([]);
   });
 
   it.each(
-    sampled(
+    (
       [
         ["old-snapshot", "SessionOrder", { servers: 2 }],
         ["takes-anybody", "SingleSystemImage", {}],
         ["stale-sync", "SyncsLinearizable", {}],
         ["corrupted-proposal", "ConsistentReads", oneRead],
         ["own-history", "ConsistentReads", { reads: 1 }],
-      ] as const,
-      ([variant]) => variant === "takes-anybody",
-    ),
+      ] as const
+    ).filter(([variant]) => sized(variant === "takes-anybody", true)),
   )("break with %s the guarantee %s", async (variant, guarantee, bounds) => {
     const exploration = await exploreHistories({ ...modelOf(bounds, variant), invariants: [] }, symmetric);
     expect(said(exploration)[guarantee]).toBe("violated");
@@ -79,7 +78,7 @@ describe("the histories of ZAB", () => {
 });
 
 describe("what is covered", () => {
-  largeTest("is not every history after a checkpoint, which does not keep what was checked", async () => {
+  it("is not every history after a checkpoint, which does not keep what was checked", async () => {
     const checkpoint = mkdtempSync(join(tmpdir(), "zabcheck-histories-"));
     onTestFinished(() => rmSync(checkpoint, { recursive: true, force: true }));
     const model = modelOf({ ...oneRead, servers: 2 });
@@ -100,18 +99,15 @@ describe("what is covered", () => {
     expect(seen.size).toBeGreaterThan(10);
   });
 
-  largeTest(
-    "is one history per state if states exclude the history, so finding nothing gives unknown",
-    async () => {
-      const model = modelOf({ servers: 2, reads: 2 }, "stale-read");
-      const exploration = await exploreHistories(model, { ...symmetric, view: true });
-      expect(exploration.coverage).toBe("one a state");
-      expect(said(exploration)).toMatchObject({ SessionOrder: "unknown" });
-      expect(exploration.result.distinct).toBeLessThan(5_000);
-    },
-  );
+  it("is one history per state if states exclude the history, so finding nothing gives unknown", async () => {
+    const model = modelOf({ servers: 2, reads: 2 }, "stale-read");
+    const exploration = await exploreHistories(model, { ...symmetric, view: true });
+    expect(exploration.coverage).toBe("one a state");
+    expect(said(exploration)).toMatchObject({ SessionOrder: "unknown" });
+    expect(exploration.result.distinct).toBeLessThan(5_000);
+  });
 
-  largeTest("is what random walks visit, so finding nothing gives unknown", async () => {
+  it("is what random walks visit, so finding nothing gives unknown", { tags: "soak" }, async () => {
     // About one walk in 1,000 has a stale read, so nearly every seed finds one.
     const options: ExplorationOptions = { mode: "simulation", walksMax: 10_000, seed: 1 };
     const exploration = await exploreHistories(modelOf({ reads: 4 }, "stale-read"), options);

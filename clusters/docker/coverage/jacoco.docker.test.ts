@@ -1,6 +1,5 @@
 import { describe, expect, onTestFinished, test } from "vitest";
 import { defaultRelease } from "../../../model/index.ts";
-import { largeTest } from "../../../model/testing/index.ts";
 import { dockerForTests } from "../../testing/index.ts";
 import { connectEngine } from "../engine/engine.ts";
 import { buildImage } from "../images/build-image.ts";
@@ -21,7 +20,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("JaCoCo does not attac
     });
   });
 
-  largeTest("to a Java without agents", async () => {
+  test("to a Java without agents", { tags: "release" }, async () => {
     const engine = await connectEngine();
     const tag = "zabcheck/test-without-agents";
     const base = await imageOfRelease(engine, defaultRelease, () => {});

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, utimesSync, writeFileSync 
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { sampled } from "../../../model/testing/index.ts";
+import { sized } from "../../../model/testing/index.ts";
 import { tryLock } from "./lock.ts";
 import { thisOwner } from "../../process-owner.ts";
 
@@ -19,15 +19,12 @@ function lockWith(owner?: string): string {
 const elsewhere = JSON.stringify({ ...thisOwner(), host: "another host" });
 
 test.each(
-  sampled(
-    [
-      ["nobody", undefined],
-      ["a dead process", JSON.stringify({ ...thisOwner(), pid: spawnSync("true").pid })],
-      ["a name that a power cut has emptied", ""],
-      ["a silent process on another host", elsewhere],
-    ],
-    ([, owner]) => owner !== elsewhere,
-  ),
+  [
+    ["nobody", undefined],
+    ["a dead process", JSON.stringify({ ...thisOwner(), pid: spawnSync("true").pid })],
+    ["a name that a power cut has emptied", ""],
+    ["a silent process on another host", elsewhere],
+  ].filter(([, owner]) => sized(owner !== elsewhere, true)),
 )("exactly one of several gets the lock of %s", async (_, owner) => {
   const path = lockWith(owner);
   const attempts = await Promise.all([1, 2, 3].map(() => tryLock(path)));

@@ -1,6 +1,5 @@
 import { once } from "node:events";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { largeSuite, largeTest } from "../../../model/testing/index.ts";
 import { OperationError } from "../../../model/index.ts";
 import { containersOf, inside, tracesOf } from "../../testing/docker-driver.ts";
 import { dockerForTests } from "../../testing/docker.ts";
@@ -41,8 +40,9 @@ describe.skipIf(docker.reason !== undefined)(docker.title("what a run leaves"), 
     expect(await kept(engine, cluster.run)).toEqual([0, 0, 0]);
   });
 
-  largeTest(
+  test(
     "is removed by the next run if its process was killed, and running ones are not touched",
+    { tags: "release" },
     async () => {
       const engine = await connectEngine();
       // All kinds of changes at once: packet filters, held packets, tracers, a full disk, a quota and a spare.
@@ -82,7 +82,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("what a run leaves"), 
   );
 });
 
-largeSuite(docker.title("faults that overlap"), { skip: docker.reason !== undefined }, () => {
+describe.skipIf(docker.reason !== undefined)(docker.title("faults that overlap"), { tags: "release" }, () => {
   let cluster: DockerCluster;
   beforeAll(async () => {
     cluster = await createDockerCluster({ release: "3.9.5", servers: 3 });
@@ -173,7 +173,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("a cluster that cannot
     expect(await failureOf({ image: "nobody/nothing:1" })).toMatchObject({ code: "unknown-image" });
   });
 
-  largeTest("if the image contains no server", async () => {
+  test("if the image contains no server", { tags: "release" }, async () => {
     const image = await dockerfileStageImage(await connectEngine(), "java", () => {});
     expect((await failureOf({ image })).hint).toContain("compatible");
   });
@@ -187,14 +187,18 @@ describe.skipIf(docker.reason !== undefined)(docker.title("a cluster that cannot
     expect(await failureOf({ release: "3.9.5", subnet: "127.0.0.0/24" })).toMatchObject({ code: "subnet" });
   });
 
-  largeTest("if the image ignores the configuration, and starts standalone servers", async () => {
-    const engine = await connectEngine();
-    const tag = `zabcheck/test-standalone:${process.pid}`;
-    const dockerfile = `FROM ${await imageOfRelease(engine, "3.9.5", () => {})}
+  test(
+    "if the image ignores the configuration, and starts standalone servers",
+    { tags: "release" },
+    async () => {
+      const engine = await connectEngine();
+      const tag = `zabcheck/test-standalone:${process.pid}`;
+      const dockerfile = `FROM ${await imageOfRelease(engine, "3.9.5", () => {})}
 RUN cp -r /conf /elsewhere && printf 'dataDir=/data\\nclientPort=2181\\nadmin.enableServer=false\\n' >/elsewhere/zoo.cfg
 ENV ZOOCFGDIR=/elsewhere`;
-    await buildImage({ dockerfile, tag, hint: "" }, () => {});
-    onTestFinished(() => engine.getImage(tag).remove());
-    expect(await failureOf({ image: tag, servers: 2 })).toMatchObject({ code: "ignored-configuration" });
-  });
+      await buildImage({ dockerfile, tag, hint: "" }, () => {});
+      onTestFinished(() => engine.getImage(tag).remove());
+      expect(await failureOf({ image: tag, servers: 2 })).toMatchObject({ code: "ignored-configuration" });
+    },
+  );
 });

@@ -2,7 +2,6 @@ import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { largeRows, largeTest } from "../../../model/testing/index.ts";
 import { OperationError } from "../../../model/index.ts";
 import type { ClusterClient, Cluster } from "../../cluster.ts";
 import type { FaultKind } from "../../../model/fault.ts";
@@ -18,8 +17,9 @@ const docker = await dockerForTests();
  * are run.
  */
 describe.skipIf(docker.reason !== undefined)(docker.title("older releases"), () => {
-  test.for(largeRows(["3.8.7", "3.6.4", "3.4.14"]))(
+  test.for(["3.8.7", "3.6.4", "3.4.14"])(
     "%s serves, loses its leader and elects another",
+    { tags: "release" },
     async (release) => {
       const cluster = await createDockerCluster({ release, servers: 3 });
       try {
@@ -47,7 +47,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("older releases"), () 
     },
   );
 
-  largeTest("servers of two releases form one ensemble, with an observer", async () => {
+  test("servers of two releases form one ensemble, with an observer", { tags: "release" }, async () => {
     const cluster = await createDockerCluster({ release: ["3.8.7", "3.9.5"], servers: 3, observers: 1 });
     try {
       await cluster.start();
@@ -89,7 +89,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("older releases"), () 
     );
   });
 
-  largeTest("a single server serves, and leaves its files when it has died", async () => {
+  test("a single server serves, and leaves its files when it has died", { tags: "release" }, async () => {
     const cluster = await createDockerCluster({ release: "3.9.5", servers: 1 });
     const folder = mkdtempSync(join(tmpdir(), "zabcheck-collected-"));
     try {

@@ -5,7 +5,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from "vitest";
-import { largeSuite, largeTest } from "../../../model/testing/index.ts";
 import type { Link } from "../../../model/fault.ts";
 import type { ServerName } from "../../../model/server-names.ts";
 import type { ZnodeRequest } from "../../../model/index.ts";
@@ -69,7 +68,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults on real server
     [b, a],
   ];
 
-  largeTest("delay: packets of one direction arrive later", async () => {
+  test("delay: packets of one direction arrive later", { tags: "release" }, async () => {
     expect(await dial(cluster, "s1", "s2")).toBeLessThan(100);
     const fault = await cluster.apply({
       kind: "delay",
@@ -87,7 +86,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults on real server
     await until(async () => (await left()) === "0\n0", "end of the process that holds packets");
   });
 
-  largeTest("loss: about that share of the packets is lost", async () => {
+  test("loss: about that share of the packets is lost", { tags: "release" }, async () => {
     const received = async (): Promise<number> => {
       const address = await inside(cluster, "s2", "side", "hostname -i");
       const listen = `use Socket; socket(S, AF_INET, SOCK_DGRAM, 0); bind(S, pack_sockaddr_in(9, INADDR_ANY));
@@ -126,29 +125,33 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults on real server
     expect(await dial(cluster, leader, others(leader)[0]!)).toBeTypeOf("number");
   });
 
-  largeTest("cpu-throttle: the server's container gets that share of a processor", async () => {
-    // Other load also slows a program down, so the test asks the kernel how often it has enforced the quota.
-    const run = (command: string): Promise<string> => inside(cluster, "s1", "server", command);
-    const throttledPeriods = async (): Promise<number> => {
-      const statistics = await run("cat /sys/fs/cgroup/cpu.stat /sys/fs/cgroup/cpu/cpu.stat");
-      return Number(/^nr_throttled (\d+)$/m.exec(statistics)![1]);
-    };
-    const spin = async (): Promise<{ share: number; throttled: number }> => {
-      const before = await throttledPeriods();
-      const share = await run(
-        `perl -MPOSIX -e '($began) = POSIX::times; $used = (times)[0] + (times)[1] while $used < 0.2;
+  test(
+    "cpu-throttle: the server's container gets that share of a processor",
+    { tags: "release" },
+    async () => {
+      // Other load also slows a program down, so the test asks the kernel how often it has enforced the quota.
+      const run = (command: string): Promise<string> => inside(cluster, "s1", "server", command);
+      const throttledPeriods = async (): Promise<number> => {
+        const statistics = await run("cat /sys/fs/cgroup/cpu.stat /sys/fs/cgroup/cpu/cpu.stat");
+        return Number(/^nr_throttled (\d+)$/m.exec(statistics)![1]);
+      };
+      const spin = async (): Promise<{ share: number; throttled: number }> => {
+        const before = await throttledPeriods();
+        const share = await run(
+          `perl -MPOSIX -e '($began) = POSIX::times; $used = (times)[0] + (times)[1] while $used < 0.2;
           print $used * sysconf(_SC_CLK_TCK) / ((POSIX::times)[0] - $began)'`,
-      );
-      return { share: Number(share), throttled: (await throttledPeriods()) - before };
-    };
-    const fault = await cluster.apply({ kind: "cpu-throttle", servers: ["s1"], share: 0.05 });
-    const starved = await spin();
-    expect(starved.throttled).toBeGreaterThan(0);
-    expect(starved.share).toBeGreaterThan(0);
-    expect(starved.share).toBeLessThan(0.07);
-    await fault.undo();
-    expect((await spin()).throttled).toBe(0);
-  });
+        );
+        return { share: Number(share), throttled: (await throttledPeriods()) - before };
+      };
+      const fault = await cluster.apply({ kind: "cpu-throttle", servers: ["s1"], share: 0.05 });
+      const starved = await spin();
+      expect(starved.throttled).toBeGreaterThan(0);
+      expect(starved.share).toBeGreaterThan(0);
+      expect(starved.share).toBeLessThan(0.07);
+      await fault.undo();
+      expect((await spin()).throttled).toBe(0);
+    },
+  );
 
   test("clock: a leader's clock jumps, and what it writes says so", async () => {
     const offsetS = async (): Promise<number> => {
@@ -168,7 +171,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults on real server
     await until(async () => Math.abs(await offsetS()) < 5, "right clock");
   });
 
-  largeTest("slow disk: a write waits for the fsync of a majority", async () => {
+  test("slow disk: a write waits for the fsync of a majority", { tags: "release" }, async () => {
     expect(await write(cluster, "/slow", "before")).toBeLessThan(150);
     const fault = await cluster.apply({ kind: "slow-disk", servers: cluster.servers, delayMs: 200 });
     await until(async () => (await write(cluster, "/slow", "slow")) >= 200, "slow write");
@@ -195,159 +198,175 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults on real server
     expect((await read(cluster, "/full", follower))?.length).toBe(10_000);
   });
 
-  largeTest("damage: a server with a flipped bit does not start until its log is restored", async () => {
-    const follower = await followerOf(cluster);
-    const fault = await cluster.apply({ kind: "corrupt-log", servers: [follower], damage: "flipped" });
-    expect((await cluster.roles()).get(follower)).toBe("none");
-    expect(await logOf(cluster, follower)).toContain("CRC check failed");
-    await fault.undo();
-    await cluster.awaitQuorum(20_000);
-  });
-
-  largeTest("reconfig: servers leave and join, and the ensemble's configuration says so", async () => {
-    expect(await membersOf(cluster)).toBe("1 2 3");
-    const leader = await leaderOf(cluster);
-    const removed = await cluster.apply({ kind: "reconfig", leaving: [leader], joining: [] });
-    expect(await membersOf(cluster)).toBe(
-      ["1", "2", "3"].filter((number) => `s${number}` !== leader).join(" "),
-    );
-    await removed.undo();
-    expect(await membersOf(cluster)).toBe("1 2 3");
-    const added = await cluster.apply({ kind: "reconfig", leaving: [], joining: cluster.spares });
-    expect(await membersOf(cluster)).toBe("1 2 3 4");
-    await added.undo();
-    expect(await membersOf(cluster)).toBe("1 2 3");
-  });
-
-  largeTest("reconfig: a request that was given up cannot commit after its fault is undone", async () => {
-    const late: ZnodeRequest[] = [];
-    // oxlint-disable-next-line typescript/unbound-method -- it is called with its ensemble
-    const connectReally = Ensemble.prototype.connect;
-    // The spare joins. The request that removes s1 is held back, and the fault fails.
-    const spy = vi.spyOn(Ensemble.prototype, "connect").mockImplementation(async function (
-      this: Ensemble,
-      options,
-    ) {
-      const result = await connectReally.call(this, options);
-      if (!result.connected) return result;
-      const { client } = result;
-      const send = client.request.bind(client);
-      vi.spyOn(client, "request").mockImplementation((request) => {
-        if (request.op !== "reconfig" || request.leaving !== "1") return send(request);
-        late.push(request);
-        client.disconnect();
-        throw new Error("given up");
-      });
-      return result;
-    });
-    const fault = cluster.apply({ kind: "reconfig", leaving: ["s1"], joining: cluster.spares });
-    await expect(fault.finally(() => spy.mockRestore())).rejects.toThrow("given up");
-    await cluster.heal();
-    expect((await askAnother(cluster, late[0]!, [], 10_000))?.error).toBe("BadVersion");
-    expect(await membersOf(cluster)).toBe("1 2 3");
-  });
-});
-
-largeSuite(docker.title("held threads of real servers"), { skip: docker.reason !== undefined }, () => {
-  let cluster: DockerCluster;
-  beforeAll(async () => {
-    // A leader drops a follower that sends no ACK within syncLimit. The usual 2 s are too short under load.
-    cluster = await createDockerCluster({ release: "3.9.5", servers: 3, settings: { syncLimit: 150 } });
-    await cluster.start();
-    await write(cluster, "/kept", "from the beginning");
-  });
-  afterEach(() => expectRecovery(cluster));
-  afterAll(() => cluster?.stop());
-
-  /**
-   * Holds the thread that logs, and writes new data that the server then serves. If the thread was busy, for
-   * example with an expired session, holding it can stall the whole server. Then this tries again.
-   */
-  const writeWhileHeld = async (server: ServerName) => {
-    for (let attempt = 0; attempt < 3; attempt++) {
-      const data = randomUUID();
-      const fault = await cluster.apply({ kind: "hold-thread", servers: [server], thread: "SyncThread" });
-      const served = write(cluster, "/held", data).then(() => read(cluster, "/held", server));
-      const response = await Promise.race([
-        served.catch(() => undefined),
-        sleep(10_000, undefined, { ref: false }),
-      ]);
-      if (response !== undefined) {
-        expect(response).toBe(data);
-        return { fault, data };
-      }
+  test(
+    "damage: a server with a flipped bit does not start until its log is restored",
+    { tags: "release" },
+    async () => {
+      const follower = await followerOf(cluster);
+      const fault = await cluster.apply({ kind: "corrupt-log", servers: [follower], damage: "flipped" });
+      expect((await cluster.roles()).get(follower)).toBe("none");
+      expect(await logOf(cluster, follower)).toContain("CRC check failed");
       await fault.undo();
-      await Promise.allSettled([served]);
-      await cluster.awaitQuorum(30_000);
-    }
-    throw new Error(`${server} does not serve while its thread is held`);
-  };
+      await cluster.awaitQuorum(20_000);
+    },
+  );
 
-  test("hold thread: it stands still, and the server serves on, until it is released", async () => {
-    const server = await followerOf(cluster);
-    const ofThread = `$(grep -lx 'SyncThread:.*' /proc/1/task/*/comm | head -n 1 | sed s/comm/status/)`;
-    const state = () => inside(cluster, server, "server", `sed -n 's/^State:.//p' ${ofThread}`);
-    const { fault } = await writeWhileHeld(server);
-    await until(async () => (await state()) === "t (tracing stop)", "thread that stands still");
-    expect((await cluster.roles()).get(server)).toBe("follower");
-    await write(cluster, "/held", "by the others");
-    expect(await state()).toBe("t (tracing stop)");
-    await fault.undo();
-    expect(await state()).not.toBe("t (tracing stop)");
-    expect(
-      await inside(cluster, server, "server", "cat /proc/[0-9]*/comm 2>/dev/null | grep -c strace"),
-    ).toBe("0");
-  });
-
-  test("stop: the JVM is process 1, and SIGTERM ends it", async () => {
-    const server = await followerOf(cluster);
-    expect(await inside(cluster, server, "server", "cat /proc/1/comm")).toBe("java");
-    expect(await exitCodeAfterStop(cluster, server)).toBe(143);
-  });
-
-  test("stop: a server that ignores SIGTERM is killed", async () => {
-    // With -Xrs, the JVM has no handler for the signal. The kernel then does not deliver it to process 1.
-    const deaf = await createDockerCluster({ release: "3.9.5", servers: 1, jvmFlags: ["-Xrs"] });
-    try {
-      await deaf.start();
-      expect(await exitCodeAfterStop(deaf, "s1")).toBe(137);
-    } finally {
-      await deaf.stop();
-    }
-  });
-
-  test("stop: a frozen server is killed, and does not run again first", async () => {
-    const server = await followerOf(cluster);
-    await cluster.apply({ kind: "pause", servers: [server] });
-    expect(await exitCodeAfterStop(cluster, server)).toBe(137);
-  });
-
-  test("stop: a held thread does not keep the process alive", async () => {
-    const server = await followerOf(cluster);
-    await writeWhileHeld(server);
-    expect([137, 143]).toContain(await exitCodeAfterStop(cluster, server));
-  });
-
-  test("kill: a server does not write what its held thread was about to", async () => {
-    const server = await followerOf(cluster);
-    const folder = mkdtempSync(join(tmpdir(), "zabcheck-killed-"));
-    try {
-      const { data } = await writeWhileHeld(server);
-      await cluster.apply({ kind: "kill", servers: [server] });
-      await cluster.collect(folder);
-      const files = readdirSync(folder, { recursive: true, encoding: "utf8" });
-      const logs = files.filter((file) => /\/log\.[0-9a-f]+$/.test(file));
-      const having = logs.filter((file) => readFileSync(join(folder, file)).includes(data));
-      expect(having.map((file) => file.split("/")[0]).toSorted()).toEqual(
-        cluster.servers.filter((other) => other !== server),
+  test(
+    "reconfig: servers leave and join, and the ensemble's configuration says so",
+    { tags: "release" },
+    async () => {
+      expect(await membersOf(cluster)).toBe("1 2 3");
+      const leader = await leaderOf(cluster);
+      const removed = await cluster.apply({ kind: "reconfig", leaving: [leader], joining: [] });
+      expect(await membersOf(cluster)).toBe(
+        ["1", "2", "3"].filter((number) => `s${number}` !== leader).join(" "),
       );
-    } finally {
-      rmSync(folder, { recursive: true });
-    }
-  });
+      await removed.undo();
+      expect(await membersOf(cluster)).toBe("1 2 3");
+      const added = await cluster.apply({ kind: "reconfig", leaving: [], joining: cluster.spares });
+      expect(await membersOf(cluster)).toBe("1 2 3 4");
+      await added.undo();
+      expect(await membersOf(cluster)).toBe("1 2 3");
+    },
+  );
+
+  test(
+    "reconfig: a request that was given up cannot commit after its fault is undone",
+    { tags: "release" },
+    async () => {
+      const late: ZnodeRequest[] = [];
+      // oxlint-disable-next-line typescript/unbound-method -- it is called with its ensemble
+      const connectReally = Ensemble.prototype.connect;
+      // The spare joins. The request that removes s1 is held back, and the fault fails.
+      const spy = vi.spyOn(Ensemble.prototype, "connect").mockImplementation(async function (
+        this: Ensemble,
+        options,
+      ) {
+        const result = await connectReally.call(this, options);
+        if (!result.connected) return result;
+        const { client } = result;
+        const send = client.request.bind(client);
+        vi.spyOn(client, "request").mockImplementation((request) => {
+          if (request.op !== "reconfig" || request.leaving !== "1") return send(request);
+          late.push(request);
+          client.disconnect();
+          throw new Error("given up");
+        });
+        return result;
+      });
+      const fault = cluster.apply({ kind: "reconfig", leaving: ["s1"], joining: cluster.spares });
+      await expect(fault.finally(() => spy.mockRestore())).rejects.toThrow("given up");
+      await cluster.heal();
+      expect((await askAnother(cluster, late[0]!, [], 10_000))?.error).toBe("BadVersion");
+      expect(await membersOf(cluster)).toBe("1 2 3");
+    },
+  );
 });
 
-largeSuite(docker.title("a power cut"), { skip: docker.reason !== undefined }, () => {
+describe.skipIf(docker.reason !== undefined)(
+  docker.title("held threads of real servers"),
+  { tags: "release" },
+  () => {
+    let cluster: DockerCluster;
+    beforeAll(async () => {
+      // A leader drops a follower that sends no ACK within syncLimit. The usual 2 s are too short under load.
+      cluster = await createDockerCluster({ release: "3.9.5", servers: 3, settings: { syncLimit: 150 } });
+      await cluster.start();
+      await write(cluster, "/kept", "from the beginning");
+    });
+    afterEach(() => expectRecovery(cluster));
+    afterAll(() => cluster?.stop());
+
+    /**
+     * Holds the thread that logs, and writes new data that the server then serves. If the thread was busy, for
+     * example with an expired session, holding it can stall the whole server. Then this tries again.
+     */
+    const writeWhileHeld = async (server: ServerName) => {
+      for (let attempt = 0; attempt < 3; attempt++) {
+        const data = randomUUID();
+        const fault = await cluster.apply({ kind: "hold-thread", servers: [server], thread: "SyncThread" });
+        const served = write(cluster, "/held", data).then(() => read(cluster, "/held", server));
+        const response = await Promise.race([
+          served.catch(() => undefined),
+          sleep(10_000, undefined, { ref: false }),
+        ]);
+        if (response !== undefined) {
+          expect(response).toBe(data);
+          return { fault, data };
+        }
+        await fault.undo();
+        await Promise.allSettled([served]);
+        await cluster.awaitQuorum(30_000);
+      }
+      throw new Error(`${server} does not serve while its thread is held`);
+    };
+
+    test("hold thread: it stands still, and the server serves on, until it is released", async () => {
+      const server = await followerOf(cluster);
+      const ofThread = `$(grep -lx 'SyncThread:.*' /proc/1/task/*/comm | head -n 1 | sed s/comm/status/)`;
+      const state = () => inside(cluster, server, "server", `sed -n 's/^State:.//p' ${ofThread}`);
+      const { fault } = await writeWhileHeld(server);
+      await until(async () => (await state()) === "t (tracing stop)", "thread that stands still");
+      expect((await cluster.roles()).get(server)).toBe("follower");
+      await write(cluster, "/held", "by the others");
+      expect(await state()).toBe("t (tracing stop)");
+      await fault.undo();
+      expect(await state()).not.toBe("t (tracing stop)");
+      expect(
+        await inside(cluster, server, "server", "cat /proc/[0-9]*/comm 2>/dev/null | grep -c strace"),
+      ).toBe("0");
+    });
+
+    test("stop: the JVM is process 1, and SIGTERM ends it", async () => {
+      const server = await followerOf(cluster);
+      expect(await inside(cluster, server, "server", "cat /proc/1/comm")).toBe("java");
+      expect(await exitCodeAfterStop(cluster, server)).toBe(143);
+    });
+
+    test("stop: a server that ignores SIGTERM is killed", async () => {
+      // With -Xrs, the JVM has no handler for the signal. The kernel then does not deliver it to process 1.
+      const deaf = await createDockerCluster({ release: "3.9.5", servers: 1, jvmFlags: ["-Xrs"] });
+      try {
+        await deaf.start();
+        expect(await exitCodeAfterStop(deaf, "s1")).toBe(137);
+      } finally {
+        await deaf.stop();
+      }
+    });
+
+    test("stop: a frozen server is killed, and does not run again first", async () => {
+      const server = await followerOf(cluster);
+      await cluster.apply({ kind: "pause", servers: [server] });
+      expect(await exitCodeAfterStop(cluster, server)).toBe(137);
+    });
+
+    test("stop: a held thread does not keep the process alive", async () => {
+      const server = await followerOf(cluster);
+      await writeWhileHeld(server);
+      expect([137, 143]).toContain(await exitCodeAfterStop(cluster, server));
+    });
+
+    test("kill: a server does not write what its held thread was about to", async () => {
+      const server = await followerOf(cluster);
+      const folder = mkdtempSync(join(tmpdir(), "zabcheck-killed-"));
+      try {
+        const { data } = await writeWhileHeld(server);
+        await cluster.apply({ kind: "kill", servers: [server] });
+        await cluster.collect(folder);
+        const files = readdirSync(folder, { recursive: true, encoding: "utf8" });
+        const logs = files.filter((file) => /\/log\.[0-9a-f]+$/.test(file));
+        const having = logs.filter((file) => readFileSync(join(folder, file)).includes(data));
+        expect(having.map((file) => file.split("/")[0]).toSorted()).toEqual(
+          cluster.servers.filter((other) => other !== server),
+        );
+      } finally {
+        rmSync(folder, { recursive: true });
+      }
+    });
+  },
+);
+
+describe.skipIf(docker.reason !== undefined)(docker.title("a power cut"), { tags: "release" }, () => {
   test("loses writes that were not synced, which a kill keeps", async () => {
     const settings = { forceSync: "no" };
     const cluster = await createDockerCluster({ release: "3.9.5", servers: 1, settings });

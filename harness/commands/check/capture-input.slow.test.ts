@@ -14,7 +14,7 @@ import {
   resegmented,
   withOuterLegs,
 } from "../../../clusters/capture/testing/index.ts";
-import { largeTest, sized } from "../../../model/testing/index.ts";
+import { sized } from "../../../model/testing/index.ts";
 import { main } from "../../main.ts";
 import { catchPrinted, forgetPrinted, stdout } from "../../testing/printed.ts";
 import type { FileOutcome } from "./file-outcome.ts";
@@ -184,7 +184,7 @@ test("a violation on an open pipe is reported at once, and Ctrl-C gives a verdic
   expect(existsSync(report)).toBe(true);
 });
 
-largeTest("--time ends an open pipe", async () => {
+test("--time ends an open pipe", async () => {
   const { printed, ended } = watch("c-client", "--time", "1s");
   expect(await ended).toEqual([0, null]);
   expect(printed()).toContain("86 operations");

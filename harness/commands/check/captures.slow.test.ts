@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { sampled, sized } from "../../../model/testing/index.ts";
+import { sized } from "../../../model/testing/index.ts";
 import { historyOf, packetsOf, pcapOf, recorded } from "../../../clusters/capture/testing/index.ts";
 import { main } from "../../main.ts";
 import { catchPrinted, forgetPrinted, stderr, stdout } from "../../testing/printed.ts";
@@ -25,7 +25,7 @@ function check(...words: readonly string[]): Promise<number> {
   return main(["check", ...words]);
 }
 
-describe.each(sampled(["kafka", "recipes"] as const, (name) => name === "kafka"))(
+describe.each((["kafka", "recipes"] as const).filter((name) => sized(name === "kafka", true)))(
   "the capture of %s",
   (name) => {
     const { folder, file, bytes } = recorded(name);
@@ -36,17 +36,18 @@ describe.each(sampled(["kafka", "recipes"] as const, (name) => name === "kafka")
 
     test("holds in every view", () => assertViewsHold(bytes, folder, sized(5, 25)));
 
-    test.each(sampled<PlantedFault>(["stale read", "lost write", "missed event"], (_, at) => at === 0))(
-      "a planted %s is found",
-      (fault) => {
-        const whole = foundOf(historyOf(bytes).events, fault, 5);
-        expect(whole.found).toBe(whole.planted);
-        const busiest = servers.map(at).toSorted((a, b) => b.length - a.length)[0]!;
-        const withLog = foundOf(historyOf(pcapOf(busiest)).events, fault, 4, folder);
-        expect(withLog.found).toBe(withLog.planted);
-        expect(whole.planted + withLog.planted).toBeGreaterThan(0);
-      },
-    );
+    test.each(
+      (["stale read", "lost write", "missed event"] satisfies PlantedFault[]).filter((_, at) =>
+        sized(at === 0, true),
+      ),
+    )("a planted %s is found", (fault) => {
+      const whole = foundOf(historyOf(bytes).events, fault, 5);
+      expect(whole.found).toBe(whole.planted);
+      const busiest = servers.map(at).toSorted((a, b) => b.length - a.length)[0]!;
+      const withLog = foundOf(historyOf(pcapOf(busiest)).events, fault, 4, folder);
+      expect(withLog.found).toBe(withLog.planted);
+      expect(whole.planted + withLog.planted).toBeGreaterThan(0);
+    });
 
     test("holds as one file for each server, with clocks a second apart, and beside a copy of it all", async () => {
       const files = servers.map((server, i) => {

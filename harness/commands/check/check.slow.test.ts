@@ -3,7 +3,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { largeTest } from "../../../model/testing/index.ts";
 import { formats, namedChecks } from "../../../checkers/index.ts";
 import { encodeHeader, namedSpecifications } from "../../../model/index.ts";
 import { outputs } from "../../../results/schemas/testing/index.ts";
@@ -214,7 +213,7 @@ describe("--as", () => {
   });
 });
 
-largeTest("no excerpt of a passing run is violated, wherever it begins", async () => {
+test("no excerpt of a passing run is violated, wherever it begins", async () => {
   for (const workload of ["set", "lock"]) {
     forgetPrinted();
     const words = ["--time", "1s", "--seed", "5", "--faults", "none", "--results", folder, "--json"];

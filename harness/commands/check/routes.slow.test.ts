@@ -11,7 +11,7 @@ import {
 } from "../../../checkers/histories/zookeeper/testing/scripts/index.ts";
 import type { Verdict } from "../../../checkers/index.ts";
 import { type Event, encodeEvent, encodeHeader } from "../../../model/index.ts";
-import { largeTest, sampled } from "../../../model/testing/index.ts";
+import { sized } from "../../../model/testing/index.ts";
 import { main } from "../../main.ts";
 import { catchPrinted, forgetPrinted, stdout } from "../../testing/printed.ts";
 import { performIn } from "../../testing/trial.ts";
@@ -55,7 +55,7 @@ function textOf(events: readonly Event[]): string {
   return encodeHeader(undefined, { as: "zookeeper" }) + events.map(encodeEvent).join("");
 }
 
-largeTest("each history gets the same verdicts by every route", async () => {
+test("each history gets the same verdicts by every route", { tags: "soak" }, async () => {
   const defects = [
     undefined,
     "lost-write",
@@ -98,15 +98,12 @@ test.each([
 });
 
 test.each(
-  sampled(
-    [
-      ["lock", {}, 0],
-      ["lock", { clients: 1 }, 2],
-      ["multi", { variant: "two-writes" }, 1],
-      ["register", { faults: "kill" }, 0],
-    ],
-    ([workload]) => workload !== "lock",
-  ),
+  [
+    ["lock", {}, 0],
+    ["lock", { clients: 1 }, 2],
+    ["multi", { variant: "two-writes" }, 1],
+    ["register", { faults: "kill" }, 0],
+  ].filter(([workload]) => sized(workload !== "lock", true)),
 )("the history of %s with %j gets the outcome of its run", async (workload, options, expected) => {
   const run = await performIn(folder, workload, { time: "3s", rate: 200, ...options });
   const { code, checks } = await sameByEveryRoute(readFileSync(run.history, "utf8"));

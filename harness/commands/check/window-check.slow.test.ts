@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { clientCapture, historyOf, recorded } from "../../../clusters/capture/testing/index.ts";
 import type { Event } from "../../../model/index.ts";
-import { sampled, sized } from "../../../model/testing/index.ts";
+import { sized } from "../../../model/testing/index.ts";
 import { WindowCheck } from "./window-check.ts";
 
 const windows = sized(
@@ -21,7 +21,7 @@ test.each(["kafka", "recipes", "c-client", "early-setwatches"])("%s holds in win
   }
 });
 
-test.each(sampled(["kafka", "recipes"] as const, (_, at) => at === 0))(
+test.each((["kafka", "recipes"] as const).filter((_, at) => sized(at === 0, true)))(
   "%s is compared with its log in windows of any size",
   (name) => {
     const { bytes, folder } = recorded(name);

@@ -3,7 +3,6 @@ import { mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync } from "node:
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { largeTest } from "../../../model/testing/index.ts";
 import { knownMessages } from "../../../checkers/index.ts";
 import { copyJarsOfImage, dockerForTests, resolveClassPath } from "../../../clusters/testing/index.ts";
 import { defaultRelease, releases } from "../../../model/index.ts";
@@ -74,10 +73,14 @@ describe.skipIf(docker.reason !== undefined)(docker.title("the table of log line
     expect(lackedBy(newest)).toEqual(earlierWordings);
   });
 
-  largeTest("has the words of the oldest release, except for these of later ones", async () => {
-    const oldest = await classesOf(releases[0]!);
-    await expect(`${lackedBy(oldest).join("\n")}\n`).toMatchFileSnapshot("testing/later-messages.txt");
-  });
+  test(
+    "has the words of the oldest release, except for these of later ones",
+    { tags: "release" },
+    async () => {
+      const oldest = await classesOf(releases[0]!);
+      await expect(`${lackedBy(oldest).join("\n")}\n`).toMatchFileSnapshot("testing/later-messages.txt");
+    },
+  );
 
   test("a reworded message is noticed", () => {
     const reworded = newest.map((file) => ({

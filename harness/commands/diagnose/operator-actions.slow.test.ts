@@ -5,7 +5,7 @@ import * as fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
 import { type Diagnosis, diagnose } from "../../../checkers/index.ts";
 import { blamedServers, defaultRelease } from "../../../model/index.ts";
-import { largeRows, largeTest, testSeed } from "../../../model/testing/index.ts";
+import { testSeed } from "../../../model/testing/index.ts";
 import { makeProgress } from "../../io/terminal/progress.ts";
 import { gather } from "./given-files.ts";
 import { OperatedEnsemble, actions, without, writesIn } from "./testing/operated-ensemble.ts";
@@ -116,15 +116,13 @@ const incidents = fc.record({
 
 // Elections differ from run to run, so shrinking would not end at the same failure.
 test.concurrent.for(
-  largeRows(
-    (await fc.sample(fc.noBias(incidents), { numRuns, seed })).map((each, at) => ({
-      ...each,
-      at,
-    })),
-  ),
+  (await fc.sample(fc.noBias(incidents), { numRuns, seed })).map((each, at) => ({
+    ...each,
+    at,
+  })),
 )(
   "incident $at: a loss is reported, and the steps lose no write",
-  { timeout },
+  { tags: "soak", timeout },
   async ({ wasStandalone, start, episodes, omitted, at }) => {
     const ensemble = new OperatedEnsemble(await stock(), join(root, `incident${at}`), wasStandalone ? 1 : 3);
     const all = [wasStandalone ? [start] : [], ...episodes].flat();
@@ -151,7 +149,7 @@ test.concurrent.for(
   },
 );
 
-largeTest("a single damaged follower gets steps that stop no other server", async () => {
+test("a single damaged follower gets steps that stop no other server", { tags: "soak" }, async () => {
   const ensemble = new OperatedEnsemble(await stock(), join(root, "follower"), 3);
   await ensemble.begin(["create", "set", "delete"]);
   expect((await diagnosisOf(ensemble.collect())).steps).toEqual([]);
@@ -184,9 +182,9 @@ function expectTruth({ checks, summary }: Diagnosis, { down, hasLost, isRoutine 
     ).toEqual([]);
 }
 
-test.concurrent.for(largeRows(Array.from({ length: 60 }, (_, at) => at + 1)))(
+test.concurrent.for(Array.from({ length: 60 }, (_, at) => at + 1))(
   "running ensemble, seed %d: each dead server and each loss is reported, and nothing else",
-  { timeout },
+  { tags: "soak", timeout },
   async (fixedSeed) => {
     const [incident] = await fc.sample(fc.noBias(runningIncidents), {
       numRuns: 1,
@@ -222,7 +220,7 @@ test.for<[string, string, string]>([
   expect((await diagnosisOf(to)).checks.find(({ name }) => name === "starts")?.verdict).toBe(expected);
 });
 
-largeTest("if an empty quorum serves beside a full disk, the first step protects that disk", async () => {
+test("if an empty quorum serves beside a full disk, the first step protects that disk", async () => {
   const ensemble = new OperatedEnsemble(await stock(), join(root, "endangered"), 3);
   await ensemble.begin(["create"]);
   for (const server of ["zk2", "zk3"]) ensemble.wipe(server);

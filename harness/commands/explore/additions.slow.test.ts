@@ -2,7 +2,7 @@ import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync }
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { largeRows, largeTest, sampled } from "../../../model/testing/index.ts";
+import { sized } from "../../../model/testing/index.ts";
 import { startProcess } from "../../../results/testing/index.ts";
 import { installed } from "../../testing/index.ts";
 
@@ -44,9 +44,9 @@ const ideas = [
   ["rollover", "rollover-unasked", "OneLeaderPerEpoch"],
 ].flatMap((idea) => ["", " --no-symmetry"].map((options) => [...idea, options]));
 
-test.each(largeRows(ideas))(
+test.each(ideas)(
   "%s holds, and %s breaks %s%s",
-  { timeout: 900_000 },
+  { tags: "soak", timeout: 900_000 },
   async (right, wrong, property, options) => {
     expect(await explore(`zab --variant ./${right}.ts${options}`)).toMatchObject({ code: 0 });
     expect(await explore(`zab --variant ./${wrong}.ts${options}`)).toMatchObject({
@@ -56,7 +56,7 @@ test.each(largeRows(ideas))(
   },
 );
 
-largeTest("an unused variable adds no state", async () => {
+test("an unused variable adds no state", { tags: "soak" }, async () => {
   const words = "zab --transactions 1 --failures 1 --property Agreement";
   const original = await explore(words);
   expect(original.distinct).toBeGreaterThan(500);
@@ -66,13 +66,10 @@ largeTest("an unused variable adds no state", async () => {
 });
 
 test.each(
-  sampled(
-    [
-      ["fast-leader-election --servers 2", "servers", `now.state[one] === "LEADING"`, /Mark\(s\d\)/],
-      ["lock --clients 2", "clients", `now.client[one].phase === "holding"`, /Mark\(c\d\)/],
-    ],
-    (_, at) => at === 0,
-  ),
+  [
+    ["fast-leader-election --servers 2", "servers", `now.state[one] === "LEADING"`, /Mark\(s\d\)/],
+    ["lock --clients 2", "clients", `now.client[one].phase === "holding"`, /Mark\(c\d\)/],
+  ].filter((_, at) => sized(at === 0, true)),
 )("%s takes a variable, a step and an invariant, and explains them", async (model, set, isUp, step) => {
   const variant = adding(`{
     variables: { marked: table(${set}, () => false) },
@@ -91,26 +88,24 @@ test.each(
   expect((await zabcheck(`replay t.json ${variant} --cluster embedded`)).code).toBe(64);
 });
 
-test.each(
-  largeRows([
-    ["an invariant that is always vacuous", `{ invariants: [invariant("Mine", () => vacuous)] }`, 2],
-    ["a witness that is never reached", `{ witnesses: [witness("Mine", () => false)] }`, 2],
-    ["a step that is never enabled", `{ actions: [action("Mine", [[]], () => disabled)] }`, 2],
-    ["a false temporal property", `{ temporalProperties: [eventually("Mine", () => false)] }`, 1],
-  ]),
-)("%s does not pass", async (_, additions, exitCode) => {
+test.each([
+  ["an invariant that is always vacuous", `{ invariants: [invariant("Mine", () => vacuous)] }`, 2],
+  ["a witness that is never reached", `{ witnesses: [witness("Mine", () => false)] }`, 2],
+  ["a step that is never enabled", `{ actions: [action("Mine", [[]], () => disabled)] }`, 2],
+  ["a false temporal property", `{ temporalProperties: [eventually("Mine", () => false)] }`, 1],
+])("%s does not pass", { tags: "soak" }, async (_, additions, exitCode) => {
   const { code, checks } = await explore(`${small} ${adding(additions)}`);
   expect(checks.find(({ name }: { name: string }) => name === "Mine").verdict).not.toBe("holds");
   expect(code).toBe(exitCode);
 });
 
-largeTest("the clients of a recipe include the one with a role of its own", async () => {
+test("the clients of a recipe include the one with a role of its own", async () => {
   const variant = adding(`{ invariants: [invariant("Mine", () => clients.members.length !== 2)] }`);
   const { counterexample } = await explore(`membership --clients 2 ${variant}`);
   expect(counterexample.property).toBe("Mine");
 });
 
-largeTest("a pass names the variant's constraint, and the added property that it leaves out", async () => {
+test("a pass names the variant's constraint, and the added property that it leaves out", async () => {
   const variant = adding(
     `{ constraint: () => true, invariants: [invariant("Kept", () => true), invariant("Mine", () => false)] }`,
   );
@@ -123,7 +118,7 @@ largeTest("a pass names the variant's constraint, and the added property that it
   expect(code).toBe(0);
 });
 
-largeTest("a sentence that throws leaves the counterexample", async () => {
+test("a sentence that throws leaves the counterexample", async () => {
   const variant = adding(
     `{ invariants: [invariant("Mine", () => false)], sentences: { Mine: (now) => now.a.b } }`,
   );
@@ -132,7 +127,7 @@ largeTest("a sentence that throws leaves the counterexample", async () => {
   expect(code).toBe(1);
 });
 
-largeTest("an added invariant sees the states that a reduction would skip", async () => {
+test("an added invariant sees the states that a reduction would skip", async () => {
   const isQuiet =
     "servers.members.every((a) => servers.members.every((b) => now.toLeader[a][b][0]?.type !== 'CEPOCH'))";
   const { code } = await explore(
@@ -141,7 +136,7 @@ largeTest("an added invariant sees the states that a reduction would skip", asyn
   expect(code).toBe(1);
 });
 
-largeTest("a search that cannot end names the variable and the step", async () => {
+test("a search that cannot end names the variable and the step", async () => {
   const variant = adding(`{
     variables: { beats: 0 },
     actions: [action("Beat", each(servers), (now, next) => void (next.beats = now.beats + 1))],
@@ -157,7 +152,7 @@ test("the servers' election carries a new message", async () => {
   expect(code).toBe(0);
 });
 
-largeTest("several workers find the same joins and the same states as one", async () => {
+test("several workers find the same joins and the same states as one", { tags: "soak" }, async () => {
   const words = "zab --failures 0 --variant ./lease.ts --property Agreement --reads 0";
   const [one, two] = [await explore(words), await explore(`${words} --processors 2`)];
   expect(one.reduction).toMatch(/^reduced/);

@@ -2,7 +2,6 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { largeTest } from "../../../model/testing/index.ts";
 import { findRun } from "../../../results/index.ts";
 import { exploreOutput, modelsOutput } from "../../../results/schemas/testing/index.ts";
 import { main } from "../../main.ts";
@@ -40,7 +39,7 @@ describe("zabcheck explore zab", () => {
     expect(text).toContain('ok      getData  {"path":"/zabcheck/register-0","data":""}');
   });
 
-  largeTest("keeps histories that zabcheck check checks the same", async () => {
+  test("keeps histories that zabcheck check checks the same", { tags: "soak" }, async () => {
     await zabcheck("explore", "zab", ...deposed, "--results", folder, "-v");
     const again = /again: zabcheck (check .*ReadsLinearizable.*)$/m.exec(stdout)?.[1] ?? "";
     const directory = findRun("latest", folder);
@@ -63,7 +62,7 @@ describe("zabcheck explore zab", () => {
     expect(report).toContain("history-SyncedReads-anomaly.jsonl");
   });
 
-  largeTest("writes a history to the given path, and a trace that can be replayed", async () => {
+  test("writes a history to the given path, and a trace that can be replayed", { tags: "soak" }, async () => {
     const [history, trace] = [join(folder, "history.jsonl"), join(folder, "trace.json")];
     await zabcheck("explore", "zab", ...small, "--no-keep", "--history", history, "--trace", trace);
     expect(stdout).toContain(`history: ${history}, of ReadsLinearizable`);
@@ -73,7 +72,7 @@ describe("zabcheck explore zab", () => {
     expect(replayed.text).toContain("ReadsLinearizable is broken after 11 steps");
   });
 
-  largeTest("prints one object with the histories in it", async () => {
+  test("prints one object with the histories in it", { tags: "soak" }, async () => {
     const { text } = await zabcheck("explore", "zab", ...deposed, "--no-keep", "--json");
     const output = JSON.parse(text) as { histories: { property: string; kind: string; events: unknown[] }[] };
     expect(exploreOutput.safeParse(output).error).toBeUndefined();
@@ -102,19 +101,23 @@ describe("zabcheck explore zab", () => {
     });
   });
 
-  largeTest("says if a variant was not exercised, and writes the history of a walk", async () => {
-    const history = join(folder, "history.jsonl");
-    const harmless = ["--variant", "stale-epoch", "--failures", "0", "--transactions", "1"];
-    const { text } = await zabcheck("explore", "zab", ...harmless, "--no-keep", "--history", history);
-    expect(text).toMatch(/unknown +VariantDeparts +not exercised/);
-    expect(text).toMatch(/not exercised: .*StaleEpoch/);
-    expect(text).toMatch(/explored +all \d+ states and all \d+ histories \(unreduced\)/);
-    // With one transaction, there is no order of writes to search for.
-    expect(await zabcheck("check", history)).toMatchObject({
-      code: 2,
-      text: expect.stringMatching(/holds +acknowledged-writes[^]*unknown +writes-by-search +not exercised/),
-    });
-  });
+  test(
+    "says if a variant was not exercised, and writes the history of a walk",
+    { tags: "soak" },
+    async () => {
+      const history = join(folder, "history.jsonl");
+      const harmless = ["--variant", "stale-epoch", "--failures", "0", "--transactions", "1"];
+      const { text } = await zabcheck("explore", "zab", ...harmless, "--no-keep", "--history", history);
+      expect(text).toMatch(/unknown +VariantDeparts +not exercised/);
+      expect(text).toMatch(/not exercised: .*StaleEpoch/);
+      expect(text).toMatch(/explored +all \d+ states and all \d+ histories \(unreduced\)/);
+      // With one transaction, there is no order of writes to search for.
+      expect(await zabcheck("check", history)).toMatchObject({
+        code: 2,
+        text: expect.stringMatching(/holds +acknowledged-writes[^]*unknown +writes-by-search +not exercised/),
+      });
+    },
+  );
 
   test("refuses several workers in one line", async () => {
     expect((await zabcheck("explore", "zab", ...small, "--processors", "2", "--no-keep")).code).toBe(64);
@@ -142,7 +145,7 @@ describe("zabcheck explore of a recipe", () => {
     expect(text).toMatch(/^ +request\[c\d\] +null {2}-> {2}\[op \|-> "create"/m);
   });
 
-  largeTest("proves a recipe correct except for its herd, and counts the herd", async () => {
+  test("proves a recipe correct except for its herd, and counts the herd", async () => {
     const { code, text } = await zabcheck(
       "explore",
       "lock",
@@ -157,7 +160,7 @@ describe("zabcheck explore of a recipe", () => {
     expect(text).toMatch(/^holds {5}SomebodyWillHold/m);
   });
 
-  largeTest("counts states up to the names of clients by default", async () => {
+  test("counts states up to the names of clients by default", { tags: "soak" }, async () => {
     const bounds = ["explore", "lock", "--clients", "2", "--no-keep"];
     const distinct = async (...more: readonly string[]): Promise<number> => {
       const { text } = await zabcheck(...bounds, ...more, "--json");
@@ -210,7 +213,7 @@ describe("zabcheck explore without a model", () => {
   });
 });
 
-largeTest("the terminal shows every step of a long path", async () => {
+test("the terminal shows every step of a long path", { tags: "soak" }, async () => {
   const words = ["explore", "zookeeper", "--defect", "4925", "--results", folder];
   const { text } = await zabcheck(...words);
   const stepsIn = (output: string): readonly string[] => output.match(/^ *[\d-]+(?=\. )/gm) ?? [];

@@ -8,7 +8,7 @@ import {
   type ExplorationOptions,
 } from "../../../checkers/models/exploration/index.ts";
 import { omitUndefined } from "../../../checkers/support/collections.ts";
-import { worst } from "../../../checkers/verdicts/verdict.ts";
+import { outcomeOf } from "../../../checkers/verdicts/verdict.ts";
 import { InputError, type Model, type Parameters } from "../../../model/index.ts";
 import { describeProgress, type ExplorationLog, ProgressMeter } from "../../../results/index.ts";
 import { exitWith } from "../../io/terminal/command-line.ts";
@@ -145,7 +145,7 @@ async function exploreAndReport(
     };
     printSummary(explorationTerminalSummary(view), flags);
   }
-  exitWith(worst(explored.result.verdicts.map(({ verdict }) => verdict)));
+  exitWith(outcomeOf(explored.result.verdicts));
 }
 
 /** A further search, or one within smaller bounds, may have found the counterexample. */

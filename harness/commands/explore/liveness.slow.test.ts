@@ -2,7 +2,6 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { largeRows, largeTest } from "../../../model/testing/index.ts";
 import { startProcess, type EndedProcess } from "../../../results/testing/index.ts";
 import { installed } from "../../testing/index.ts";
 
@@ -29,36 +28,31 @@ test("the example in the documentation prints what the documentation shows", asy
   expect(strong.stdout).toMatch(/^holds {5}WhoWaitsPrints +holds in every behaviour that fairness allows/m);
 });
 
-largeTest(
-  "a loop is shown with what is watched, in a trace that can be replayed, and on the page",
-  async () => {
-    const words = [
-      "--hide",
-      "client",
-      "--watch",
-      "now.client[c1]",
-      "--trace",
-      "trace.json",
-      "--results",
-      "kept",
-      "--verbose",
-    ];
-    const { stdout } = await zabcheck("explore", "./printer.js", "--symmetry", "--processors", "2", ...words);
-    expect(stdout).toMatch(/5 states, .*; checked without symmetry, on 8 states/);
-    expect(stdout).toMatch(
-      / {5}the next steps repeat forever:\n {2}2\. Ask\(c\d\)\n {7}now\.client\[c1\] = "/,
-    );
-    expect((await zabcheck("replay", "trace.json")).code).toBe(64);
-    const replayed = await zabcheck("replay", "trace.json", "--yes");
-    expect(replayed.stdout).toContain("WhoWaitsPrints(c1) is broken after 4 steps");
-    const kept = /report: (.*report\.html)/.exec(stdout)?.[1] ?? "";
-    expect(readFileSync(resolve(folder, kept), "utf8")).toContain("back to the state after step 1");
-    const json = JSON.parse((await zabcheck("explore", "./printer.js", "--no-keep", "--json")).stdout) as {
-      readonly counterexample: { readonly kind: string; readonly loop: { readonly at: number } };
-    };
-    expect(json.counterexample).toMatchObject({ kind: "temporal", loop: { at: 1 } });
-  },
-);
+test("a loop is shown with what is watched, in a trace that can be replayed, and on the page", async () => {
+  const words = [
+    "--hide",
+    "client",
+    "--watch",
+    "now.client[c1]",
+    "--trace",
+    "trace.json",
+    "--results",
+    "kept",
+    "--verbose",
+  ];
+  const { stdout } = await zabcheck("explore", "./printer.js", "--symmetry", "--processors", "2", ...words);
+  expect(stdout).toMatch(/5 states, .*; checked without symmetry, on 8 states/);
+  expect(stdout).toMatch(/ {5}the next steps repeat forever:\n {2}2\. Ask\(c\d\)\n {7}now\.client\[c1\] = "/);
+  expect((await zabcheck("replay", "trace.json")).code).toBe(64);
+  const replayed = await zabcheck("replay", "trace.json", "--yes");
+  expect(replayed.stdout).toContain("WhoWaitsPrints(c1) is broken after 4 steps");
+  const kept = /report: (.*report\.html)/.exec(stdout)?.[1] ?? "";
+  expect(readFileSync(resolve(folder, kept), "utf8")).toContain("back to the state after step 1");
+  const json = JSON.parse((await zabcheck("explore", "./printer.js", "--no-keep", "--json")).stdout) as {
+    readonly counterexample: { readonly kind: string; readonly loop: { readonly at: number } };
+  };
+  expect(json.counterexample).toMatchObject({ kind: "temporal", loop: { at: 1 } });
+});
 
 /** A model with few states, whose temporal property takes minutes to check. */
 const slow = `import { disabled, opaque, vocabulary } from "zabcheck/model";
@@ -81,12 +75,10 @@ export const slow = {
 };
 `;
 
-test.each(
-  largeRows([
-    ["--time", ["--time", "9s"], "the time was up; raise --time"],
-    ["Ctrl-C", [], "a signal, such as Ctrl-C, stopped zabcheck"],
-  ]),
-)("%s ends the checking of a temporal property", async (_, words, reason) => {
+test.each([
+  ["--time", ["--time", "9s"], "the time was up; raise --time"],
+  ["Ctrl-C", [], "a signal, such as Ctrl-C, stopped zabcheck"],
+])("%s ends the checking of a temporal property", { tags: "soak" }, async (_, words, reason) => {
   writeFileSync(join(folder, "slow.js"), slow);
   const child = startProcess(command, ["explore", "./slow.js", "--no-keep", "-v", ...words], folder);
   child.process.stderr?.on("data", (text) => {
@@ -100,7 +92,7 @@ test.each(
   expect(code).toBe(2);
 });
 
-largeTest("built-in models check temporal properties unless they are switched off", async () => {
+test("built-in models check temporal properties unless they are switched off", { tags: "soak" }, async () => {
   const small = [
     "lock",
     "--clients",

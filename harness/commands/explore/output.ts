@@ -1,4 +1,4 @@
-import { type Verdict, worst } from "../../../checkers/verdicts/verdict.ts";
+import { type Verdict, outcomeOf } from "../../../checkers/verdicts/verdict.ts";
 import type { Counterexample } from "../../../checkers/models/exploration/index.ts";
 import type { ShownExploration } from "./histories.ts";
 import type { StepLabels } from "./step-labels.ts";
@@ -12,7 +12,7 @@ export function outputOf(
   directory: string | null,
 ): { readonly checks: readonly Verdict[]; readonly [field: string]: unknown } {
   const { verdicts, counterexample, ...rest } = result;
-  const verdict = worst(verdicts.map((verdict) => verdict.verdict));
+  const verdict = outcomeOf(verdicts);
   const labelled = counterexample === null ? null : { ...counterexample, words, why: whyOf(counterexample) };
   const histories = examples.map(({ guarantee, kind, counterexample: { length }, events }) => ({
     property: guarantee.name,

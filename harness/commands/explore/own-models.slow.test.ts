@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { largeSuite, largeTest, sampled, sized } from "../../../model/testing/index.ts";
+import { sized } from "../../../model/testing/index.ts";
 import { startProcess, type EndedProcess } from "../../../results/testing/index.ts";
 import { installed } from "../../testing/index.ts";
 
@@ -54,16 +54,13 @@ async function refusal(text: string): Promise<string> {
 
 describe("a module with a model can", () => {
   test.each(
-    sampled(
-      [
-        ["lie outside of any project", "loose/model.js", undefined],
-        ["lie in a CommonJS project", "commonjs/model.js", "commonjs"],
-        ["lie in a project of ES modules", "esm/model.js", "module"],
-        ["be TypeScript", "typescript/model.ts", "commonjs"],
-        ["be called .mjs", "mjs/model.mjs", undefined],
-      ],
-      ([name]) => name === "be TypeScript",
-    ),
+    [
+      ["lie outside of any project", "loose/model.js", undefined],
+      ["lie in a CommonJS project", "commonjs/model.js", "commonjs"],
+      ["lie in a project of ES modules", "esm/model.js", "module"],
+      ["be TypeScript", "typescript/model.ts", "commonjs"],
+      ["be called .mjs", "mjs/model.mjs", undefined],
+    ].filter(([name]) => sized(name === "be TypeScript", true)),
   )("%s", async (_, path, type) => {
     if (type !== undefined) write(join(dirname(path), "package.json"), JSON.stringify({ type }));
     const typed = (text: string): string =>
@@ -76,7 +73,7 @@ describe("a module with a model can", () => {
     }
   });
 
-  largeTest("be written for `require`, and export several models as one object", async () => {
+  test("be written for `require`, and export several models as one object", async () => {
     const text = counter()
       .replace(/import (.*) from (".*")/, "const $1 = require($2)")
       .replace("export const counter", "const counter");
@@ -93,7 +90,7 @@ describe("a module with a model can", () => {
     expect((await explore("./required/two.js")).stderr).toContain("choose one: required/two.js#counter, ");
   });
 
-  largeTest("fail to be read: the message names file, line and what to do", async () => {
+  test("fail to be read: the message names file, line and what to do", async () => {
     expect(await refusal("export const a = {\n  b = 3,\n};\n")).toMatch(/^zabcheck: model\.js:2:3: .*\n$/);
     expect(await refusal('import { a } from "not-there";')).toMatch(
       /imports 'not-there'.*npm install not-there/,
@@ -113,18 +110,15 @@ describe("a module with a model can", () => {
 
 describe("an action that returns", () => {
   test.each(
-    sampled(
-      [
-        ["false", "return `disabled` if the action is not enabled"],
-        ["true", "return `disabled` if the action is not enabled"],
-        ["null", "return `disabled` if the action is not enabled"],
-        ["0", "an action returns `disabled` or nothing"],
-        ['"disabled"', "an action returns `disabled` or nothing"],
-        ["next", "an action returns `disabled` or nothing"],
-        ["Promise.resolve()", "must not be asynchronous"],
-      ],
-      (_, at) => at === 0,
-    ),
+    [
+      ["false", "return `disabled` if the action is not enabled"],
+      ["true", "return `disabled` if the action is not enabled"],
+      ["null", "return `disabled` if the action is not enabled"],
+      ["0", "an action returns `disabled` or nothing"],
+      ['"disabled"', "an action returns `disabled` or nothing"],
+      ["next", "an action returns `disabled` or nothing"],
+      ["Promise.resolve()", "must not be asynchronous"],
+    ].filter((_, at) => sized(at === 0, true)),
   )("%s is refused", async (value, message) => {
     const said = await refusal(counter().replace("return disabled", `return ${value}`));
     expect(said).toMatch(/^zabcheck: model\.js:3: Count\(\): returned /);
@@ -133,7 +127,7 @@ describe("an action that returns", () => {
   });
 });
 
-largeTest("an error in a model names file and line, and shows the state", async () => {
+test("an error in a model names file and line, and shows the state", async () => {
   const throws = counter().replace("return disabled", "throw new Error('full')");
   expect(await refusal(throws)).toBe(
     "zabcheck: model.js:4: Count(): full; it happened after 3 steps, the last being Count(), Count(), Count() (correct the model)\n" +
@@ -150,7 +144,7 @@ largeTest("an error in a model names file and line, and shows the state", async 
   );
 });
 
-largeSuite("an exception is no stack trace", () => {
+describe("an exception is no stack trace", () => {
   const broken = (parts: string): string => counter(parts).replace("now.n < 4", "now.n < 2");
 
   test.each([
@@ -170,7 +164,7 @@ largeSuite("an exception is no stack trace", () => {
   });
 });
 
-largeTest("several workers share a Map, and start again when a table loses its entries", async () => {
+test("several workers share a Map, and start again when a table loses its entries", async () => {
   const text = counter()
     .replace("{ n: 0 }", '{ n: 0, seen: new Map(), up: { "<s1>": true } }')
     .replace("next.n =", "next.seen = new Map(now.seen).set(1n, undefined); next.up = {}; next.n =");
@@ -178,7 +172,7 @@ largeTest("several workers share a Map, and start again when a table loses its e
   expect((await explore("./model.js", "--processors", "2")).stdout).toContain("4 distinct");
 });
 
-largeTest("values that cannot be part of a state are refused, also in an initial state", async () => {
+test("values that cannot be part of a state are refused, also in an initial state", async () => {
   const initial = (value: string): string =>
     counter().replace("initial: [{ n: 0 }]", `initial: [{ n: 0, more: ${value} }]`);
   const cycle = "(() => { const a = []; a.push(a); return a; })()";
@@ -189,7 +183,7 @@ largeTest("values that cannot be part of a state are refused, also in an initial
   expect(await refusal(initial("() => 1"))).toContain("an initial state: more: a function cannot be part of");
 });
 
-largeTest("a model that compares lists with === is refused, in every kind of search", async () => {
+test("a model that compares lists with === is refused, in every kind of search", async () => {
   const text = counter()
     .replace("{ n: 0 }", "{ n: 0, a: [1], b: [1] }")
     .replace("now.n === 3", "now.n === 3 || now.a === now.b");
@@ -197,7 +191,7 @@ largeTest("a model that compares lists with === is refused, in every kind of sea
   expect(await explore("./model.js", "--simulate")).toMatchObject({ code: 64 });
 });
 
-largeTest("--watch explains a missing prefix, and works if a variable is called now", async () => {
+test("--watch explains a missing prefix, and works if a variable is called now", async () => {
   write("model.js", counter().replace("{ n: 0 }", "{ n: 0, now: [1] }").replace("now.n < 4", "now.n < 1"));
   expect(await explore("./model.js", "--watch", "n + 1")).toMatchObject({
     code: 64,
@@ -207,7 +201,7 @@ largeTest("--watch explains a missing prefix, and works if a variable is called 
   expect(stdout).toMatch(/now\.n \+ 1 = 2\n +equal\(now\.now, \[1\]\) = true/);
 });
 
-largeTest("an exploration that ends early does not claim that something never happens", async () => {
+test("an exploration that ends early does not claim that something never happens", async () => {
   const parts = 'witnesses: [vocabulary().witness("Huge", (now) => now.n > 9)]';
   write("model.js", counter(parts).replace("count)],", 'count), action("Never", [[]], () => disabled)],'));
   const [early, whole] = [await explore("./model.js", "--depth", "2"), await explore("./model.js")];
@@ -215,7 +209,7 @@ largeTest("an exploration that ends early does not claim that something never ha
   expect(whole.stdout).toMatch(/never enabled\n[^]*not exercised: Huge\n/);
 });
 
-largeTest("parameter lists that are not lists get a readable error", async () => {
+test("parameter lists that are not lists get a readable error", { tags: "soak" }, async () => {
   const given = (lists: string): string => counter().replace("[[]]", lists);
   for (const lists of ["[0, 1]", "() => [0, 1]", '["ab"]', "3", "() => 3"])
     expect(await refusal(given(lists)), lists).toMatch(/Count.*expected parameter lists.*\[\[0\], \[1\]\]/);
@@ -228,52 +222,46 @@ largeTest("parameter lists that are not lists get a readable error", async () =>
   expect(await refusal(counter("invariant: []"))).toMatch(/has a field 'invariant'.*invariants/);
 });
 
-largeTest(
-  "a model's parameters are options, whatever their names are, and flags can be switched off",
-  async () => {
-    const integer = `{ kind: "integer", summary: "most", default: 3, minimum: 1, maximum: 9 }`;
-    const flag = (on: boolean): string => `{ kind: "flag", summary: "it counts", default: ${on} }`;
-    const declared = (parameters: string): string =>
-      counter()
-        .replace("parameters: {},", `parameters: { ${parameters} },`)
-        .replace("build: () =>", "build: (given) =>")
-        .replace("parameters: {}, identities", "parameters: given, identities");
-    write(
-      "parameters.js",
-      declared(`N: ${integer}, max_term: ${integer}, On: ${flag(true)}, off: ${flag(false)}`),
-    );
-    const { stdout } = await explore("./parameters.js", "--n", "2", "--max-term", "4", "--no-on", "--off");
-    expect(stdout).toContain("counter: N 2, max_term 4, On false, off true\n");
-    expect((await explore("./parameters.js", "--help")).stdout).toMatch(/--no-on .*\n.*--off /);
-    write("parameters.js", declared(`time: ${integer}`));
-    expect((await explore("./parameters.js")).stderr).toMatch(
-      /whose option would be --time.*rename the parameter/,
-    );
-    write("parameters.js", declared("N: 3"));
-    expect((await explore("./parameters.js")).stderr).toMatch(/its parameter N needs a kind/);
-  },
-);
+test("a model's parameters are options, whatever their names are, and flags can be switched off", async () => {
+  const integer = `{ kind: "integer", summary: "most", default: 3, minimum: 1, maximum: 9 }`;
+  const flag = (on: boolean): string => `{ kind: "flag", summary: "it counts", default: ${on} }`;
+  const declared = (parameters: string): string =>
+    counter()
+      .replace("parameters: {},", `parameters: { ${parameters} },`)
+      .replace("build: () =>", "build: (given) =>")
+      .replace("parameters: {}, identities", "parameters: given, identities");
+  write(
+    "parameters.js",
+    declared(`N: ${integer}, max_term: ${integer}, On: ${flag(true)}, off: ${flag(false)}`),
+  );
+  const { stdout } = await explore("./parameters.js", "--n", "2", "--max-term", "4", "--no-on", "--off");
+  expect(stdout).toContain("counter: N 2, max_term 4, On false, off true\n");
+  expect((await explore("./parameters.js", "--help")).stdout).toMatch(/--no-on .*\n.*--off /);
+  write("parameters.js", declared(`time: ${integer}`));
+  expect((await explore("./parameters.js")).stderr).toMatch(
+    /whose option would be --time.*rename the parameter/,
+  );
+  write("parameters.js", declared("N: 3"));
+  expect((await explore("./parameters.js")).stderr).toMatch(/its parameter N needs a kind/);
+});
 
-largeTest(
-  "a checkpoint survives a move of the model, but not a change of a function that it imports",
-  async () => {
-    const text = `import { most } from "./most.js";\n${counter().replace("now.n < 4", "now.n <= most()")}`;
-    for (const [place, most] of [
-      ["first", 3],
-      ["moved", 3],
-      ["changed", 0],
-    ] as const) {
-      write(`${place}/model.js`, text);
-      write(`${place}/most.js`, `export const most = () => ${most};`);
-    }
-    await explore("./first/model.js", "--checkpoint", "checkpoint");
-    expect(await explore("./moved/model.js", "--resume", "checkpoint")).toMatchObject({ code: 0 });
-    expect(await explore("./changed/model.js", "--resume", "checkpoint")).toMatchObject({
-      code: 64,
-      stderr: expect.stringContaining("the text of the model's files"),
-    });
-  },
-);
+test("a checkpoint survives a move of the model, but not a change of a function that it imports", async () => {
+  const text = `import { most } from "./most.js";\n${counter().replace("now.n < 4", "now.n <= most()")}`;
+  for (const [place, most] of [
+    ["first", 3],
+    ["moved", 3],
+    ["changed", 0],
+  ] as const) {
+    write(`${place}/model.js`, text);
+    write(`${place}/most.js`, `export const most = () => ${most};`);
+  }
+  await explore("./first/model.js", "--checkpoint", "checkpoint");
+  expect(await explore("./moved/model.js", "--resume", "checkpoint")).toMatchObject({ code: 0 });
+  expect(await explore("./changed/model.js", "--resume", "checkpoint")).toMatchObject({
+    code: 64,
+    stderr: expect.stringContaining("the text of the model's files"),
+  });
+});
 
 /**
  * Code with which a model tells the test how far it has got. It bypasses the streams, which a busy thread
@@ -294,13 +282,12 @@ const spinning = {
 
 describe("an endless loop ends", () => {
   test.each(
-    sampled(
+    (
       [
         ["in a property, with SIGTERM", "property", [], "SIGTERM", "Small does not return"],
         ["in an action of two workers, with Ctrl-C", "action", ["--processors", "2"], "SIGINT", "Count does"],
-      ] as const,
-      ([, where]) => where === "property",
-    ),
+      ] as const
+    ).filter(([, where]) => sized(where === "property", true)),
   )("%s", async (_, where, words, signal, message) => {
     write("endless.js", spinning[where]);
     const child = startProcess(command, ["explore", "./endless.js", "--no-keep", ...words], folder);
@@ -311,7 +298,7 @@ describe("an endless loop ends", () => {
   });
 });
 
-largeTest("the time ends an endless loop, which is named", async () => {
+test("the time ends an endless loop, which is named", async () => {
   write("endless.js", spinning.action);
   const { code, stderr } = await startProcess(
     command,
@@ -333,7 +320,9 @@ test.each([
 });
 
 test.each(
-  sampled([[["--dot", "hungry.dot"]], [[]], [["--simulate"]], [["--processors", "2"]]], (_, at) => at === 0),
+  [[["--dot", "hungry.dot"]], [[]], [["--simulate"]], [["--processors", "2"]]].filter((_, at) =>
+    sized(at === 0, true),
+  ),
 )("an action that fills the heap leaves the verdict unknown: %j", async (words) => {
   write(
     "hungry.js",
@@ -368,7 +357,7 @@ exports.box = { kind: "model", name: "box", summary: "a walk", parameters: {}, b
   actions: ["x", "y", "z"].map(step), invariants: [invariant("Inside", (now) => now.x <= ${size})],
 }) };`;
 
-largeTest("Ctrl-C ends an exploration, and says what it is still doing", async () => {
+test("Ctrl-C ends an exploration, and says what it is still doing", async () => {
   write("large.js", box(300).replace("next[name] =", `if (now[name] === 20) ${announce} next[name] =`));
   const child = startProcess(command, ["explore", "./large.js", "--no-keep", "-v"], folder);
   signalOnArrival(child.process, "SIGINT");
@@ -378,24 +367,28 @@ largeTest("Ctrl-C ends an exploration, and says what it is still doing", async (
   expect(stdout).toContain("a signal stopped zabcheck before everything was explored");
 });
 
-largeTest("the memory limit holds for the whole process, also with a folder to spill to", async () => {
-  write("box.js", box(110));
-  const words = ["explore", "./box.js", "--no-keep", "--spill", "spill", "--memory"];
-  expect((await startProcess(command, [...words, "60m"], folder).ended).stderr).toMatch(
-    /--memory 60m: Node and the model already take \d+ MiB \(expected at least \d+m\)/,
-  );
-  const child = startProcess(command, [...words, "300m", "-v"], folder);
-  let mostKiB = 0;
-  const looking = setInterval(() => {
-    const status = `/proc/${child.process.pid}/status`;
-    if (!existsSync(status)) return;
-    mostKiB = Math.max(mostKiB, Number(/VmHWM:\s+(\d+)/.exec(readFileSync(status, "utf8"))?.[1] ?? 0));
-  }, 50);
-  const { stdout, stderr } = await child.ended;
-  clearInterval(looking);
-  expect(stdout, stderr).toContain("1,367,631 distinct");
-  expect(mostKiB).toBeLessThan(300 * 1024);
-});
+test(
+  "the memory limit holds for the whole process, also with a folder to spill to",
+  { tags: "soak" },
+  async () => {
+    write("box.js", box(110));
+    const words = ["explore", "./box.js", "--no-keep", "--spill", "spill", "--memory"];
+    expect((await startProcess(command, [...words, "60m"], folder).ended).stderr).toMatch(
+      /--memory 60m: Node and the model already take \d+ MiB \(expected at least \d+m\)/,
+    );
+    const child = startProcess(command, [...words, "300m", "-v"], folder);
+    let mostKiB = 0;
+    const looking = setInterval(() => {
+      const status = `/proc/${child.process.pid}/status`;
+      if (!existsSync(status)) return;
+      mostKiB = Math.max(mostKiB, Number(/VmHWM:\s+(\d+)/.exec(readFileSync(status, "utf8"))?.[1] ?? 0));
+    }, 50);
+    const { stdout, stderr } = await child.ended;
+    clearInterval(looking);
+    expect(stdout, stderr).toContain("1,367,631 distinct");
+    expect(mostKiB).toBeLessThan(300 * 1024);
+  },
+);
 
 test("the history of a violation is written, also if the model names its defects", async () => {
   write(

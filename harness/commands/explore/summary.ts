@@ -8,7 +8,7 @@ import {
   type ExplorationResult,
 } from "../../../checkers/models/exploration/index.ts";
 import type { Incident } from "../../../checkers/verdicts/incidents/index.ts";
-import { type Outcome, type Verdict, isUntested, worst } from "../../../checkers/verdicts/verdict.ts";
+import { type Outcome, type Verdict, isUntested, outcomeOf } from "../../../checkers/verdicts/verdict.ts";
 import { isMeasuring, plural, type Model, type ModelDefinition } from "../../../model/index.ts";
 import { describeSmallerBounds, endedEarly, isWithinSmallerBounds } from "../../../results/text/index.ts";
 import { briefVerdictLines } from "../../io/terminal/brief-verdicts.ts";
@@ -55,7 +55,7 @@ export interface ExplorationView {
 export function explorationTerminalSummary(view: ExplorationView): TerminalSummary {
   const { explored, shown, writtenFileLines, directory, choice } = view;
   const { result } = explored;
-  const outcome = worst(result.verdicts.map(({ verdict }) => verdict));
+  const outcome = outcomeOf(result.verdicts);
   const briefDefects = choice === undefined ? [] : briefDefectLines(choice, result);
   const allDefects = choice === undefined ? [] : defectLines(choice, result);
   const reportLines = directory === null ? [] : [fileLine("report", `${directory}/report.html`)];

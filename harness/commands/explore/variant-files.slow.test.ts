@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { Counterexample, ExplorationResult } from "../../../checkers/models/exploration/index.ts";
 import { models, recipeModels } from "../../../model/registry.ts";
-import { largeRows, largeSuite, largeTest, sampled } from "../../../model/testing/index.ts";
+import { sized } from "../../../model/testing/index.ts";
 import { startProcess, type EndedProcess } from "../../../results/testing/index.ts";
 import { installed } from "../../testing/index.ts";
 
@@ -37,7 +37,7 @@ const explore = async (words: string): Promise<Explored> =>
 
 describe("default options", () => {
   const examples = readdirSync(join(import.meta.dirname, "../../../examples/variants"));
-  test.each(sampled(examples, (file) => file === "waiter-gives-up.ts"))(
+  test.each(examples.filter((file) => sized(file === "waiter-gives-up.ts", true)))(
     "find the mistake of %s, its departure, and a sentence for it",
     { timeout: 300_000 },
     async (file) => {
@@ -56,57 +56,54 @@ const givesUp = `commands: (s) => (s.phase === "waiting" ? ["give-up"] : undefin
 const noFaults = "--sessions-expire 0 --connection-losses 0";
 
 test.each(
-  sampled<[string, string, string, { readonly [name: string]: string }]>(
+  [
     [
-      [
-        "nobody follows twice, with reads",
-        "zab --transactions 0 --failures 1 --reads 1",
-        "steps: { Follow: (zab, r, f, l) => (zab.acceptedEpoch[f] > 0 ? disabled : steps.Follow(zab, r, f, l)) }",
-        { QuorumRecovers: "violated" },
-      ],
-      [
-        "a quorum is three of three",
-        "zab --transactions 0 --failures 0",
-        "rules: { quorum: (n) => (n === 3 ? 3 : Math.floor(n / 2) + 1) }",
-        { QuorumRecovers: "violated" },
-      ],
-      [
-        "a quorum is four of five",
-        "zab --transactions 0 --failures 0",
-        "rules: { quorum: (n) => Math.ceil((2 * n) / 3) }",
-        { QuorumRecovers: "violated" },
-      ],
-      [
-        "readers never share",
-        `read-write-lock --clients 2 ${noFaults}`,
-        "blockers: (ahead) => ahead.slice(-1)",
-        { TwoReadersHold: "unknown" },
-      ],
-      ["a waiter gives up", `lock ${noFaults}`, givesUp, {}],
-      [
-        "a waiter gives up, and watches all before it",
-        `lock ${noFaults}`,
-        `${givesUp}, blockers: (ahead) => ahead`,
-        { NoHerd: "violated" },
-      ],
-      [
-        "a consumer drops an element without a fault",
-        "queue",
-        `decide: (s, e) => (s.phase === "deleting" && e.type === "response" ? rest({ phase: "idle" }) : undefined)`,
-        { NothingLost: "violated" },
-      ],
-      [
-        "a producer repeats a put",
-        "queue",
-        `decide(s, e, queue) {
+      "nobody follows twice, with reads",
+      "zab --transactions 0 --failures 1 --reads 1",
+      "steps: { Follow: (zab, r, f, l) => (zab.acceptedEpoch[f] > 0 ? disabled : steps.Follow(zab, r, f, l)) }",
+      { QuorumRecovers: "violated" },
+    ],
+    [
+      "a quorum is three of three",
+      "zab --transactions 0 --failures 0",
+      "rules: { quorum: (n) => (n === 3 ? 3 : Math.floor(n / 2) + 1) }",
+      { QuorumRecovers: "violated" },
+    ],
+    [
+      "a quorum is four of five",
+      "zab --transactions 0 --failures 0",
+      "rules: { quorum: (n) => Math.ceil((2 * n) / 3) }",
+      { QuorumRecovers: "violated" },
+    ],
+    [
+      "readers never share",
+      `read-write-lock --clients 2 ${noFaults}`,
+      "blockers: (ahead) => ahead.slice(-1)",
+      { TwoReadersHold: "unknown" },
+    ],
+    ["a waiter gives up", `lock ${noFaults}`, givesUp, {}],
+    [
+      "a waiter gives up, and watches all before it",
+      `lock ${noFaults}`,
+      `${givesUp}, blockers: (ahead) => ahead`,
+      { NoHerd: "violated" },
+    ],
+    [
+      "a consumer drops an element without a fault",
+      "queue",
+      `decide: (s, e) => (s.phase === "deleting" && e.type === "response" ? rest({ phase: "idle" }) : undefined)`,
+      { NothingLost: "violated" },
+    ],
+    [
+      "a producer repeats a put",
+      "queue",
+      `decide(s, e, queue) {
       if (e.command === "put") return { ...queue.decide(s, e), state: { phase: "putting", put: e } };
       if (s.put && e.type === "disconnected") return queue.decide({ phase: "idle" }, s.put);
     }`,
-        { NothingTwice: "violated" },
-      ],
+      { NothingTwice: "violated" },
     ],
-    ([name]) => name.startsWith("a consumer"),
-  ),
+  ].filter(([name]) => sized(name.startsWith("a consumer"), true)),
 )("a variant in which %s", async (name, words, parts, expected) => {
   const file = `./${name.replaceAll(/\W+/g, "-")}.js`;
   const imports = `import { disabled, steps } from "zabcheck/model/zab"; import { rest } from "zabcheck/model/recipes";`;
@@ -116,7 +113,7 @@ test.each(
   expect(Object.fromEntries(worst.map((each) => [each.name, each.verdict]))).toEqual(expected);
 });
 
-largeSuite("a copy of a built-in variant, from the package's sources,", () => {
+describe("a copy of a built-in variant, from the package's sources,", { tags: "soak" }, () => {
   const folders: { readonly [model: string]: string } = {
     zab: "zab",
     "read-write-lock": "recipes/lock",
@@ -178,7 +175,7 @@ const harmful: readonly (readonly [words: string, variant: string, expected: Reg
     /a lost write/,
   ],
 ];
-test.each(largeRows(harmful))("%s does not hold with %s", async (words, variant, expected) => {
+test.each(harmful)("%s does not hold with %s", { tags: "soak" }, async (words, variant, expected) => {
   const imports =
     'import { rest, send } from "zabcheck/model/recipes";\nimport { steps } from "zabcheck/model/zab";';
   write("harmful.js", `${imports}\nexport default { ${variant} };`);
@@ -187,7 +184,7 @@ test.each(largeRows(harmful))("%s does not hold with %s", async (words, variant,
   expect([1, 2]).toContain(code);
 });
 
-largeSuite("a variant that holds", () => {
+describe("a variant that holds", { tags: "soak" }, () => {
   const same = "(state, event, recipe) => recipe.decide(state, event)";
   const parts: { readonly [model: string]: string } = {
     configuration: `reader: { decide: ${same} }, writer: { decide: ${same} }`,
@@ -250,7 +247,7 @@ const refusals: readonly (readonly [string, string, RegExp])[] = [
   ["zab", "{ adds: () => ({ variables: { log: 0 } }) }", /has a variable 'log' already/],
   ["zab", "{ adds: () => ({ after: { Crush() {} } }) }", /unknown 'Crush'.*Crash/],
 ];
-test.each(sampled(refusals, ([, variant]) => /isMoreRecnt|held/.test(variant)))(
+test.each(refusals.filter(([, variant]) => sized(/isMoreRecnt|held/.test(variant), true)))(
   "%s refuses %s",
   async (model, variant, message) => {
     write("wrong.js", `export default ${variant};`);
@@ -294,7 +291,7 @@ describe("a stranger's file runs no code:", () => {
     expect(takeMark()).toBe(false);
   });
 
-  largeTest("a run, whose clients have made the variant's decisions", async () => {
+  test("a run, whose clients have made the variant's decisions", { tags: "soak" }, async () => {
     const eager =
       'if (state.phase === "listing" && state.node) return election.claim(state.guid, state.node);';
     write("eager.ts", marking().replace("decide(state, event, election) {", `$& ${eager}`));
@@ -311,7 +308,7 @@ describe("a stranger's file runs no code:", () => {
   });
 });
 
-largeTest("several threads find the same counterexample", async () => {
+test("several threads find the same counterexample", { tags: "soak" }, async () => {
   const [one, two] = [1, 2].map((n) => explore(`zab --variant ./sync-at-commit.ts --processors ${n}`));
   const { counterexample, distinct } = await one!;
   expect(await two).toMatchObject({
@@ -321,7 +318,7 @@ largeTest("several threads find the same counterexample", async () => {
   });
 });
 
-largeTest("a plan finds its variants beside itself", async () => {
+test("a plan finds its variants beside itself", { tags: "soak" }, async () => {
   const variant = "./waiter-gives-up.ts";
   const runs = [{ workloads: ["leader-election"], faults: ["none"], time: "2s", variant }];
   write(
@@ -334,22 +331,18 @@ largeTest("a plan finds its variants beside itself", async () => {
   expect(code).toBe(1);
 });
 
-largeTest(
-  "the variants in docs/variants.md fail",
-  async () => {
-    const page = readFileSync(join(packed, "docs", "variants.md"), "utf8");
-    const blocks = [...page.matchAll(/(?<=```ts\n)\/\/ (\S+)[^]*?(?=```)/g)];
-    expect(blocks).toHaveLength(3);
-    for (const [text, file] of blocks) {
-      write(file!, text);
-      const model = text.includes("ZabVariant") ? "zab" : "leader-election";
-      expect(await explore(`${model} --variant ${file}`)).toMatchObject({ verdict: "violated" });
-    }
-  },
-  300_000,
-);
+test("the variants in docs/variants.md fail", { tags: "soak", timeout: 300_000 }, async () => {
+  const page = readFileSync(join(packed, "docs", "variants.md"), "utf8");
+  const blocks = [...page.matchAll(/(?<=```ts\n)\/\/ (\S+)[^]*?(?=```)/g)];
+  expect(blocks).toHaveLength(3);
+  for (const [text, file] of blocks) {
+    write(file!, text);
+    const model = text.includes("ZabVariant") ? "zab" : "leader-election";
+    expect(await explore(`${model} --variant ${file}`)).toMatchObject({ verdict: "violated" });
+  }
+});
 
-largeTest("the error for a copy of a model's code suggests --variant", async () => {
+test("the error for a copy of a model's code suggests --variant", { tags: "soak" }, async () => {
   cpSync(join(packed, "model/zab/protocol"), join(folder, "protocol"), { recursive: true });
   cpSync(join(packed, "dist/model"), join(folder, "compiled"), { recursive: true });
   write("copied.js", 'export { zabModel } from "./compiled/zab/zab.js";');

@@ -2,7 +2,6 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { largeTest } from "../../../model/testing/index.ts";
 import { startProcess, type EndedProcess } from "../../../results/testing/index.ts";
 import { installed } from "../../testing/index.ts";
 
@@ -68,7 +67,7 @@ test("a violation says which part is false, with which values, and where it is d
   );
 });
 
-largeTest("a module that asks for its own location keeps its line numbers", async () => {
+test("a module that asks for its own location keeps its line numbers", async () => {
   writeFileSync(
     join(folder, "placed.js"),
     model.replace("limit = 2;", "limit = import.meta.url === '' ? 0 : 2;"),
@@ -89,7 +88,7 @@ test("an exploration can continue after a violation: each property has its own s
   expect(stdout).toContain("     here nothing can happen any more\n");
 });
 
-largeTest("a path to a witness is shown, and an expression in each of its states", async () => {
+test("a path to a witness is shown, and an expression in each of its states", { tags: "soak" }, async () => {
   const { code, stdout } = await explore("--show", "Three", "--watch", "now.n[s1] * 10");
   expect(code).toBe(0);
   expect(stdout).toMatch(
@@ -103,7 +102,7 @@ largeTest("a path to a witness is shown, and an expression in each of its states
   );
 });
 
-largeTest("random walks are written as traces that can be replayed", async () => {
+test("random walks are written as traces that can be replayed", async () => {
   const simulated = await explore("--simulate", "--property", "Grows", "--trace", "walk.json");
   expect(simulated.stdout).toContain("trace: walk.json");
   const replayed = await zabcheck("replay", "walk.json", "--yes");

@@ -5,7 +5,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from "vitest";
-import { largeTest } from "../../../model/testing/index.ts";
 import { Random } from "../../../model/random.ts";
 import { nightlyFiles, nightlyRunsOfPlan, type NightlySummary } from "../../../results/nightly/index.ts";
 import { nightlyOutput } from "../../../results/schemas/testing/index.ts";
@@ -87,7 +86,7 @@ test("a nightly run leaves a page, a summary, JUnit and Markdown; the next one s
   expect(nightlyRunsOfPlan(results, "small")).toHaveLength(2);
 });
 
-largeTest("refuses an invalid plan, and one that is already running", async () => {
+test("refuses an invalid plan, and one that is already running", { tags: "soak" }, async () => {
   const plan = planFile({ runs: [{ ...quick, faults: ["kil"] }] });
   const refused = await zabcheck(["nightly", plan, "--results", results]);
   expect([refused.code, refused.stdout]).toEqual([64, ""]);
@@ -105,7 +104,7 @@ largeTest("refuses an invalid plan, and one that is already running", async () =
   expect(await over).toBe(2);
 });
 
-largeTest("the command that is printed for a plan is the plan", async () => {
+test("the command that is printed for a plan is the plan", async () => {
   const { stdout, code } = await zabcheck(["nightly", "docker", "--time", "2h", "--print"]);
   expect(code).toBe(0);
   const printed = planFile(JSON.parse(stdout) as object, "docker.json");
@@ -140,7 +139,7 @@ test.skipIf(!canMount)(
   },
 );
 
-largeTest("a plan that is killed at any moment resumes and repeats nothing", async () => {
+test("a plan that is killed at any moment resumes and repeats nothing", { tags: "soak" }, async () => {
   const plan = planFile({ runs: [{ ...quick, faults: ["kill,pause"], seeds: 5 }] });
   const random = new Random(20);
   const report = await killRepeatedly({ command, plan, results, kills: 4, random, withinMs: 6000 });
@@ -170,8 +169,9 @@ test("gives the user's build and settings to every run of the plan docker", asyn
   expect(runs).toContainEqual(expect.objectContaining({ jvm: ["-Xmx1g"] }));
 });
 
-largeTest(
+test(
   "random walks of a model fail a nightly run if they find a counterexample, and pass otherwise",
+  { tags: "soak" },
   async () => {
     const options = { simulate: true, walks: 200 };
     const plan = planFile({

@@ -11,7 +11,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { largeTest, sampled } from "../../../model/testing/index.ts";
+import { sized } from "../../../model/testing/index.ts";
 import { installedCommand } from "../../testing/index.ts";
 import { job } from "../../nightly/testing/jobs.ts";
 import { checkNightlyRun } from "../../nightly/testing/kills.ts";
@@ -34,60 +34,73 @@ test("refuses invalid addresses, and shows an address without its password", () 
   expect(parseQueueAddress("rediss://a").shown).toBe("rediss://a");
 });
 
-largeTest("without a Redis server, workers and plans end, and no nightly run begins", async () => {
-  const command = await installedCommand();
-  const folder = mkdtempSync(join(tmpdir(), "zabcheck-queue-"));
-  const nowhere = `redis://:secret@127.0.0.1:${await freePort()}`;
-  for (const words of [["worker"], ["nightly", "embedded"]]) {
-    const { code, stderr } = await start(command, [...words, "--results", folder, "--queue", nowhere]).ended;
-    expect(code).toBe(70);
-    expect(stderr).toMatch(/^zabcheck: no Redis server answers at redis:\/\/127.*ECONNREFUSED.*\n$/);
-    expect(stderr).not.toContain("secret");
-  }
-  expect(readdirSync(folder)).toEqual([]);
-  rmSync(folder, { recursive: true });
-});
+test(
+  "without a Redis server, workers and plans end, and no nightly run begins",
+  { tags: "soak" },
+  async () => {
+    const command = await installedCommand();
+    const folder = mkdtempSync(join(tmpdir(), "zabcheck-queue-"));
+    const nowhere = `redis://:secret@127.0.0.1:${await freePort()}`;
+    for (const words of [["worker"], ["nightly", "embedded"]]) {
+      const { code, stderr } = await start(command, [...words, "--results", folder, "--queue", nowhere])
+        .ended;
+      expect(code).toBe(70);
+      expect(stderr).toMatch(/^zabcheck: no Redis server answers at redis:\/\/127.*ECONNREFUSED.*\n$/);
+      expect(stderr).not.toContain("secret");
+    }
+    expect(readdirSync(folder)).toEqual([]);
+    rmSync(folder, { recursive: true });
+  },
+);
 
 const redisHere = redisForTests();
 
 describe.skipIf(redisHere.reason !== undefined)(redisHere.title("with a Redis"), () => {
   const setting = new QueueSetting();
 
-  largeTest("if one of three workers is killed during a job, every job is still done once", async () => {
-    const run = { workloads: ["register"], faults: ["kill"], rate: 200, clients: 4, time: "4s", seeds: 5 };
-    const workers = ["a", "b", "c"].map((name) => setting.worker(name));
-    // The victim dies in its first job. The files of an earlier one might still be on their way.
-    const nightly = setting.nightly({ runs: [run] });
-    const [victim, ...others] = workers;
-    const taken = new RegExp(`^(register\\S+) was taken by \\S+/${victim!.child.pid}$`, "m");
-    await until(() => taken.test(nightly.said()), "a worker has a job");
-    const lost = taken.exec(nightly.said())?.[1];
-    victim!.child.kill("SIGKILL");
-    const summary = await summaryOf(nightly);
-    expect(summary.jobs.map(({ status }) => status)).toEqual(Array.from({ length: 5 }, () => "done"));
-    // The lost job was started twice, all others once. Each has ended once.
-    expect(summary.jobs.filter(({ starts }) => starts !== 1).map(({ id, starts }) => [id, starts])).toEqual([
-      [lost, 2],
-    ]);
-    expect(setting.journal.match(/"ended"/g)).toHaveLength(5);
-    expect(nightly.said()).toContain(`${lost}: its worker is silent, and another one takes the job`);
-    // The runs' files are here, and complete.
-    expect(await checkNightlyRun(setting.nightlyRun)).toBe(5);
-    for (const { directory } of summary.jobs)
-      for (const file of ["manifest.json", "report.html"])
-        expect(existsSync(join(setting.nightlyRun, directory ?? "missing", file))).toBe(true);
-    expect(readdirSync(join(setting.nightlyRun, "incoming"))).toEqual([]);
-    expect(readdirSync(join(setting.nightlyRun, "logs"))).toHaveLength(5);
-    // Nothing remains in Redis or on the workers that still run.
-    await until(async () => (await setting.client.keys("zabcheck:*")).length === 0, "the offers have ended");
-    expect(await setting.client.keys("bull:zabcheck:small*")).toEqual([]);
-    for (const { child } of others) child.kill("SIGINT");
-    expect(await Promise.all(others.map(async ({ ended }) => (await ended).code))).toEqual([0, 0]);
-    for (const name of ["b", "c"]) expect(readdirSync(join(setting.folder, name))).toEqual([]);
-  });
+  test(
+    "if one of three workers is killed during a job, every job is still done once",
+    { tags: "soak" },
+    async () => {
+      const run = { workloads: ["register"], faults: ["kill"], rate: 200, clients: 4, time: "4s", seeds: 5 };
+      const workers = ["a", "b", "c"].map((name) => setting.worker(name));
+      // The victim dies in its first job. The files of an earlier one might still be on their way.
+      const nightly = setting.nightly({ runs: [run] });
+      const [victim, ...others] = workers;
+      const taken = new RegExp(`^(register\\S+) was taken by \\S+/${victim!.child.pid}$`, "m");
+      await until(() => taken.test(nightly.said()), "a worker has a job");
+      const lost = taken.exec(nightly.said())?.[1];
+      victim!.child.kill("SIGKILL");
+      const summary = await summaryOf(nightly);
+      expect(summary.jobs.map(({ status }) => status)).toEqual(Array.from({ length: 5 }, () => "done"));
+      // The lost job was started twice, all others once. Each has ended once.
+      expect(summary.jobs.filter(({ starts }) => starts !== 1).map(({ id, starts }) => [id, starts])).toEqual(
+        [[lost, 2]],
+      );
+      expect(setting.journal.match(/"ended"/g)).toHaveLength(5);
+      expect(nightly.said()).toContain(`${lost}: its worker is silent, and another one takes the job`);
+      // The runs' files are here, and complete.
+      expect(await checkNightlyRun(setting.nightlyRun)).toBe(5);
+      for (const { directory } of summary.jobs)
+        for (const file of ["manifest.json", "report.html"])
+          expect(existsSync(join(setting.nightlyRun, directory ?? "missing", file))).toBe(true);
+      expect(readdirSync(join(setting.nightlyRun, "incoming"))).toEqual([]);
+      expect(readdirSync(join(setting.nightlyRun, "logs"))).toHaveLength(5);
+      // Nothing remains in Redis or on the workers that still run.
+      await until(
+        async () => (await setting.client.keys("zabcheck:*")).length === 0,
+        "the offers have ended",
+      );
+      expect(await setting.client.keys("bull:zabcheck:small*")).toEqual([]);
+      for (const { child } of others) child.kill("SIGINT");
+      expect(await Promise.all(others.map(async ({ ended }) => (await ended).code))).toEqual([0, 0]);
+      for (const name of ["b", "c"]) expect(readdirSync(join(setting.folder, name))).toEqual([]);
+    },
+  );
 
-  largeTest(
+  test(
     "a worker refuses a plan of another version, returns its job and ends; an invalid job fails",
+    { tags: "soak" },
     async () => {
       const { queue } = setting;
       const order = { zabcheck: "99.0.0", nightlyRun: "small.1", job: job("a", ["run", "register"]) };
@@ -111,7 +124,7 @@ describe.skipIf(redisHere.reason !== undefined)(redisHere.title("with a Redis"),
   const key = "zabcheck:files:a/b";
   const run = join("runs", "job", "register", "1");
 
-  test.each(sampled(["noeviction", "allkeys-lru"], (_, at) => at === 0))(
+  test.each(["noeviction", "allkeys-lru"].filter((_, at) => sized(at === 0, true)))(
     "a folder that is larger than a Redis with %s arrives unchanged, and evicts nothing",
     async (policy) => {
       const { client, folder } = setting;
@@ -161,7 +174,7 @@ describe.skipIf(redisHere.reason !== undefined)(redisHere.title("with a Redis"),
     expect(readdirSync(kept)).toContain("runs");
   });
 
-  largeTest("a job that Redis loses again and again ends without a verdict", async () => {
+  test("a job that Redis loses again and again ends without a verdict", { tags: "soak" }, async () => {
     const nightly = setting.nightly({ explorations: [{ model: "die-hard" }] });
     const evicting = setInterval(() => void setting.client.flushall(), 100);
     const { verdict, jobs } = await summaryOf(nightly).finally(() => clearInterval(evicting));

@@ -2,7 +2,6 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { largeTest } from "../../../model/testing/index.ts";
 import { findRun } from "../../../results/index.ts";
 import { main } from "../../main.ts";
 import { catchPrinted, expectSameWhenChecked, forgetPrinted, stderr, stdout } from "../../testing/printed.ts";
@@ -38,7 +37,7 @@ test("a counterexample has one verdict in the model, in its history, on an ensem
   }
 });
 
-largeTest("a replay does not pass if its history ends before the violation shows", async () => {
+test("a replay does not pass if its history ends before the violation shows", async () => {
   const { trace } = await counterexampleOf("leader-election", "no-protection");
   const counterexample = {
     ...trace.counterexample,

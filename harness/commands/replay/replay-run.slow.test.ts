@@ -10,7 +10,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import { sampled } from "../../../model/testing/index.ts";
+import { sized } from "../../../model/testing/index.ts";
 import type { Outcome } from "../../../checkers/index.ts";
 import { findRun, readRunManifest } from "../../../results/index.ts";
 import { replayOutput } from "../../../results/schemas/testing/index.ts";
@@ -87,7 +87,7 @@ test("never passes if the history differs, and says where and why", async () => 
   expect(stdout).toMatch(/^A DIFFERENT HISTORY from event 99 on: zabcheck was 0\.0\.1 and is /m);
 });
 
-test.each(sampled(["interrupted", "failed"], (_, at) => at === 0))(
+test.each(["interrupted", "failed"].filter((_, at) => sized(at === 0, true)))(
   "%s: the early end explains only a later difference",
   async (status) => {
     const endedAt = (stoppedNs: number | undefined): string =>

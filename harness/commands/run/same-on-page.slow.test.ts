@@ -2,7 +2,7 @@ import { rmSync, statSync } from "node:fs";
 import { join, relative } from "node:path";
 import * as fc from "fast-check";
 import { expect } from "vitest";
-import { sampled, sized } from "../../../model/testing/index.ts";
+import { sized } from "../../../model/testing/index.ts";
 import { findRun, readRunManifest } from "../../../results/index.ts";
 import { pageTests, type Seen } from "../../../results/page/testing/index.ts";
 import { startProcess } from "../../../results/testing/index.ts";
@@ -30,9 +30,8 @@ const choices = fc.record({
   seed: fc.integer({ min: 1, max: 9999 }),
 });
 
-for (const [ending, [options, verdictLine]] of sampled(
-  Object.entries(endings),
-  ([name]) => name === "fails",
+for (const [ending, [options, verdictLine]] of Object.entries(endings).filter(([name]) =>
+  sized(name === "fails", true),
 )) {
   test(`page and terminal have the same verdict and figures for a run that ${ending}`, () =>
     served({}, async (seen) => {

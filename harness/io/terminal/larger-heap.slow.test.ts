@@ -4,7 +4,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from "node:f
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { sampled } from "../../../model/testing/index.ts";
+import { sized } from "../../../model/testing/index.ts";
 import { packagePath } from "../../../clusters/index.ts";
 
 vi.setConfig({ testTimeout: 60_000 });
@@ -46,13 +46,10 @@ async function startLongRun() {
 }
 
 test.each(
-  sampled(
-    [
-      ["Ctrl-C", -1],
-      ["a signal for the parent alone", 1],
-    ],
-    (_, at) => at === 0,
-  ),
+  [
+    ["Ctrl-C", -1],
+    ["a signal for the parent alone", 1],
+  ].filter((_, at) => sized(at === 0, true)),
 )("a run with a larger heap ends early with a verdict after %s", async (_, sign) => {
   const { pid, ended, history, printed } = await startLongRun();
   process.kill(sign * pid, "SIGINT");

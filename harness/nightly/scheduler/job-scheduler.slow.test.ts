@@ -12,7 +12,6 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { largeTest } from "../../../model/testing/index.ts";
 import { thisOwner } from "../../../clusters/index.ts";
 import { nightlyFiles, type JobResult } from "../../../results/nightly/index.ts";
 import type { Job } from "../plan/job.ts";
@@ -92,7 +91,7 @@ function told({ results }: NightlyRunOutcome, id: string): Pick<JobResult, "stat
   return { status, verdict };
 }
 
-largeTest("every job gets its verdict, whatever the others do", async () => {
+test("every job gets its verdict, whatever the others do", { tags: "soak" }, async () => {
   const jobs = [
     job("good", ["holds"]),
     job("bad", ["violates"]),
@@ -181,23 +180,28 @@ test("keeps a violation that an interrupted job has found", async () => {
   expect([...journal.results.keys()]).toEqual(["bad"]);
 });
 
-largeTest("starts no job that would not end in time, and ends running jobs when the time is up", async () => {
-  const jobs = [
-    job("quick", ["sleeps", "100"]),
-    job("long", ["hangs"], { expectedMs: 1000 }),
-    job("late", ["holds"], { expectedMs: 60_000 }),
-  ];
-  const outcome = await nightlyRun(jobs, { budgetMs: startMsMax });
-  expect(outcome.ending).toBe("out of time");
-  expect(jobs.map(({ id }) => told(outcome, id).status)).toEqual(["done", "ended early", "not run"]);
-  expect(outcome.results.get("late")?.detail).toBe("there was no time left");
-  expect(callsOf("late")).toBe(0);
-  // Such a nightly run is finished.
-  expect(readJournal(join(folder, nightlyFiles.journal)).finished).toBe(true);
-});
+test(
+  "starts no job that would not end in time, and ends running jobs when the time is up",
+  { tags: "soak" },
+  async () => {
+    const jobs = [
+      job("quick", ["sleeps", "100"]),
+      job("long", ["hangs"], { expectedMs: 1000 }),
+      job("late", ["holds"], { expectedMs: 60_000 }),
+    ];
+    const outcome = await nightlyRun(jobs, { budgetMs: startMsMax });
+    expect(outcome.ending).toBe("out of time");
+    expect(jobs.map(({ id }) => told(outcome, id).status)).toEqual(["done", "ended early", "not run"]);
+    expect(outcome.results.get("late")?.detail).toBe("there was no time left");
+    expect(callsOf("late")).toBe(0);
+    // Such a nightly run is finished.
+    expect(readJournal(join(folder, nightlyFiles.journal)).finished).toBe(true);
+  },
+);
 
-largeTest(
+test(
   "a plan that fills its time lets a job run over, and leaves out what does not fit, up to a half",
+  { tags: "soak" },
   async () => {
     const filling = (jobs: readonly Job[]) =>
       nightlyRun(jobs, {

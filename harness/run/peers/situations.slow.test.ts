@@ -1,7 +1,6 @@
 import { expect, test } from "vitest";
 import { predict } from "../../../clusters/peers/index.ts";
 import { exploreSituations } from "../../../model/peers/index.ts";
-import { largeTest } from "../../../model/testing/index.ts";
 import { modelSituations } from "./situations.ts";
 
 const remedy = "after a change of the model, run npm run situations";
@@ -13,7 +12,7 @@ test("the model can take every move of the stored episodes", async () => {
     expect((await predict(episode)).episode, remedy).toEqual(episode);
 });
 
-largeTest("they meet every situation that the exploration finds", async () => {
+test("they meet every situation that the exploration finds", { tags: "soak" }, async () => {
   const stored = await modelSituations();
   expect(
     [...(await exploreSituations()).keys()].filter((each) => !stored.has(each)),

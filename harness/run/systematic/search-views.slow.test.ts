@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { largeRows, largeTest, sampled } from "../../../model/testing/index.ts";
+import { sized } from "../../../model/testing/index.ts";
 import { packagePath } from "../../../clusters/index.ts";
 import { type RunReport, run } from "../library.ts";
 
@@ -30,7 +30,7 @@ const group = "c0 reads, c0 joins, c1 reads, c1 joins";
 const followed = "c0 writes, c1 reads";
 
 test.concurrent.for(
-  sampled(
+  (
     [
       ["forgets", "missing-final-member", "membership", `${group}, expire c0`],
       // Its list is right until the last step changes the group.
@@ -52,38 +52,39 @@ test.concurrent.for(
         "configuration",
         `${followed}, lose getData reply 1 of c1, c0 writes`,
       ],
-    ] as const,
-    ([mistake]) => ["forgets", "container", "no-reread"].includes(mistake),
-  ),
+    ] as const
+  ).filter(([mistake]) => sized(["forgets", "container", "no-reread"].includes(mistake), true)),
 )("%s gives %s in %s after '%s'", async ([mistake, kind, workload, steps], { expect }) => {
   expect(kindsIn(await play(workload, `${views} gives-up ${mistake}`, steps))).toContain(kind);
   expect((await play(workload, `${views} gives-up`, steps)).verdict).toBe("holds");
 });
 
-largeTest("a dead copy's session waits for a successor that is slow to start", async () => {
+test("a dead copy's session waits for a successor that is slow to start", { tags: "soak" }, async () => {
   const report = await play("membership", `sleep 4; exec ${views} takes-any`, `${group}, c0 dies`);
   expect(kindsIn(report)).toContain("missing-final-member");
 });
 
-test.concurrent.for(
-  largeRows([
-    ["forgets", "violated", 0],
-    // Nobody leaves, so only a change at the end shows it.
-    ["deaf", "violated", 60_000],
-    ["", "holds", 0],
-  ] as const),
-)("under random faults, a member with '%s' gives %s", async ([mistake, verdict, keepMs], { expect }) => {
-  // A member that leaves at the wrong moment hides its mistake, so that one gets more expiries.
-  const time = mistake === "forgets" ? "24s" : "12s";
-  const faults = { faults: "freeze-client,cut-client", time, options: { keepMs } };
-  const report = await run({
-    ...common,
-    ...faults,
-    workload: "membership",
-    program: `${views} ${mistake}`,
-  });
-  expect(report.checks.find(({ name }) => name === "final-members")?.verdict).toBe(verdict);
-});
+test.concurrent.for([
+  ["forgets", "violated", 0],
+  // Nobody leaves, so only a change at the end shows it.
+  ["deaf", "violated", 60_000],
+  ["", "holds", 0],
+] as const)(
+  "under random faults, a member with '%s' gives %s",
+  { tags: "soak" },
+  async ([mistake, verdict, keepMs], { expect }) => {
+    // A member that leaves at the wrong moment hides its mistake, so that one gets more expiries.
+    const time = mistake === "forgets" ? "24s" : "12s";
+    const faults = { faults: "freeze-client,cut-client", time, options: { keepMs } };
+    const report = await run({
+      ...common,
+      ...faults,
+      workload: "membership",
+      program: `${views} ${mistake}`,
+    });
+    expect(report.checks.find(({ name }) => name === "final-members")?.verdict).toBe(verdict);
+  },
+);
 
 test.concurrent("two bad starts in a row are forgiven, and a third is an error", async ({ expect }) => {
   const starting = (name: string, bad: string): Promise<RunReport> =>
@@ -105,7 +106,7 @@ test("a step of another workload is refused", async () => {
   await expect(play("configuration", views, "c0 joins")).rejects.toThrow("has no step 'c0 joins'");
 });
 
-largeTest("the search is the default, and survives a bad start", async () => {
+test("the search is the default, and survives a bad start", { tags: "soak" }, async () => {
   const program = `COUNTER=${join(results, "search")} ${views} forgets bad-start=5`;
   const { verdict, search } = await run({ ...common, workload: "membership", program });
   expect(verdict).toBe("violated");
@@ -113,8 +114,9 @@ largeTest("the search is the default, and survives a bad start", async () => {
   expect(search?.failures).toBeUndefined();
 });
 
-largeTest(
+test(
   "a trial in which a copy lost its session without a fault is repeated, and blames nobody",
+  { tags: "soak" },
   async () => {
     const program = `COUNTER=${join(results, "stalls")} ${views} stalls=3`;
     const { verdict, search } = await run({ ...common, workload: "membership", program, time: "3s" });

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { largeRows, largeTest, sampled } from "../../../model/testing/index.ts";
+import { sized } from "../../../model/testing/index.ts";
 import { packagePath } from "../../../clusters/index.ts";
 import { readRunManifest } from "../../../results/index.ts";
 import { run } from "../library.ts";
@@ -57,22 +57,24 @@ const election = "leader-election";
 /** The holder regains its role. The request to give it up crosses its report of that. */
 const crossing = `${two}, disconnect c0, resume c0, c0 leaves, time passes`;
 
-test.concurrent.for(largeRows(["lock", election]))(
+test.concurrent.for(["lock", election])(
   "a late claim that crosses the request to give up a %s is no second holder",
+  { tags: "soak" },
   async (workload, { expect }) => {
     expect(await findingsOf(workload, "late-output quiet-release", crossing)).toEqual([]);
   },
 );
 
-test.concurrent.for(largeRows(["claims-again", "claims-again late-output"]))(
+test.concurrent.for(["claims-again", "claims-again late-output"])(
   "a claim after the response to release counts: %s",
+  { tags: "soak" },
   async (mistakes, { expect }) => {
     expect(await findingsOf("lock", mistakes, crossing)).toContain("two-holders");
   },
 );
 
 test.concurrent.for(
-  sampled(
+  (
     [
       ["no-heartbeat", "unaware-holder", "lock", `${two}, silence c0 beyond the session`],
       ["keeps-leadership", "unaware-holder", election, `${two}, freeze c0 beyond the session`],
@@ -93,27 +95,25 @@ test.concurrent.for(
       ["late-step-down", "two-holders", election, `${two}, c0 leaves`],
       ["leads-on-error warms-up", "two-holders", election, `lose exists reply 1 of c1, ${two}, c0 leaves`],
       ["crashes", "unexpected-exit", "lock", `delay exists request 1 of c1, ${two}, c0 leaves, resume c1`],
-    ] as const,
-    ([mistakes]) => mistakes === "late-step-down",
-  ),
+    ] as const
+  ).filter(([mistakes]) => sized(mistakes === "late-step-down", true)),
 )("%s gives %s, where the right program passes", async ([mistakes, kind, workload, steps]) => {
   expect(await findingsOf(workload, mistakes, steps)).toContain(kind);
   expect(await findingsOf(workload, "", steps)).toEqual([]);
 });
 
-largeTest("a program that relies on fencing may step down late", async () => {
+test("a program that relies on fencing may step down late", async () => {
   const steps = `${two}, silence c0, time passes, resume c0`;
   expect(await findingsOf("lock", "no-heartbeat fencing", steps)).toEqual([]);
 });
 
 test.concurrent.for(
-  sampled(
+  (
     [
       ["never-steps-down", '{"event": "leader", "value": false}'],
       ["fencing no-tokens", '"token": 17'],
-    ] as const,
-    (_, at) => at === 0,
-  ),
+    ] as const
+  ).filter((_, at) => sized(at === 0, true)),
 )("the error for %s says what to send", async ([mistakes, line]) => {
   await expect(findingsOf(election, mistakes, "c0 joins, c0 leaves")).rejects.toMatchObject({
     hint: expect.stringContaining(line),

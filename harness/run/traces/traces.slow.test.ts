@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test } from "vitest";
 import type { Cluster } from "../../../clusters/cluster.ts";
-import { sampled, sized } from "../../../model/testing/index.ts";
+import { sized } from "../../../model/testing/index.ts";
 import { modelHistory } from "./perform.ts";
 import {
   expectEqualPaths,
@@ -17,7 +17,7 @@ afterEach(() => cluster.stop());
 
 const inGate = ["watch-parent", "no-fencing", "takes-leadership-back", "never-released", "no-protection"];
 
-test.each(sampled(mistakes, ([, variant]) => inGate.includes(variant)))(
+test.each(mistakes.filter(([, variant]) => sized(inGate.includes(variant), true)))(
   "%s, %s: the model, its history and the embedded ensemble show the same failure",
   (name, variant) => expectSameFailure(cluster, name, variant, 1),
 );

@@ -1,8 +1,8 @@
 import { test } from "vitest";
-import { sampled } from "../../../model/testing/index.ts";
+import { sized } from "../../../model/testing/index.ts";
 import { follow, guides } from "./sessions.ts";
 
-test.each(sampled(guides, (path) => path === "docs/guides/ensemble.md"))(
+test.each(guides.filter((path) => sized(path === "docs/guides/ensemble.md", true)))(
   "the commands in %s print what it shows",
   { timeout: 600_000 },
   (path) => follow(path, "usual"),

@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from "node:
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
-import { largeTest, sampled } from "../../../model/testing/index.ts";
+import { sized } from "../../../model/testing/index.ts";
 import { startProcess, type EndedProcess } from "../../../results/testing/index.ts";
 import { installed } from "../index.ts";
 
@@ -47,21 +47,18 @@ async function unread(words: string): Promise<EndedProcess> {
 
 describe.concurrent("keeps the exit code if nobody reads the verdict", () => {
   test.each(
-    sampled<[string, number]>(
-      [
-        ["check holds.jsonl --as register", 0],
-        ["check violated.jsonl --as register", 1],
-        ["check violated.jsonl --as register --json", 1],
-        ["check nowhere.jsonl --as register", 64],
-        ["explore die-hard --no-keep", 1],
-        ["explore two-phase-commit --no-keep --processors 2", 0],
-        ["replay latest --results broken", 1],
-        ["serve --report latest --results broken", 0],
-        ["run register --time 1s --seed 1 --json", 0],
-        ["--help", 0],
-      ],
-      ([words]) => words === "check violated.jsonl --as register",
-    ),
+    [
+      ["check holds.jsonl --as register", 0],
+      ["check violated.jsonl --as register", 1],
+      ["check violated.jsonl --as register --json", 1],
+      ["check nowhere.jsonl --as register", 64],
+      ["explore die-hard --no-keep", 1],
+      ["explore two-phase-commit --no-keep --processors 2", 0],
+      ["replay latest --results broken", 1],
+      ["serve --report latest --results broken", 0],
+      ["run register --time 1s --seed 1 --json", 0],
+      ["--help", 0],
+    ].filter(([words]) => sized(words === "check violated.jsonl --as register", true)),
   )("%s: %i", async (words, code) => {
     expect(await unread(words)).toMatchObject({ code, signal: null });
   });
@@ -94,7 +91,7 @@ async function stopped(
 
 describe.concurrent("a stopped command does not report a verdict that it has not reached", () => {
   test.each(
-    sampled(
+    (
       [
         ["explore zab --reads 3 --json --no-keep", /exploring/, "SIGTERM"],
         ["explore zab --failures 6 --processors 2 --no-keep", /exploring/, "SIGTERM"],
@@ -102,20 +99,19 @@ describe.concurrent("a stopped command does not report a verdict that it has not
         ["explore zab --failures 6 --no-keep", /exploring/, "SIGHUP"],
         ["nightly long.json --results nights", /1 jobs?/, "SIGTERM"],
         ["demo --results demos", /running register/, "SIGTERM"],
-      ] as const,
-      ([, , signal]) => signal === "SIGINT",
-    ),
+      ] as const
+    ).filter(([, , signal]) => sized(signal === "SIGINT", true)),
   )("%s", async (words, working, signal) => {
     expect(await stopped(words, working, signal)).toMatchObject({ code: 2, signal: null });
   });
 
-  largeTest("shrink", async () => {
+  test("shrink", { tags: "soak" }, async () => {
     // It may have seen the run fail again by then.
     const { code } = await stopped("shrink latest --results broken", /shrinking/, "SIGTERM");
     expect([1, 2]).toContain(code);
   });
 
-  largeTest("a run is checked by what it did", async () => {
+  test("a run is checked by what it did", async () => {
     const runs = join(folder, "long", "register");
     const hasWorked = (): boolean =>
       readdirSync(runs).some((run) => statSync(join(runs, run, "history.jsonl")).size > 100_000);

@@ -11,7 +11,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { largeTest, sampled } from "../../../model/testing/index.ts";
+import { sized } from "../../../model/testing/index.ts";
 import { startProcess } from "../../../results/testing/index.ts";
 import { installed } from "../index.ts";
 
@@ -57,23 +57,24 @@ test("a user's workload holds, and its check finds its bug, again in `check` and
     code: 0,
     stdout: expect.stringMatching(/holds +nothing-lost/),
   });
-  for (const words of sampled(
-    [`${run} --variant any-version`, "check latest --workload ./counter.ts", "replay latest --yes"],
-    (_, at) => at === 0,
-  ))
+  for (const words of [
+    `${run} --variant any-version`,
+    "check latest --workload ./counter.ts",
+    "replay latest --yes",
+  ].filter((_, at) => sized(at === 0, true)))
     expect(await zabcheck(words)).toMatchObject({
       code: 1,
       stdout: expect.stringMatching(/VIOLATED +nothing-lost/),
     });
 });
 
-largeTest("a user's workload runs on real servers", async () => {
+test("a user's workload runs on real servers", { tags: "soak" }, async () => {
   const { code, stdout } = await zabcheck("run ./counter.ts --cluster docker --time 3s --rate 100");
   expect(code, stdout).toBe(0);
   expect(stdout).toMatch(/holds +nothing-lost/);
 });
 
-largeTest("a plan runs a user's workload", async () => {
+test("a plan runs a user's workload", { tags: "soak" }, async () => {
   const { code, stdout } = await zabcheck("nightly plan.json --seed 1");
   expect(code, stdout).toBe(0);
   expect(readdirSync(join(project, "zabcheck-results/nightly-example/latest/runs")).join()).toMatch(

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
-import { largeTest, sampled } from "../../../model/testing/index.ts";
+import { sized } from "../../../model/testing/index.ts";
 import { logFile } from "../../../clusters/protocol/disk/testing/index.ts";
 import type { Transaction } from "../../../model/index.ts";
 import { startProcess, type EndedProcess } from "../../../results/testing/index.ts";
@@ -80,9 +80,9 @@ test("covers every command", async () => {
 
 // Other tests of the gate start the remaining commands.
 describe.concurrent.each(
-  sampled(Object.entries(commands), ([name]) => ["reproduce", "docker"].includes(name)),
+  Object.entries(commands).filter(([name]) => sized(["reproduce", "docker"].includes(name), true)),
 )("the installed command's %s", (name, { valid, bad }) => {
-  largeTest("shows its help", async () => {
+  test("shows its help", async () => {
     const { code, stdout, stderr } = await zabcheck(name, "--help");
     expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
     expect(stdout).toContain(`Usage: zabcheck ${name}`);
@@ -104,23 +104,20 @@ describe.concurrent.each(
 
 describe.concurrent("the installed command", () => {
   test.each(
-    sampled<[string, RegExp]>(
-      [
-        ["chek", /unknown command 'chek' \(did you mean 'check'\?/],
-        ["help chek", /unknown command 'chek' \(did you mean 'check'\?/],
-        ["run", /missing required argument 'workload'/],
-        ["run registr", /unknown workload 'registr' \(did you mean 'register'\?/],
-        ["run register --faults partitoin", /unknown fault 'partitoin' \(did you mean 'partition'\?/],
-        ["nightly dokcer", /unknown plan 'dokcer' \(did you mean 'docker'/],
-        ["run register --defect reused-epoch", /use --variant/],
-        ["run lock -o mistake=watch-all", /--variant/],
-        ["explore zap", /unknown model 'zap' \(did you mean 'zab'\?/],
-        ["explore zab --serverz 3", /unknown option '--serverz' \(did you mean --servers\?/],
-        ["explore --servers 3", /expected a model before '--servers'/],
-        ["check history.jsonl --as constructor", /unknown type 'constructor'/],
-      ],
-      ([words]) => words === "chek" || words.includes("--serverz"),
-    ),
+    [
+      ["chek", /unknown command 'chek' \(did you mean 'check'\?/],
+      ["help chek", /unknown command 'chek' \(did you mean 'check'\?/],
+      ["run", /missing required argument 'workload'/],
+      ["run registr", /unknown workload 'registr' \(did you mean 'register'\?/],
+      ["run register --faults partitoin", /unknown fault 'partitoin' \(did you mean 'partition'\?/],
+      ["nightly dokcer", /unknown plan 'dokcer' \(did you mean 'docker'/],
+      ["run register --defect reused-epoch", /use --variant/],
+      ["run lock -o mistake=watch-all", /--variant/],
+      ["explore zap", /unknown model 'zap' \(did you mean 'zab'\?/],
+      ["explore zab --serverz 3", /unknown option '--serverz' \(did you mean --servers\?/],
+      ["explore --servers 3", /expected a model before '--servers'/],
+      ["check history.jsonl --as constructor", /unknown type 'constructor'/],
+    ].filter(([words]) => sized(words === "chek" || words.includes("--serverz"), true)),
   )("refuses `%s` with a hint", refuses);
 
   test("says which packages --queue needs if they are not installed", async () => {
@@ -133,7 +130,7 @@ describe.concurrent("the installed command", () => {
     }
   });
 
-  largeTest("says which package a system's client needs, before it starts anything", async () => {
+  test("says which package a system's client needs, before it starts anything", async () => {
     const { code, stderr } = await zabcheck("run", "lock", "--system", "redis");
     expect(stderr).toMatch(
       /^zabcheck: --system redis needs the package ioredis \(.*npm install ioredis\)\n$/,
@@ -141,7 +138,7 @@ describe.concurrent("the installed command", () => {
     expect(code).toBe(70);
   });
 
-  largeTest("shows the options of a model", async () => {
+  test("shows the options of a model", async () => {
     for (const words of [
       ["explore", "zab", "--help"],
       ["help", "explore", "zab"],

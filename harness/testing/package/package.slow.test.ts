@@ -4,7 +4,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { largeTest } from "../../../model/testing/index.ts";
 import { deadLinksOf, documentsIn } from "../documents/links.ts";
 import { installed } from "../index.ts";
 
@@ -92,7 +91,7 @@ test("a small check loads only what it needs", async () => {
     expect(loaded).not.toContain(`zabcheck/dist/checkers/histories/readers/${reader}.js`);
 });
 
-largeTest("a check of ZooKeeper's guarantees loads neither models nor other checkers", async () => {
+test("a check of ZooKeeper's guarantees loads neither models nor other checkers", async () => {
   const text = readFileSync(join(folder, storedRun, "history.jsonl"), "utf8");
   writeFileSync(join(folder, "own.jsonl"), text.replace(/"as":"[^"]*"/, '"as":"zookeeper"'));
   const loaded = await loadedBy("check", "own.jsonl");
@@ -103,7 +102,7 @@ largeTest("a check of ZooKeeper's guarantees loads neither models nor other chec
   expect(loaded.filter((url) => forOtherFiles.test(url))).toEqual([]);
 });
 
-largeTest("a small exploration loads neither the checkers of histories nor the bundler", async () => {
+test("a small exploration loads neither the checkers of histories nor the bundler", async () => {
   const loaded = await loadedBy("explore", "two-phase-commit", "--results", "explored");
   expect(loaded).toContain("zabcheck/dist/checkers/models/exploration/explore.js");
   expect(
@@ -117,16 +116,13 @@ test("--version loads no command", async () => {
   expect(loaded.filter((url) => /\/harness\/commands\/(?!index)/.test(url))).toEqual([]);
 });
 
-largeTest(
-  "the verdict on a stored run needs neither Docker's client nor the libraries that draw charts",
-  async () => {
-    const packages = new Set((await loadedBy("check", storedRun)).map((url) => url.split("/")[0]));
-    expect([...packages]).toContain("zabcheck");
-    for (const heavy of ["dockerode", "rolldown"]) expect([...packages]).not.toContain(heavy);
-  },
-);
+test("the verdict on a stored run needs neither Docker's client nor the libraries that draw charts", async () => {
+  const packages = new Set((await loadedBy("check", storedRun)).map((url) => url.split("/")[0]));
+  expect([...packages]).toContain("zabcheck");
+  for (const heavy of ["dockerode", "rolldown"]) expect([...packages]).not.toContain(heavy);
+});
 
-largeTest("the installed command runs an ensemble and stores the run in the current folder", async () => {
+test("the installed command runs an ensemble and stores the run in the current folder", async () => {
   const zabcheck = join(folder, "node_modules", ".bin", "zabcheck");
   const stdout = await run(
     zabcheck,

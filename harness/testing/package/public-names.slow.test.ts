@@ -5,7 +5,6 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { largeTest } from "../../../model/testing/index.ts";
 import { installed } from "../index.ts";
 
 /**
@@ -154,7 +153,7 @@ test("each entry exports exactly the public names", () => {
   }
 });
 
-largeTest("a program that uses the installed package compiles and runs", async () => {
+test("a program that uses the installed package compiles and runs", async () => {
   const lines = Object.entries(publicNames).map(([entry, { values, types }]) => {
     const names = [...wordsOf(values), ...wordsOf(types).map((name) => `type ${name}`)];
     return `import { ${names.map((name) => `${name} as ${entry.replace("/", "_")}_${name.replace("type ", "")}`).join(", ")} } from "zabcheck/${entry}";`;

@@ -11,7 +11,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { largeTest, sampled } from "../../../model/testing/index.ts";
+import { sized } from "../../../model/testing/index.ts";
 import { startProcess } from "../../../results/testing/index.ts";
 import { installed } from "../index.ts";
 
@@ -74,17 +74,19 @@ test("escape codes in a key or in a file's name do not reach the terminal", () =
   const name = "\u001B]0;title\u0007\u009B2J";
   save(name, ours.map((line) => JSON.stringify(line).replace("è", "\\u001b[2J\u009B2J")).join("\n"));
   save("plan.json", JSON.stringify({ [name]: 1 }));
-  for (const words of sampled(
-    [`check ${name} --verbose`, `check ${name} --json`, `check ${name}x`, "nightly plan.json"],
-    (_, at) => at === 0,
-  )) {
+  for (const words of [
+    `check ${name} --verbose`,
+    `check ${name} --json`,
+    `check ${name}x`,
+    "nightly plan.json",
+  ].filter((_, at) => sized(at === 0, true))) {
     const { stdout, stderr } = zabcheck(words);
     expect(stdout + stderr).toContain("\\u009b2J");
     expect(stdout + stderr).not.toMatch(/(?!\n)\p{Cc}/u);
   }
 });
 
-largeTest("a run that cannot write ends with one line, becomes the latest, and can be checked", () => {
+test("a run that cannot write ends with one line, becomes the latest, and can be checked", () => {
   expect(zabcheck("run register --time 2s --rate 100 --seed 1").status).toBe(0);
   const { status, stderr } = zabcheck(
     "run register --time 2s --seed 2 --variant commit-without-quorum --quiet",
@@ -99,7 +101,7 @@ largeTest("a run that cannot write ends with one line, becomes the latest, and c
   expect(zabcheck("check latest").status).toBe(2);
 });
 
-largeTest("disks whose collection has not finished are not compared", () => {
+test("disks whose collection has not finished are not compared", () => {
   expect(zabcheck("run register --time 2s --rate 100 --seed 1").status).toBe(0);
   const run = join(folder, "zabcheck-results/latest");
   for (const server of ["s1", "s2", "s3"])
@@ -121,7 +123,7 @@ test("a report that cannot be written leaves the previous one, and a link to a r
   expect(readdirSync(folder).toSorted()).toEqual(["history.jsonl", "link.html", "page.html"]);
 });
 
-largeTest("nightly runs that start together do not share a directory", async () => {
+test("nightly runs that start together do not share a directory", async () => {
   save("plan.json", '{"explorations": [{"model": "two-phase-commit"}]}');
   const ended = await Promise.all(
     [1, 2, 3].map(() => startProcess(command, ["nightly", "plan.json", "--json"], folder).ended),

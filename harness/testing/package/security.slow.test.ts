@@ -3,7 +3,6 @@ import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync, wri
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from "vitest";
-import { largeTest } from "../../../model/testing/index.ts";
 import { recorded } from "../../../clusters/capture/testing/index.ts";
 import { ServedCluster } from "../../../clusters/index.ts";
 import { readRunManifest } from "../../../results/index.ts";
@@ -143,7 +142,7 @@ describe("a planted secret is in no file and no output", () => {
     }
   });
 
-  largeTest("of a nightly run with a failing program", async () => {
+  test("of a nightly run with a failing program", async () => {
     const run = { workload: "lock", time: "1s", clients: 1, program: echoing("planted-10") };
     await zabcheck("nightly", fileWith("plan.json", JSON.stringify({ name: "p", runs: [run] })), "--verbose");
     expect(readFileSync(join(results, "nightly-p/latest/junit.xml"), "utf8")).toContain("REDACTED");

@@ -11,7 +11,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { sampled } from "../../../model/testing/index.ts";
+import { sized } from "../../../model/testing/index.ts";
 import type { Verdict } from "../../../checkers/index.ts";
 import { readExploration, readRunManifest } from "../../../results/index.ts";
 import { type NightlySummary, readPlannedNightlyRun, readSummary } from "../../../results/nightly/index.ts";
@@ -213,6 +213,6 @@ describe.each(commits)("what %s stored", (commit) => {
   });
   afterEach(() => rmSync(project, { recursive: true }));
 
-  for (const [name, open] of sampled(Object.entries(tests), ([each]) => !longTests.has(each)))
+  for (const [name, open] of Object.entries(tests).filter(([each]) => sized(!longTests.has(each), true)))
     test(`opens: ${name}`, open);
 });

@@ -2,7 +2,6 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeEach, expect, test } from "vitest";
-import { largeTest } from "../../../model/testing/index.ts";
 import { main } from "../../main.ts";
 import { catchPrinted, forgetPrinted, stderr, stdout } from "../../testing/printed.ts";
 
@@ -37,7 +36,7 @@ test("an application that fails at its start gets one line with its last words",
   expect(stderr).toMatch(/ended with exit code 3 before it got a response; it last wrote "no such topic"/);
 });
 
-largeTest("one that fails later is a violation", async () => {
+test("one that fails later is a violation", { tags: "soak" }, async () => {
   expect(await run("--app", `timeout 5 ${counter}`, "--time", "6s")).toBe(1);
   expect(stdout).toMatch(/VIOLATED +application +the application ended with exit code 124/);
 });

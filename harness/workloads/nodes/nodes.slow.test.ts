@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test, vi } from "vitest";
-import { largeTest, sampled } from "../../../model/testing/index.ts";
+import { sized } from "../../../model/testing/index.ts";
 import { readRunManifest } from "../../../results/index.ts";
 import { analyzeRun } from "../../run/analysis/analyze-run.ts";
 import { type RunReport, type RunRequest, run } from "../../run/library.ts";
@@ -20,8 +20,9 @@ function runTwo(command: string, options: Partial<RunRequest>): Promise<RunRepor
 const verdictOf = ({ checks }: RunReport, name: string) => checks.find((each) => each.name === name)!;
 const deposing = (act: string) => [`${act} node leader`, "wait 6s", "heal", "wait 500ms", "end"];
 
-largeTest(
+test(
   "a probe passes a leader that steps down in time, under faults on both sides of its real timeout",
+  { tags: "soak" },
   async () => {
     const report = await runTwo(candidate(), { probe, faults: "cut-client", time: "1s" });
     expect(report.verdict).toBe("holds");
@@ -38,13 +39,12 @@ largeTest(
 
 describe.concurrent("a probe", () => {
   test.for(
-    sampled(
+    (
       [
         ["cut", ["stays"]],
         ["freeze", []],
-      ] as const,
-      (_, at) => at === 0,
-    ),
+      ] as const
+    ).filter((_, at) => sized(at === 0, true)),
   )("shows two leaders after the step %s, and names both and the fault", async ([act, mistakes]) => {
     const report = await runTwo(candidate(...mistakes), { probe, schedule: deposing(act) });
     const { verdict, detail } = verdictOf(report, "OneLeader");
@@ -53,7 +53,7 @@ describe.concurrent("a probe", () => {
     expect((await analyzeRun(report.directory)).verdicts).toEqual(report.checks);
   });
 
-  largeTest("may print roles, each of which is aimed at", async () => {
+  test("may print roles, each of which is aimed at", { tags: "soak" }, async () => {
     const roles = `echo holds own-$ZABCHECK_NODE; if ${probe}; then echo holds shared; fi`;
     const schedule = ["freeze node leader:shared", "wait 6s", "heal", "end"];
     const report = await runTwo(candidate(), { probe: roles, schedule });
@@ -62,13 +62,13 @@ describe.concurrent("a probe", () => {
     );
   });
 
-  largeTest("earns no pass while the leader never changes", async () => {
+  test("earns no pass while the leader never changes", { tags: "soak" }, async () => {
     const report = await runTwo(candidate("stays"), { probe, faults: "none", time: "1s" });
     expect(report.verdict).toBe("unknown");
     expect(verdictOf(report, "OneLeader").detail).toMatch(/^not exercised: .*a second leader/);
   });
 
-  largeTest("that never answers for one node earns no pass", async () => {
+  test("that never answers for one node earns no pass", { tags: "soak" }, async () => {
     const nodes = { a: candidate(), b: candidate(), c: `sleep 2; ${candidate()}` };
     const hanging = `test $ZABCHECK_NODE = c && sleep 600; ${probe}`;
     const report = await runTwo("", { nodes, probe: hanging, faults: "none", time: "1s" });
@@ -78,14 +78,14 @@ describe.concurrent("a probe", () => {
     });
   });
 
-  largeTest("that hangs shows no leader", async () => {
+  test("that hangs shows no leader", { tags: "soak" }, async () => {
     const hanging = `test -e "$ZABCHECK_DATA/hang" && sleep 600; ${probe}`;
     const app = 'touch "$ZABCHECK_DATA/hang"';
     const report = await runTwo(candidate(), { probe: hanging, app, faults: "none", time: "1s" });
     expect(verdictOf(report, "SomebodyWillLead").verdict).toBe("violated");
   });
 
-  largeTest("shows two leaders in a long cut that overlaps with a short one", async () => {
+  test("shows two leaders in a long cut that overlaps with a short one", { tags: "soak" }, async () => {
     const cut = { family: "cut-client", startMs: 0, plan: { target: "leader" } } as const;
     const schedule = [500, 9000].map((holdMs) => ({ ...cut, holdMs }));
     const report = await runTwo(candidate("stays"), { probe, schedule, time: "1s" });
@@ -100,18 +100,22 @@ describe.concurrent("a probe", () => {
 });
 
 describe.concurrent("a node", () => {
-  largeTest("that was killed starts again, and the owner of --election counts as the leader", async () => {
-    const report = await runTwo(candidate(), {
-      election: "/leader",
-      schedule: ["wait 500ms", ...deposing("kill")],
-    });
-    expect(report.verdict).toBe("holds");
-    const [, killed] = /^kill node ([ab])$/.exec(report.evidence!.faults[0]!.label)!;
-    const log = readFileSync(join(report.directory, `${killed}.log`), "utf8");
-    expect(log).toMatch(/^ +\d+\.\d{3} I lead\n[^]* I follow\n/);
-  });
+  test(
+    "that was killed starts again, and the owner of --election counts as the leader",
+    { tags: "soak" },
+    async () => {
+      const report = await runTwo(candidate(), {
+        election: "/leader",
+        schedule: ["wait 500ms", ...deposing("kill")],
+      });
+      expect(report.verdict).toBe("holds");
+      const [, killed] = /^kill node ([ab])$/.exec(report.evidence!.faults[0]!.label)!;
+      const log = readFileSync(join(report.directory, `${killed}.log`), "utf8");
+      expect(log).toMatch(/^ +\d+\.\d{3} I lead\n[^]* I follow\n/);
+    },
+  );
 
-  largeTest("whose session we end, or whose reply we lose, accuses no server", async () => {
+  test("whose session we end, or whose reply we lose, accuses no server", { tags: "soak" }, async () => {
     const schedule = [
       "lose-reply node a",
       "expire node a",
@@ -134,21 +138,25 @@ describe.concurrent("a node", () => {
     });
   });
 
-  largeTest("can give its own verdict when it is asked to end, also behind another command", async () => {
-    const judge = `true; sh -c 'trap "echo broken; exit 3" TERM; ${candidate()} & wait'`;
-    const report = await runTwo(judge, { faults: "none", time: "500ms" });
-    expect(verdictOf(report, "application").detail).toMatch(
-      /^[ab] ended with exit code 3 when it was asked to end; it last wrote "broken"/,
-    );
-  });
+  test(
+    "can give its own verdict when it is asked to end, also behind another command",
+    { tags: "soak" },
+    async () => {
+      const judge = `true; sh -c 'trap "echo broken; exit 3" TERM; ${candidate()} & wait'`;
+      const report = await runTwo(judge, { faults: "none", time: "500ms" });
+      expect(verdictOf(report, "application").detail).toMatch(
+        /^[ab] ended with exit code 3 when it was asked to end; it last wrote "broken"/,
+      );
+    },
+  );
 
-  largeTest("that dies in the background is missing, also without a fault", async () => {
+  test("that dies in the background is missing, also without a fault", { tags: "soak" }, async () => {
     const dying = `${candidate()} & (sleep 8; kill -9 $!) &`;
     const report = await runTwo("", { nodes: { a: candidate(), b: dying }, faults: "none", time: "9s" });
     expect(verdictOf(report, "nodes-return").detail).toMatch(/^b has not connected again/);
   });
 
-  largeTest("earns no pass if only one of its two sessions returns", async () => {
+  test("earns no pass if only one of its two sessions returns", { tags: "soak" }, async () => {
     const second = `mkdir "$ZABCHECK_DATA/$ZABCHECK_NODE.ran" && ${candidate()} &`;
     const schedule = ["wait 2s", "kill node b", "wait 500ms", "end"];
     const report = await runTwo(`${second} ${candidate()}`, { schedule });
@@ -158,20 +166,24 @@ describe.concurrent("a node", () => {
     });
   });
 
-  largeTest("ends the run if it was the last, and fails", async () => {
+  test("ends the run if it was the last, and fails", { tags: "soak" }, async () => {
     const nodes = { a: candidate("crashes") };
     const report = await runTwo("", { nodes, schedule: ["expire node a", "wait 1s"], time: "1h" });
     expect(verdictOf(report, "application").verdict).toBe("violated");
   });
 
-  largeTest("that stays away after a cut is a violation, although the next kill brings it back", async () => {
-    const nodes = { a: candidate(), b: `${candidate("crashes")}; sleep 600` };
-    const report = await runTwo("", {
-      nodes,
-      schedule: ["expire node b", "wait 2s", "kill node b", "heal", "end"],
-    });
-    expect(verdictOf(report, "nodes-return").detail).toMatch(/^b has not connected again/);
-  });
+  test(
+    "that stays away after a cut is a violation, although the next kill brings it back",
+    { tags: "soak" },
+    async () => {
+      const nodes = { a: candidate(), b: `${candidate("crashes")}; sleep 600` };
+      const report = await runTwo("", {
+        nodes,
+        schedule: ["expire node b", "wait 2s", "kill node b", "heal", "end"],
+      });
+      expect(verdictOf(report, "nodes-return").detail).toMatch(/^b has not connected again/);
+    },
+  );
 
   test("that does not start is quoted with its last error", async () => {
     const failing = "echo 'FATAL: no such data directory'; echo shutting down; exit 1";
@@ -187,15 +199,19 @@ describe.concurrent("a node", () => {
     expect(readFileSync(told, "utf8")).toBe("b apply\nb undo\n");
   });
 
-  largeTest("that never returns is a violation, and so is a system without a leader", async () => {
-    const once = `mkdir "$ZABCHECK_DATA/$ZABCHECK_NODE.ran" || exec sleep 600; ${candidate("resigns")}`;
-    const schedule = ["cut node a", "kill node b", "wait 5s", "end"];
-    const report = await runTwo(once, { probe, schedule });
-    expect(verdictOf(report, "nodes-return").detail).toMatch(
-      /^b has not connected again, [\d.]+ s after all/,
-    );
-    expect(verdictOf(report, "SomebodyWillLead").verdict).toBe("violated");
-  });
+  test(
+    "that never returns is a violation, and so is a system without a leader",
+    { tags: "soak" },
+    async () => {
+      const once = `mkdir "$ZABCHECK_DATA/$ZABCHECK_NODE.ran" || exec sleep 600; ${candidate("resigns")}`;
+      const schedule = ["cut node a", "kill node b", "wait 5s", "end"];
+      const report = await runTwo(once, { probe, schedule });
+      expect(verdictOf(report, "nodes-return").detail).toMatch(
+        /^b has not connected again, [\d.]+ s after all/,
+      );
+      expect(verdictOf(report, "SomebodyWillLead").verdict).toBe("violated");
+    },
+  );
 });
 
 describe.concurrent("the verify command", () => {
@@ -214,12 +230,12 @@ describe.concurrent("the verify command", () => {
     expect(report.evidence!.spared).toEqual(["a"]);
   });
 
-  largeTest("must not overwrite the run's history", async () => {
+  test("must not overwrite the run's history", { tags: "soak" }, async () => {
     const verify = 'echo > "$ZABCHECK_FOLDER/history.jsonl"';
     await expect(runTwo(candidate(), { ...quick, verify })).rejects.toThrow("the run's own history");
   });
 
-  largeTest("runs after the load has stopped", async () => {
+  test("runs after the load has stopped", { tags: "soak" }, async () => {
     const app = 'while :; do echo >> "$ZABCHECK_DATA/load"; sleep 0.05; done';
     const verify = 'cd "$ZABCHECK_DATA"; cp load old; sleep 1; cmp load old';
     expect((await runTwo(candidate(), { ...quick, app, verify })).verdict).toBe("holds");
@@ -231,7 +247,7 @@ describe.concurrent("the verify command", () => {
     );
   });
 
-  largeTest("ends with an interruption, which is no violation", async () => {
+  test("ends with an interruption, which is no violation", { tags: "soak" }, async () => {
     const [interruption, begun] = [new AbortController(), join(results, "begun")];
     const { signal } = interruption;
     const running = runTwo(candidate(), { ...quick, verify: `touch ${begun}; sleep 600`, signal });

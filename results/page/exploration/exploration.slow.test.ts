@@ -8,7 +8,7 @@ import type { ModelDefinition } from "../../../model/index.ts";
 import { storeExploration } from "../../exploration/index.ts";
 import { pageTests } from "../testing/index.ts";
 
-const { store, served, inlined, test, largeTest } = pageTests();
+const { store, served, inlined, test } = pageTests();
 
 const host = { platform: "linux", release: "", architecture: "", processors: 1, memoryBytes: 1, node: "" };
 
@@ -172,7 +172,7 @@ test("a recipe's diagram shows ZooKeeper, the lost reply, the guards and the goa
   });
 });
 
-largeTest("a counterexample has no flaw on a laptop or on a phone, light or dark", async () => {
+test("a counterexample has no flaw on a laptop or on a phone, light or dark", async () => {
   for (const [id, scheme] of [
     [halfQuorum, "light"],
     [noProtection, "dark"],

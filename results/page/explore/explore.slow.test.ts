@@ -6,7 +6,7 @@ import { models } from "../../../model/registry.ts";
 import { zabModel } from "../../../model/zab/index.ts";
 import { pageTests } from "../testing/index.ts";
 
-const { store, served, test, largeTest } = pageTests();
+const { store, served, test } = pageTests();
 
 test("a model is explored by hand: steps, back, branches, and the address is the path", async () => {
   await served({ hash: "#/explore" }, async ({ page, text, go }) => {
@@ -37,28 +37,32 @@ test("a model is explored by hand: steps, back, branches, and the address is the
   });
 });
 
-largeTest("properties are checked, and a path to a violation is found and saved as a trace", async () => {
-  await served({ hash: "#/explore/zab?variant=half-quorum&pane=properties" }, async ({ page, text }) => {
-    await text("half of the servers count as a quorum");
-    await page.getByLabel("what to look for").selectOption("Agreement");
-    await page.getByRole("button", { name: "Find" }).click();
-    const broken = page.locator(".property.violated").first();
-    expect(await broken.innerText()).toContain("Agreement violated");
-    expect(await page.locator("h1").innerText()).toMatch(/: two orders$/);
-    await page.getByRole("button", { name: "Undo" }).click();
-    await page.getByRole("link", { name: "violates Agreement" }).click();
-    expect(await broken.innerText()).toContain("Agreement violated");
-    await page.getByRole("tab", { name: "Save" }).click();
-    const download = page.waitForEvent("download");
-    await page.getByRole("button", { name: "trace" }).click();
-    const file = join(store, "..", "trace.json");
-    writeFileSync(file, readFileSync(await (await download).path()));
-    const replayed = replay(zabModel, asTrace(JSON.parse(readFileSync(file, "utf8")), file));
-    expect(replayed).toMatchObject({ outcome: "broken", differs: false });
-  });
-});
+test(
+  "properties are checked, and a path to a violation is found and saved as a trace",
+  { tags: "soak" },
+  async () => {
+    await served({ hash: "#/explore/zab?variant=half-quorum&pane=properties" }, async ({ page, text }) => {
+      await text("half of the servers count as a quorum");
+      await page.getByLabel("what to look for").selectOption("Agreement");
+      await page.getByRole("button", { name: "Find" }).click();
+      const broken = page.locator(".property.violated").first();
+      expect(await broken.innerText()).toContain("Agreement violated");
+      expect(await page.locator("h1").innerText()).toMatch(/: two orders$/);
+      await page.getByRole("button", { name: "Undo" }).click();
+      await page.getByRole("link", { name: "violates Agreement" }).click();
+      expect(await broken.innerText()).toContain("Agreement violated");
+      await page.getByRole("tab", { name: "Save" }).click();
+      const download = page.waitForEvent("download");
+      await page.getByRole("button", { name: "trace" }).click();
+      const file = join(store, "..", "trace.json");
+      writeFileSync(file, readFileSync(await (await download).path()));
+      const replayed = replay(zabModel, asTrace(JSON.parse(readFileSync(file, "utf8")), file));
+      expect(replayed).toMatchObject({ outcome: "broken", differs: false });
+    });
+  },
+);
 
-largeTest("a path keeps its violation when it continues, and its trace replays as one", async () => {
+test("a path keeps its violation when it continues, and its trace replays as one", async () => {
   await served({ hash: "#/explore/leader-election?variant=lead-when-notified" }, async ({ page, text }) => {
     await page.getByLabel("what to look for").selectOption("OneLeader");
     await page.getByRole("button", { name: "Find" }).click();
@@ -83,7 +87,7 @@ largeTest("a path keeps its violation when it continues, and its trace replays a
   });
 });
 
-largeTest("the histories of clients are checked by hand, too", async () => {
+test("the histories of clients are checked by hand, too", { tags: "soak" }, async () => {
   const hash = "#/explore/zab?variant=stale-read";
   await served({ hash }, async ({ page }) => {
     await page.getByLabel("what to look for").selectOption("ReadsLinearizable");
@@ -107,7 +111,7 @@ test("a search blocks no step, can be cancelled, and ends with its path", async 
   });
 });
 
-largeTest("a search ends when the reader leaves its page", async () => {
+test("a search ends when the reader leaves its page", async () => {
   await served({ hash: "#/explore/zab?p.servers=5" }, async ({ page, go }) => {
     await page.getByLabel("what to look for").selectOption("Agreement");
     const started = page.waitForEvent("worker");

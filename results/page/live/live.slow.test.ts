@@ -7,7 +7,7 @@ import { RunDirectory } from "../../store/run-directory.ts";
 import { pageTests } from "../testing/index.ts";
 import { manifestFor } from "../testing/store.ts";
 
-const { store, served, test, largeTest } = pageTests();
+const { store, served, test } = pageTests();
 
 test("follows a run from its start to its verdict, beginning at the list", async () => {
   await served({}, async ({ page, text }) => {
@@ -68,7 +68,7 @@ test("follows an exploration, and says so if it was killed", async () => {
   });
 });
 
-largeTest("the page stays open and continues once the address of a restarted server is opened", async () => {
+test("the page stays open and continues once the address of a restarted server is opened", async () => {
   const run = RunDirectory.create(
     store,
     manifestFor({ status: "running", endedAt: null, outcome: null, verdicts: [] }),
@@ -116,7 +116,7 @@ test("a run that was killed shows what it wrote, up to the line that was torn", 
   });
 });
 
-largeTest("any number of tabs follow a run", async () => {
+test("any number of tabs follow a run", async () => {
   const run = RunDirectory.create(
     store,
     manifestFor({ status: "running", endedAt: null, outcome: null, verdicts: [] }),

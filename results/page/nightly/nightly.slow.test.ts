@@ -9,7 +9,7 @@ import { manifestFor } from "../testing/store.ts";
 import { beginNightlyRun, topics, type WrittenNightlyRun } from "../testing/nightly.ts";
 import { pageTests, type Seen } from "../testing/index.ts";
 
-const { store, served, inlined, reported, opened, test, largeTest } = pageTests();
+const { store, served, inlined, reported, opened, test } = pageTests();
 
 const hostile = `</script><script>document.title = "owned"</script>\u202Egnp`;
 const idOf = ({ directory }: WrittenNightlyRun): string => `nightly-release/${basename(directory)}`;
@@ -91,7 +91,7 @@ test("a nightly run shows its matrix, what broke, what is new, and each cell's h
   });
 });
 
-largeTest("a nightly run is followed while it runs, and after its command was stopped", async () => {
+test("a nightly run is followed while it runs, and after its command was stopped", async () => {
   const nightlyRun = beginNightlyRun(store, "2026-02-01T22:00:00.000Z");
   const [first, second] = nightlyRun.plan.jobs;
   const at = new Date().toISOString();
@@ -165,7 +165,7 @@ test("the Code tab puts a changed method that never ran first, and links to JaCo
   });
 });
 
-largeTest("the link of a failure opens its run at that incident, from disk and from the server", async () => {
+test("the link of a failure opens its run at that incident, from disk and from the server", async () => {
   const nightlyRun = beginNightlyRun(store, "2026-04-01T22:00:00.000Z");
   const { id } = nightlyRun.plan.jobs[0]!;
   for (const job of nightlyRun.plan.jobs) nightlyRun.end(job.id, job.id === id ? "violated" : "holds");

@@ -2,7 +2,7 @@ import { appendFileSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Page } from "playwright-core";
 import { beforeAll, expect } from "vitest";
-import { sampled } from "../../../model/testing/index.ts";
+import { sized } from "../../../model/testing/index.ts";
 import type { StoredFinding } from "../../../model/findings/index.ts";
 import type { Verdict } from "../../../checkers/index.ts";
 import { storedFinding } from "../../../checkers/verdicts/sentences/index.ts";
@@ -15,7 +15,7 @@ import { RunDirectory } from "../../store/run-directory.ts";
 import { pageTests } from "../testing/index.ts";
 import { manifestFor } from "../testing/store.ts";
 
-const { store, served, inlined, test, largeTest } = pageTests();
+const { store, served, inlined, test } = pageTests();
 
 const hostile = `</script><script>document.title="owned"</script>\u202Egnp.exe`;
 let id = "";
@@ -280,7 +280,7 @@ test("the search finds what a report cites", async () => {
   });
 });
 
-largeTest("a partition names its links, and draws them between the rows of its servers", async () => {
+test("a partition names its links, and draws them between the rows of its servers", async () => {
   const pictures = new Set<string>();
   for (const [cuts, named] of [
     [[["s1", "s2"]], "s1→s2"],
@@ -309,34 +309,31 @@ largeTest("a partition names its links, and draws them between the rows of its s
   expect(pictures.size).toBe(2);
 });
 
-largeTest(
-  "the timeline moves by hand, by keyboard and by its buttons, also on a small dark screen",
-  async () => {
-    const small = { hash: `#/run/${id}?from=1&to=2`, width: 390, scheme: "dark" } as const;
-    await served(small, async ({ page, text }) => {
-      await text("1.00 s to 2.00 s");
-      const rows = page.locator("#timeline .rows");
-      await rows.focus();
-      // Each key comes while the last one's movement is still under way.
-      for (const key of ["ArrowRight", "ArrowRight", "ArrowLeft"]) await page.keyboard.press(key);
-      await text("1.25 s to 2.25 s");
-      await page.keyboard.press("Enter");
-      await text(/"data": "value 125"/);
-      await page.keyboard.press("Escape");
-      await page.keyboard.press("Home");
-      await text("0.00 s to 3.99 s");
-      await page.getByRole("button", { name: "Go to the violation" }).click();
-      await text(/^3\.0\d+ s to 3\.\d+ s$/);
-      await page.getByRole("button", { name: "Whole run" }).click();
-      await text("0.00 s to 3.99 s");
-      await clickOperations(page, 0.6, 0.3);
-      await text("Request");
-      expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(390);
-    });
-  },
-);
+test("the timeline moves by hand, by keyboard and by its buttons, also on a small dark screen", async () => {
+  const small = { hash: `#/run/${id}?from=1&to=2`, width: 390, scheme: "dark" } as const;
+  await served(small, async ({ page, text }) => {
+    await text("1.00 s to 2.00 s");
+    const rows = page.locator("#timeline .rows");
+    await rows.focus();
+    // Each key comes while the last one's movement is still under way.
+    for (const key of ["ArrowRight", "ArrowRight", "ArrowLeft"]) await page.keyboard.press(key);
+    await text("1.25 s to 2.25 s");
+    await page.keyboard.press("Enter");
+    await text(/"data": "value 125"/);
+    await page.keyboard.press("Escape");
+    await page.keyboard.press("Home");
+    await text("0.00 s to 3.99 s");
+    await page.getByRole("button", { name: "Go to the violation" }).click();
+    await text(/^3\.0\d+ s to 3\.\d+ s$/);
+    await page.getByRole("button", { name: "Whole run" }).click();
+    await text("0.00 s to 3.99 s");
+    await clickOperations(page, 0.6, 0.3);
+    await text("Request");
+    expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(390);
+  });
+});
 
-largeTest("a large history opens from its columns, unless it has changed since", async () => {
+test("a large history opens from its columns, unless it has changed since", async () => {
   const ballast = { process: "watches", type: "info", f: "event", value: "x".repeat(500_000) } as const;
   const events = [...history(), ...Array.from({ length: 33 }, () => ({ ...ballast, index: 0, time: 4e9 }))];
   const { id, run } = storeRun(events, { seed: 2 });
@@ -359,7 +356,7 @@ largeTest("a large history opens from its columns, unless it has changed since",
   });
 });
 
-largeTest("messages between servers are arrows that say what they carry", async () => {
+test("messages between servers are arrows that say what they carry", async () => {
   const builder = new HistoryBuilder().invoke(0, "sync", null).at(2e9).ok(0, null);
   const { id, run } = storeRun(builder.events, { seed: 3, logsZeroMs: 0, messagesZeroMs: 5000 });
   for (const server of ["s1", "s2"]) {
@@ -460,7 +457,7 @@ const withoutOperations: { readonly [what: string]: Partial<Verdict> } = {
   },
 };
 
-for (const [what, evidence] of sampled(Object.entries(withoutOperations), (_, at) => at === 0)) {
+for (const [what, evidence] of Object.entries(withoutOperations).filter((_, at) => sized(at === 0, true))) {
   test(`a violation by ${what} opens in focus, too`, async () => {
     const violation = { summary: "It is wrong.", events: [] };
     const verdicts: readonly Verdict[] = [

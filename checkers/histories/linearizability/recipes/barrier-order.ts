@@ -2,7 +2,7 @@ import { type Barrier, type BarrierCall, type PlaceId, barrier } from "../../../
 import { type Witness, anyState } from "../verify.ts";
 import type { IntervalCall } from "./decide.ts";
 
-export type Call = IntervalCall & { readonly argument: BarrierCall };
+export type CallAtBarrier = IntervalCall & { readonly argument: BarrierCall };
 type Fit = (one: BarrierCall, other: BarrierCall) => boolean;
 
 /** Two arrivals cannot be in one round if one exits before the other departs. `calls` are in call order. */
@@ -32,7 +32,7 @@ interface Node {
 const grace = 32;
 
 /** Proposes an order, depth first. An arrival that has no round by its return forms one at once. */
-export function proposeRounds(calls: readonly Call[], deadline: number): Witness | undefined {
+export function proposeRounds(calls: readonly CallAtBarrier[], deadline: number): Witness | undefined {
   const fit = fitOf(calls);
   const due = [...calls.keys()]
     .filter((at) => calls[at]!.return < Infinity)
@@ -89,7 +89,7 @@ export function proposeRounds(calls: readonly Call[], deadline: number): Witness
 }
 
 /** For each arrival that is due: the others that are open then, those that return first before the rest. */
-function openArrivals(calls: readonly Call[], due: readonly number[]): (readonly number[])[] {
+function openArrivals(calls: readonly CallAtBarrier[], due: readonly number[]): (readonly number[])[] {
   const arrivals = [...calls.keys()].filter((at) => calls[at]!.f === "arrive");
   const ends = calls.map((call) => call.return);
   for (const [number, at] of arrivals.entries())
@@ -104,11 +104,11 @@ function openArrivals(calls: readonly Call[], due: readonly number[]): (readonly
   });
 }
 
-function witnessOf(last: Node, calls: readonly Call[]): Witness {
+function witnessOf(last: Node, calls: readonly CallAtBarrier[]): Witness {
   const path: Node[] = [];
   for (let node = last; node.previous !== undefined; node = node.previous) path.push(node);
   // Comparing states is dear, and most calls have only one.
-  const hasChoice = ({ argument: { id, isOptional, replaces = [] } }: Call): boolean =>
+  const hasChoice = ({ argument: { id, isOptional, replaces = [] } }: CallAtBarrier): boolean =>
     isOptional === true || replaces.some((other) => other !== id);
   const states = path.reverse().map(({ at, state }) => (hasChoice(calls[at]!) ? state : anyState));
   return { order: path.map(({ at }) => at), states };

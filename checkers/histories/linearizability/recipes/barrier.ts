@@ -5,14 +5,14 @@ import {
   type SequentialSpecification,
   barrier,
 } from "../../../../model/sequential/index.ts";
-import { type Call, fitOf, proposeRounds } from "./barrier-order.ts";
+import { type CallAtBarrier, fitOf, proposeRounds } from "./barrier-order.ts";
 import { decideCalls, earliestFailure } from "./decide.ts";
 
 /** A call that no rounds allow, and how many were `there`, unless that was enough. */
 export type EarlyPass<Early> = { readonly call: Early; readonly there?: number; readonly isUndecided?: true };
 
 /** Decides calls of the specification `barrier`. Undefined if the search has found a verified order. */
-export function findEarlyPass<Own extends Call>(
+export function findEarlyPass<Own extends CallAtBarrier>(
   calls: readonly Own[],
   deadline: number,
 ): EarlyPass<Own> | undefined {
@@ -48,7 +48,7 @@ const foreseeing: SequentialSpecification<Barrier> = {
  * A sweep that only counts. Who passes one side needs a round, and best takes those who must pass soonest. Any
  * other call that can fill a place is a spare, for all later times.
  */
-function countRounds<Own extends Call>(
+function countRounds<Own extends CallAtBarrier>(
   calls: readonly Own[],
   side: "pass" | "exit",
 ): EarlyPass<Own> | undefined {

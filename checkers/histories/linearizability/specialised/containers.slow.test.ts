@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { sampled } from "../../../../model/testing/index.ts";
+import { sized } from "../../../../model/testing/index.ts";
 import { linearizable } from "../linearizable.ts";
 import { operationsOf } from "../operations.ts";
 import { upTo } from "../oracle.ts";
@@ -20,15 +20,12 @@ describe.each([
   const { specification } = type;
 
   test.each(
-    sampled(
-      [
-        ["whole histories", 0, false],
-        ["histories with timeouts", 15, false],
-        ["the beginnings of histories", 0, true],
-        ["the beginnings of histories with timeouts", 15, true],
-      ],
-      ([, unanswered, isCut]) => unanswered > 0 && isCut,
-    ),
+    [
+      ["whole histories", 0, false],
+      ["histories with timeouts", 15, false],
+      ["the beginnings of histories", 0, true],
+      ["the beginnings of histories with timeouts", 15, true],
+    ].filter(([, unanswered, isCut]) => sized(unanswered > 0 && isCut, true)),
   )("agrees with the plain search on %s", async (_, unanswered, isCut) => {
     const counts = { holds: 0, violated: 0, undecided: 0 };
     const agrees = fc.property(draws, (draw) => {

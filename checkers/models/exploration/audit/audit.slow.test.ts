@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, it, vi } from "vitest";
-import { largeTest, sampled } from "../../../../model/testing/index.ts";
+import { sized } from "../../../../model/testing/index.ts";
 import {
   disabled,
   each,
@@ -40,103 +40,97 @@ describe("the audit reports an engine that", () => {
   let calls = 0;
 
   it.each(
-    sampled<[string, () => Disposable]>(
+    [
       [
-        [
-          "forgets what an action has read last",
-          () =>
-            vi.spyOn(Trie.prototype, "insert").mockImplementation(function (
-              this: Trie,
-              root,
-              reads,
-              ids,
-              leaf,
-            ) {
-              const kept = Math.min(reads.length, 6);
-              return insert.call(this, root, reads.slice(0, kept), ids.slice(0, kept), leaf);
-            }),
-        ],
-        [
-          "never notes one component as read",
-          () =>
-            vi.spyOn(Recorder.prototype, "readId").mockImplementation(function (this: Recorder, position) {
-              const id = readId.call(this, position);
-              if (position === unread && this.reads.at(-1) === position)
-                for (const list of [this.reads, this.ids]) list.pop();
-              return id;
-            }),
-        ],
-        [
-          "loses a write of an effect",
-          () =>
-            vi.spyOn(Effects.prototype, "add").mockImplementation(function (
-              this: Effects,
-              instance,
-              { reads, ids, writes, writtenIds },
-            ) {
-              const from = this.count > 500 ? 1 : 0;
-              return add.call(this, instance, {
-                reads,
-                ids,
-                writes: writes.slice(from),
-                writtenIds: writtenIds.slice(from),
-              });
-            }),
-        ],
-        [
-          "remembers some enabled steps as disabled",
-          () =>
-            vi.spyOn(Trie.prototype, "insert").mockImplementation(function (
-              this: Trie,
-              root,
-              reads,
-              ids,
-              leaf,
-            ) {
-              return insert.call(this, root, reads, ids, leaf < -3 && leaf % 10 === 0 ? -1 : leaf);
-            }),
-        ],
-        [
-          "replays the effect of another step",
-          () =>
-            vi.spyOn(Trie.prototype, "insert").mockImplementation(function (
-              this: Trie,
-              root,
-              reads,
-              ids,
-              leaf,
-            ) {
-              return insert.call(this, root, reads, ids, leaf < -300 && leaf % 10 === 0 ? leaf + 1 : leaf);
-            }),
-        ],
-        [
-          "remembers a wrong result of a property",
-          () =>
-            vi.spyOn(Outcomes.prototype, "find").mockImplementation(function (this: Outcomes, ids) {
-              const leaf = find.call(this, ids);
-              return leaf === outcome.vacuous ? outcome.true : leaf;
-            }),
-        ],
-        [
-          "skips states that it must check",
-          () => vi.spyOn(Projections.prototype, "addAll").mockReturnValue(0),
-        ],
-        [
-          "computes wrong fingerprints",
-          () =>
-            vi.spyOn(Fingerprints.prototype, "flip").mockImplementation(function (
-              this: Fingerprints,
-              component,
-              id,
-              prints,
-              at,
-            ) {
-              if (at === 0 || ++calls % 50 !== 0) flip.call(this, component, id, prints, at);
-            }),
-        ],
+        "forgets what an action has read last",
+        () =>
+          vi.spyOn(Trie.prototype, "insert").mockImplementation(function (
+            this: Trie,
+            root,
+            reads,
+            ids,
+            leaf,
+          ) {
+            const kept = Math.min(reads.length, 6);
+            return insert.call(this, root, reads.slice(0, kept), ids.slice(0, kept), leaf);
+          }),
       ],
-      (_, at) => at % 3 === 1,
-    ),
+      [
+        "never notes one component as read",
+        () =>
+          vi.spyOn(Recorder.prototype, "readId").mockImplementation(function (this: Recorder, position) {
+            const id = readId.call(this, position);
+            if (position === unread && this.reads.at(-1) === position)
+              for (const list of [this.reads, this.ids]) list.pop();
+            return id;
+          }),
+      ],
+      [
+        "loses a write of an effect",
+        () =>
+          vi.spyOn(Effects.prototype, "add").mockImplementation(function (
+            this: Effects,
+            instance,
+            { reads, ids, writes, writtenIds },
+          ) {
+            const from = this.count > 500 ? 1 : 0;
+            return add.call(this, instance, {
+              reads,
+              ids,
+              writes: writes.slice(from),
+              writtenIds: writtenIds.slice(from),
+            });
+          }),
+      ],
+      [
+        "remembers some enabled steps as disabled",
+        () =>
+          vi.spyOn(Trie.prototype, "insert").mockImplementation(function (
+            this: Trie,
+            root,
+            reads,
+            ids,
+            leaf,
+          ) {
+            return insert.call(this, root, reads, ids, leaf < -3 && leaf % 10 === 0 ? -1 : leaf);
+          }),
+      ],
+      [
+        "replays the effect of another step",
+        () =>
+          vi.spyOn(Trie.prototype, "insert").mockImplementation(function (
+            this: Trie,
+            root,
+            reads,
+            ids,
+            leaf,
+          ) {
+            return insert.call(this, root, reads, ids, leaf < -300 && leaf % 10 === 0 ? leaf + 1 : leaf);
+          }),
+      ],
+      [
+        "remembers a wrong result of a property",
+        () =>
+          vi.spyOn(Outcomes.prototype, "find").mockImplementation(function (this: Outcomes, ids) {
+            const leaf = find.call(this, ids);
+            return leaf === outcome.vacuous ? outcome.true : leaf;
+          }),
+      ],
+      ["skips states that it must check", () => vi.spyOn(Projections.prototype, "addAll").mockReturnValue(0)],
+      [
+        "computes wrong fingerprints",
+        () =>
+          vi.spyOn(Fingerprints.prototype, "flip").mockImplementation(function (
+            this: Fingerprints,
+            component,
+            id,
+            prints,
+            at,
+          ) {
+            if (at === 0 || ++calls % 50 !== 0) flip.call(this, component, id, prints, at);
+          }),
+      ],
+    ].filter((_, at) => sized(at % 3 === 1, true)),
   )("%s, on zab with default options", async (_, sabotage) => {
     using _spy = sabotage();
     const error: unknown = await explore(publishedZab).catch((thrown: unknown) => thrown);
@@ -239,7 +233,7 @@ const oddities: readonly (readonly [string, (now: Now<State>, next: State) => un
 ];
 
 describe("without whole states, the audit refuses late code that", () => {
-  it.each(sampled(oddities, (_, at) => at % 2 === 0))("%s", async (_, odd, message) => {
+  it.each(oddities.filter((_, at) => sized(at % 2 === 0, true)))("%s", async (_, odd, message) => {
     using _time = withoutWholeStates();
     const error: unknown = await explore(late(odd), { symmetry: true }).catch((thrown: unknown) => thrown);
     expect(error).toBeInstanceOf(InputError);
@@ -263,7 +257,7 @@ it("accepts a model that depends on an order of fields that never varies", async
   expect((await explore(model)).verdicts).toMatchObject([{ verdict: "holds" }]);
 });
 
-largeTest("says how many states it has audited, and audits all on request", async () => {
+it("says how many states it has audited, and audits all on request", async () => {
   using _ = withoutWholeStates();
   const model = late(() => "");
   expect((await explore(model)).verdicts[0]?.detail).toContain("audited 0 of 9,632 states");
@@ -272,7 +266,7 @@ largeTest("says how many states it has audited, and audits all on request", asyn
   );
 });
 
-it.each(sampled(models, ({ name }) => name === "zab"))(
+it.each(models.filter(({ name }) => sized(name === "zab", true)))(
   "accepts the walks of $name in every state",
   async (definition) => {
     const symmetry = definition.exploration?.symmetry === true;
@@ -380,7 +374,7 @@ describe("the audit also refuses", () => {
     await expect(explore(model, { symmetry: true })).rejects.toThrow("distinguishes identities");
   });
 
-  largeTest("a push whose error is caught in one state among many", async () => {
+  it("a push whose error is caught in one state among many", async () => {
     using _ = withoutWholeStates();
     // On a busy machine, the audit's time would be up before that state.
     using _clock = vi.spyOn(performance, "now").mockReturnValue(0);

@@ -1,5 +1,4 @@
 import { expect, it } from "vitest";
-import { largeTest } from "../../../../model/testing/index.ts";
 import { dieHard, twoPhaseCommit } from "../../../../model/examples/index.ts";
 import { type ModelDefinition, successors } from "../../../../model/index.ts";
 import { leaderElectionModel } from "../../../../model/recipes/index.ts";
@@ -17,7 +16,7 @@ async function detailsFor(
   return detailsOf(buildModel(definition, choice), counterexample!);
 }
 
-largeTest("shows the two leaders in the picture", async () => {
+it("shows the two leaders in the picture", { tags: "soak" }, async () => {
   const { pictures } = await detailsFor(zabModel, { variant: "half-quorum" });
   const leaders = pictures?.at(-1)?.filter(({ role, epoch }) => role === "leader" && epoch === 1);
   expect(leaders?.map(({ name }) => name)).toEqual(["s2", "s4"]);

@@ -1,5 +1,4 @@
 import { expect, it, vi } from "vitest";
-import { largeTest } from "../../../../model/testing/index.ts";
 import { disabled, opaque, Random, vocabulary, type Model } from "../../../../model/index.ts";
 import { patches, zookeeperModel } from "../../../../model/zookeeper/index.ts";
 import { AuditBudget } from "../audit/budget.ts";
@@ -120,17 +119,21 @@ it("repeats its walks for a seed, whatever the audit has time for", async () => 
   expect(await walk(2)).not.toEqual(first);
 });
 
-largeTest("finds a deep defect of ZooKeeper with all faults on, and the result replays", async () => {
-  const parameters = { ...allFaults, with: patches("3.9.5", ["truncation"]) };
-  const { counterexample } = await explore(zookeeperModel, {
-    mode: "simulation",
-    walksMax: 20_000,
-    seed: 4,
-    parameters,
-  });
-  expect(counterexample?.length).toBeLessThanOrEqual(1.3 * 18);
-  expect(
-    replay(zookeeperModel, traceOf(buildModel(zookeeperModel, { parameters }), null, counterexample!))
-      .outcome,
-  ).toBe("broken");
-});
+it(
+  "finds a deep defect of ZooKeeper with all faults on, and the result replays",
+  { tags: "soak" },
+  async () => {
+    const parameters = { ...allFaults, with: patches("3.9.5", ["truncation"]) };
+    const { counterexample } = await explore(zookeeperModel, {
+      mode: "simulation",
+      walksMax: 20_000,
+      seed: 4,
+      parameters,
+    });
+    expect(counterexample?.length).toBeLessThanOrEqual(1.3 * 18);
+    expect(
+      replay(zookeeperModel, traceOf(buildModel(zookeeperModel, { parameters }), null, counterexample!))
+        .outcome,
+    ).toBe("broken");
+  },
+);

@@ -10,7 +10,7 @@ import { RunDirectory } from "../../../store/run-directory.ts";
 import { pageTests } from "../../testing/index.ts";
 import { manifestFor } from "../../testing/store.ts";
 
-const { store, served, inlined, test, largeTest } = pageTests();
+const { store, served, inlined, test } = pageTests();
 
 const clients = 30;
 const zxidOf = (second: number): number => 2 ** 32 + second;
@@ -156,7 +156,7 @@ test("a run opens at the start of its first incident, with the deepest evidence"
   });
 });
 
-largeTest("one click opens another piece of evidence, with its own events, and back returns", async () => {
+test("one click opens another piece of evidence, with its own events, and back returns", async () => {
   await served({ hash: `#/run/${id}` }, async ({ page, text, flaws }) => {
     await page.getByRole("button", { name: "wrong read 5.1 s" }).click();
     await text("The rest of the response");
@@ -175,29 +175,26 @@ largeTest("one click opens another piece of evidence, with its own events, and b
   });
 });
 
-largeTest(
-  "one click opens another incident, and the lanes of its clients are on a laptop's first screen",
-  async () => {
-    await served({ hash: `#/run/${id}?process=2` }, async ({ page, text }) => {
-      await page.setViewportSize({ width: 1366, height: 768 });
-      await page.getByRole("button", { name: /^2 watches/ }).click();
-      await text("NodeDeleted /gone");
-      expect((await wordsOf(page, "#evidence li"))[0]).toContain('getData /a → ok data="x" version=77');
-      expect(await page.innerText("h1")).toBe("Incident 2 of 5, watches is violated");
-      await text("The last fault before the incident: delay, at 10.5 s");
-      await expectInView(page, [13, 25.5], 25);
-      // The first two lanes have the operations of c13 and of c24, which got the watch event.
-      const { x, y, width } = (await page.locator("#timeline .rows").boundingBox())!;
-      expect(y + 2 * 19).toBeLessThan(768);
-      for (const [lane, client] of [13, 24].entries()) {
-        await page.getByRole("button", { name: "Whole run" }).click();
-        await expectInView(page, [0, 29], 30);
-        await page.mouse.move(x + 120 + ((width - 120) * (client + 0.05)) / 29.1, y + 19 * lane + 9);
-        await page.getByRole("tooltip").getByText(`process ${client},`).waitFor();
-      }
-    });
-  },
-);
+test("one click opens another incident, and the lanes of its clients are on a laptop's first screen", async () => {
+  await served({ hash: `#/run/${id}?process=2` }, async ({ page, text }) => {
+    await page.setViewportSize({ width: 1366, height: 768 });
+    await page.getByRole("button", { name: /^2 watches/ }).click();
+    await text("NodeDeleted /gone");
+    expect((await wordsOf(page, "#evidence li"))[0]).toContain('getData /a → ok data="x" version=77');
+    expect(await page.innerText("h1")).toBe("Incident 2 of 5, watches is violated");
+    await text("The last fault before the incident: delay, at 10.5 s");
+    await expectInView(page, [13, 25.5], 25);
+    // The first two lanes have the operations of c13 and of c24, which got the watch event.
+    const { x, y, width } = (await page.locator("#timeline .rows").boundingBox())!;
+    expect(y + 2 * 19).toBeLessThan(768);
+    for (const [lane, client] of [13, 24].entries()) {
+      await page.getByRole("button", { name: "Whole run" }).click();
+      await expectInView(page, [0, 29], 30);
+      await page.mouse.move(x + 120 + ((width - 120) * (client + 0.05)) / 29.1, y + 19 * lane + 9);
+      await page.getByRole("tooltip").getByText(`process ${client},`).waitFor();
+    }
+  });
+});
 
 test("a link opens the incident with its title, and an unknown title opens the first", async () => {
   await served({ hash: `#/run/${id}?incident=server+down` }, async ({ page, text, go }) => {
