@@ -2,10 +2,7 @@ import { z } from "zod";
 import { readComposeProject } from "../../clusters/index.ts";
 import { InputError, isRecord } from "../../model/index.ts";
 import type { NodeDefinition } from "../workloads/nodes/node-definition.ts";
-import { type Kind, reservedNames } from "./option-kinds.ts";
-
-/** A compose file, and the names of the nodes that it gives. Readers of a manifest do not have the file. */
-export type ComposeOption = { readonly file: string; readonly services: readonly string[] };
+import { type ComposeOption, type Kind, reservedNames } from "./option-kinds.ts";
 
 const stored = z.object({
   file: z.string().min(1),

@@ -162,3 +162,6 @@ export function listOrFile<Value extends object, List extends readonly Json[]>(
 ): Kind<Value, List | string> {
   return { placeholder: "file", schema: z.unknown().transform(read), write };
 }
+
+/** A compose file, and the names of the nodes that it gives. Readers of a manifest do not have the file. */
+export type ComposeOption = { readonly file: string; readonly services: readonly string[] };

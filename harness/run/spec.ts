@@ -19,9 +19,10 @@ import { type WrittenLogPattern, readLogPatterns } from "./analysis/log-patterns
 import { durationMsMax, formatDuration } from "../io/terminal/command-line.ts";
 import { clientsOf } from "../../results/index.ts";
 import { plannedWorkloads } from "../workloads/programs/task.ts";
-import { type ComposeOption, composeFile } from "./compose-option.ts";
+import { composeFile } from "./compose-option.ts";
 import { readConfiguration, readSchedule } from "./option-files.ts";
 import {
+  type ComposeOption,
   type Assignments,
   type ClusterKind,
   type DecidingOptions,

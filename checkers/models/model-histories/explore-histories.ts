@@ -171,8 +171,7 @@ function tallyVerdict(
     violated,
     ...(anomaly === undefined ? {} : { [anomaly]: anomalous }),
   };
-  const names = explored.symmetry ? ", and up to symmetry" : "";
-  const histories = `${plural(checked, "history", "histories")} (beginnings included${names})`;
+  const histories = plural(checked, "history", "histories");
   const anomalyNote =
     anomalous === 0
       ? ""
@@ -198,7 +197,7 @@ function tallyVerdict(
         : `not broken in ${histories}${anomalyNote}: ${describeCoverage(coverage)}`,
     ],
     exercised,
-    ifExercised: `holds in all ${histories} that runs leave${anomalyNote}`,
+    ifExercised: `holds in all ${histories} that clients can see${anomalyNote}`,
     ifNotExercised: `never exercised in ${histories}`,
   });
   return { name, ...decision, detail: `${brief}; ${bounds}`, brief, counts };

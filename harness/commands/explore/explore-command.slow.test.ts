@@ -33,7 +33,7 @@ describe("zabcheck explore zab", () => {
   test("reports a verdict for each guarantee, and shows histories as steps and as clients saw them", async () => {
     const { code, text } = await zabcheck("explore", "zab", ...small, "--results", folder, "-v");
     expect(code).toBe(1);
-    expect(text).toMatch(/^holds {5}WritesLinearizable +holds in all \d+ histories \(beginnings included/m);
+    expect(text).toMatch(/^holds {5}WritesLinearizable +holds in all \d+ histories that clients can see/m);
     expect(text).toMatch(/^VIOLATED {2}ReadsLinearizable/m);
     expect(text).toContain("a history breaks ReadsLinearizable: a shortest path there, of 11 steps");
     expect(text).toContain('ok      getData  {"path":"/zabcheck/register-0","data":""}');

@@ -55,63 +55,66 @@ const givesUp = `commands: (s) => (s.phase === "waiting" ? ["give-up"] : undefin
     s.phase === "waiting" && e.type === "command" ? lock.release(s.tag, s.mode, s.node) : undefined`;
 const noFaults = "--sessions-expire 0 --connection-losses 0";
 
-test.each(
+const ideas: [string, string, string, { readonly [name: string]: string }][] = [
   [
-    [
-      "nobody follows twice, with reads",
-      "zab --transactions 0 --failures 1 --reads 1",
-      "steps: { Follow: (zab, r, f, l) => (zab.acceptedEpoch[f] > 0 ? disabled : steps.Follow(zab, r, f, l)) }",
-      { QuorumRecovers: "violated" },
-    ],
-    [
-      "a quorum is three of three",
-      "zab --transactions 0 --failures 0",
-      "rules: { quorum: (n) => (n === 3 ? 3 : Math.floor(n / 2) + 1) }",
-      { QuorumRecovers: "violated" },
-    ],
-    [
-      "a quorum is four of five",
-      "zab --transactions 0 --failures 0",
-      "rules: { quorum: (n) => Math.ceil((2 * n) / 3) }",
-      { QuorumRecovers: "violated" },
-    ],
-    [
-      "readers never share",
-      `read-write-lock --clients 2 ${noFaults}`,
-      "blockers: (ahead) => ahead.slice(-1)",
-      { TwoReadersHold: "unknown" },
-    ],
-    ["a waiter gives up", `lock ${noFaults}`, givesUp, {}],
-    [
-      "a waiter gives up, and watches all before it",
-      `lock ${noFaults}`,
-      `${givesUp}, blockers: (ahead) => ahead`,
-      { NoHerd: "violated" },
-    ],
-    [
-      "a consumer drops an element without a fault",
-      "queue",
-      `decide: (s, e) => (s.phase === "deleting" && e.type === "response" ? rest({ phase: "idle" }) : undefined)`,
-      { NothingLost: "violated" },
-    ],
-    [
-      "a producer repeats a put",
-      "queue",
-      `decide(s, e, queue) {
+    "nobody follows twice, with reads",
+    "zab --transactions 0 --failures 1 --reads 1",
+    "steps: { Follow: (zab, r, f, l) => (zab.acceptedEpoch[f] > 0 ? disabled : steps.Follow(zab, r, f, l)) }",
+    { QuorumRecovers: "violated" },
+  ],
+  [
+    "a quorum is three of three",
+    "zab --transactions 0 --failures 0",
+    "rules: { quorum: (n) => (n === 3 ? 3 : Math.floor(n / 2) + 1) }",
+    { QuorumRecovers: "violated" },
+  ],
+  [
+    "a quorum is four of five",
+    "zab --transactions 0 --failures 0",
+    "rules: { quorum: (n) => Math.ceil((2 * n) / 3) }",
+    { QuorumRecovers: "violated" },
+  ],
+  [
+    "readers never share",
+    `read-write-lock --clients 2 ${noFaults}`,
+    "blockers: (ahead) => ahead.slice(-1)",
+    { TwoReadersHold: "unknown" },
+  ],
+  ["a waiter gives up", `lock ${noFaults}`, givesUp, {}],
+  [
+    "a waiter gives up, and watches all before it",
+    `lock ${noFaults}`,
+    `${givesUp}, blockers: (ahead) => ahead`,
+    { NoHerd: "violated" },
+  ],
+  [
+    "a consumer drops an element without a fault",
+    "queue",
+    `decide: (s, e) => (s.phase === "deleting" && e.type === "response" ? rest({ phase: "idle" }) : undefined)`,
+    { NothingLost: "violated" },
+  ],
+  [
+    "a producer repeats a put",
+    "queue",
+    `decide(s, e, queue) {
       if (e.command === "put") return { ...queue.decide(s, e), state: { phase: "putting", put: e } };
       if (s.put && e.type === "disconnected") return queue.decide({ phase: "idle" }, s.put);
     }`,
-      { NothingTwice: "violated" },
-    ],
-  ].filter(([name]) => sized(name.startsWith("a consumer"), true)),
-)("a variant in which %s", async (name, words, parts, expected) => {
-  const file = `./${name.replaceAll(/\W+/g, "-")}.js`;
-  const imports = `import { disabled, steps } from "zabcheck/model/zab"; import { rest } from "zabcheck/model/recipes";`;
-  write(file, `${imports}\nexport default { ${parts} };`);
-  const { verdict: outcome, checks } = await explore(`${words} --variant ${file}`);
-  const worst = checks.filter(({ verdict }) => verdict === outcome && verdict !== "holds");
-  expect(Object.fromEntries(worst.map((each) => [each.name, each.verdict]))).toEqual(expected);
-});
+    { NothingTwice: "violated" },
+  ],
+];
+
+test.each(ideas.filter(([name]) => sized(name.startsWith("a consumer"), true)))(
+  "a variant in which %s",
+  async (name, words, parts, expected) => {
+    const file = `./${name.replaceAll(/\W+/g, "-")}.js`;
+    const imports = `import { disabled, steps } from "zabcheck/model/zab"; import { rest } from "zabcheck/model/recipes";`;
+    write(file, `${imports}\nexport default { ${parts} };`);
+    const { verdict: outcome, checks } = await explore(`${words} --variant ${file}`);
+    const worst = checks.filter(({ verdict }) => verdict === outcome && verdict !== "holds");
+    expect(Object.fromEntries(worst.map((each) => [each.name, each.verdict]))).toEqual(expected);
+  },
+);
 
 describe("a copy of a built-in variant, from the package's sources,", { tags: "soak" }, () => {
   const folders: { readonly [model: string]: string } = {

@@ -20,7 +20,7 @@ import { specOfRun } from "../../run/stored-spec.ts";
 import { installed } from "../index.ts";
 import { catchPrinted, forgetPrinted, stderr, stdout } from "../printed.ts";
 
-const commits = ["65e72814", "23ab3c34"];
+const commits = ["65e72814", "23ab3c34", "23f93f1b"];
 
 let project: string;
 

@@ -10,7 +10,8 @@ import {
 import { cannotExecute, succeeded } from "../../../model/history/index.ts";
 import type { RunContext } from "../../clients/run-context.ts";
 import type { ClientNetwork } from "./client-network.ts";
-import { type NodeHost, type ProcessHandle, shutDown } from "./launch.ts";
+import { type NodeHost, shutDown } from "./launch.ts";
+import type { ProcessHandle } from "./process-handle.ts";
 import { NamedNode } from "./node.ts";
 import type { NodeDefinition } from "./node-definition.ts";
 import { OutputLog } from "./output-log.ts";

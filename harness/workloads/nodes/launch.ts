@@ -1,5 +1,4 @@
 import type { ChildProcessWithoutNullStreams } from "node:child_process";
-import type { Readable } from "node:stream";
 import { setTimeout as delay } from "node:timers/promises";
 import {
   type ProgramContainer,
@@ -7,33 +6,10 @@ import {
   createProgramContainer,
   startSide,
 } from "../../../clusters/index.ts";
+import type { ProcessHandle, RunningCommand } from "./process-handle.ts";
 import { ProcessTree, newMark, spawnMarked } from "./process-tree.ts";
 
 export type Environment = Readonly<Record<string, string>>;
-
-/** A command that runs. */
-export interface RunningCommand {
-  readonly stdout: Readable;
-  readonly stderr: Readable;
-  /** Resolves to the reason, such as "exit code 1". What it has started may still run. */
-  readonly exited: Promise<string>;
-  /** Ends it, and every process that it has started. Resolves when they are gone. */
-  kill(): Promise<void>;
-}
-
-/** The running command of a node: processes of this machine, or a container. */
-export interface ProcessHandle extends RunningCommand {
-  readonly stdin: NodeJS.WritableStream;
-  /** Like `exited`, but only once all output has been read. */
-  readonly ended: Promise<string>;
-  /** Suspends it until `thaw`. Neither method waits until it has taken effect. */
-  freeze(): void;
-  thaw(): void;
-  /** Sends SIGTERM. */
-  terminate(): void;
-  /** The memory that it holds, with the processes that it has started. */
-  residentBytes(): Promise<number>;
-}
 
 export interface LaunchOptions {
   /** A command line for the shell: "python my_election.py". By default, the image's own. */

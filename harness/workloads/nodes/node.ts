@@ -2,7 +2,7 @@ import type { Json } from "../../../model/index.ts";
 import type { ProgramEvent } from "../../../model/recipes/index.ts";
 import type { RunContext } from "../../clients/run-context.ts";
 import type { ClientNetwork } from "./client-network.ts";
-import type { ProcessHandle } from "./launch.ts";
+import type { ProcessHandle } from "./process-handle.ts";
 
 /** The longest sleep within a pause. */
 const sleepMsMax = 100;

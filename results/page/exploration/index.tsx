@@ -7,8 +7,8 @@ import {
 } from "../../../checkers/models/exploration/index.ts";
 import type { KeptExploration } from "../../exploration/kept-exploration.ts";
 import { CommandLine } from "../common/command.tsx";
-import type { Entry, Listing } from "../common/data.ts";
-import { EntryBadge, EntryHead, EntryPage, Files, Head } from "../common/entry.tsx";
+import type { Listing } from "../common/data.ts";
+import { EntryBadge, EntryHead, EntryPage, Files, Head, NightLink } from "../common/entry.tsx";
 import { Show, useLoaded } from "../common/loading.tsx";
 import { setParameters } from "../common/route.ts";
 import { store } from "../common/store.ts";
@@ -72,9 +72,10 @@ function Details(props: DetailsProps): ComponentChild {
       {shownPath === undefined || isSample(shownPath) ? (
         <EntryHead entry={entry}>
           <span>{describeEffort(exploration.result)}</span>
+          <NightLink listing={listing} />
         </EntryHead>
       ) : (
-        <PathHead entry={entry} exploration={exploration} shown={shownPath} paths={paths} />
+        <PathHead listing={listing} exploration={exploration} shown={shownPath} paths={paths} />
       )}
       <Tabs
         parameters={parameters}
@@ -162,12 +163,12 @@ function pathIn({ result, spaceTime, words = [], details }: KeptExploration): De
 
 /** What happened, and what was expected instead. */
 function PathHead({
-  entry,
+  listing,
   exploration: { result },
   shown: { path, details },
   paths,
 }: {
-  readonly entry: Entry;
+  readonly listing: Listing;
   readonly exploration: KeptExploration;
   readonly shown: DescribedPath;
   readonly paths: readonly DescribedPath[];
@@ -175,7 +176,10 @@ function PathHead({
   const { release } = result.parameters;
   const meaning = result.verdicts.find(({ name }) => name === path.property)?.meaning;
   return (
-    <Head badge={<EntryBadge entry={entry} />} headline={details.finding?.sentence ?? describeKind(path)}>
+    <Head
+      badge={<EntryBadge entry={listing.entry} />}
+      headline={details.finding?.sentence ?? describeKind(path)}
+    >
       <b>
         <Data text={`The model ${result.model}${release === undefined ? "" : ` ${release}`}`} />
       </b>
@@ -201,6 +205,7 @@ function PathHead({
           </select>
         )}
       </span>
+      <NightLink listing={listing} />
     </Head>
   );
 }
