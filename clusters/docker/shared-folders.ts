@@ -8,9 +8,11 @@ import { removeContainer, removeVolume } from "./engine/removal.ts";
 import { tryOut } from "./engine/try-out.ts";
 import { dockerfileStageImage } from "./images/tools-image.ts";
 
+type FolderMount = MountSettings & { readonly Type: "bind" | "volume" };
+
 /** Folders that have the same path in all containers of a run. */
 export interface SharedFolders {
-  readonly mounts: readonly MountSettings[];
+  readonly mounts: readonly FolderMount[];
   /** False if the Engine is on another machine. The containers then share volumes among themselves. */
   readonly areOfThisMachine: boolean;
   /** Call it after the containers are removed. */
@@ -33,7 +35,7 @@ export async function shareFolders(
   if (await canMount(engine, mounts))
     return { mounts, areOfThisMachine: true, release: () => reclaim(engine, roots) };
 
-  const volumes = folders.map((Target): MountSettings => ({
+  const volumes = folders.map((Target): FolderMount => ({
     Type: "volume",
     Source: `zabcheck-folder-${randomBytes(6).toString("hex")}`,
     Target,
@@ -49,7 +51,7 @@ export async function shareFolders(
   return { mounts: volumes, areOfThisMachine: false, release };
 }
 
-function bindOf(path: string): MountSettings {
+function bindOf(path: string): FolderMount {
   return { Type: "bind", Source: path, Target: path };
 }
 

@@ -5,19 +5,17 @@ import { defineConfig, type Plugin, type UserConfig } from "vite";
 const virtualPrefix = "\0";
 
 /**
- * Browser stand-ins for the Node modules that `model/` and `checkers/` use. `node/buffer.ts` and
- * `node/zlib.ts` do the same as their namesakes. Every other Node module just throws when called: code that
+ * Browser stand-ins for the Node modules that `model/` and `checkers/` use. The files in `node/`
+ * replace their namesakes. Every other Node module just throws when called: code that
  * needs it is not meant for the browser.
  */
 const standIns: Plugin = {
   name: "stand-ins for Node's modules",
   enforce: "pre",
   resolveId(id) {
-    if (!id.startsWith("node:")) return null;
-    const name = id.slice("node:".length);
-    return ["buffer", "zlib"].includes(name)
-      ? fileURLToPath(new URL(`./node/${name}.ts`, import.meta.url))
-      : { id: virtualPrefix + id, moduleSideEffects: false };
+    const name = /^node:(buffer|zlib)$|\/support\/(watchdog)\.ts$/.exec(id)?.slice(1).join("");
+    if (name !== undefined) return fileURLToPath(new URL(`./node/${name}.ts`, import.meta.url));
+    return id.startsWith("node:") ? { id: virtualPrefix + id, moduleSideEffects: false } : null;
   },
   // Modules that ask for their own location get a dummy one. In a worker, Vite would give them an invalid
   // one.

@@ -22,7 +22,7 @@ import type { ClientNetwork } from "./client-network.ts";
 import { runBeside } from "./command.ts";
 import { Hosts, type HostsOptions } from "./hosts.ts";
 import { inject } from "./inject.ts";
-import type { Environment } from "./launch.ts";
+import type { Environment } from "./process-handle.ts";
 import { Leaders } from "./leaders.ts";
 import type { Load } from "./load.ts";
 import { groupsOf, membersOf } from "./node-definition.ts";

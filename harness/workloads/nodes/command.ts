@@ -1,7 +1,8 @@
 import { finished } from "node:stream/promises";
 import { setTimeout as delay } from "node:timers/promises";
 import { OperationError } from "../../../model/index.ts";
-import type { Environment, NodeHost } from "./launch.ts";
+import type { NodeHost } from "./launch.ts";
+import type { Environment } from "./process-handle.ts";
 import { readWholeLines } from "./whole-lines.ts";
 
 /** What a command has started may keep its pipes open. */

@@ -11,7 +11,8 @@ import {
 } from "../../../clusters/index.ts";
 import { OperationError } from "../../../model/index.ts";
 import type { ClientNetwork } from "./client-network.ts";
-import { type Environment, type LaunchOptions, type NodeHost, containerHost, localHost } from "./launch.ts";
+import { type NodeHost, containerHost, localHost } from "./launch.ts";
+import type { Environment, LaunchOptions } from "./process-handle.ts";
 import { type NodeDefinition, membersOf } from "./node-definition.ts";
 import { createScratchFolder } from "./scratch-folder.ts";
 

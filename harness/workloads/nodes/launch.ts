@@ -1,28 +1,8 @@
 import type { ChildProcessWithoutNullStreams } from "node:child_process";
 import { setTimeout as delay } from "node:timers/promises";
-import {
-  type ProgramContainer,
-  type SideOptions,
-  createProgramContainer,
-  startSide,
-} from "../../../clusters/index.ts";
-import type { ProcessHandle, RunningCommand } from "./process-handle.ts";
+import { type ProgramContainer, createProgramContainer, startSide } from "../../../clusters/index.ts";
+import type { Environment, LaunchOptions, ProcessHandle, RunningCommand } from "./process-handle.ts";
 import { ProcessTree, newMark, spawnMarked } from "./process-tree.ts";
-
-export type Environment = Readonly<Record<string, string>>;
-
-export interface LaunchOptions {
-  /** A command line for the shell: "python my_election.py". By default, the image's own. */
-  readonly command: string | undefined;
-  readonly environment: Environment;
-  /** Runs it in a container of this image. */
-  readonly image?: string | undefined;
-  /** The ports of this machine's loopback that such a container must reach. */
-  readonly ports?: readonly number[];
-  /** The network on which such a container meets others, and the folders that it shares with them. */
-  readonly network?: SideOptions["network"];
-  readonly mounts?: Parameters<typeof createProgramContainer>[0]["mounts"];
-}
 
 /** Where a node runs. Its files outlast each start. */
 export interface NodeHost {

@@ -1,7 +1,7 @@
 import { OperationError, unnamedRole } from "../../../model/index.ts";
 import type { RunContext } from "../../clients/run-context.ts";
 import { type ApplicationNode, startMs } from "./application-node.ts";
-import type { Environment } from "./launch.ts";
+import type { Environment } from "./process-handle.ts";
 import { Probe } from "./probe.ts";
 import { waitUntil } from "./wait.ts";
 

@@ -3,7 +3,7 @@ import { cannotExecute, hasCrashed, succeeded } from "../../../model/history/ind
 import type { Token } from "../../../model/recipes/index.ts";
 import type { ApplicationNode } from "./application-node.ts";
 import { runBeside } from "./command.ts";
-import type { Environment } from "./launch.ts";
+import type { Environment } from "./process-handle.ts";
 import { lastLinesOf } from "./output-log.ts";
 
 const pauseMs = 100;

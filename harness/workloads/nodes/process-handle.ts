@@ -25,3 +25,20 @@ export interface ProcessHandle extends RunningCommand {
   /** The memory that it holds, with the processes that it has started. */
   residentBytes(): Promise<number>;
 }
+
+export type Environment = Readonly<Record<string, string>>;
+
+export interface LaunchOptions {
+  /** A command line for the shell: "python my_election.py". By default, the image's own. */
+  readonly command: string | undefined;
+  readonly environment: Environment;
+  /** Runs it in a container of this image. */
+  readonly image?: string | undefined;
+  /** The ports of this machine's loopback that such a container must reach. */
+  readonly ports?: readonly number[];
+  /** The network on which such a container meets others, and the folders that it shares with them. */
+  readonly network?: { readonly id: string; readonly aliases: readonly string[] } | undefined;
+  readonly mounts?:
+    | readonly { readonly Type: "bind" | "volume"; readonly Source: string; readonly Target: string }[]
+    | undefined;
+}

@@ -9,7 +9,7 @@ import {
 } from "../../../model/index.ts";
 import type { Worker } from "../../clients/worker.ts";
 import { ClientNetwork } from "../nodes/client-network.ts";
-import type { LaunchOptions } from "../nodes/launch.ts";
+import type { LaunchOptions } from "../nodes/process-handle.ts";
 import { OutputLog } from "../nodes/output-log.ts";
 import type { ProgramResponse } from "./lines.ts";
 import { ProgramProcess, type ProgramProcessOptions } from "./program.ts";

@@ -1,6 +1,6 @@
 import { OperationError, type Json } from "../../../model/index.ts";
-import { type LaunchOptions, launchOnce, shutDown } from "../nodes/launch.ts";
-import type { ProcessHandle } from "../nodes/process-handle.ts";
+import { launchOnce, shutDown } from "../nodes/launch.ts";
+import type { LaunchOptions, ProcessHandle } from "../nodes/process-handle.ts";
 import type { OutputLog } from "../nodes/output-log.ts";
 import {
   expectedLine,

@@ -87,7 +87,7 @@ test("a path keeps its violation when it continues, and its trace replays as one
   });
 });
 
-test("the histories of clients are checked by hand, too", { tags: "soak" }, async () => {
+test("the histories of clients are checked by hand, too", async () => {
   const hash = "#/explore/zab?variant=stale-read";
   await served({ hash }, async ({ page }) => {
     await page.getByLabel("what to look for").selectOption("ReadsLinearizable");
