@@ -15,12 +15,13 @@ const results = mkdtempSync(join(tmpdir(), "zabcheck-reproduce-"));
 afterAll(() => rmSync(results, { recursive: true, force: true }));
 
 describe.skipIf(docker.reason !== undefined)(docker.title("client libraries and other systems"), () => {
-  // systems.release.test.ts has the other systems.
   const all = reproductions.filter(({ defect }) => !isServerDefect(defect)).map(({ name }) => name);
-  test.each(sized(["CURATOR-696", "etcd3-election", "kazoo-lock"], all))(
-    "%s shows on one side only",
-    async (name) => {
-      expect(await main(["reproduce", name, "--results", results]), stdout + stderr).toBe(0);
-    },
-  );
+  test.each(
+    sized(
+      ["CURATOR-696", "etcd3-election", "kazoo-lock", "etcd-stale-reads", "redis-lock", "consul-stale-reads"],
+      all,
+    ),
+  )("%s shows on one side only", async (name) => {
+    expect(await main(["reproduce", name, "--results", results]), stdout + stderr).toBe(0);
+  });
 });

@@ -49,8 +49,9 @@ async function eventsOf(lines: readonly Json[]): Promise<readonly Event[]> {
 
 test("the page has an example of each operation, and a row for each other event", () => {
   expect(examples.map(({ f }) => f)).toEqual(expect.arrayContaining(Object.keys(requestFields)));
+  const tables = page + read("checkers/histories/zookeeper/README.md");
   for (const [process, byName] of reportFields)
-    for (const f of byName.keys()) expect(page).toMatch(new RegExp(`\\| \`${process}\` +\\| \`${f}\``));
+    for (const f of byName.keys()) expect(tables).toMatch(new RegExp(`\\| \`${process}\` +\\| \`${f}\``));
 });
 
 test("the examples follow the schema, and hold with and without a type", async () => {
