@@ -35,6 +35,8 @@ export interface LastWrite<State> {
   readBy(
     call: Call,
   ): ((write: Call | undefined, initial: State, key: string | number) => boolean) | undefined;
+  /** What such a call has seen, if no write fits two calls that have seen different things. */
+  seenBy?(call: Call): string | number;
   /** The rank from which a read that may be stale can have taken effect. */
   staleSince?(call: Call): number | undefined;
 }

@@ -10,7 +10,9 @@ export const illegalRows: readonly Row[] = soundTypes.flatMap((type) =>
     Object.entries(faultSpans).map(([when, span]): Row => {
       const what = `${type.what}, ${when} fault`;
       const make = (size: number): SoundObject => faulty(type.make, size, span);
-      return { ...typeRow({ ...type, what }, as, 2, make), size: 10_000, exits: [1] };
+      // Where values repeat, the writes without a response can explain a short fault.
+      const exits = when !== "gross" && /repeat|compare-and-set/.test(type.what) ? [0, 1] : [1];
+      return { ...typeRow({ ...type, what }, as, 2, make), size: 10_000, exits };
     }),
   ),
 );

@@ -1,4 +1,5 @@
 import type { Json } from "../../json.ts";
+import { type LastWrite, withProjections } from "../projections.ts";
 import type { Call, SequentialSpecification } from "../specification.ts";
 import { canonicalJson } from "../../key-order.ts";
 import { refusal } from "./refusal.ts";
@@ -24,7 +25,7 @@ export function casRegister(initial: Json = null): SequentialSpecification<Json>
     refuse: (call) => refusal(call, ["read", "write", "cas"]),
     initial,
     key: textOf,
-    step: (state, call) => stepRegister(state, call),
+    step: withProjections(stepRegister, lastWrite),
     readOnly: (call) => call.f === "read" || (call.f === "cas" && call.result === false),
     effect: (call) => (call.f === "write" ? "overwrites" : undefined),
     // The search runs on this smaller register, and its result is verified against the full one.
@@ -32,6 +33,25 @@ export function casRegister(initial: Json = null): SequentialSpecification<Json>
     describeState: textOf,
     describeCall,
   };
+}
+
+const lastWrite: LastWrite<Json> = {
+  kind: "last write",
+  isWrite: ({ f, result }) => f === "write" || (f === "cas" && result !== false),
+  readBy(call) {
+    if (call.result === undefined || call.f === "write" || (call.f === "cas" && call.result === false))
+      return undefined;
+    return (write, initial) =>
+      same(
+        seenBy(call),
+        write === undefined ? initial : write.f === "cas" ? casArguments(write)[1] : write.argument,
+      );
+  },
+  seenBy: (call) => textOf(seenBy(call)),
+};
+
+function seenBy(call: Call): Json {
+  return call.f === "read" ? call.result! : casArguments(call)[0];
 }
 
 function textOf(value: Json): string {

@@ -100,11 +100,16 @@ const lastWrite: LastWrite<ZookeeperRegisterState> = {
   isWrite: ({ f }) => f !== "read",
   readBy(call) {
     if (call.f === "write" || call.result === undefined) return undefined;
-    const seen = identityOf(call.f === "read" ? call.result : valuesOf(call)[0]!);
+    const seen = seenBy(call);
     return (write, { value }) => identityOf(write === undefined ? value : valuesOf(write).at(-1)!) === seen;
   },
+  seenBy,
   staleSince: ({ f, argument }) => (f === "read" ? (argument as PlacedArgument).since : undefined),
 };
+
+function seenBy(call: Call): string | number {
+  return identityOf(call.f === "read" ? call.result! : valuesOf(call)[0]!);
+}
 
 /** The value of a write, or the two of a cas. */
 function valuesOf({ f, argument }: Call): readonly Json[] {

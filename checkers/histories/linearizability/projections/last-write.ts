@@ -32,16 +32,43 @@ export function refuteLastWrite<State>(
       operations,
       indexes.filter((at) => projection.isWrite(operations[at]!)),
     );
-    for (const at of [...indexes, ...sample]) {
-      const [read, test] = [operations[at]!, tests[at]];
+    const reads = [...indexes, ...sample]
+      .filter((at) => tests[at] !== undefined)
+      .map((at): Read => {
+        const read = operations[at]!;
+        const from = projection.staleSince?.(read) ?? read.call;
+        return { at, from, to: read.return, seen: projection.seenBy?.(read) };
+      });
+    const otherBefore = projection.seenBy && otherValueBefore(reads);
+    for (const read of reads) {
       const fits = (write: number | undefined): boolean =>
-        write !== at && test!(operations[write ?? -1], initial, key);
-      const involved =
-        test && writes.contradict(projection.staleSince?.(read) ?? read.call, read.return, fits);
-      if (involved !== undefined) return { involved: [...involved, at] };
+        write !== read.at && tests[read.at]!(operations[write ?? -1], initial, key);
+      const found = writes.contradict(read, otherBefore?.(read), fits);
+      if (found !== undefined) return { ...found, involved: [...found.involved, read.at] };
     }
     return [];
   });
+}
+
+/** An operation that has seen a value at some moment of this interval. */
+interface Read {
+  readonly at: number;
+  readonly from: number;
+  readonly to: number;
+  readonly seen: string | number | undefined;
+}
+
+/** For a read, the latest one wholly before it that has seen another value. Some write lies between the two. */
+function otherValueBefore(reads: readonly Read[]): (read: Read) => Read | undefined {
+  const byEnd = reads.toSorted((a, b) => a.to - b.to);
+  // Up to each: the latest read, and the latest with another value than that.
+  let two: readonly Read[] = [];
+  const latest = byEnd.map((read) => {
+    const [first, ...rest] = [...two, read].sort((a, b) => b.from - a.from);
+    return (two = [first!, ...rest.filter(({ seen }) => seen !== first!.seen).slice(0, 1)]);
+  });
+  return ({ from, seen }) =>
+    latest[searchIndex(byEnd, ({ to }) => to >= from) - 1]?.find((other) => other.seen !== seen);
 }
 
 /** The writes of one value, by their indexes. */
@@ -54,6 +81,8 @@ class Writes {
   /** In the order of their returns, and the one with the latest call up to each. */
   readonly #byReturn: readonly number[];
   readonly #lastCalled: number[] = [];
+  /** For each value: how many unanswered writes its reads have needed, and the end of the last of those reads. */
+  readonly #needed = new Map<Read["seen"], { count: number; until: number }>();
 
   constructor(operations: readonly TimedOperation[], writes: readonly number[]) {
     this.#operations = operations;
@@ -65,12 +94,21 @@ class Writes {
     for (const at of this.#byReturn) this.#lastCalled.push(Math.max(at, this.#lastCalled.at(-1) ?? 0));
   }
 
-  /** Undefined if a write that fits can be the last one within this interval. Otherwise, the writes that show it. */
-  contradict(from: number, to: number, fits: (write: number | undefined) => boolean): number[] | undefined {
+  /**
+   * Undefined if a write that fits can be the last one within this interval. Otherwise, the writes that show it.
+   * Two reads with another value between them cannot rest on the same unanswered one, so those are counted.
+   */
+  contradict(
+    { from, to, seen }: Read,
+    other: Read | undefined,
+    fits: (write: number | undefined) => boolean,
+  ): Contradiction | undefined {
     const operations = this.#operations;
-    const later = this.#lastCalled[searchIndex(this.#byReturn, (at) => operations[at]!.return >= from) - 1];
+    const write = this.#lastCalled[searchIndex(this.#byReturn, (at) => operations[at]!.return >= from) - 1];
+    const writtenSince = operations[write ?? -1]?.call ?? rankBeforeAll;
+    const [later, since] =
+      other && other.from > writtenSince ? [other.at, other.from] : [write, writtenSince];
     if (later === undefined && fits(undefined)) return undefined;
-    const since = operations[later ?? -1]?.call ?? rankBeforeAll;
     const begunCount = searchIndex(this.#answered, (at) => operations[at]!.call > to);
     for (
       let position = begunCount - 1;
@@ -81,10 +119,17 @@ class Writes {
       if (operations[at]!.return >= since && fits(at)) return undefined;
     }
     const openCount = searchIndex(this.#unanswered, (at) => operations[at]!.call > to);
-    for (let position = openCount - 1; position >= 0; position--)
-      if (fits(this.#unanswered[position])) return undefined;
+    const needed = this.#needed.get(seen) ?? { count: 0, until: -Infinity };
+    const isFurther = seen !== undefined && later !== undefined && since > needed.until;
+    let fitting = 0;
+    for (let position = openCount - 1; position >= 0; position--) {
+      if (!fits(this.#unanswered[position]) || (isFurther && ++fitting <= needed.count)) continue;
+      if (isFurther) this.#needed.set(seen, { count: fitting, until: to });
+      return undefined;
+    }
+    if (fitting > 0) return { involved: [later!], count: { writes: fitting } };
 
     const source = this.#answered.slice(0, begunCount).findLast(fits);
-    return [source, later].filter((at) => at !== undefined);
+    return { involved: [source, later].filter((at) => at !== undefined) };
   }
 }

@@ -34,6 +34,14 @@ test.each([
       call("read", none, fc.subarray([0, 1, 2])),
     ],
   ],
+  [
+    "cas-register",
+    [
+      call("write", small),
+      call("read", none, any(0, 1, 2, null)),
+      call("cas", fc.tuple(small, small), fc.boolean()),
+    ],
+  ],
   ["queue", container("enqueue", "dequeue")],
   ["stack", container("push", "pop")],
   ["priority-queue", container("insert", "delete-min")],
@@ -56,7 +64,11 @@ test.each([
   ],
   [
     "zookeeper-register",
-    [call("write", small), call("read", none, any(0, 1, 2, null)), call("cas", fc.tuple(small, small))],
+    [
+      call("write", small),
+      call("read", none, any(0, 1, 2, null)),
+      call("cas", fc.tuple(small, small), fc.boolean()),
+    ],
   ],
   [
     "etcd",
@@ -91,6 +103,19 @@ test.each([
   const history = new HistoryBuilder().invoke(0, "add", 1).info(0);
   for (const value of reads) history.invoke(1, "read").ok(1, value);
   expect(findContradiction(counter(), operationsOf(history.events)) ? "violated" : "holds").toBe(verdict);
+});
+
+test.each([
+  [2, undefined],
+  [3, { writes: 2 }],
+])("two unanswered writes explain two reads that other writes separate, and %i gives %j", (reads, count) => {
+  const history = new HistoryBuilder().invoke(0, "write", 1).info(0).invoke(1, "write", 1).info(1);
+  for (let read = 0; read < reads; read++) {
+    history.invoke(2, "write", 2).ok(2);
+    history.invoke(2, "read").ok(2, 1).invoke(2, "read").ok(2, 1);
+  }
+  const found = findContradiction(specificationNamed("cas-register"), operationsOf(history.events));
+  expect(found && found.count).toEqual(count);
 });
 
 test("a long history is explained by its bound", () => {

@@ -49,8 +49,10 @@ export function decideSpecialised(
       );
     },
   };
-  // The sweeps take about as long as the fastest algorithm, and some others search.
-  for (const algorithm of fastest === undefined ? [bySweep] : [fastest, bySweep, ...others]) {
+  // The sweeps take about as long as the fastest algorithm, and some others search. Those for registers do not.
+  const isRegister = fastest === distinctRegister;
+  const ordered = isRegister ? [fastest, ...others, bySweep] : [fastest ?? [], bySweep, others].flat();
+  for (const algorithm of ordered) {
     const decision = algorithm.decide(operations, initial, deadline);
     if (decision !== undefined) return { algorithm, decision };
   }
