@@ -6,7 +6,7 @@ export function sendMessage<Message extends AnyFleMessage>(
   next: Fle<Message>,
   from: Server,
   to: Server,
-  message: FleNotification | NoInfer<Message>,
+  message: NoInfer<FleNotification | Message>,
 ): void {
   next.electionMsgs[from][to] = [...next.electionMsgs[from][to], message];
 }

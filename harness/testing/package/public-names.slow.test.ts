@@ -108,6 +108,9 @@ async function cutOff(cluster: Cluster, fault: Fault): Promise<string> {
 const fault: Fault = { kind: "kill", servers: ["s2"] };
 export const onRealServers = async () => cutOff(await createDockerCluster({ release: "3.9.5", servers: 3 }), fault);
 export const manifest: (directory: string) => Manifest = readManifest;
+type Poll = import("zabcheck/model/zab").Zab<{ type: "POLL" } | { type: "LENGTH"; length: number }>;
+declare const { reply }: typeof import("zabcheck/model/zab");
+export const report = (zab: Poll, at: import("zabcheck/model").Server) => reply(zab, at, { type: "LENGTH", length: 1 });
 // @ts-expect-error: this is not an outcome; an unresolved type would let it pass
 export const wrong: Verdict = { name: "x", verdict: "passed", detail: "" };
 

@@ -11,7 +11,7 @@ export function send<Message extends AnyMessage>(
   zab: Zab<Message>,
   leader: Server,
   followers: readonly Server[],
-  message: ToFollower | NoInfer<Message>,
+  message: NoInfer<ToFollower | Message>,
 ): void {
   for (const follower of followers) {
     if (zab.leader[follower] === leader) zab.toFollower[follower] = [...zab.toFollower[follower], message];
@@ -22,7 +22,7 @@ export function send<Message extends AnyMessage>(
 export function reply<Message extends AnyMessage>(
   zab: Zab<Message>,
   follower: Server,
-  message: ToLeader | NoInfer<Message>,
+  message: NoInfer<ToLeader | Message>,
 ): void {
   const leader = zab.leader[follower]!;
   if (zab.progress[leader][follower] === null) return;
