@@ -33,3 +33,16 @@ test("two lists that diverge after a long history are named", () => {
     { verdict: "violated", findings: [{ kind: "members-diverge", events: [first, first + 1, first + 2] }] },
   ]);
 });
+
+test.each([
+  [2, { verdict: "violated", findings: [{ kind: "members-diverge", events: [5, 6, 7] }] }],
+  [3, { verdict: "holds" }],
+])("a list at zxid 2 lacks an unanswered join, and one at zxid %i has it", (zxid, verdict) => {
+  const events = numbered([
+    call("join", "a", "a", { zxid: 1 }),
+    call("join", "b", "b", { process: "client-1", type: "info" }),
+    call("members", null, ["a"], { process: "client-2", zxid: 2 }),
+    call("members", null, ["a", "b"], { process: "client-3", zxid }),
+  ]);
+  expect(checkMembership(events)).toMatchObject([verdict]);
+});

@@ -5,6 +5,7 @@ import type { SequentialSpecification } from "../specification.ts";
  * A group is a set of members: `join`, `leave`, and `members` -> all of them. A list may be stale, so its
  * interval begins with the history, as in ordered sequential consistency (Lev-Ari et al., IPL 124, 2017). What
  * keeps it from going back are the `orders` of the calls: that of each session, and that of the zxids.
+ * In the order `zxid`, writes have even numbers, and lists odd ones. Lists with one number show one state.
  */
 
 /** The argument of each call. */
@@ -40,8 +41,11 @@ function mutableGroup(state: Group): MutableObject<Group> {
         if (to < latest) return false;
         reached.set(order, Math.max(latest, from));
       }
+      const sizeBefore = members.size;
       if (f === "join") members.set(member, join);
       if (f === "leave" && (join === undefined || join === members.get(member))) members.delete(member);
+      const zxid = reached.get("zxid") ?? 0;
+      if (members.size !== sizeBefore && zxid % 2 === 1) reached.set("zxid", zxid + 1);
       const listed = f === "members" ? (result as readonly string[] | undefined) : undefined;
       return (
         listed === undefined || (listed.length === members.size && listed.every((each) => members.has(each)))

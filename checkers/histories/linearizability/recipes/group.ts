@@ -1,4 +1,4 @@
-import { group } from "../../../../model/sequential/index.ts";
+import { type GroupCall, group } from "../../../../model/sequential/index.ts";
 import { type IntervalCall, decideCalls } from "./decide.ts";
 import { boundLists, memberOf } from "./group-bounds.ts";
 import { proposeOrder } from "./group-order.ts";
@@ -31,6 +31,8 @@ export function decideGroup<Call extends IntervalCall>(
 ): GroupDecision<Call> {
   const { bounded: calls, wrong } = boundLists(all);
   if (wrong.length > 0) return { conflicts: wrong.map(({ list, member }) => ({ lists: [list], member })) };
+  const unequal = findUnequalLists(calls);
+  if (unequal !== undefined) return { conflicts: [unequal] };
 
   const proposal = proposeOrder(calls, deadline);
   const conflict =
@@ -40,6 +42,19 @@ export function decideGroup<Call extends IntervalCall>(
   if (finding.verdict === "holds") return { order: finding.order.map((at) => calls[at]!) };
   const stuck = calls["stuck" in proposal ? proposal.stuck : 0]!;
   return { conflicts: [{ lists: [stuck], isUndecided: finding.verdict === "unknown" }] };
+}
+
+/** Two lists that have the same zxid, and differ. */
+function findUnequalLists<Call extends IntervalCall>(calls: readonly Call[]): Conflict<Call> | undefined {
+  const firsts = new Map<number, Call>();
+  const namesOf = ({ result }: Call): Set<string> => new Set(result as readonly string[]);
+  for (const list of calls.filter(({ f }) => f === "members").sort((a, b) => a.return - b.return)) {
+    const [zxid] = (list.argument as GroupCall).orders?.["zxid"] ?? [];
+    const first = zxid === undefined ? list : firsts.getOrInsert(zxid, list);
+    if (first !== list && namesOf(first).symmetricDifference(namesOf(list)).size > 0)
+      return { lists: [first, list] };
+  }
+  return undefined;
 }
 
 function findConflict<Call extends IntervalCall>(
