@@ -68,3 +68,14 @@ test.each([
 test("a search without time is undecided", () => {
   expect(checkBarriers(together("enter 0 1").events, { timeMs: -1 })).toMatchObject([{ verdict: "unknown" }]);
 });
+
+test.each([
+  [[3, 2], "unknown"],
+  [[1, 5], "unknown"],
+  [[3, 2, 3], "holds"],
+])("nobody passes with fewer than its own size: %j", (sizes, verdict) => {
+  const history = new HistoryBuilder();
+  for (const [process, size] of sizes.entries()) history.invoke(process, "enter", { barrier: "b", size });
+  for (const process of sizes.keys()) history.ok(process);
+  expect(checkBarriers(history.events)).toMatchObject([{ verdict }]);
+});

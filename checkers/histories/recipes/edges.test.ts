@@ -234,7 +234,7 @@ testRules("edges", {
     ["but not from the future", "double-barrier: barrier-passed-early 0,1,2", enter(2, 3), unanswered],
     [
       "two sizes in one round",
-      "double-barrier: barrier-passed-early? 3,4",
+      "double-barrier: barrier-passed-early? 1,2,3",
       during(enter(1, 2), enter(2, 3), enter(3, 3)),
     ],
     [

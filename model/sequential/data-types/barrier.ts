@@ -1,7 +1,7 @@
 import type { Call, SequentialSpecification } from "../specification.ts";
 
 /*
- * A double barrier. Participants arrive one at a time, and each `size` of them form a round.
+ * A double barrier. Participants arrive one at a time, and form a round once each has its `size`.
  *
  *     arrive    takes a place among those who wait, or the place of an earlier attempt
  *     pass      needs a place in a round
@@ -26,19 +26,19 @@ export type BarrierCall = {
   readonly isAwaited?: boolean;
 };
 
-type Place = { readonly id: PlaceId; readonly isAwaited: boolean };
+type Place = { readonly id: PlaceId; readonly isAwaited: boolean; readonly size?: number };
 export type Barrier = { readonly waiting: readonly Place[]; readonly rounds: readonly (readonly Place[])[] };
 
 export const barrier: SequentialSpecification<Barrier> = {
   name: "barrier",
   initial: { waiting: [], rounds: [] },
-  key: ({ waiting, rounds }) => [keyOf(waiting), ...rounds.map(keyOf).sort()].join("|"),
+  key: ({ waiting, rounds }) => [sizeOf(waiting), keyOf(waiting), ...rounds.map(keyOf).sort()].join("|"),
   step,
 };
 
 function step(state: Barrier, { f, argument }: Call): readonly Barrier[] {
   const { id, replaces = [], isOptional = false, size = 1, isAwaited = false } = argument as BarrierCall;
-  const place = { id, isAwaited };
+  const place = { id, isAwaited, size };
   if (f === "pass") return roundOf(state, id) === undefined ? [] : [state];
   if (f === "exit" && roundOf(state, id)?.some((other) => other.isAwaited)) return [];
   if (f === "exit" || f === "quit") return [without(state, id)];
@@ -48,8 +48,13 @@ function step(state: Barrier, { f, argument }: Call): readonly Barrier[] {
   const others = typeof replaces[0] === "number" ? without(state, replaces[0]) : state;
   const waiting = [...others.waiting, place];
   const full = (): Barrier => without({ waiting: [], rounds: [...others.rounds, waiting] }, "lost");
-  const joined = waiting.length < size ? { ...others, waiting } : full();
+  const joined = waiting.length < sizeOf(waiting) ? { ...others, waiting } : full();
   return [...takenOver(state, replaces, place), joined, ...(isOptional ? [others] : [])];
+}
+
+/** A round is full only if it is so for each of its participants. */
+function sizeOf(waiting: readonly Place[]): number {
+  return waiting.reduce((most, { size = 1 }) => Math.max(most, size), 0);
 }
 
 function roundOf({ rounds }: Barrier, id: PlaceId): readonly Place[] | undefined {
