@@ -1,4 +1,4 @@
-import { firstAtLeast } from "../../../model/ascending.ts";
+import { firstAtLeast, searchIndex } from "../../../model/ascending.ts";
 import { type Event, EventError, type Json, type Operation, pairOperations } from "../../../model/index.ts";
 import { canonicalJson } from "../../../model/key-order.ts";
 import type { GroupCall } from "../../../model/sequential/index.ts";
@@ -66,8 +66,18 @@ export function withSessions(calls: readonly MemberCall[], sessions: Sessions): 
 
   const zxidOf = ({ operation }: MemberCall): number => operation.completion!.zxid ?? 0;
   const zxids = Float64Array.from(answered, zxidOf).sort();
+  const byReturn = answered.toSorted((a, b) => a.return - b.return);
+  let highest = 0;
+  const known = byReturn.map((call) => (highest = Math.max(highest, zxidOf(call))));
+  /** A call without a response has a zxid above those that were known at its beginning, and a loss one above its join's. */
+  const afterKnownZxids = (call: MemberCall): MemberCall => {
+    const before = known[searchIndex(byReturn, (other) => other.return > call.call) - 1] ?? 0;
+    const zxid = Math.max(before, call.operation.completion?.type === "ok" ? zxidOf(call) : 0);
+    const orders: GroupCall["orders"] = { zxid: [2 * firstAtLeast(zxids, zxid) + 2, Infinity] };
+    return zxid === 0 ? call : { ...call, argument: { ...call.argument, orders } };
+  };
   const ordered = calls.map((call) => {
-    if (call.return === Infinity) return call;
+    if (call.return === Infinity) return afterKnownZxids(call);
     // A list shows the write with its own zxid.
     const rank = 2 * firstAtLeast(zxids, zxidOf(call)) + Number(call.f === "members");
     const orders: GroupCall["orders"] = {
@@ -76,7 +86,7 @@ export function withSessions(calls: readonly MemberCall[], sessions: Sessions): 
     };
     return { ...call, argument: { ...call.argument, orders } };
   });
-  return [...ordered, ...losses];
+  return [...ordered, ...losses.map(afterKnownZxids)];
 }
 
 /** Each join can be lost after the last successful write of its session, unless that session has undone it. */
@@ -96,7 +106,8 @@ function lossesIn(
       const next = own[at + 1];
       const { from, shownAt } = sessions.lossOf(completion, join.call, next?.return ?? Infinity);
       // Who joins again without a session has had a new one.
-      if (next?.f === "join" && completion.session === undefined) return lossOf(join);
+      if (next?.f === "join" && completion.session === undefined)
+        return lossOf(join, join.call, shownAt === Infinity);
       const lastSign = Math.max(from, writesOf(join).at(-1)?.call ?? -1);
       return next?.f === "leave" && next.return < Infinity && lastSign >= next.call
         ? []

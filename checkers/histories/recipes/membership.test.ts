@@ -46,3 +46,17 @@ test.each([
   ]);
   expect(checkMembership(events)).toMatchObject([verdict]);
 });
+
+test.each([
+  [1, ["a", "b"], { type: "info" }, "violated"],
+  [2, ["a", "b"], { type: "info" }, "holds"],
+  [2, ["a"], { zxid: 2 }, "violated"],
+  [3, ["a"], { zxid: 2 }, "holds"],
+])("a list at zxid %i with %j, after a join at zxid 1 and one with %j: %s", (zxid, list, ending, verdict) => {
+  const events = numbered([
+    call("join", "a", "a", { zxid: 1 }),
+    call("join", "b", "b", { process: "client-1", ...ending }),
+    call("members", null, list, { process: "client-2", zxid }),
+  ]);
+  expect(checkMembership(events)).toMatchObject([{ verdict }]);
+});

@@ -416,7 +416,7 @@ const rules: Record<RecipeKind, RecipeRule> = {
   "member-returns": [
     checkMembership,
     ["without a join", "membership: member-returns 3,4,5", joins, members([]), members(["a"])],
-    ["with one", "ok 2", joins, members([]), joins, members(["a"])],
+    ["with one", "ok 2; missing members (1)", joins, members([]), joins, members(["a"])],
   ],
   "members-diverge": [
     checkMembership,
