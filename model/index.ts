@@ -1,6 +1,15 @@
-export * from "./errors.ts";
+// These two stay outside the command line's bundle. With `export *`, each command would load all the others.
+export {
+  EventError,
+  InputError,
+  OperationError,
+  type OperationErrorCode,
+  assert,
+  locatingErrors,
+  messageOf,
+} from "./errors.ts";
+export { learnSecrets, redact, redactData, redactionMark } from "./secrets.ts";
 export * from "./random.ts";
-export * from "./secrets.ts";
 export type * from "./server-config.ts";
 export * from "./server-disk.ts";
 export * from "./sequential/index.ts";

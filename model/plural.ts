@@ -1,7 +1,9 @@
 /** A count as people read it: "2,661". */
 export function formatCount(count: number): string {
   // The first use of a locale takes as long as a small check.
-  return Number.isInteger(count) && count > 0 && count < 1000 ? String(count) : count.toLocaleString("en");
+  return Number.isSafeInteger(count)
+    ? String(count).replaceAll(/\B(?=(?:\d{3})+$)/g, ",")
+    : count.toLocaleString("en");
 }
 
 /** A number with its noun: "1 fault", "2,661 operations". `many` is for nouns that do not just add an "s". */
