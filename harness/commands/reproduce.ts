@@ -2,7 +2,7 @@ import { type Command } from "commander";
 import { InputError, isServerDefect } from "../../model/index.ts";
 import { defectFile } from "../../results/index.ts";
 import { reproduce } from "../defects/reproduce.ts";
-import { variantOf } from "../defects/reproduction-runs.ts";
+import { variantOf } from "../defects/variant.ts";
 import {
   type NamedReproduction,
   type OwnBuild,

@@ -1,4 +1,4 @@
-import { describeDecisive } from "./reproduction-runs.ts";
+import { describeDecisive } from "./variant.ts";
 import type { NamedReproduction } from "./reproductions.ts";
 
 /** How the runs on one side of a comparison went: with the defect, with its fix, or as a control. */

@@ -7,7 +7,8 @@ import { shellQuote } from "../../model/command-words.ts";
 import { type MeasuredPresence, isClean, presenceIn } from "./presence.ts";
 import { reportOf } from "./report.ts";
 import { type ReproduceOptions, storeReproduction } from "./reproduce.ts";
-import { specOfReproduction, stepsOf, variantOf } from "./reproduction-runs.ts";
+import { specOfReproduction, stepsOf } from "./reproduction-runs.ts";
+import { variantOf } from "./variant.ts";
 import { type OwnBuild, type ServerReproduction, nameOfBuild } from "./reproductions.ts";
 import type { AnalyzedRun } from "./symptom.ts";
 

@@ -4,7 +4,8 @@ import { type Reproduction, hasDefect, isServerDefect } from "../../model/index.
 import { parseRunSpec } from "../run/parse-spec.ts";
 import { prepareClients } from "../run/prepare-clients.ts";
 import { loadWorkload } from "../workloads/index.ts";
-import { specOfReproduction, variantOf } from "./reproduction-runs.ts";
+import { specOfReproduction } from "./reproduction-runs.ts";
+import { variantOf } from "./variant.ts";
 import { findReproduction, reproductions } from "./reproductions.ts";
 import { checkResult } from "./side-verdict.ts";
 

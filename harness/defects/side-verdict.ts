@@ -1,7 +1,7 @@
 import type { Verdict } from "../../checkers/verdicts/verdict.ts";
 import { inWords } from "../../model/index.ts";
 import { type SideConclusion, concludeSide, headlineOfConclusions } from "./headline.ts";
-import { describeDecisive } from "./reproduction-runs.ts";
+import { describeDecisive } from "./variant.ts";
 import type { NamedReproduction } from "./reproductions.ts";
 import type { ReproductionResult, ReproductionSide } from "./run-side.ts";
 

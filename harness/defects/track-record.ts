@@ -7,7 +7,7 @@ import { packagePath, runTool } from "../../clusters/index.ts";
 import { type Defect, InputError, type Reproduction, isServerDefect } from "../../model/index.ts";
 import { type RunExcerpt, runExcerptSchema } from "../../results/index.ts";
 import { firstIssue, readJsonFile } from "../io/files/json-file.ts";
-import { describeDecisive, variantOf } from "./reproduction-runs.ts";
+import { describeDecisive, variantOf } from "./variant.ts";
 import type { NamedReproduction } from "./reproductions.ts";
 
 /*
