@@ -76,8 +76,9 @@ function asVersionedRegisters(
     const f = event.f === "sync+getData" ? "getData" : event.f;
     // Only a failure with a zxid is the response of a server.
     const { type, zxid, error = "" } = event;
-    if (type !== "fail" || zxid === undefined || !isErrorOfTree(error)) return { ...event, f };
-    return { ...event, f, type: "ok", value: { error } };
+    if (type === "fail" && zxid !== undefined && isErrorOfTree(error))
+      return { ...event, f, type: "ok", value: { error } };
+    return f === event.f ? event : { ...event, f };
   });
 }
 
