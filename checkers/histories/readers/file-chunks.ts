@@ -5,7 +5,8 @@ import { bytesAt, openFile, unreadable } from "./open-file.ts";
 import { pipeChunks } from "./pipes.ts";
 import { isPacked, unpackChunks, isGzip } from "./unpack.ts";
 
-const chunkBytes = 1 << 20;
+/** A chunk and the reader's copy of it fit into a processor's cache. */
+const chunkBytes = 1 << 17;
 /** A packet capture begins with a magic number of this length. */
 const captureMagicBytes = 4;
 
