@@ -9,11 +9,8 @@ import { codeOfSignal, endingSignals, waitingParentVariable } from "./interrupti
 const smallestHeapBytes = 2 ** 24;
 /** The largest share of the machine's memory for this process. */
 const heapShareMax = 0.75;
-/**
- * The size of the young generation's halves, in MiB. Nearly everything that is read survives, and larger
- * halves move it less often.
- */
-const semiSpaceMiB = 32;
+/** The size of the young generation's halves, in MiB. Larger ones take more memory, and save no time. */
+const semiSpaceMiB = 8;
 /** How V8 ends a process whose heap is full, and how Linux does if no memory is left. */
 const memoryIsFull: ReadonlySet<string | null> = new Set(["SIGABRT", "SIGKILL"]);
 
