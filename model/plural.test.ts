@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { countOf } from "./plural.ts";
+import { countOf, formatCount } from "./plural.ts";
 
 test.each([
   ["reads", "read"],
@@ -16,3 +16,8 @@ test.each([
     `2,000 ${many}`,
   ]);
 });
+
+test.each([0, 999, 1000, -100, -1000, 100_000, -123_456, 1234.5678, 2 ** 53 - 1, 1e21, Infinity])(
+  "writes %d as English does",
+  (count) => expect(formatCount(count)).toBe(count.toLocaleString("en")),
+);
