@@ -234,10 +234,10 @@ async function explored(options: string): Promise<string> {
   return `#/exploration/${relative(store, realpathSync(join(store, "explore-zab", "latest")))}`;
 }
 
-test("the page of a witness claims no proof", async () => {
+test("the page of a witness says what it has reached", async () => {
   await served({ hash: await explored("--servers 2 --show TwoEpochsCommit") }, async ({ page, text }) => {
     await text("A server delivers transactions of two epochs");
-    expect(await page.title()).not.toContain("holds");
+    expect(await page.innerText("h1")).not.toMatch(/propert/);
   });
 });
 

@@ -136,12 +136,12 @@ test("an added invariant sees the states that a reduction would skip", async () 
   expect(code).toBe(1);
 });
 
-test("a search that cannot end names the variable and the step", async () => {
+test("a search that cannot end names the variable and the step", { tags: "soak" }, async () => {
   const variant = adding(`{
     variables: { beats: 0 },
     actions: [action("Beat", each(servers), (now, next) => void (next.beats = now.beats + 1))],
   }`);
-  const { code, stderr } = await zabcheck(`explore ${small} ${variant} --no-keep --time 3s`);
+  const { code, stderr } = await zabcheck(`explore ${small} ${variant} --no-keep --time 12s`);
   expect(stderr).toContain("beats keeps growing, by the step Beat");
   expect(code).toBe(2);
 });

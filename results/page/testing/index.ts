@@ -139,7 +139,8 @@ export function pageTests(): PageTests {
       await look(pathToFileURL(file).href, {}, body);
     },
     opened: (url, body) => look(url, {}, body),
-    test: test.skipIf(!hasBrowser),
+    // `skipIf(false)` would overrule a tag that skips a test.
+    test: hasBrowser ? test : test.skip,
   };
 }
 

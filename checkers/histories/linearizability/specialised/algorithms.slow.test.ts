@@ -118,19 +118,19 @@ for (const [family, count, size, processes, expected] of registers) {
 }
 
 const beginnings = [
-  ["distinct queue", 7, { "distinct-values queue": 133, "queue by dequeues": 17 }],
+  ["distinct queue", 7, { "distinct-values queue": 133, "queue by dequeues": 15, sweeps: 2 }],
   ["swapped queue", 8, { "distinct-values queue": 149, "queue by dequeues": 1 }],
   [
     "any register",
     5,
-    { "register by completions": 73, "distinct-values register": 25, "values from nowhere": 30 },
+    { "register by completions": 73, "distinct-values register": 25, "values from nowhere": 30, sweeps: 8 },
   ],
 
   ["swapped queue", 10, { "distinct-values queue": 145, "queue by dequeues": 5 }],
-  ["any queue", 6, { "queue by dequeues": 94, "distinct-values queue": 56 }],
+  ["any queue", 6, { "queue by dequeues": 54, sweeps: 40, "distinct-values queue": 56 }],
   ["lucky exchanges", 10, { "distinct-values register": 150 }],
   ["any growing set", 6, { "growing set": 150 }],
-  ["one element", 5, { "set, added once": 24, "growing set": 39 }],
+  ["one element", 5, { "set, added once": 14, sweeps: 33, "growing set": 39 }],
   ["any list", 6, { "growing list": 150 }],
 ] as const;
 
