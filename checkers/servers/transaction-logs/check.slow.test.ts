@@ -61,11 +61,11 @@ describe("checkTransactionLogs", () => {
   });
 
   test("leaves a single server undecided", () => {
-    const alone = checkTransactionLogs([disk("s1", [at(11), at(12)])]);
-    expect(outcomeOf(alone)).toBe("unknown");
+    const single = [disk("s1", [at(11), at(12)])];
+    const alone = checkTransactionLogs(single);
+    expect(outcomeOf(single)).toBe("unknown");
     expect(alone.find(({ name }) => name === "same-transaction")?.vacuous).toBe(true);
     const others = [disk("s1", [at(11)]), disk("s2", []), disk("s3", [])];
-    expect(outcomeOf(others)).toBe("unknown");
     expect(outcomeOf(others)).toBe("unknown");
     const empty = checkTransactionLogs([disk("s1", []), disk("s2", [])]);
     expect(empty[0]).toMatchObject({ name: "logs-readable", verdict: "unknown" });
