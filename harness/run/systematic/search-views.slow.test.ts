@@ -50,7 +50,8 @@ test.concurrent.for(
         "no-reread",
         "stale-configuration",
         "configuration",
-        `${followed}, lose getData reply 1 of c1, c0 writes`,
+        // The read follows the watch event, and must come before the faults end.
+        `${followed}, lose getData reply 1 of c1, c0 writes, time passes`,
       ],
     ] as const
   ).filter(([mistake]) => sized(["forgets", "container", "no-reread"].includes(mistake), true)),
