@@ -394,7 +394,7 @@ test.for<readonly [string, string, ...RecipeScript[]]>([
   ["or has said so", "holds", joins(), lists("a"), lists(""), loses(1)],
   ["not if it writes again", "violated", joins(), lists("a"), lists(""), joins(0, "b")],
   ["or leaves", "violated", joins(), lists("a"), lists(""), leaves()],
-  ["but if it joins again", "holds", joins(), lists("a"), lists(""), joins(), lists("a")],
+  ["but if it joins again", "holds 1", joins(), lists("a"), lists(""), joins(), lists("a")],
   ["or after a loss", "holds", joins(), lists("a"), lists(""), loses(1), joins(0, "b")],
   [
     "a loss undoes no later join",

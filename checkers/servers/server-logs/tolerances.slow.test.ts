@@ -132,23 +132,26 @@ const warned = (count: number, text: string, lastMs = 0): readonly string[] =>
 const serving = term.map((text) => `${new Date(0).toISOString()} INFO X - ${text}`);
 const duringFault = { isQuiet: () => false };
 
-test.for(
+const repetitions: (readonly [string, Tolerated | string, readonly string[], typeof duringFault?])[] = [
+  ["1,000 in production", { "plain warnings": 1000 }, [...serving, ...warned(1000, election)]],
+  ["1,001 in production", repeated, [...serving, ...warned(1001, election, 59_999)]],
   [
-    ["1,000 in production", { "plain warnings": 1000 }, [...serving, ...warned(1000, election)]],
-    ["1,001 in production", repeated, [...serving, ...warned(1001, election, 59_999)]],
-    [
-      "1,001 in more than a minute",
-      { "plain warnings": 1001 },
-      [...serving, ...warned(1001, election, 60_000)],
-    ],
-    ["1,001 of a server that does not serve", { "plain warnings": 1001 }, warned(1001, election)],
-    ["100,000 about clients", { "plain warnings": 100_000 }, [...serving, ...warned(100_000, guess)]],
-    ["100,001 about clients", repeated, [...serving, ...warned(100_001, guess)]],
-    ["10,000 during a fault", { "plain warnings": 10_000 }, warned(10_000, election), duringFault],
-    ["10,001 during a fault", repeated, warned(10_001, election), duringFault],
-  ].filter(([, , lines]) => sized(lines.length < 100_000, true)),
-)("equal warnings outside of a quiet time: %s", async ([, expected, lines, options]) => {
-  const log = await readServerLines(lines, { server: "s1", ...options });
-  const { findings = [], tolerated } = analyzeServerLogs([log!]);
-  expect(findings.map(({ kind }) => kind).join() || tolerated).toEqual(expected);
-});
+    "1,001 in more than a minute",
+    { "plain warnings": 1001 },
+    [...serving, ...warned(1001, election, 60_000)],
+  ],
+  ["1,001 of a server that does not serve", { "plain warnings": 1001 }, warned(1001, election)],
+  ["100,000 about clients", { "plain warnings": 100_000 }, [...serving, ...warned(100_000, guess)]],
+  ["100,001 about clients", repeated, [...serving, ...warned(100_001, guess)]],
+  ["10,000 during a fault", { "plain warnings": 10_000 }, warned(10_000, election), duringFault],
+  ["10,001 during a fault", repeated, warned(10_001, election), duringFault],
+];
+
+test.for(repetitions.filter(([, , lines]) => sized(lines.length < 100_000, true)))(
+  "equal warnings outside of a quiet time: %s",
+  async ([, expected, lines, options]) => {
+    const log = await readServerLines(lines, { server: "s1", ...options });
+    const { findings = [], tolerated } = analyzeServerLogs([log!]);
+    expect(findings.map(({ kind }) => kind).join() || tolerated).toEqual(expected);
+  },
+);

@@ -30,6 +30,8 @@ const suspiciousMs = 500;
 const pollMs = 100;
 /** Enough to load the command, and to refuse a `--memory` that is too small. */
 const heapMiBMin = 256;
+/** Node gives a full heap 16 MiB more while it ends the thread. If one scavenge promotes more, V8 ends the process. */
+const youngMiBMax = 12;
 const loopHint = "look for an endless loop in it";
 
 /**
@@ -58,7 +60,7 @@ async function runThread(words: readonly string[], hasFilledHeap: boolean): Prom
   const thread = new Worker(moduleFile("./thread", import.meta.url), {
     workerData: input,
     env,
-    resourceLimits: heapLimit(words),
+    resourceLimits: { maxYoungGenerationSizeMb: youngMiBMax, ...heapLimit(words) },
   });
 
   let endAtMs = performance.now() + limitIn(words, "--time", parseDurationMs);
