@@ -1,5 +1,6 @@
 import type { ComponentChild } from "preact";
 import { Head } from "../common/entry.tsx";
+import { Field } from "../common/field.tsx";
 import { setParameters } from "../common/route.ts";
 import { hrefOfPath, noPath } from "../stepping/address.ts";
 import type { ModelOption, ChosenPath } from "../stepping/chosen-path.ts";
@@ -100,16 +101,16 @@ function ParameterInput({
       );
     case "integer":
       return (
-        <input
+        <Field
           type="number"
           min={declared.minimum}
           max={declared.maximum}
           required
           value={value}
-          onChange={({ currentTarget }) => currentTarget.reportValidity() && change(currentTarget.value)}
+          commit={change}
         />
       );
     default:
-      return <input type="text" value={value} onChange={(event) => change(event.currentTarget.value)} />;
+      return <Field type="text" value={value} commit={change} />;
   }
 }

@@ -191,6 +191,16 @@ test("a step that is not a number shows the last step with its own choices", asy
   });
 });
 
+test("what is typed into the form survives a new render", async () => {
+  await served({ hash: "#/explore/zab?tab=model" }, async ({ page, go }) => {
+    const field = (name: string) => page.getByRole("spinbutton", { name });
+    await field("failures").fill("7");
+    await go("#/explore/zab?tab=model&p.servers=5");
+    await expect.poll(() => field("servers").inputValue()).toBe("5");
+    expect(await field("failures").inputValue()).toBe("7");
+  });
+});
+
 test("the form refuses more servers than the model takes", async () => {
   await served({ hash: "#/explore/zab?tab=model" }, async ({ page }) => {
     for (const [field, value] of [

@@ -1,6 +1,7 @@
 import type { ComponentChild } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { messageOf } from "../../../model/errors.ts";
+import { Field } from "../common/field.tsx";
 import { setParameters } from "../common/route.ts";
 import { type PathSettings, hrefOfPath, noPath, withSteps } from "../stepping/address.ts";
 import { askModel, modelThread } from "../stepping/ask-model.ts";
@@ -150,16 +151,16 @@ function InitialStateChoice({
   return (
     <label>
       initial state{" "}
-      <input
+      <Field
         type="number"
         min="1"
         max={initials}
-        value={chosen.initial + 1}
+        required
+        value={String(chosen.initial + 1)}
         // The reader counts initial states from 1, and the address from 0. The old steps need not be possible
         // from another initial state, so they are dropped.
-        onChange={(event) => {
-          if (!event.currentTarget.reportValidity()) return;
-          const initial = Number(event.currentTarget.value) - 1;
+        commit={(text) => {
+          const initial = Number(text) - 1;
           setParameters({ ...noPath, initial: initial === 0 ? undefined : initial });
         }}
       />{" "}

@@ -2,6 +2,7 @@ import type { ComponentChild } from "preact";
 import { useMemo } from "preact/hooks";
 import { firstThat } from "../../../../model/ascending.ts";
 import { counterOf, formatZxid, parseZxid } from "../../../../model/zxid.ts";
+import { Field } from "../../common/field.tsx";
 import { formatCount } from "../../common/format.ts";
 import { Show, useLoaded } from "../../common/loading.tsx";
 import { setParameters } from "../../common/route.ts";
@@ -251,15 +252,13 @@ function ZxidField({
   return (
     <label>
       {label}{" "}
-      <input
+      <Field
         type="text"
         class="mono"
         required
         value={formatZxid(zxid)}
         pattern="[0-9]+:[0-9]+|0x[0-9a-fA-F]+"
-        onChange={({ currentTarget }) =>
-          currentTarget.checkValidity() && onChange(parseZxid(currentTarget.value))
-        }
+        commit={(text) => onChange(parseZxid(text))}
       />
     </label>
   );
