@@ -388,6 +388,12 @@ testRules("edges", {
   ],
 });
 
+/** Lists by the process that has joined as a, which show only the member b of another. */
+const ownLists = (count: number): RecipeScript[] => [
+  call("join", "b", "b", by(9)),
+  ...Array(count).fill(call("members", null, ["b"], by(1))),
+];
+
 test.for<readonly [string, string, ...RecipeScript[]]>([
   ["a stale list needs no loss", "holds", joins(), lists(""), lists("a")],
   ["a member that is silent may be lost", "holds 1", joins(), lists("a"), lists("")],
@@ -406,6 +412,8 @@ test.for<readonly [string, string, ...RecipeScript[]]>([
     lists("b"),
     leaves(),
   ],
+  ["each list counts while its process is answered", "unknown 12", joins(), ...ownLists(12)],
+  ["but not after it has fallen silent", "holds 1", joins(), ...ownLists(0), ...Array(11).fill(lists("b"))],
   ["lists that are all empty test nothing", "vacuous", joins(), lists(""), lists("")],
   [
     "nor do lists that each need a loss",

@@ -38,20 +38,37 @@ function partsOf(events: readonly Event[], calls: readonly MemberCall[]): Iterab
   return boundLists(whole).wrong.length > 0 ? [whole] : cachedGroups(calls, sessions);
 }
 
-/** The lists that lack a member for which the history has neither a leave nor a loss. */
+/**
+ * The lists that lack a member for which the history has neither a leave nor a loss. Only the first one counts if its
+ * process has fallen silent. One that still gets responses could have reported its loss.
+ */
 function countSilentLosses(
   order: readonly MemberCall[],
   writes: ReadonlyMap<unknown, readonly MemberCall[]>,
 ): number {
-  const lists = new Set<MemberCall>();
-  let next: MemberCall | undefined;
-  for (const call of order.toReversed()) {
-    if (call.f === "members") next = call;
-    if (call.isSilent !== true || next === undefined) continue;
-    const later = searchFirst(writes.get(call.argument.member)!, (write) => write.call > call.argument.join!);
-    if (later?.f !== "leave" || later.call > next.return) lists.add(next);
+  const answered = order.filter((call) => call.return < Infinity).sort((a, b) => a.return - b.return);
+  const lastResponses = new Map(answered.map((call) => [call.operation.process, call.return]));
+  const lost = new Map<unknown, { from: number; leftAt: number; livesUntil: number }>();
+  let [count, lists] = [0, 0];
+  for (const { f, argument, isSilent, operation, return: end } of order) {
+    if (f === "join") lost.delete(argument.member);
+    if (isSilent === true) {
+      const later = searchFirst(writes.get(argument.member)!, (write) => write.call > argument.join!);
+      const leftAt = later?.f === "leave" ? later.call : Infinity;
+      lost.set(argument.member, {
+        from: lists,
+        leftAt,
+        livesUntil: lastResponses.get(operation.process) ?? 0,
+      });
+    }
+    if (f !== "members") continue;
+    for (const [member, { from, leftAt, livesUntil }] of lost) {
+      if (end < leftAt && (from === lists || end <= livesUntil)) break;
+      lost.delete(member);
+    }
+    [count, lists] = [count + Math.sign(lost.size), lists + 1];
   }
-  return lists.size;
+  return count;
 }
 
 /** `writes` are those of the member. */
