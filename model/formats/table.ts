@@ -13,7 +13,7 @@ export const formatVersions = {
   "job coverage": 1,
   trace: 1,
   checkpoint: 2,
-  columns: 2,
+  columns: 3,
 } as const;
 
 type VersionedName = keyof typeof formatVersions;

@@ -47,7 +47,7 @@ test.each([0, 100, 4096, 5000, 9000])("indexes that leave their positions at eve
   const indexes = events.map((_, position) => (position < gapAt ? position : position + 3));
   const table = EventTable.inFile((offset, index) => ({ ...events[offset - 2 ** 33]!, index }));
   for (const [position, event] of events.entries())
-    table.addInFile({ ...event, index: indexes[position]! }, 2 ** 33 + position);
+    table.addWithoutValue({ ...event, index: indexes[position]! }, 2 ** 33 + position);
 
   expect(indexes.map((index) => table.positionOf(index))).toEqual([...indexes.keys()]);
   expect([table.positionOf(gapAt), table.positionOf(10_000)]).toEqual([gapAt, 9000]);

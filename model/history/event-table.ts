@@ -1,150 +1,138 @@
 import { firstThat } from "../ascending.ts";
 import type { Json } from "../json.ts";
+import { Names, resized, roomAfter } from "./columns.ts";
 import { type Event, type EventType, eventTypes } from "./events.ts";
 
 /** The fields that every event has. */
 const fieldCount = 6;
-/** The columns are cut into blocks, so that a table grows without being copied. */
-const blockBits = 12;
-const blockLength = 1 << blockBits;
-const rowMask = blockLength - 1;
-const noOffsets = new Float64Array();
 
-/** Numbers names from 0, in the order of their first use. */
-export class Names<Name> {
-  readonly all: Name[] = [];
-  readonly #ids: Map<Name, number> = new Map();
-
-  idOf(name: Name): number {
-    let id = this.#ids.get(name);
-    if (id === undefined) {
-      id = this.all.push(name) - 1;
-      this.#ids.set(name, id);
-    }
-    return id;
-  }
-}
-
-class Block {
+type EventColumns = {
   /** Absent while each index equals its position, as in most histories. */
-  indexes: Float64Array | undefined;
-  readonly times: Float64Array;
-  readonly lines: Uint32Array;
-  readonly types: Uint8Array;
-  readonly processIds: Int32Array;
-  readonly functionIds: Int32Array;
-  readonly values: Json[];
-  /** In place of lines and values, for events that stay in their file: the byte at which each begins. */
-  readonly offsets: Float64Array;
-  /** The events that were kept as objects. Most histories have none of them, or only such. */
-  objects: (Event | undefined)[] | undefined;
-  /** The errors of the events that have no other further field, as in Jepsen's histories. */
-  errors: (string | undefined)[] | undefined;
+  indexes: Float64Array<ArrayBuffer> | undefined;
+  readonly times: Float64Array<ArrayBuffer>;
+  /** Its line, or for an event that stays in its file, the byte at which it begins. */
+  readonly places: Float64Array<ArrayBuffer>;
+  readonly types: Uint8Array<ArrayBuffer>;
+  readonly processIds: Int32Array<ArrayBuffer>;
+  readonly functionIds: Int32Array<ArrayBuffer>;
+};
 
-  constructor(length: number, isInFile: boolean = false) {
-    this.times = new Float64Array(length);
-    this.lines = new Uint32Array(isInFile ? 0 : length);
-    this.types = new Uint8Array(length);
-    this.processIds = new Int32Array(length);
-    this.functionIds = new Int32Array(length);
-    this.values = Array<Json>(isInFile ? 0 : length).fill(null);
-    this.offsets = isInFile ? new Float64Array(length) : noOffsets;
-  }
+/** A table without its values, as plain data for another thread or a file. */
+export interface EventTableData {
+  readonly columns: EventColumns;
+  readonly processes: readonly Event["process"][];
+  readonly functions: readonly string[];
 }
 
 /** Reads the event that begins at a byte of its file, and must have this index. */
 export type ReadEvent = (offset: number, index: number) => Event;
 
 /**
- * The events of a history in columns. An event is known by its *position*, from 0, and takes 29 bytes besides
+ * The events of a history in columns. An event is known by its *position*, from 0, and takes 33 bytes besides
  * its value, which equal events may share. `at` makes an object of it. An event with further fields, such as a
- * zxid, is also kept as an object, unless the table can read it again from its file.
+ * zxid, is also kept as an object, unless it stays in its file.
  */
 export class EventTable {
-  #blocks: Block[] = [];
+  #columns: EventColumns;
   #length = 0;
+  #values: Json[] = [];
+  /** Most histories have no objects, or only such. */
+  #objects: (Event | undefined)[] | undefined;
+  /** The errors of the events that have no other further field, as in Jepsen's histories. */
+  #errors: (string | undefined)[] | undefined;
   #processes: Names<Event["process"]> = new Names();
   #functions: Names<string> = new Names();
   #showsLines = false;
   #read: ReadEvent | undefined;
 
+  constructor(rows: number = 0) {
+    this.#columns = {
+      indexes: undefined,
+      times: new Float64Array(rows),
+      places: new Float64Array(rows),
+      types: new Uint8Array(rows),
+      processIds: new Int32Array(rows),
+      functionIds: new Int32Array(rows),
+    };
+  }
+
   /** `at` returns these very objects. The table must not grow. */
   static of(events: readonly Event[]): EventTable {
-    const table = new EventTable();
-    // The histories of a model are many, and tiny.
-    table.#blocks.push(new Block(Math.min(events.length, blockLength)));
-    for (const event of events) table.#append(event, 0, true);
+    const table = new EventTable(events.length);
+    events.forEach((event) => table.addWithoutValue(event, 0));
+    table.#values = events.map(({ value }) => value);
+    table.#objects = events as Event[];
     return table;
   }
 
-  /** A table that is filled by `addInFile`. Values and further fields stay in the file. */
+  /** A table that is filled by `addWithoutValue`, with offsets. Values and further fields stay in the file. */
   static inFile(read: ReadEvent): EventTable {
     const table = new EventTable();
     table.#read = read;
     return table;
   }
 
+  /** The table must not grow. */
+  static from({ columns, processes, functions }: EventTableData): EventTable {
+    const table = new EventTable();
+    [table.#columns, table.#length] = [columns, columns.times.length];
+    for (const process of processes) table.#processes.idOf(process);
+    for (const f of functions) table.#functions.idOf(f);
+    return table;
+  }
+
+  /** A copy, so the table may grow further. */
+  get data(): EventTableData {
+    const columns = resized(this.#columns, this.length);
+    return { columns, processes: [...this.processes], functions: [...this.functions] };
+  }
+
   /** The same events, each with the field `line`. Neither table may grow. */
   withLines(): EventTable {
-    const view = new EventTable();
-    [view.#blocks, view.#length] = [this.#blocks, this.#length];
-    [view.#processes, view.#functions] = [this.#processes, this.#functions];
+    const view = EventTable.from({
+      columns: this.#columns,
+      processes: this.processes,
+      functions: this.functions,
+    });
+    [view.#length, view.#values] = [this.#length, this.#values];
+    [view.#objects, view.#errors] = [this.#objects, this.#errors];
     view.#showsLines = true;
     return view;
   }
 
   /** Copies an event, so the caller may reuse the object, unless it has further fields. */
   add(event: Event, line: number): void {
+    const position = this.addWithoutValue(event, line);
+    this.#values.push(event.value);
     let count = 0;
     for (const _ in event) count++;
-    const hasOnlyError = count === fieldCount + 1 && event.error !== undefined;
-    this.#append(event, line, count > fieldCount && !hasOnlyError);
-  }
-
-  addInFile(event: Event, offset: number): void {
-    const position = this.#appendHead(event);
-    this.#blockAt(position).offsets[position & rowMask] = offset;
-  }
-
-  #append(event: Event, line: number, isKept: boolean): void {
-    const position = this.#appendHead(event);
-    const block = this.#blockAt(position);
-    const row = position & rowMask;
-    block.lines[row] = line;
-    block.values[row] = event.value;
-    if (isKept) (block.objects ??= Array<Event | undefined>(block.values.length))[row] = event;
-    else if (event.error !== undefined)
-      (block.errors ??= Array<string | undefined>(blockLength))[row] = event.error;
+    if (count === fieldCount + 1 && event.error !== undefined) (this.#errors ??= [])[position] = event.error;
+    else if (count > fieldCount) (this.#objects ??= [])[position] = event;
   }
 
   /** Returns the new position. */
-  #appendHead(event: Event): number {
+  addWithoutValue(event: Event, place: number): number {
     const position = this.#length++;
-    if (position >> blockBits === this.#blocks.length)
-      this.#blocks.push(new Block(blockLength, this.#read !== undefined));
-    const block = this.#blockAt(position);
-    const row = position & rowMask;
+    if (position === this.#columns.times.length) this.#columns = resized(this.#columns, roomAfter(position));
+    const columns = this.#columns;
     this.setIndex(position, event.index);
-    block.times[row] = event.time;
-    block.types[row] = eventTypes.indexOf(event.type);
-    block.processIds[row] = this.#processes.idOf(event.process);
-    block.functionIds[row] = this.#functions.idOf(event.f);
+    columns.times[position] = event.time;
+    columns.places[position] = place;
+    columns.types[position] = eventTypes.indexOf(event.type);
+    columns.processIds[position] = this.#processes.idOf(event.process);
+    columns.functionIds[position] = this.#functions.idOf(event.f);
     return position;
   }
 
-  #blockAt(position: number): Block {
-    return this.#blocks[position >> blockBits]!;
-  }
-
   setIndex(position: number, index: number): void {
-    const block = this.#blockAt(position);
-    if (block.indexes === undefined && index === position) return;
-    block.indexes ??= positionsOf(position & ~rowMask, block.times.length);
-    block.indexes[position & rowMask] = index;
+    const columns = this.#columns;
+    if (columns.indexes === undefined && index === position) return;
+    columns.indexes ??= columns.times.map((_, each) => each);
+    columns.indexes[position] = index;
   }
 
   setTime(position: number, time: number): void {
-    this.#blockAt(position).times[position & rowMask] = time;
+    this.#columns.times[position] = time;
   }
 
   get length(): number {
@@ -162,7 +150,7 @@ export class EventTable {
   }
 
   indexAt(position: number): number {
-    return this.#blockAt(position).indexes?.[position & rowMask] ?? position;
+    return this.#columns.indexes?.[position] ?? position;
   }
 
   /** The first position whose index is at least this one; `length` if there is none. Indexes must ascend. */
@@ -172,39 +160,46 @@ export class EventTable {
   }
 
   timeAt(position: number): number {
-    return this.#blockAt(position).times[position & rowMask]!;
+    return this.#columns.times[position]!;
   }
 
   /** The line in its file; 0 if it has none. */
   lineAt(position: number): number {
-    return this.#blockAt(position).lines[position & rowMask] ?? 0;
+    return this.#read === undefined ? this.offsetAt(position) : 0;
+  }
+
+  /** For an event that stays in its file. */
+  offsetAt(position: number): number {
+    return this.#columns.places[position]!;
   }
 
   typeAt(position: number): EventType {
-    return eventTypes[this.#blockAt(position).types[position & rowMask]!]!;
+    return eventTypes[this.#columns.types[position]!]!;
   }
 
   processIdAt(position: number): number {
-    return this.#blockAt(position).processIds[position & rowMask]!;
+    return this.#columns.processIds[position]!;
   }
 
   processAt(position: number): Event["process"] {
     return this.processes[this.processIdAt(position)]!;
   }
 
+  functionIdAt(position: number): number {
+    return this.#columns.functionIds[position]!;
+  }
+
   functionAt(position: number): string {
-    return this.functions[this.#blockAt(position).functionIds[position & rowMask]!]!;
+    return this.functions[this.functionIdAt(position)]!;
   }
 
   valueAt(position: number): Json {
     if (this.#read !== undefined) return this.at(position).value;
-    return this.#blockAt(position).values[position & rowMask] as Json;
+    return this.#values[position] as Json;
   }
 
   #keptAt(position: number): Event | undefined {
-    const block = this.#blockAt(position);
-    const row = position & rowMask;
-    return this.#read?.(block.offsets[row]!, this.indexAt(position)) ?? block.objects?.[row];
+    return this.#read?.(this.offsetAt(position), this.indexAt(position)) ?? this.#objects?.[position];
   }
 
   /** False if the event is known to have no further fields. */
@@ -213,7 +208,7 @@ export class EventTable {
   }
 
   #errorAt(position: number): string | undefined {
-    return this.#blockAt(position).errors?.[position & rowMask];
+    return this.#errors?.[position];
   }
 
   at(position: number): Event {
@@ -261,10 +256,4 @@ export class EventTable {
     for (let position = end - 1; position >= 0; position--) if (passes(position)) return position;
     return undefined;
   }
-}
-
-function positionsOf(first: number, count: number): Float64Array {
-  const positions = new Float64Array(count);
-  for (let row = 0; row < count; row++) positions[row] = first + row;
-  return positions;
 }

@@ -1,12 +1,14 @@
 export * from "./builder.ts";
 export * from "./decode.ts";
 export * from "./encode.ts";
-export { EventTable, Names } from "./event-table.ts";
+export { Names, resized, roomAfter } from "./columns.ts";
+export { EventTable, type EventTableData } from "./event-table.ts";
 export * from "./events.ts";
 export * from "./long-integers.ts";
 export { uniqueString } from "./map-keys.ts";
 export { MapReader } from "./map-reader.ts";
 export * from "./nesting.ts";
+export * from "./operation-index.ts";
 export * from "./operations.ts";
 export * from "./processes.ts";
 

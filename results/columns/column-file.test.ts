@@ -15,7 +15,10 @@ const { history } = intake;
 const file = encodeColumns(history);
 
 test("the file holds all that was read from a history", () => {
-  expect(history).toMatchObject({ operations: { count: 3 }, torn: expect.stringContaining("torn") });
+  expect(history).toMatchObject({
+    operations: { completion: Int32Array.of(2, -1, -1) },
+    torn: expect.stringContaining("torn"),
+  });
   expect(decodeColumns(file.buffer, history.bytes)).toEqual(history);
 });
 

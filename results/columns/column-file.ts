@@ -1,5 +1,6 @@
 import { formatVersions, readStored } from "../../model/formats/index.ts";
-import type { ReadHistory } from "./operation-table.ts";
+import { isRecord } from "../../model/json.ts";
+import type { ReadHistory } from "./read-history.ts";
 
 /*
  * A history's columns as a file, so that the page need not read a large history line by line. The first line
@@ -47,10 +48,10 @@ export function decodeColumns(file: ArrayBuffer, historyBytes: number): ReadHist
   const lineBytes = new Uint8Array(file).indexOf(newline) + 1;
   // Replaces each `ColumnLocation`, which is recognized by its `type`, with a view of the file.
   const withArrays = (part: unknown): unknown => {
-    if (typeof part !== "object" || part === null) return part;
+    if (!isRecord(part)) return part;
     if (!("type" in part))
       return Object.fromEntries(Object.entries(part).map(([name, each]) => [name, withArrays(each)]));
-    const { type, at, length } = part as ColumnLocation;
+    const { type, at, length } = part as unknown as ColumnLocation;
     return new arrayTypes[type](file, aligned(lineBytes) + at, length);
   };
   try {
@@ -59,7 +60,8 @@ export function decodeColumns(file: ArrayBuffer, historyBytes: number): ReadHist
       where: columnFile,
     });
     if (head.history.bytes !== historyBytes) return undefined;
-    return { ...head.history, operations: withArrays(head.history.operations) as ReadHistory["operations"] };
+    const { table, operations } = head.history;
+    return { ...head.history, ...(withArrays({ table, operations }) as Partial<ReadHistory>) };
   } catch {
     return undefined;
   }

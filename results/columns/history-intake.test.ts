@@ -3,8 +3,7 @@ import { expect, test, vi } from "vitest";
 import { HistoryBuilder, MapReader, encodeEvent, encodeHeader } from "../../model/history/index.ts";
 import type { Json } from "../../model/json.ts";
 import { HistoryIntake } from "./history-intake.ts";
-import { NameList } from "./names.ts";
-import type { ReadHistory } from "./operation-table.ts";
+import type { ReadHistory } from "./read-history.ts";
 
 const encoder = new TextEncoder();
 
@@ -14,26 +13,6 @@ function read(text: string | Uint8Array, chunk = Infinity): ReadHistory {
   for (let from = 0; from < bytes.length; from += chunk) intake.write(bytes.subarray(from, from + chunk));
   intake.finish();
   return intake.history;
-}
-
-/** The rows with their texts, because the numbers of texts depend on the order in which they were met. */
-function rowsOf({ operations }: ReadHistory): readonly unknown[] {
-  const { names, count, ...columns } = operations;
-  const texts = {
-    process: new NameList(names.processes),
-    f: new NameList(names.functions),
-    key: new NameList(names.keys),
-    server: new NameList(names.servers),
-    session: new NameList(names.sessions),
-  };
-  return Array.from({ length: count }, (_, row) =>
-    Object.fromEntries(
-      Object.entries(columns).map(([name, column]) => {
-        const list = texts[name as keyof typeof texts] as NameList | undefined;
-        return [name, list === undefined ? column[row] : list.at(column[row]!)];
-      }),
-    ),
-  );
 }
 
 const stat = {
@@ -101,9 +80,7 @@ test("recognising lines by their bytes gives the same as decoding them, for any 
       using _ = vi.spyOn(MapReader.prototype, "read").mockReturnValue(undefined);
       const slow = read(text);
       expect(fast.problem).toBeUndefined();
-      expect(rowsOf(fast)).toEqual(rowsOf(slow));
-      expect(fast.others).toEqual(slow.others);
-      expect([fast.events, fast.spanNs]).toEqual([slow.events, slow.spanNs]);
+      expect(fast).toEqual(slow);
     }),
     { numRuns: 400 },
   );
@@ -113,10 +90,10 @@ test("keeps the events before a torn or broken line, and reports its position", 
   const { events } = new HistoryBuilder().invoke(0, "getData", { path: "/a" }).ok(0).invoke(1, "getData");
   const text = encodeHeader() + events.map(encodeEvent).join("");
   const torn = read(text.slice(0, -9));
-  expect(torn.operations.count).toBe(1);
+  expect(torn.operations.invocation).toHaveLength(1);
   expect(torn.torn).toMatch(/^Line 4 is torn after \d+ bytes and was left out/);
   const broken = read(`${text}nonsense\n${text}`);
-  expect(broken.operations.count).toBe(2);
+  expect(broken.operations.invocation).toHaveLength(2);
   expect(broken.problem).toContain("h:5: this is not valid JSON");
   const older = read(text.replace('"version":1', '"version":0'));
   expect(older.problem).toContain("version 0 of the format; expected version 1");
@@ -128,5 +105,5 @@ test("invalid UTF-8 does not hide an operation", () => {
   bytes[text.indexOf("?")] = 0xff;
   const { operations, problem } = read(bytes);
   expect(problem).toBeUndefined();
-  expect(operations.count).toBe(1);
+  expect(operations.invocation).toHaveLength(1);
 });

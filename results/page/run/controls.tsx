@@ -2,11 +2,11 @@ import type { ComponentChild } from "preact";
 import { useMemo, useReducer, useEffect, useRef, useState } from "preact/hooks";
 import type { Event as HistoryEvent } from "../../../model/history/index.ts";
 import { plural } from "../../../model/plural.ts";
-import { noRow } from "../../columns/operation-table.ts";
+import { type ByRow, type Operations, noRow } from "./history/operations.ts";
 import { describeEvent } from "../../text/event-text.ts";
 import { setParameters } from "../common/route.ts";
 import { Data, visible } from "../common/text.tsx";
-import type { NameList } from "../../columns/names.ts";
+import type { NameList } from "./history/history.ts";
 import type { History } from "./history/history.ts";
 import { groupings, type Grouping } from "./timeline/groups.ts";
 import { outcomes, type Filter } from "./timeline/lanes.ts";
@@ -97,15 +97,15 @@ function Filters({ view, grouping, filter }: Omit<ControlsProps, "search">): Com
         name="process"
         word="process"
         names={history.processes}
-        column={history.operations.process}
+        operations={history.operations}
         filter={filter}
       />
-      <Choice name="key" word="znode" names={history.keys} column={history.operations.key} filter={filter} />
+      <Choice name="key" word="znode" names={history.keys} operations={history.operations} filter={filter} />
       <Choice
         name="server"
         word="server"
         names={history.servers}
-        column={history.operations.server}
+        operations={history.operations}
         filter={filter}
       />
       <select
@@ -131,16 +131,16 @@ function Choice({
   name,
   word,
   names,
-  column,
+  operations,
   filter,
 }: {
   readonly name: "process" | "key" | "server";
   readonly word: string;
   readonly names: NameList;
-  readonly column: Int32Array;
+  readonly operations: Operations;
   readonly filter: Filter;
 }): ComponentChild {
-  const offered = useMemo(() => mostFrequent(names, column), [names]);
+  const offered = useMemo(() => mostFrequent(names, operations.count, operations[name]), [names]);
   const chosen = filter[name];
   // The address may name a value that is too rare to be offered. The list must still show it.
   const all = chosen === undefined || offered.includes(chosen) ? offered : [chosen, ...offered];
@@ -162,9 +162,9 @@ function Choice({
 }
 
 /** The most frequent names, in alphabetical order. `column` has each operation's number in `names`. */
-function mostFrequent(names: NameList, column: Int32Array): readonly string[] {
+function mostFrequent(names: NameList, count: number, column: ByRow): readonly string[] {
   const counts = new Float64Array(names.length);
-  for (const number of column) counts[number]!++;
+  for (let row = 0; row < count; row++) counts[column(row)]!++;
   const order = [...counts.keys()]
     .filter((number) => counts[number]! > 0)
     .sort((a, b) => counts[b]! - counts[a]!);

@@ -24,7 +24,7 @@ import { Legend } from "./timeline/legend.tsx";
 import { Timeline, type TimelineView } from "./timeline/timeline.tsx";
 import { hasZnodes, Tree } from "./tree/tree.tsx";
 import { type RunProps, useTimelineView } from "./use-timeline-view.ts";
-import { noRow } from "../../columns/operation-table.ts";
+import { noRow } from "./history/operations.ts";
 import "./run.css";
 
 /** Renders `children` once the history has been read. */

@@ -13,7 +13,7 @@ import { arrangeLanes, type Filter, outcomes } from "./timeline/lanes.ts";
 import { type Search, useSearch } from "./timeline/search.tsx";
 import { type Period, TimeWindow } from "./timeline/time-window.ts";
 import type { TimelineView } from "./timeline/timeline.tsx";
-import { noRow } from "../../columns/operation-table.ts";
+import { noRow } from "./history/operations.ts";
 
 /** A run's data, and the parameters of the address. */
 export interface RunProps {
@@ -46,7 +46,7 @@ export function useTimelineView(run: RunProps): RunView {
   const moment = useMemo(() => readMoment(parameters, history, focus), [parameters, history, focus]);
   const selected = selectedRow(parameters, history);
   const { start, end } = history.operations;
-  const period = selected === noRow ? focus : periodAround([start[selected]!, end[selected]!]);
+  const period = selected === noRow ? focus : periodAround([start(selected), end(selected)]);
   const window = useTimeWindow(history, parameters);
   useMomentInView(window, moment, period, parameters);
   useProofInView(window, run);

@@ -1,4 +1,4 @@
-import type { Event, Stat } from "../../../../model/history/index.ts";
+import { type Event, type Stat, noName, notCompleted, unknownZxid } from "../../../../model/history/index.ts";
 import { type JsonObject, fieldsOf } from "../../../../model/json.ts";
 import {
   type AuthId,
@@ -18,11 +18,13 @@ import {
 } from "../../../../model/sequential/znodes/index.ts";
 import type { Zxid } from "../../../../model/zxid.ts";
 import { hasZxid } from "../../../support/zxids.ts";
+import type { CallTable } from "./call-table.ts";
 import type { OperationKind } from "./operation-kinds.ts";
-import { EventReference, type RecordedEvents } from "../../../verdicts/recorded-events.ts";
+import { EventReference } from "../../../verdicts/recorded-events.ts";
 
 /** `rejected`: the server answered with an error. `unsent`: the request certainly never reached a server. */
-export type CallOutcome = "ok" | "rejected" | "unsent" | "unknown";
+export type CallOutcome = "unknown" | "unsent" | "ok" | "rejected";
+const outcomes: readonly CallOutcome[] = ["unknown", "unsent", "ok", "rejected"];
 
 function outcomeIn({ type, zxid = -1, error = "" }: Event): CallOutcome {
   if (type === "info") return "unknown";
@@ -30,9 +32,8 @@ function outcomeIn({ type, zxid = -1, error = "" }: Event): CallOutcome {
   return outcomeOfFailure(error, zxid);
 }
 
-/** Above every index of an event, and small enough for V8 to store without an object. */
-const neverCompleted: number = 2 ** 31 - 1;
-const unknownZxid: Zxid = -1;
+/** Above every index of an event. */
+const neverCompleted: number = Number.MAX_SAFE_INTEGER;
 /** The server of a call whose events do not name one. */
 export const unknownServer = "";
 /** A write that expects this version succeeds on every version. */
@@ -41,7 +42,15 @@ export const anyVersion = -1;
 /** A write, or one part of a multi. */
 export type WritePart = SubRequest | Extract<WriteRequest, { op: "setACL" }>;
 
-const flags = { setsWatches: 1, isFinal: 2, hasOwnZxid: 4, mayHaveMoreIdentities: 8 } as const;
+/** The two lowest bits are a position in `outcomes`. */
+const flags = {
+  outcome: 3,
+  isAnswered: 2,
+  setsWatches: 4,
+  isFinal: 8,
+  hasOwnZxid: 16,
+  mayHaveMoreIdentities: 32,
+} as const;
 
 /** What most calls do not have. Those share `usual`. */
 class RareFields {
@@ -60,77 +69,51 @@ export const noIdentities: readonly AuthId[] = [];
 const usual = new RareFields();
 
 /**
- * One operation of a client: an invocation and its outcome. A call holds only what checks use. The history
- * keeps the events, which are read again when they are shown.
- *
- * A history has millions of calls. To keep them small, rare fields are apart, and booleans are bits. The
- * getters hide that.
+ * One operation of a client: an invocation and its outcome. It reads its row of the history's columns, and holds
+ * only what is not a number. The events are read again when they are shown.
  */
 export class ZnodeCall {
   readonly kind: OperationKind;
-  readonly process: number | string;
   /** The data that a create or setData writes or that a getData has read; undefined if unknown. */
   data: string | null | undefined;
-  readonly version: number;
-  /** The request's number, which its transaction repeats. */
-  xid: number | undefined = undefined;
-  /** The indexes of the invocation and of the completion; `neverCompleted` if there is no completion. */
-  readonly invokedAt: number;
-  completedAt: number = neverCompleted;
-  outcome: CallOutcome = "unknown";
-  /** The zxid of the reply, if `hasZxid` is true for the call. */
-  zxid: Zxid = unknownZxid;
-  /** A made-up session for each operation if the history does not name it (`isUnknownSession`). */
-  session: string;
-  server: string;
-  /** The Stat that the response shows of `path` or of the created node; undefined for other answers. */
-  stat: Stat | undefined = undefined;
+  readonly #table: CallTable;
+  readonly #row: number;
   #rare: RareFields = usual;
-  #flags = 0;
-  /** The request's path, shared with the other calls on it. */
-  readonly #seenPath: SeenZnodePath;
 
   /** The form of the invocation must have been checked. */
-  constructor(invocation: Event, kind: OperationKind, paths: SeenZnodePaths) {
-    const { index, process, session, server = unknownServer } = invocation;
+  constructor(invocation: Event, position: number, kind: OperationKind, table: CallTable) {
     this.kind = kind;
-    this.process = process;
-    this.invokedAt = index;
-    this.session = session || `${unknownSessionPrefix}${index}`;
-    this.server = server;
+    this.#table = table;
 
     const request = fieldsOf(invocation.value);
     const { path, data, version, mode, watch, acl, ttlMs } = request;
     const { op } = kind;
-    this.#seenPath = paths.intern(typeof path === "string" ? path : "");
+    this.#row = table.add(invocation, position, typeof path === "string" ? path : "");
     this.data = op === "create" || op === "setData" ? (data as string | null) : undefined;
-    this.version = typeof version === "number" ? version : anyVersion;
+    table.own.version[this.#row] = typeof version === "number" ? version : anyVersion;
     if (op === "create") this.ownRareFields.mode = mode as CreateMode;
     // The fields above describe a plain request completely, so its object can be freed.
     const hasRareFields = acl !== undefined || ttlMs !== undefined;
     if (!kind.isPlain || hasRareFields) this.ownRareFields.request = request;
 
     // A composite operation is a sync and a read in one, so it is its own sync.
-    if (kind.isComposite) this.syncedSince = index;
+    if (kind.isComposite) this.syncedSince = invocation.index;
     const asksForWatch = watch === true || op === "addWatch" || op === "setWatches";
-    if (asksForWatch) this.#flags |= flags.setsWatches;
-    if (isFinalRead(invocation)) this.#flags |= flags.isFinal;
+    if (asksForWatch) this.set(flags.setsWatches);
+    if (isFinalRead(invocation)) this.set(flags.isFinal);
   }
 
   /**
    * Takes the outcome. `globalSessions` are those that are known not to be local. Throws InputError if a
    * response does not have the form of its operation.
    */
-  complete(completion: Event, paths: SeenZnodePaths, globalSessions: ReadonlySet<string>): void {
+  complete(completion: Event, position: number, globalSessions: ReadonlySet<string>): void {
     const { op } = this;
-    const { index, zxid = unknownZxid, session, server, error = "" } = completion;
-    this.completedAt = index;
-    this.zxid = zxid;
-    this.xid = completion.xid;
-    this.session = session || this.session;
-    this.server = server || this.server;
+    const { xid = Number.NaN, error = "" } = completion;
+    this.#table.complete(this.#row, completion, position);
+    this.#table.own.xid[this.#row] = xid;
     checkError(completion);
-    this.outcome = outcomeIn(completion);
+    this.set(outcomes.indexOf(outcomeIn(completion)));
     if (!this.isAnswered) return;
 
     checkResponse(completion, op);
@@ -138,48 +121,95 @@ export class ZnodeCall {
     // A rejected multi has results, too.
     if (op === "multi") this.ownRareFields.result = result.results;
     else if (!this.isWrite && !this.readsTree && this.outcome === "ok") this.ownRareFields.result = result;
-    if (this.outcome === "ok") this.recordSuccess(result, paths);
+    if (this.outcome === "ok") this.recordSuccess(result);
     else this.ownRareFields.errorOrCreatedPath = error;
 
     // The end of a local session is no transaction, so its reply has the zxid of another one.
     if (op === "closeSession" && !globalSessions.has(this.session)) return;
     // A write that the leader rejects still becomes a transaction, with a zxid of its own.
     const isTransaction = this.isWrite && (this.outcome === "ok" || isErrorOfTree(error));
-    if (isTransaction && hasZxid(this)) this.#flags |= flags.hasOwnZxid;
+    if (isTransaction && hasZxid(this)) this.set(flags.hasOwnZxid);
   }
 
-  private recordSuccess({ path, data, stat, children }: ZnodeResult, paths: SeenZnodePaths): void {
+  private recordSuccess({ path, data, stat, children }: ZnodeResult): void {
     const { op } = this;
+    const table = this.#table;
     // A sequential create returns another path than it asked for.
-    const seenPath = op === "create" ? paths.intern(path!) : this.#seenPath;
-    if (op === "create") this.ownRareFields.errorOrCreatedPath = seenPath.path;
+    const key = op === "create" ? table.keys.idOf(path!) : table.columns.key[this.#row]!;
+    if (op === "create") this.ownRareFields.errorOrCreatedPath = table.keys.all[key]!;
     else if (op === "getData") this.data = data;
     else if (op === "getChildren") this.ownRareFields.result = children;
 
     // A history may lack the zxids of replies. A Stat can then supply that of a write; a multi has its Stats
     // in its results.
-    if (stat !== undefined) this.recordStat(seenPath, stat);
-    else if (this.zxid === unknownZxid) this.zxid = zxidInResults(this.results);
-  }
-
-  /**
-   * Takes the Stat in a response. It also reveals the zxid of a write, and the session of an ephemeral node,
-   * if nothing else does.
-   */
-  private recordStat(seenPath: SeenZnodePath, stat: Stat): void {
-    this.stat = seenPath.internStat(stat);
-    if (this.zxid === unknownZxid) {
-      if (this.op === "create") this.zxid = stat.czxid;
-      if (this.op === "setData") this.zxid = stat.mzxid;
-    }
-
+    if (this.zxid === unknownZxid) table.columns.zxid[this.#row] = zxidInResult(op, stat, this.results);
+    if (stat === undefined) return;
+    table.own.stat[this.#row] = table.stats.add(key, stat);
     const showsOwnSession = this.createsEphemeral && stat.ephemeralOwner !== noOwner;
-    if (showsOwnSession && isUnknownSession(this.session)) this.session = stat.ephemeralOwner;
+    if (showsOwnSession && isUnknownSession(this.session))
+      table.columns.session[this.#row] = table.sessions.idOf(stat.ephemeralOwner);
   }
 
   // A method with `#` would add a word to each call.
   private get ownRareFields(): RareFields {
     return this.#rare === usual ? (this.#rare = new RareFields()) : this.#rare;
+  }
+
+  private set(flag: number): void {
+    this.#table.own.flags[this.#row]! |= flag;
+  }
+
+  private has(flag: number): boolean {
+    return (this.#table.own.flags[this.#row]! & flag) !== 0;
+  }
+
+  get process(): number | string {
+    return this.#table.eventTable.processAt(this.#table.columns.invocation[this.#row]!);
+  }
+
+  /** The index of the invocation. */
+  get invokedAt(): number {
+    return this.#table.eventTable.indexAt(this.#table.columns.invocation[this.#row]!);
+  }
+
+  /** The index of the completion, or `neverCompleted`. */
+  get completedAt(): number {
+    const position = this.#table.columns.completion[this.#row]!;
+    return position === notCompleted ? neverCompleted : this.#table.eventTable.indexAt(position);
+  }
+
+  get outcome(): CallOutcome {
+    return outcomes[this.#table.own.flags[this.#row]! & flags.outcome]!;
+  }
+
+  /** The zxid of the reply, if `hasZxid` is true for the call. */
+  get zxid(): Zxid {
+    return this.#table.columns.zxid[this.#row]!;
+  }
+
+  /** A made-up session for each operation if the history does not name it (`isUnknownSession`). */
+  get session(): string {
+    const id = this.#table.columns.session[this.#row]!;
+    return id === noName ? `${unknownSessionPrefix}${this.invokedAt}` : this.#table.sessions.all[id]!;
+  }
+
+  get server(): string {
+    return this.#table.servers.all[this.#table.columns.server[this.#row]!]!;
+  }
+
+  get version(): number {
+    return this.#table.own.version[this.#row]!;
+  }
+
+  /** The request's number, which its transaction repeats. */
+  get xid(): number | undefined {
+    const xid = this.#table.own.xid[this.#row]!;
+    return Number.isNaN(xid) || this.completedAt === neverCompleted ? undefined : xid;
+  }
+
+  /** The Stat that the response shows of `path` or of the created node; undefined for other answers. */
+  get stat(): Stat | undefined {
+    return this.#table.stats.at(this.#table.own.stat[this.#row]!);
   }
 
   get mode(): CreateMode | undefined {
@@ -206,11 +236,11 @@ export class ZnodeCall {
 
   /** True if the history does not show whether an addAuth has given it more. */
   get mayHaveMoreIdentities(): boolean {
-    return (this.#flags & flags.mayHaveMoreIdentities) !== 0;
+    return this.has(flags.mayHaveMoreIdentities);
   }
 
   doubtIdentities(): void {
-    this.#flags |= flags.mayHaveMoreIdentities;
+    this.set(flags.mayHaveMoreIdentities);
   }
 
   get is(): "call" {
@@ -231,21 +261,21 @@ export class ZnodeCall {
 
   /** The path in the request; "" if there is none. */
   get path(): string {
-    return this.#seenPath.path;
+    return this.#table.keys.all[this.#table.columns.key[this.#row]!]!;
   }
 
   get setsWatches(): boolean {
-    return (this.#flags & flags.setsWatches) !== 0;
+    return this.has(flags.setsWatches);
   }
 
   /** True for final reads, which happen when all faults are undone and nobody writes. */
   get isFinal(): boolean {
-    return (this.#flags & flags.isFinal) !== 0;
+    return this.has(flags.isFinal);
   }
 
   /** True if the reply carries the zxid of this write's own transaction. */
   get hasOwnZxid(): boolean {
-    return (this.#flags & flags.hasOwnZxid) !== 0;
+    return this.has(flags.hasOwnZxid);
   }
 
   /**
@@ -253,7 +283,7 @@ export class ZnodeCall {
    * answered.
    */
   get isAnswered(): boolean {
-    return this.outcome === "ok" || this.outcome === "rejected";
+    return this.has(flags.isAnswered);
   }
 
   /** True if the response says something about the tree. A refusal does not. */
@@ -303,7 +333,7 @@ export class ZnodeCall {
   }
 
   get invocation(): EventReference {
-    return new EventReference(this.#seenPath.events, this.invokedAt);
+    return new EventReference(this.#table.events, this.invokedAt);
   }
 
   get completion(): EventReference | undefined {
@@ -312,7 +342,7 @@ export class ZnodeCall {
 
   /** Like `completion`, for callers that know that there is one. */
   get reply(): EventReference {
-    return new EventReference(this.#seenPath.events, this.completedAt);
+    return new EventReference(this.#table.events, this.completedAt);
   }
 
   get createsEphemeral(): boolean {
@@ -383,8 +413,9 @@ export function isUnknownSession(session: string): boolean {
   return session.startsWith(unknownSessionPrefix);
 }
 
-/** The zxid of a multi according to its results; `unknownZxid` if they do not contain it. */
-function zxidInResults(results: readonly SubResult[] | undefined): Zxid {
+/** The zxid of a write according to its Stats; `unknownZxid` if they do not contain it. */
+function zxidInResult(op: string, stat: Stat | undefined, results: readonly SubResult[] | undefined): Zxid {
+  if (stat !== undefined) return op === "create" ? stat.czxid : op === "setData" ? stat.mzxid : unknownZxid;
   for (const result of results ?? []) {
     if (result.op === "setData") return result.stat.mzxid;
     if (result.op === "create" && result.stat !== undefined) return result.stat.czxid;
@@ -393,75 +424,3 @@ function zxidInResults(results: readonly SubResult[] | undefined): Zxid {
 }
 
 const noFields: JsonObject = {};
-
-/** A path in a history, with the last Stat that a response has shown. */
-export class SeenZnodePath {
-  readonly path: string;
-  readonly events: RecordedEvents;
-  #stat: Stat | undefined = undefined;
-  #given: Stat | undefined = undefined;
-
-  constructor(path: string, events: RecordedEvents) {
-    this.path = path;
-    this.events = events;
-  }
-
-  /** Returns a shared copy of the Stat. A reader may share the argument itself, which saves comparing it. */
-  internStat(given: Stat): Stat {
-    if (this.#stat === undefined || (given !== this.#given && !areEqual(this.#stat, given))) {
-      // Unlike a spread, a literal has all its fields in one piece of memory.
-      const { czxid, mzxid, pzxid, ctime, mtime, version, cversion, aversion } = given;
-      const { ephemeralOwner, dataLength, numChildren } = given;
-      this.#stat = {
-        czxid,
-        mzxid,
-        pzxid,
-        ctime,
-        mtime,
-        version,
-        cversion,
-        aversion,
-        ephemeralOwner,
-        dataLength,
-        numChildren,
-      };
-    }
-    this.#given = given;
-    return this.#stat;
-  }
-}
-
-/**
- * Makes equal paths one string, and equal consecutive Stats of a path one object. A history repeats few paths
- * many times, and shared objects stay in the processor's caches.
- */
-export class SeenZnodePaths {
-  readonly #paths = new Map<string, SeenZnodePath>();
-  readonly #events: RecordedEvents;
-
-  constructor(events: RecordedEvents) {
-    this.#events = events;
-  }
-
-  intern(path: string): SeenZnodePath {
-    let seenPath = this.#paths.get(path);
-    if (seenPath === undefined) this.#paths.set(path, (seenPath = new SeenZnodePath(path, this.#events)));
-    return seenPath;
-  }
-}
-
-function areEqual(a: Stat, b: Stat): boolean {
-  return (
-    a.mzxid === b.mzxid &&
-    a.pzxid === b.pzxid &&
-    a.czxid === b.czxid &&
-    a.version === b.version &&
-    a.cversion === b.cversion &&
-    a.aversion === b.aversion &&
-    a.ctime === b.ctime &&
-    a.mtime === b.mtime &&
-    a.dataLength === b.dataLength &&
-    a.numChildren === b.numChildren &&
-    a.ephemeralOwner === b.ephemeralOwner
-  );
-}

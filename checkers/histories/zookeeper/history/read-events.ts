@@ -2,6 +2,7 @@ import {
   nameOfNode,
   byIndex,
   bystanders,
+  EventTable,
   HistoryRules,
   type Event,
   isResponse,
@@ -11,6 +12,7 @@ import {
   type ClientRequest,
   type InitialZnode,
   type ServerFact,
+  type ZnodeResult,
   authenticate,
   checkReport,
   checkedOperation,
@@ -28,7 +30,8 @@ import { isUncheckedRead, findOperationKind, type OperationKind } from "./operat
 import { ListedEvents, type RecordedEvents } from "../../../verdicts/recorded-events.ts";
 import { EnsembleFacts } from "./ensemble-facts.ts";
 import { FaultPeriods } from "./fault-periods.ts";
-import { SeenZnodePaths, ZnodeCall, isUnknownSession, unknownServer } from "./calls.ts";
+import { CallTable } from "./call-table.ts";
+import { ZnodeCall, isUnknownSession, unknownServer } from "./calls.ts";
 import { CompletionListsBuilder, listByInvocation } from "./call-lists.ts";
 import type { OtherResponse, SessionCall, WatchCall, ZookeeperHistory } from "./zookeeper-history.ts";
 import { SortedCursor } from "../../../support/collections.ts";
@@ -38,7 +41,7 @@ import { SortedCursor } from "../../../support/collections.ts";
  * Throws InputError if the history or a value does not have that form.
  */
 export function readEvents(events: readonly Event[]): ZookeeperHistory {
-  const reader = new CallReader(new ListedEvents(events));
+  const reader = new CallReader(new ListedEvents(events), EventTable.of(events));
   // forEach is faster here: V8 does not optimise a loop that runs only once, and would create an object for
   // each element.
   events.forEach((event) => reader.addEvent(event));
@@ -56,7 +59,8 @@ export function isReport({ process, type, f }: Event): boolean {
 export class CallReader {
   readonly #events: RecordedEvents;
   readonly #rules: HistoryRules<ZnodeCall | undefined>;
-  readonly #paths: SeenZnodePaths;
+  readonly #table: CallTable;
+  #position = -1;
   readonly #completions = new CompletionListsBuilder();
   readonly #calls: ZnodeCall[] = [];
   readonly #watches: WatchCall[] = [];
@@ -79,22 +83,23 @@ export class CallReader {
   /** The number of invocations, including operations that are not ZooKeeper's. */
   operations = 0;
 
-  /** `locate` names an event in error messages. */
-  constructor(events: RecordedEvents, locate: (event: Event) => string = byIndex) {
+  /** `table` must have each event before it is added here. `locate` names an event in error messages. */
+  constructor(events: RecordedEvents, table: EventTable, locate: (event: Event) => string = byIndex) {
     this.#events = events;
-    this.#paths = new SeenZnodePaths(events);
+    this.#table = new CallTable(events, table);
     this.#locate = locate;
     this.#rules = new HistoryRules(locate, (event: Event) => this.#createCall(event));
   }
 
   addEvent(event: Event): void {
     this.#firstIndex ??= event.index;
+    this.#position++;
     // For an invocation, `accept` calls `#createCall` and keeps the result. It returns that call only when it
     // gets the matching completion.
     const call = this.#rules.accept(event);
     if (call === undefined) return this.#takeOtherEvent(event);
-    call.complete(event, this.#paths, this.#globalSessions);
-    this.#noteGlobalSession(call);
+    call.complete(event, this.#position, this.#globalSessions);
+    this.#noteGlobalSession(call, event);
     this.#completions.add(call);
     if (event.error?.startsWith(notUnderstood) === true) {
       const text = event.error.slice(notUnderstood.length);
@@ -103,12 +108,12 @@ export class CallReader {
   }
 
   /** Only a global session can own a znode. */
-  #noteGlobalSession(call: ZnodeCall): void {
+  #noteGlobalSession(call: ZnodeCall, { value }: Event): void {
     if (call.outcome !== "ok") return;
+    const owner = (value as ZnodeResult).stat?.ephemeralOwner ?? noOwner;
     if (call.createsEphemeral || (call.op === "multi" && createsEphemeral(call.writeRequest)))
       this.#globalSessions.add(call.session);
-    else if (call.stat !== undefined && call.stat.ephemeralOwner !== noOwner)
-      this.#globalSessions.add(call.stat.ephemeralOwner);
+    else if (owner !== noOwner) this.#globalSessions.add(owner);
   }
 
   /** Keeps faults, facts, watch events, changes of connections, and the zxids of reads that are no calls. */
@@ -177,7 +182,12 @@ export class CallReader {
       this.#noteOther(event);
       return undefined;
     }
-    const call = new ZnodeCall(event, findOperationKind(event.f) as OperationKind, this.#paths);
+    const call = new ZnodeCall(
+      event,
+      this.#position,
+      findOperationKind(event.f) as OperationKind,
+      this.#table,
+    );
     this.#ops.add(call.op);
     this.#calls.push(call);
     return call;

@@ -29,10 +29,10 @@ export interface FiledHistory {
  */
 export function readZookeeperFile(file: string): FiledHistory {
   const events = new FiledEvents(file);
-  const reader = new CallReader(events, () => lines.location);
+  const reader = new CallReader(events, events.table, () => lines.location);
   const lines = new HistoryLines({ file, normalize: normalizeEvent }, (event) => {
+    events.table.addWithoutValue(event, lines.lineAt);
     reader.addEvent(event);
-    events.table.addInFile(event, lines.lineAt);
   });
   let torn: TornLine | undefined;
   try {

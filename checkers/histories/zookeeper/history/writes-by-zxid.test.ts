@@ -1,10 +1,7 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { findOperationKind } from "../history/operation-kinds.ts";
 import { WritesByZxid } from "./writes-by-zxid.ts";
-import { ListedEvents } from "../../../verdicts/recorded-events.ts";
-import { SeenZnodePaths } from "./calls.ts";
-import { ZnodeCall } from "./calls.ts";
+import type { ZnodeCall } from "./calls.ts";
 
 const epochs = 2 ** 32;
 const zxid = fc
@@ -12,15 +9,7 @@ const zxid = fc
   .map(([epoch, counter]) => epoch * epochs + counter);
 
 function write(at: number, completedAt: number): ZnodeCall {
-  const invocation = { index: 0, time: 0, process: 0, type: "invoke", f: "closeSession", value: {} } as const;
-  const made = new ZnodeCall(
-    invocation,
-    findOperationKind(invocation.f)!,
-    new SeenZnodePaths(new ListedEvents([])),
-  );
-  made.zxid = at;
-  made.completedAt = completedAt;
-  return made;
+  return { zxid: at, completedAt } as ZnodeCall;
 }
 
 describe("acknowledged writes", () => {

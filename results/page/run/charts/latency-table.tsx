@@ -3,7 +3,7 @@ import { useMemo } from "preact/hooks";
 import { formatCount } from "../../common/format.ts";
 import { Data } from "../../common/text.tsx";
 import type { History } from "../history/history.ts";
-import { kinds } from "../../../columns/operation-table.ts";
+import { kinds } from "../history/operations.ts";
 import { type OperationEnding, outcomeOf, outcomes } from "../timeline/lanes.ts";
 import { quantiles } from "./rates.ts";
 
@@ -76,11 +76,11 @@ function latenciesOf({ operations, functions }: History): readonly Row[] {
     latencies: [] as number[],
   }));
   for (let row = 0; row < operations.count; row++) {
-    const tally = tallies[f[row]!]!;
-    const outcome = outcomeOf(kinds[kind[row]!]!);
+    const tally = tallies[f(row)]!;
+    const outcome = outcomeOf(kinds[kind(row)]!);
     tally.total++;
     tally.counts[outcome]++;
-    if (outcome === "ok") tally.latencies.push(end[row]! - start[row]!);
+    if (outcome === "ok") tally.latencies.push(end(row) - start(row));
   }
   return tallies
     .filter(({ total }) => total > 0)

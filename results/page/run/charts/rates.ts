@@ -1,6 +1,5 @@
-import { NameList } from "../../../columns/names.ts";
-import { kinds, notCompleted } from "../../../columns/operation-table.ts";
-import type { OperationTable } from "../../../columns/operation-table.ts";
+import { kinds, notCompleted } from "../history/operations.ts";
+import type { Operations } from "../history/operations.ts";
 import { outcomeOf, type OperationEnding } from "../timeline/lanes.ts";
 
 /** The operations that ended within one short interval. */
@@ -22,11 +21,11 @@ const operationsOfBin = 12;
 
 /** Counts the operations that pass the filter, by their end time. */
 export function ratesOf(
-  { count, start, end, kind, completedAt, f, names }: OperationTable,
+  { count, start, end, kind, completion, f, table }: Operations,
   window: { readonly from: number; readonly to: number },
   passes: (row: number) => boolean,
 ): readonly Bin[] {
-  const endsInWindow = (row: number): boolean => end[row]! >= window.from && end[row]! < window.to;
+  const endsInWindow = (row: number): boolean => end(row) >= window.from && end(row) < window.to;
   let inWindow = 0;
   for (let row = 0; row < count; row++) if (endsInWindow(row)) inWindow++;
   const binCount = Math.max(binsMin, Math.min(binsMax, Math.round(inWindow / operationsOfBin)));
@@ -38,14 +37,14 @@ export function ratesOf(
     histogram: new LatencyHistogram(),
   }));
 
-  const ping = new NameList(names.functions).indexOf("ping");
+  const ping = table.functions.indexOf("ping");
   for (let row = 0; row < count; row++) {
-    if (!endsInWindow(row) || completedAt[row] === notCompleted || !passes(row)) continue;
-    const bin = bins[Math.min(binCount - 1, Math.floor((end[row]! - window.from) / widthNs))]!;
-    const outcome = outcomeOf(kinds[kind[row]!]!);
+    if (!endsInWindow(row) || completion[row] === notCompleted || !passes(row)) continue;
+    const bin = bins[Math.min(binCount - 1, Math.floor((end(row) - window.from) / widthNs))]!;
+    const outcome = outcomeOf(kinds[kind(row)]!);
     bin[outcome]++;
     // A ping is recorded only with its reply, so it has no latency.
-    if (outcome !== "info" && f[row] !== ping) bin.histogram.add(end[row]! - start[row]!);
+    if (outcome !== "info" && f(row) !== ping) bin.histogram.add(end(row) - start(row));
   }
 
   const perSecond = (operations: number): number => (operations / widthNs) * 1e9;

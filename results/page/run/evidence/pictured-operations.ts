@@ -1,5 +1,5 @@
-import { kindOf } from "../../../columns/history-intake.ts";
-import { type Kind, kinds } from "../../../columns/operation-table.ts";
+import { kindOf } from "../history/operations.ts";
+import { type Kind, kinds } from "../history/operations.ts";
 import type { History } from "../history/history.ts";
 
 /** Other writes fill the picture up to this many operations. More would push the evidence out of view. */
@@ -35,16 +35,16 @@ export function chooseOperations(
 function operationInRow({ operations, processes, sessions }: History, row: number): PicturedOperation {
   return {
     row,
-    start: operations.start[row]!,
-    end: operations.end[row]!,
-    kind: kinds[operations.kind[row]!]!,
-    process: processes.at(operations.process[row]!),
-    session: sessions.at(operations.session[row]!),
+    start: operations.start(row),
+    end: operations.end(row),
+    kind: kinds[operations.kind(row)]!,
+    process: processes.at(operations.process(row)),
+    session: sessions.at(operations.session(row)),
   };
 }
 
 function mostFrequentPath({ operations, keys }: History, rows: readonly number[]): string | undefined {
-  const paths = rows.map((row) => keys.at(operations.key[row]!)).filter((path) => path !== "");
+  const paths = rows.map((row) => keys.at(operations.key(row))).filter((path) => path !== "");
   const counts = new Map<string, number>();
   for (const path of paths) counts.set(path, (counts.get(path) ?? 0) + 1);
   return [...counts.keys()].sort((a, b) => counts.get(b)! - counts.get(a)!).at(0);
@@ -60,11 +60,11 @@ function findOtherWrites(history: History, evidenceRows: readonly number[], path
 
   const rows: number[] = [];
   for (let row = operations.count - 1; row >= 0 && rows.length < wantedCount; row--) {
-    const isInPeriod = operations.start[row]! <= until && operations.end[row]! >= from;
+    const isInPeriod = operations.start(row) <= until && operations.end(row) >= from;
     if (!isInPeriod || evidenceRows.includes(row)) continue;
     // A write counts whatever its outcome was, so its name decides, and not its kind in the table.
-    const isWrite = kindOf(functions.at(operations.f[row]!), "ok") === "write";
-    if (isWrite && keys.at(operations.key[row]!) === path) rows.push(row);
+    const isWrite = kindOf(functions.at(operations.f(row))) === "write";
+    if (isWrite && keys.at(operations.key(row)) === path) rows.push(row);
   }
   return rows;
 }

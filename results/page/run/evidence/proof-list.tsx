@@ -4,7 +4,7 @@ import { blamedServers, sourceOf } from "../../../../model/findings/index.ts";
 import { type Event, nameOfProcess } from "../../../../model/history/index.ts";
 import { fieldsOf } from "../../../../model/json.ts";
 import { formatZxid } from "../../../../model/zxid.ts";
-import { kinds, noRow } from "../../../columns/operation-table.ts";
+import { kinds, noRow } from "../history/operations.ts";
 import { Data } from "../../common/text.tsx";
 import type { History } from "../history/history.ts";
 import { selectOperation } from "../history/moment.ts";
@@ -115,7 +115,7 @@ function Step({
           request={row === noRow || first.type === "invoke" ? first : undefined}
           response={row === noRow || last.type === "invoke" ? undefined : last}
         />
-        {last.type === "invoke" && kinds[history.operations.kind[row]!] === "info" ? (
+        {last.type === "invoke" && kinds[history.operations.kind(row)] === "info" ? (
           <div class="note">Its outcome is unknown: it took effect once, or never.</div>
         ) : null}
         {isUnexplained ? <div class="why">The first event that cannot be explained.</div> : null}

@@ -2,7 +2,7 @@ import type { DetailsOf } from "../../../../checkers/verdicts/sentences/index.ts
 import { messageOf } from "../../../../model/errors.ts";
 import { type Finding, sourceOf } from "../../../../model/findings/index.ts";
 import type { Event } from "../../../../model/history/index.ts";
-import { noRow, notCompleted } from "../../../columns/operation-table.ts";
+import { noRow, notCompleted } from "../history/operations.ts";
 import type { History } from "../history/history.ts";
 import { clientName, clientOfEvent } from "../timeline/groups.ts";
 import type { Focus, Period } from "../timeline/time-window.ts";
@@ -70,7 +70,7 @@ function unansweredIn({ kind, details }: Finding): readonly number[] {
 async function withRequests(events: readonly Event[], history: History): Promise<readonly Event[]> {
   const lacking = stepsOf(events, history)
     .filter(({ row, events: [first] }) => row !== noRow && first!.type !== "invoke")
-    .map(({ row }) => history.operations.index[row]!);
+    .map(({ row }) => history.operations.index(row));
   return [...events, ...(await history.eventsWith(lacking))].sort((a, b) => a.index - b.index);
 }
 
@@ -131,9 +131,10 @@ function lastRowOfClient(event: Event, history: History, clients: readonly strin
   );
   const timeNs = event.time - read.originNs;
   // Without a match, `findLastIndex` gives -1, which is `noRow`.
-  return operations.start.findLastIndex(
-    (start, row) =>
-      start <= timeNs && (operations.session[row] === session || isOfClient[operations.process[row]!]!),
+  return operations.invocation.findLastIndex(
+    (_, row) =>
+      operations.start(row) <= timeNs &&
+      (operations.session(row) === session || isOfClient[operations.process(row)]!),
   );
 }
 
@@ -150,9 +151,9 @@ function focusOf(
     const timeNs = seenNs ?? event.time - read.originNs;
     // An operation without a response may last to the end of the history.
     const times = steps.flatMap(({ row, events: [first] }) =>
-      row === noRow || operations.completedAt[row] === notCompleted
+      row === noRow || operations.completion[row] === notCompleted
         ? [first!.time - read.originNs]
-        : [operations.start[row]!, operations.end[row]!],
+        : [operations.start(row), operations.end(row)],
     );
     return { ...periodAround([timeNs, ...times]), timeNs, event };
   }

@@ -2,7 +2,7 @@ import type { ComponentChild } from "preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
 import type { Verdict } from "../../../../checkers/verdicts/verdict.ts";
 import { formatCount } from "../../../../model/plural.ts";
-import { kinds } from "../../../columns/operation-table.ts";
+import { kinds } from "../history/operations.ts";
 import type { RunManifest } from "../../../store/manifest.ts";
 import { type HeadFigure, headFigures } from "../../../text/run-figures.ts";
 import { Data } from "../../common/text.tsx";
@@ -78,10 +78,10 @@ function latenciesOf({
   let filled = 0;
   for (let row = 0; row < rows; row++) {
     // A ping is recorded only with its reply, so it has no latency.
-    if (functions.at(f[row]!) === "ping") continue;
-    const isOfRecipe = !isNumbered[process[row]!];
+    if (functions.at(f(row)) === "ping") continue;
+    const isOfRecipe = !isNumbered[process(row)];
     if (isOfRecipe && hasRequests) continue;
-    if (isOk[kind[row]!]) latencies[filled++] = end[row]! - start[row]!;
+    if (isOk[kind(row)]) latencies[filled++] = end(row) - start(row);
   }
   // Unlike an ordinary array, a typed array sorts by value.
   return latencies.subarray(0, filled).sort();

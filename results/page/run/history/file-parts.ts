@@ -63,19 +63,6 @@ export class FileParts {
     return lines;
   }
 
-  /** Each line from this byte to the end of the file. */
-  async *linesFrom(from: number): AsyncGenerator<Uint8Array> {
-    let bytes = await this.read(from, nearbyBytes);
-    for (let position = from; bytes.length > 0;) {
-      const end = bytes.indexOf(lineFeed);
-      const line = end === -1 ? await this.#line(position) : bytes.subarray(0, end);
-      yield line;
-      position += line.length + 1;
-      bytes = bytes.subarray(line.length + 1);
-      if (bytes.length === 0) bytes = await this.read(position, nearbyBytes);
-    }
-  }
-
   async #line(from: number): Promise<Uint8Array> {
     for (let bytes = firstGuessBytes; ; bytes *= 16) {
       const found = await this.read(from, bytes);

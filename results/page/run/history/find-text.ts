@@ -1,6 +1,5 @@
-import { firstAtLeast } from "../../../../model/ascending.ts";
 import type { Event } from "../../../../model/history/index.ts";
-import type { OperationTable } from "../../../columns/operation-table.ts";
+
 import { type CitedValues, hasCitedValues } from "./cited-values.ts";
 import { chunksOf, parseEvent } from "./file-parts.ts";
 
@@ -8,15 +7,8 @@ import { chunksOf, parseEvent } from "./file-parts.ts";
 const bytewise = new TextDecoder("latin1");
 const lineFeed = 0x0a;
 
-/** Where the lines of the operations begin in the file. */
-export type LineOffsets = Pick<OperationTable, "count" | "invokedAt" | "completedAt">;
-
-/** The operations whose request or answer contains a text or these values, as rows in ascending order. */
-export async function findText(
-  url: string,
-  sought: string | CitedValues,
-  offsets: LineOffsets,
-): Promise<Int32Array<ArrayBuffer>> {
+/** The bytes at which the lines with a text or with these values begin. */
+export async function findText(url: string, sought: string | CitedValues): Promise<readonly number[]> {
   const lineStarts: number[] = [];
   let position = 0;
   for await (const bytes of wholeLines(url)) {
@@ -28,8 +20,7 @@ export async function findText(
     position += bytes.length;
   }
 
-  const rows = lineStarts.map(rowFinder(offsets)).filter((row) => row !== undefined);
-  return Int32Array.from(new Set(rows)).sort();
+  return lineStarts;
 }
 
 /** The first event whose `f` is this name. */
@@ -106,19 +97,4 @@ function* matchingLines(lines: string, wanted: string): Generator<number> {
 function isName(text: string, at: number): boolean {
   const quote = text.indexOf('"', at);
   return text[quote - 1] !== "\\" && text[quote + 1] === ":";
-}
-
-/** Returns a function that finds the operation whose invocation or completion has its line at a byte. */
-function rowFinder({ count, invokedAt, completedAt }: LineOffsets): (byte: number) => number | undefined {
-  // The rows are in the order of their invocations. A binary search for completions needs their own order.
-  const rowsByCompletion = Int32Array.from({ length: count }, (_, row) => row);
-  rowsByCompletion.sort((a, b) => completedAt[a]! - completedAt[b]!);
-  const sortedCompletions = Float64Array.from(rowsByCompletion, (row) => completedAt[row]!);
-
-  return (byte) => {
-    const row = firstAtLeast(invokedAt, byte);
-    if (invokedAt[row] === byte) return row;
-    const rank = firstAtLeast(sortedCompletions, byte);
-    return sortedCompletions[rank] === byte ? rowsByCompletion[rank] : undefined;
-  };
 }

@@ -1,7 +1,7 @@
 import type { Event } from "../../../../model/history/index.ts";
 // oxlint-disable-next-line import/default -- Vite makes the default export.
 import Worker from "./history.worker.ts?worker&inline";
-import type { OperationTable, ReadHistory } from "../../../columns/operation-table.ts";
+import type { ReadHistory } from "../../../columns/read-history.ts";
 import type { ElectionOptions } from "../../../../checkers/histories/applications/index.ts";
 import type { Finding } from "../../../../model/index.ts";
 import type { Storyboard } from "../../../election/index.ts";
@@ -47,24 +47,14 @@ export class HistoryInWorker implements HistoryDetails {
     return response.events;
   }
 
-  async seek(index: number, from: number): Promise<Event | undefined> {
-    const response = await this.#ask({ kind: "seek", index, from });
-    return response.event;
-  }
-
   async first(f: string): Promise<Event | undefined> {
     const response = await this.#ask({ kind: "first", f });
     return response.event;
   }
 
-  async find(
-    sought: string | CitedValues,
-    { count, invokedAt, completedAt }: OperationTable,
-  ): Promise<Int32Array> {
-    // Without `slice`, the worker would get a copy of all columns that share their memory.
-    const lines = { count, invokedAt: invokedAt.slice(), completedAt: completedAt.slice() };
-    const response = await this.#ask({ kind: "find", sought, lines });
-    return response.rows;
+  async find(sought: string | CitedValues): Promise<readonly number[]> {
+    const response = await this.#ask({ kind: "find", sought });
+    return response.lines;
   }
 
   async tree(): Promise<Pick<TreeHistory, "changes" | "watches">> {

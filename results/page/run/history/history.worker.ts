@@ -50,15 +50,6 @@ async function eventsAt(positions: readonly number[]): Promise<readonly (Event |
   return positions.map((position) => parseEvent(lines.get(position)!));
 }
 
-async function seek(index: number, from: number): Promise<Event | undefined> {
-  for await (const line of file.linesFrom(from)) {
-    const event = parseEvent(line);
-    // The file's header has no index, and so is passed over.
-    if (typeof event !== "string" && event.index >= index) return event.index === index ? event : undefined;
-  }
-  return undefined;
-}
-
 /** Reads the file once more, because the columns do not hold the responses. */
 async function forEachEvent(take: (event: Event) => void): Promise<void> {
   const lines = new HistoryLines({ file: "history.jsonl", isLenient: true }, take);
@@ -115,8 +106,7 @@ async function handleRequest(request: WorkerRequest): Promise<WorkerResult> {
       return { history: intake.history };
     case "events":
       return { events: await eventsAt(request.positions) };
-    case "seek":
-      return { event: await seek(request.index, request.from) };
+
     case "first":
       return { event: await findFirst(address, request.f) };
     case "tree":
@@ -128,7 +118,7 @@ async function handleRequest(request: WorkerRequest): Promise<WorkerResult> {
       return { claims: events.filter(({ process }) => /^(?:client|program)-/.test(String(process))) };
     }
     case "find":
-      return { rows: await findText(address, request.sought, request.lines) };
+      return { lines: await findText(address, request.sought) };
   }
 }
 

@@ -3,7 +3,7 @@ import { formatZxid, parseZxid, type Zxid } from "../../../../model/zxid.ts";
 import { setParameters } from "../../common/route.ts";
 import type { History } from "./history.ts";
 import { firstResponseTime, newestZxidAt } from "./zxid-times.ts";
-import { noRow, notCompleted } from "../../../columns/operation-table.ts";
+import { noRow, notCompleted } from "./operations.ts";
 
 /*
  * The page of a run has one selected moment. The timeline and the server logs need it as a time, and the
@@ -36,7 +36,7 @@ export function readMoment(parameters: URLSearchParams, history: History, violat
   const atTime = (kind: Moment["kind"], timeNs: number, row = noRow): Moment => {
     const hasOwnZxid = row !== noRow && operations.zxid[row]! > 0;
     const zxid = hasOwnZxid ? operations.zxid[row]! : newestZxidAt(operations, timeNs);
-    return { kind, timeNs, zxid, path: row === noRow ? "" : history.keys.at(operations.key[row]!) };
+    return { kind, timeNs, zxid, path: row === noRow ? "" : history.keys.at(operations.key(row)) };
   };
 
   const row = selectedRow(parameters, history);
@@ -60,14 +60,14 @@ export function selectedRow(parameters: URLSearchParams, history: History): numb
 
 /** The time of the completion, or of the invocation if the operation never completed. */
 export function timeOfOperation({ operations }: History, row: number): number {
-  return operations.completedAt[row] === notCompleted ? operations.start[row]! : operations.end[row]!;
+  return operations.completion[row] === notCompleted ? operations.start(row) : operations.end(row);
 }
 
 const noSelection = { event: undefined, zxid: undefined, at: undefined };
 
 /** Selects the operation in this row of the history. */
 export function selectOperation(history: History, row: number, { asNewPage = false } = {}): void {
-  setParameters({ ...noSelection, event: history.operations.index[row] }, { asNewPage });
+  setParameters({ ...noSelection, event: history.operations.index(row) }, { asNewPage });
 }
 
 /** Selects the moment at which a client first saw this transaction. */

@@ -4,7 +4,7 @@ import { brief, result } from "../../../text/event-text.ts";
 import { visible } from "../../common/text.tsx";
 import { lengthText } from "./scale.ts";
 import type { History } from "./history.ts";
-import { notCompleted } from "../../../columns/operation-table.ts";
+import { notCompleted } from "./operations.ts";
 
 /** An operation as recorded in its file. A line that is not valid JSON is text. */
 export interface EventPair {
@@ -18,22 +18,22 @@ export async function readPairs(
   history: History,
   operations: readonly number[],
 ): Promise<readonly EventPair[]> {
-  const { invokedAt, completedAt } = history.operations;
-  const positions = operations.flatMap((operation) => [invokedAt[operation]!, completedAt[operation]!]);
-  const events = await history.file.events(positions.filter((position) => position !== notCompleted));
+  const { invocation, completion } = history.operations;
+  const positions = operations.flatMap((operation) => [invocation[operation]!, completion[operation]!]);
+  const events = await history.eventsAt(positions.filter((position) => position !== notCompleted));
   let at = 0;
   return operations.map((operation) => ({
     invocation: events[at++]!,
-    completion: completedAt[operation] === notCompleted ? undefined : events[at++],
+    completion: completion[operation] === notCompleted ? undefined : events[at++],
   }));
 }
 
 /** "2.500100 s, took 1.2 ms". Without a clock, only where the operation begins. */
 export function describeTiming({ operations, scale }: History, operation: number): string {
-  const { start, end, completedAt } = operations;
-  const begun = scale.timeText(start[operation]!, 1e3);
-  if (completedAt[operation] === notCompleted) return `${begun}, never completed`;
-  return scale.hasClock ? `${begun}, took ${lengthText(end[operation]! - start[operation]!)}` : begun;
+  const { start, end, completion } = operations;
+  const begun = scale.timeText(start(operation), 1e3);
+  if (completion[operation] === notCompleted) return `${begun}, never completed`;
+  return scale.hasClock ? `${begun}, took ${lengthText(end(operation) - start(operation))}` : begun;
 }
 
 /** The greatest number of texts that are kept, and of those that are read at once. */
@@ -68,7 +68,7 @@ export class OperationTexts {
     void this.#readBatch();
     const { operations, functions, keys } = this.#history;
     return visible(
-      `${functions.at(operations.f[operation]!)} ${keys.at(operations.key[operation]!).slice(0, charactersMax)}`,
+      `${functions.at(operations.f(operation))} ${keys.at(operations.key(operation)).slice(0, charactersMax)}`,
     );
   }
 

@@ -1,6 +1,6 @@
 import { useEffect, useState } from "preact/hooks";
 import { columnFile, decodeColumns } from "../../../columns/column-file.ts";
-import type { ReadHistory } from "../../../columns/operation-table.ts";
+import type { ReadHistory } from "../../../columns/read-history.ts";
 import type { Numbering } from "../../../text/numbering.ts";
 import type { Listing } from "../../common/data.ts";
 import { store } from "../../common/store.ts";

@@ -4,8 +4,7 @@ import type { Finding } from "../../../../model/index.ts";
 import type { Storyboard } from "../../../election/index.ts";
 import type { TreeHistory } from "./changes.ts";
 import type { CitedValues } from "./cited-values.ts";
-import type { LineOffsets } from "./find-text.ts";
-import type { ReadHistory } from "../../../columns/operation-table.ts";
+import type { ReadHistory } from "../../../columns/read-history.ts";
 
 /** What the page asks the worker that reads the history. "open" comes first. */
 export type WorkerRequest =
@@ -14,9 +13,8 @@ export type WorkerRequest =
   | { readonly kind: "more"; readonly isGrowing: boolean }
   /** Reads the lines that begin at these bytes. */
   | { readonly kind: "events"; readonly positions: readonly number[] }
-  | { readonly kind: "seek"; readonly index: number; readonly from: number }
   | { readonly kind: "first"; readonly f: string }
-  | { readonly kind: "find"; readonly sought: string | CitedValues; readonly lines: LineOffsets }
+  | { readonly kind: "find"; readonly sought: string | CitedValues }
   /** What clients saw of the znodes. */
   | { readonly kind: "tree" }
   | {
@@ -31,10 +29,10 @@ export interface WorkerResults {
   readonly open: { readonly isOpen: true };
   readonly more: { readonly history: ReadHistory };
   readonly events: { readonly events: readonly (Event | string)[] };
-  readonly seek: { readonly event: Event | undefined };
+
   readonly first: { readonly event: Event | undefined };
-  /** The rows of the operations that contain the text. */
-  readonly find: { readonly rows: Int32Array<ArrayBuffer> };
+  /** The bytes at which the lines with the text begin. */
+  readonly find: { readonly lines: readonly number[] };
   readonly tree: { readonly tree: Pick<TreeHistory, "changes" | "watches"> };
   readonly storyboard: { readonly storyboard: Storyboard };
   readonly claims: { readonly claims: readonly Event[] };

@@ -13,7 +13,7 @@ import { describeTiming, readPairs, type EventPair } from "../history/operation-
 import type { Scale } from "../history/scale.ts";
 import type { TimeWindow } from "../timeline/time-window.ts";
 import { selectOperation, selectTime, timeOfOperation } from "../history/moment.ts";
-import { unknownZxid } from "../../../columns/operation-table.ts";
+import { type ByRow, unknownZxid } from "../history/operations.ts";
 
 interface OperationProps {
   readonly history: History;
@@ -34,12 +34,12 @@ export function OperationDetails({ history, operation, window }: OperationProps)
   const box = useRef<HTMLDivElement>(null);
   // The click may have been far above.
   useEffect(() => box.current?.scrollIntoView({ block: "nearest" }), [operation]);
-  const znode = history.keys.at(key[operation]!);
+  const znode = history.keys.at(key(operation));
   return (
     <div class="operation" aria-live="polite" ref={box}>
       <div class="head">
         <h3>
-          <Data text={`${history.functions.at(history.operations.f[operation]!)} ${znode}`} max={120} />
+          <Data text={`${history.functions.at(history.operations.f(operation))} ${znode}`} max={120} />
         </h3>
         <span class="note">{describeTiming(history, operation)}</span>
         <button type="button" class="close" aria-label="close" onClick={close}>
@@ -56,9 +56,9 @@ export function OperationDetails({ history, operation, window }: OperationProps)
 
 function Actions({ history, operation, window }: OperationProps): ComponentChild {
   const { start, end, process, key, zxid } = history.operations;
-  const length = end[operation]! - start[operation]!;
-  const znode = history.keys.at(key[operation]!);
-  const select = (direction: Direction, column: Int32Array): void =>
+  const length = end(operation) - start(operation);
+  const znode = history.keys.at(key(operation));
+  const select = (direction: Direction, column: ByRow): void =>
     selectNeighbour(history, operation, direction, column);
   return (
     <div class="line">
@@ -83,7 +83,7 @@ function Actions({ history, operation, window }: OperationProps): ComponentChild
       )}
       <button
         type="button"
-        onClick={() => window.glideTo(start[operation]! - 2 * length, end[operation]! + 2 * length)}
+        onClick={() => window.glideTo(start(operation) - 2 * length, end(operation) + 2 * length)}
       >
         Zoom to it
       </button>
@@ -100,16 +100,11 @@ function Actions({ history, operation, window }: OperationProps): ComponentChild
 type Direction = "next" | "previous";
 
 /** Selects the next or previous operation that has the same value in a column, such as the same process. */
-function selectNeighbour(
-  history: History,
-  operation: number,
-  direction: Direction,
-  column: Int32Array,
-): void {
+function selectNeighbour(history: History, operation: number, direction: Direction, column: ByRow): void {
   const { count } = history.operations;
   const step = direction === "next" ? 1 : -1;
   let row = operation + step;
-  while (row >= 0 && row < count && column[row] !== column[operation]) row += step;
+  while (row >= 0 && row < count && column(row) !== column(operation)) row += step;
   if (row >= 0 && row < count) selectOperation(history, row);
 }
 

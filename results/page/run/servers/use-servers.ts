@@ -1,6 +1,6 @@
 import { useEffect, useState } from "preact/hooks";
 import { messageOf } from "../../../../model/errors.ts";
-import { unknownZxid } from "../../../columns/operation-table.ts";
+import { unknownZxid } from "../history/operations.ts";
 import type { RunManifest } from "../../../store/manifest.ts";
 import type { Listing } from "../../common/data.ts";
 import { store } from "../../common/store.ts";
@@ -94,8 +94,8 @@ function signsOf(server: string, { verdicts }: RunManifest, history: History): O
     lastResponseBefore(timeNs) {
       let lastNs = -Infinity;
       for (let row = 0; row < operations.count; row++) {
-        const isResponse = operations.server[row] === number && operations.zxid[row] !== unknownZxid;
-        if (isResponse && operations.end[row]! < timeNs) lastNs = Math.max(lastNs, operations.end[row]!);
+        const isResponse = operations.server(row) === number && operations.zxid[row] !== unknownZxid;
+        if (isResponse && operations.end(row) < timeNs) lastNs = Math.max(lastNs, operations.end(row));
       }
       return lastNs;
     },

@@ -13,12 +13,7 @@ export function historyOf(events: readonly Event[]): History {
     new TextDecoder().decode(bytes.subarray(at, bytes.indexOf("\n".charCodeAt(0), at)));
   return new History(intake.history, {
     events: async (positions) => positions.map((at) => JSON.parse(lineAt(at)) as Event),
-    seek: async (index, from) =>
-      new TextDecoder()
-        .decode(bytes.subarray(from))
-        .split("\n")
-        .map((line) => JSON.parse(line || "{}") as Event)
-        .find((event) => event.index === index),
+
     first: () => Promise.reject(new Error("only a file can be searched")),
     find: () => Promise.reject(new Error("only a file can be searched")),
     storyboard: () => Promise.reject(new Error("only a file can be searched")),

@@ -113,10 +113,10 @@ type Wait = {
 function recordedWaits({ operations, functions, processes }: History): readonly Wait[] {
   const waits: Wait[] = [];
   for (let row = 0; row < operations.count; row++) {
-    const f = functions.at(operations.f[row]!);
-    const from = operations.start[row]!;
-    const to = operations.end[row]!;
-    if (isWaiting(f)) waits.push({ process: processes.at(operations.process[row]!), f, from, to });
+    const f = functions.at(operations.f(row));
+    const from = operations.start(row);
+    const to = operations.end(row);
+    if (isWaiting(f)) waits.push({ process: processes.at(operations.process(row)), f, from, to });
   }
   return waits;
 }

@@ -1,7 +1,7 @@
 import type { Event } from "../../../../model/history/index.ts";
 import { parseZxid } from "../../../../model/zxid.ts";
-import { noRow } from "../../../columns/operation-table.ts";
-import type { NameList } from "../../../columns/names.ts";
+import { noRow } from "../history/operations.ts";
+import type { NameList } from "../history/history.ts";
 import { parseCitedValues } from "../history/cited-values.ts";
 import type { History } from "../history/history.ts";
 import { clientName, shortenSession } from "./groups.ts";
@@ -40,7 +40,7 @@ export async function findCited(
   const isOfClient = clientTest(history, text.toLowerCase().replace(/^client[ -]/, "c"), clients);
   // A name as short as "c7" is also a part of many session ids.
   const isName = unit !== undefined || isOfClient !== undefined;
-  const withText = new Set(isName ? [] : await history.file.find(text, operations));
+  const withText = new Set(isName ? [] : await history.find(text));
   const zxid = parseZxid(text.replace(/^zxid /i, ""));
   const isOperation = await operationTest(history, text);
 
@@ -66,21 +66,22 @@ function clientTest(
   );
   const ofSessions = numbersOf(sessions, (id) => [`session ${id}`, shortenSession(id)].includes(text));
   if (text === "" || ofProcesses.size + ofSessions.size === 0) return undefined;
-  return (row) => ofProcesses.has(operations.process[row]!) || ofSessions.has(operations.session[row]!);
+  return (row) => ofProcesses.has(operations.process(row)) || ofSessions.has(operations.session(row));
 }
 
-async function operationTest({ operations, functions, keys, file }: History, text: string): Promise<RowTest> {
+async function operationTest(history: History, text: string): Promise<RowTest> {
+  const { operations, functions, keys } = history;
   const [, name = "", rest = ""] = /^([^\s(]+)(.*)$/s.exec(text) ?? [];
   const f = functions.indexOf(name);
   if (f === -1) return () => false;
   // A path may have spaces, and needs no look into the file.
   const key = keys.indexOf(rest.trim());
   if (key !== -1 && rest.trim().startsWith("/"))
-    return (row) => operations.f[row] === f && operations.key[row] === key;
+    return (row) => operations.f(row) === f && operations.key(row) === key;
   const sides = await Promise.all(
-    parseCitedValues(name, rest).map(async (side) => new Set(await file.find(side, operations))),
+    parseCitedValues(name, rest).map(async (side) => new Set(await history.find(side))),
   );
-  return (row) => operations.f[row] === f && sides.every((rows) => rows.has(row));
+  return (row) => operations.f(row) === f && sides.every((rows) => rows.has(row));
 }
 
 function numbersOf(names: NameList, matches: (name: string) => boolean): ReadonlySet<number> {

@@ -2,7 +2,7 @@
  * Draws operations as bars. A zoomed-out lane can have thousands of operations in one pixel. So operations
  * that are too narrow for a bar compete for their pixels, and the most important one colours each pixel.
  */
-import { kinds, type Kind } from "../../../columns/operation-table.ts";
+import { kinds, type Kind } from "../history/operations.ts";
 import { axisOf, drawText, gutterOf, type Sheet, withinPlot } from "./drawing.ts";
 import { firstEndingFrom, type Lanes, noLane, positionOf } from "./lanes.ts";
 import type { TimeWindow } from "./time-window.ts";

@@ -2,7 +2,7 @@
  * Groups the operations of a timeline by client, znode or server. lanes.ts gives each group its rows.
  *
  * An operation is an index into the columns of `history.operations`. Those hold numbers that stand for texts:
- * the process of operation 7 has the name `history.processes.at(history.operations.process[7])`. That name
+ * the process of operation 7 has the name `history.processes.at(history.operations.process(7))`. That name
  * may itself be a number, such as "12", for a process that sends requests.
  */
 import { type Event, nameOfProcess, nameOfClient, workerOf } from "../../../../model/history/index.ts";
@@ -10,7 +10,7 @@ import { fieldsOf } from "../../../../model/index.ts";
 import { clientsOf } from "../../../store/clients.ts";
 import type { RunManifest } from "../../../store/manifest.ts";
 import type { History } from "../history/history.ts";
-import { noName } from "../../../columns/operation-table.ts";
+import { noName } from "../history/operations.ts";
 
 /** What a row of the timeline stands for. */
 export const groupings = ["process", "key", "server"] as const;
@@ -53,7 +53,7 @@ export function namesOfWorkers(manifest: RunManifest | undefined): readonly stri
 
 /** The number of sessions that invoked an operation. */
 export function countSessions({ operations }: History): number {
-  const sessions = new Set(operations.session);
+  const sessions = new Set(operations.invocation.keys().map(operations.session));
   sessions.delete(noName);
   return sessions.size;
 }
@@ -92,7 +92,7 @@ function groupBySession({ operations, processes, sessions }: History): Groups {
   ];
   return {
     labels,
-    groupOf: (row) => (session[row] === noName ? process[row]! : processes.length + session[row]!),
+    groupOf: (row) => (session(row) === noName ? process(row) : processes.length + session(row)),
   };
 }
 
@@ -113,7 +113,7 @@ function groupByName({ operations, keys, servers }: History, grouping: "key" | "
   const none = grouping === "key" ? "no znode" : "no server";
   return {
     labels: sorted.map(({ text }) => text || none),
-    groupOf: (operation) => groupOfName[column[operation]!]!,
+    groupOf: (operation) => groupOfName[column(operation)]!,
   };
 }
 
@@ -158,7 +158,7 @@ function groupByWorker(
   };
   return {
     labels: workers.map(labelOf),
-    groupOf: (operation) => groupOfProcess[history.operations.process[operation]!]!,
+    groupOf: (operation) => groupOfProcess[history.operations.process(operation)]!,
   };
 }
 
@@ -187,7 +187,7 @@ function findWorkersOfRun(history: History, clients: number): Worker[] {
  * That only saves lanes. A worker has the name of its first process.
  */
 function shareLanes(history: History, inView: readonly number[]): Worker[] {
-  const alone = new Set(inView.map((row) => history.operations.process[row]));
+  const alone = new Set(inView.map((row) => history.operations.process(row)));
   const workers: (Worker & { busyUntil: number })[] = [];
   for (const [process, { from, to }] of lifetimesOf(history)) {
     const name = history.processes.at(process);
@@ -210,9 +210,9 @@ function lifetimesOf({ operations }: History): ReadonlyMap<number, { from: numbe
   const { count, process, start, end } = operations;
   const lifetimes = new Map<number, { from: number; to: number }>();
   for (let row = 0; row < count; row++) {
-    const lifetime = lifetimes.get(process[row]!);
-    if (lifetime === undefined) lifetimes.set(process[row]!, { from: start[row]!, to: end[row]! });
-    else lifetime.to = Math.max(lifetime.to, end[row]!);
+    const lifetime = lifetimes.get(process(row));
+    if (lifetime === undefined) lifetimes.set(process(row), { from: start(row), to: end(row) });
+    else lifetime.to = Math.max(lifetime.to, end(row));
   }
   return lifetimes;
 }

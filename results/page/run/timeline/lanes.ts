@@ -1,6 +1,6 @@
 import { firstThat } from "../../../../model/ascending.ts";
-import type { NameList } from "../../../columns/names.ts";
-import { kinds, type Kind, noRow } from "../../../columns/operation-table.ts";
+import type { NameList } from "../history/history.ts";
+import { type ByRow, kinds, type Kind, noRow } from "../history/operations.ts";
 import type { History } from "../history/history.ts";
 import { type Grouping, groupOperations } from "./groups.ts";
 
@@ -78,7 +78,7 @@ export function arrangeLanes(
   for (let operation = 0; operation < count; operation++) {
     if (!passes(operation)) continue;
     const laneEnds = laneEndsByGroup[groupOf(operation)]!;
-    laneWithinGroup[operation] = occupyLane(laneEnds, start[operation]!, end[operation]!);
+    laneWithinGroup[operation] = occupyLane(laneEnds, start(operation), end(operation));
   }
 
   // Now each group's number of lanes is known, and the groups can be stacked.
@@ -149,9 +149,9 @@ function sortByLane(
     if (lane === noLane) continue;
     const position = nextPositions[lane]!++;
     sorted.operations[position] = operation;
-    sorted.start[position] = start[operation]!;
-    sorted.end[position] = end[operation]!;
-    sorted.kind[position] = kind[operation]!;
+    sorted.start[position] = start(operation);
+    sorted.end[position] = end(operation);
+    sorted.kind[position] = kind(operation);
   }
   return { begins, ...sorted, latestEnd: latestEnds(begins, sorted.end) };
 }
@@ -170,18 +170,18 @@ function compileFilter(
   filter: Filter,
 ): (row: number) => boolean {
   const tests: ((row: number) => boolean)[] = [];
-  const addTest = (column: Int32Array, names: NameList, wanted: string | undefined): void => {
+  const addTest = (column: ByRow, names: NameList, wanted: string | undefined): void => {
     if (wanted === undefined) return;
     // An unknown name gives -1, which matches no operation.
     const number = names.indexOf(wanted);
-    tests.push((row) => column[row] === number);
+    tests.push((row) => column(row) === number);
   };
   addTest(operations.process, processes, filter.process);
   addTest(operations.key, keys, filter.key);
   addTest(operations.server, servers, filter.server);
   if (filter.outcome !== undefined) {
     const passing = kinds.map((kind) => outcomeOf(kind) === filter.outcome);
-    tests.push((row) => passing[operations.kind[row]!]!);
+    tests.push((row) => passing[operations.kind(row)]!);
   }
   return (row) => tests.every((test) => test(row));
 }

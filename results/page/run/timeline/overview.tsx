@@ -30,7 +30,7 @@ export function Overview({ history, window, marked, shades, searchHits }: Overvi
     const counts = new Float64Array(bins);
     for (let row = 0; row < count; row++) {
       if (searchHits?.[row] === 0) continue;
-      counts[Math.min(bins - 1, Math.floor((start[row]! / window.spanNs) * bins))]!++;
+      counts[Math.min(bins - 1, Math.floor((start(row) / window.spanNs) * bins))]!++;
     }
     const most = Math.max(1, ...counts);
     return counts.map((each) => each / most);
@@ -57,7 +57,7 @@ export function Overview({ history, window, marked, shades, searchHits }: Overvi
     }
 
     context.fillStyle = colour("--violated");
-    for (const row of marked.keys()) context.fillRect(x(start[row]!) - 1, 0, 2, height);
+    for (const row of marked.keys()) context.fillRect(x(start(row)) - 1, 0, 2, height);
     context.fillStyle = colour("--soft");
     context.fillText("whole run", 0, height / 2);
 

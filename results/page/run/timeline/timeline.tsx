@@ -15,7 +15,7 @@ import { fewLanesMax, type Lanes, operationAt, noLane } from "./lanes.ts";
 import { Overview } from "./overview.tsx";
 import { type Focus, type TimeWindow } from "./time-window.ts";
 import { type Moment, selectOperation, selectTime } from "../history/moment.ts";
-import { noRow, unknownZxid } from "../../../columns/operation-table.ts";
+import { noRow, unknownZxid } from "../history/operations.ts";
 import "./timeline.css";
 
 /** The height of the part with the operations, in pixels. More rows can be scrolled. */
@@ -212,7 +212,7 @@ function operationToReveal({ history, marked, focus, selected }: TimelineView): 
   if (lastMarked !== undefined) return lastMarked;
   if (focus === undefined) return noRow;
   // Without a match, `findIndex` gives -1, which is `noRow`.
-  return history.operations.start.findIndex((at) => at >= focus.timeNs);
+  return history.operations.invocation.findIndex((_, row) => history.operations.start(row) >= focus.timeNs);
 }
 
 /** A ref for the element in which the lanes scroll. The hook brings `operationToReveal` into view. */
@@ -255,10 +255,10 @@ function handleKey(event: KeyboardEvent, view: TimelineView): void {
 
 /** The first operation after the selected one that is in view and passes the filters; `noRow` at the end. */
 function nextVisibleOperation({ history, lanes, window, selected }: TimelineView): number {
-  const { start, end, index } = history.operations;
+  const { start, end, invocation } = history.operations;
   const isVisible = (row: number): boolean =>
-    lanes.laneOf[row] !== noLane && end[row]! >= window.from && start[row]! <= window.to;
-  return index.findIndex((_, row) => row > selected && isVisible(row));
+    lanes.laneOf[row] !== noLane && end(row) >= window.from && start(row) <= window.to;
+  return invocation.findIndex((_, row) => row > selected && isVisible(row));
 }
 
 /** A tooltip at a point of the browser's window: about an operation, or with a text about the bands. */
@@ -314,8 +314,8 @@ function TipBox(props: {
 
 function operationText(operation: number, history: History, texts: OperationTexts): string {
   const { process, server, zxid } = history.operations;
-  const where = history.servers.at(server[operation]!);
-  const origin = [`process ${visible(history.processes.at(process[operation]!))}`];
+  const where = history.servers.at(server(operation));
+  const origin = [`process ${visible(history.processes.at(process(operation)))}`];
   if (where !== "") origin.push(visible(where));
   if (zxid[operation] !== unknownZxid) origin.push(`zxid ${formatZxid(zxid[operation]!)}`);
 

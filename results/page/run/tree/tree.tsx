@@ -26,7 +26,7 @@ interface TreeProps {
 /** Whether a transaction log or a response can show a znode. */
 export function hasZnodes(files: RunFiles, { operations, functions }: History): boolean {
   if (sourcesOf(files).some((source) => source !== responses)) return true;
-  return operations.zxid.some((zxid, row) => zxid > 0 && showsZnode.test(functions.at(operations.f[row]!)));
+  return operations.zxid.some((zxid, row) => zxid > 0 && showsZnode.test(functions.at(operations.f(row))));
 }
 
 /** The operations from which the responses can show a znode. */
