@@ -79,7 +79,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("the times of real ser
   test("only the lone client notices a lost wake-up", async () => {
     const [manifest, exitCode] = await run("--time 10s", [], lostWakeUp);
     expect(verdictOf(manifest, "availability")).toBe("holds");
-    expect(verdictOf(manifest, "lone-client")).toBe("violated");
+    expect(verdictOf(manifest, "lone-client"), stdout).toBe("violated");
     expect(exitCode, stdout).toBe(1);
   });
 });

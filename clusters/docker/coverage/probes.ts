@@ -27,6 +27,8 @@ export interface ProbedMethod extends MethodId {
   /** JaCoCo's checksum of the class. Another build's class of the same name has other probes. */
   readonly classId: bigint;
   readonly probes: readonly number[];
+  /** In its source file. */
+  readonly lines: readonly number[];
 }
 
 const script = `${unpackJars}
@@ -69,6 +71,7 @@ export function probesIn(instrumented: readonly JavaClass[]): readonly ProbedMet
         descriptor: method.descriptor,
         classId,
         probes: probesOf(method),
+        lines: [...new Set(method.instructions.map(({ line }) => line))],
       }))
       .filter(({ name, probes }) => !name.startsWith("$jacoco") && probes.length > 0);
   });

@@ -6,7 +6,7 @@ import { classOf } from "../../../clusters/testing/index.ts";
 import type { ChangedMethod, ClassCoverage } from "../../../clusters/index.ts";
 import { type BuildComparison, describeCode, withNames } from "../../../results/nightly/index.ts";
 import { listedOrNot } from "./baseline.ts";
-import { loggedFrames } from "./measured-runs.ts";
+import { loggedFrames, methodsReachedBy } from "./measured-runs.ts";
 import { reachedIn, sharesOf } from "./shares.ts";
 import { type IncidentCoverage, suspectsOf } from "./suspects.ts";
 import { testedChanges } from "./tested-changes.ts";
@@ -83,7 +83,15 @@ describe("the summary", () => {
       join(run.path, "servers/s1/server.log"),
       "java.lang.IllegalStateException\n\tat org.apache.zookeeper.server.Tree.b(Tree.java:21)\n",
     );
-    const logged = loggedFrames({ directory: run.path, manifest: { cluster: { servers: ["s1", "s2"] } } });
+    const measured = { directory: run.path, manifest: { cluster: { servers: ["s1", "s2"] } } };
+    const overloads = [21, 30].map((line) => ({
+      className: "Tree",
+      name: "b",
+      descriptor: `(${line})`,
+      lines: [line],
+    }));
+    expect(methodsReachedBy(measured, overloads)).toEqual(["Tree.b(21)"]);
+    const logged = loggedFrames(measured);
     const thatRan = testedChanges(changed, reportOf(), [], logged).filter(({ hasRun }) => hasRun);
     expect(thatRan).toMatchObject([{ name: "Tree.b:21", changedLines: { covered: 1, total: 1 } }]);
   });

@@ -16,7 +16,7 @@ import type { Job } from "../plan/job.ts";
 import { newestRun } from "../scheduler/job-files.ts";
 import type { NightlyRun } from "../scheduler/nightly-file.ts";
 import { keyOf } from "./shares.ts";
-import { frameOf } from "./tested-changes.ts";
+import { frameOf, isOnStack } from "./tested-changes.ts";
 
 /** A job whose servers had JaCoCo. Its directory has all that is needed, wherever and whenever it ran. */
 export interface MeasuredRun {
@@ -43,8 +43,10 @@ export function measuredRunOf(nightlyRun: string, job: Job): MeasuredRun | undef
 export function methodsReachedBy(run: MeasuredRun, methods: readonly ProbedMethod[]): readonly string[] {
   const executed = new Set(sumOf([run], []).executed(methods));
   // JaCoCo misses a method whose first line throws.
-  const logged = new Set(loggedFrames(run).map((frame) => frame.split(":")[0]));
-  return methods.filter((method) => executed.has(method) || logged.has(frameOf(method))).map(keyOf);
+  const logged = Map.groupBy(loggedFrames(run), (frame) => frame.split(":")[0]);
+  return methods
+    .filter((method) => executed.has(method) || isOnStack(method, logged.get(frameOf(method)) ?? []))
+    .map(keyOf);
 }
 
 const framePattern = /\bat org\.apache\.(?:[a-z]\w*\.)+([\w$]+\.[\w$<>]+)\(\w+\.java:(\d+)\)/g;

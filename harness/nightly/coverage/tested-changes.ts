@@ -14,7 +14,10 @@ export function nameOf(method: ChangedMethod): string {
 }
 
 /** A frame's line tells overloads apart. Without lines in the build, the name decides. */
-export function isOnStack(method: ChangedMethod, stack: readonly string[]): boolean {
+export function isOnStack(
+  method: MethodId & Pick<ChangedMethod, "lines">,
+  stack: readonly string[],
+): boolean {
   return stack.some((frame) => {
     const [name, line = 0] = frame.split(":");
     return name === frameOf(method) && method.lines.includes(Number(line));
