@@ -45,6 +45,7 @@ export class EventTable {
   #showsLines = false;
   #read: ReadEvent | undefined;
 
+  /** Room for `rows` takes no memory until it is used, and saves copying the columns. */
   constructor(rows: number = 0) {
     this.#columns = {
       indexes: undefined,
@@ -66,8 +67,8 @@ export class EventTable {
   }
 
   /** A table that is filled by `addWithoutValue`, with offsets. Values and further fields stay in the file. */
-  static inFile(read: ReadEvent): EventTable {
-    const table = new EventTable();
+  static inFile(read: ReadEvent, rows?: number): EventTable {
+    const table = new EventTable(rows);
     table.#read = read;
     return table;
   }
@@ -113,7 +114,7 @@ export class EventTable {
   /** Returns the new position. */
   addWithoutValue(event: Event, place: number): number {
     const position = this.#length++;
-    if (position === this.#columns.times.length) this.#columns = resized(this.#columns, roomAfter(position));
+    if (position === this.room) this.#columns = resized(this.#columns, roomAfter(position));
     const columns = this.#columns;
     this.setIndex(position, event.index);
     columns.times[position] = event.time;
@@ -137,6 +138,11 @@ export class EventTable {
 
   get length(): number {
     return this.#length;
+  }
+
+  /** The number of events for which it has room. */
+  get room(): number {
+    return this.#columns.times.length;
   }
 
   /** Each process once. Its place in this list is its id. */

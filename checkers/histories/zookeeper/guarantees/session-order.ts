@@ -66,7 +66,7 @@ export class VersionOrderCheck {
   readonly guarantee: GuaranteeCheck = beginCheck("session-order-by-version");
   readonly #deletablePaths: ReadonlySet<string>;
   /** By session and path. */
-  readonly #newest = new Map<string, Map<string, ZnodeCall>>();
+  readonly #newest = new Map<string, Map<string, { call: ZnodeCall; czxid: number; version: number }>>();
 
   constructor({ deletablePaths }: Pick<ZookeeperHistory, "deletablePaths">) {
     this.#deletablePaths = deletablePaths;
@@ -78,12 +78,12 @@ export class VersionOrderCheck {
 
     let seen = this.#newest.get(session);
     if (seen === undefined) this.#newest.set(session, (seen = new Map()));
-    const last = seen.get(path);
+    const newest = seen.get(path);
     // A znode that is created again starts at version 0.
-    const hasSameCzxid = stat.czxid > 0 && stat.czxid === last?.stat?.czxid;
-    if (last !== undefined && (hasSameCzxid || !this.#deletablePaths.has(path))) {
+    const hasSameCzxid = stat.czxid > 0 && stat.czxid === newest?.czxid;
+    if (newest !== undefined && (hasSameCzxid || !this.#deletablePaths.has(path))) {
       this.guarantee.checked();
-      const version = last.stat?.version ?? 0;
+      const { call: last, version } = newest;
       // Versions wrap around at 32 bits, so `<` would not do.
       if (countFrom(version, stat.version) < 0) {
         this.guarantee.broken({
@@ -103,7 +103,8 @@ export class VersionOrderCheck {
         return;
       }
     }
-    seen.set(path, call);
+    if (newest === undefined) seen.set(path, { call, czxid: stat.czxid, version: stat.version });
+    else [newest.call, newest.czxid, newest.version] = [call, stat.czxid, stat.version];
   };
 
   verdict(): Verdict {

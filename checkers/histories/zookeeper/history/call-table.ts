@@ -12,7 +12,7 @@ import type { RecordedEvents } from "../../../verdicts/recorded-events.ts";
 export class CallTable extends OperationIndex {
   readonly events: RecordedEvents;
   readonly eventTable: EventTable;
-  readonly stats: StatTable = new StatTable();
+  readonly stats: StatTable;
   /** `xid` is NaN if a completion has none. `stat` is a row of `stats`. */
   own: Record<"version" | "xid", Float64Array<ArrayBuffer>> & {
     flags: Uint8Array<ArrayBuffer>;
@@ -28,6 +28,8 @@ export class CallTable extends OperationIndex {
     super();
     this.events = events;
     this.eventTable = table;
+    this.stats = new StatTable(table.room >> 1);
+    this.resize(table.room >> 1);
   }
 
   protected override resize(rows: number): void {
@@ -42,13 +44,17 @@ const recentCount = 4096;
 
 /** Stats as numbers, which take less than half the memory of objects. Row 0 stands for none. */
 class StatTable {
-  #columns = { numbers: new Float64Array(statLength) };
+  #columns: { numbers: Float64Array<ArrayBuffer> };
   #count = 1;
   readonly #owners = new Names<string>();
   /** By the number of a path. */
   readonly #lastRows: number[] = [];
   readonly #recent: Stat[] = [];
   readonly #recentRows: number[] = [];
+
+  constructor(rows: number) {
+    this.#columns = { numbers: new Float64Array(statLength * (1 + rows)) };
+  }
 
   /** Returns its row. Equal consecutive Stats of a path share one. */
   add(key: number, stat: Stat): number {
@@ -80,18 +86,19 @@ class StatTable {
     if (this.#recentRows[slot] === row) return this.#recent[slot];
     const [{ numbers }, at] = [this.#columns, statLength * row];
     this.#recentRows[slot] = row;
+    // With `trunc`, V8 stores a small integer in place.
     return (this.#recent[slot] = {
       czxid: numbers[at]!,
       mzxid: numbers[at + 1]!,
       pzxid: numbers[at + 2]!,
       ctime: numbers[at + 3]!,
       mtime: numbers[at + 4]!,
-      version: numbers[at + 5]!,
-      cversion: numbers[at + 6]!,
-      aversion: numbers[at + 7]!,
+      version: Math.trunc(numbers[at + 5]!),
+      cversion: Math.trunc(numbers[at + 6]!),
+      aversion: Math.trunc(numbers[at + 7]!),
       ephemeralOwner: this.#owners.all[numbers[at + 8]!]!,
-      dataLength: numbers[at + 9]!,
-      numChildren: numbers[at + 10]!,
+      dataLength: Math.trunc(numbers[at + 9]!),
+      numChildren: Math.trunc(numbers[at + 10]!),
     });
   }
 }

@@ -1,4 +1,4 @@
-import { closeSync, openSync, readSync } from "node:fs";
+import { closeSync, openSync, readSync, statSync } from "node:fs";
 import { OperationError } from "../../../../model/errors.ts";
 import { type Event, EventTable, HistoryDecoder, parseExactJson } from "../../../../model/history/index.ts";
 import { normalizeEvent } from "../../../../model/sequential/znodes/index.ts";
@@ -8,14 +8,17 @@ import { chunksOf } from "../../readers/file-chunks.ts";
 /** The longest line that is read in one piece, in bytes. Longer lines take several reads. */
 const readBytes = 4096;
 const lineFeed = 10;
+const usualLineBytesMin = 150;
 
 /** Events that stay in their file. Throws OperationError if the file has changed when an event is read. */
 export class FiledEvents implements RecordedEvents {
-  readonly table: EventTable = EventTable.inFile((offset, index) => this.#read(offset, index));
+  readonly table: EventTable;
   readonly #file: string;
 
   constructor(file: string) {
     this.#file = file;
+    const rows = Math.ceil((statSync(file, { throwIfNoEntry: false })?.size ?? 0) / usualLineBytesMin);
+    this.table = EventTable.inFile((offset, index) => this.#read(offset, index), rows);
   }
 
   at(index: number): Event {
