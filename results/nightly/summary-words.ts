@@ -96,14 +96,15 @@ export function describePatches({
   };
 }
 
+/** At most one note. */
 function describePreventedChecks(jobs: readonly JobSummary[]): readonly string[] {
   const clauses = jobs
     .flatMap(({ notChecked = [] }) => notChecked)
     .map(({ name, reason }) => `${name}, because ${reason}`);
-  return [...new Set(clauses)].map((clause) => {
-    const count = clauses.filter((other) => other === clause).length;
-    return `Not checked in ${count} of ${plural(jobs.length, "job")}: ${clause}.`;
-  });
+  const parts = [...Map.groupBy(clauses, String)].map(([clause, { length }], at) =>
+    at === 0 ? `${length} of ${plural(jobs.length, "job")}: ${clause}` : `${length}: ${clause}`,
+  );
+  return parts.length === 0 ? [] : [`Not checked in ${parts.join("; in ")}.`];
 }
 
 function describeDifferences({ id, situations }: JobSummary): readonly string[] {

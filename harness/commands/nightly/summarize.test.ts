@@ -437,9 +437,11 @@ test("says in how many jobs a dimension has prevented a check", () => {
   const summary = nightlyRun([
     [job("a"), done({ notChecked })],
     [job("b"), done({ notChecked })],
-    [job("c"), done()],
+    [job("c"), done({ notChecked: [{ name: "watch-leaks", reason: "it is lazy" }] })],
   ]);
-  expect(markdownOf(summary)).toContain("Not checked in 2 of 3 jobs: follows-zab, because TLS hides");
+  expect(markdownOf(summary)).toContain(
+    "Not checked in 2 of 3 jobs: follows-zab, because TLS hides the messages; in 1: watch-leaks, because",
+  );
 });
 
 test("the headline says how many jobs had patches", () => {
