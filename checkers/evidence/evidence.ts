@@ -11,7 +11,6 @@ import type { ElectionOptions } from "../histories/applications/index.ts";
 import type { ZookeeperOptions } from "../histories/zookeeper/index.ts";
 import type { WatchLists } from "../histories/zookeeper/watch-leaks.ts";
 import type { CauseEvidence } from "../servers/attribution/index.ts";
-import type { RecordedMessages } from "../servers/conformance/index.ts";
 import type { EpisodesEvidence } from "../servers/episodes.ts";
 import type { ReadServerLog } from "../servers/server-logs/index.ts";
 import type { ComparedDisks } from "../servers/transaction-logs/index.ts";
@@ -50,7 +49,8 @@ export interface EvidenceKinds {
   readonly crashStates: readonly CrashState[];
   readonly diskStates: readonly DiskState[];
   readonly watchLists: { readonly lists: readonly WatchLists[]; readonly skipped: readonly ServerName[] };
-  readonly messages: RecordedMessages;
+  /** What `checkMessages` has said. The messages themselves would not fit into memory beside the disks. */
+  readonly messages: readonly Verdict[];
   readonly episodes: EpisodesEvidence;
   /** The text logs of ZooKeeper's own servers, and the number of those that could not be read. */
   readonly serverLogs: {

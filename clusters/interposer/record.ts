@@ -3,7 +3,7 @@ import { StringDecoder } from "node:string_decoder";
 import { readMessages, type MessageEvent } from "../../model/index.ts";
 import { LineBuffer } from "./lines.ts";
 
-const chunkBytes = 4 << 20;
+const chunkBytes = 1 << 18;
 
 /**
  * Reads the record of a run's messages, by default without pings and forwarded requests, which say nothing

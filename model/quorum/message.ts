@@ -1,4 +1,5 @@
 import { InputError } from "../errors.ts";
+import { uniqueString } from "../history/index.ts";
 
 /**
  * The packets of port 2888 by their number in ZooKeeper's `Leader`, and the two kinds of message of port
@@ -98,27 +99,59 @@ export function formatMessageLine({
   return line;
 }
 
+/** What the lines of a record repeat. A transaction has six messages or more, so sharing halves their memory. */
+class Repeated {
+  readonly #texts = new Map<string, string>();
+  readonly #details = new Map<string, MessageEvent["details"]>();
+
+  /** A copy, because a part of a string keeps all of it in memory. */
+  text(part: string): string {
+    return this.#texts.getOrInsertComputed(part, uniqueString);
+  }
+
+  details(part: string): MessageEvent["details"] {
+    return this.#details.getOrInsertComputed(part, () => {
+      const details: Record<string, string> = {};
+      for (const [, name, value] of part.matchAll(/ ([a-z]+)=(\S+)/g)) details[name!] = this.text(value!);
+      return details;
+    });
+  }
+}
+
 /** The inverse of `formatMessageLine`. Throws InputError for any other line. */
 export function parseMessageLine(line: string): MessageEvent {
+  return parseLine(line, new Repeated());
+}
+
+function parseLine(line: string, repeated: Repeated): MessageEvent {
   const groups = linePattern.exec(line)?.groups as LineGroups | undefined;
   if (groups === undefined) {
     throw new InputError(`not a recorded message: ${line.slice(0, 80)}`, "was the file cut or edited?");
   }
-  const { time, action, from, to, port, link } = groups;
-  const event = {
-    timeMs: Number(time),
-    action: action as MessageAction,
-    from: Number(from),
-    to: Number(to),
-    port: Number(port) as 2888 | 3888,
-    link,
-  };
-  if (groups.position === undefined) return event;
+  const [timeMs, from, to] = [Number(groups.time), Number(groups.from), Number(groups.to)];
+  const [action, link] = [repeated.text(groups.action) as MessageAction, repeated.text(groups.link)];
+  const port = Number(groups.port) as 2888 | 3888;
+  if (groups.position === undefined) return { timeMs, action, from, to, port, link };
 
-  const { position, type, zxid, details } = groups;
-  const message = { ...event, position: Number(position), type: type as MessageType, zxid };
-  if (details === "") return message;
-  return { ...message, details: Object.fromEntries(details.trim().split(" ").map(parseDetail)) };
+  // Unlike a spread, a literal has all its fields in one piece of memory.
+  const [position, type, zxid] = [
+    Number(groups.position),
+    repeated.text(groups.type) as MessageType,
+    repeated.text(groups.zxid),
+  ];
+  if (groups.details === "") return { timeMs, action, from, to, port, link, position, type, zxid };
+  return {
+    timeMs,
+    action,
+    from,
+    to,
+    port,
+    link,
+    position,
+    type,
+    zxid,
+    details: repeated.details(groups.details),
+  };
 }
 
 /**
@@ -126,15 +159,10 @@ export function parseMessageLine(line: string): MessageEvent {
  * with which the relay confirms new rules.
  */
 export function readMessages(text: string): readonly MessageEvent[] {
-  const end = text.lastIndexOf("\n") + 1;
+  const [end, repeated] = [text.lastIndexOf("\n") + 1, new Repeated()];
   return text
     .slice(0, end)
     .split("\n")
     .filter((line) => line !== "" && !line.startsWith("rules "))
-    .map(parseMessageLine);
-}
-
-function parseDetail(text: string): [string, string] {
-  const index = text.indexOf("=");
-  return [text.slice(0, index), text.slice(index + 1)];
+    .map((line) => parseLine(line, repeated));
 }

@@ -7,9 +7,11 @@ import {
   type ComparedDisks,
   type Evidence,
   Missing,
+  failedCheck,
   historyInMemory,
   present,
 } from "../../../checkers/index.ts";
+import { type RecordedMessages, checkMessages } from "../../../checkers/servers/conformance/index.ts";
 import { readRestoreResult, timingOf } from "../../../clusters/index.ts";
 import {
   type Event,
@@ -99,6 +101,7 @@ export function evidenceInRun(
   const clients = clientsOf(manifest.spec).has("relay") ? application : workload;
   const history = withSharedEnsemble(evidenceOfClients(historyInMemory(events), clients), manifest);
   const isPartial = existsSync(join(directory, runFiles.serversMissing));
+  const messages = messageVerdicts(run, logs);
   const disks = hasDisks ? compareDisks({ folder, isPartial, events, voters: cluster.voters }) : undefined;
   const hasWatches = events.some(({ process }) => process === watchesProcess);
   const unread = cluster.servers.filter((name) => !logs.some(({ server }) => server === name)).length;
@@ -122,7 +125,7 @@ export function evidenceInRun(
       ...(hasDisks && serversOf(manifest, present(disks))),
     },
     watchLists: isControlled && hasWatches ? readWatchLists(folder, cluster.servers) : undefined,
-    messages: recordedMessages(run, logs),
+    messages,
     serverLogs: isControlled ? { logs, zeroMs, unread, disks: present(disks)?.disks } : undefined,
   };
 }
@@ -141,7 +144,11 @@ function evidenceOfEpisode(run: StoredRun): Evidence {
   if (episodes.failures.length > 0 || episodes.unsupported !== undefined) return evidence;
   // The model of ZAB has fixed members.
   const isFixed = episodes.episode.setup.reconfigEnabled !== true;
-  return { ...evidence, requests: { isInWireOrder: true }, ...(isFixed && { messages }) };
+  return {
+    ...evidence,
+    requests: { isInWireOrder: true },
+    ...(isFixed && { messages: messageVerdicts(run, []) }),
+  };
 }
 
 /** An application on the user's ensemble is checked like a capture: its faults and logs are unknown too. */
@@ -176,10 +183,20 @@ function neverEnded({ error }: RunManifest): Missing {
   return new Missing(`The run did not reach its end. ${why}.`);
 }
 
+function messageVerdicts(run: StoredRun, logs: readonly ReadServerLog[]): Evidence["messages"] {
+  const messages = recordedMessages(run, logs);
+  if (messages === undefined || messages instanceof Missing) return messages;
+  try {
+    return checkMessages(messages, run.events);
+  } catch (error) {
+    return [failedCheck("follows-zab", error)];
+  }
+}
+
 function recordedMessages(
   { directory, manifest }: StoredRun,
   logs: readonly ReadServerLog[],
-): Evidence["messages"] {
+): RecordedMessages | Missing | undefined {
   const { cluster, spec, messagesZeroMs: zeroMs } = manifest;
   if (zeroMs === undefined) return undefined;
   const path = join(directory, runFiles.messages);

@@ -6,7 +6,7 @@ import { faultsProcess } from "../../../model/history/index.ts";
 import { type Event, faultEventDraft } from "../../../model/index.ts";
 import { readMessages } from "./server-records.ts";
 import { Missing, historyInMemory, loadEvidenceChecker } from "../../../checkers/index.ts";
-import type { RecordedMessages } from "../../../checkers/servers/conformance/index.ts";
+import { type RecordedMessages, checkMessages } from "../../../checkers/servers/conformance/index.ts";
 
 let folder: string;
 let path: string;
@@ -30,7 +30,7 @@ function analyzeMessages({
   ...rest
 }: Omit<RecordedMessages, "record"> & { path: string; events: readonly Event[] }) {
   const read = readMessages(path, undefined);
-  const messages = read instanceof Missing ? read : { ...rest, ...read };
+  const messages = read instanceof Missing ? read : checkMessages({ ...rest, ...read }, events);
   const { verdicts } = check({ history: historyInMemory(events), programs: true, messages });
   return verdicts;
 }
