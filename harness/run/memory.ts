@@ -37,11 +37,12 @@ const plainWorkloads = ["register", "compare-and-set", "set"];
 
 /**
  * The heap that a run's check needs, with room for the garbage collector. A write also has a transaction, and a
- * place in a search. Each further server has a log, and connections to the others.
+ * place in a search. Each further server has a log, and connections to the others. The messages are freed before
+ * the logs are read.
  */
 function heapFor({ history, messages, writes }: RunSize, servers: number): number {
   const further = Math.max(0, servers - 3);
-  return 2.5 * history + (6 + further) * messages + (2100 + 200 * further) * writes;
+  return 1.5 * history + Math.max((4 + further) * messages, (2000 + 200 * further) * writes);
 }
 
 function heapPerOperation(spec: RunSpec): number {
