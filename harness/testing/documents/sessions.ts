@@ -106,7 +106,7 @@ class Shell {
     expect(code, `${command}\n${stderr}`).toBeLessThanOrEqual(3);
     const [, page] = /^(?:report|open): +(.*)$/m.exec(stdout) ?? [];
     if (page !== undefined) {
-      this.report = join(this.#folder, page);
+      this.report = join(this.#folder, /^cd (\S+) &&/.exec(command)?.[1] ?? "", page);
       expect(existsSync(this.report), page).toBe(true);
       expectOneScreen(stdout);
     }
