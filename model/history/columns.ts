@@ -15,7 +15,7 @@ export function resized<Columns extends Record<string, Column | undefined>>(
 }
 
 /** The next size of full columns. */
-export const roomAfter = (rows: number): number => 16 + 2 * rows;
+export const roomAfter = (rows: number): number => 16 + 4 * rows;
 
 /** Numbers names from 0, in the order of their first use. */
 export class Names<Name> {
@@ -31,5 +31,18 @@ export class Names<Name> {
     let id = this.#ids.get(name);
     if (id === undefined) this.#ids.set(name, (id = this.all.push(name) - 1));
     return id;
+  }
+}
+
+/** A column of values that are not numbers. Unlike one long array, it grows without being copied. */
+export class Blocks<Value> {
+  readonly #blocks: (Value[] | undefined)[] = [];
+
+  at(row: number): Value | undefined {
+    return this.#blocks[row >> 12]?.[row & 4095];
+  }
+
+  set(row: number, value: Value): void {
+    (this.#blocks[row >> 12] ??= [])[row & 4095] = value;
   }
 }

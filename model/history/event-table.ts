@@ -1,6 +1,6 @@
 import { firstThat } from "../ascending.ts";
 import type { Json } from "../json.ts";
-import { Names, resized, roomAfter } from "./columns.ts";
+import { Blocks, Names, resized, roomAfter } from "./columns.ts";
 import { type Event, type EventType, eventTypes } from "./events.ts";
 
 /** The fields that every event has. */
@@ -35,13 +35,15 @@ export type ReadEvent = (offset: number, index: number) => Event;
 export class EventTable {
   #columns: EventColumns;
   #length = 0;
-  #values: Json[] = [];
+  #values = new Blocks<Json>();
   /** Most histories have no objects, or only such. */
-  #objects: (Event | undefined)[] | undefined;
+  #objects: Blocks<Event> | undefined;
   /** The errors of the events that have no other further field, as in Jepsen's histories. */
-  #errors: (string | undefined)[] | undefined;
+  #errors: Blocks<string> | undefined;
   #processes: Names<Event["process"]> = new Names();
   #functions: Names<string> = new Names();
+  /** In place of values and objects. */
+  #given: readonly Event[] | undefined;
   #showsLines = false;
   #read: ReadEvent | undefined;
 
@@ -61,8 +63,7 @@ export class EventTable {
   static of(events: readonly Event[]): EventTable {
     const table = new EventTable(events.length);
     events.forEach((event) => table.addWithoutValue(event, 0));
-    table.#values = events.map(({ value }) => value);
-    table.#objects = events as Event[];
+    table.#given = events;
     return table;
   }
 
@@ -96,7 +97,7 @@ export class EventTable {
       functions: this.functions,
     });
     [view.#length, view.#values] = [this.#length, this.#values];
-    [view.#objects, view.#errors] = [this.#objects, this.#errors];
+    [view.#objects, view.#errors, view.#given] = [this.#objects, this.#errors, this.#given];
     view.#showsLines = true;
     return view;
   }
@@ -104,11 +105,12 @@ export class EventTable {
   /** Copies an event, so the caller may reuse the object, unless it has further fields. */
   add(event: Event, line: number): void {
     const position = this.addWithoutValue(event, line);
-    this.#values.push(event.value);
+    this.#values.set(position, event.value);
     let count = 0;
     for (const _ in event) count++;
-    if (count === fieldCount + 1 && event.error !== undefined) (this.#errors ??= [])[position] = event.error;
-    else if (count > fieldCount) (this.#objects ??= [])[position] = event;
+    if (count === fieldCount + 1 && event.error !== undefined)
+      (this.#errors ??= new Blocks()).set(position, event.error);
+    else if (count > fieldCount) (this.#objects ??= new Blocks()).set(position, event);
   }
 
   /** Returns the new position. */
@@ -200,12 +202,16 @@ export class EventTable {
   }
 
   valueAt(position: number): Json {
-    if (this.#read !== undefined) return this.at(position).value;
-    return this.#values[position] as Json;
+    if ((this.#read ?? this.#given) !== undefined) return this.#keptAt(position)!.value;
+    return this.#values.at(position) as Json;
   }
 
   #keptAt(position: number): Event | undefined {
-    return this.#read?.(this.offsetAt(position), this.indexAt(position)) ?? this.#objects?.[position];
+    return (
+      this.#read?.(this.offsetAt(position), this.indexAt(position)) ??
+      this.#given?.[position] ??
+      this.#objects?.at(position)
+    );
   }
 
   /** False if the event is known to have no further fields. */
@@ -214,7 +220,7 @@ export class EventTable {
   }
 
   #errorAt(position: number): string | undefined {
-    return this.#errors?.[position];
+    return this.#errors?.at(position);
   }
 
   at(position: number): Event {
