@@ -5,7 +5,7 @@ import { describe, expect } from "vitest";
 import { pageTests } from "../../../results/page/testing/index.ts";
 
 /* The page reads the stored files by itself, so it migrates them in the browser. */
-describe.each(["65e72814", "23ab3c34", "23f93f1b"])("the page shows what %s stored", (commit) => {
+describe.each(["65e72814", "23ab3c34", "23f93f1b", "1.2.0"])("the page shows what %s stored", (commit) => {
   const { store, served, test } = pageTests();
 
   function unpacked(scenario: string): string {

@@ -20,7 +20,7 @@ import { specOfRun } from "../../run/stored-spec.ts";
 import { installed } from "../index.ts";
 import { catchPrinted, forgetPrinted, stderr, stdout } from "../printed.ts";
 
-const commits = ["65e72814", "23ab3c34", "23f93f1b"];
+const builds = ["65e72814", "23ab3c34", "23f93f1b", "1.2.0"];
 
 let project: string;
 
@@ -205,11 +205,11 @@ const longTests: ReadonlySet<string> = new Set([
   "a checkpoint of the queue",
 ]);
 
-describe.each(commits)("what %s stored", (commit) => {
+describe.each(builds)("what %s stored", (build) => {
   catchPrinted();
   beforeEach(() => {
     project = mkdtempSync(join(tmpdir(), "zabcheck-stored-"));
-    execFileSync("tar", ["-xzf", join(import.meta.dirname, `${commit}.tar.gz`), "-C", project]);
+    execFileSync("tar", ["-xzf", join(import.meta.dirname, `${build}.tar.gz`), "-C", project]);
   });
   afterEach(() => rmSync(project, { recursive: true }));
 
