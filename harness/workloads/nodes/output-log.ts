@@ -40,7 +40,7 @@ export class OutputLog {
     if (text === "") return;
     const lines = redact(text).replace(/\n$/, "").split("\n");
     this.#lastLines = lastLinesOf([...this.#lastLines, ...lines]);
-    this.lastError = lastLinesOf(lines.filter((line) => errorLine.test(line))).at(-1) ?? this.lastError;
+    this.lastError = lastErrorIn(lines) ?? this.lastError;
     const time = this.#now === undefined ? "" : `${(this.#now() / 1e9).toFixed(3).padStart(8)} `;
     const stamped = Buffer.from(`${time}${lines.join(`\n${time}`)}\n`);
     try {
@@ -68,6 +68,10 @@ export class OutputLog {
     const note = `zabcheck dropped ${formatCount(this.#droppedBytes)} bytes of output here\n`;
     appendFileSync(this.path, Buffer.concat([Buffer.from(note), tail]));
   }
+}
+
+export function lastErrorIn(lines: readonly string[]): string | undefined {
+  return lastLinesOf(lines.filter((line) => errorLine.test(line))).at(-1);
 }
 
 /** As much as a message can quote. */

@@ -52,6 +52,7 @@ test.each([
   ["a flood", 'yes \'{"event": "leader", "value": true}\'', /it wrote more than 10000 lines in a second/],
   ["a line without end", "tr '\\0' x < /dev/zero", /it wrote a line of over a million characters/],
   ["why it ends", "echo no module >&2; exit 1", /exit code 1, and its last error was "no module"/],
+  ["a stack trace", "echo Error: no module >&2; echo Node.js 26 >&2; exit 1", /was "Error: no module"/],
   ["no more", "exit 3", /it ended with exit code 3/],
 ])("a program that writes %s is ended, and named", async (_, script, message) => {
   const { program, failure } = await start(script);

@@ -1,7 +1,7 @@
-import { OperationError, type Json } from "../../../model/index.ts";
+import { OperationError, type Json, redact } from "../../../model/index.ts";
 import { launchOnce, shutDown } from "../nodes/launch.ts";
 import type { LaunchOptions, ProcessHandle } from "../nodes/process-handle.ts";
-import type { OutputLog } from "../nodes/output-log.ts";
+import { type OutputLog, lastErrorIn } from "../nodes/output-log.ts";
 import {
   expectedLine,
   isProgramNotification,
@@ -51,7 +51,9 @@ export class ProgramProcess {
   >();
   #requests = 0;
   #partialLine = "";
+  /** Of its standard error. A stack trace often ends with a line that says nothing. */
   #lastError: string | undefined;
+  #lastLine: string | undefined;
   #rateWindow = { begunMs: 0, lines: 0 };
   /** "ending" after `close`, `kill` or a failure. The process may still exist. */
   #phase: "running" | "ending" = "running";
@@ -133,11 +135,13 @@ export class ProgramProcess {
 
   #readStderr(lines: string): void {
     this.#transcript.append(lines);
-    if (lines.trim() !== "") this.#lastError = this.#transcript.lastLines.at(-1)?.slice(-shownMax);
+    if (lines.trim() !== "") this.#lastLine = this.#transcript.lastLines.at(-1)?.slice(-shownMax);
+    this.#lastError = lastErrorIn(redact(lines).split("\n"))?.slice(0, shownMax) ?? this.#lastError;
   }
 
   #describeLastError(): string {
-    return this.#lastError === undefined ? "" : `, and its last error was ${JSON.stringify(this.#lastError)}`;
+    const last = this.#lastError ?? this.#lastLine;
+    return last === undefined ? "" : `, and its last error was ${JSON.stringify(last)}`;
   }
 
   /** Stops the exchange of lines, and resolves all open requests to undefined. */
