@@ -13,3 +13,8 @@ export function isRecord(value: unknown): boolean {
 export function fieldsOf(value: Json | undefined): JsonObject {
   return isRecord(value) ? value : {};
 }
+
+/** An equal string that V8 compares and looks up by its address, as it does the names of properties. */
+export function uniqueString(text: string): string {
+  return Object.keys({ [text]: null })[0]!;
+}

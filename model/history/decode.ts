@@ -226,7 +226,7 @@ export class HistoryLines {
  */
 export class HistoryDecoder {
   readonly #lines: HistoryLines;
-  #events: Event[] = [];
+  readonly #events: Event[] = [];
 
   constructor(options: DecoderOptions) {
     const rules = new HistoryRules(() => this.#lines.location);
@@ -243,18 +243,12 @@ export class HistoryDecoder {
 
   write(chunk: Uint8Array): Event[] {
     this.#lines.write(chunk);
-    return this.#drainEvents();
+    return this.#events.splice(0);
   }
 
   end(): { readonly events: readonly Event[]; readonly torn: TornLine | undefined } {
     const torn = this.#lines.end();
-    return { events: this.#drainEvents(), torn };
-  }
-
-  #drainEvents(): Event[] {
-    const events = this.#events;
-    this.#events = [];
-    return events;
+    return { events: this.#events.splice(0), torn };
   }
 }
 

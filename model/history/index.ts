@@ -5,7 +5,6 @@ export { Names, resized, roomAfter } from "./columns.ts";
 export { EventTable, type EventTableData } from "./event-table.ts";
 export * from "./events.ts";
 export * from "./long-integers.ts";
-export { uniqueString } from "./map-keys.ts";
 export { MapReader } from "./map-reader.ts";
 export * from "./nesting.ts";
 export * from "./operation-index.ts";

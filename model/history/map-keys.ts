@@ -1,3 +1,5 @@
+import { uniqueString } from "../json.ts";
+
 /*
  * Finds the keys of a map for `MapReader`. The text between two values is a *literal*:
  *
@@ -24,11 +26,6 @@ const patterns = {
   edn: { first: new RegExp(`^\\{${ednBlank}*${ednKey}`), later: new RegExp(`^${ednBlank}+${ednKey}`) },
   json: { first: new RegExp(`^\\{${jsonKey}`), later: new RegExp(`^${blank}*,${jsonKey}`) },
 };
-
-/** An equal string that V8 compares and looks up by its address, as it does the names of properties. */
-export function uniqueString(text: string): string {
-  return Object.keys({ [text]: null })[0]!;
-}
 
 /** A key of the maps at one place in an event, such as `value`. One without a name stands for their `{`. */
 export class MapKey {

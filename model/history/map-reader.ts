@@ -1,6 +1,6 @@
-import type { Json } from "../json.ts";
+import { type Json, uniqueString } from "../json.ts";
 import { LongTime, parseExactJson } from "./long-integers.ts";
-import { literalBytesMax, MapKey, MapKeys, uniqueString } from "./map-keys.ts";
+import { literalBytesMax, MapKey, MapKeys } from "./map-keys.ts";
 import { TokenCache } from "./token-cache.ts";
 
 /** The fields of an event as its file has them. A missing one may be there as undefined. */

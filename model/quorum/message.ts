@@ -1,5 +1,5 @@
 import { InputError } from "../errors.ts";
-import { uniqueString } from "../history/index.ts";
+import { uniqueString } from "../json.ts";
 
 /**
  * The packets of port 2888 by their number in ZooKeeper's `Leader`, and the two kinds of message of port
@@ -100,27 +100,14 @@ export function formatMessageLine({
 }
 
 /** What the lines of a record repeat. A transaction has six messages or more, so sharing halves their memory. */
-class Repeated {
-  readonly #texts = new Map<string, string>();
-  readonly #details = new Map<string, MessageEvent["details"]>();
-
-  /** A copy, because a part of a string keeps all of it in memory. */
-  text(part: string): string {
-    return this.#texts.getOrInsertComputed(part, uniqueString);
-  }
-
-  details(part: string): MessageEvent["details"] {
-    return this.#details.getOrInsertComputed(part, () => {
-      const details: Record<string, string> = {};
-      for (const [, name, value] of part.matchAll(/ ([a-z]+)=(\S+)/g)) details[name!] = this.text(value!);
-      return details;
-    });
-  }
-}
+type Repeated = {
+  readonly texts: Map<string, string>;
+  readonly details: Map<string, MessageEvent["details"]>;
+};
 
 /** The inverse of `formatMessageLine`. Throws InputError for any other line. */
 export function parseMessageLine(line: string): MessageEvent {
-  return parseLine(line, new Repeated());
+  return parseLine(line, { texts: new Map(), details: new Map() });
 }
 
 function parseLine(line: string, repeated: Repeated): MessageEvent {
@@ -128,30 +115,24 @@ function parseLine(line: string, repeated: Repeated): MessageEvent {
   if (groups === undefined) {
     throw new InputError(`not a recorded message: ${line.slice(0, 80)}`, "was the file cut or edited?");
   }
+  // A part of a string would keep all of it in memory.
+  const text = (part: string): string => repeated.texts.getOrInsertComputed(part, uniqueString);
   const [timeMs, from, to] = [Number(groups.time), Number(groups.from), Number(groups.to)];
-  const [action, link] = [repeated.text(groups.action) as MessageAction, repeated.text(groups.link)];
+  const [action, link] = [text(groups.action) as MessageAction, text(groups.link)];
   const port = Number(groups.port) as 2888 | 3888;
   if (groups.position === undefined) return { timeMs, action, from, to, port, link };
 
   // Unlike a spread, a literal has all its fields in one piece of memory.
   const [position, type, zxid] = [
     Number(groups.position),
-    repeated.text(groups.type) as MessageType,
-    repeated.text(groups.zxid),
+    text(groups.type) as MessageType,
+    text(groups.zxid),
   ];
   if (groups.details === "") return { timeMs, action, from, to, port, link, position, type, zxid };
-  return {
-    timeMs,
-    action,
-    from,
-    to,
-    port,
-    link,
-    position,
-    type,
-    zxid,
-    details: repeated.details(groups.details),
-  };
+  const details = repeated.details.getOrInsertComputed(groups.details, (all) =>
+    Object.fromEntries(all.matchAll(/ ([a-z]+)=(\S+)/g).map(([, name, value]) => [name, text(value!)])),
+  );
+  return { timeMs, action, from, to, port, link, position, type, zxid, details };
 }
 
 /**
@@ -159,7 +140,8 @@ function parseLine(line: string, repeated: Repeated): MessageEvent {
  * with which the relay confirms new rules.
  */
 export function readMessages(text: string): readonly MessageEvent[] {
-  const [end, repeated] = [text.lastIndexOf("\n") + 1, new Repeated()];
+  const end = text.lastIndexOf("\n") + 1;
+  const repeated: Repeated = { texts: new Map(), details: new Map() };
   return text
     .slice(0, end)
     .split("\n")

@@ -6,9 +6,8 @@ import {
   MapReader,
   nestingProblem,
   parseExactJson,
-  uniqueString,
 } from "../../../model/history/index.ts";
-import { type EventType, type Json, isRecord } from "../../../model/index.ts";
+import { type EventType, type Json, isRecord, uniqueString } from "../../../model/index.ts";
 import { isTime, type WrittenTime } from "./clock.ts";
 import { normalizeEvent } from "../../../model/sequential/znodes/index.ts";
 import { EdnError, parseEdn } from "./edn.ts";

@@ -14,7 +14,7 @@ export function Field({ value, commit, ...attributes }: FieldProps): ComponentCh
   useLayoutEffect(() => void (input.current!.value = value), [value]);
   return (
     <input
-      {...(attributes as InputHTMLAttributes<HTMLInputElement>)}
+      {...(attributes as InputHTMLAttributes)}
       ref={input}
       onChange={({ currentTarget }) => currentTarget.reportValidity() && commit(currentTarget.value)}
     />

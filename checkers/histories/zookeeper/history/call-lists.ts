@@ -1,6 +1,6 @@
 import type { Zxid } from "../../../../model/zxid.ts";
 import { type ZnodeCall, isUnknownSession } from "./calls.ts";
-import { firstAtLeast } from "../../../../model/ascending.ts";
+import { searchFirst, searchIndex } from "../../../../model/ascending.ts";
 
 /** The operations of a history, grouped by what checks need, so that each check visits only those. */
 export type CallLists = CompletionLists & InvocationLists;
@@ -110,39 +110,32 @@ function addInvoked(lists: GrowingLists, call: ZnodeCall): void {
 
 /**
  * The newest zxid of one kind of reply, at each event of the history. It keeps only the replies that raise
- * that zxid: of the zxids 3 5 4 5 8, it keeps 3, the first 5, and 8. The three arrays are parallel, and both
- * `#indexes` (the events of the replies) and `#zxids` ascend, so either can be searched.
+ * that zxid: of the zxids 3 5 4 5 8, it keeps 3, the first 5, and 8. So both their completions and their zxids ascend.
  */
 class NewestReplyIndex {
-  readonly #indexes: number[] = [];
-  readonly #zxids: Zxid[] = [];
   readonly #calls: ZnodeCall[] = [];
 
   /** Calls must be added in the order of their completions. */
   add(call: ZnodeCall): void {
-    const last = this.#zxids.at(-1);
-    if (last !== undefined && call.zxid <= last) return;
-    this.#indexes.push(call.completedAt);
-    this.#zxids.push(call.zxid);
-    this.#calls.push(call);
+    if (call.zxid > (this.#calls.at(-1)?.zxid ?? 0)) this.#calls.push(call);
   }
 
   /** The reply with the newest zxid among those before the event. */
   before(index: number): ZnodeCall | undefined {
-    return this.#calls[firstAtLeast(this.#indexes, index) - 1];
+    return this.#calls[searchIndex(this.#calls, (call) => call.completedAt >= index) - 1];
   }
 
   /** Like `before`, for calls with indexes that never decrease. */
   cursor(): (index: number) => ZnodeCall | undefined {
     let next = 0;
     return (index) => {
-      while ((this.#indexes[next] ?? Infinity) < index) next++;
+      while ((this.#calls[next]?.completedAt ?? Infinity) < index) next++;
       return this.#calls[next - 1];
     };
   }
 
   firstAbove(zxid: Zxid): ZnodeCall | undefined {
-    return this.#calls[firstAtLeast(this.#zxids, zxid + 1)];
+    return searchFirst(this.#calls, (call) => call.zxid >= zxid + 1);
   }
 }
 

@@ -212,6 +212,12 @@ export class ZnodeCall {
     return this.#table.stats.at(this.#table.own.stat[this.#row]!);
   }
 
+  /** True if both show a Stat, and no response between them has shown another one of that path. */
+  showsStatOf(other: ZnodeCall): boolean {
+    const { stat } = this.#table.own;
+    return stat[this.#row] !== 0 && stat[this.#row] === stat[other.#row];
+  }
+
   get mode(): CreateMode | undefined {
     return this.#rare.mode;
   }

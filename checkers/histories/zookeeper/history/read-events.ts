@@ -9,7 +9,6 @@ import {
 } from "../../../../model/history/index.ts";
 import {
   type AuthId,
-  type ClientRequest,
   type InitialZnode,
   type ServerFact,
   type ZnodeResult,
@@ -77,9 +76,7 @@ export class CallReader {
   readonly #otherRequests = new Map<Event["process"], number>();
   #firstUnknownRequest: ZookeeperHistory["unknown"];
   readonly #locate: (event: Event) => string;
-  readonly #ops = new Set<ClientRequest["op"]>();
   readonly #globalSessions = new Set<string>();
-  #firstIndex: number | undefined;
   /** The number of invocations, including operations that are not ZooKeeper's. */
   operations = 0;
 
@@ -92,7 +89,6 @@ export class CallReader {
   }
 
   addEvent(event: Event): void {
-    this.#firstIndex ??= event.index;
     this.#position++;
     // For an invocation, `accept` calls `#createCall` and keeps the result. It returns that call only when it
     // gets the matching completion.
@@ -146,7 +142,7 @@ export class CallReader {
     const calls = this.#calls;
     const sessions = this.#sessions;
     // `listByInvocation` reads `syncedSince`, so the reads must be marked first.
-    if (this.#ops.has("sync")) markSyncedReads(calls);
+    if (calls.some(({ op }) => op === "sync")) markSyncedReads(calls);
     const completions = this.#completions.build();
     const invocations = listByInvocation(calls);
     const facts = new EnsembleFacts(this.#facts, sessions, invocations.writesWithZxid);
@@ -157,7 +153,7 @@ export class CallReader {
       floor: calls.some(({ isWrite }) => isWrite) ? completions.floor : Infinity,
       ...invocations,
       // Some recorders count from 1.
-      lacksBeginning: (this.#firstIndex ?? 0) > 1,
+      lacksBeginning: this.#table.eventTable.indexAt(0) > 1,
       events: this.#events,
       calls,
       reports: this.#reports,
@@ -188,7 +184,7 @@ export class CallReader {
       findOperationKind(event.f) as OperationKind,
       this.#table,
     );
-    this.#ops.add(call.op);
+
     this.#calls.push(call);
     return call;
   }

@@ -1,5 +1,5 @@
 import type { Stat } from "../../../../model/history/index.ts";
-import { parentPath, statFields } from "../../../../model/sequential/znodes/index.ts";
+import { parentPath } from "../../../../model/sequential/znodes/index.ts";
 import type { Zxid } from "../../../../model/zxid.ts";
 import { searchFirst } from "../../../../model/ascending.ts";
 import { forEachStat } from "../history/for-each-stat.ts";
@@ -97,11 +97,7 @@ export class LaterStats {
   readonly #addStat = (path: string, stat: Stat, call: ZnodeCall): void => {
     const trace = this.#traceOf(path);
     const last = trace.sightings.at(-1);
-    if (
-      last?.stat.mzxid === stat.mzxid &&
-      last.call.server !== call.server &&
-      statFields.every((field) => last.stat[field] === stat[field])
-    )
+    if (last?.call.showsStatOf(call) === true && last.call.server !== call.server)
       this.confirmed.add(last.call);
     // A server also stores the root under the empty path, which no write names.
     if (trace.era === this.#era || path === configPath || path === "") return;

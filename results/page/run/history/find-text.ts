@@ -1,5 +1,3 @@
-import type { Event } from "../../../../model/history/index.ts";
-
 import { type CitedValues, hasCitedValues } from "./cited-values.ts";
 import { chunksOf, parseEvent } from "./file-parts.ts";
 
@@ -21,19 +19,6 @@ export async function findText(url: string, sought: string | CitedValues): Promi
   }
 
   return lineStarts;
-}
-
-/** The first event whose `f` is this name. */
-export async function findFirst(url: string, f: string): Promise<Event | undefined> {
-  for await (const bytes of wholeLines(url)) {
-    const lines = bytewise.decode(bytes);
-    const match = lines.indexOf(`"f":"${asInFile(f)}"`);
-    if (match === -1) continue;
-    const end = `${lines}\n`.indexOf("\n", match);
-    const event = parseEvent(bytes.subarray(lines.lastIndexOf("\n", match) + 1, end));
-    if (typeof event === "object") return event;
-  }
-  return undefined;
 }
 
 /** The file, in parts that end with a line. */

@@ -47,11 +47,6 @@ export class HistoryInWorker implements HistoryDetails {
     return response.events;
   }
 
-  async first(f: string): Promise<Event | undefined> {
-    const response = await this.#ask({ kind: "first", f });
-    return response.event;
-  }
-
   async find(sought: string | CitedValues): Promise<readonly number[]> {
     const response = await this.#ask({ kind: "find", sought });
     return response.lines;

@@ -17,8 +17,6 @@ export interface HistoryDetails {
   /** The events whose lines begin at these bytes. A line that is not valid JSON is given as text. */
   events(positions: readonly number[]): Promise<readonly (Event | string)[]>;
 
-  /** The first event whose `f` is this name. */
-  first(f: string): Promise<Event | undefined>;
   /** The bytes at which the lines with a text or with these values begin. */
   find(sought: string | CitedValues): Promise<readonly number[]>;
   /** What clients saw of the znodes. */
@@ -70,6 +68,14 @@ export class History {
   async eventsWith(indexes: readonly number[]): Promise<readonly Event[]> {
     const positions = indexes.flatMap((index) => this.#positionOf(index) ?? []);
     return (await this.eventsAt(positions)).filter((event) => typeof event !== "string");
+  }
+
+  /** The first event whose `f` is this name. */
+  async first(f: string): Promise<Event | undefined> {
+    const { table } = this.operations;
+    for (let position = 0; position < table.length; position++)
+      if (table.functionAt(position) === f) return (await this.eventsWith([table.indexAt(position)]))[0];
+    return undefined;
   }
 
   /** The events at these positions of the table. A line that is not valid JSON is given as text. */

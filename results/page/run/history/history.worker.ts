@@ -11,7 +11,7 @@ import type { Finding } from "../../../../model/index.ts";
 import { electionStoryboard, type Storyboard } from "../../../election/index.ts";
 import { ObservedTree } from "../tree/from-history.ts";
 import { chunksOf, FileParts, rangeStatus, parseEvent } from "./file-parts.ts";
-import { findFirst, findText } from "./find-text.ts";
+import { findText } from "./find-text.ts";
 import type { NumberedRequest, WorkerResponse, WorkerRequest, WorkerResult } from "./worker-messages.ts";
 
 const intake = new HistoryIntake("history.jsonl");
@@ -107,8 +107,6 @@ async function handleRequest(request: WorkerRequest): Promise<WorkerResult> {
     case "events":
       return { events: await eventsAt(request.positions) };
 
-    case "first":
-      return { event: await findFirst(address, request.f) };
     case "tree":
       return { tree: await readTree() };
     case "storyboard":

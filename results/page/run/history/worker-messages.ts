@@ -13,7 +13,6 @@ export type WorkerRequest =
   | { readonly kind: "more"; readonly isGrowing: boolean }
   /** Reads the lines that begin at these bytes. */
   | { readonly kind: "events"; readonly positions: readonly number[] }
-  | { readonly kind: "first"; readonly f: string }
   | { readonly kind: "find"; readonly sought: string | CitedValues }
   /** What clients saw of the znodes. */
   | { readonly kind: "tree" }
@@ -30,7 +29,6 @@ export interface WorkerResults {
   readonly more: { readonly history: ReadHistory };
   readonly events: { readonly events: readonly (Event | string)[] };
 
-  readonly first: { readonly event: Event | undefined };
   /** The bytes at which the lines with the text begin. */
   readonly find: { readonly lines: readonly number[] };
   readonly tree: { readonly tree: Pick<TreeHistory, "changes" | "watches"> };

@@ -14,7 +14,6 @@ export function historyOf(events: readonly Event[]): History {
   return new History(intake.history, {
     events: async (positions) => positions.map((at) => JSON.parse(lineAt(at)) as Event),
 
-    first: () => Promise.reject(new Error("only a file can be searched")),
     find: () => Promise.reject(new Error("only a file can be searched")),
     storyboard: () => Promise.reject(new Error("only a file can be searched")),
     claims: () => Promise.resolve([]),

@@ -50,7 +50,7 @@ export async function findCited(
     if (isCited || isOfClient?.(row) === true || withText.has(row)) rows.push(row);
   }
   const isUnanswered = rows.length === 0 && !isEvent;
-  return { rows: Int32Array.from(rows), event: isUnanswered ? await history.file.first(text) : event };
+  return { rows: Int32Array.from(rows), event: isUnanswered ? await history.first(text) : event };
 }
 
 type RowTest = (row: number) => boolean;
