@@ -28,6 +28,6 @@ test("the release series takes at most two hours, by its recorded durations", ()
   const record = readFileSync(join(root, "harness/testing/release-seconds.json"), "utf8");
   const seconds = JSON.parse(record) as Record<string, number>;
   const files = listed("release").map(({ file }) => relative(root, file));
-  expect(files).toEqual(expect.arrayContaining(Object.keys(seconds)));
+  expect(new Set(Object.keys(seconds)), "`.ci/run release FOLDER` records them").toEqual(new Set(files));
   expect(Object.values(seconds).reduce((sum, each) => sum + each, 0)).toBeLessThan(2 * 3600);
 });

@@ -122,6 +122,8 @@ class Shell {
 
 /** A summary aims at 15 lines. */
 const linesMax = 20;
+/** What a night on real servers has to say depends on chance. Besides its known defects, it must fit a terminal. */
+const nightLinesMax = 24;
 
 function expectOneScreen(output: string): void {
   const lines = output.trimEnd().split("\n");
@@ -131,8 +133,10 @@ function expectOneScreen(output: string): void {
     .join("\n")
     .replaceAll(/^( +)\d+\. .*\n(?:\1 {3,}\S.*\n)*/gm, "")
     .replaceAll(/^ +\{"incident".*\n.*\}[,\]]\n/gm, "")
+    .replaceAll(/^(?:DEFECT|unknown) +\S+, \S+ on zookeeper .*\n(?: {10}.*\n)*/gm, "")
     .split("\n");
-  expect(others.length, output).toBeLessThanOrEqual(linesMax);
+  const isNight = /^\S+: nightly docker:/m.test(output);
+  expect(others.length, output).toBeLessThanOrEqual(isNight ? nightLinesMax : linesMax);
 }
 
 async function takePicture(report: string | undefined, path: string): Promise<void> {
