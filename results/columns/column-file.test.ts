@@ -28,7 +28,7 @@ test("a file that is cut off is ignored", () => {
 });
 
 test("a file of another version, or of a history that has grown, is ignored", () => {
-  const older = file.with('{"version":'.length, "0".charCodeAt(0));
+  const older = file.with('{"version":'.length, "2".charCodeAt(0));
   expect(decodeColumns(older.buffer, history.bytes)).toBeUndefined();
   expect(decodeColumns(file.buffer, history.bytes + 1)).toBeUndefined();
 });

@@ -122,8 +122,8 @@ class Shell {
 
 /** A summary aims at 15 lines. */
 const linesMax = 20;
-/** What a night on real servers has to say depends on chance. Besides its known defects, it must fit a terminal. */
-const nightLinesMax = 24;
+/** Stock servers hit known defects by chance. Such a night has a longer verdict and a longer next command. */
+const defectLinesMax = 24;
 
 function expectOneScreen(output: string): void {
   const lines = output.trimEnd().split("\n");
@@ -135,8 +135,8 @@ function expectOneScreen(output: string): void {
     .replaceAll(/^ +\{"incident".*\n.*\}[,\]]\n/gm, "")
     .replaceAll(/^(?:DEFECT|unknown) +\S+, \S+ on zookeeper .*\n(?: {10}.*\n)*/gm, "")
     .split("\n");
-  const isNight = /^\S+: nightly docker:/m.test(output);
-  expect(others.length, output).toBeLessThanOrEqual(isNight ? nightLinesMax : linesMax);
+  const hasDefect = /^known-defect: nightly docker:/m.test(output);
+  expect(others.length, output).toBeLessThanOrEqual(hasDefect ? defectLinesMax : linesMax);
 }
 
 async function takePicture(report: string | undefined, path: string): Promise<void> {
