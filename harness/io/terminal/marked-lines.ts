@@ -22,7 +22,14 @@ export function namesLine(
   all: readonly { readonly name: string }[],
 ): readonly string[] {
   const room = columnsMax - Math.max(markColumns, mark.length) - "  ".length - before.length;
-  return all.length === 0 ? [] : marked(mark, before + namesWithin(all, room));
+  if (all.length === 0) return [];
+  const names = namesWithin(all, room);
+  if (names.length <= room) return marked(mark, before + names);
+
+  // Only a first name can be too long. It gives way, so that the number of the others is still shown.
+  const more = names.slice(all[0]!.name.length);
+  const [line] = wrap(" ".repeat(columnsMax - room + more.length), all[0]!.name, { linesMax: 1 });
+  return marked(mark, before + line!.trimStart() + more);
 }
 
 /** "a, b and 4 more", in at most so many columns unless the first name is longer. */

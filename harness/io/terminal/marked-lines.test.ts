@@ -1,0 +1,23 @@
+import { expect, test } from "vitest";
+import { namesLine } from "./marked-lines.ts";
+import { columnsMax } from "./summary.ts";
+
+const named = (...names) => names.map((name) => ({ name }));
+
+test("names take one line, with the number of those that do not fit", () => {
+  expect(namesLine("skipped", "not run: ", [])).toEqual([]);
+  expect(namesLine("skipped", "not run: ", named("a", "b"))).toEqual(["skipped   not run: a, b"]);
+  expect(namesLine("skipped", "not run: ", named("a", "b".repeat(90), "c"))).toEqual([
+    "skipped   not run: a and 2 more",
+  ]);
+});
+
+test.each([
+  [[], /word …$/],
+  [["b", "c"], /word … and 2 more$/],
+])("a first name that is longer than the line is cut, before %j", (others, end) => {
+  const lines = namesLine("skipped", "not run: ", named("word ".repeat(60).trim(), ...others));
+
+  expect(lines).toEqual([expect.stringMatching(end)]);
+  expect(lines[0].length).toBeLessThanOrEqual(columnsMax);
+});
