@@ -110,7 +110,7 @@ export function ownedMutex({
 export function semaphore(permits: number): SequentialSpecification<MutexState> {
   const mayAcquire: AcquireRule = ({ holders }, _owner, wanted) => holders.length + wanted <= permits;
   return {
-    ...lockWithOwners("semaphore", [], mayAcquire, permitsOf(permits)),
+    ...lockWithOwners("semaphore", [], mayAcquire, permitsOf(permits), permitsByOwner(permits)),
     refuse: (call) => refuseLockCall(call) ?? refuseNumber(call),
   };
 }
@@ -124,7 +124,7 @@ function lockWithOwners(
   name: string,
   holders: readonly string[],
   mayAcquire: AcquireRule,
-  holds: Capacity,
+  ...holds: readonly Capacity[]
 ): SequentialSpecification<MutexState> {
   return {
     ...lockCalls,
@@ -137,7 +137,7 @@ function lockWithOwners(
         stepOfLock(state, call, (lock) =>
           lock.action === "release" ? afterRelease(state, lock) : afterAcquire(state, lock, mayAcquire),
         ),
-      holds,
+      ...holds,
     ),
     describeState: (state) => (state.holders.length === 0 ? "free" : `held by ${state.holders.join(", ")}`),
   };
@@ -206,10 +206,16 @@ function permitsOf(permits: number, eachCall?: number): Capacity {
   );
 }
 
-const oneOwner: Capacity = capacity(
-  ({ owner = anybody }) => (owner === anybody ? [] : [owner]),
-  (holds) => (holds.size > 1 ? [...holds.keys()] : []),
-);
+const poolOfOwner = ({ owner = anybody }: LockCall): readonly string[] => (owner === anybody ? [] : [owner]);
+
+const oneOwner: Capacity = capacity(poolOfOwner, (holds) => (holds.size > 1 ? [...holds.keys()] : []));
+
+/** In one pool for all, an owner could release a permit twice, and so make room for later conflicts. */
+function permitsByOwner(permits: number): Capacity {
+  return capacity(poolOfOwner, (holds) =>
+    holds.values().reduce((sum, each) => sum + each, 0) > permits ? [...holds.keys()] : [],
+  );
+}
 
 /** An unknown owner. It matches every other, so that a gap in the history is not taken for a violation. */
 export const anybody = "?";

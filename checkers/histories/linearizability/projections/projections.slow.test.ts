@@ -138,3 +138,20 @@ test("two processes conflict at a re-entrant lock, although both time out later"
   for (const process of [0, 1]) history.invoke(process, "acquire").info(process);
   expect(linearizable(history.events, specificationNamed("reentrant-mutex")).verdict).toBe("violated");
 });
+
+test.each([
+  [[], undefined],
+  [[0, 1, 2], { releases: 1 }],
+])(
+  "three hold two permits, which one unanswered release explains until %j renew theirs",
+  (renewing, count) => {
+    const history = new HistoryBuilder().invoke(9, "release", { owner: 0 }).info(9);
+    for (const owner of [0, 1, 2]) history.invoke(owner, "acquire", { owner }).ok(owner);
+    for (const owner of renewing)
+      for (const f of ["release", "acquire"]) history.invoke(owner, f, { owner }).ok(owner);
+    const semaphore = specificationNamed("semaphore", 2);
+    expect(findContradiction(semaphore, semaphore.interpret(operationsOf(history.events)))?.count).toEqual(
+      count,
+    );
+  },
+);
