@@ -83,6 +83,8 @@ const projects = [
     name: "slow",
     include: named("slow", "docker"),
     tags: tagsOf(),
+    // They start the command hundreds of times.
+    env: { NODE_COMPILE_CACHE: join(root, "node_modules/.cache/node") },
     testTimeout: 400_000,
     hookTimeout: 400_000,
   },
