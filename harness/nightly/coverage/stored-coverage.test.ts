@@ -3,13 +3,14 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { readJobCoverage } from "../../nightly/coverage/job-coverage.ts";
-import { earlierNightlyRuns } from "../../nightly/summary/earlier-runs.ts";
+import { readJobCoverage } from "./job-coverage.ts";
+import { earlierNightlyRuns } from "../summary/earlier-runs.ts";
 
 test("the next night knows which methods a night of 23f93f1b has run", () => {
   const project = mkdtempSync(join(tmpdir(), "zabcheck-stored-"));
   onTestFinished(() => rmSync(project, { recursive: true }));
-  execFileSync("tar", ["-xzf", join(import.meta.dirname, "23f93f1b-coverage.tar.gz"), "-C", project]);
+  const archive = join(import.meta.dirname, "../../testing/stored-files/23f93f1b-coverage.tar.gz");
+  execFileSync("tar", ["-xzf", archive, "-C", project]);
   const next = { name: "covered", directory: "", startedAt: "2999-01-01" };
   const nights = earlierNightlyRuns(join(project, "zabcheck-results"), next, expect.unreachable);
 
