@@ -33,7 +33,7 @@ const fixedPath = { model: "lock", options: { variant: "fixed-path" } };
 test.each([
   ["a run", { runs: [failingRun] }],
   ["an exploration", { explorations: [fixedPath] }],
-  ["random walks", { explorations: [{ model: "die-hard", options: { simulate: true, walks: 200 } }] }],
+  ["random walks", { explorations: [{ model: "die-hard", options: { simulate: true, walks: 3000 } }] }],
   ["a model of the user's", { explorations: [{ model: "./model.js" }] }],
 ])("violated, %s: `next` fails again, and the offered entries make the night pass", async (_, plan) => {
   const { folder, paste, directoryIn } = await project(plan);
