@@ -24,9 +24,9 @@ export function namesLine(
   const room = columnsMax - Math.max(markColumns, mark.length) - "  ".length - before.length;
   if (all.length === 0) return [];
   const names = namesWithin(all, room);
-  if (names.length <= room) return marked(mark, before + names);
+  if (names.length <= room || !all[0]!.name.includes(", ")) return marked(mark, before + names);
 
-  // Only a first name can be too long. It gives way, so that the number of the others is still shown.
+  // A first name that is a long list itself is cut, so that the number of the others is still shown.
   const more = names.slice(all[0]!.name.length);
   const [line] = wrap(" ".repeat(columnsMax - room + more.length), all[0]!.name, { linesMax: 1 });
   return marked(mark, before + line!.trimStart() + more);
