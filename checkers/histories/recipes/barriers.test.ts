@@ -79,3 +79,70 @@ test.each([
   for (const process of sizes.keys()) history.ok(process);
   expect(checkBarriers(history.events)).toMatchObject([{ verdict }]);
 });
+
+/** "3:enter" is an invocation, "3" its response, "3!" a refusal, "3?" a timeout, and "lost:3" a reported loss. */
+function typed(size: number, text: string): HistoryBuilder {
+  const history = new HistoryBuilder();
+  for (const word of text.split(" ")) {
+    const [process, f] = [Number.parseInt(word), word.split(":")[1]];
+    if (word.startsWith("lost"))
+      history.add({ process: "losses", type: "info", f: "lost", value: { process: Number(f) } });
+    else if (f !== undefined) history.invoke(process, f, { barrier: "b", size });
+    else if (word.endsWith("?")) history.info(process);
+    else history.ok(process, !word.endsWith("!"));
+  }
+  return history;
+}
+
+const inside = "0:enter 1:enter 0 1";
+
+test.each([
+  ["a new process sends a leave again", "holds", 2, `${inside} 0:leave 1:leave 0 1? 3:leave 3`],
+  ["but cannot enter in its place", "violated", 2, `${inside} 0:leave 1:leave 0 1? 3:enter 3`],
+  ["and still waits for its round", "violated", 2, `${inside} 1:leave 1? 3:leave 3! 3:leave 3 0:leave 0`],
+  ["a new process continues an entry", "holds", 2, "0:enter 1:enter 0 1? 3:enter 3"],
+  ["but none that is still open", "violated", 2, "0:enter 1:enter 0 3:enter 3 1?"],
+  ["a thread leaves for one who is lost", "holds", 2, `${inside} lost:1 0:leave 0 3:leave 3`],
+  ["but not for one who is still entering", "violated", 2, "0:enter 1:enter 1 1:leave 2:leave 2 1 0"],
+  ["a leave after a refusal is for nobody else", "violated", 2, `2:enter 2! ${inside} 2:leave 1:leave 1`],
+  ["a retry waits for a member that passes late", "violated", 2, "0:enter 1:enter 0! 0:enter 0 0:leave 0 1"],
+  [
+    "a refused entry fills a place while its retry is open",
+    "holds",
+    2,
+    "0:enter 0! 0:enter 1:enter 1 1:leave 1 1:enter 1",
+  ],
+  [
+    "who enters again after a loss is no pool",
+    "violated",
+    2,
+    `${inside} 2:enter 3:enter 2 3 0:leave 2:leave 0 2 lost:3 3:enter 4:enter 3 4`,
+  ],
+  // The search takes entries that have timed out for equal, whenever they have arrived.
+  [
+    "each timeout fills one place",
+    "holds",
+    3,
+    "0:enter 1:enter 2:enter 3:enter 1? 5:enter 2 2:leave 5 5:leave 2 2:enter 0 3? 5? 2?",
+  ],
+  [
+    "also if it is equal to a later one",
+    "holds",
+    2,
+    "2:enter 0:enter 1:enter 3:enter 3? 2 0 0:leave 2:leave 7:enter 7 7:leave 1 2 0? 2:enter 1:leave 4:enter 4 7 7:enter 7 7:leave 4:leave 1 4 1:enter 7? 2? 1?",
+  ],
+])("%s: %s", (_, verdict, size, text) => {
+  expect(checkBarriers(typed(size, text).events)).toMatchObject([{ verdict }]);
+});
+
+test("a step with too many rounds to try ends at the deadline", () => {
+  const each = (from: number, to: number, call: string = ""): string[] =>
+    Array.from({ length: to - from }, (_, at) => `${from + at}${call}`);
+  // The first round needs some from 50 to 59 and some from 60 to 69, who cannot leave together.
+  const words = [
+    ...[each(0, 70, ":enter"), "0", each(70, 122, ":enter"), each(1, 122)],
+    ...[each(70, 122, ":leave"), each(0, 60, ":leave"), each(50, 60), each(60, 70, ":leave"), each(60, 70)],
+  ];
+  const { events } = typed(61, words.flat().join(" "));
+  expect(checkBarriers(events, { timeMs: 100 })).toMatchObject([{ verdict: "unknown" }]);
+});

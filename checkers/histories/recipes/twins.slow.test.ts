@@ -5,9 +5,10 @@ import { barrier, fifoQueue, group, recipeLock, uniqueIds } from "../../../model
 import { sized } from "../../../model/testing/index.ts";
 import { outcomeOf } from "../../verdicts/verdict.ts";
 import { operationsOf } from "../linearizability/operations.ts";
+import { barrierCalls } from "../linearizability/recipes/barrier.ts";
 import { confirmImpossible } from "../linearizability/verify.ts";
-import { barrierCalls } from "./barrier-calls.ts";
-import { assumptionsOf, attemptsByBarrier, checkBarriers } from "./barriers.ts";
+import { attemptsByBarrier, lossesIn, staysOf } from "./barrier-stays.ts";
+import { checkBarriers } from "./barriers.ts";
 import { plainCalls, withSessions } from "./group-calls.ts";
 import { checkLocks } from "./locks.ts";
 import { checkMembership } from "./membership.ts";
@@ -48,7 +49,7 @@ test("barriers", async () => {
   const barriers = fc.constantFrom(2, 2, 3).map((size) => () => playedBarrier(size));
   await compare(played(barriers, 4, 45), checkBarriers, (events) =>
     attemptsByBarrier(events).every(([, attempts]) =>
-      hasOrder(barrierCalls(attempts, assumptionsOf(events)(attempts, [])), barrier),
+      hasOrder(barrierCalls(staysOf(attempts, lossesIn(events), []), events.length), barrier),
     ),
   );
 });

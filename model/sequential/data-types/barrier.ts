@@ -1,82 +1,75 @@
 import type { Call, SequentialSpecification } from "../specification.ts";
 
-/*
- * A double barrier. Participants arrive one at a time, and form a round once each has its `size`.
- *
- *     arrive    takes a place among those who wait, or the place of an earlier attempt
- *     pass      needs a place in a round
- *     depart    begins to leave, or is lost. From then on, nobody awaits that place
- *     exit      needs a round in which nobody is awaited, and gives up its place
- *     quit      gives up its place without waiting
- *     abandon   leaves its place to whoever departs for it
- */
-
-/** A number names one attempt. Others can take over a place that is "timed out" or "abandoned". */
-export type PlaceId = number | "timed out" | "abandoned" | "lost";
-
-/** The argument of each call. */
-export type BarrierCall = {
-  readonly id: PlaceId;
-  /** The places of which it may take one. */
-  readonly replaces?: readonly PlaceId[];
-  /** True if the call may also have had no effect. */
-  readonly isOptional?: boolean;
-  /** Of an arrival: how many it waits for, and whether they must wait for it to depart. */
-  readonly size?: number;
-  readonly isAwaited?: boolean;
+/** One passage through a double barrier for `size`, from its first call `f` on. Infinity means never. */
+export type Stay = {
+  readonly f: string;
+  readonly size: number;
+  readonly arrives: number;
+  /** When it has passed, or gives up after a refusal. */
+  readonly passes: number;
+  /** From when on nobody awaits it, and from when on it awaits nobody. */
+  readonly departs: number;
+  readonly exits: number;
+  /** Why a later call may take its place. A refused entry has the time at which the next attempt ends. */
+  readonly name: "enter timed out" | "leave timed out" | "abandoned" | number | null;
+  /** The name of the entry that it may continue. */
+  readonly continues: Stay["name"] | false;
 };
+type Round = readonly Stay[];
+/** Those who wait for a round, and then the rounds in which a place may change hands. */
+type Barrier = readonly Round[];
 
-type Place = { readonly id: PlaceId; readonly isAwaited: boolean; readonly size?: number };
-export type Barrier = { readonly waiting: readonly Place[]; readonly rounds: readonly (readonly Place[])[] };
-
+/** The calls are `enter`, `pass` and `exit`. A `leave` without an entry can only take a place in a round. */
 export const barrier: SequentialSpecification<Barrier> = {
   name: "barrier",
-  initial: { waiting: [], rounds: [] },
-  key: ({ waiting, rounds }) => [sizeOf(waiting), keyOf(waiting), ...rounds.map(keyOf).sort()].join("|"),
-  step,
+  initial: [[]],
+  key: (state) => state.map((round) => round.map(keyOf)).join("|"),
+  step: (state, call) => [...barrierSuccessors(state, call)],
 };
 
-function step(state: Barrier, { f, argument }: Call): readonly Barrier[] {
-  const { id, replaces = [], isOptional = false, size = 1, isAwaited = false } = argument as BarrierCall;
-  const place = { id, isAwaited, size };
-  if (f === "pass") return roundOf(state, id) === undefined ? [] : [state];
-  if (f === "exit" && roundOf(state, id)?.some((other) => other.isAwaited)) return [];
-  if (f === "exit" || f === "quit") return [without(state, id)];
-  if (f === "abandon") return takenOver(state, [id], { id: "abandoned", isAwaited: true });
-  if (f === "depart") return [...takenOver(state, replaces, place), ...(isOptional ? [state] : [])];
+const keyOf = ({ name, continues, size, passes, departs, exits }: Stay): string =>
+  passes < Infinity ? `${passes}` : `${name} ${continues} ${size} ${departs} ${exits}`;
+const vacantFrom = ({ name, passes, departs }: Stay): number => (name === "abandoned" ? passes : departs);
 
-  const others = typeof replaces[0] === "number" ? without(state, replaces[0]) : state;
-  const waiting = [...others.waiting, place];
-  const full = (): Barrier => without({ waiting: [], rounds: [...others.rounds, waiting] }, "lost");
-  const joined = waiting.length < sizeOf(waiting) ? { ...others, waiting } : full();
-  return [...takenOver(state, replaces, place), joined, ...(isOptional ? [others] : [])];
+/** The states of `barrier.step`, the likeliest first. There can be exponentially many. */
+export function* barrierSuccessors(state: Barrier, { f, argument }: Call): Generator<Barrier> {
+  const stay = argument as Stay;
+  const isOwn = (other: Stay): boolean =>
+    f === "exit" ? other.exits === stay.exits : f === "pass" && other.passes === stay.passes;
+  const own = state.find((round) => round.some(isOwn));
+  if (f === "exit") return yield* own?.some(({ departs }) => stay.exits < departs) ? [] : [state];
+  if (f === "pass" && own !== state[0]) return yield state;
+
+  const waiting = state[0]!.filter((other) => !isOwn(other));
+  const isForOthers = f === "leave" && typeof stay.continues !== "number";
+  for (const name of isForOthers ? ["leave timed out", "abandoned"] : [stay.continues])
+    for (const [number, round] of state.entries().drop(f === "enter" ? 0 : 1))
+      for (const [at, other] of round.entries())
+        if (other.name === name && vacantFrom(other) < stay.arrives)
+          yield state.with(0, waiting).with(number, round.with(at, stay));
+
+  const matters = ({ name, exits }: Stay): boolean =>
+    typeof name === "string" || (stay.arrives <= (name ?? exits) && (name ?? exits) < Infinity);
+  const rounds = state.slice(1).filter((round) => round.some(matters));
+  if (f === "enter") return yield [[...waiting, stay], ...rounds];
+  // An entry that did not pass needs no round, and then its `leave` has nobody to wait for.
+  if (f === "pass" ? typeof stay.name === "number" : stay.continues !== false || stay.exits === Infinity)
+    yield [waiting, ...rounds];
+  const candidates = waiting.toSorted((a, b) => b.size - a.size || a.passes - b.passes);
+  for (const round of f === "pass" ? roundsOf([stay], candidates) : []) {
+    const rest = round.slice(1).reduce((all, member) => all.toSpliced(all.indexOf(member), 1), waiting);
+    yield round.some(({ name }) => name !== null) ? [rest, ...rounds, round] : [rest, ...rounds];
+  }
 }
 
-/** A round is full only if it is so for each of its participants. */
-function sizeOf(waiting: readonly Place[]): number {
-  return waiting.reduce((most, { size = 1 }) => Math.max(most, size), 0);
-}
-
-function roundOf({ rounds }: Barrier, id: PlaceId): readonly Place[] | undefined {
-  return rounds.find((round) => round.some((place) => place.id === id));
-}
-
-/** The states in which `place` stands for one of these in a round. */
-function takenOver({ waiting, rounds }: Barrier, ids: readonly PlaceId[], place: Place): Barrier[] {
-  return ids.flatMap((id) =>
-    rounds.flatMap((round, number) => {
-      const at = round.findIndex((each) => each.id === id);
-      return at === -1 ? [] : { waiting, rounds: rounds.with(number, round.with(at, place)) };
-    }),
-  );
-}
-
-function without({ waiting, rounds }: Barrier, id: PlaceId): Barrier {
-  const others = (places: readonly Place[]): readonly Place[] =>
-    places.some((place) => place.id === id) ? places.filter((place) => place.id !== id) : places;
-  return { waiting: others(waiting), rounds: rounds.map(others).filter(({ length }) => length > 0) };
-}
-
-function keyOf(places: readonly Place[]): string {
-  return String(places.map(({ id, isAwaited }) => (isAwaited ? `${id}!` : `${id}`)).sort());
+/** A round is full for each member, and none exits before all have departed. It counts a retry only once. */
+function* roundsOf(round: Round, candidates: Round): Generator<Round> {
+  const [last, missing] = [round.at(-1)!, Math.max(round[0]!.size, round[1]?.size ?? 0) - round.length];
+  if (missing === 0) return yield round;
+  const excludes = ({ name, departs }: Stay, other: Stay): boolean =>
+    typeof name === "number" ? name === other.continues : other.exits < departs && name !== "abandoned";
+  const fitting = candidates.filter((other) => !excludes(last, other) && !excludes(other, last));
+  for (let at = 0; at + missing <= fitting.length; at++)
+    if (at === 0 || keyOf(fitting[at]!) !== keyOf(fitting[at - 1]!))
+      yield* roundsOf([...round, fitting[at]!], fitting.slice(at + 1));
 }

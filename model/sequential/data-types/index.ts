@@ -1,6 +1,6 @@
 export { casRegister, register } from "./registers.ts";
 export { compareValues, identityOf, priorityQueue, setOfValues, stack } from "./collections.ts";
-export { type Barrier, type BarrierCall, type PlaceId, barrier } from "./barrier.ts";
+export { type Stay, barrier, barrierSuccessors } from "./barrier.ts";
 export { type GroupCall, group } from "./group.ts";
 export { recipeLock } from "./recipe-lock.ts";
 export { counter } from "./counter.ts";

@@ -1,85 +1,66 @@
-import { searchIndex } from "../../../../model/ascending.ts";
-import {
-  type Barrier,
-  type BarrierCall,
-  type SequentialSpecification,
-  barrier,
-} from "../../../../model/sequential/index.ts";
-import { type CallAtBarrier, fitOf, proposeRounds } from "./barrier-order.ts";
-import { decideCalls, earliestFailure } from "./decide.ts";
+import { firstAtLeast, searchFirst } from "../../../../model/ascending.ts";
+import { type Stay, barrier, barrierSuccessors } from "../../../../model/sequential/index.ts";
+import { type IntervalCall, decideCalls } from "./decide.ts";
 
-/** A call that no rounds allow, and how many were `there`, unless that was enough. */
-export type EarlyPass<Early> = { readonly call: Early; readonly there?: number; readonly isUndecided?: true };
+/** The time of a response that no rounds allow, and how many were `there`, unless that was enough. */
+type EarlyPass = { readonly at: number; readonly there?: number; readonly isUndecided?: true };
 
-/** Decides calls of the specification `barrier`. Undefined if the search has found a verified order. */
-export function findEarlyPass<Own extends CallAtBarrier>(
-  calls: readonly Own[],
-  deadline: number,
-): EarlyPass<Own> | undefined {
-  const counted = countRounds(calls, "pass") ?? countRounds(calls, "exit");
+/** Decides stays at a barrier. Undefined if they have a verified order. */
+export function findEarlyPass(stays: readonly Stay[], deadline: number): EarlyPass | undefined {
+  const counted = countRounds(stays, "passes") ?? countRounds(stays, "exits");
   if (counted !== undefined) return counted;
-  const proposal = proposeRounds(calls, (performance.now() + deadline) / 2);
-  const finding = decideCalls(calls, foreseeing, deadline, proposal);
-  if (finding.verdict === "holds") return undefined;
-  if (finding.verdict === "unknown")
-    return { call: calls.findLast(({ f }) => f === "pass")!, isUndecided: true };
-  return { call: calls[earliestFailure(calls, foreseeing, finding.unexplained, deadline)]! };
+  const last = responsesOf(stays).at(-1) ?? -1;
+  const stuck = stuckAt(barrierCalls(stays, last), deadline);
+  if (stuck === undefined) return { at: last, isUndecided: true };
+  if (stuck === Infinity) return undefined;
+  // The search gets stuck where a round forms, which may be long before its early exit.
+  const suspects = responsesOf(stays.filter(({ arrives }) => arrives <= stuck)).filter((at) => at >= stuck);
+  const fails = (end: number): boolean => Number.isFinite(stuckAt(barrierCalls(stays, end), deadline));
+  return { at: searchFirst(suspects, fails) ?? suspects.at(-1)! };
 }
 
-/** Spares the search the rounds that cannot leave together. */
-const foreseeing: SequentialSpecification<Barrier> = {
-  ...barrier,
-  restrictedTo(calls) {
-    const fit = fitOf(calls);
-    const step: typeof barrier.step = (state, call) => {
-      const own = call.argument as BarrierCall;
-      const isApart = call.f === "arrive" && !state.waiting.every((other) => fit(own, other));
-      return barrier
-        .step(state, call)
-        .filter(
-          ({ waiting }) => !isApart || waiting.length === state.waiting.length || own.replaces!.length > 0,
-        );
-    };
-    return { ...barrier, step } as SequentialSpecification<unknown>;
-  },
-};
+const responsesOf = (stays: readonly Stay[]): number[] =>
+  stays.flatMap(({ passes, exits }) => [passes, exits].filter(Number.isInteger)).sort((a, b) => a - b);
 
-/**
- * A sweep that only counts. Who passes one side needs a round, and best takes those who must pass soonest. Any
- * other call that can fill a place is a spare, for all later times.
- */
-function countRounds<Own extends CallAtBarrier>(
-  calls: readonly Own[],
-  side: "pass" | "exit",
-): EarlyPass<Own> | undefined {
-  const [size, ...otherSizes] = new Set(calls.flatMap(({ argument }) => argument.size ?? []));
-  const stays = Map.groupBy(calls, (call) =>
-    typeof call.argument.id === "number" ? call.argument.id : call,
-  );
-  const arrivals = [...stays.values()].flatMap((stay) => {
-    const isSure = stay[0]!.f === "arrive" && stay[0]!.argument.replaces!.length === 0;
-    const first = stay.find(({ f, argument }) =>
-      side === "pass" ? f === "arrive" : !argument.isAwaited && f !== "pass" && f !== "abandon",
-    );
-    return first ? { from: first.call, end: isSure ? stay.find(({ f }) => f === side) : undefined } : [];
+/** The calls of the specification, as if no response had come after `end`. */
+export function barrierCalls(stays: readonly Stay[], end: number): IntervalCall[] {
+  const calls = stays.flatMap((stay) => {
+    const argument = stay.exits > end ? { ...stay, exits: Infinity } : stay;
+    const times = Object.entries({ [stay.f]: stay.arrives, pass: stay.passes, exit: stay.exits });
+    return times.map(([f, at]) => ({ f, argument, call: at, return: at + 0.1 }));
   });
-  arrivals.sort((a, b) => b.from - a.from);
-  const waiting: Own[] = [];
-  let spares = 0;
-  for (const end of otherSizes.length > 0 ? [] : calls.filter(({ f }) => f === side)) {
-    while ((arrivals.at(-1)?.from ?? Infinity) < end.call) {
-      const next = arrivals.pop()!.end;
-      if (next === undefined) spares++;
-      else
-        waiting.splice(
-          searchIndex(waiting, ({ call }) => call > next.call),
-          0,
-          next,
-        );
+  return calls.filter(({ call }) => call <= end).sort((a, b) => a.call - b.call);
+}
+
+/** The time of the first call that has no order; undefined if that stays open. It tries few choices first. */
+function stuckAt(calls: IntervalCall[], deadline: number, choicesMax: number = 1): number | undefined {
+  let isCut = false;
+  const step: typeof barrier.step = (state, call) => {
+    const choices = barrierSuccessors(state, call).take(choicesMax).toArray();
+    isCut ||= choices.length === choicesMax;
+    return choices;
+  };
+  const finding = decideCalls(calls, { ...barrier, step }, deadline);
+  if (finding.verdict !== "violated") return finding.verdict === "holds" ? Infinity : undefined;
+  if (!isCut) return calls[finding.unexplained!]!.call;
+  return choicesMax < 2 ** 16 ? stuckAt(calls, deadline, 16 * choicesMax) : undefined;
+}
+
+/** A sweep over one side. A round best takes those who must pass soonest. Who may take a place needs no round. */
+function countRounds(stays: readonly Stay[], side: "passes" | "exits"): EarlyPass | undefined {
+  const [size, ...otherSizes] = new Set(stays.map((stay) => stay.size));
+  const spans = stays.flatMap(({ f, name, arrives, departs, continues, [side]: to }): [number, number][] => {
+    if (otherSizes.length > 0 || (side === "passes" && f === "leave")) return [];
+    const isSure = f === "enter" && continues === false && typeof name !== "number";
+    return [[side === "passes" ? arrives : Math.max(arrives, departs), isSure ? to : Infinity]];
+  });
+  const waiting: number[] = [];
+  for (const [from, to] of [...spans.sort(([a], [b]) => a - b), [Infinity, Infinity] as const]) {
+    while (waiting[0]! < from) {
+      const round = waiting.splice(0, size);
+      if (round.length < size!) return { at: round[0]!, there: round.length };
     }
-    if (waiting[0] !== end) continue;
-    if (waiting.length + spares < size!) return { call: end, there: waiting.length + spares };
-    spares -= size! - waiting.splice(0, size).length;
+    waiting.splice(firstAtLeast(waiting, to), 0, to);
   }
   return undefined;
 }

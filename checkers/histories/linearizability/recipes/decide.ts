@@ -1,8 +1,7 @@
 import type { Call, SequentialSpecification } from "../../../../model/index.ts";
-import { findEarliestFailure } from "../explanation.ts";
+import { runUntil, terminated } from "../../../support/watchdog.ts";
 import { ObjectCheck, type ObjectFinding } from "../object-check.ts";
 import type { TimedOperation } from "../operations.ts";
-import { Oracle } from "../oracle.ts";
 import { type VerifiedOperation, type Witness, verify } from "../verify.ts";
 
 /* For the checks of recipes, which derive their calls from a history, and word their own findings. */
@@ -15,6 +14,9 @@ export interface IntervalCall extends Omit<Call, "result"> {
 }
 
 const bytesMax = 2 ** 30;
+/** No step among so few takes long, so they need no thread that watches the time. */
+const fewCalls = 60;
+const origin = { algorithm: { name: "recipe", source: "" }, configurations: 0 };
 
 /** Searches for an order of the calls, which must be sorted by `call`, unless the verifier accepts the proposed one. */
 export function decideCalls<State>(
@@ -25,24 +27,11 @@ export function decideCalls<State>(
 ): ObjectFinding {
   const operations = calls.map(asOperation);
   if (proposed !== undefined && flawOf(operations, proposed, specification) === undefined)
-    return {
-      verdict: "holds",
-      order: proposed.order,
-      algorithm: { name: "proposal", source: "" },
-      configurations: 0,
-    };
-  return new ObjectCheck(operations, specification, true).run({ deadline, bytesMax });
-}
-
-/** The index of the first call by whose return the calls have no order. `suspect` is the search's guess. */
-export function earliestFailure<State>(
-  calls: readonly IntervalCall[],
-  specification: SequentialSpecification<State>,
-  suspect: number | undefined,
-  deadline: number,
-): number {
-  const oracle = new Oracle(specification, deadline) as Oracle<unknown>;
-  return findEarliestFailure(calls.map(asOperation), suspect, oracle).earliest;
+    return { verdict: "holds", order: proposed.order, ...origin };
+  const finding = runUntil(calls.length > fewCalls ? deadline : Infinity, () =>
+    new ObjectCheck(operations, specification, true).run({ deadline, bytesMax }),
+  );
+  return finding === terminated ? { verdict: "unknown", ranOut: "time", passed: 0, ...origin } : finding;
 }
 
 /** Replays the order that a sweep has found. If that fails, the sweep has a bug. */
