@@ -88,8 +88,9 @@ function searchOneRound<Step>(
       path.pop();
       if (path.length > 0) ordering.undo();
     } else if (ordering.tryStep(node.steps[node.triedCount++] as Step)) {
-      if (deadEnds.has(ordering.key)) ordering.undo();
-      else path.push({ steps: currentSteps(), key: ordering.key, triedCount: 0 });
+      const { key } = ordering;
+      if (deadEnds.has(key)) ordering.undo();
+      else path.push({ steps: currentSteps(), key, triedCount: 0 });
     }
   }
 
