@@ -1,3 +1,4 @@
+import type { Json } from "../json.ts";
 import type { Call, SequentialSpecification } from "./specification.ts";
 
 /*
@@ -5,7 +6,7 @@ import type { Call, SequentialSpecification } from "./specification.ts";
  * it in nearly linear time, however many calls have no response. A projection can never pass a history.
  */
 
-export type Projection<State> = Sum<State> | LastWrite<State> | Capacity;
+export type Projection<State> = Sum<State> | LastWrite<State> | Capacity | Fifo<State>;
 
 /** A number that calls change and see: a counter, a version, the size of a queue. */
 export interface Sum<State> {
@@ -48,6 +49,15 @@ export interface Capacity {
   changeBy(call: Call): { readonly pools: readonly string[]; readonly by: number } | undefined;
   /** The pools that cannot all have so many holds; none if they can. Each pool here has at least one. */
   conflictIn(holds: ReadonlyMap<string, number>): readonly string[];
+}
+
+/** Values are taken in the order in which they were put. */
+export interface Fifo<State> {
+  readonly kind: "fifo";
+  /** Oldest first. */
+  valuesIn(state: State): readonly Json[];
+  /** A put adds its argument. Any other call is a take, which returns the oldest value, or null if there is none. */
+  isPut(call: Call): boolean;
 }
 
 type Step<State> = SequentialSpecification<State>["step"];

@@ -80,8 +80,16 @@ export interface WriteDetails {
     unanswered?: readonly NamedCall[];
     /** A later event. Until then, unanswered operations could have explained these calls. */
     proof?: EventPlace;
-    /** A bound that `earliest` breaks, or how many unanswered releases or writes the earlier calls have needed. */
-    count?: { what?: string; least?: number; most?: number; releases?: number; writes?: number };
+    /** A bound that `earliest` breaks, or how many unanswered calls of each kind are too few to explain it. */
+    count?: {
+      what?: string;
+      least?: number;
+      most?: number;
+      releases?: number;
+      writes?: number;
+      enqueues?: number;
+      dequeues?: number;
+    };
     /** The time ran out while `earliest` was located, or `others` reduced. So they may be innocent. */
     timedOut?: "locating" | "reducing";
   };
@@ -141,13 +149,23 @@ function notLinearizable(details: WriteDetails["not-linearizable"]): string {
 
 function beyondCount(
   { earliest, others }: WriteDetails["not-linearizable"],
-  { what, least, most, releases, writes }: NonNullable<WriteDetails["not-linearizable"]["count"]>,
+  {
+    what,
+    least,
+    most,
+    releases,
+    writes,
+    enqueues,
+    dequeues,
+  }: NonNullable<WriteDetails["not-linearizable"]["count"]>,
 ): string {
   const call = `${nameOfCall(earliest)} can't be explained`;
   if (releases !== undefined)
     return `${call}: the lock was not free, and earlier conflicts have needed all ${releases} releases that may have happened unseen`;
   if (writes !== undefined)
     return `${call}: only a write without a response fits after ${nameOfCall(others[0]!)}, and earlier reads have needed all ${writes} that fit`;
+  if (enqueues !== undefined)
+    return `${call}: the values dequeued up to it fit no order of the enqueues, even with the ${enqueues} enqueues and ${dequeues} dequeues that have no response`;
   const since = others[0] === undefined ? "the beginning" : nameOfCall(others[0]);
   const bound = least === undefined ? `at most ${most}` : `at least ${least}`;
   return `${call}: with the operations since ${since}, ${what} was ${bound}, even with those that have no response`;

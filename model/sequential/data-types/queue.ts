@@ -55,6 +55,7 @@ export function fifoQueue(initial: readonly Json[] = []): SequentialSpecificatio
     step: withProjections(
       stepInPlace(mutableQueue),
       ...contents<QueueState>("enqueue", ({ values }) => values),
+      { kind: "fifo", valuesIn: ({ values }) => values, isPut: ({ f }) => f === "enqueue" },
     ),
     // The last dequeue of a drain takes nothing, but it still changes `drains`.
     readOnly: (call) => call.f === "dequeue" && call.result === null && partOfDrain(call) === undefined,

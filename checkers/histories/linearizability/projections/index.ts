@@ -3,6 +3,7 @@ import { minBy } from "../../../support/collections.ts";
 import type { TimedOperation } from "../operations.ts";
 import { refuteCapacity } from "./capacity.ts";
 import type { Contradiction } from "./contradiction.ts";
+import { refuteFifo } from "./fifo.ts";
 import { refuteLastWrite } from "./last-write.ts";
 import { refuteSum } from "./sum.ts";
 
@@ -13,10 +14,15 @@ export function findContradiction<State>(
   specification: Pick<SequentialSpecification<State>, "step" | "initial">,
   operations: readonly TimedOperation[],
 ): Contradiction | undefined {
-  const found = projectionsOf(specification).flatMap((projection) => {
+  const projections = projectionsOf(specification);
+  const found = projections.flatMap((projection) => {
     if (projection.kind === "sum") return refuteSum(operations, projection, specification.initial);
     if (projection.kind === "capacity") return refuteCapacity(operations, projection);
+    if (projection.kind === "fifo") return [];
     return refuteLastWrite(operations, projection, specification.initial);
   });
+  // This sweep takes longer than the others, and its proof is harder to follow.
+  const fifo = projections.find((projection) => projection.kind === "fifo");
+  if (fifo !== undefined && found.length === 0) return refuteFifo(operations, fifo, specification.initial);
   return minBy(found, ({ involved }) => operations[involved.at(-1)!]!.return);
 }
