@@ -16,11 +16,25 @@ export function refuteSum<State>(
   const byKey = Map.groupBy(operations.keys(), (at) =>
     sum.keyOf === undefined ? "" : sum.keyOf(operations[at]!),
   );
+  const atCall = Array<AtCall>(operations.length);
   return [...byKey].flatMap(([key, indexes]) => {
     if (key === undefined) return [];
     const [timeline, first] = [timelineOf(operations, indexes), sum.valueIn(initial, key)];
-    return [1, -1].flatMap((sign) => findTooLow(operations, timeline, sum, first, sign) ?? []);
+    return [1, -1].flatMap((sign) => findTooLow(operations, timeline, sum, first, sign, atCall) ?? []);
   });
+}
+
+/** Without the sure changes, the number is at least `base`, as the call `by` shows. */
+interface Floor {
+  readonly base: number;
+  readonly by?: number;
+}
+
+/** What the sweep knew when an operation was called. */
+interface AtCall {
+  readonly floor: Floor;
+  readonly endedUp: number;
+  readonly endedDown: number;
 }
 
 /** With the sign -1, all numbers are negated, so this finds one that is too high. */
@@ -30,12 +44,11 @@ function findTooLow<State>(
   sum: Sum<State>,
   first: number | undefined,
   sign: number,
+  atCall: AtCall[],
 ): Contradiction | undefined {
   // The changes that surely happen, and the decreases that need not, and that no call has needed yet.
   let [begunUp, endedUp, begunDown, endedDown, spare] = [0, 0, 0, 0, 0];
-  /** Without the sure changes, the number is at least `base`, as the call `by` shows. */
-  let floor: { base: number; by?: number } = { base: first === undefined ? -Infinity : sign * first };
-  const atCall = new Map<number, { floor: typeof floor; endedUp: number; endedDown: number }>();
+  let floor: Floor = { base: first === undefined ? -Infinity : sign * first };
   for (const entry of timeline) {
     const at = entry < 0 ? ~entry : entry;
     const operation = operations[at]!;
@@ -43,14 +56,13 @@ function findTooLow<State>(
     const isSure = operation.return < Infinity && sum.isOptional !== true;
     const [up, down] = isSure ? [Math.max(change, 0), Math.min(change, 0)] : [0, 0];
     if (entry >= 0) {
-      if (operation.return < Infinity) atCall.set(at, { floor, endedUp, endedDown });
+      atCall[at] = { floor, endedUp, endedDown };
       if (!isSure) spare -= Math.min(change, 0);
       [begunUp, begunDown] = [begunUp + up, begunDown + down];
       continue;
     }
 
-    const [before, range] = [atCall.get(at)!, sum.seenBy(operation)];
-    atCall.delete(at);
+    const [before, range] = [atCall[at]!, sum.seenBy(operation)];
     [endedUp, endedDown] = [endedUp + up, endedDown + down];
     // A call that overlaps the one which has set the floor may have come before it.
     if (range === undefined || before.floor !== floor) continue;
