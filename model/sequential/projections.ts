@@ -37,9 +37,9 @@ export interface LastWrite<State> {
     call: Call,
   ): ((write: Call | undefined, initial: State, key: string | number) => boolean) | undefined;
   /** What such a call has seen, if no write fits two calls that have seen different things. */
-  seenBy?(call: Call): string | number;
-  /** The rank from which a read that may be stale can have taken effect. */
-  staleSince?(call: Call): number | undefined;
+  seenBy?(call: Call): string | number | undefined;
+  /** For one value whose reads may be stale, but keep the order of their process. `seenBy` must then take any call. */
+  readonly staleReads?: { writtenBy(write: Call): string | number };
 }
 
 /** Holds that exclude each other. They are counted in pools, such as readers and writers. */

@@ -87,6 +87,7 @@ export interface WriteDetails {
       most?: number;
       releases?: number;
       writes?: number;
+      changes?: number;
       enqueues?: number;
       dequeues?: number;
     };
@@ -149,21 +150,16 @@ function notLinearizable(details: WriteDetails["not-linearizable"]): string {
 
 function beyondCount(
   { earliest, others }: WriteDetails["not-linearizable"],
-  {
-    what,
-    least,
-    most,
-    releases,
-    writes,
-    enqueues,
-    dequeues,
-  }: NonNullable<WriteDetails["not-linearizable"]["count"]>,
+  count: NonNullable<WriteDetails["not-linearizable"]["count"]>,
 ): string {
+  const { what, least, most, releases, writes, changes, enqueues, dequeues } = count;
   const call = `${nameOfCall(earliest)} can't be explained`;
   if (releases !== undefined)
     return `${call}: the lock was not free, and earlier conflicts have needed all ${releases} releases that may have happened unseen`;
   if (writes !== undefined)
     return `${call}: only a write without a response fits after ${nameOfCall(others[0]!)}, and earlier reads have needed all ${writes} that fit`;
+  if (changes !== undefined)
+    return `${call}: every order up to it needs more writes without a response than the ${changes} that can have changed the value by then`;
   if (enqueues !== undefined)
     return `${call}: the values dequeued up to it fit no order of the enqueues, even with the ${enqueues} enqueues and ${dequeues} dequeues that have no response`;
   const since = others[0] === undefined ? "the beginning" : nameOfCall(others[0]);

@@ -1,6 +1,6 @@
 import type { Json } from "../../json.ts";
 import { type LastWrite, withProjections } from "../projections.ts";
-import type { Call, RecordedCall, SequentialSpecification, TimedCall } from "../specification.ts";
+import type { Call, RecordedCall, SequentialSpecification } from "../specification.ts";
 import { identityOf } from "./collections.ts";
 import { casRegister } from "./registers.ts";
 
@@ -22,8 +22,6 @@ type PlacedArgument = {
   readonly process: number;
   /** The position of the call among the calls of its process. */
   readonly place: number;
-  /** The rank of the last call in which its process has surely written. */
-  readonly since: number;
 };
 
 /** For each call of a process: the value that it has read, as JSON; undefined for a write. */
@@ -94,21 +92,31 @@ export function zookeeperRegister(initial: Json = null): SequentialSpecification
   };
 }
 
-/** A read may be stale back to its process's last write. A cas that succeeds is not. */
+/** A read may be stale. A cas that succeeds is not. */
 const lastWrite: LastWrite<ZookeeperRegisterState> = {
   kind: "last write",
   isWrite: ({ f }) => f !== "read",
   readBy(call) {
     if (call.f === "write" || call.result === undefined) return undefined;
     const seen = seenBy(call);
-    return (write, { value }) => identityOf(write === undefined ? value : valuesOf(write).at(-1)!) === seen;
+    const { process, place } = call.argument as PlacedArgument;
+    // An explanation may begin in a state that has explained the read already.
+    return (write, { value, explained }) =>
+      write === undefined
+        ? identityOf(value) === seen || explained[process]! > place
+        : writtenBy(write) === seen;
   },
   seenBy,
-  staleSince: ({ f, argument }) => (f === "read" ? (argument as PlacedArgument).since : undefined),
+  staleReads: { writtenBy },
 };
 
-function seenBy(call: Call): string | number {
+function seenBy(call: Call): string | number | undefined {
+  if (call.f === "write") return undefined;
   return identityOf(call.f === "read" ? call.result! : valuesOf(call)[0]!);
+}
+
+function writtenBy(write: Call): string | number {
+  return identityOf(valuesOf(write).at(-1)!);
 }
 
 /** The value of a write, or the two of a cas. */
@@ -123,22 +131,15 @@ function placeCalls<Recorded extends RecordedCall>(
   object: number,
   textOf: (value: Json) => string,
 ): { readonly placed: readonly Recorded[]; readonly readsByProcess: readonly Reads[] } {
-  const processes = new Map<
-    number | string,
-    { readonly process: number; readonly reads: Reads; since: number }
-  >();
+  const processes = new Map<number | string, { readonly process: number; readonly reads: Reads }>();
   const placed: Recorded[] = [];
   for (const call of calls) {
     // A cas that did not match may have compared a stale value, so it says nothing.
     const isInformative = call.f === "read" ? call.result !== undefined : call.result !== false;
     if (!isInformative) continue;
-    if (!processes.has(call.process))
-      processes.set(call.process, { process: processes.size, reads: [], since: -1 });
-    const own = processes.get(call.process)!;
-    const { process, reads, since } = own;
-    const argument: PlacedArgument = { original: call.argument, object, process, place: reads.length, since };
-    if (call.f !== "read" && call.result !== undefined)
-      own.since = (call as Partial<TimedCall>).call ?? since;
+    if (!processes.has(call.process)) processes.set(call.process, { process: processes.size, reads: [] });
+    const { process, reads } = processes.get(call.process)!;
+    const argument: PlacedArgument = { original: call.argument, object, process, place: reads.length };
     placed.push({ ...call, argument });
     reads.push(call.f === "read" ? textOf(call.result!) : undefined);
   }

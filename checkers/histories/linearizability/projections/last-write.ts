@@ -2,9 +2,12 @@ import { searchIndex } from "../../../../model/ascending.ts";
 import type { LastWrite } from "../../../../model/index.ts";
 import { rankBeforeAll, type TimedOperation } from "../operations.ts";
 import type { Contradiction } from "./contradiction.ts";
+import { refuteFewestWrites } from "./fewest-writes.ts";
 
 /** A read of all values is compared with each of them, so only this many are. */
 const wholeReadsMax = 8;
+/** The search can try this many writes without a response by itself. */
+const fewUnanswered = 8;
 
 /**
  * Finds a read that fits no write which can have been the last one. A write cannot if another one lies wholly
@@ -26,6 +29,8 @@ export function refuteLastWrite<State>(
     (_, at) => (whole.length - 1 - at) % Math.ceil(whole.length / wholeReadsMax) === 0,
   );
 
+  const limits = limitsOfStaleReads(operations, projection, (at) => tests[at]?.(undefined, initial, ""));
+
   return [...byKey].flatMap(([key, indexes]) => {
     if (key === undefined) return [];
     const writes = new Writes(
@@ -36,17 +41,17 @@ export function refuteLastWrite<State>(
       .filter((at) => tests[at] !== undefined)
       .map((at): Read => {
         const read = operations[at]!;
-        const from = projection.staleSince?.(read) ?? read.call;
+        const from = limits[at]?.from ?? read.call;
         return { at, from, to: read.return, seen: projection.seenBy?.(read) };
       });
     const otherBefore = projection.seenBy && otherValueBefore(reads);
     for (const read of reads) {
       const fits = (write: number | undefined): boolean =>
         write !== read.at && tests[read.at]!(operations[write ?? -1], initial, key);
-      const found = writes.contradict(read, otherBefore?.(read), fits);
+      const found = writes.contradict(read, limits[read.at] ?? otherBefore?.(read), fits);
       if (found !== undefined) return { ...found, involved: [...found.involved, read.at] };
     }
-    return [];
+    return writes.areScarce ? refuteFewestWrites(operations, projection) : [];
   });
 }
 
@@ -56,6 +61,34 @@ interface Read {
   readonly from: number;
   readonly to: number;
   readonly seen: string | number | undefined;
+}
+
+/** An operation which shows that a read comes after some write that was called at `from` or later. */
+interface Limit {
+  readonly at: number | undefined;
+  readonly from: number;
+}
+
+/** A stale read comes after the last write of its process, and after the first write of each value that this has read. */
+function limitsOfStaleReads<State>(
+  operations: readonly TimedOperation[],
+  projection: LastWrite<State>,
+  fitsInitial: (at: number) => boolean | undefined,
+): readonly (Limit | undefined)[] {
+  const { staleReads } = projection;
+  if (staleReads === undefined) return [];
+  const firstCalls = new Map<Read["seen"], number>();
+  for (const write of operations)
+    if (projection.isWrite(write)) firstCalls.getOrInsert(staleReads.writtenBy(write), write.call);
+  const byProcess = new Map<TimedOperation["process"], Limit>();
+  return operations.map((operation, at) => {
+    if (operation.return === Infinity) return undefined;
+    const limit = byProcess.get(operation.process) ?? { at: undefined, from: rankBeforeAll };
+    const isWrite = projection.isWrite(operation);
+    const from = isWrite ? operation.call : (firstCalls.get(projection.seenBy!(operation)) ?? rankBeforeAll);
+    if (from > limit.from && (isWrite || !fitsInitial(at))) byProcess.set(operation.process, { at, from });
+    return isWrite ? undefined : limit;
+  });
 }
 
 /** For a read, the latest one wholly before it that has seen another value. Some write lies between the two. */
@@ -83,6 +116,9 @@ class Writes {
   readonly #lastCalled: number[] = [];
   /** For each value: how many unanswered writes its reads have needed, and the end of the last of those reads. */
   readonly #needed = new Map<Read["seen"], { count: number; until: number }>();
+  #neededCount = 0;
+  /** True once the reads have needed over half of the unanswered writes. Only then is an exact count worth its time. */
+  areScarce = false;
 
   constructor(operations: readonly TimedOperation[], writes: readonly number[]) {
     this.#operations = operations;
@@ -100,7 +136,7 @@ class Writes {
    */
   contradict(
     { from, to, seen }: Read,
-    other: Read | undefined,
+    other: Limit | undefined,
     fits: (write: number | undefined) => boolean,
   ): Contradiction | undefined {
     const operations = this.#operations;
@@ -124,7 +160,9 @@ class Writes {
     let fitting = 0;
     for (let position = openCount - 1; position >= 0; position--) {
       if (!fits(this.#unanswered[position]) || (isFurther && ++fitting <= needed.count)) continue;
-      if (isFurther) this.#needed.set(seen, { count: fitting, until: to });
+      if (!isFurther) return undefined;
+      this.#needed.set(seen, { count: fitting, until: to });
+      this.areScarce ||= ++this.#neededCount > fewUnanswered + openCount / 2;
       return undefined;
     }
     if (fitting > 0) return { involved: [later!], count: { writes: fitting } };
