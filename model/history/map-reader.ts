@@ -161,7 +161,8 @@ export class MapReader {
   #readValue(key: MapKey, isUsed: boolean, depth: number): Json | LongTime | undefined {
     const byte = this.#bytes[this.end]!;
     if (isDigit(byte) || byte === minus) return this.#readNumber(isUsed, depth === 0 && key.name === "time");
-    if (byte === quote) return this.#readString(isUsed, depth === 0);
+    // Values may all differ, and making a string unique is slow.
+    if (byte === quote) return this.#readString(isUsed, depth === 0 && key.name !== "value");
     if (isAtomByte[byte] === 1) return this.#readToken(this.end, this.#atomEnd(this.end));
     if (depth === depthMax) return undefined;
     if (byte === openBracket) return this.#readList(key, isUsed, depth + 1, closeBracket);
