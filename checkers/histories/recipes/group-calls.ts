@@ -43,30 +43,26 @@ function namesIn({ value, index }: Event): string[] {
 
 /** The loss of a join's session, from that time on. */
 export function lossOf(join: MemberCall, from: number = join.call, isSilent: boolean = false): MemberCall {
-  return {
-    ...join,
-    f: "leave",
-    argument: join.argument,
-    call: Math.max(from, join.call),
-    return: Infinity,
-    isSilent,
-  };
+  const { argument, operation } = join;
+  return { f: "leave", argument, call: Math.max(from, join.call), return: Infinity, operation, isSilent };
 }
 
 /** Adds the orders of sessions and zxids, and the losses. Without a session, a process is one until it is lost. */
 export function withSessions(calls: readonly MemberCall[], sessions: Sessions): MemberCall[] {
-  const sessionOf = ({ operation: { process, invocation, completion } }: MemberCall): string =>
-    `session ${completion?.session ?? invocation.session ?? JSON.stringify([process, sessions.reportsBefore(invocation)])}`;
+  const names = new Map<Event["process"], string[]>();
+  const sessionOf = ({ operation: { process, invocation, completion } }: MemberCall): string => {
+    const [session, life] = [completion?.session ?? invocation.session, sessions.reportsBefore(invocation)];
+    if (session !== undefined) return `session ${session}`;
+    return (names.getOrInsert(process, [])[life] ??= `session ${JSON.stringify([process, life])}`);
+  };
   const answered = calls.filter((call) => call.return < Infinity);
-  const signs = Map.groupBy(
-    answered.filter(({ f }) => f !== "members"),
-    sessionOf,
-  );
-  const losses = lossesIn(calls, sessions, (join) => signs.get(sessionOf(join)) ?? []);
+  const lastSigns = new Map<string, number>();
+  for (const call of answered) if (call.f !== "members") lastSigns.set(sessionOf(call), call.call);
+  const losses = lossesIn(calls, sessions, (join) => lastSigns.get(sessionOf(join)) ?? -1);
 
   const zxidOf = ({ operation }: MemberCall): number => operation.completion!.zxid ?? 0;
-  const zxids = Float64Array.from(answered, zxidOf).sort();
-  const byReturn = answered.toSorted((a, b) => a.return - b.return);
+  const byReturn = answered.filter((call) => zxidOf(call) > 0).sort((a, b) => a.return - b.return);
+  const zxids = Float64Array.from(byReturn, zxidOf).sort();
   let highest = 0;
   const known = byReturn.map((call) => (highest = Math.max(highest, zxidOf(call))));
   /** A call without a response has a zxid above those that were known at its beginning, and a loss one above its join's. */
@@ -80,11 +76,10 @@ export function withSessions(calls: readonly MemberCall[], sessions: Sessions): 
     if (call.return === Infinity) return afterKnownZxids(call);
     // A list shows the write with its own zxid.
     const rank = 2 * firstAtLeast(zxids, zxidOf(call)) + Number(call.f === "members");
-    const orders: GroupCall["orders"] = {
-      [sessionOf(call)]: [call.operation.invocation.index, call.return],
-      ...(zxidOf(call) > 0 && { zxid: [rank, rank] }),
-    };
-    return { ...call, argument: { ...call.argument, orders } };
+    const orders: Record<string, [number, number]> = {};
+    orders[sessionOf(call)] = [call.operation.invocation.index, call.return];
+    if (zxidOf(call) > 0) orders["zxid"] = [rank, rank];
+    return { ...call, argument: { orders, ...call.argument } };
   });
   return [...ordered, ...losses.map(afterKnownZxids)];
 }
@@ -93,27 +88,29 @@ export function withSessions(calls: readonly MemberCall[], sessions: Sessions): 
 function lossesIn(
   calls: readonly MemberCall[],
   sessions: Sessions,
-  writesOf: (join: MemberCall) => readonly MemberCall[],
+  lastSignOf: (join: MemberCall) => number,
 ): MemberCall[] {
-  const writes = calls.filter(({ f }) => f !== "members");
-  const byOwner = Map.groupBy(writes, ({ operation, argument }) =>
-    JSON.stringify([operation.process, argument.member]),
-  );
-  return [...byOwner.values()].flatMap((own) =>
-    own.flatMap((join, at) => {
-      if (join.f !== "join") return [];
-      const { invocation, completion = invocation } = join.operation;
-      const next = own[at + 1];
-      const { from, shownAt } = sessions.lossOf(completion, join.call, next?.return ?? Infinity);
-      // Who joins again without a session has had a new one.
-      if (next?.f === "join" && completion.session === undefined)
-        return lossOf(join, join.call, shownAt === Infinity);
-      const lastSign = Math.max(from, writesOf(join).at(-1)?.call ?? -1);
-      return next?.f === "leave" && next.return < Infinity && lastSign >= next.call
-        ? []
-        : lossOf(join, lastSign, shownAt === Infinity);
-    }),
-  );
+  const byOwner = new Map<Event["process"], Map<string | undefined, MemberCall>>();
+  const nexts: (MemberCall | undefined)[] = calls.map(() => undefined);
+  for (let at = calls.length - 1; at >= 0; at--) {
+    const { operation, argument } = calls[at]!;
+    const own = byOwner.getOrInsertComputed(operation.process, () => new Map());
+    nexts[at] = own.get(argument.member);
+    own.set(argument.member, calls[at]!);
+  }
+  return calls.flatMap((join, at) => {
+    if (join.f !== "join") return [];
+    const { invocation, completion = invocation } = join.operation;
+    const next = nexts[at];
+    const { from, shownAt } = sessions.lossOf(completion, join.call, next?.return ?? Infinity);
+    // Who joins again without a session has had a new one.
+    if (next?.f === "join" && completion.session === undefined)
+      return lossOf(join, join.call, shownAt === Infinity);
+    const lastSign = Math.max(from, lastSignOf(join));
+    return next?.f === "leave" && next.return < Infinity && lastSign >= next.call
+      ? []
+      : lossOf(join, lastSign, shownAt === Infinity);
+  });
 }
 
 /**
