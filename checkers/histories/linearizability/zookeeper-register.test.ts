@@ -14,7 +14,7 @@ function hasOrder(left: readonly TimedOperation[], value: Json): boolean {
   return left.some((next) => {
     const isBlocked = left.some(
       (other) =>
-        (other.process === next.process && other.call < next.call) ||
+        (other.process === next.process && other.call < next.call && other.return < Infinity) ||
         (next.f !== "read" && other.return < next.call),
     );
     return (
@@ -31,15 +31,23 @@ function hasOrder(left: readonly TimedOperation[], value: Json): boolean {
   });
 }
 
+/** A new process gets the number of one that has timed out. */
+function withReusedNumbers(events) {
+  const [numbers, free] = [new Map(), []];
+  return events.map((event) => {
+    const process = numbers.getOrInsertComputed(event.process, () => free.pop() ?? event.process);
+    if (event.type === "info") free.push(process);
+    return { ...event, process };
+  });
+}
+
 test("agrees with a search through all orders", async () => {
   const seen = new Set<string>();
   await fc.assert(
     fc.property(draws, (draw) => {
-      const events = randomHistory(
-        randomTypes["cas-register"]!,
-        { processes: 3, operations: 7, unanswered: 15, failed: 5 },
-        draw,
-      );
+      const shape = { processes: 3, operations: 7, unanswered: 15, failed: 5 };
+      const drawn = randomHistory(randomTypes["cas-register"]!, shape, draw);
+      const events = draw(2) === 0 ? drawn : withReusedNumbers(drawn);
       const { verdict } = linearizable(events, specificationNamed("zookeeper-register"));
       const isKept = hasOrder(
         operationsOf(events).filter(({ result }) => result !== false),
@@ -64,6 +72,17 @@ test("a stale read holds, and one that goes back is explained, on each independe
   expect(checked().verdict).toBe("holds");
   done(1, "read", 1);
   expect(checked().violation?.earliest).toMatchObject({ index: 9, f: "read" });
+});
+
+test.each([
+  [[1], "holds"],
+  [[1, 2], "holds"],
+  [[2, 1], "violated"],
+  [[null], "violated"],
+])("a process writes 1, then 2 without a response, and reads %j: %s", (reads, verdict) => {
+  const history = new HistoryBuilder().invoke(0, "write", 1).ok(0).invoke(0, "write", 2).info(0);
+  for (const value of reads) history.invoke(0, "read").ok(0, value);
+  expect(linearizable(history.events, specificationNamed("zookeeper-register")).verdict).toBe(verdict);
 });
 
 test("a cas shows independent keys, and they can be declared", () => {

@@ -20,8 +20,9 @@ type PlacedArgument = {
   /** Which register the call is on. A history may have several, and `interpret` is called once for each. */
   readonly object: number;
   readonly process: number;
-  /** The position of the call among the calls of its process. */
+  /** How many answered calls of its process precede it. */
   readonly place: number;
+  readonly isAnswered: boolean;
 };
 
 /** For each call of a process: the value that it has read, as JSON; undefined for a write. */
@@ -74,16 +75,15 @@ export function zookeeperRegister(initial: Json = null): SequentialSpecification
       return placed;
     },
     step: withProjections((state, call) => {
-      const { object, process, place } = call.argument as PlacedArgument;
+      const { object, process, place, isAnswered } = call.argument as PlacedArgument;
       // In the initial state, the reads of the initial value have yet to be explained.
       const isInitial = state.explained.length === 0;
       const { value, explained } = isInitial ? explainReads(object, state.value, []) : state;
       if (call.f === "read") return explained[process]! > place ? [state] : [];
-      // A write comes after all earlier calls of its process.
-      if (explained[process] !== place) return [];
-      return plain
-        .step(value, withOriginalArgument(call))
-        .map((next) => explainReads(object, next, explained.with(process, place + 1)));
+      // A write comes after all earlier calls of its process. The later ones need not wait for one without a response.
+      if (isAnswered ? explained[process] !== place : explained[process]! < place) return [];
+      const after = isAnswered ? explained.with(process, place + 1) : explained;
+      return plain.step(value, withOriginalArgument(call)).map((next) => explainReads(object, next, after));
     }, lastWrite),
     key: ({ value, explained }) => `${plain.key(value)} ${explained.join()}`,
     readOnly: ({ f }) => f === "read",
@@ -139,9 +139,10 @@ function placeCalls<Recorded extends RecordedCall>(
     if (!isInformative) continue;
     if (!processes.has(call.process)) processes.set(call.process, { process: processes.size, reads: [] });
     const { process, reads } = processes.get(call.process)!;
-    const argument: PlacedArgument = { original: call.argument, object, process, place: reads.length };
+    const [place, isAnswered] = [reads.length, call.result !== undefined];
+    const argument: PlacedArgument = { original: call.argument, object, process, place, isAnswered };
     placed.push({ ...call, argument });
-    reads.push(call.f === "read" ? textOf(call.result!) : undefined);
+    if (isAnswered) reads.push(call.f === "read" ? textOf(call.result!) : undefined);
   }
   return { placed, readsByProcess: [...processes.values()].map(({ reads }) => reads) };
 }
