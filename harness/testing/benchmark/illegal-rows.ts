@@ -1,18 +1,39 @@
-import { faultSpans, faulty } from "../../commands/check/testing/faulty-objects.ts";
+import { faultSpans, faulty, withOldAnswers } from "../../commands/check/testing/faulty-objects.ts";
 import type { SoundObject } from "../../commands/check/testing/sound-histories.ts";
-import { soundTypes } from "../../commands/check/testing/sound-objects.ts";
+import { type SoundType, soundTypes } from "../../commands/check/testing/sound-objects.ts";
 import { namesOf, typeRow } from "./object-rows.ts";
 import type { Row } from "./row.ts";
 
+/** Other types that a fault of these objects is hard for. */
+const furtherNames: Readonly<Record<string, string>> = {
+  "a register with compare-and-set": "zookeeper-register",
+  "a queue whose values repeat": "recipe-queue",
+};
+
 /** Each type with timeouts and a fault. Refuting is the dear direction of a search. */
 export const illegalRows: readonly Row[] = soundTypes.flatMap((type) =>
-  [...namesOf(type), ...(type.as[0] === "cas-register" ? ["zookeeper-register"] : [])].flatMap((as) =>
-    Object.entries(faultSpans).map(([when, span]): Row => {
-      const what = `${type.what}, ${when} fault`;
-      const make = (size: number): SoundObject => faulty(type.make, size, span);
-      // Where values repeat, the writes without a response can explain a short fault.
-      const exits = when !== "gross" && /repeat|compare-and-set/.test(type.what) ? [0, 1] : [1];
-      return { ...typeRow({ ...type, what }, as, 2, make), size: 10_000, exits };
-    }),
-  ),
+  [namesOf(type), furtherNames[type.what] ?? []]
+    .flat()
+    .flatMap((as) => [
+      ...replicaRows(type, as),
+      ...(type.make().isNeverLate ? [] : [oldAnswersRow(type, as)]),
+    ]),
 );
+
+function replicaRows(type: SoundType, as: string): Row[] {
+  return Object.entries(faultSpans).map(([when, span]) => {
+    const what = `${type.what}, ${when} fault`;
+    const make = (size: number): SoundObject => faulty(type.make, size, span);
+    // Where values repeat, the writes without a response can explain a short fault.
+    const exits = when !== "gross" && /repeat|compare-and-set/.test(type.what) ? [0, 1] : [1];
+    // With stale reads and more clients, they can explain a long one, too.
+    const clientsMax = as === "zookeeper-register" ? 3 : undefined;
+    return { ...typeRow({ ...type, what }, as, 2, make, clientsMax), size: 10_000, exits };
+  });
+}
+
+function oldAnswersRow(type: SoundType, as: string): Row {
+  const what = `${type.what}, gross fault of old answers`;
+  const make = (size: number): SoundObject => withOldAnswers(type.make(), size);
+  return { ...typeRow({ ...type, what }, as, 2, make), size: 10_000, exits: [1] };
+}

@@ -53,13 +53,14 @@ export function typeRow(
   as: string,
   unanswered: number,
   make: (size: number) => SoundObject = type.make,
+  clientsMax: number = 6,
 ): Row {
   return {
     name: `check --as ${as}, ${what}${unanswered > 0 ? ", with timeouts" : ""}: operations`,
     size: 5000,
     prepare(size, random) {
       // The barrier is made for four.
-      const clients = as === "barrier" ? 4 : random.between(3, 6);
+      const clients = as === "barrier" ? 4 : random.between(3, clientsMax);
       const object = listing.has(as) ? withRareReads(make(size), size) : make(size);
       const history = written(soundHistory(object, size, random, { clients, unanswered }));
       return zabcheck("check", history, "--as", as, ...(initial === undefined ? [] : ["--initial", initial]));

@@ -1,3 +1,4 @@
+import type { Json, Random } from "../../../../model/index.ts";
 import type { SoundObject } from "./sound-histories.ts";
 
 /** The shares of a history at which a fault begins and ends. */
@@ -30,6 +31,26 @@ export function faulty(
       if (asked.get(call.client) !== object) return asked.get(call.client)!.apply(call) ?? call.value;
       const response = object.apply(call);
       return isBroken && !object.isNeverLate && applied++ % 2 === 0 ? replica.apply(call) : response;
+    },
+  };
+}
+
+/** In the second half of its history, a call gets the response to a random equal call of the first half. */
+export function withOldAnswers(object: SoundObject, operations: number): SoundObject {
+  const earlier = new Map<string, Json[]>();
+  let dice: Random | undefined;
+  return {
+    ask(client, last, fresh, random) {
+      if (fresh > operations / 2) dice = random;
+      return object.ask(client, last, fresh, random);
+    },
+    apply(call) {
+      const [response, old] = [
+        object.apply(call)!,
+        earlier.getOrInsert(JSON.stringify([call.f, call.value]), []),
+      ];
+      if (dice === undefined) old.push(response);
+      return dice === undefined || old.length === 0 ? response : dice.pick(old);
     },
   };
 }
