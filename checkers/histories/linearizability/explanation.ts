@@ -281,7 +281,7 @@ function confirmFrom<State>(
  * so it can be found by bisection. The suspect is only a hint, because the check may have looked
  * ahead, or allowed too much at first.
  */
-export function findEarliestFailure(
+function findEarliestFailure(
   operations: readonly TimedOperation[],
   suspect: number | undefined,
   oracle: Oracle<unknown>,
