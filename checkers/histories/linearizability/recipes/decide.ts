@@ -2,7 +2,7 @@ import type { Call, SequentialSpecification } from "../../../../model/index.ts";
 import { runUntil, terminated } from "../../../support/watchdog.ts";
 import { ObjectCheck, type ObjectFinding } from "../object-check.ts";
 import type { TimedOperation } from "../operations.ts";
-import { type VerifiedOperation, type Witness, verify } from "../verify.ts";
+import { type VerifiedOperation, type Witness, anyState, verify } from "../verify.ts";
 
 /* For the checks of recipes, which derive their calls from a history, and word their own findings. */
 
@@ -18,18 +18,21 @@ const bytesMax = 2 ** 30;
 const fewCalls = 60;
 const origin = { algorithm: { name: "recipe", source: "" }, configurations: 0 };
 
-/** Searches for an order of the calls, which must be sorted by `call`, unless the verifier accepts the proposed one. */
+/**
+ * Searches for an order of the calls, which must be sorted by `call`, unless the verifier accepts the proposed one.
+ * By default, that has each call when it is made, with the first of its possible effects.
+ */
 export function decideCalls<State>(
   calls: readonly IntervalCall[],
   specification: SequentialSpecification<State>,
   deadline: number,
-  proposed?: Witness,
+  proposed: Witness = { order: [...calls.keys()], states: calls.map(() => anyState) },
 ): ObjectFinding {
   const operations = calls.map(asOperation);
-  if (proposed !== undefined && flawOf(operations, proposed, specification) === undefined)
-    return { verdict: "holds", order: proposed.order, ...origin };
-  const finding = runUntil(calls.length > fewCalls ? deadline : Infinity, () =>
-    new ObjectCheck(operations, specification, true).run({ deadline, bytesMax }),
+  const finding = runUntil(calls.length > fewCalls ? deadline : Infinity, (): ObjectFinding =>
+    flawOf(operations, proposed, specification, deadline) === undefined
+      ? { verdict: "holds", order: proposed.order, ...origin }
+      : new ObjectCheck(operations, specification, true).run({ deadline, bytesMax }),
   );
   return finding === terminated ? { verdict: "unknown", ranOut: "time", passed: 0, ...origin } : finding;
 }
@@ -54,11 +57,13 @@ function flawOf<State>(
   operations: readonly VerifiedOperation[],
   witness: Witness,
   specification: SequentialSpecification<State>,
+  deadline: number = Infinity,
 ): string | undefined {
   const verification = verify(operations, witness, specification);
   for (;;) {
     const { done, value } = verification.next();
     if (done === true) return value;
+    if (performance.now() > deadline) return "the time is over";
   }
 }
 
