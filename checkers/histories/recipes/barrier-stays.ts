@@ -70,21 +70,21 @@ export function lossesIn(events: readonly Event[]): LossOf {
 
 /** The attempts at one barrier, in call order, as stays. Each doubt that is granted allows more. */
 export function staysOf(attempts: readonly Attempt[], lossOf: LossOf, granted: readonly Doubt[]): Stay[] {
-  const hasTimedOut = ({ process, completion: end }: Attempt): boolean =>
-    typeof process === "number" && (end ? end.type === "info" : granted.includes("unanswered-arrival"));
-  const timeouts = attempts.filter((each) => each.f === "enter" && hasTimedOut(each));
-  const firstTimeout = timeouts.reduce((first, each) => Math.min(first, endOf(each)), Infinity);
-  const firstFailure = attempts.find(({ okAt }) => okAt === Infinity)?.call ?? Infinity;
+  // Our own clients keep their names after a timeout.
+  const hasTimedOut = ({ process: id, completion: end }: Attempt): boolean =>
+    !`${id}`.startsWith("client-") && (end ? end.type === "info" : granted.includes("unanswered-arrival"));
+  const timeouts = attempts.filter((one) => hasTimedOut(one) && [one, one.before].some(isFailedEntry));
+  const timeoutAt = timeouts.reduce((first, each) => Math.min(first, endOf(each)), Infinity);
+  const firstInfo = attempts.find(({ completion }) => completion?.type === "info")?.call ?? Infinity;
   const isForAnother = ({ f, before, call, okAt }: Attempt): boolean =>
     (before?.f === f && before.okAt < call && okAt < Infinity && !lossOf(before, [])?.report) ||
-    (before === undefined && f === "leave" && call < firstFailure);
+    (before === undefined && f === "leave" && call <= firstInfo);
   const isPool = granted.includes("thread-pool") && attempts.some(isForAnother);
   const continuesStay = ({ f, before }: Attempt): boolean =>
-    f === "leave" && (before?.f === "enter" ? before.okAt < Infinity && !isPool : before?.okAt === Infinity);
+    f === "leave" && (before?.f === "enter" ? !isPool : before?.okAt === Infinity);
   const firsts = attempts.filter((each) => !continuesStay(each));
   const lastLeave = firsts.findLast(({ f }) => f === "leave")?.call ?? -1;
   const nameOf = (last: Attempt): Stay["name"] => {
-    if (isFailedEntry(last) && last.next) return endOf(last.next);
     if (isFailedEntry(last)) return hasTimedOut(last) ? "enter timed out" : null;
     if (last.call > lastLeave) return null;
     return last.f === "enter" ? "abandoned" : hasTimedOut(last) ? "leave timed out" : null;
@@ -95,13 +95,13 @@ export function staysOf(attempts: readonly Attempt[], lossOf: LossOf, granted: r
     let last = first;
     while (last.next && continuesStay(last.next)) last = last.next;
     // A new process may continue any entry that has timed out.
-    const isSuccessor = before === undefined && firstTimeout < call;
-    const continues = isSuccessor ? "enter timed out" : isFailedEntry(before) && endOf(first);
-    const stay = { f, size, arrives: call, name: nameOf(last), continues } as const;
+    const continues = before ? isFailedEntry(before) && endOf(first) : timeoutAt < call && "enter timed out";
+    const stay = { f, size, arrives: call, name: nameOf(last), continues, exits: Infinity } as const;
     if (f === "leave") return { ...stay, passes: Infinity, departs: call, exits: last.okAt };
-    // A refused entry may keep its place as long as its retry is open.
-    const givesUp = next?.f === "leave" ? next.call : next?.next ? endOf(next) : (next?.okAt ?? Infinity);
-    if (okAt === Infinity) return { ...stay, passes: givesUp - 0.5, departs: -1, exits: Infinity };
+    // A refused entry may keep its place until its retry or its leave has ended.
+    const later = last === first ? next : last;
+    const passes = (later?.next ? endOf(later) : (later?.okAt ?? Infinity)) - 0.5;
+    if (okAt === Infinity) return { ...stay, name: next ? endOf(next) : stay.name, passes, departs: -1 };
     const { from = Infinity, shownAt = Infinity } = lossOf(first, granted) ?? {};
     const leaves = last === first ? Infinity : next!.call;
     // A client that can know of its loss need not wait for the others.

@@ -94,6 +94,9 @@ function typed(size: number, text: string): HistoryBuilder {
   return history;
 }
 
+const each = (from: number, to: number, call: string = ""): string[] =>
+  Array.from({ length: to - from }, (_, at) => `${from + at}${call}`);
+
 const inside = "0:enter 1:enter 0 1";
 
 test.each([
@@ -118,6 +121,15 @@ test.each([
     2,
     `${inside} 2:enter 3:enter 2 3 0:leave 2:leave 0 2 lost:3 3:enter 4:enter 3 4`,
   ],
+  [
+    "a refused entry fills a place until its leave ends",
+    "holds",
+    2,
+    "0:enter 0! 0:leave 0! 0:leave 1:enter 1 1:leave 1 0",
+  ],
+  ["but no longer", "violated", 2, "0:enter 0! 0:leave 0 1:enter 1"],
+  ["a new process may send that leave again", "holds", 2, "0:enter 0! 0:leave 0? 2:leave 2"],
+  ["an open leave without an entry shows a pool", "unknown", 2, "1:enter 2:enter 1 0:leave 2 1:leave 1"],
   // The search takes entries that have timed out for equal, whenever they have arrived.
   [
     "each timeout fills one place",
@@ -136,8 +148,6 @@ test.each([
 });
 
 test("a step with too many rounds to try ends at the deadline", () => {
-  const each = (from: number, to: number, call: string = ""): string[] =>
-    Array.from({ length: to - from }, (_, at) => `${from + at}${call}`);
   // The first round needs some from 50 to 59 and some from 60 to 69, who cannot leave together.
   const words = [
     ...[each(0, 70, ":enter"), "0", each(70, 122, ":enter"), each(1, 122)],
@@ -145,4 +155,23 @@ test("a step with too many rounds to try ends at the deadline", () => {
   ];
   const { events } = typed(61, words.flat().join(" "));
   expect(checkBarriers(events, { timeMs: 100 })).toMatchObject([{ verdict: "unknown" }]);
+});
+
+test("a new process with a name continues an entry, too", () => {
+  const { events } = typed(2, "0:enter 1:enter 0 1? 3:enter 3");
+  const named = (prefix: string) =>
+    events.map((event) => ({ ...event, process: `${prefix}${event.process}` }));
+  expect(checkBarriers(named("thread-"))).toMatchObject([{ verdict: "holds" }]);
+  expect(checkBarriers(named("client-"))).toMatchObject([{ verdict: "violated" }]);
+});
+
+test.each([
+  ["4,000 participants", 4000, 0],
+  ["100, of whom 15 have timed out", 100, 15],
+])("a round of %s", (_, size, timeouts) => {
+  const words = [
+    ...[each(0, timeouts, ":enter"), each(0, timeouts, "?")],
+    ...[each(timeouts, size, ":enter"), each(timeouts, size)],
+  ];
+  expect(checkBarriers(typed(size, words.flat().join(" ")).events)).toMatchObject([{ verdict: "holds" }]);
 });

@@ -1,4 +1,4 @@
-import type { Call, SequentialSpecification } from "../specification.ts";
+import type { SequentialSpecification } from "../specification.ts";
 
 /** One passage through a double barrier for `size`, from its first call `f` on. Infinity means never. */
 export type Stay = {
@@ -23,8 +23,8 @@ type Barrier = readonly Round[];
 export const barrier: SequentialSpecification<Barrier> = {
   name: "barrier",
   initial: [[]],
-  key: (state) => state.map((round) => round.map(keyOf)).join("|"),
-  step: (state, call) => [...barrierSuccessors(state, call)],
+  key: (state) => state.map((round) => round.map(keyOf).sort()).join("|"),
+  step: (state, { f, argument }) => [...barrierSuccessors(state, f, argument as Stay)],
 };
 
 const keyOf = ({ name, continues, size, passes, departs, exits }: Stay): string =>
@@ -32,44 +32,44 @@ const keyOf = ({ name, continues, size, passes, departs, exits }: Stay): string 
 const vacantFrom = ({ name, passes, departs }: Stay): number => (name === "abandoned" ? passes : departs);
 
 /** The states of `barrier.step`, the likeliest first. There can be exponentially many. */
-export function* barrierSuccessors(state: Barrier, { f, argument }: Call): Generator<Barrier> {
-  const stay = argument as Stay;
-  const isOwn = (other: Stay): boolean =>
-    f === "exit" ? other.exits === stay.exits : f === "pass" && other.passes === stay.passes;
-  const own = state.find((round) => round.some(isOwn));
+export function* barrierSuccessors(state: Barrier, f: string, stay: Stay): Generator<Barrier> {
+  const own = f === "exit" ? state.find((round) => round.some(({ exits }) => exits === stay.exits)) : [];
   if (f === "exit") return yield* own?.some(({ departs }) => stay.exits < departs) ? [] : [state];
-  if (f === "pass" && own !== state[0]) return yield state;
-
-  const waiting = state[0]!.filter((other) => !isOwn(other));
-  const isForOthers = f === "leave" && typeof stay.continues !== "number";
-  for (const name of isForOthers ? ["leave timed out", "abandoned"] : [stay.continues])
-    for (const [number, round] of state.entries().drop(f === "enter" ? 0 : 1))
-      for (const [at, other] of round.entries())
-        if (other.name === name && vacantFrom(other) < stay.arrives)
-          yield state.with(0, waiting).with(number, round.with(at, stay));
+  const waiting = state[0]!.filter(({ passes }) => f !== "pass" || passes !== stay.passes);
+  if (f === "pass" && waiting.length === state[0]!.length) return yield state;
 
   const matters = ({ name, exits }: Stay): boolean =>
     typeof name === "string" || (stay.arrives <= (name ?? exits) && (name ?? exits) < Infinity);
   const rounds = state.slice(1).filter((round) => round.some(matters));
+  for (const name of f === "leave" ? ["leave timed out", "abandoned"] : [stay.continues])
+    for (const [number, round] of f === "enter" && stay.passes < Infinity ? [] : rounds.entries())
+      for (const [at, other] of round.entries())
+        if (other.name === name && vacantFrom(other) < stay.arrives)
+          yield [waiting, ...rounds.with(number, round.with(at, stay))];
+
   if (f === "enter") return yield [[...waiting, stay], ...rounds];
   // An entry that did not pass needs no round, and then its `leave` has nobody to wait for.
   if (f === "pass" ? typeof stay.name === "number" : stay.continues !== false || stay.exits === Infinity)
     yield [waiting, ...rounds];
-  const candidates = waiting.toSorted((a, b) => b.size - a.size || a.passes - b.passes);
-  for (const round of f === "pass" ? roundsOf([stay], candidates) : []) {
+  for (const round of f === "pass" ? roundsOf(stay, waiting) : []) {
     const rest = round.slice(1).reduce((all, member) => all.toSpliced(all.indexOf(member), 1), waiting);
     yield round.some(({ name }) => name !== null) ? [rest, ...rounds, round] : [rest, ...rounds];
   }
 }
 
 /** A round is full for each member, and none exits before all have departed. It counts a retry only once. */
-function* roundsOf(round: Round, candidates: Round): Generator<Round> {
-  const [last, missing] = [round.at(-1)!, Math.max(round[0]!.size, round[1]?.size ?? 0) - round.length];
-  if (missing === 0) return yield round;
+function* roundsOf(first: Stay, waiting: Round): Generator<Round> {
   const excludes = ({ name, departs }: Stay, other: Stay): boolean =>
     typeof name === "number" ? name === other.continues : other.exits < departs && name !== "abandoned";
-  const fitting = candidates.filter((other) => !excludes(last, other) && !excludes(other, last));
-  for (let at = 0; at + missing <= fitting.length; at++)
-    if (at === 0 || keyOf(fitting[at]!) !== keyOf(fitting[at - 1]!))
-      yield* roundsOf([...round, fitting[at]!], fitting.slice(at + 1));
+  const sorted = waiting.toSorted((a, b) => b.size - a.size || a.passes - b.passes);
+  // The next candidate joins, or it and its equals do not. Recursion would overflow for rounds of thousands.
+  for (const stack: [Round, Round][] = [[[], [first, ...sorted]]]; stack.length > 0;) {
+    const [chosen, [next = first, ...rest]] = stack.pop()!;
+    const others = next.passes < Infinity ? rest : rest.filter((other) => keyOf(other) !== keyOf(next));
+    const [round, size] = [[...chosen, next], Math.max(first.size, (chosen[1] ?? next).size)];
+    if (chosen[0] && others.length > Math.max(0, first.size - round.length)) stack.push([chosen, others]);
+    const fitting = rest.filter((other) => !excludes(next, other) && !excludes(other, next));
+    if (round.length === size) yield round;
+    else if (round.length + fitting.length >= size) stack.push([round, fitting]);
+  }
 }

@@ -35,8 +35,8 @@ export function barrierCalls(stays: readonly Stay[], end: number): IntervalCall[
 /** The time of the first call that has no order; undefined if that stays open. It tries few choices first. */
 function stuckAt(calls: IntervalCall[], deadline: number, choicesMax: number = 1): number | undefined {
   let isCut = false;
-  const step: typeof barrier.step = (state, call) => {
-    const choices = barrierSuccessors(state, call).take(choicesMax).toArray();
+  const step: typeof barrier.step = (state, { f, argument }) => {
+    const choices = [...barrierSuccessors(state, f, argument as Stay).take(choicesMax)];
     isCut ||= choices.length === choicesMax;
     return choices;
   };
