@@ -128,6 +128,12 @@ test.each([
     "0:enter 0! 0:leave 0! 0:leave 1:enter 1 1:leave 1 0",
   ],
   ["but no longer", "violated", 2, "0:enter 0! 0:leave 0 1:enter 1"],
+  [
+    "a place is kept through several refusals",
+    "holds",
+    2,
+    "0:enter 1:enter 0 1! 0:leave 1:enter 1! 1:enter 1",
+  ],
   ["a new process may send that leave again", "holds", 2, "0:enter 0! 0:leave 0? 2:leave 2"],
   ["an open leave without an entry shows a pool", "unknown", 2, "1:enter 2:enter 1 0:leave 2 1:leave 1"],
   // The search takes entries that have timed out for equal, whenever they have arrived.

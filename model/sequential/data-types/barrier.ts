@@ -5,7 +5,7 @@ export type Stay = {
   readonly f: string;
   readonly size: number;
   readonly arrives: number;
-  /** When it has passed, or gives up after a refusal. */
+  /** When it has passed, which is an integer. A refused entry gives up between two of those. */
   readonly passes: number;
   /** From when on nobody awaits it, and from when on it awaits nobody. */
   readonly departs: number;
@@ -42,7 +42,7 @@ export function* barrierSuccessors(state: Barrier, f: string, stay: Stay): Gener
     typeof name === "string" || (stay.arrives <= (name ?? exits) && (name ?? exits) < Infinity);
   const rounds = state.slice(1).filter((round) => round.some(matters));
   for (const name of f === "leave" ? ["leave timed out", "abandoned"] : [stay.continues])
-    for (const [number, round] of f === "enter" && stay.passes < Infinity ? [] : rounds.entries())
+    for (const [number, round] of f === "enter" && Number.isInteger(stay.passes) ? [] : rounds.entries())
       for (const [at, other] of round.entries())
         if (other.name === name && vacantFrom(other) < stay.arrives)
           yield [waiting, ...rounds.with(number, round.with(at, stay))];
