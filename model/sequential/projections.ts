@@ -6,7 +6,7 @@ import type { Call, SequentialSpecification } from "./specification.ts";
  * it in nearly linear time, however many calls have no response. A projection can never pass a history.
  */
 
-export type Projection<State> = Sum<State> | LastWrite<State> | Capacity | Fifo<State>;
+export type Projection<State> = Sum<State> | LastWrite<State> | Capacity | Fifo<State> | Alternation<State>;
 
 /** A number that calls change and see: a counter, a version, the size of a queue. */
 export interface Sum<State> {
@@ -49,6 +49,14 @@ export interface Capacity {
   changeBy(call: Call): { readonly pools: readonly string[]; readonly by: number } | undefined;
   /** The pools that cannot all have so many holds; none if they can. Each pool here has at least one. */
   conflictIn(holds: ReadonlyMap<string, number>): readonly string[];
+}
+
+/** Acquires and releases take turns, whoever calls them. */
+export interface Alternation<State> {
+  readonly kind: "alternation";
+  isHeldIn(state: State): boolean;
+  /** Undefined for a call that changes nothing. */
+  actionOf(call: Call): "acquire" | "release" | undefined;
 }
 
 /** Values are taken in the order in which they were put. */

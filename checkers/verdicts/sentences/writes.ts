@@ -85,6 +85,7 @@ export interface WriteDetails {
       what?: string;
       least?: number;
       most?: number;
+      acquires?: number;
       releases?: number;
       writes?: number;
       changes?: number;
@@ -152,8 +153,10 @@ function beyondCount(
   { earliest, others }: WriteDetails["not-linearizable"],
   count: NonNullable<WriteDetails["not-linearizable"]["count"]>,
 ): string {
-  const { what, least, most, releases, writes, changes, enqueues, dequeues } = count;
+  const { what, least, most, acquires, releases, writes, changes, enqueues, dequeues } = count;
   const call = `${nameOfCall(earliest)} can't be explained`;
+  if (acquires !== undefined)
+    return `${call}: acquires and releases cannot take turns up to it, even with the ${acquires} acquires and ${releases} releases that have no response`;
   if (releases !== undefined)
     return `${call}: the lock was not free, and earlier conflicts have needed all ${releases} releases that may have happened unseen`;
   if (writes !== undefined)

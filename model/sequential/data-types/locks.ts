@@ -1,6 +1,6 @@
 import { compareNumbers } from "../../history/long-integers.ts";
 import type { Json } from "../../json.ts";
-import { type Capacity, withProjections } from "../projections.ts";
+import { type Alternation, type Capacity, withProjections } from "../projections.ts";
 import type { Call, RecordedCall, SequentialSpecification } from "../specification.ts";
 import { canonicalJson } from "../../key-order.ts";
 import {
@@ -65,6 +65,7 @@ export function mutex(initial: boolean = false): SequentialSpecification<boolean
       (held, call) =>
         stepOfLock(held, call, ({ action }) => (held === (action === "acquire") ? undefined : !held)),
       permitsOf(1, 1),
+      alternation,
     ),
     describeState: (held) => (held ? "held" : "free"),
   };
@@ -205,6 +206,15 @@ function permitsOf(permits: number, eachCall?: number): Capacity {
     eachCall,
   );
 }
+
+const alternation: Alternation<boolean> = {
+  kind: "alternation",
+  isHeldIn: (held) => held,
+  actionOf(call) {
+    const lock = parseAlone(call);
+    return lock?.isRefused === false ? lock.action : undefined;
+  },
+};
 
 const poolOfOwner = ({ owner = anybody }: LockCall): readonly string[] => (owner === anybody ? [] : [owner]);
 

@@ -1,6 +1,7 @@
 import { type SequentialSpecification, projectionsOf } from "../../../../model/index.ts";
 import { minBy } from "../../../support/collections.ts";
 import type { TimedOperation } from "../operations.ts";
+import { refuteAlternation } from "./alternation.ts";
 import { refuteCapacity } from "./capacity.ts";
 import type { Contradiction } from "./contradiction.ts";
 import { refuteFifo } from "./fifo.ts";
@@ -18,11 +19,16 @@ export function findContradiction<State>(
   const found = projections.flatMap((projection) => {
     if (projection.kind === "sum") return refuteSum(operations, projection, specification.initial);
     if (projection.kind === "capacity") return refuteCapacity(operations, projection);
-    if (projection.kind === "fifo") return [];
-    return refuteLastWrite(operations, projection, specification.initial);
+    return projection.kind === "last write"
+      ? refuteLastWrite(operations, projection, specification.initial)
+      : [];
   });
-  // This sweep takes longer than the others, and its proof is harder to follow.
-  const fifo = projections.find((projection) => projection.kind === "fifo");
-  if (fifo !== undefined && found.length === 0) return refuteFifo(operations, fifo, specification.initial);
-  return minBy(found, ({ involved }) => operations[involved.at(-1)!]!.return);
+  if (found.length > 0) return minBy(found, ({ involved }) => operations[involved.at(-1)!]!.return);
+  // The proofs of these sweeps are harder to follow.
+  for (const projection of projections) {
+    if (projection.kind === "fifo") return refuteFifo(operations, projection, specification.initial);
+    if (projection.kind === "alternation")
+      return refuteAlternation(operations, projection, specification.initial);
+  }
+  return undefined;
 }

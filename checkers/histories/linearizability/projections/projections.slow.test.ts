@@ -118,6 +118,23 @@ test.each([
   expect(found && found.count).toEqual(count);
 });
 
+test("the sweeps refute every history of a mutex that has no linearization", async () => {
+  const moves = fc
+    .tuple(fc.nat(3), call("acquire release", none, any(true, true, true, false)), any("ok", "ok", "info"))
+    .map(([process, asked, ends]) => ({ process, ...asked, ends }));
+  let byAlternation = 0;
+  await fc.assert(
+    fc.property(histories(moves, 10), fc.boolean(), (events, isHeld) => {
+      const operations = operationsOf(events);
+      const found = findContradiction(mutex(isHeld), operations);
+      if (found?.count?.acquires !== undefined) byAlternation++;
+      expect(confirmImpossible(operations, mutex(isHeld), Infinity)).toBe(found ? "impossible" : "possible");
+    }),
+    { numRuns: sized(2000, 50_000), seed: 3 },
+  );
+  expect(byAlternation).toBeGreaterThan(100);
+});
+
 test("a long history is explained by its bound", () => {
   const history = new HistoryBuilder();
   for (let process = 0; process < 21_000; process++)
