@@ -1,8 +1,8 @@
-import type { Event, Json } from "../../../model/index.ts";
+import { type Event, EventTable, type Json } from "../../../model/index.ts";
 import { fifoQueue } from "../../../model/sequential/index.ts";
 import { sumBy } from "../../support/collections.ts";
 import { unknownBlame } from "../../verdicts/blame.ts";
-import { linearizable, operationsOf, type RecordedOperation } from "../linearizability/index.ts";
+import { linearizableTable, operationsOf, type RecordedOperation } from "../linearizability/index.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import type { GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
 import { placeOfEvent } from "../../verdicts/event-names.ts";
@@ -29,7 +29,7 @@ export function checkQueue(events: readonly Event[], options: RecipeOptions = {}
   const elements = elementsOf(operations);
   for (const element of elements.values()) checkElement(element, guarantee);
   checkLost(operations, elements, guarantee);
-  const order = linearizable(queueEvents, queue, options);
+  const order = linearizableTable(EventTable.of(queueEvents), queue, options);
   return [
     guarantee.verdict("each element is dequeued once, and none is lost", "elements"),
     concludeAs(declared("queue-order"), order, countChoices(operations)),

@@ -17,10 +17,14 @@ export function refuteSum<State>(
     sum.keyOf === undefined ? "" : sum.keyOf(operations[at]!),
   );
   const atCall = Array<AtCall>(operations.length);
+  let failsBy = Infinity;
   return [...byKey].flatMap(([key, indexes]) => {
-    if (key === undefined) return [];
+    // Only the earliest contradiction is reported.
+    if (key === undefined || operations[indexes[0]!]!.call > failsBy) return [];
     const [timeline, first] = [timelineOf(operations, indexes), sum.valueIn(initial, key)];
-    return [1, -1].flatMap((sign) => findTooLow(operations, timeline, sum, first, sign, atCall) ?? []);
+    const found = [1, -1].flatMap((sign) => findTooLow(operations, timeline, sum, first, sign, atCall) ?? []);
+    for (const { involved } of found) failsBy = Math.min(failsBy, operations[involved.at(-1)!]!.return);
+    return found;
   });
 }
 
