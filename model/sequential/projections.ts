@@ -38,8 +38,10 @@ export interface LastWrite<State> {
   ): ((write: Call | undefined, initial: State, key: string | number) => boolean) | undefined;
   /** What such a call has seen, if no write fits two calls that have seen different things. */
   seenBy?(call: Call): string | number | undefined;
-  /** For one value whose reads may be stale, but keep the order of their process. `seenBy` must then take any call. */
-  readonly staleReads?: { writtenBy(write: Call): string | number };
+  /** For a single value: what a write makes of it. `seenBy` must then take writes, too. */
+  writtenBy?(write: Call): string | number;
+  /** True if its reads may be stale, but keep the order of their process. */
+  readonly hasStaleReads?: boolean;
 }
 
 /** Holds that exclude each other. They are counted in pools, such as readers and writers. */

@@ -103,7 +103,7 @@ export function ownedMutex({
     isReentrant ? "reentrant-mutex" : "owner-aware-mutex",
     holders,
     mayAcquire,
-    isReentrant ? oneOwner : permitsOf(1, 1),
+    ...(isReentrant ? [oneOwner] : [permitsOf(1, 1), oneOwner]),
   );
 }
 

@@ -41,14 +41,15 @@ const lastWrite: LastWrite<Json> = {
   readBy(call) {
     if (call.result === undefined || call.f === "write" || (call.f === "cas" && call.result === false))
       return undefined;
-    return (write, initial) =>
-      same(
-        seenBy(call),
-        write === undefined ? initial : write.f === "cas" ? casArguments(write)[1] : write.argument,
-      );
+    return (write, initial) => same(seenBy(call), write === undefined ? initial : writtenBy(write));
   },
-  seenBy: (call) => textOf(seenBy(call)),
+  seenBy: (call) => (call.f === "write" ? undefined : textOf(seenBy(call))),
+  writtenBy: (write) => textOf(writtenBy(write)),
 };
+
+function writtenBy(write: Call): Json {
+  return write.f === "cas" ? casArguments(write)[1] : write.argument;
+}
 
 function seenBy(call: Call): Json {
   return call.f === "read" ? call.result! : casArguments(call)[0];

@@ -107,7 +107,8 @@ const lastWrite: LastWrite<ZookeeperRegisterState> = {
         : writtenBy(write) === seen;
   },
   seenBy,
-  staleReads: { writtenBy },
+  writtenBy,
+  hasStaleReads: true,
 };
 
 function seenBy(call: Call): string | number | undefined {

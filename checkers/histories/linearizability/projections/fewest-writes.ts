@@ -3,13 +3,13 @@ import { isAnswered, type TimedOperation } from "../operations.ts";
 import { type Contradiction, timelineOf } from "./contradiction.ts";
 
 /*
- * For a register with stale reads: the fewest writes without a response that any order needs, if each of them
+ * For a register: the fewest writes without a response that any order needs, if each of them
  * could write any value. Only their number then matters, so the sweep can follow all orders of the other calls.
  *
  *     p1 write 1, read 2, read 1      needs two, unless writes of other processes fit between these calls
  *
- * A write is *open* from its call to its return. The reads that follow it in its process open with it, because they
- * may be that stale. Leaving out a read only allows more orders.
+ * An operation is *open* from its call to its return. But if reads may be stale, they open with the last write of
+ * their process. Leaving out a read only allows more orders.
  */
 
 /** An open operation. Values are numbers from 0 on. */
@@ -40,12 +40,11 @@ export function refuteFewestWrites<State>(
   operations: readonly TimedOperation[],
   projection: LastWrite<State>,
 ): Contradiction[] {
-  const { staleReads } = projection;
-  if (staleReads === undefined) return [];
+  if (projection.writtenBy === undefined) return [];
   const ids = new Map<string | number, number>();
   const idOf = (value: string | number | undefined): number =>
     value === undefined ? none : ids.getOrInsert(value, ids.size);
-  const nextInProcess = successorsInProcesses(operations);
+  const nextInProcess = projection.hasStaleReads ? successorsInProcesses(operations) : [];
   const steps = new Map<number, Step>();
   const orders = new Orders();
   let changes = 0;
@@ -59,10 +58,16 @@ export function refuteFewestWrites<State>(
       steps.delete(~entry);
       continue;
     }
-    const write = operations[entry]!;
-    if (!projection.isWrite(write)) continue;
-    const [seen, written] = [idOf(projection.seenBy!(write)), idOf(staleReads.writtenBy(write))];
-    if (!isAnswered(write)) {
+    const operation = operations[entry]!;
+    if (!projection.isWrite(operation)) {
+      const isRead =
+        !projection.hasStaleReads && isAnswered(operation) && projection.readBy(operation) !== undefined;
+      if (isRead && orders.openCount < openMax.reads)
+        steps.set(entry, orders.open(0, idOf(projection.seenBy!(operation)), none));
+      continue;
+    }
+    const [seen, written] = [idOf(projection.seenBy!(operation)), idOf(projection.writtenBy(operation))];
+    if (!isAnswered(operation)) {
       if (seen !== written) changes++;
       continue;
     }

@@ -75,11 +75,10 @@ function limitsOfStaleReads<State>(
   projection: LastWrite<State>,
   fitsInitial: (at: number) => boolean | undefined,
 ): readonly (Limit | undefined)[] {
-  const { staleReads } = projection;
-  if (staleReads === undefined) return [];
+  if (projection.hasStaleReads !== true) return [];
   const firstCalls = new Map<Read["seen"], number>();
   for (const write of operations)
-    if (projection.isWrite(write)) firstCalls.getOrInsert(staleReads.writtenBy(write), write.call);
+    if (projection.isWrite(write)) firstCalls.getOrInsert(projection.writtenBy!(write), write.call);
   const byProcess = new Map<TimedOperation["process"], Limit>();
   return operations.map((operation, at) => {
     if (operation.return === Infinity) return undefined;

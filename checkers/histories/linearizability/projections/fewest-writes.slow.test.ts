@@ -38,30 +38,35 @@ function histories(length: number, endings: readonly ("ok" | "info")[]) {
   });
 }
 
-function sweeps(recorded) {
-  const specification = specificationNamed("zookeeper-register", 0);
-  const operations = specification.interpret(recorded);
+const types = ["zookeeper-register", "cas-register"];
+
+function sweeps(recorded, type = "zookeeper-register") {
+  const specification = specificationNamed(type, 0);
+  const operations = specification.interpret?.(recorded) ?? recorded;
   const [fewest] = refuteFewestWrites(operations, projectionsOf(specification)[0]);
   return { specification, operations, fewest, first: findContradiction(specification, operations) };
 }
 
 /** The least number of operations that see a wrong value, among all orders that the guarantee allows. */
-function fewestMisfits(left, value, known = new Map()): number {
+function fewestMisfits(mayBeStale, left, value, known = new Map()): number {
   if (left.length === 0) return 0;
   const isBlocked = (next) =>
-    left.some((other) => other.return < next.call && (next.f !== "read" || other.process === next.process));
+    left.some(
+      (other) =>
+        other.return < next.call && (!mayBeStale || next.f !== "read" || other.process === next.process),
+    );
   const costWith = (next) => {
     const [seen, after] =
       { read: [next.result, next.result], write: [value, next.argument] }[next.f] ?? next.argument;
     const rest = left.filter((other) => other !== next);
-    return Number(value !== undefined && seen !== value) + fewestMisfits(rest, after, known);
+    return Number(value !== undefined && seen !== value) + fewestMisfits(mayBeStale, rest, after, known);
   };
   return known.getOrInsertComputed(`${left.map(({ call }) => call)} ${value}`, () =>
     Math.min(...left.filter((next) => !isBlocked(next)).map(costWith)),
   );
 }
 
-test("the sweep needs as many unanswered writes as the best of all orders", async () => {
+test.each(types)("the sweep needs as many unanswered writes as the best of all orders: %s", async (type) => {
   const counts = new Set();
   await fc.assert(
     fc.property(histories(40, ["ok"]), (events) => {
@@ -71,8 +76,8 @@ test("the sweep needs as many unanswered writes as the best of all orders", asyn
       );
       const spare = { process: "spare", f: "write", argument: 0, call: -1, return: Infinity };
       const suffice = (count) =>
-        sweeps([...Array.from({ length: count }, () => spare), ...operations]).fewest === undefined;
-      const least = fewestMisfits(operations, undefined);
+        sweeps([...Array.from({ length: count }, () => spare), ...operations], type).fewest === undefined;
+      const least = fewestMisfits(type === "zookeeper-register", operations, undefined);
       counts.add(least);
       expect([suffice(least), least > 0 && suffice(least - 1)]).toEqual([true, false]);
     }),
@@ -81,11 +86,11 @@ test("the sweep needs as many unanswered writes as the best of all orders", asyn
   expect(counts.size).toBeGreaterThan(4);
 });
 
-test("what the sweeps refute has no linearization", async () => {
+test.each(types)("what the sweeps refute has no linearization: %s", async (type) => {
   const found = { fewest: 0, first: 0 };
   await fc.assert(
     fc.property(histories(16, ["ok", "ok", "info"]), (events) => {
-      const { specification, operations, fewest, first } = sweeps(operationsOf(events));
+      const { specification, operations, fewest, first } = sweeps(operationsOf(events), type);
       found.fewest += Number(fewest !== undefined);
       found.first += Number(first !== undefined);
       if (fewest ?? first) expect(confirmImpossible(operations, specification, Infinity)).toBe("impossible");
