@@ -10,6 +10,13 @@ const furtherNames: Readonly<Record<string, string>> = {
   "a queue whose values repeat": "recipe-queue",
 };
 
+/** With more clients, the calls without a response can explain even the gross fault of the replica. */
+const clientsMaxOf: Readonly<Record<string, number>> = {
+  "zookeeper-register": 3,
+  "a register whose values repeat": 4,
+  mutex: 5,
+};
+
 /** Each type with timeouts and a fault. Refuting is the dear direction of a search. */
 export const illegalRows: readonly Row[] = soundTypes.flatMap((type) =>
   [namesOf(type), furtherNames[type.what] ?? []]
@@ -26,8 +33,7 @@ function replicaRows(type: SoundType, as: string): Row[] {
     const make = (size: number): SoundObject => faulty(type.make, size, span);
     // Where values repeat, the writes without a response can explain a short fault.
     const exits = when !== "gross" && /repeat|compare-and-set/.test(type.what) ? [0, 1] : [1];
-    // With stale reads and more clients, they can explain a long one, too.
-    const clientsMax = as === "zookeeper-register" ? 3 : undefined;
+    const clientsMax = clientsMaxOf[as] ?? clientsMaxOf[type.what];
     return { ...typeRow({ ...type, what }, as, 2, make, clientsMax), size: 10_000, exits };
   });
 }
