@@ -4,7 +4,7 @@ import { BreadthFirstAgenda } from "./agenda.ts";
 import { Configurations } from "./configurations.ts";
 import { Cuts } from "./specialised/cuts.ts";
 import { type Ordering, decideByOrder } from "./specialised/order-search.ts";
-import { ValueIds } from "./specialised/value-ids.ts";
+import { ValueIds } from "./value-ids.ts";
 import { StateTable } from "./state-table.ts";
 import { drawFrom } from "./testing/random-histories.ts";
 import { UsedSets } from "./used-sets.ts";

@@ -2,7 +2,7 @@ import { firstAtLeast } from "../../../../model/ascending.ts";
 import type { Fifo } from "../../../../model/index.ts";
 import { maxBy } from "../../../support/collections.ts";
 import { isAnswered, rankBeforeAll, type TimedOperation } from "../operations.ts";
-import { ValueIds } from "../specialised/value-ids.ts";
+import { ValueIds } from "../value-ids.ts";
 import type { Contradiction } from "./contradiction.ts";
 import { Places, type Transfer } from "./places.ts";
 

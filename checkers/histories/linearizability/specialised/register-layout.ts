@@ -1,6 +1,6 @@
 import type { Json } from "../../../../model/index.ts";
 import { insertByReturn, isAnswered, type TimedOperation } from "../operations.ts";
-import { ValueIds } from "./value-ids.ts";
+import { ValueIds } from "../value-ids.ts";
 
 /** What a write expects, and what a read writes. Real values are numbered from 0. */
 export const noValue = -1;

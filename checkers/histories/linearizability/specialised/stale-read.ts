@@ -2,7 +2,7 @@ import type { Json } from "../../../../model/index.ts";
 import { isAnswered, rankBeforeAll, type TimedOperation } from "../operations.ts";
 import type { AnySpecification, SpecialisedAlgorithm, SpecialisedDecision } from "./algorithm.ts";
 import { writtenValueOf } from "./unwritten.ts";
-import { ValueIds } from "./value-ids.ts";
+import { ValueIds } from "../value-ids.ts";
 
 /*
  * A read is *stale* if a *barrier* lies wholly between it and every write that can have given it its value.

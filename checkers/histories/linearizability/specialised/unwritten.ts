@@ -1,7 +1,7 @@
 import type { Json } from "../../../../model/index.ts";
 import { isAnswered, rankBeforeAll, type TimedOperation } from "../operations.ts";
 import type { SpecialisedDecision, SpecialisedAlgorithm } from "./algorithm.ts";
-import { ValueIds } from "./value-ids.ts";
+import { ValueIds } from "../value-ids.ts";
 
 /**
  * Registers of any values: finds a read of a value whose write had not begun. Such a read is a violation by

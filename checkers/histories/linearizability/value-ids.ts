@@ -1,5 +1,5 @@
-import type { Json } from "../../../../model/index.ts";
-import { canonicalJson } from "../../../../model/key-order.ts";
+import type { Json } from "../../../model/index.ts";
+import { canonicalJson } from "../../../model/key-order.ts";
 
 /** Numbers values from 0 in order of first appearance. Values that are equal as JSON share a number. */
 export class ValueIds {
