@@ -172,3 +172,11 @@ test.each([
     );
   },
 );
+
+test("a release by another owner does not free a mutex with owners", () => {
+  const history = new HistoryBuilder();
+  for (const [owner, f] of ["acquire", "release", "acquire"].entries())
+    history.invoke(owner, f, { owner }).ok(owner);
+  const owned = specificationNamed("owner-aware-mutex");
+  expect(findContradiction(owned, owned.interpret(operationsOf(history.events)))?.involved).toEqual([0, 2]);
+});
