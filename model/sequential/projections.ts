@@ -38,7 +38,7 @@ export interface LastWrite<State> {
   ): ((write: Call | undefined, initial: State, key: string | number) => boolean) | undefined;
   /** What such a call has seen, if no write fits two calls that have seen different things. */
   seenBy?(call: Call): string | number | undefined;
-  /** For a single value: what a write makes of it. `seenBy` must then take writes, too. */
+  /** The value that a write stores, if the object has only one. `seenBy` must then accept writes, too. */
   writtenBy?(write: Call): string | number;
   /** True if its reads may be stale, but keep the order of their process. */
   readonly hasStaleReads?: boolean;
@@ -53,7 +53,7 @@ export interface Capacity {
   conflictIn(holds: ReadonlyMap<string, number>): readonly string[];
 }
 
-/** Acquires and releases take turns, whoever calls them. */
+/** A lock without owners: its acquires and releases must alternate. */
 export interface Alternation<State> {
   readonly kind: "alternation";
   isHeldIn(state: State): boolean;

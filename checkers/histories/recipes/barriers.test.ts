@@ -127,7 +127,7 @@ test.each([
     2,
     "0:enter 0! 0:leave 0! 0:leave 1:enter 1 1:leave 1 0",
   ],
-  ["but no longer", "violated", 2, "0:enter 0! 0:leave 0 1:enter 1"],
+  ["but not after that leave has ended", "violated", 2, "0:enter 0! 0:leave 0 1:enter 1"],
   [
     "a place is kept through several refusals",
     "holds",

@@ -4,7 +4,7 @@ import { type SoundType, soundTypes } from "../../commands/check/testing/sound-o
 import { namesOf, typeRow } from "./object-rows.ts";
 import type { Row } from "./row.ts";
 
-/** Other types that a fault of these objects is hard for. */
+/** A further type to check each of these objects as. */
 const furtherNames: Readonly<Record<string, string>> = {
   "a register with compare-and-set": "zookeeper-register",
   "a queue whose values repeat": "recipe-queue",

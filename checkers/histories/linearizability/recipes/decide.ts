@@ -14,13 +14,13 @@ export interface IntervalCall extends Omit<Call, "result"> {
 }
 
 const bytesMax = 2 ** 30;
-/** No step among so few takes long, so they need no thread that watches the time. */
+/** With this few calls, every step is quick, so the search needs no watchdog. */
 const fewCalls = 60;
 const origin = { algorithm: { name: "recipe", source: "" }, configurations: 0 };
 
 /**
  * Searches for an order of the calls, which must be sorted by `call`, unless the verifier accepts the proposed one.
- * By default, that has each call when it is made, with the first of its possible effects.
+ * The default proposal keeps their order, and takes the first possible state after each call.
  */
 export function decideCalls<State>(
   calls: readonly IntervalCall[],
