@@ -1,5 +1,5 @@
 import { FaultPeriods } from "../../histories/zookeeper/history/fault-periods.ts";
-import { type Finding, type ServerDisk } from "../../../model/index.ts";
+import { type Finding, type ServerDisk, formatLoggedZxid } from "../../../model/index.ts";
 import { type CauseEvidence, attribute } from "../attribution/index.ts";
 import { describeWarning } from "../../verdicts/sentences/index.ts";
 import { type ManualRepairStep, describeManualRepairStep } from "../../verdicts/sentences/repairs.ts";
@@ -39,10 +39,13 @@ export { nextRelease } from "./server.ts";
 export type { ServerOverview } from "./overview.ts";
 export type { TimelineEntry } from "./timeline.ts";
 export type { GivenServer } from "./server.ts";
-export { type SavedStatus, mergeStatuses, parseSavedStatus } from "./status.ts";
-export type { Stopping } from "./stopping.ts";
+export { hostOf } from "./addresses.ts";
+export { type SavedStatus, hasRole, mergeStatuses, newestCommitted, parseSavedStatus } from "./status.ts";
+export type { CanStop, Stopping } from "./stopping.ts";
 
 export interface DiagnosisOptions extends TransactionLogOptions {
+  /** True if the user states that each voter has one vote. It counts where no response shows the weights. */
+  readonly hasEqualVotes?: boolean | undefined;
   /** The release that the servers will run. By default each one's last, or else a guess from the disks. */
   readonly release?: string | undefined;
   /** For the servers of a run: what relates their logs to its history. */
@@ -123,7 +126,7 @@ export function diagnose(givenServers: readonly GivenServer[], options: Diagnosi
   return {
     summary: summaryOf(checks, servers, observed[0]),
     overview: servers.map(overviewOf),
-    stopping: whichCanStop(servers, replicas.voting, replicas.unmodelled),
+    stopping: whichCanStop(servers, options, replicas.unmodelled),
     causes: describeCauses(checks),
     extent: describeExtent(checks, servers),
     remedies: [...(needsRemedies ? remediesFor(servers) : []), ...remediesForRefusedWords(servers)],
@@ -157,7 +160,18 @@ function observedIn(
   return [
     ...[...warnings, ...ofClients].filter(({ isUnusual }) => isUnusual).map(describeWarning),
     ...observedCounters(servers),
+    ...observedRoles(servers),
   ];
+}
+
+/** What the responses show that is rare, and need not be wrong. */
+function observedRoles(servers: readonly ExaminedServer[]): readonly string[] {
+  return servers.flatMap(({ name, status, now }) => {
+    if (status?.role === "none" && now.state === "serves")
+      return `${name} takes no clients. All other voters follow, so it must be their leader, with leaderServes=no`;
+    if (status?.lacks === undefined) return [];
+    return `${name} lags: it did not reach ${formatLoggedZxid(status.lacks)}, which another server had applied, within --timeout`;
+  });
 }
 
 function examineServer(

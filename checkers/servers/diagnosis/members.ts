@@ -3,6 +3,7 @@ import { maxBy, sumBy } from "../../support/collections.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import { names } from "../names-of.ts";
 import { initialZxid, newestOf, standaloneEpoch } from "../../support/zxids.ts";
+import { areStrangers } from "./addresses.ts";
 import type { DiskReplica, Replicas } from "./replicas.ts";
 import type { ExaminedServer } from "./server.ts";
 import { serverCoverage, undecidedOn, verdictFromFindings, violationOn } from "./verdicts.ts";
@@ -21,12 +22,13 @@ export function checkOneEnsemble(servers: readonly ExaminedServer[], replicas: R
   const leaders = servers.filter((server) => roleOf(server) === "leader");
   const configured = servers.flatMap((server) => newestConfiguration(server) ?? []);
   const rivals = leaders.filter((one) =>
-    leaders.some((other) => one !== other && leadTogether([one, other])),
+    leaders.some((other) => one !== other && !mayBeOne([one, other]) && leadTogether([one, other])),
   );
   const newest = maxBy(configured, ({ version }) => version);
   const splitBrain = violationOn(rivals, { kind: "split-brain", details: { servers: names(rivals) } });
   const problems = [
     ...findDuplicateIds(numbered),
+    ...findLeaderGivenTwice(leaders.filter(({ id }) => id === undefined)),
     ...findStandaloneServers(servers),
     ...(rivals.length > 0 ? [splitBrain] : []),
     ...findDifferentVoters(configured),
@@ -54,8 +56,34 @@ function findDuplicateIds(servers: readonly ExaminedServer[]): readonly Finding[
   return [...Map.groupBy(servers, ({ id }) => String(id))]
     .filter(([, group]) => group.length > 1)
     .map(([id, group]) =>
-      violationOn(group, { kind: "duplicate-id", details: { servers: names(group), id } }),
+      mayBeOne(group)
+        ? reportGivenTwice(group)
+        : violationOn(group, { kind: "duplicate-id", details: { servers: names(group), id } }),
     );
+}
+
+function findLeaderGivenTwice(leadersWithoutId: readonly ExaminedServer[]): readonly Finding[] {
+  return leadersWithoutId.length > 1 && mayBeOne(leadersWithoutId)
+    ? [reportGivenTwice(leadersWithoutId)]
+    : [];
+}
+
+function reportGivenTwice(servers: readonly ExaminedServer[]): Finding {
+  const details = { case: "given-twice", servers: names(servers) } as const;
+  return undecidedOn(names(servers), { kind: "duplicate-id", details });
+}
+
+/** True if only responses were given, and one server could have sent them all. Each leader has its own epoch. */
+function mayBeOne(servers: readonly ExaminedServer[]): boolean {
+  const agreeOn = (valueOf: (server: ExaminedServer) => string | number | undefined): boolean =>
+    new Set(servers.flatMap((server) => valueOf(server) ?? [])).size <= 1;
+  return (
+    servers.every(({ disk, log, status }) => (disk ?? log) === undefined && status?.zxid !== undefined) &&
+    agreeOn(({ id }) => id) &&
+    agreeOn(({ status }) => status!.role) &&
+    agreeOn(({ status }) => epochOf(status!.zxid!)) &&
+    !servers.some((server) => areStrangers(server, servers[0]!))
+  );
 }
 
 function findStandaloneServers(servers: readonly ExaminedServer[]): readonly Finding[] {

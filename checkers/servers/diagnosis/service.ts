@@ -7,7 +7,8 @@ import type { Verdict } from "../../verdicts/verdict.ts";
 import { type TimedServer, doubtAbout, isServing } from "./server.ts";
 import { serverCoverage, undecidedOn, verdictFromFindings, violationOn } from "./verdicts.ts";
 import { brokenLinksOf, stoppedTargetsIn } from "./links.ts";
-import { headcountOf } from "./stopping.ts";
+import { voterCountIn, votingFollowersOf } from "./status.ts";
+import { possibleQuietLeader } from "./leader-serves.ts";
 import { unknownBlame } from "../../verdicts/blame.ts";
 import { bestFirst, explanationFor, warningBeforeOutages } from "./warnings.ts";
 import { sumBy } from "../../support/collections.ts";
@@ -211,6 +212,8 @@ function whyNotServing(timed: TimedServer, all: readonly TimedServer[]): Finding
     if (repeatsQuorumError && !all.some(isServing)) return violationOn([timed], { kind, details });
   }
 
+  if (timed === possibleQuietLeader(all))
+    return undecidedOn([server], { kind, details: { case: "may-lead", server } });
   if (status?.role === "none") return violationOn([timed], { kind, details });
   if (state === "starts")
     return undecidedOn([server], { kind, details: { ...details, case: "unfinished-start" } });
@@ -254,8 +257,13 @@ function describeRefusal({ status }: TimedServer): string | undefined {
 
 /** The leader counts its followers, also those of which nothing was given. */
 function findMissingVoters(servers: readonly TimedServer[], voting: Voting): readonly Finding[] {
-  const { leader, inSync, voters } = headcountOf(servers, voting);
-  if (leader === undefined || inSync === undefined || voters === undefined) return [];
+  const leader = servers.find(({ status }) => status?.role === "leader");
+  const followers = leader && votingFollowersOf(leader.status!);
+  const voters =
+    voterCountIn([leader, ...servers].map((server) => server?.status)) ??
+    (voting.isKnown ? voting.voterCount : undefined);
+  if (leader === undefined || followers === undefined || voters === undefined) return [];
+  const inSync = followers + 1;
   // Each given server that does not serve has its own finding.
   const absent = servers.filter((server) => !isServing(server) && server.now.state !== "unknown");
   if (inSync + absent.length >= voters) return [];

@@ -1,8 +1,8 @@
-import { type Json, type Membership, type Zxid, fieldsOf } from "../../../model/index.ts";
+import { type Json, type Membership, type Zxid, counterOf, fieldsOf } from "../../../model/index.ts";
 import { parseMembership } from "../../../model/server-config.ts";
-import { omitUndefined } from "../../support/collections.ts";
+import { maxBy, omitUndefined } from "../../support/collections.ts";
 
-/** What a server has said to `srvr`, `stat`, `mntr` or `conf`, as a four-letter word or at its admin server. */
+/** What a server has said to `srvr`, `stat`, `mntr`, `conf` or `voting_view`, at its client port or its admin server. */
 export interface SavedStatus {
   /** "none" if it said that it does not serve. */
   readonly role?: string | undefined;
@@ -15,15 +15,20 @@ export interface SavedStatus {
   /** The words that are not in its whitelist. */
   readonly refused?: readonly string[] | undefined;
   readonly zxid?: Zxid | undefined;
+  /** A zxid that another server had applied before, and that this one did not reach while we waited. */
+  readonly lacks?: Zxid | undefined;
   readonly nodes?: number | undefined;
   readonly release?: string | undefined;
   readonly id?: number | undefined;
   readonly membership?: Membership | undefined;
+  /** The members from a response that cannot show weights and groups. */
+  readonly votingView?: Membership | undefined;
   /** The numbers of `mntr`, without the prefix "zk_". */
   readonly metrics?: ReadonlyMap<string, number> | undefined;
 }
 
 const notServing = "This ZooKeeper instance is not currently serving requests";
+const votingViewTitle = "voting view:";
 
 /** Undefined if the text is no such response. Throws InputError for members that are not Java's properties. */
 export function parseSavedStatus(response: string): SavedStatus | undefined {
@@ -36,8 +41,15 @@ export function parseSavedStatus(response: string): SavedStatus | undefined {
   const isReadOnly = mode === "read-only" || undefined;
   const role = isReadOnly || text.split("\n").some((line) => line.startsWith(notServing)) ? "none" : mode;
   const id = numberIn(text, ["serverId", "zk_server_id"]);
-  // `conf` names the id, and the other responses name the role.
-  if (role === undefined && id === undefined && refused.length === 0) return undefined;
+  // `conf` names the id, `voting_view` only the members, and the other responses name the role.
+  const isVotingView = text.startsWith(votingViewTitle);
+  if (role === undefined && id === undefined && refused.length === 0 && !isVotingView) return undefined;
+
+  const members = parseMembership(
+    text.match(/^((server|group|weight)\.\d+|version)=.*$/gm)?.join("\n") ?? "",
+  );
+  // The version comes last in `conf`. Without it, the weights may have been cut off.
+  const isWhole = /^version=/m.test(text);
 
   const metrics = Array.from(
     text.matchAll(/^zk_(\w+)\s+(-?\d+(?:\.\d+)?)\s*$/gm),
@@ -51,23 +63,33 @@ export function parseSavedStatus(response: string): SavedStatus | undefined {
     nodes: numberIn(text, ["Node count", "zk_znode_count", "zk_node_count"]),
     release: fieldIn(text, ["Zookeeper version", "zk_version"])?.match(/^\d+\.\d+\.\d+/)?.[0],
     id,
-    membership: parseMembership(text.match(/^((server|group|weight)\.\d+|version)=.*$/gm)?.join("\n") ?? ""),
+    membership: isWhole ? members : undefined,
+    votingView: isWhole ? undefined : members,
     metrics: metrics.length === 0 ? undefined : new Map(metrics),
   });
 }
 
-/** Rewrites the JSON of an admin server in the form of `mntr`; empty for other JSON. */
+/** Rewrites the JSON of an admin server in the form of `mntr` or `conf`; empty for other JSON. */
 function asPlainResponse(response: string): string {
   try {
     const { command, error, server_stats: stats, ...fields } = fieldsOf(JSON.parse(response) as Json);
     if (typeof command !== "string") return "";
     if (typeof error === "string") return error;
+    if (command === "voting_view") return asMemberLines(fields["current_config"]);
     return Object.entries({ ...fields, ...fieldsOf(stats) })
       .map(([name, value]) => `zk_${name}\t${JSON.stringify(value).replaceAll('"', "")}`)
       .join("\n");
   } catch {
     return "";
   }
+}
+
+function asMemberLines(votingView: Json | undefined): string {
+  const lines = Object.entries(fieldsOf(votingView)).map(([id, server]) => {
+    const addresses = fieldsOf(server)["serverAddresses"];
+    return `server.${id}=${Array.isArray(addresses) ? String(addresses[0]) : ""}`;
+  });
+  return [votingViewTitle, ...lines].join("\n");
 }
 
 /**
@@ -94,4 +116,34 @@ export function mergeStatuses(statuses: readonly SavedStatus[]): SavedStatus {
     refused: refused.length === 0 ? undefined : refused,
     metrics: metrics.size === 0 ? undefined : metrics,
   });
+}
+
+/** True if it serves as a part of an ensemble. */
+export function hasRole(status: SavedStatus | undefined): boolean {
+  return status?.role === "leader" || status?.role === "follower" || status?.role === "observer";
+}
+
+/** The newest transaction that one of these members has applied. A zxid with the counter 0 only begins an epoch. */
+export function newestCommitted(statuses: readonly SavedStatus[]): Zxid | undefined {
+  const zxids = statuses.filter(hasRole).flatMap(({ zxid }) => zxid ?? []);
+  return maxBy(
+    zxids.filter((zxid) => counterOf(zxid) > 0),
+    (zxid) => zxid,
+  );
+}
+
+/** How many voters a leader counts as its followers. Servers that `reconfig` has removed can follow it too. */
+export function votingFollowersOf({ metrics }: SavedStatus): number | undefined {
+  const followers = metrics?.get("synced_followers");
+  return followers === undefined ? undefined : followers - (metrics!.get("synced_non_voting_followers") ?? 0);
+}
+
+/** The number of voters in the first of these responses that shows it. */
+export function voterCountIn(statuses: readonly (SavedStatus | undefined)[]): number | undefined {
+  return statuses
+    .flatMap((status) => [
+      (status?.membership ?? status?.votingView)?.participants.length,
+      status?.metrics?.get("quorum_size"),
+    ])
+    .find((count) => count !== undefined);
 }

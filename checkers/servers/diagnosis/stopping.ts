@@ -1,166 +1,165 @@
-import { type VotingGroups, containsQuorum, equalVotes } from "../../../model/index.ts";
-import { maxBy } from "../../support/collections.ts";
-import { namesOf } from "../names-of.ts";
-import type { Voting } from "../transaction-logs/index.ts";
-import type { TimedServer } from "./server.ts";
-
 /*
  * Which servers can be stopped now without losing the quorum? Only responses count, because a log may be old.
- * They seldom name every voter that is in sync: the leader only counts its followers. So this lists the sets of
- * voters that may be in sync, and a server can be stopped if each of them is a quorum without it.
+ * The answer is yes if the other witnesses (witnesses.ts) are a quorum in every member's configuration. It is
+ * no if all other voters that may be up are a quorum in none of them.
  */
+import { containsQuorum, inWords, plural, votersIn } from "../../../model/index.ts";
+import { namesOf } from "../names-of.ts";
+import { shortHostOf } from "./addresses.ts";
+import type { GivenServer } from "./server.ts";
+import { hasRole, votingFollowersOf } from "./status.ts";
+import { type Census, type StatedVotes, takeCensus } from "./witnesses.ts";
+
+export type CanStop = "yes" | "no" | "unknown";
 
 /** The answer for each server alone. After one has stopped, ask again. */
 export interface Stopping {
-  readonly servers: readonly { readonly name: string; readonly canStop: "yes" | "no" | "unknown" }[];
+  readonly servers: readonly { readonly name: string; readonly canStop: CanStop }[];
+  /** The same by myid, for each server in a configuration. It need not have been given. */
+  readonly members: readonly { readonly id: number; readonly canStop: CanStop }[];
   /** What the answers rest on, or what is missing for them, as sentences. */
   readonly basis: string;
 }
 
-/** What the responses say about the number of voters. `inSync` includes the leader. */
-interface Headcount {
-  readonly leader: TimedServer | undefined;
-  readonly inSync: number | undefined;
-  readonly voters: number | undefined;
-}
-
-export function headcountOf(servers: readonly TimedServer[], voting: Voting): Headcount {
-  const leader = servers.find(({ status }) => status?.role === "leader");
-  const followers = leader?.status?.metrics?.get("synced_followers");
-  const sizes = [leader, ...servers].flatMap((server) => [
-    server?.status?.membership?.participants.length,
-    server?.status?.metrics?.get("quorum_size"),
-  ]);
-  const voters = sizes.find((size) => size !== undefined) ?? (voting.isKnown ? voting.voterCount : undefined);
-  return { leader, inSync: followers === undefined ? undefined : followers + 1, voters };
-}
-
-/** This bounds the number of sets. */
-const votersMax = 15;
-
 /** Undefined if no response was given. `unmodelled` is a setting that changes the quorums. */
 export function whichCanStop(
-  servers: readonly TimedServer[],
-  voting: Voting,
+  servers: readonly GivenServer[],
+  stated: StatedVotes,
   unmodelled: string | undefined,
 ): Stopping | undefined {
-  const asked = servers.filter(({ status }) => status?.role !== undefined || status?.isSilent === true);
-  if (asked.length === 0) return undefined;
-  const forAll = (canStop: "no" | "unknown", basis: string): Stopping => ({
-    servers: servers.map(({ name }) => ({ name, canStop })),
-    basis,
-  });
-  const withRole = (role: string): readonly TimedServer[] =>
-    asked.filter(({ status }) => status!.role === role);
-  const serving = [...withRole("leader"), ...withRole("follower")];
-  if (withRole("standalone").length > 0) return forAll("no", "A standalone server has nobody to take over.");
-  if (withRole("leader").length > 1) return forAll("no", `${namesOf(withRole("leader"))} each lead.`);
-  if (asked.every(({ status }) => status!.role === undefined)) return forAll("unknown", "No server answers.");
-  if (serving.length === 0 && withRole("observer").length === 0)
-    return forAll("no", "No server that was asked has a quorum.");
-  if (unmodelled !== undefined)
-    return forAll("unknown", `The quorums depend on ${unmodelled}, which zabcheck does not model.`);
+  if (!servers.some(({ status }) => status?.role !== undefined || status?.isSilent === true))
+    return undefined;
+  const census = takeCensus(servers, stated);
+  const mayBeUp = votersThatMayBeUp(servers, census);
+  const answerFor = (keys: readonly string[]): CanStop =>
+    unmodelled === undefined ? answerWithoutOneOf(keys, census, mayBeUp) : "unknown";
 
-  const headcount = headcountOf(servers, voting);
-  const votes = votesOf(serving, servers, headcount.voters, voting);
-  if (typeof votes === "string") return forAll("unknown", votes);
-  const down = asked.length - serving.length - withRole("observer").length;
-  const { sure, possible } = setsInSync(
-    votes,
-    headcount,
-    down,
-    down - votes.observers + withRole("observer").length,
+  const answers = servers.map((server) => ({
+    name: server.name,
+    canStop: server.status?.role === "standalone" ? "no" : answerFor(possibleKeysOf(server, census)),
+  }));
+  const ids = census.isByName ? [] : [...census.hosts.keys()];
+  const isOpen = answers.some(({ canStop }) => canStop === "unknown");
+  const sentences =
+    unmodelled === undefined
+      ? [
+          describeWitnesses(servers, census),
+          ...census.gaps,
+          ...(isOpen ? describeMissing(servers, census) : []),
+          ...(answers.some(({ canStop }) => canStop === "yes") ? assumptionsOf(servers, census) : []),
+        ]
+      : [`The quorums depend on ${unmodelled}, which zabcheck does not model.`];
+  return {
+    servers: answers,
+    members: ids.map((id) => ({ id: Number(id), canStop: answerFor([id]) })),
+    basis: sentences.join(" "),
+  };
+}
+
+/** The key of a server that is in no configuration. */
+const outsider = "";
+
+/** `keys` are those that the server to stop may have. */
+function answerWithoutOneOf(
+  keys: readonly string[],
+  { members, witnesses }: Census,
+  mayBeUp: readonly string[],
+): CanStop {
+  if (members.length === 0) return "unknown";
+  const quorumsAmong = (voters: readonly string[]): readonly boolean[] =>
+    keys.flatMap((key) => {
+      const others = voters.filter((voter) => voter !== key);
+      return members.map(({ groups }) => containsQuorum(groups, others));
+    });
+  if (!quorumsAmong(witnesses.map(({ key }) => key)).includes(false)) return "yes";
+  return quorumsAmong(mayBeUp).includes(true) ? "unknown" : "no";
+}
+
+/** A server that has not named its id may be a witness under another name. */
+function possibleKeysOf(server: GivenServer, { members, hosts, isByName }: Census): readonly string[] {
+  const { name, status, disk, log } = server;
+  if (isByName && (hosts.has(name) || hasRole(status))) return [name];
+  const id = status?.id ?? disk?.id ?? log?.id;
+  if (id !== undefined && !isByName) return [String(id)];
+
+  const absent = absentIn({ members, hosts });
+  const isAtHost = (address: string): boolean => shortHostOf(address) === shortHostOf(name);
+  const isAbsent = absent.some((key) => isAtHost(hosts.get(key)!));
+  if (hasRole(status) || absent.length === 0) return [...hosts.keys()];
+  // It does not serve, so it is one of the absent, unless it is a wrong port of a server that does.
+  const atHost = members.filter(
+    (member) => isAtHost(member.server.name) || isAtHost(hosts.get(member.key) ?? ""),
   );
-  const answerFor = (server: TimedServer): "yes" | "no" | "unknown" => {
-    if (!asked.includes(server)) return "unknown";
-    const key = votes.keys.get(server);
-    const survives = (set: readonly string[]): boolean =>
-      containsQuorum(
-        votes.groups,
-        set.filter((each) => each !== key),
-      );
-    if (sure.every(survives)) return "yes";
-    return possible.some(survives) ? "unknown" : "no";
-  };
-  return {
-    servers: servers.map((server) => ({ name: server.name, canStop: answerFor(server) })),
-    basis: describeBasis(serving.length, headcount, votes.areWeightsKnown),
-  };
+  const keys = [...new Set(atHost.map(({ key }) => key))];
+  return keys.length === 1 && !isAbsent ? [outsider, ...keys] : [outsider];
 }
 
-interface Votes {
-  readonly groups: VotingGroups;
-  /** The key in the groups of each voter that serves. */
-  readonly keys: ReadonlyMap<TimedServer, string>;
-  readonly observers: number;
-  readonly areWeightsKnown: boolean;
+/** The keys in the configurations for which nobody has answered. */
+function absentIn({ members, hosts }: Pick<Census, "members" | "hosts">): readonly string[] {
+  return [...hosts.keys()].filter((key) => !members.some((member) => member.key === key));
 }
 
-/** Returns a sentence if the responses show too little. */
-function votesOf(
-  serving: readonly TimedServer[],
-  all: readonly TimedServer[],
-  voters: number | undefined,
-  voting: Voting,
-): Votes | string {
-  if (voters === undefined)
-    return "Only conf, or mntr since 3.6, shows how many voters there are. Or name them with --voters.";
-  if (voters > votersMax) return `zabcheck counts at most ${votersMax} voters.`;
-  const memberships = all.flatMap(({ status, disk }) => status?.membership ?? disk?.config?.membership ?? []);
-  const membership = maxBy(memberships, ({ version }) => version);
-  const observers = membership === undefined ? 0 : membership.addresses.size - membership.participants.length;
-  if (membership !== undefined && serving.every(({ id }) => id !== undefined)) {
-    const keys = new Map(serving.map((server) => [server, String(server.id)]));
-    return { groups: membership.groups, keys, observers, areWeightsKnown: true };
-  }
-  if (membership !== undefined && voting.majority.quorum === undefined)
-    return "The votes differ, and only conf shows which server has which id.";
-  // One server may have been given twice.
-  const ids = [...new Set(serving.map(({ id, name }) => id ?? name))];
-  const keys = new Map(serving.map((server) => [server, String(ids.indexOf(server.id ?? server.name))]));
-  const groups = equalVotes(Array.from({ length: voters }, (_, at) => at));
-  return { groups, keys, observers, areWeightsKnown: membership !== undefined };
+/** The absent voters are down if the leader does not count them, or as many given servers do not serve. */
+function votersThatMayBeUp(servers: readonly GivenServer[], census: Census): readonly string[] {
+  const present = [...new Set(census.members.map(({ key }) => key))];
+  const absent = absentIn(census);
+  const leader = census.members.find(({ server }) => server.status!.role === "leader");
+  const serving = servers.filter(({ status }) => hasRole(status));
+  if (leader === undefined || serving.length > census.members.length) return [...present, ...absent];
+
+  const down = servers.filter(({ status }) => status?.role === "none" || status?.isSilent === true);
+  const followers = votersIn(leader.groups).filter((key) => key !== leader.key && present.includes(key));
+  const countsOthers = (votingFollowersOf(leader.server.status!) ?? Infinity) > followers.length;
+  return countsOthers && absent.length > down.length ? [...present, ...absent] : present;
 }
 
-/**
- * The smallest and the largest sets of voters that may be in sync. A leader counts a follower for a while after
- * it has fallen silent, and before it serves. So each server that is `down` may be in its count.
- */
-function setsInSync(
-  { groups, keys }: Votes,
-  { leader, inSync }: Headcount,
-  down: number,
-  downVoters: number,
-): { readonly sure: readonly (readonly string[])[]; readonly possible: readonly (readonly string[])[] } {
-  const allVoters = groups.flatMap((group) => Object.keys(group));
-  const seen = allVoters.filter((voter) => keys.values().some((key) => key === voter));
-  if (inSync !== undefined && inSync < seen.length) {
-    const sets = subsets(seen, inSync).filter((set) => set.includes(keys.get(leader!)!));
-    return { sure: sets.length > 0 ? sets : [[]], possible: sets };
-  }
-  const unseen = allVoters.filter((voter) => !seen.includes(voter));
-  const withUnseen = (count: number): readonly (readonly string[])[] =>
-    subsets(unseen, Math.max(0, Math.min(count, unseen.length))).map((more) => [...seen, ...more]);
-  // A server that serves has a leader.
-  const counted = inSync ?? seen.length + (leader === undefined ? 1 : 0);
-  return {
-    sure: withUnseen(counted - seen.length - down),
-    possible: withUnseen(
-      Math.min((inSync ?? Infinity) - seen.length, unseen.length - Math.max(0, downVoters)),
-    ),
-  };
+function describeWitnesses(servers: readonly GivenServer[], { members, witnesses }: Census): string {
+  const roles = servers.flatMap(({ status }) => status?.role ?? []);
+  if (roles.length === 0) return "No server answers.";
+  if (roles.includes("standalone")) return "A standalone server has nobody to take over.";
+  if (roles.every((role) => role === "none"))
+    return "No server that was asked serves, so none names its members.";
+  if (witnesses.length === 0) return "No server can be counted.";
+
+  const configurations = Map.groupBy(members, ({ groups }) => JSON.stringify(groups));
+  const counts = [...configurations.values()].map((holders) => {
+    const voters = votersIn(holders[0]!.groups);
+    const inSync = voters.filter((voter) => witnesses.some(({ key }) => key === voter)).length;
+    const whose = configurations.size === 1 ? "" : ` of ${namesOf(holders.map(({ server }) => server))}`;
+    return `${inSync} of the ${plural(voters.length, "voter")}${whose}`;
+  });
+  const summary = `In sync: ${inWords(counts)}.`;
+  return configurations.size === 1 ? summary : `${summary} A quorum is needed in each configuration.`;
 }
 
-function subsets(items: readonly string[], size: number): readonly (readonly string[])[] {
-  if (size <= 0) return [[]];
-  return items.flatMap((item, at) => subsets(items.slice(at + 1), size - 1).map((rest) => [item, ...rest]));
+/** The addresses and settings that could decide an answer. */
+function describeMissing(servers: readonly GivenServer[], census: Census): readonly string[] {
+  const { members, hosts, gaps, isByName } = census;
+  if (members.length === 0 || gaps.length > 0) return [];
+  const voters = new Set(members.flatMap(({ groups }) => votersIn(groups)));
+  const absent = absentIn(census)
+    .filter((key) => voters.has(key))
+    .map((key) => (isByName ? key : `server.${key} (${hosts.get(key)})`));
+  const sentences =
+    absent.length === 0 ? [] : [`No response names ${inWords(absent)}: give the address of each voter.`];
+
+  const refusing = servers.filter(({ status }) => status?.role === "none");
+  if (refusing.length > 0 && !servers.some(({ status }) => status?.role === "leader"))
+    sentences.push(
+      "With leaderServes=no, the leader answers only at its admin server: give its URL, and --equal-votes.",
+    );
+  const unclear = servers.filter((server) => possibleKeysOf(server, census).length > 1);
+  if (unclear.length > 0)
+    sentences.push(`${namesOf(unclear)} may be another name of a server that answers: give --stop its myid.`);
+  return sentences;
 }
 
-function describeBasis(serving: number, { inSync, voters }: Headcount, areWeightsKnown: boolean): string {
-  const counted =
-    inSync === undefined || inSync === serving ? "" : `, and the leader counts ${inSync} in sync`;
-  const weights = areWeightsKnown
-    ? ""
-    : " That assumes one vote for each, because only the four-letter word conf shows weights and groups.";
-  return `${serving} of ${voters} voters ${serving === 1 ? "answers" : "answer"} with a role${counted}.${weights}`;
+function assumptionsOf(servers: readonly GivenServer[], census: Census): readonly string[] {
+  const unnamed = servers.filter((server) => possibleKeysOf(server, census).join() === outsider);
+  const identity = `It is assumed that ${namesOf(unnamed)} ${unnamed.length === 1 ? "is" : "are"} none of the servers that answer with a role.`;
+  return [
+    ...census.assumptions,
+    ...(unnamed.length === 0 ? [] : [identity]),
+    "The others are assumed to reach each other, which no response shows.",
+  ];
 }

@@ -7,6 +7,7 @@ import { epochOf, formatLoggedZxid } from "../../../model/index.ts";
 import { sumBy } from "../../support/collections.ts";
 import { type Incarnation, type ServerEvent, describeDetails, stateOf } from "../server-logs/index.ts";
 import { initialZxid } from "../../support/zxids.ts";
+import { quietLeader } from "./leader-serves.ts";
 import { type GivenServer, type Presence, type TimedServer, isServing } from "./server.ts";
 import { bestFirst } from "./warnings.ts";
 
@@ -15,13 +16,17 @@ import { bestFirst } from "./warnings.ts";
  * server.
  */
 export function timelineOf(given: readonly GivenServer[]): readonly TimedServer[] {
-  const servers = given.map((server) => {
+  const alone = given.map((server) => {
     const { disk, status, log } = server;
     const incarnations = log?.incarnations ?? [];
     const terms = incarnations.flatMap((each) => each.terms);
     const own = { ...server, id: disk?.id ?? status?.id ?? log?.id, incarnations, terms };
     return { ...own, now: lastObservationOf(own) };
   });
+  const quiet = quietLeader(alone);
+  const servers = alone.map((server): TimedServer =>
+    server === quiet ? { ...server, now: { ...server.now, state: "serves", role: "leader" } } : server,
+  );
   // Without the leader's files, a follower shows the newest epoch.
   const [newest] = bestFirst(servers.filter(isServing), ({ now, status }) => [
     status?.role === "leader",

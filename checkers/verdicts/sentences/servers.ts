@@ -49,6 +49,7 @@ export interface ServerDetails extends Record<LogFindingKind, LogLines> {
   "without-leader": Outage & { forMs: number };
   "repeated-outages": Outage & { outages: number; sinceMs: number };
   "duplicate-id": { servers: readonly string[]; id: string };
+  "given-twice": { servers: readonly string[] };
   "standalone-server": { server: string };
   "starts-standalone": { server: string };
   "epoch-ahead": { server: string; epoch: number; others: readonly string[] };
@@ -59,6 +60,7 @@ export interface ServerDetails extends Record<LogFindingKind, LogLines> {
   "short-leader": Rewind;
   "dropped-tail": Rewind & { from: Zxid; wasLeaderEmpty: boolean };
   "mixed-log": { server: string };
+  "may-lead": { server: string };
   "repeated-epoch": Omit<Rewind, "zxid"> & { epoch: number };
   "crash-loop": Outage & { starts: number; sinceMs: number | undefined };
   gone: Outage & {
@@ -132,6 +134,8 @@ export const serverSentences: Sentences<ServerDetails> = {
   "repeated-outages": (outage) =>
     `${outage.server} stopped serving ${times(outage.outages)}${when("since", outage.sinceMs)}, more often than servers started${quoted(outage)}`,
   "duplicate-id": ({ servers, id }) => `${inWords(servers)} have the same id, ${id}`,
+  "given-twice": ({ servers }) =>
+    `${inWords(servers)} answer alike, so they are one server under two names, or copies of one server: give each server once`,
   "standalone-server": ({ server }) => `${server} runs standalone, apart from the others`,
   "starts-standalone": ({ server }) =>
     `the zoo.cfg of ${server} lists no other server, so it will start standalone, apart from the others`,
@@ -155,6 +159,8 @@ export const serverSentences: Sentences<ServerDetails> = {
     `${server} established epoch ${epoch}${when("at", timeMs)}, which had been established before, as after a quorum has lost its data`,
   "mixed-log": ({ server }) =>
     `The log of ${server} changes its myid or goes back in time, so only its last part was followed: give each log file as it is`,
+  "may-lead": ({ server }) =>
+    `${server} does not serve clients, which is right only if it leads with leaderServes=no: give all servers, and allow conf`,
   "crash-loop": (loop) =>
     `${loop.server} is in a crash loop, with ${loop.starts} starts${when("since", loop.sinceMs)}${quoted(loop)}`,
   gone(outage) {

@@ -13,6 +13,8 @@ export interface CollectedServer extends Pick<GivenServer, "disk"> {
   readonly files: string[];
   log?: ReadServerLog;
   status?: SavedStatus;
+  /** The place of its responses. Those of another place are not its own, however alike the names are. */
+  statusPlace?: string;
 }
 
 /** Finds the server to which a file belongs. */
@@ -62,7 +64,8 @@ function lastNumberIn(place: string): string | undefined {
 /** `.log.2.gz` */
 const extensions = /\.(log|out|txt|json|jsonl|srvr|stat|mntr|conf|gz)\b.*$/;
 /** `-2024-05-01` with all that follows it, or a word for the content, such as `-mntr`. */
-const dateOrContent = /[-_.]?\d{4}-\d\d-\d\d.*$|(^|[-_.])(srvr|stat|mntr|conf|previous|json)(?=$|[-_.])/g;
+const dateOrContent =
+  /[-_.]?\d{4}-\d\d-\d\d.*$|(^|[-_.])(srvr|stat|mntr|conf|voting_view|previous|json)(?=$|[-_.])/g;
 /** Names that do not tell servers apart. */
 const genericName = /^(|server|zookeeper|console|stdout|stderr|output|journal|syslog)$/;
 

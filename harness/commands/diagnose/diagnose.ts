@@ -31,6 +31,7 @@ import { writeOutput } from "../../../results/store/index.ts";
 import { type GivenFiles, gather } from "./given-files.ts";
 import { restoreCopies } from "./restore.ts";
 import { type ConnectFlags, askServers, timeoutDefaultMs } from "./running-servers.ts";
+import { type StopAnswer, answerAbout } from "./stop-answer.ts";
 import { briefDiagnosisLines, diagnosisLines } from "./text.ts";
 
 interface DiagnoseFlags extends Verbosity, ConnectFlags {
@@ -42,6 +43,7 @@ interface DiagnoseFlags extends Verbosity, ConnectFlags {
   readonly restore?: boolean;
   readonly report?: string;
   readonly voters?: readonly string[];
+  readonly equalVotes?: boolean;
   readonly serverLog?: readonly string[];
   readonly logPatterns?: string;
   readonly knownDefects?: KnownDefects;
@@ -86,8 +88,9 @@ export function defineDiagnose(command: Command): void {
     )
     .option(
       "--stop <server>",
-      "exit with 0 if this server can be stopped without losing the quorum, 1 if not, 2 if unknown",
+      "a name or a myid: exit with 0 if that server can be stopped without losing the quorum, 1 if not, 2 if unknown",
     )
+    .option("--equal-votes", "state that each voter has one vote, where no response to conf shows it")
     .option(
       "--release <version>",
       "the release that the servers will run (default: the last one in their logs, or the newest)",
@@ -176,34 +179,6 @@ async function diagnoseCommand(
   }
 }
 
-/** What `--stop` has asked. */
-interface StopAnswer {
-  readonly outcome: "holds" | "violated" | "unknown";
-  readonly sentence: string;
-}
-
-/** The server is named as in the table, by its host, or by its myid. Throws InputError unless that is one server. */
-function answerAbout(wanted: string, { overview, stopping }: Diagnosis): StopAnswer {
-  const hostOf = (name: string): string => name.replace(/^https?:\/\//, "").replace(/:\d+(\/.*)?$/, "");
-  const exact = overview.filter(({ name }) => name === wanted);
-  const found =
-    exact.length > 0
-      ? exact
-      : overview.filter(({ name, id }) => hostOf(name) === wanted || String(id) === wanted);
-  if (found.length !== 1)
-    throw new InputError(
-      `--stop ${wanted}: ${found.length === 0 ? "no server has" : "several servers have"} this name`,
-      `the servers are ${overview.map(({ name }) => name).join(", ")}`,
-    );
-  const { name } = found[0]!;
-  const canStop = stopping?.servers.find((server) => server.name === name)?.canStop;
-  if (canStop === "yes")
-    return { outcome: "holds", sentence: `${name} can be stopped without losing the quorum` };
-  if (canStop === "no")
-    return { outcome: "violated", sentence: `the ensemble would have no quorum without ${name}` };
-  return { outcome: "unknown", sentence: `the responses do not show whether ${name} can be stopped` };
-}
-
 /** If the only path names a run, it stands for the files of the run's servers, and for its history. */
 function expandRun(
   paths: readonly string[],
@@ -256,6 +231,7 @@ async function diagnoseFiles(
   const diagnosis = diagnose(files.servers, {
     ...omitUndefined({ history, damaged, voters }),
     votingGroups: flags.voters === undefined ? votingGroupsIn(history ?? []) : undefined,
+    hasEqualVotes: flags.equalVotes,
     release: flags.release,
     restores,
     clients: files.clients,
@@ -279,6 +255,8 @@ function refuseUnused(files: GivenFiles, flags: DiagnoseFlags, givenOptions: Giv
     givenOptions.refuse(["--history", "--restore"], "servers without disks", "add their data directories");
   if (files.servers.every(({ log }) => log === undefined))
     givenOptions.refuse(["--log-patterns"], "servers without logs", "add them with --server-log");
+  if (files.servers.every(({ status }) => status === undefined))
+    givenOptions.refuse(["--equal-votes"], "servers without responses", "add them, or use --connect");
   const servers = files.servers.map(({ name }) => name);
   const unknown = flags.voters?.find((name) => !servers.includes(name));
   if (unknown !== undefined)

@@ -1,18 +1,24 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import {
   type GivenServer,
   type SavedStatus,
+  hasRole,
   mergeStatuses,
+  newestCommitted,
   parseSavedStatus,
 } from "../../../checkers/index.ts";
 import { type Endpoint, type FourLetterReply, askServer } from "../../../clusters/index.ts";
-import { InputError } from "../../../model/index.ts";
+import { InputError, type Zxid } from "../../../model/index.ts";
 import { parseServers, readCredentials } from "../../run/connected.ts";
 
 /** With a hanging server, the whole command still takes under two seconds. */
 export const timeoutDefaultMs = 1500;
 
-/** These only read. An admin server knows them by the same names. */
-const words = ["srvr", "mntr", "conf"] as const;
+/** Between two questions to a server that lags. */
+const pauseMs = 100;
+
+/** These only read. An admin server knows the same names, but shows the members only for `voting_view`. */
+type Word = "srvr" | "mntr" | "conf" | "voting_view";
 
 export interface ConnectFlags {
   readonly credentials?: string | undefined;
@@ -23,30 +29,50 @@ export interface ConnectFlags {
  * Asks all servers at once for their status. An address is HOST:PORT for the four-letter words, or the URL of an
  * admin server. Throws InputError for an invalid address or file of credentials.
  */
-export function askServers(
+export async function askServers(
   addresses: string,
-  { credentials, timeout }: ConnectFlags,
+  { credentials, timeout: timeoutMs = timeoutDefaultMs }: ConnectFlags,
 ): Promise<readonly GivenServer[]> {
   const { tls } = credentials === undefined ? {} : readCredentials(credentials);
   const names = addresses.split(",").map((address) => address.trim());
   const twice = names.find((name, at) => names.indexOf(name) !== at);
   if (twice !== undefined)
     throw new InputError(`--connect: ${twice} is given twice`, "name each server once");
-  const askers = names.map((name) => askerOf(name, tls, timeout ?? timeoutDefaultMs));
+  const askers = names.map((name) => askerOf(name, tls, timeoutMs));
+
+  // The first round waits for the servers that hang, so that the answers of the second are all fresh.
+  const first = await Promise.all(askers.map(async (ask) => statusOf([await ask("srvr")])));
+  const committed = newestCommitted(first);
   return Promise.all(
     askers.map(async (ask, at) => ({
       name: names[at]!,
-      status: statusOf(await Promise.all(words.map(ask))),
+      status: first[at]!.isSilent ? first[at] : await statusAfter(committed, ask, timeoutMs),
     })),
   );
 }
 
-type Ask = (word: (typeof words)[number]) => Promise<FourLetterReply>;
+/** Waits until the server has applied `committed`, which shows that it hears from its leader. */
+async function statusAfter(committed: Zxid | undefined, ask: Ask, timeoutMs: number): Promise<SavedStatus> {
+  const words = ["srvr", "mntr", "conf", "voting_view"] as const;
+  const untilMs = performance.now() + timeoutMs;
+  for (;;) {
+    const status = statusOf(await Promise.all(words.map(ask)));
+    if (!hasRole(status) || committed === undefined || (status.zxid ?? Infinity) >= committed) return status;
+    if (performance.now() >= untilMs) return { ...status, lacks: committed };
+    await sleep(pauseMs);
+  }
+}
+
+type Ask = (word: Word) => Promise<FourLetterReply>;
 
 function askerOf(address: string, tls: Endpoint["tls"], timeoutMs: number): Ask {
   const [, scheme, authority = address, path = ""] = /^(https?):\/\/([^/]*)(\/[!-~]*)?$/.exec(address) ?? [];
   const { host, port } = parseServers(authority)[0]!;
-  if (scheme === undefined) return (word) => askServer(word, { host, port, tls, timeoutMs });
+  if (scheme === undefined)
+    return async (word) =>
+      word === "voting_view"
+        ? { answered: false, reason: "it is no four-letter word" }
+        : askServer(word, { host, port, tls, timeoutMs });
   const options = { host, port, tls: scheme === "https" ? (tls ?? {}) : undefined, timeoutMs };
   const base = path.replace(/\/$/, "") || "/commands";
   return async (word) => {

@@ -18,7 +18,7 @@ import { messageOf } from "../../../model/index.ts";
 import { LineSplitter } from "../../../model/history/index.ts";
 import { inUtf8 } from "../../../model/text.ts";
 import type { Progress } from "../../io/terminal/progress.ts";
-import { type CollectedServers, placeOfText } from "./collected-servers.ts";
+import { type CollectedServer, type CollectedServers, placeOfText } from "./collected-servers.ts";
 import { type Block, blocksIn, linesOfServer } from "./pasted-servers.ts";
 import { type FiledLog, groupRotated } from "./rotated-logs.ts";
 
@@ -164,7 +164,11 @@ function tryAddStatus(servers: CollectedServers, path: string, text: string): bo
   const status: SavedStatus | undefined = isSilent ? { isSilent } : parseSavedStatus(text);
   if (status === undefined) return false;
 
-  const server = servers.findOrAdd(placeOfText(path), status.id);
+  const place = placeOfText(path);
+  const isFree = (server: CollectedServer): boolean =>
+    (server.statusPlace ?? place) === place || place.startsWith(`${server.place}/`);
+  const server = servers.findOrAdd(place, status.id, isFree);
+  server.statusPlace = place;
   server.status = mergeStatuses([server.status ?? {}, status]);
   server.files.push(path);
   return true;

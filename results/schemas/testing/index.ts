@@ -42,6 +42,10 @@ const diagnoseOutput: z.ZodType = z.object({
   stopping: z
     .object({
       servers: z.array(z.object({ name: z.string(), canStop: z.enum(["yes", "no", "unknown"]) })),
+      members: z
+        .array(z.object({ id: z.int(), canStop: z.enum(["yes", "no", "unknown"]) }))
+        .optional()
+        .describe("the same by myid, for each server that a response names"),
       basis: z.string(),
     })
     .optional()
