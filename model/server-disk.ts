@@ -191,6 +191,15 @@ export interface SnapshotFile {
   readonly readTree?: () => ZnodeTree;
   /** Like `readTree`, for the snapshot's ACLs. */
   readonly readAcls?: () => SnapshotAcls;
+  /** Reads the znodes depth first, without keeping them. It is there however large a valid file is. */
+  readonly readSizes?: () => Iterable<ZnodeSize>;
+}
+
+/** What a znode adds to the size of a tree. */
+export interface ZnodeSize {
+  readonly path: string;
+  readonly dataBytes: number;
+  readonly ephemeralOwner: string;
 }
 
 /** The optional parts at the end of a snapshot. A server writes and expects them by its release and settings. */

@@ -234,6 +234,8 @@ export const ensembleKinds = {
   "transactions-forgotten": "data",
   /** The logs show that the ensemble has continued from less than it had. */
   "history-rewound": "data",
+  /** A server's log has only warnings and errors, so it can show no loss. */
+  "log-without-info": "conduct",
 } as const;
 
 /** In the histories of an operator's disks. */

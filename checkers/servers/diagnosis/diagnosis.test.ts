@@ -66,6 +66,10 @@ const rules: { readonly [kind in keyof typeof ensembleKinds]: readonly [Row, Row
     ["it serves again", "", { log: { 1: dies, 2: serves } }],
     ["its status says that it serves", "", { log: { 1: dies }, ...role("follower") }],
   ],
+  "log-without-info": [
+    ["only warnings", "log-without-info s1 (undecided)", { log: { 1: "WARN x" }, ...role("follower") }],
+    ["a line of the level INFO too", "", { log: { 1: "WARN x", 2: "x" }, ...role("follower") }],
+  ],
   "not-serving": [
     ["by its status", "not-serving s1", role("none")],
     ["a follower", "", role("follower")],
@@ -142,7 +146,7 @@ const rules: { readonly [kind in keyof typeof ensembleKinds]: readonly [Row, Row
     ["a warning that no pattern knows", "", { log: { 1: serves, 2: "WARN Odd" } }],
     [
       "the same, without a sign of service",
-      "not-serving s1 (undecided)",
+      "not-serving s1 (undecided), log-without-info s1 (undecided)",
       { log: { 2: "WARN Odd" } },
       role("leader"),
     ],

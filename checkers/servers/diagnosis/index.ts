@@ -30,6 +30,7 @@ import { asSeenBy, predictStart } from "./start.ts";
 import { withMoments } from "./moments.ts";
 import { summaryOf } from "./summary.ts";
 import { type TimelineEntry, entriesOf, timelineOf } from "./timeline.ts";
+import { type TreeSizes, blamesLargeTree, measureTree } from "./tree-sizes.ts";
 import { type EnsembleWarning, warningsOf } from "./warnings.ts";
 import { conclude, undecided } from "../../verdicts/conclude.ts";
 import { checkErrorSignatures, withoutRefusals } from "./error-signatures.ts";
@@ -38,6 +39,7 @@ import { declared } from "../../verdicts/checks/index.ts";
 export { nextRelease } from "./server.ts";
 export type { ServerOverview } from "./overview.ts";
 export type { TimelineEntry } from "./timeline.ts";
+export type { Subtree, TreeSizes } from "./tree-sizes.ts";
 export type { GivenServer } from "./server.ts";
 export { hostOf } from "./addresses.ts";
 export { type SavedStatus, hasRole, mergeStatuses, newestCommitted, parseSavedStatus } from "./status.ts";
@@ -56,6 +58,8 @@ export interface DiagnosisOptions extends TransactionLogOptions {
   readonly restores?: Verdict | undefined;
   /** The logs of clients. Their unusual warnings are shown, and decide nothing. */
   readonly clients?: readonly ReadServerLog[];
+  /** True to measure the tree even if nothing blames its size. That reads a snapshot once more. */
+  readonly measuresTree?: boolean;
   /** The files that could matter and were not read, each with the reason. */
   readonly unread?: readonly string[];
 }
@@ -77,6 +81,8 @@ export interface Diagnosis {
   readonly checks: readonly Verdict[];
   /** The znodes that differ, if something is wrong. */
   readonly differences: readonly string[];
+  /** The largest parts of the newest tree. Absent without a disk, and unless it was asked for or is blamed. */
+  readonly tree?: TreeSizes | undefined;
   /** The warnings and errors of the logs, the best explanation first. */
   readonly warnings: readonly EnsembleWarning[];
   /** A sentence for each unusual warning, in the order of `warnings`, and for each counted failure. Empty for a run. */
@@ -133,6 +139,7 @@ export function diagnose(givenServers: readonly GivenServer[], options: Diagnosi
     steps: steps.map((step) => ({ ...step, text: describeManualRepairStep(step) })),
     checks,
     differences: isWrong ? differingZnodes(servers) : [],
+    tree: options.measuresTree === true || servers.some(blamesLargeTree) ? measureTree(servers) : undefined,
     warnings,
     observed,
     timeline: entriesOf(servers),

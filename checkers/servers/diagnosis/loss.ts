@@ -12,11 +12,12 @@ import {
 } from "../../../model/index.ts";
 import { unknownBlame } from "../../verdicts/blame.ts";
 import { maxBy, sumBy } from "../../support/collections.ts";
-import type { Term } from "../server-logs/index.ts";
+import { names } from "../names-of.ts";
+import { type Term, lagMsMax } from "../server-logs/index.ts";
 import { type Voting, runsOf } from "../transaction-logs/index.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import { initialZxid, newestOf } from "../../support/zxids.ts";
-import { type ExaminedServer, hasOnlyMyid, lastLoggedZxid } from "./server.ts";
+import { type ExaminedServer, hasOnlyMyid, isServing, lastLoggedZxid } from "./server.ts";
 import { shortStartsOf } from "./timeline.ts";
 import { undecidedOn, verdictFromFindings, violationOn } from "./verdicts.ts";
 
@@ -27,9 +28,6 @@ type Claim = { readonly zxid: Zxid; readonly server: string; readonly isClients:
 
 const kind = "history-rewound";
 
-/** A follower may apply a commit before its leader does, but not for longer than the usual syncLimit. */
-const leaderLagMsMax = 10_000;
-
 /** A server stops reading requests when this many are open: the default of globalOutstandingLimit. */
 const openProposalsPerServerMax = 1000;
 
@@ -38,7 +36,8 @@ export function checkNothingForgotten(
   voting: Voting,
   isOfRun: boolean,
 ): Verdict {
-  const claims = servers.flatMap(({ name, terms }) => terms.flatMap((term) => claimsOf(name, term)));
+  const allClaims = servers.flatMap(({ name, terms }) => terms.flatMap((term) => claimsOf(name, term)));
+  const claims = allClaims.filter(namesTransaction);
   const tails = servers.flatMap((server) => findDroppedTails(server, servers));
   // Injected faults keep proposals open for long, and a follower that returns then drops them rightly.
   const openMax = isOfRun ? openProposalsPerServerMax * Math.max(voting.voterCount, servers.length) : 0;
@@ -51,6 +50,7 @@ export function checkNothingForgotten(
     ...findRepeatedEpochs(servers),
     ...servers.flatMap((server) => findLostCommits(server, claims)),
     ...suspiciousTails,
+    ...findForgottenEpoch(servers, allClaims, voting),
   ].map(doubtIfUntimed);
   // One loss breaks several of these invariants, on several servers.
   const clearest = all.find(({ severity }) => severity === "violation") ?? all[0];
@@ -64,7 +64,7 @@ export function checkNothingForgotten(
   };
   return verdictFromFindings({
     name: "nothing-forgotten",
-    findings: clearest === undefined ? [] : [clearest],
+    findings: clearest === undefined ? findLogsWithoutInfo(servers) : [clearest],
     coverage: { examined: claims.length, skipped: 0 },
     tolerated: clearest === undefined ? tolerated : {},
     detailIfHolds: "no log names a committed zxid that the servers lacked later",
@@ -84,8 +84,19 @@ function claimsOf(server: string, { service, baseZxid, snapshotZxid, refusal }: 
     { server, zxid: served, isClients: false },
     { server, zxid: refusal?.seen ?? initialZxid, isClients: true },
   ];
-  // The start of an epoch names no transaction.
-  return claims.filter(({ zxid }) => counterOf(zxid) > 0);
+  return claims.filter(({ zxid }) => zxid !== initialZxid);
+}
+
+/** A zxid with the counter 0 only proves that its epoch was established. */
+function namesTransaction({ zxid }: Claim): boolean {
+  return counterOf(zxid) > 0;
+}
+
+function findLogsWithoutInfo(servers: readonly ExaminedServer[]): readonly Finding[] {
+  const lacking = names(servers.filter(({ log }) => log?.lacksInfo === true));
+  return lacking.length === 0
+    ? []
+    : [undecidedOn(lacking, { kind: "log-without-info", details: { servers: lacking } })];
 }
 
 function isInCharge({ role }: Term): boolean {
@@ -98,13 +109,7 @@ function findMissingNow(
   claims: readonly Claim[],
   voting: Voting,
 ): readonly Finding[] {
-  // A log may have been copied after its disk, but it cannot be ahead of a disk that has nothing.
-  const zxids = servers.flatMap((server) => [
-    server.newestZxid,
-    server.status?.zxid,
-    hasOnlyMyid(server) ? undefined : lastLoggedZxid(server),
-  ]);
-  const newest = newestOf(zxids.filter((zxid) => zxid !== undefined));
+  const newest = newestNow(servers);
   const claim = maxBy(claims, ({ zxid }) => zxid);
   if (claim === undefined || claim.zxid <= newest) return [];
 
@@ -125,6 +130,52 @@ function findMissingNow(
       blame: unknownBlame,
       events: [],
       zxid: claim.zxid,
+    },
+  ];
+}
+
+function newestNow(servers: readonly ExaminedServer[]): Zxid {
+  // A log may have been copied after its disk, but it cannot be ahead of a disk that has nothing.
+  const zxids = servers.flatMap((server) => [
+    server.newestZxid,
+    server.status?.zxid,
+    hasOnlyMyid(server) ? undefined : lastLoggedZxid(server),
+  ]);
+  return newestOf(zxids.filter((zxid) => zxid !== undefined));
+}
+
+/** Some server is in each epoch that was established, or in a later one. Its zxid shows that only after a write. */
+function findForgottenEpoch(
+  servers: readonly ExaminedServer[],
+  claims: readonly Claim[],
+  voting: Voting,
+): readonly Finding[] {
+  const claim = maxBy(claims, ({ zxid }) => zxid);
+  if (claim === undefined || namesTransaction(claim)) return [];
+  const newest = newestNow(servers);
+  const epochs = servers.flatMap(({ now, disk }) => [now.epoch ?? 0, disk?.currentEpoch?.epoch ?? 0]);
+  if (epochOf(claim.zxid) <= Math.max(epochOf(newest), ...epochs)) return [];
+
+  // Not every release logs the epoch that a server joins. The leader's is the newest, if we have it.
+  const hasLeader = servers.some(
+    (server) => isServing(server) && server.now.role === "leader" && server.now.epoch,
+  );
+  if (!hasLeader && servers.some(({ now, terms }) => now.epoch === undefined && terms.at(-1)?.election))
+    return [];
+
+  const withEpochs = servers.filter(({ disk }) => disk?.currentEpoch !== undefined);
+  const refusesForLong = ({ refusal }: Term): boolean =>
+    refusal?.seen === claim.zxid && refusal.forMs > lagMsMax;
+  const isProven =
+    (voting.isQuorum(withEpochs) && (voting.isKnown || withEpochs.length > 1)) ||
+    (servers.length > 2 && servers.every(({ terms }) => terms.some(refusesForLong)));
+  return [
+    {
+      kind: "transactions-forgotten",
+      details: { case: "epoch-forgotten", claim, newest, isProven },
+      severity: isProven ? "violation" : "undecided",
+      blame: unknownBlame,
+      events: [],
     },
   ];
 }
@@ -189,11 +240,11 @@ function findLostCommits(server: ExaminedServer, allClaims: readonly Claim[]): r
     if (service && claim && baseZxid !== undefined && baseZxid < claim.zxid)
       return lost(claim, baseZxid, service.timeMs);
 
-    const own = claimsOf(name, term);
+    const own = claimsOf(name, term).filter(namesTransaction);
     const ofClient = own.find(({ isClients }) => isClients);
     if (refusal && ofClient && isInCharge(term)) {
       // A client of a later epoch only shows that this leader is deposed.
-      const isLasting = refusal.forMs > leaderLagMsMax && epochOf(refusal.seen) === epochOf(refusal.own);
+      const isLasting = refusal.forMs > lagMsMax && epochOf(refusal.seen) === epochOf(refusal.own);
       if (term.role === "standalone" || isLasting) return lost(ofClient, refusal.own, refusal.timeMs);
     }
     served = own.find(({ isClients }) => !isClients) ?? served;

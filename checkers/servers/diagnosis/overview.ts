@@ -64,7 +64,7 @@ function startColumnsOf(server: ExaminedServer): Pick<ServerOverview, "starts" |
 }
 
 /** The tree with which a server starts; undefined if it does not start, or if its files are too large. */
-function treeAtStart({ disk, start }: ExaminedServer): ZnodeTree | undefined {
+export function treeAtStart({ disk, start }: ExaminedServer): ZnodeTree | undefined {
   if (disk === undefined || start?.starts !== "yes") return undefined;
   const snapshotZxid = start.snapshot?.zxid ?? initialZxid;
   if (!isDecodedAfter(disk, snapshotZxid)) return undefined;

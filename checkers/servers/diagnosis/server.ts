@@ -7,7 +7,14 @@ import {
   defaultRelease,
   makeZxid,
 } from "../../../model/index.ts";
-import type { Incarnation, LoggedState, ReadServerLog, Setback, Term } from "../server-logs/index.ts";
+import {
+  type Incarnation,
+  type LoggedState,
+  type ReadServerLog,
+  type Setback,
+  type Term,
+  refusalsByChanceMax,
+} from "../server-logs/index.ts";
 import { runsOf } from "../transaction-logs/index.ts";
 import { initialZxid, newestOf } from "../../support/zxids.ts";
 import type { SavedStatus } from "./status.ts";
@@ -58,17 +65,21 @@ export function isServing({ now }: TimedServer): boolean {
   return now.state === "serves";
 }
 
-/** A scanner or a misconfigured client can be refused this often by a healthy server. */
-const refusalsByChanceMax = 2;
-
 /** Why a server that has a role may still be of no use to its clients. */
 export function doubtAbout({ now }: TimedServer): Setback | undefined {
-  return now.setbacks.find(({ kind, count }) => kind === "jvm-error" || count > refusalsByChanceMax);
+  return now.setbacks.find(
+    ({ kind, count }) => kind === "jvm-error" || kind === "other-output" || count > refusalsByChanceMax,
+  );
+}
+
+/** A log without INFO may have left out that the server has lost its leader since. */
+export function isSeenToServe(server: TimedServer): boolean {
+  return isServing(server) && (server.status?.role !== undefined || server.log?.lacksInfo !== true);
 }
 
 /** It has a role, and no later evidence speaks against its service. */
 export function isServingClients(server: TimedServer): boolean {
-  return isServing(server) && doubtAbout(server) === undefined;
+  return isSeenToServe(server) && doubtAbout(server) === undefined;
 }
 
 /** The last zxid that its log names as its own. */

@@ -4,7 +4,7 @@ import { type Setback, isUnusual, warningKinds } from "../server-logs/index.ts";
 import type { Voting } from "../transaction-logs/index.ts";
 import type { DetailsOf } from "../../verdicts/sentences/index.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
-import { type TimedServer, doubtAbout, isServing } from "./server.ts";
+import { type TimedServer, doubtAbout, isSeenToServe, isServing } from "./server.ts";
 import { serverCoverage, undecidedOn, verdictFromFindings, violationOn } from "./verdicts.ts";
 import { brokenLinksOf, stoppedTargetsIn } from "./links.ts";
 import { voterCountIn, votingFollowersOf } from "./status.ts";
@@ -54,6 +54,7 @@ export function checkServes(
     ({ name }) => !findings.some(({ blame }) => blamedServers(blame).includes(name)),
   );
   const missingVoters = findMissingVoters(servers, voting);
+  const seen = serving.filter(isSeenToServe);
   const withoutLoop = servers.filter((server) => loopOf(server) === undefined);
   return verdictFromFindings({
     name: "serves",
@@ -62,7 +63,7 @@ export function checkServes(
         ? [...findings, ...missingVoters]
         : [...findings, ...missingVoters, ...findLostLearners(servers)],
     coverage: serverCoverage(
-      new Set([...names(serving), ...findings.flatMap(({ blame }) => blamedServers(blame))]).size,
+      new Set([...names(seen), ...findings.flatMap(({ blame }) => blamedServers(blame))]).size,
       servers,
     ),
     tolerated: {
@@ -77,7 +78,7 @@ export function checkServes(
             ({ count }) => count,
           ),
     },
-    detailIfHolds: `${namesOf(serving)} served when last seen`,
+    detailIfHolds: `${namesOf(seen)} served when last seen`,
   });
 }
 
@@ -271,13 +272,19 @@ function findMissingVoters(servers: readonly TimedServer[], voting: Voting): rea
   return [{ kind, details, severity: "violation", blame: unknownBlame, events: [] }];
 }
 
-function reportSetback(server: string, setback: Setback): Finding {
-  const { count, sinceMs, quote: reason } = setback;
-  const details =
-    setback.kind === "jvm-error"
-      ? ({ case: "no-service-after-error", server, reason, sinceMs } as const)
-      : ({ case: "refuses-clients", server, reason, count, sinceMs } as const);
-  return undecidedOn([server], { kind, details });
+const caseOfSetback = {
+  "refused-clients": "refuses-clients",
+  "not-running": "refuses-clients",
+  "lasting-refusal": "keeps-refusing",
+  "jvm-error": "no-service-after-error",
+  "other-output": "ends-with-error",
+} as const;
+
+function reportSetback(server: string, { kind: setback, count, sinceMs, quote: reason }: Setback): Finding {
+  return undecidedOn([server], {
+    kind,
+    details: { case: caseOfSetback[setback], server, reason, count, sinceMs },
+  });
 }
 
 /** The broken links, and the warning that best explains the rest. Another server may have logged that. */
@@ -286,8 +293,20 @@ function outageOf(timed: TimedServer, all: readonly TimedServer[]): DetailsOf<"n
   const warning = explanationFor(timed, all);
   const loggedBy = warning?.server === server ? undefined : warning?.server;
   const links = brokenLinksOf(timed, all);
-  if (links.length === 0)
-    return { server, reason: warning?.quote ?? now.reason ?? describeRefusal(timed), loggedBy };
+  const output = timed.incarnations.at(-1)?.lastOutput;
+  // What came last is the best candidate, unless the server has thrown an exception of its own.
+  if (
+    output?.isError &&
+    !(warning?.hasException && warning.kind === "unusual") &&
+    (links.length === 0 || output.isForeign)
+  )
+    return { server, reason: now.state === "has failed" ? `${output.quote} (${now.reason})` : output.quote };
+  if (links.length === 0) {
+    const reason = warning?.quote ?? now.reason ?? describeRefusal(timed);
+    const isStarting = now.state === "unknown" || now.state === "starts" || now.state === "has failed";
+    const lastLine = isStarting && warning === undefined ? output?.quote : undefined;
+    return { server, reason, loggedBy, lastLine };
+  }
 
   const isQuoted = links.some((link) => "error" in link && link.error && warning?.quote.includes(link.error));
   const saysMore = warning?.kind === "unusual" && warning.isOfQuorum && !isQuoted;

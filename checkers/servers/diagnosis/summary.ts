@@ -101,7 +101,8 @@ function firstInOrder(checks: readonly Verdict[], order: readonly string[]): Ver
 
 function hasReason({ details }: Finding): boolean {
   return (
-    details?.["reason"] !== undefined || details?.["links"] !== undefined || details?.["case"] === "stopped"
+    (details?.["reason"] ?? details?.["links"] ?? details?.["lastLine"]) !== undefined ||
+    details?.["case"] === "stopped"
   );
 }
 

@@ -5,7 +5,13 @@
  */
 import { epochOf, formatLoggedZxid } from "../../../model/index.ts";
 import { sumBy } from "../../support/collections.ts";
-import { type Incarnation, type ServerEvent, describeDetails, stateOf } from "../server-logs/index.ts";
+import {
+  type Incarnation,
+  type ServerEvent,
+  type Setback,
+  describeDetails,
+  stateOf,
+} from "../server-logs/index.ts";
 import { initialZxid } from "../../support/zxids.ts";
 import { quietLeader } from "./leader-serves.ts";
 import { type GivenServer, type Presence, type TimedServer, isServing } from "./server.ts";
@@ -45,8 +51,11 @@ function lastObservationOf({ incarnations, terms, log, disk, status }: Omit<Time
   const attempts = terms.slice(terms.findLastIndex(({ service }) => service !== undefined) + 1);
   const firstAttempt = attempts.find((each) => last.terms.includes(each));
   const epochs = [term?.epoch, status?.zxid && epochOf(status.zxid)];
+  const state = stateOf(last);
+  const output =
+    state === "serves" && last.lastOutput?.isError && last.lastOutput.isForeign ? [last.lastOutput] : [];
   const logged = {
-    state: stateOf(last),
+    state,
     role: term?.role,
     // A follower's zxid stays in the old epoch until the first write, so alone it proves nothing.
     epoch:
@@ -56,11 +65,21 @@ function lastObservationOf({ incarnations, terms, log, disk, status }: Omit<Time
     sinceMs: (last.end ?? term?.service ?? firstAttempt?.election ?? last.start)?.timeMs,
     reason: last.end?.reason ?? attempts.findLast(({ failure }) => failure !== undefined)?.failure,
     failedJoins: sumBy(attempts, ({ failedJoins }) => failedJoins),
-    setbacks: last.setbacks?.all ?? [],
+    setbacks: [
+      ...(last.setbacks?.all ?? []),
+      ...output.map(({ quote, timeMs }): Setback => ({
+        kind: "other-output",
+        count: 1,
+        sinceMs: timeMs,
+        quote,
+      })),
+    ],
   };
   if (status?.role !== undefined && status.role !== "none") {
     // A response to srvr needs neither a session nor TLS, so it says nothing about refused clients.
-    const setbacks = logged.setbacks.filter(({ kind }) => kind === "refused-clients");
+    const setbacks = logged.setbacks.filter(
+      ({ kind }) => kind === "refused-clients" || kind === "lasting-refusal",
+    );
     return { ...logged, state: "serves", role: status.role, setbacks };
   }
   if (status?.role === "none")

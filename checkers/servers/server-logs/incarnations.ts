@@ -5,7 +5,15 @@
 import { type LoadingSettings, type Zxid, epochOf, firstInEpochOf } from "../../../model/index.ts";
 import { initialZxid } from "../../support/zxids.ts";
 import { Contacts, isAboutContact } from "./contacts.ts";
-import { type LoggedRefusal, type ParsedEntry, type Said, type Statement, isStart } from "./lines/index.ts";
+import {
+  type LoggedRefusal,
+  type OtherOutput,
+  type ParsedEntry,
+  type Said,
+  type Statement,
+  isStart,
+  lastOutputAfter,
+} from "./lines/index.ts";
 import { type ServerEvent, voteOfObserver } from "./server-events.ts";
 import { Setbacks, isJvmError } from "./setbacks.ts";
 
@@ -27,6 +35,7 @@ export interface Incarnation {
   /** True while the last step of its start is that it has bound its port. 3.4 logs nothing after that. */
   hasBoundPort?: boolean;
   readonly setbacks: Setbacks;
+  lastOutput?: OtherOutput | undefined;
 }
 
 interface End extends Moment {
@@ -125,6 +134,7 @@ export class IncarnationReader {
     if (isStart(says) || isLateSign) this.#readStart(entry);
     else this.#readState(entry);
     this.#readEnd(entry);
+    this.current.lastOutput = lastOutputAfter(this.current.lastOutput, entry);
     if (says.bindsPort || says.readsSnapshot) this.current.hasBoundPort = says.bindsPort !== undefined;
     this.current.setbacks.read(entry, this.#isStandalone ? undefined : this.id, this.#isStandalone);
     for (const event of events) this.#readEvent(event);

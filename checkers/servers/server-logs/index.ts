@@ -4,6 +4,8 @@ export {
   type LogPattern,
   type LoggedRefusal,
   knownMessages,
+  namesClientClass,
+  namesServerClass,
   outlineOf,
   preventsStart,
   warningKinds,
@@ -27,5 +29,6 @@ export { type ServerEvent, type ServerEventKind, type ZxidRange, describeDetails
 export { type WarningGroup, isUnusual } from "./warning-groups.ts";
 export { type Incarnation, type LoggedState, type Term, stateOf } from "./incarnations.ts";
 export type { Contact } from "./contacts.ts";
+export { lagMsMax, refusalsByChanceMax } from "./lasting-refusal.ts";
 export type { Setback } from "./setbacks.ts";
 export { type Complaint, recurrenceMsMax } from "./complaint-table.ts";

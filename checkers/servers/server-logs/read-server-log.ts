@@ -7,11 +7,12 @@ import { Complaints, type Explains, type IsQuiet } from "./complaints.ts";
 import { ExceptionCounts } from "./exception-counts.ts";
 import { EmbeddedEvents, type ServerEvent, ZookeeperEvents } from "./server-events.ts";
 import { type Incarnation, IncarnationReader, stateOf } from "./incarnations.ts";
-import { type Cause, LogEntries, type LogPattern, type Said, entryParser } from "./lines/index.ts";
+import { type Cause, LogEntries, type LogPattern, entryParser } from "./lines/index.ts";
 import type { LoggedTrigger } from "./triggers.ts";
 import { type WarningGroup, WarningGroups } from "./warning-groups.ts";
 import type { Tolerated } from "../../verdicts/tolerances/index.ts";
 import { createTriggerDetectors } from "./detectors.ts";
+import { Writers } from "./writers.ts";
 
 export interface ReadServerLog {
   readonly server: string;
@@ -38,6 +39,12 @@ export interface ReadServerLog {
   readonly settings?: LoadingSettings;
   /** True if a client has written it, and no server. */
   readonly isOfClient?: boolean;
+  /** True if any line is a server's, by its message or its class. */
+  readonly isOfServer?: boolean;
+  /** True if it has only warnings and errors, at least since some start. */
+  readonly lacksInfo?: boolean;
+  /** True if it has an error that a large tree often causes. */
+  readonly suggestsLargeTree?: boolean;
   readonly ordinary: ReadonlyMap<Cause, number>;
   readonly tolerated?: Tolerated;
 }
@@ -99,13 +106,13 @@ export async function readServerLines(
   const warnings = new WarningGroups();
   const exceptions = new ExceptionCounts();
   const parseEntry = entryParser(patterns);
-  let hasClientLines = false;
-  let hasServerLines = false;
+  const writers = new Writers();
+  let suggestsLargeTree = false;
   const entries = new LogEntries((text) => {
     const entry = parseEntry(text);
     if (entry === undefined) return;
-    hasClientLines ||= entry.says.ofClient !== undefined;
-    hasServerLines ||= isOfServer(entry.says);
+    writers.read(entry);
+    suggestsLargeTree ||= [entry, ...entry.exceptions].some(({ says }) => says.suggestsLargeTree);
     const reported = events.read(entry);
     for (const detector of detectors) detector.read(entry, reported);
     lives.read(entry, reported);
@@ -114,7 +121,10 @@ export async function readServerLines(
     complaints.read(entry, stateOf(lives.current) === "serves");
   }, isUntimed);
 
-  for await (const line of lines) entries.write(line);
+  for await (const line of lines) {
+    writers.readLine(line);
+    entries.write(line);
+  }
   entries.end();
   complaints.end();
   if (!entries.hasEntries && !isUntimed) return undefined;
@@ -131,20 +141,13 @@ export async function readServerLines(
     complaints: complaints.all,
     warnings: warnings.all,
     exceptions: exceptions.all,
-    isOfClient: hasClientLines && !hasServerLines,
+    isOfClient: writers.hasClient && !writers.hasServer,
+    isOfServer: writers.hasServer,
+    lacksInfo: writers.lacksInfo,
+    suggestsLargeTree,
     ordinary: complaints.ordinary,
     ...complaints.tolerated.field,
   };
-}
-
-/** A process such as Solr can be both a client and a server. */
-function isOfServer(says: Said): boolean {
-  const { release, startsPeer, election, peerState, createsLog, writesSnapshot } = says;
-  const ofSessions = says.sessionEstablished ?? says.sessionActivity;
-  return (
-    (release ?? startsPeer ?? election ?? peerState ?? createsLog ?? writesSnapshot ?? ofSessions) !==
-    undefined
-  );
 }
 
 async function readEmbeddedLines(

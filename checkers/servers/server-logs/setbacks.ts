@@ -1,13 +1,21 @@
-import type { ParsedEntry, Said } from "./lines/index.ts";
+import { type RefusalStreak, extendStreak, isLasting } from "./lasting-refusal.ts";
+import { type ParsedEntry, type Said, shortened } from "./lines/index.ts";
 
 /**
  * What speaks against a server's service:
  *
  *     refused-clients   it could not accept their connections, or their handshakes failed
+ *     lasting-refusal   it keeps refusing some clients, even if it admits others
  *     not-running       it told them that it does not serve
  *     jvm-error         a thread met a java.lang.Error
+ *     other-output      its log ends with an error of another program, such as its start script
  */
-export type SetbackKind = "refused-clients" | "not-running" | "jvm-error";
+export type SetbackKind =
+  | "refused-clients"
+  | "lasting-refusal"
+  | "not-running"
+  | "jvm-error"
+  | "other-output";
 
 /** The setbacks of one kind since the last evidence of service. */
 export interface Setback {
@@ -25,27 +33,41 @@ const startupMsMax = 5000;
 /** Follows what one process has logged against its service, since its latest evidence for it. */
 export class Setbacks {
   readonly #byKind = new Map<SetbackKind, Setback>();
+  /** By whether the clients were ahead of the server. */
+  readonly #streaks = new Map<boolean, RefusalStreak>();
   #serviceMs: number | undefined;
+  #lastMs: number | undefined;
 
   get all(): readonly Setback[] {
-    return [...this.#byKind.values()];
+    const lasting = [...this.#streaks.values()]
+      .filter((streak) => isLasting(streak, this.#lastMs))
+      .map(({ count, sinceMs, quote }): Setback => ({ kind: "lasting-refusal", count, sinceMs, quote }));
+    return [...this.#byKind.values(), ...lasting];
   }
 
   /** It has finished its start, or joined a leader. */
   beginService(timeMs: number | undefined): void {
     this.#serviceMs = timeMs;
     this.#byKind.clear();
+    this.#streaks.clear();
   }
 
   /** `id` is its myid. Since 3.6 a standalone server logs no session, so its writes stand for them. */
   read(entry: ParsedEntry, id: number | undefined, isStandalone: boolean): void {
     if (admitsClient(entry.says, id) || (isStandalone && entry.says.createsLog)) this.#byKind.clear();
+    this.#lastMs = entry.timeMs ?? this.#lastMs;
+    const reached = (entry.says.writesSnapshot ?? entry.says.createsLog)?.zxid ?? -1;
+    if (reached >= (this.#streaks.get(true)?.seen ?? Infinity)) this.#streaks.delete(true);
+    if (entry.says.clientAhead && entry.message.userPattern?.verdict !== "holds")
+      this.#streaks.set(true, extendStreak(this.#streaks.get(true), entry, shortened(entry.message.quote)));
     const kind = this.#kindOf(entry);
     if (kind === undefined) return;
     const { count = 0, sinceMs = entry.timeMs } = this.#byKind.get(kind) ?? {};
     const error = entry.exceptions.findIndex(({ says }) => says.jvmError);
     const { quote } = entry.warnings[Math.max(0, error)] ?? entry.message;
     this.#byKind.set(kind, { kind, count: count + 1, sinceMs, quote });
+    if (kind === "refused-clients")
+      this.#streaks.set(false, extendStreak(this.#streaks.get(false), entry, quote));
   }
 
   #kindOf(entry: ParsedEntry): SetbackKind | undefined {

@@ -1,7 +1,7 @@
 import { serverDefects } from "../../../model/defects/index.ts";
 import type { LogFindingKind } from "../../../model/index.ts";
 import { inWords } from "../../../model/plural.ts";
-import { type Zxid, formatLoggedZxid } from "../../../model/zxid.ts";
+import { type Zxid, epochOf, formatLoggedZxid } from "../../../model/zxid.ts";
 import { type BrokenLink, describeLink } from "./links.ts";
 import { type Sentences, fileName } from "./words.ts";
 
@@ -27,6 +27,8 @@ type Outage = {
   links?: readonly BrokenLink[];
   reason?: string | undefined;
   loggedBy?: string | undefined;
+  /** What another program has last written to the log of a server that has not started. */
+  lastLine?: string | undefined;
 };
 
 /** A zxid in a server's log: one that a client had seen, or its own. */
@@ -44,6 +46,8 @@ export interface ServerDetails extends Record<LogFindingKind, LogLines> {
   "no-sign-of-service": Outage;
   "unfinished-start": Outage;
   "refuses-clients": Outage & { count: number; sinceMs: number | undefined };
+  "keeps-refusing": Outage & { count: number; sinceMs: number | undefined };
+  "ends-with-error": Outage;
   "no-service-after-error": Outage & { sinceMs: number | undefined };
   "cannot-join": Outage & { failedJoins: number };
   "without-leader": Outage & { forMs: number };
@@ -56,6 +60,8 @@ export interface ServerDetails extends Record<LogFindingKind, LogLines> {
   "split-brain": { servers: readonly string[] };
   "configurations-differ": { groups: readonly { servers: readonly string[]; voters: string }[] };
   "transactions-forgotten": { claim: ZxidClaim; newest: Zxid; isProven: boolean };
+  "epoch-forgotten": { claim: ZxidClaim; newest: Zxid; isProven: boolean };
+  "log-without-info": { servers: readonly string[] };
   "history-rewound": Rewind & { claim: ZxidClaim };
   "short-leader": Rewind;
   "dropped-tail": Rewind & { from: Zxid; wasLeaderEmpty: boolean };
@@ -125,6 +131,10 @@ export const serverSentences: Sentences<ServerDetails> = {
     `${outage.server} has not finished its start at the end of its log${quoted(outage)}`,
   "refuses-clients": (outage) =>
     `${outage.server} has refused clients ${times(outage.count)}${when("since", outage.sinceMs)}, and shows no new session${quoted(outage)}`,
+  "keeps-refusing": (outage) =>
+    `${outage.server} keeps refusing clients, ${times(outage.count)}${when("since", outage.sinceMs)}${quoted(outage)}`,
+  "ends-with-error": (outage) =>
+    `${outage.server} served, but its log ends with an error of another program${quoted(outage)}`,
   "no-service-after-error": (outage) =>
     `${outage.server} shows no new session after an error${when("at", outage.sinceMs)}${quoted(outage)}`,
   "cannot-join": (outage) =>
@@ -149,6 +159,12 @@ export const serverSentences: Sentences<ServerDetails> = {
     isProven
       ? `Transactions were lost: ${describeClaim(claim)}, and no server has more than ${formatLoggedZxid(newest)}`
       : `${describeClaim(claim)}, and the given files end at ${formatLoggedZxid(newest)}; another server may have the rest`,
+  "epoch-forgotten": ({ claim, newest, isProven }) =>
+    isProven
+      ? `Epoch ${epochOf(claim.zxid)} was lost: ${describeClaim(claim)}, and no server has more than ${formatLoggedZxid(newest)}`
+      : `${describeClaim(claim)}, and the given files end before that epoch; another server may have it`,
+  "log-without-info": ({ servers }) =>
+    `${servers.length === 1 ? "the log" : "the logs"} of ${inWords(servers)} ${servers.length === 1 ? "lacks" : "lack"} ZooKeeper's lines of the level INFO, which alone show a loss of data or a dead follower`,
   "history-rewound": ({ server, claim, zxid, timeMs }) =>
     `Transactions were lost${when("by", timeMs)}: ${server} served only ${formatLoggedZxid(zxid)}, but ${describeClaim(claim)}`,
   "short-leader": ({ server, zxid, timeMs }) =>
@@ -232,7 +248,7 @@ function causeFirst(outage: Outage, predicate: string): string {
   return `${cause[0]!.toUpperCase()}${cause.slice(1)}. So ${server} does not serve`;
 }
 
-function quoted({ server, id, links = [], reason, loggedBy }: Outage): string {
+function quoted({ server, id, links = [], reason, loggedBy, lastLine }: Outage): string {
   if (links.length > 0) {
     const name = id === undefined ? server : `server ${id}`;
     const clauses = links.map((link, at) =>
@@ -241,6 +257,8 @@ function quoted({ server, id, links = [], reason, loggedBy }: Outage): string {
     if (reason !== undefined) clauses.push(`${loggedBy ?? "it"} logs: ${reason}`);
     return `: ${clauses.join("; ")}`;
   }
+  if (lastLine !== undefined)
+    return `${reason === undefined ? "" : `: ${reason}`}; its last output is: ${lastLine}`;
   if (reason === undefined) return "";
   return loggedBy === undefined ? `: ${reason}` : `, and ${loggedBy} logs: ${reason}`;
 }

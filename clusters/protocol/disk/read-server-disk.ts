@@ -34,7 +34,13 @@ import {
   unrenamedSnapshotName,
 } from "./server-folders.ts";
 import { unpackSnappyStream } from "./snappy.ts";
-import { InvalidSnapshotEnd, readSnapshot, readSnapshotAcls, readSnapshotTree } from "./snapshot-reader.ts";
+import {
+  InvalidSnapshotEnd,
+  readSnapshot,
+  readSnapshotAcls,
+  readSnapshotSizes,
+  readSnapshotTree,
+} from "./snapshot-reader.ts";
 
 export interface ServerDiskOptions extends LogReaderOptions {
   /** The size limit for an uncompressed file or snapshot. Larger ones count as unread. 1 GiB by default. */
@@ -285,7 +291,7 @@ function readSnapshotFile(path: string, zxid: Zxid, options: ServerDiskOptions):
     options.onFile?.(path, size);
     if (isSkippedSnapshot(path)) return skippedSnapshot(blank, read);
 
-    const snapshot = { ...blank, ...readSnapshot(read()) };
+    const snapshot = { ...blank, ...readSnapshot(read()), readSizes: () => readSnapshotSizes(read()) };
     if (snapshot.nodes > (options.nodesMax ?? Infinity)) return snapshot;
     return {
       ...snapshot,

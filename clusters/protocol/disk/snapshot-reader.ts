@@ -9,6 +9,7 @@ import {
   openAcl,
   type SnapshotAcls,
   type SnapshotFile,
+  type ZnodeSize,
   ZnodeTree,
   type Zxid,
 } from "../../../model/index.ts";
@@ -164,6 +165,14 @@ export function readSnapshotAcls(bytes: Buffer): SnapshotAcls {
   const idByPath = new Map<string, number>();
   for (const [path, , id] of readNodes(reader, table)) idByPath.set(path, id);
   return { table, idByPath };
+}
+
+/** The znodes in a snapshot's uncompressed bytes, in their order. Throws ProtocolError like readSnapshot. */
+export function* readSnapshotSizes(bytes: Buffer): Generator<ZnodeSize> {
+  const reader = afterHeader(bytes);
+  readSessions(reader);
+  for (const [path, { ephemeralOwner }, , dataBytes] of readNodes(reader, readAclTable(reader)))
+    yield { path, dataBytes, ephemeralOwner };
 }
 
 function afterHeader(bytes: Buffer): JuteReader {

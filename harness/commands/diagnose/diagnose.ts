@@ -233,6 +233,7 @@ async function diagnoseFiles(
     votingGroups: flags.voters === undefined ? votingGroupsIn(history ?? []) : undefined,
     hasEqualVotes: flags.equalVotes,
     release: flags.release,
+    measuresTree: Boolean(flags.verbose ?? flags.timeline ?? flags.json ?? flags.report),
     restores,
     clients: files.clients,
     injectedFaults,

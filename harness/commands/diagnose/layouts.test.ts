@@ -93,7 +93,7 @@ describe("broken ensembles", () => {
     ["02-strimzi-layout", 2, /digest/i],
     ["03-never-joins", 1, /does not serve, and has failed \d+ times/],
     ["03-port-in-use", 1, /ended with an error.*Address already in use/],
-    ["04-clients-saw-more", 1, /^All servers serve, but transactions were lost: .* 7:81 \(0x700000051\)/],
+    ["04-clients-saw-more", 1, /^Transactions were lost: .* 7:81 \(0x700000051\)/],
     ["05-upgrade-without-snapshot", 1, /Possible causes: an upgrade from 3\.4.*ZOOKEEPER-3056/],
     ["06-epoch-above-2-million", 2, /^.*zabcheck cannot decode/],
     ["07-logs-alone", 0, /^The given files show nothing wrong, but no disk was given/],
@@ -124,8 +124,6 @@ describe("broken ensembles", () => {
       ]);
     expect(await main(["diagnose", "--verbose", root, "--report", join(root, "page.html")])).toBe(1);
     expect(stdout).toContain(`report: ${join(root, "page.html")}`);
-    expect(readFileSync(join(root, "page.html"), "utf8")).toContain(
-      "but transactions were lost: zk1 refused",
-    );
+    expect(readFileSync(join(root, "page.html"), "utf8")).toContain("Transactions were lost: zk1 refused");
   });
 });

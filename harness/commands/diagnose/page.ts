@@ -11,6 +11,7 @@ import {
   warningColumns,
   warningRows,
 } from "./text.ts";
+import { describeTree, treeTables } from "./tree-tables.ts";
 
 /** A browser is slow with longer tables. */
 const eventsMax = 5000;
@@ -23,10 +24,13 @@ const addDisks =
  * first transaction.
  */
 export function diagnosisPage(diagnosis: Diagnosis, servers: readonly GivenServer[], title: string): string {
-  const { summary, checks, remedies, differences, timeline } = diagnosis;
+  const { summary, checks, remedies, differences, timeline, tree } = diagnosis;
   const [columns = [], ...rows] = serverTable(diagnosis);
   const tables = [
     { name: "Znodes that differ", summary: "", columns: ["znode"], rows: differences.map((line) => [line]) },
+    ...(tree === undefined
+      ? []
+      : treeTables(tree).map((table) => ({ ...table, summary: `${describeTree(tree)}.` }))),
     { name: "Warnings", summary: "", columns: warningColumns, rows: warningRows(diagnosis.warnings) },
     {
       name: "Timeline",

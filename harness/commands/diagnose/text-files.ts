@@ -8,6 +8,8 @@ import {
   guessHead,
   hasLandmark,
   mergeStatuses,
+  namesClientClass,
+  namesServerClass,
   parseSavedStatus,
   readServerLines,
   unpackedChunksOf,
@@ -97,7 +99,7 @@ export async function readTexts(
         continue;
       } else if (beginning === "") {
         unreadFiles.push({ file: path, reason: "it is empty", couldMatter: false });
-      } else if (hasLandmark(beginning) || (namedPaths.includes(path) && signsOfExcerpt.test(beginning))) {
+      } else if (isOfZookeeper(beginning) || (namedPaths.includes(path) && signsOfExcerpt.test(beginning))) {
         parts = [{ path, place: placeOfText(path), source: undefined, timeMs: undefined }];
       } else {
         const reason = "no line in it has a time and a level, or a message of ZooKeeper";
@@ -126,12 +128,27 @@ export async function readTexts(
       clients.push({ ...log, server: inOrder[0]!.path });
       continue;
     }
+    const isNamed = inOrder.some(({ path }) => namedPaths.includes(path));
+    if (log.isOfServer !== true && !isNamed && inOrder.every(({ path }) => isNamedLikeOtherLog(path))) {
+      unreadFiles.push(
+        ...inOrder.map(({ path }) => ({
+          file: path,
+          reason: "no line in it is a server's",
+          couldMatter: false,
+        })),
+      );
+      continue;
+    }
     // A server has one log, so this one may join only a server that has none yet.
     const server = servers.findOrAdd(place, log.id, (server) => server.log === undefined);
     server.log = log;
     server.files.push(...inOrder.map(({ path }) => path));
   }
   return { unread: unreadFiles, clients };
+}
+
+function isOfZookeeper(text: string): boolean {
+  return hasLandmark(text) || namesServerClass(text) || namesClientClass(text);
 }
 
 async function readLog(place: string, parts: readonly LogPart[], options: TextOptions): Promise<PlacedLog> {
@@ -176,10 +193,12 @@ function tryAddStatus(servers: CollectedServers, path: string, text: string): bo
 
 /** True for `zk1.out`; false for `gc.log` and `zookeeper_audit.log`. */
 function isNamedLikeServerLog(path: string): boolean {
-  const name = basename(path);
+  return /\.(log|out)\b/.test(basename(path)) && !isNamedLikeOtherLog(path);
+}
+
+function isNamedLikeOtherLog(path: string): boolean {
   // An underscore is no word boundary for `\b`, so it is replaced first.
-  const isOtherLog = /\b(gc|audit|messages|disks|app)\b|\.jsonl$/.test(name.replaceAll("_", "-"));
-  return /\.(log|out)\b/.test(name) && !isOtherLog;
+  return /\b(gc|audit|messages|disks|app)\b|\.jsonl$/.test(basename(path).replaceAll("_", "-"));
 }
 
 async function* concatenateParts(parts: readonly LogPart[]): AsyncGenerator<string> {

@@ -7,11 +7,13 @@ import { marked, namesLine } from "../../io/terminal/marked-lines.ts";
 import { wrap, paragraph } from "../../io/terminal/summary.ts";
 import { allVerdictLines } from "../../io/terminal/verdicts.ts";
 import type { GivenFiles } from "./given-files.ts";
+import { describeTree, treeTables } from "./tree-tables.ts";
 
 const timelineMax = 20;
 const historyMax = 6;
 const warningsMax = 20;
 const observedMax = 3;
+const treeRowsMax = 3;
 const eventCharactersMax = 160;
 const startCells = { yes: "disk loads", no: "NO", unknown: "unknown" };
 
@@ -40,6 +42,7 @@ export function briefDiagnosisLines(
     ...briefVerdictLines(checks),
     ...observedLines(diagnosis),
     ...namesLine("not read", "", unreadNames),
+    ...treeSection(diagnosis, treeRowsMax),
     ...historySection(diagnosis.timeline),
     ...wrappedSection("Before you change anything", cautions(diagnosis)),
     ...stepLines(diagnosis),
@@ -89,6 +92,15 @@ const collectingLines = indentedSection(
     "zabcheck diagnose zk1 zk2 zk3",
   ],
 );
+
+function treeSection({ tree }: Diagnosis, rowsMax: number): readonly string[] {
+  if (tree === undefined) return [];
+  const tables = treeTables(tree).flatMap(({ name, columns, rows }) => [
+    name,
+    ...table([columns, ...rows.slice(0, rowsMax)]).map((line) => `  ${line}`),
+  ]);
+  return indentedSection(describeTree(tree), tables);
+}
 
 function historySection(timeline: Diagnosis["timeline"]): readonly string[] {
   const notable = timeline.filter(({ isNotable }) => isNotable);
@@ -153,6 +165,7 @@ export function diagnosisLines(
     ...allVerdictLines(checks),
     ...observedLines(diagnosis),
     ...indentedSection("Znodes that differ", differences),
+    ...treeSection(diagnosis, Infinity),
     ...warningsSection(warnings, showsAllRows ? Infinity : warningsMax),
     ...timelineSection(timeline, showsAllRows ? Infinity : timelineMax),
     ...indentedSection("Files", table(fileRows)),

@@ -20,6 +20,8 @@ const common = { verdict: outcomeSchema, checks: z.array(verdictSchema), inciden
 
 const sentences = z.array(z.string());
 
+const subtrees = z.array(z.object({ path: z.string(), znodes: z.int(), bytes: z.int(), children: z.int() }));
+
 /** `zabcheck diagnose --json`. */
 const diagnoseOutput: z.ZodType = z.object({
   ...common,
@@ -79,6 +81,18 @@ const diagnoseOutput: z.ZodType = z.object({
     )
     .describe("how to repair the disks, in this order"),
   differences: sentences,
+  tree: z
+    .object({
+      server: z.string(),
+      zxid: z.string().describe("in hex; that of the newest snapshot if the tree is very large"),
+      znodes: z.int(),
+      bytes: z.int().describe("of paths and data"),
+      byZnodes: subtrees,
+      byBytes: subtrees,
+      sessions: z.array(z.object({ session: z.string(), ephemerals: z.int(), example: z.string() })),
+    })
+    .optional()
+    .describe("the largest parts of the newest tree, the largest first; absent without a disk"),
   warnings: z
     .array(
       z.object({

@@ -16,7 +16,7 @@ export async function diagnosed(servers: readonly Given[], options?: DiagnosisOp
   const given = servers.map(async ({ disk, log = {}, status }, index) => {
     const name = `s${index + 1}`;
     const lines = Object.entries(log).flatMap(([second, text]) =>
-      `${new Date(1000 * Number(second)).toISOString()} ${text.replace(/^(?:(WARN|DEBUG) )?/, (_, level = "INFO") => `${level} X - `)}`.split(
+      `${new Date(1000 * Number(second)).toISOString()} ${text.replace(/^(?:(WARN|DEBUG) )?/, (_, level = "INFO") => `${level} o.a.z.s.X - `)}`.split(
         "\n",
       ),
     );

@@ -50,7 +50,7 @@ export function withoutLogger(message: string): string {
 const afterPrefix =
   /^(?:[\w./[\]-]+\s+){0,3}?(?=\[?\d{4}-\d\d-\d\d[T ]\d\d:|at [\w$./<>]+\(|\.\.\. \d|Caused by: |Exception in thread |(?:[a-z][\w$]*\.)+[\w$]*(?:Exception|Error)\b)/;
 const wordsOfTrouble =
-  /\b(no|not|cannot|unable|too|took|denied|missing|invalid|killed|than)\b|n't\b|error|exception|fail|refus|exceed|unexpected|unreasonable|mismatch|corrupt|timed? ?out|in use/i;
+  /\b(no|not|cannot|unable|too|took|denied|missing|invalid|killed|than)\b|n't\b|error|exception|fail|refus|exceed|unexpected|unrecogni[sz]ed|unreasonable|mismatch|corrupt|timed? ?out|in use|read-only file|fault\b(?<!default)/i;
 
 /** For a message without a level. */
 export function levelByWords(message: string): LogLevel {
@@ -66,7 +66,10 @@ export function readPasted(line: string): { readonly text: string; readonly head
   }
   const level = nextMark("level", text);
   if (level === undefined)
-    return { text, head: { timeMs: undefined, level: levelByWords(text), message: text } };
+    return {
+      text,
+      head: { timeMs: undefined, level: levelByWords(text), isLevelGuessed: true, message: text },
+    };
   // Otherwise a dash within the message would be taken for its beginning.
   const hasNoFields = level.start === 0 && /^ \w+ \w/.test(text.slice(level.end));
   return {

@@ -4,6 +4,9 @@ import { type Layout, learnLayout, readHead } from "./layout.ts";
 import { type EntryHead, nextMark } from "./marks.ts";
 import { unwrap } from "./wrappers.ts";
 
+/** A line is the server's if it has the layout of its landmarks. Undefined if no layout tells. */
+export type Writer = "server" | "other" | undefined;
+
 /** A line of a log. One line of JSON can give several with one number. */
 export interface HeadedLine {
   /** From 1. */
@@ -11,6 +14,7 @@ export interface HeadedLine {
   readonly text: string;
   /** Undefined unless it begins an entry. */
   readonly head: EntryHead | undefined;
+  readonly writer: Writer;
 }
 
 /** This bounds the time and the memory for one line. */
@@ -23,7 +27,7 @@ const calibrationLines = 1000;
 const stackTraceLine =
   /^\s*(?:at |Caused by: |Suppressed: |Exception in thread |(?:[a-z][\w$]*\.)+[\w$]*(?:Exception|Error)\b)/;
 
-type NumberedLine = Omit<HeadedLine, "head">;
+type NumberedLine = Pick<HeadedLine, "number" | "text">;
 
 /**
  * Finds the time, the level and the message in the lines of a log, in any layout. It holds the first lines of
@@ -98,14 +102,18 @@ export class HeadReader {
     const layout = this.#layout;
     const rest = layout !== undefined && line.startsWith(layout.lead) ? line.slice(layout.lead.length) : line;
     const isStack = stackTraceLine.test(rest);
-    const head = isStack ? undefined : ((layout && readHead(layout, line)) ?? guessHead(line));
-    if (head === undefined)
-      return this.#take({ number, ...(this.#isPasted ? readPasted(rest) : { text: rest, head }) });
-    const lacksLevels = layout?.marks.every((kind) => kind === "time") === true;
+    const ownHead = isStack || layout === undefined ? undefined : readHead(layout, line);
+    const head = isStack ? undefined : (ownHead ?? guessHead(line));
+    if (head === undefined && this.#isPasted)
+      return this.#take({ number, ...readPasted(rest), writer: undefined });
+    if (head === undefined) return this.#take({ number, text: rest, head, writer: "other" });
+
+    const lacksLevel = head.level === undefined && layout?.marks.every((kind) => kind === "time") === true;
     this.#take({
       number,
       text: line,
-      head: lacksLevels ? { ...head, level: head.level ?? levelByWords(head.message) } : head,
+      head: lacksLevel ? { ...head, level: levelByWords(head.message), isLevelGuessed: true } : head,
+      writer: layout && (ownHead === undefined ? "other" : "server"),
     });
   }
 }

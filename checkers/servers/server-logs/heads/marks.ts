@@ -7,6 +7,8 @@ export interface EntryHead {
   /** In ms since 1970; undefined if the layout has no whole date. A time without a zone counts as UTC. */
   readonly timeMs: number | undefined;
   readonly level: LogLevel | undefined;
+  /** True if the line has no level, so that its words have decided. */
+  readonly isLevelGuessed?: true;
   /** Without time, thread and class. */
   readonly message: string;
 }

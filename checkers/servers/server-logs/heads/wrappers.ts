@@ -27,16 +27,19 @@ export function unwrap(raw: string): UnwrappedLine {
 }
 
 /** After its time, syslog names the zone, the host and the program, and a container runtime the stream. */
-const afterCollectorTime = /^(?: [A-Z]{3,4})?(?: \S+ [\w.@/-]+(?:\[\d+\])?: | std(?:out|err) [FP] )/;
+const syslogFields = /^(?: [A-Z]{3,4})? (?!Caused by:)\S+ [\w.@/-]+(?:\[\d+\])?: /;
+const streamFields = /^ std(?:out|err) [FP] /;
 
 /** A collector's time stays if it is the only date of an entry. */
 function withoutCollector(line: string): string {
   const time = nextMark("time", line.slice(0, 60));
   if (time === undefined || !/^(?:[A-Z][a-z]{2} )?$/.test(line.slice(0, time.start))) return line;
   const afterTime = line.slice(time.end);
-  // Docker and kubectl put only the time there, but with more digits than a logger.
-  const isPrecise = /\.\d{6}/.test(line.slice(0, time.end)) && afterTime.startsWith(" ");
-  const fields = afterCollectorTime.exec(afterTime)?.[0] ?? (isPrecise ? " " : undefined);
+  // Docker and kubectl put only the time there, but with more digits than a logger. Syslog has at most six, and
+  // its fields look like the beginning of many messages, such as "Using config: ".
+  const digits = /\.(\d+)\D*(?:[+-][\d:]+)?$/.exec(line.slice(0, time.end))?.[1]?.length ?? 0;
+  const named = streamFields.exec(afterTime) ?? (digits > 6 ? null : syslogFields.exec(afterTime));
+  const fields = named?.[0] ?? (digits >= 6 && afterTime.startsWith(" ") ? " " : undefined);
   if (fields === undefined || nextMark("level", fields) !== undefined) return line;
   const rest = afterTime.slice(fields.length);
   const level = rest.startsWith("{") ? undefined : nextMark("level", rest);

@@ -12,6 +12,8 @@ export interface LineEvents {
   readsConfiguration: Plain;
   startsPeer: Plain;
   startsStandalone: Plain;
+  /** The only warning that each start logs, since 3.6. */
+  warnsAtStart: Plain;
   bindsPort: Plain;
   /** The last step of a standalone server's start, since 3.5. */
   managesContainers: Plain;
@@ -134,6 +136,8 @@ export interface LineEvents {
   /** It is about a connection that has a session, unlike that of a port scanner. */
   ofSession: Plain;
   longRequest: Plain;
+  /** A large tree, or a large part of it, is a common cause. */
+  suggestsLargeTree: Plain;
   /** The audit log has the level ERROR for each refused write, such as one with a wrong version. */
   auditsRefusal: Plain;
   requestFails: Plain;

@@ -1,8 +1,10 @@
 export { type Cause, routineCauses } from "./cause-table.ts";
+export { namesClientClass, namesServerClass } from "./classes.ts";
 export { embeddedNoteIn } from "./embedded-notes.ts";
 export type { LoggedRefusal } from "./event-table.ts";
 export type { Said } from "./events.ts";
 export { LogEntries } from "./log-entries.ts";
+export { type OtherOutput, lastOutputAfter } from "./other-output.ts";
 export {
   type ParsedEntry,
   type ParsedException,

@@ -1,4 +1,4 @@
-import { type EntryHead, HeadReader, type HeadedLine, type LogLevel } from "../heads/index.ts";
+import { type EntryHead, HeadReader, type HeadedLine, type LogLevel, type Writer } from "../heads/index.ts";
 
 /** An exception as Java prints it, reduced to the parts that show its origin. */
 export interface LoggedException {
@@ -19,6 +19,8 @@ export interface LogEntry {
   /** ms since 1970; undefined before the log's first timestamp. */
   readonly timeMs: number | undefined;
   readonly level: LogLevel | undefined;
+  readonly isLevelGuessed?: true | undefined;
+  readonly writer: Writer;
   /** The line as it appears in the file. */
   readonly text: string;
   /** The line without time, thread and class. Output that bypasses the logger is unchanged. */
@@ -86,10 +88,10 @@ export class LogEntries {
     this.#endEntries();
   }
 
-  #takeLine({ number, text, head }: HeadedLine): void {
+  #takeLine({ number, text, head, writer }: HeadedLine): void {
     this.#line = number;
     this.hasEntries ||= head !== undefined;
-    if (head !== undefined) this.#begin(text, head);
+    if (head !== undefined) this.#begin(text, head, writer);
     else this.#takeUntimedLine(text);
   }
 
@@ -116,14 +118,23 @@ export class LogEntries {
     // The line begins an entry of its own. Earlier entries stay open only while a stack trace may continue.
     if (interruptedTrace === undefined || this.#drafts.length > interruptionsMax) this.#endEntries();
     this.#drafts.push(
-      new Draft({ line: this.#line, text: line, level: undefined, message: line, timeMs: this.#timeMs }),
+      new Draft({
+        line: this.#line,
+        text: line,
+        level: undefined,
+        writer: "other",
+        message: line,
+        timeMs: this.#timeMs,
+      }),
     );
   }
 
-  #begin(text: string, { timeMs, level, message }: EntryHead): void {
-    this.#endEntries();
-    this.#timeMs = timeMs;
-    this.#drafts.push(new Draft({ line: this.#line, text, timeMs, level, message }));
+  /** Another program's line can have a time, and still interrupt a stack trace. */
+  #begin(text: string, head: EntryHead, writer: Writer): void {
+    const mayInterrupt = writer === "other" && this.#drafts.length <= interruptionsMax;
+    if (!mayInterrupt || this.#drafts.every(({ entry }) => entry.exceptions.length === 0)) this.#endEntries();
+    this.#timeMs = head.timeMs;
+    this.#drafts.push(new Draft({ line: this.#line, text, writer, ...head }));
   }
 }
 
@@ -160,9 +171,9 @@ class Draft {
   readonly entry: LogEntry;
   readonly #exceptions: Exception[] = [];
 
-  constructor({ line, timeMs, level, text, message }: Omit<LogEntry, "exceptions">) {
+  constructor({ line, timeMs, level, isLevelGuessed, writer, text, message }: Omit<LogEntry, "exceptions">) {
     // The entry shares this array, so it also gets the exceptions that are appended later.
-    this.entry = { line, timeMs, level, text, message, exceptions: this.#exceptions };
+    this.entry = { line, timeMs, level, isLevelGuessed, writer, text, message, exceptions: this.#exceptions };
   }
 
   tryAppend(line: string): boolean {

@@ -1,6 +1,6 @@
 import type { Said } from "./events.ts";
 import { eventsIn } from "./event-table.ts";
-import { type LogLevel, guessHead, unwrap } from "../heads/index.ts";
+import { type LogLevel, type Writer, guessHead, unwrap } from "../heads/index.ts";
 import {
   type LogEntry,
   type LoggedException,
@@ -33,6 +33,9 @@ export interface ParsedEntry {
   /** ms since 1970; undefined before the log's first timestamp. */
   readonly timeMs: number | undefined;
   readonly level: LogLevel | undefined;
+  /** True if the line has no level, so that its words have decided. */
+  readonly isLevelGuessed: boolean;
+  readonly writer: Writer;
   /** The first line as it appears in the file, only to show it and to tell it from others. */
   readonly quote: string;
   /** The myid, if the line names it. */
@@ -101,6 +104,8 @@ function parseEntry(
     line,
     timeMs,
     level,
+    isLevelGuessed: entry.isLevelGuessed === true,
+    writer: entry.writer,
     quote: text,
     id: myidIn(text),
     learnerThread: text.includes("LearnerHandler")
