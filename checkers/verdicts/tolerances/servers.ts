@@ -200,7 +200,7 @@ export const serverTolerances = {
     checks: "serves",
     reason: "A healthy server also refuses scanners, and clients with wrong settings.",
     bound:
-      "Two since its latest new session, start or election, and two more that it tells that it does not run. Those do not count in its first 5 s of service, or with a response to `srvr`.",
+      "Two since its latest new session, start or election, and two more that it tells that it does not run. Those do not count in its first 5 s of service, or with a response to `srvr`. Between new sessions, refusals may go on for 10 s, or must have paused for a minute.",
     isExcuse: false,
     tests: ["checkers/servers/diagnosis/tolerances.test.ts", "two refused clients", "three refused clients"],
     inPieces: [

@@ -1,13 +1,17 @@
+import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { connect, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { createInterface } from "node:readline";
 import * as fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
+import { parse } from "yaml";
 import { resolveClassPath } from "../../../clusters/testing/index.ts";
 import { sized, testSeed } from "../../../model/testing/index.ts";
 import { main } from "../../main.ts";
+import { installed } from "../../testing/index.ts";
 import { catchPrinted, forgetPrinted, stdout } from "../../testing/printed.ts";
 import { ServerProcesses, ports, within } from "./testing/server-processes.ts";
 import {
@@ -128,4 +132,59 @@ test.for(drawn.map((situation, at) => [at, situation] as const))("situation %i",
   }
   totals.situations++;
   if (isHealthy(situation)) totals.healthy++;
+});
+
+const guide = readFileSync("docs/diagnose.md", "utf8");
+const blockIn = (language: string): string =>
+  new RegExp(`\`\`\`${language}\\n([^]*?)\`\`\``).exec(guide)![1]!;
+
+/** Three healthy servers, and a shell for the guide's scripts. Its `ssh` prints its host, and waits for a line. */
+async function ensembleForScripts(name: string) {
+  const [sample] = await fc.sample(situations.filter(isHealthy), { numRuns: 1, seed: testSeed });
+  const situation = { ...sample!, voters: 3, observers: 0, votes: "equal" } as const;
+  const servers = new ServerProcesses(
+    join(root, name),
+    await jarsByRelease.getOrInsertComputed(situation.release, fetchJars),
+  );
+  const ids = await build(situation, servers);
+  const addresses = ids.map((id) => `${servers.hostOf(id)}:${ports.client}`).join();
+  const functions = `zabcheck() { "${(await installed()).zabcheck}" "$@" >/dev/null; }; ssh() { echo "$1"; read -r _; }`;
+  const run = (script: string) => {
+    const local = script
+      .replace(/^servers=.*/m, `servers=${addresses}`)
+      .replace("/data/", `${join(root, name)}/zk1/`);
+    return spawn("sh", ["-c", `${functions}\n${local}`], { stdio: ["pipe", "pipe", "ignore"] });
+  };
+  return { servers, run, [Symbol.asyncDispose]: () => servers[Symbol.asyncDispose]() };
+}
+
+test("the guide's rolling restart keeps a quorum without each server", async () => {
+  await using ensemble = await ensembleForScripts("rolling");
+  const { servers, run } = ensemble;
+  const shell = run(blockIn("sh"));
+  const exit = once(shell, "exit");
+  const restarted: number[] = [];
+  for await (const host of createInterface(shell.stdout)) {
+    const id = Number(host.replace("zk", ""));
+    await servers.kill(id);
+    const others = await Promise.all(servers.awake.map((other) => servers.srvr(other)));
+    expect([others.includes(""), await recovers(servers, true)]).toEqual([false, true]);
+    servers.start(id);
+    restarted.push(id);
+    shell.stdin.write("\n");
+  }
+  expect([restarted, (await exit)[0]]).toEqual([[1, 2, 3], 0]);
+});
+
+test("the guide's hook waits while another server is down", async () => {
+  await using ensemble = await ensembleForScripts("hook");
+  const { servers, run } = ensemble;
+  await servers.kill(2);
+  const shell = run(parse(blockIn("yaml")).containers[0].lifecycle.preStop.exec.command[2]);
+  const exit = once(shell, "exit");
+  expect(await within(12_000, async () => shell.exitCode !== null)).toBe(false);
+  servers.start(2);
+  expect((await exit)[0]).toBe(0);
+  await servers.kill(1);
+  expect(await recovers(servers, true)).toBe(true);
 });
