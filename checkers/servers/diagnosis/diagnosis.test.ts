@@ -16,12 +16,13 @@ const cannotJoin = "Exception when following the leader";
 const refuses = (seen: string): string => `client as it has seen zxid 0x${seen} our last zxid is 0x100000001`;
 
 const voters = (ids: string, version = 0): string =>
-  `${ids.replaceAll(/\d/g, "server.$&=host\n")}version=${version}`;
+  `${ids.replaceAll(/\d/g, "server.$&=host:1:2\n")}version=${version}`;
+const required = "dataDir=/data\ninitLimit=10\nsyncLimit=5\n";
 const configured = (ids: string, version = 0): Given => ({
   status: { membership: parseMembership(voters(ids, version)) },
 });
 const withZooCfg = (lines: string): Given => ({
-  disk: { ...disk, config: serverConfigOf({ zooCfg: `dataDir=/data\ndataLogDir=/log\n${lines}` }) },
+  disk: { ...disk, config: serverConfigOf({ zooCfg: `${required}dataLogDir=/log\n${lines}` }) },
 });
 const accepted = (acceptedEpoch: number): Given => ({ disk: s1([11], { currentEpoch: 1, acceptedEpoch }) });
 const refusing = { disk, log: { 1: refuses("100000002") } };
@@ -190,10 +191,15 @@ const rules: { readonly [kind in keyof typeof ensembleKinds]: readonly [Row, Row
     ["an empty disk", "", { disk: s1([]) }, {}],
     ["logs alone", "", { disk: s1([1], { snapshots: [] }) }, {}],
     ["by its zoo.cfg", "standalone-server s1 1:1", withZooCfg(""), {}],
-    ["which names only itself", "standalone-server s1 1:1", withZooCfg("server.1=a"), {}],
-    ["but forbids it", "", withZooCfg("server.1=a\nstandaloneEnabled=false"), {}],
+    ["which names only itself", "standalone-server s1 1:1", withZooCfg("server.1=a:1:2"), {}],
+    ["but forbids it", "", withZooCfg("server.1=a:1:2\nstandaloneEnabled=false"), {}],
     ["with members", "", withZooCfg(voters("12")), {}],
-    ["with members elsewhere", "", withZooCfg("dynamicConfigFile=/conf/members"), {}],
+    [
+      "with members elsewhere",
+      "cannot-start s1 1:1 (undecided)",
+      withZooCfg("dynamicConfigFile=/conf/members"),
+      {},
+    ],
     [
       "while it follows",
       "standalone-server s1 1:1 (undecided)",
@@ -230,7 +236,7 @@ const rules: { readonly [kind in keyof typeof ensembleKinds]: readonly [Row, Row
         disk: {
           ...disk,
           config: serverConfigOf({
-            dynamic: { name: "zoo.cfg.dynamic.1", text: voters("13") },
+            dynamic: { name: "zoo.cfg.dynamic.1", text: "server.1=host:1:2\nserver.3=host:1:2" },
             otherDynamic: [voters("12")],
           }),
         },
@@ -318,12 +324,7 @@ const rules: { readonly [kind in keyof typeof ensembleKinds]: readonly [Row, Row
       { disk: { ...disk, logs: [] } },
     ],
     ["a single server", "transactions-forgotten 1:2 (undecided)", refusing],
-    [
-      "two of five voters",
-      "transactions-forgotten 1:2 (undecided)",
-      refusing,
-      { disk: { ...disk, config: serverConfigOf({ zooCfg: voters("12345") }) } },
-    ],
+    ["two of five voters", "transactions-forgotten 1:2 (undecided)", refusing, withZooCfg(voters("12345"))],
     [
       "all servers refuse that client",
       "transactions-forgotten 1:2",

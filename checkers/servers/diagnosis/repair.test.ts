@@ -48,7 +48,10 @@ const overwritten = has([...past, set(21, "/a"), set(22, "/b")]);
 const unlinked = purged(23, [create(21, "/x"), create(22, "/y"), remove(23, "/y")]);
 
 function diagnosisOf(servers: readonly Given[], unread: readonly string[] = []): Promise<Diagnosis> {
-  const config = serverConfigOf({ zooCfg: "server.1=a\nserver.2=b\nserver.3=c" });
+  const members = "server.1=a:1:2\nserver.2=b:1:2\nserver.3=c:1:2";
+  const config = serverConfigOf({
+    zooCfg: `dataDir=/d\ndataLogDir=/l\ninitLimit=1\nsyncLimit=1\n${members}`,
+  });
   const numbered = servers.map((each, at) => ({
     ...each,
     disk: { ...each.disk!, id: at + 1, config },

@@ -179,7 +179,8 @@ export class OperatedEnsemble {
       for (const part of parts) mkdirSync(join(this.#folder, server, part), { recursive: true });
       writeFileSync(join(this.#folder, server, "data", "myid"), `${at + 1}\n`);
       // Only zabcheck reads it: the servers get the same members with free ports.
-      writeFileSync(join(this.#folder, server, "zoo.cfg"), `dataDir=data\ndataLogDir=datalog\n${members}`);
+      const settings = "dataDir=data\ndataLogDir=datalog\nclientPort=2181\ninitLimit=10\nsyncLimit=5";
+      writeFileSync(join(this.#folder, server, "zoo.cfg"), `${settings}\n${members}`);
     }
   }
 
