@@ -27,8 +27,9 @@ test.each([
 });
 
 test("zoo.cfg wins over a flag, and cannot set jute.maxbuffer", () => {
-  const flags =
-    "-Dzookeeper.digest.enabled=true -Djute.maxbuffer=0x10 # -Dzookeeper.snapshot.trust.empty=true";
+  const text =
+    'JVMFLAGS="-Dzookeeper.digest.enabled=true -Djute.maxbuffer=0x10" # -Dzookeeper.snapshot.trust.empty=true';
+  const flags = [{ name: "java.env", text }];
   const { loading } = serverConfigOf({ zooCfg: "digest.enabled=false\njute.maxbuffer=5", flags });
   expect(loading).toEqual({ hasDigests: false, maxBufferBytes: 16 });
 });

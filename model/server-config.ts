@@ -1,5 +1,16 @@
+import {
+  type ConfigProblem,
+  type SettingsFile,
+  type TextFile,
+  decodeInteger,
+  isTrue,
+  jvmFlagsIn,
+  problemAtStart,
+  settingsFileOf,
+  systemPropertiesOf,
+} from "./configuration/index.ts";
 import { type VotingGroups, equalVotes, votersIn } from "./quorum/index.ts";
-import { parseZooCfg } from "./zoo-cfg.ts";
+import { javaTrim, parseZooCfg } from "./zoo-cfg.ts";
 import type { Zxid } from "./zxid.ts";
 
 /* A server's settings, put together as QuorumPeerConfig.parse does. No check reads their text. */
@@ -16,8 +27,6 @@ export interface Membership {
   readonly key: string;
   /** The zxid of the transaction that introduced it; 0 for the initial one. */
   readonly version: Zxid;
-  /** Why a server refuses these lines. */
-  readonly problem: string | undefined;
 }
 
 /** The settings that change how a server reads its files. One is absent if nothing given names it. */
@@ -44,72 +53,80 @@ export interface ServerConfig {
   /** True if it runs without an ensemble. Undefined if its members may be in a file that was not given. */
   readonly isStandalone: boolean | undefined;
   readonly loading: LoadingSettings;
-  /** Why a server of 3.5 or later refuses these files. */
-  readonly problem: string | undefined;
+  /** The name of the file that sets digest.enabled. */
+  readonly digestFile: string | undefined;
+  /** False if only flags or dynamic files were given. */
+  readonly hasZooCfg: boolean;
+  /** What speaks against a start of this release with these files, and with this myid. */
+  readonly problemOn: (release: string, id?: number) => ConfigProblem | undefined;
   /** The settings that zabcheck does not model, by what they change. */
   readonly unmodelled: { readonly [what in "loading" | "voting" | "emptyStart"]?: string | undefined };
 }
 
-/** The texts of a server's files with settings. */
+/** A server's files with settings. A string is the text of a file with the usual name. */
 export interface ConfigFiles {
-  readonly zooCfg?: string | undefined;
+  readonly zooCfg?: TextFile | string | undefined;
   /** The file that `dynamicConfigFile` names. Its name ends with its version. */
-  readonly dynamic?: { readonly name: string; readonly text: string } | undefined;
+  readonly dynamic?: TextFile | undefined;
+  /** The file ".dynamic.next". */
+  readonly next?: TextFile | undefined;
   readonly otherDynamic?: readonly string[] | undefined;
-  /** Any text with the JVM's flags, such as java.env. */
-  readonly flags?: string | undefined;
+  /** The scripts with the JVM's flags, in the order of `flagFileNames`. */
+  readonly flags?: readonly TextFile[] | undefined;
 }
 
 type Properties = ReadonlyMap<string, string>;
 
-/** Throws InputError if a file is not in the format of Java's properties. */
 export function serverConfigOf({
-  zooCfg = "",
+  zooCfg,
   dynamic,
+  next,
   otherDynamic = [],
-  flags = "",
+  flags = [],
 }: ConfigFiles): ServerConfig {
-  const settings = parseZooCfg(zooCfg);
+  const main = typeof zooCfg === "string" ? { name: "zoo.cfg", text: zooCfg } : zooCfg;
+  const files = {
+    zooCfg: main && settingsFileOf(main),
+    dynamic: dynamic && settingsFileOf(dynamic),
+    next: next && settingsFileOf(next),
+    flags: flags.length === 0 ? undefined : jvmFlagsIn(flags),
+  };
+  const settings = valuesIn(files.zooCfg);
   const isDynamic = settings.has("dynamicConfigFile");
-  const ofFiles = dynamic && parseMembership(dynamic.text, versionInName(dynamic.name));
-  const membership = ofFiles ?? (isDynamic ? undefined : parseMembership(zooCfg));
-  // Other names in zoo.cfg become system properties with a prefix. So jute.maxbuffer does nothing there.
-  const properties = new Map([
-    ...propertiesIn(flags),
-    ...[...settings].map(([name, value]) => [`zookeeper.${name}`, value] as const),
-  ]);
+  const ofFiles = dynamic && membershipIn(valuesIn(files.dynamic), versionInName(dynamic.name));
+  const membership = ofFiles ?? (isDynamic ? undefined : membershipIn(settings));
+  const systemProperties = systemPropertiesOf(files);
+  const properties = new Map([...systemProperties].map(([name, { value }]) => [name, value]));
   const folder = (name: string): string | undefined => settings.get(name)?.replace(/(?<=[^/])\/+$/, "");
   const dataDir = folder("dataDir");
-  const misplaced = isDynamic
-    ? settings.keys().find((name) => /^(server\.|group|weight)/.test(name))
-    : undefined;
-  const knowsMembers = membership !== undefined || (dataDir !== undefined && !isDynamic);
+  const knowsMembers =
+    membership !== undefined || (dataDir !== undefined && (!isDynamic || dynamic !== undefined));
   const mayBeAlone = settings.get("standaloneEnabled")?.toLowerCase() !== "false";
+  const idsIn = (text: string): readonly number[] => [
+    ...(membershipIn(valuesIn(settingsFileOf({ name: "", text })))?.addresses.keys() ?? []),
+  ];
   return {
     folders: dataDir === undefined ? undefined : { dataDir, dataLogDir: folder("dataLogDir") ?? dataDir },
     membership,
-    formerMembers: otherDynamic.flatMap((text) => [...(parseMembership(text)?.addresses.keys() ?? [])]),
+    formerMembers: otherDynamic.flatMap(idsIn),
     isStandalone: knowsMembers ? mayBeAlone && (membership?.participants.length ?? 0) <= 1 : undefined,
     loading: loadingSettingsIn(properties),
-    problem: misplaced
-      ? `${misplaced} must be in the file that dynamicConfigFile names`
-      : membership?.problem,
+    digestFile: systemProperties.get("zookeeper.digest.enabled")?.file,
+    hasZooCfg: main !== undefined,
+    problemOn: (release, id) => problemAtStart(files, release, id),
     unmodelled: unmodelledIn(properties, settings),
   };
 }
 
-/** The flags `-Dname=value` outside of a shell's comments. The last one with a name wins. */
-function propertiesIn(flags: string): Properties {
-  const matches = flags.replaceAll(/(^|\s)#.*/g, "").matchAll(/(?<![\w-])-D([\w.]+)=["']?([^\s"']*)/g);
-  return new Map(matches.map(([, name, value]) => [name!, value!]));
+function valuesIn(file: SettingsFile | undefined): Properties {
+  return new Map([...(file?.lines ?? [])].map(([name, { value }]) => [name, javaTrim(value)]));
 }
 
 /** Reads system properties, as Boolean.parseBoolean and Integer.getInteger do. */
 export function loadingSettingsIn(properties: Properties): LoadingSettings {
   const flag = (name: string): boolean | undefined =>
-    properties.has(name) ? properties.get(name)!.toLowerCase() === "true" : undefined;
-  const number = (name: string): number | undefined =>
-    /^(\d+|0x[\da-f]+)$/i.test(properties.get(name) ?? "") ? Number(properties.get(name)) : undefined;
+    properties.has(name) ? isTrue(properties.get(name)) : undefined;
+  const number = (name: string): number | undefined => decodeInteger(properties.get(name));
   const all = {
     hasDigests: flag("zookeeper.digest.enabled"),
     hasLastZxid: flag("zookeeper.serializeLastProcessedZxid.enabled"),
@@ -146,10 +163,13 @@ function hexadecimal(text: string = ""): number | undefined {
 
 /**
  * Reads the lines `server.1=host:2888:3888:participant;2181`, `group.1=1:2:3`, `weight.1=2` and
- * `version=100000007`. Undefined if there is no member. Throws like `serverConfigOf`.
+ * `version=100000007`. Undefined if there is no member. Throws InputError for a malformed escape.
  */
 export function parseMembership(text: string, version?: Zxid): Membership | undefined {
-  const settings = parseZooCfg(text);
+  return membershipIn(parseZooCfg(text), version);
+}
+
+function membershipIn(settings: Properties, version?: Zxid): Membership | undefined {
   const numbered = (prefix: string): ReadonlyMap<number, string> =>
     new Map(
       [...settings]
@@ -173,7 +193,6 @@ export function parseMembership(text: string, version?: Zxid): Membership | unde
     groups,
     key: keyOf(groups),
     version: version ?? hexadecimal(settings.get("version")) ?? 0,
-    problem: lists.length + weights.size === 0 ? undefined : problemOfGroups(participants, lists.flat()),
   };
 }
 
@@ -183,12 +202,4 @@ function keyOf(groups: VotingGroups): string {
       .map((id) => (group[id] === 1 ? id : `${id}*${group[id]}`))
       .join();
   return groups.map(textOf).filter(Boolean).toSorted().join(" | ");
-}
-
-/** QuorumHierarchical.parse. */
-function problemOfGroups(participants: readonly number[], grouped: readonly number[]): string | undefined {
-  const twice = grouped.find((id, at) => grouped.indexOf(id) !== at);
-  if (twice !== undefined) return `server ${twice} is in several groups`;
-  const outside = participants.find((id) => !grouped.includes(id));
-  return outside === undefined ? undefined : `with weights or groups, server ${outside} must be in a group`;
 }

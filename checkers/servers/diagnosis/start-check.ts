@@ -8,15 +8,23 @@ import { serverCoverage, undecidedOn, verdictFromFindings, violationOn } from ".
 
 export function checkStarts(servers: readonly ExaminedServer[]): Verdict {
   const problems = servers.flatMap((server) => startProblemOf(server) ?? []);
-  const starting = servers.filter(({ start }) => start?.starts === "yes");
+  const starting = servers.filter(({ start }) => start?.starts === "yes" && start.doubt === undefined);
   const inPart = servers.filter(skipsAcls).length;
   return verdictFromFindings({
     name: "starts",
     findings: problems,
     coverage: serverCoverage(starting.length + problems.length, servers),
     counts: inPart === 0 ? undefined : { "without a replay of ACLs": inPart },
-    detailIfHolds: `${namesOf(starting)} can load the data; settings, ports and permissions were not examined`,
+    detailIfHolds: describeStarts(starting),
   });
+}
+
+function describeStarts(starting: readonly ExaminedServer[]): string {
+  const without = starting.filter(({ disk }) => disk?.config?.hasZooCfg !== true);
+  const loads = `${namesOf(starting)} can load the data`;
+  if (without.length === starting.length) return `${loads}; zoo.cfg, ports and permissions were not examined`;
+  const missing = without.length === 0 ? "" : `the zoo.cfg of ${namesOf(without)}, `;
+  return `${loads} with the given settings; ${missing}the JVM, hosts, ports, permissions and key stores were not examined`;
 }
 
 function skipsAcls({ start, disk, release }: ExaminedServer): boolean {
@@ -28,10 +36,12 @@ function skipsAcls({ start, disk, release }: ExaminedServer): boolean {
 function startProblemOf({ name, start, release }: ExaminedServer): Finding | undefined {
   // If the prediction lacks a file instead of a setting, there is no finding. The server counts as not
   // examined.
-  if (start?.starts === "unknown" && start.needsSetting === true) {
+  const doubt =
+    start?.doubt ?? (start?.starts === "unknown" && start.needsSetting === true ? start : undefined);
+  if (doubt !== undefined) {
     return undecidedOn([name], {
       kind: "cannot-start",
-      details: { case: "may-not-start", server: name, reason: start.reason },
+      details: { case: "may-not-start", server: name, reason: doubt.reason },
     });
   }
   if (start?.starts !== "no") return undefined;
@@ -50,7 +60,8 @@ function startProblemOf({ name, start, release }: ExaminedServer): Finding | und
  */
 export function remediesFor(servers: readonly ExaminedServer[]): readonly string[] {
   return servers.flatMap((server) => {
-    const advice = adviceFor(server);
+    const forSettings = server.start?.doubt?.remedy;
+    const advice = adviceFor(server) ?? (forSettings && `${forSettings}.`);
     return advice === undefined ? [] : [`${server.name}: ${advice}`];
   });
 }
@@ -67,7 +78,8 @@ export function remediesForRefusedWords(servers: readonly ExaminedServer[]): rea
 
 /** A disk that prevents the start decides. Otherwise the last state in the server's log does. */
 function adviceFor({ start, now, disk, terms, incarnations }: ExaminedServer): string | undefined {
-  if (start?.starts === "no") return describeRemedy(refusalKinds[start.kind], disk);
+  if (start?.starts === "no")
+    return start.remedy === undefined ? describeRemedy(refusalKinds[start.kind], disk) : `${start.remedy}.`;
 
   const { state, failedJoins } = now;
   const lastFailure = failedJoins > 0 ? terms.findLast(({ failure }) => failure !== undefined) : undefined;

@@ -1,7 +1,17 @@
 import { type LoadingSettings, type SnapshotFile, type Zxid, includesChange } from "../../../model/index.ts";
 import type { RefusalName } from "./refusals.ts";
 
-export type StartOutlook =
+export type StartOutlook = DiskOutlook & {
+  /** Why its settings may prevent the start all the same. It leaves what we know of the disk intact. */
+  readonly doubt?: SettingsDoubt;
+};
+
+export interface SettingsDoubt {
+  readonly reason: string;
+  readonly remedy?: string | undefined;
+}
+
+type DiskOutlook =
   | { readonly starts: "yes"; readonly zxid: Zxid; readonly snapshot: SnapshotFile | undefined }
   | {
       readonly starts: "no";
@@ -11,6 +21,8 @@ export type StartOutlook =
       /** The transaction at which its replay fails. */
       readonly failsAt?: Zxid;
       readonly reason: string;
+      /** It replaces the general remedy of the kind. */
+      readonly remedy?: string | undefined;
     }
   | {
       readonly starts: "unknown";
@@ -24,14 +36,14 @@ export interface StartConditions {
   readonly release: string;
   /** True if other servers were given with their myid, so that this one lacks it on its disk. */
   readonly needsId: boolean;
-  /** True if it served when it was last seen, with its present settings. */
+  /** True if it served when it was last seen. Its settings may have been edited since. */
   readonly isServing?: boolean;
   /** What it has logged at its last start. Its files take precedence, but they seldom show its flags. */
   readonly logged?: LoadingSettings | undefined;
 }
 
 /** Why a server does not start, or why we cannot tell. */
-export type StartProblem = Exclude<StartOutlook, { starts: "yes" }>;
+export type StartProblem = Exclude<DiskOutlook, { starts: "yes" }>;
 
 /** The start depends on something that more of the server's disk would not show. */
 export function doubtStart(reason: string): StartProblem {
@@ -41,14 +53,13 @@ export function doubtStart(reason: string): StartProblem {
 /** The server exits during its start. `file` is the one to blame, if there is any. */
 export function refuseStart(
   kind: RefusalName,
-  { file, reason }: { readonly file?: string | undefined; readonly reason: string },
+  { file, reason, remedy }: SettingsDoubt & { readonly file?: string | undefined },
 ): StartProblem {
-  return { starts: "no", kind, file, reason };
+  return { starts: "no", kind, file, reason, ...(remedy !== undefined && { remedy }) };
 }
 
 type StartBehavior =
   | "checksFolders"
-  | "checksGroups"
   | "readsSuffixes"
   | "readsDigest"
   | "canTrustEmptySnapshot"
@@ -64,7 +75,6 @@ type StartBehavior =
 const firstReleases: Record<StartBehavior, readonly string[]> = {
   // ZOOKEEPER-2967
   checksFolders: ["3.4.12", "3.5.4"],
-  checksGroups: ["3.5.0"],
   // Both came with compressed snapshots and digests.
   readsSuffixes: ["3.6.0"],
   readsDigest: ["3.6.0"],

@@ -36,9 +36,9 @@ const configured = (files: ConfigFiles, disk = sound): ServerDisk => ({
   ...disk,
   config: serverConfigOf(files),
 });
-const member = (id: number, zooCfg: string, more: ConfigFiles = {}): ServerDisk => ({
-  ...configured({ zooCfg, ...more }),
-  id,
+const member = (id: number | undefined, lines: string, more: ConfigFiles = {}): ServerDisk => ({
+  ...configured({ zooCfg: `initLimit=10\nsyncLimit=5\n${lines}`, ...more }),
+  ...(id !== undefined && { id }),
 });
 const wrongEnd = snapshots({ endProblems: { "digest and last zxid": { reason: "", isFatal: false } } });
 const bare = { ...sound, snapshots: [] };
@@ -56,20 +56,25 @@ test.for<readonly [string, string, ServerDisk, Partial<StartConditions>?]>([
   ["a myid that we cannot read", "unknown", strange("/myid", { isUnread: true })],
   ["another strange file", "at 1:2", strange("/catalog.1")],
   ["no myid, unlike the others", "myid", sound, { needsId: true }],
-  ["a myid in its configuration", "at 1:2", member(12, "server.2=a\n server.12 : b"), { needsId: true }],
-  ["a myid outside of it", "not-member", member(3, "server.1=a\nserver.2=b\n#server.3=c")],
+  [
+    "a myid in its configuration",
+    "at 1:2",
+    member(12, "server.2=a:1:2\n server.12 : b:1:2"),
+    { needsId: true },
+  ],
+  ["a myid outside of it", "not-member", member(3, "server.1=a:1:2\nserver.2=b:1:2\n#server.3=c:1:2")],
   [
     "only in an old one",
     "removed",
-    member(3, "standaloneEnabled=false", {
-      dynamic: { name: "", text: "server.1=a" },
-      otherDynamic: ["server.3=c"],
+    member(3, "standaloneEnabled=false\ndynamicConfigFile=members", {
+      dynamic: { name: "", text: "server.1=a:1:2" },
+      otherDynamic: ["server.3=c:1:2"],
     }),
   ],
-  ["a standalone configuration", "at 1:2", member(3, "server.1=a")],
-  ["a configuration without a myid", "at 1:2", configured({ zooCfg: "server.1=a\nserver.2=b" })],
-  ["a weight without a group", "configuration", member(1, "server.1=a\nserver.2=b\nweight.1=2")],
-  ["a setting that is not modelled", "unknown", configured({ flags: "-Dzookeeper.emulate353TTLNodes=true" })],
+  ["a standalone configuration", "at 1:2", member(3, "server.1=a:1:2")],
+  ["a configuration without a myid", "at 1:2", member(undefined, "server.1=a:1:2\nserver.2=b:1:2")],
+  ["a weight without a group", "configuration", member(1, "server.1=a:1:2\nserver.2=b:1:2\nweight.1=2")],
+  ["a setting that is not modelled", "unknown", configured({ zooCfg: "emulate353TTLNodes=true" })],
   ["a snapshot after its log", "at 1:4", snapshots({}, {})],
   ["a valid snapshot before an invalid one", "at 1:3", snapshots({}, { invalid: "" })],
   ["only an invalid snapshot", "bad-snapshots", snapshots({ invalid: "" })],
@@ -140,4 +145,23 @@ test.for<readonly [string, string, ServerDisk, Partial<StartConditions>?]>([
         ? outlook.kind
         : outlook.starts,
   ).toBe(expected);
+});
+
+test.for<readonly [string, boolean, string, boolean]>([
+  ["maxClientCnxns=60", true, "yes", false],
+  ["maxClientCnxns=many", false, "no", false],
+  // Its zoo.cfg may have been edited since its start.
+  ["maxClientCnxns=many", true, "yes", true],
+  ["dynamicConfigFile=/conf/members", false, "yes", true],
+  ["sasl.serverconfig=Server", false, "yes", true],
+  ["sasl.serverconfig=Server", true, "yes", false],
+])("with %s, and serving: %s, the start is %s, with a doubt: %s", ([line, isServing, starts, hasDoubt]) => {
+  const disk = configured({ zooCfg: `dataDir=/data\ndataLogDir=/log\n${line}` });
+  const outlook = predictStart(disk, { release: "3.9.6", needsId: false, isServing });
+  expect([outlook.starts, outlook.doubt !== undefined]).toEqual([starts, hasDoubt]);
+});
+
+test("a doubt about the settings does not hide a disk with which the server cannot start", () => {
+  const disk = configured({ zooCfg: "dynamicConfigFile=/conf/members" }, s1([11, 13]));
+  expect(predictStart(disk, { release: "3.9.6", needsId: false })).toMatchObject({ kind: "hole" });
 });

@@ -52,9 +52,26 @@ export function asSeenBy(disk: ServerDisk, release: string): ServerDisk {
  * release. O(records).
  */
 export function predictStart(disk: ServerDisk, conditions: StartConditions): StartOutlook {
+  const { release, isServing = false } = conditions;
+  const problem = disk.config?.problemOn(release, disk.id);
+  if (problem?.kind === "refused" && !isServing) return refuseStart("configuration", problem);
+
+  const outlook = predictFromDisk(disk, conditions);
+  if (outlook.starts === "no") return outlook;
+  // A server that serves has found what its settings name. But they may have been edited since its start, or we
+  // may have the wrong file, so what would prevent its next start is only a doubt.
+  if (problem !== undefined && !(isServing && problem.kind === "external"))
+    return { ...outlook, doubt: { reason: `${problem.file}: ${problem.reason}`, remedy: problem.remedy } };
+  const misplaced = isServing ? checkFolders(disk, release) : undefined;
+  return misplaced === undefined ? outlook : { ...outlook, doubt: { reason: misplaced.reason } };
+}
+
+function predictFromDisk(disk: ServerDisk, conditions: StartConditions): StartOutlook {
   const { release, isServing, logged } = conditions;
   const problem =
-    checkSettings(disk, conditions) ?? checkIdentity(disk, conditions) ?? checkFolders(disk, conditions);
+    isServing === true
+      ? checkIdentity(disk, conditions)
+      : (checkUnmodelled(disk) ?? checkIdentity(disk, conditions) ?? checkFolders(disk, release));
   if (problem !== undefined) return problem;
 
   const loader = { release, isServing, ...logged, ...disk.config?.loading };
@@ -89,12 +106,8 @@ function predictLoad(disk: ServerDisk, logs: readonly LogRuns[], loader: Loader)
   return problem ?? { starts: "yes", zxid, snapshot };
 }
 
-/** A server that serves has started with its settings, whatever the given files say. */
-function checkSettings(disk: ServerDisk, { release, isServing }: StartConditions): StartProblem | undefined {
-  if (disk.config === undefined || isServing === true) return undefined;
-  const { problem, unmodelled } = disk.config;
-  if (problem !== undefined && hasStartBehavior(release, "checksGroups"))
-    return refuseStart("configuration", { reason: problem });
+function checkUnmodelled(disk: ServerDisk): StartProblem | undefined {
+  const { unmodelled = {} } = disk.config ?? {};
   const setting = unmodelled.loading ?? (disk.snapshots.length === 0 ? unmodelled.emptyStart : undefined);
   return setting === undefined
     ? undefined
@@ -114,12 +127,12 @@ function checkIdentity(disk: ServerDisk, { needsId }: StartConditions): StartPro
 
 /**
  * The constructor of FileTxnSnapLog. A copy has other paths than zoo.cfg, so we compare which files share a
- * folder, and the folders' last names. If the server serves, only the copy has mixed them.
+ * folder, and the folders' last names.
  */
-function checkFolders(disk: ServerDisk, { release, isServing }: StartConditions): StartProblem | undefined {
+function checkFolders(disk: ServerDisk, release: string): StartProblem | undefined {
   const { dataDir, dataLogDir } = disk.config?.folders ?? {};
   const snapshot = disk.snapshots.at(-1);
-  if (dataDir === undefined || snapshot === undefined || isServing === true) return undefined;
+  if (dataDir === undefined || snapshot === undefined) return undefined;
 
   const folderOf = ({ path }: { readonly path: string }): string =>
     path.replace(/(\/version-2)?\/?[^/]*$/, "");
@@ -188,7 +201,9 @@ function chooseSnapshot(
     if (unread !== undefined) return { starts: "unknown", reason: `${fileName(file)}: ${unread}` };
     const problem = checkSnapshot(snapshot, loader, bytesMax);
     if (problem === undefined) return { snapshot };
-    const { kind, reason, isFatal } = problem;
+    const { kind, isFatal } = problem;
+    const source = kind === "snapshot-settings" ? disk.config?.digestFile : undefined;
+    const reason = source === undefined ? problem.reason : `${problem.reason} (see ${source})`;
     // Without its zoo.cfg, the settings with which it wrote the file are as likely as the defaults.
     if (kind === "snapshot-settings" && disk.config?.folders === undefined && loader.hasDigests === undefined)
       return doubtStart(`${fileName(file)} was written with digest.enabled=false, and no zoo.cfg was given`);

@@ -195,6 +195,25 @@ describe("a server's directory", () => {
     expect(server?.config).toMatchObject({ membership: { key: "7", version: 2 ** 32 }, formerMembers: [8] });
   });
 
+  test("takes its flags from zookeeper-env.sh, and then from the java.env beside its zoo.cfg", () => {
+    put("s1/data/myid", "1\n");
+    put("s1/conf/zoo.cfg", "dataDir=/data\n");
+    put("s1/conf/zookeeper-env.sh", "JVMFLAGS=-Dzookeeper.digest.enabled=false\nBYTES=5000\n");
+    put("s1/conf/java.env", 'JVMFLAGS="$JVMFLAGS -Djute.maxbuffer=$BYTES"\n');
+    put("s1/java.env", "JVMFLAGS=\n");
+    const [server] = readServerDisks([join(root, "s1")]);
+    expect(server?.config?.loading).toEqual({ hasDigests: false, maxBufferBytes: 5000 });
+  });
+
+  test.for([
+    ["utf8", "refused"],
+    ["utf16le", "suspect"],
+  ] as const)("sees the byte order mark of a zoo.cfg in %s", ([encoding, kind]) => {
+    put("s1/data/myid", "1\n");
+    put("s1/zoo.cfg", Buffer.from("\uFEFFdataDir=/data\n", encoding));
+    expect(readServerDisks([join(root, "s1")])[0]?.config?.problemOn("3.9.6")?.kind).toBe(kind);
+  });
+
   test("is refused if it does not exist", () => {
     expect(() => readServerDisks([join(root, "nowhere")])).toThrow(/cannot be read: ENOENT/);
   });

@@ -1,6 +1,7 @@
 import { existsSync, readdirSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname, resolve } from "node:path";
 import { InputError, type Zxid, messageOf } from "../../../model/index.ts";
+import { flagFileNames } from "../../../model/configuration/index.ts";
 
 /*
  * Finds out which files belong to which server. A server's files may lie in several folders, such as
@@ -18,8 +19,6 @@ export const unrenamedSnapshotName: RegExp = /^snapshot\.([0-9a-fA-F]{1,16})(?:\
 export const logName: RegExp = /^log\.([0-9a-fA-F]{1,16})(?:\.|$)/;
 /** "zoo.cfg", "zoo.cfg.dynamic.100000000" or "zookeeper.properties". */
 export const configurationName: RegExp = /^(zoo.*\.cfg|zookeeper\.properties)(\.dynamic.*)?$/;
-/** The file with the options of the JVM. */
-export const environmentName = "java.env";
 const epochName = /^(current|accepted)Epoch(\.tmp)?$/;
 
 /** The zxid in the name of a snapshot, compressed or not; undefined for any other file. */
@@ -55,7 +54,7 @@ export function isMovedAside(path: string): boolean {
 
 /** True for the files that can have a server's settings. */
 export function hasSettings(path: string): boolean {
-  return configurationName.test(basename(path)) || basename(path) === environmentName;
+  return configurationName.test(basename(path)) || flagFileNames.includes(basename(path));
 }
 
 /** The files of one server. */
