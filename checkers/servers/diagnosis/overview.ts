@@ -56,6 +56,7 @@ function znodesOnDisk(server: ExaminedServer): number | undefined {
 function startColumnsOf(server: ExaminedServer): Pick<ServerOverview, "starts" | "reason"> {
   const { start, now } = server;
   if (start === undefined) return { starts: undefined, reason: undefined };
+  if (start.doubt !== undefined) return { starts: "unknown", reason: start.doubt.reason };
   if (start.starts !== "yes") return { starts: start.starts, reason: reasonOf(start) };
 
   if (now.state === "has failed")
