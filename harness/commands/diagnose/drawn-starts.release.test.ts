@@ -11,20 +11,24 @@ import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { gzipSync } from "node:zlib";
 import * as fc from "fast-check";
-import { afterAll, expect, test } from "vitest";
+import { afterAll, expect, test, vi } from "vitest";
+import { Random } from "../../../model/index.ts";
 import { testSeed } from "../../../model/testing/index.ts";
-import { diagnose } from "../../../checkers/index.ts";
+import { type Diagnosis, diagnose } from "../../../checkers/index.ts";
 import { readServerDisks } from "../../../clusters/index.ts";
+import { main } from "../../main.ts";
+import { type DrawnFiles, drawConfiguration, hostsFile } from "./testing/drawn-configurations.ts";
 import {
   type StockServers,
   damage,
   damages,
   disksOf,
   emptyEnsemble,
+  runStockServer,
   stockServers,
 } from "./testing/stock-servers.ts";
 
-/* Real starts are the oracle of `predictStart`, for drawn settings, file names and damage. */
+/* Real starts are the oracle of `predictStart`, for drawn file names, damage and configurations. */
 
 const root = mkdtempSync(join(tmpdir(), "zabcheck-drawn-starts-"));
 afterAll(() => rmSync(root, { recursive: true, force: true }));
@@ -84,7 +88,7 @@ function rename(folder: string, { file, ending, keepsOriginal }: Drawn<typeof re
 /** Changes a copy of a sound disk, and says how. */
 function alter(copy: string, drawn: Drawn<typeof disk>, { lines, flags }: Drawn<typeof settings>): string {
   const folder = join(copy, "version-2");
-  appendFileSync(join(copy, "zoo.cfg"), ["dataDir=/data", ...lines].join("\n"));
+  appendFileSync(join(copy, "zoo.cfg"), lines.join("\n"));
   writeFileSync(join(copy, "java.env"), `SERVER_JVMFLAGS="${flags.join(" ")}"\n`);
   if (drawn.losesSnapshots)
     for (const name of readdirSync(folder)) if (name.startsWith("snapshot.")) rmSync(join(folder, name));
@@ -151,4 +155,92 @@ test.each(["3.4.10", "3.10.0"])(
     expect(Math.min(countOf("no"), known.length - countOf("no"))).toBeGreaterThan(found.length / 10);
   },
   600_000,
+);
+
+const startsPerRelease = Number(process.env["ZABCHECK_STARTS"] ?? 300);
+const releases = process.env["ZABCHECK_RELEASES"]?.split(",") ?? ["3.4.10", "3.10.0"];
+
+interface Diagnosed {
+  readonly code: number;
+  readonly summary: string;
+  /** The verdict of the check `starts`. */
+  readonly starts: string;
+  /** Such a server is reported too, although it starts. */
+  readonly isStandalone: boolean;
+}
+
+async function runDiagnose(folders: readonly string[], release: string): Promise<Diagnosed> {
+  let output = "";
+  vi.spyOn(process.stderr, "write").mockReturnValue(true);
+  vi.spyOn(process.stdout, "write").mockImplementation((text) => ((output += String(text)), true));
+  try {
+    const code = await main(["diagnose", ...folders, "--release", release, "--json"]);
+    const { summary, checks } = JSON.parse(output) as Pick<Diagnosis, "summary" | "checks">;
+    const findings = checks.flatMap((check) => check.findings ?? []);
+    return {
+      code,
+      summary,
+      starts: checks.find(({ name }) => name === "starts")!.verdict,
+      isStandalone: findings.some(({ kind }) => kind === "standalone-server"),
+    };
+  } finally {
+    vi.restoreAllMocks();
+    process.exitCode = 0;
+  }
+}
+
+function serverWith(sound: string, files: DrawnFiles): string {
+  const folder = join(mkdtempSync(join(root, "configured-")), "zk1");
+  cpSync(sound, join(folder, "data"), { recursive: true, filter: (path) => basename(path) !== "zoo.cfg" });
+  for (const [name, content] of Object.entries(files)) writeFileSync(join(folder, name), content);
+  return folder;
+}
+
+test.each(releases)(
+  "diagnose passes no configuration that a stock %s refuses, and refuses none with which it starts",
+  async (release) => {
+    const jars = join(root, `jars-of-configured-${release}`);
+    const stock = await stockServers(release, jars);
+    const ensemble = emptyEnsemble(join(root, `configured-${release}`));
+    expect(await stock("write", [ensemble])).toEqual(["written"]);
+    const [sound, ...others] = disksOf(ensemble);
+    // Their members would differ from the drawn ones, which is a finding of its own.
+    for (const other of others) rmSync(join(other, "zoo.cfg"));
+    const hosts = join(root, "hosts");
+    writeFileSync(hosts, hostsFile);
+
+    const random = new Random(testSeed);
+    const found: (Diagnosed & { how: string; real: string })[] = [];
+    const refusals = (): number => found.filter(({ real }) => real !== "started").length;
+    while (found.length < startsPerRelease) {
+      // Only the server knows which mistakes matter, so its refusals so far decide whether to make another.
+      const { files, how } = drawConfiguration(random, release, refusals() * 2 <= found.length);
+      const folder = serverWith(sound!, files);
+      // The start changes the files, so it comes second.
+      const diagnosed = await runDiagnose([folder, ...others], release);
+      found.push({ how, ...diagnosed, real: await runStockServer(release, jars, folder, hosts) });
+      rmSync(folder, { recursive: true });
+    }
+
+    const valid = found.filter(({ real }) => real === "started");
+    const invalid = found.filter(({ real }) => real !== "started");
+    const unknownIn = (cases: typeof found): typeof found =>
+      cases.filter(({ starts }) => starts === "unknown");
+    const passing = valid.filter(({ code }) => code === 0);
+    console.log(
+      `${release}: ${valid.length} valid (${passing.length} with exit 0, ${unknownIn(valid).length} unknown),`,
+      `${invalid.length} invalid (${unknownIn(invalid).length} unknown)`,
+      ...unknownIn(found).map(({ real, summary }) => `\n  ${real.split(":")[0]}: ${summary}`),
+    );
+    expect.soft(invalid.filter(({ code, starts }) => code === 0 || starts === "holds")).toEqual([]);
+    expect.soft(valid.filter(({ starts }) => starts === "violated")).toEqual([]);
+    expect
+      .soft(valid.filter((each) => each.starts === "holds" && !each.isStandalone && each.code !== 0))
+      .toEqual([]);
+    expect(passing.length).toBeGreaterThan(valid.length / 2);
+    for (const cases of [valid, invalid]) {
+      expect(cases.length).toBeGreaterThan(startsPerRelease * 0.45);
+      expect(unknownIn(cases).length).toBeLessThan(cases.length * 0.15);
+    }
+  },
 );

@@ -18,8 +18,9 @@ import org.apache.zookeeper.server.quorum.QuorumPeerMain;
 
 /** Runs stock servers in one JVM, as ZooKeeper's own tests do. An ensemble is a folder with zk1, zk2 and zk3. */
 public class StockServers {
-  /** `write ENSEMBLE...` or `start|load|purge DISK...`. Prints one line for each folder. */
+  /** `write ENSEMBLE...` or `start|load|purge DISK...`. Prints one line for each folder. Or `run ZOO_CFG`. */
   public static void main(String[] args) throws Exception {
+    if (args[0].equals("run")) run(args[1]);
     throwInsteadOfExit();
     for (int at = 1; at < args.length; at++) {
       File folder = new File(args[at]);
@@ -38,6 +39,25 @@ public class StockServers {
       System.out.println("answer " + answer);
     }
     Runtime.getRuntime().halt(0);
+  }
+
+  /** Runs the main class on the file as it is. The JVM ends when the server exits, or when its start is done. */
+  static void run(String zooCfg) throws Exception {
+    Thread main = new Thread(() -> QuorumPeerMain.main(new String[] {zooCfg}));
+    main.start();
+    while (main.isAlive() && !waitsForShutdown(main)) Thread.sleep(20);
+    if (main.isAlive()) System.out.println("answer started");
+    Runtime.getRuntime().halt(0);
+  }
+
+  /** Both main classes end their method runFromConfig by waiting. */
+  static boolean waitsForShutdown(Thread main) {
+    StackTraceElement[] stack = main.getStackTrace();
+    for (int at = 1; at < stack.length; at++) {
+      if (stack[at].getMethodName().equals("runFromConfig"))
+        return List.of("join", "await").contains(stack[at - 1].getMethodName());
+    }
+    return false;
   }
 
   static void throwInsteadOfExit() throws Exception {

@@ -3,6 +3,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync
 import { join } from "node:path";
 import { promisify } from "node:util";
 import * as fc from "fast-check";
+import { includesChange } from "../../../../model/index.ts";
 import { resolveClassPath } from "../../../../clusters/testing/index.ts";
 
 /** From the project's root, because benchmarks run a compiled copy of this file. */
@@ -40,6 +41,40 @@ export async function stockServers(release: string, jars: string): Promise<Stock
   };
 }
 
+/** What zkEnv.sh and zkServer.sh do with the files of flags. Maven's artifacts do not have these scripts. */
+const launcher = `
+for file in zookeeper-env.sh java.env; do [ -f $file ] && . ./$file; done
+[ "$HAS_HEAP" ] && SERVER_JVMFLAGS="-Xmx\${ZK_SERVER_HEAP:-1000}m $SERVER_JVMFLAGS"
+exec java $SERVER_JVMFLAGS $JVMFLAGS "$@"`;
+
+/**
+ * Starts the server in a folder from its zoo.cfg and its flags, in a JVM of its own. Returns "started", or else
+ * what it has printed. `jars` must be those of `stockServers`. It resolves only the names in the file `hosts`.
+ */
+export async function runStockServer(
+  release: string,
+  jars: string,
+  folder: string,
+  hosts: string,
+): Promise<string> {
+  const java = [
+    ...["-cp", `${jars}/lib/*:${jars}`, "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"],
+    ...[`-Djdk.net.hosts.file=${hosts}`, "StockServers", "run", "zoo.cfg"],
+  ];
+  const env = { PATH: process.env["PATH"], HAS_HEAP: includesChange(release, ["3.5.0"]) ? "yes" : "" };
+  const { promise, resolve, reject } = Promise.withResolvers<string>();
+  execFile(
+    "bash",
+    ["-c", launcher, "bash", ...java],
+    { cwd: folder, env, timeout: 120_000 },
+    (error, out, errors) => {
+      if (error?.killed === true) reject(error);
+      else resolve(/^answer started$/m.test(out) ? "started" : `exit ${error?.code ?? 0}: ${errors}${out}`);
+    },
+  );
+  return promise;
+}
+
 export function disksOf(ensemble: string): readonly string[] {
   return [1, 2, 3].map((id) => join(ensemble, `zk${id}`));
 }
@@ -50,7 +85,11 @@ export function emptyEnsemble(ensemble: string): string {
     mkdirSync(disk, { recursive: true });
     writeFileSync(join(disk, "myid"), `${at + 1}\n`);
     // The servers get the same members with free ports.
-    writeFileSync(join(disk, "zoo.cfg"), [1, 2, 3].map((id) => `server.${id}=zk${id}:2888:3888\n`).join(""));
+    const members = [1, 2, 3].map((id) => `server.${id}=zk${id}:2888:3888\n`).join("");
+    writeFileSync(
+      join(disk, "zoo.cfg"),
+      `dataDir=/data\nclientPort=2181\ninitLimit=20\nsyncLimit=20\n${members}`,
+    );
   });
   return ensemble;
 }
