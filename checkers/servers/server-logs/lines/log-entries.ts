@@ -8,6 +8,8 @@ export interface LoggedException {
   readonly frames: readonly string[];
   /** First lines of its causes, the outermost first. */
   readonly causes: readonly string[];
+  /** True if it has a stack, and no frame of that is in the server's code. */
+  readonly isForeign: boolean;
   /** True if it has ended the main thread, and Java has printed it. */
   readonly endsMainThread: boolean;
 }
@@ -194,10 +196,15 @@ class Exception implements LoggedException {
   /** Lines below the first. */
   #lines = 0;
   #hasFrames = false;
+  #hasServerFrame = false;
 
   constructor(what: string, endsMainThread: boolean) {
     this.endsMainThread = endsMainThread;
     this.firstLine = what;
+  }
+
+  get isForeign(): boolean {
+    return this.#hasFrames && !this.#hasServerFrame;
   }
 
   tryAppend(line: string): boolean {
@@ -217,6 +224,7 @@ class Exception implements LoggedException {
 
   #addFrame(line: string): void {
     const [, packageName = "", className = "", method = ""] = frameLine.exec(line) ?? [];
+    this.#hasServerFrame ||= /\borg\.apache\.zookeeper\.(server|metrics|audit)\b/.test(packageName);
     if (!/^org\.(apache\.zookeeper|jacoco\.agent)/.test(packageName)) return;
     // This frame tells a failed start from a failed request, so it gets an extra place.
     const limit = line.includes("ZKDatabase.loadDataBase(") ? framesMax + 1 : framesMax;
