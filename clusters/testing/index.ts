@@ -5,3 +5,6 @@ export { engineWithout } from "./limited-engine.ts";
 export { classOf } from "../bytecode/testing/classes.ts";
 export { copyJarsOfImage } from "./image-jars.ts";
 export { asUser, stranger } from "./other-user.ts";
+export { bytemanJar } from "../docker/images/byteman.ts";
+export { copyJarsLocally } from "../docker/images/maven.ts";
+export { jarsOfRelease } from "../peers/jars.ts";
