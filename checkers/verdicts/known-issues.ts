@@ -1,4 +1,5 @@
 import { hasDefect, serverDefect, type KnownIssue } from "../../model/defects/index.ts";
+import { inWords } from "../../model/index.ts";
 
 /** The cause of a failure that only all fixes and patches together remove, or one whose record does not fit it. */
 export const someKnownDefect = "a known defect";
@@ -10,11 +11,15 @@ export function describeIssue(knownIssue: KnownIssue): string {
   return `${issue} (${describeFix(knownIssue)}): ${summary}${reason}`;
 }
 
-/** "fixed in 3.9.4", "not fixed in any release", or "by design, in every release". */
+/** "fixed in 3.9.4", "not fixed in any release", "fixed on master, but not in any release", or "by design, in every release". */
 export function describeFix({ issue, fixedIn }: KnownIssue): string {
   if (issue === someKnownDefect) return "the newest release passes with all patches";
   if (serverDefect(issue)?.isByDesign === true) return "by design, in every release";
-  return fixedIn.length === 0 ? "not fixed in any release" : `fixed in ${fixedIn.join(", ")}`;
+  if (fixedIn.length > 0) return `fixed in ${fixedIn.join(", ")}`;
+  const branches = serverDefect(issue)?.mergedInto;
+  return branches === undefined
+    ? "not fixed in any release"
+    : `fixed on ${inWords(branches)}, but not in any release`;
 }
 
 /**

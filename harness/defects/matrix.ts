@@ -11,7 +11,7 @@ import {
 } from "../../model/index.ts";
 import { markdownTable } from "../../results/index.ts";
 import { describeRanges } from "./ranges.ts";
-import { describeIssues, describeRemedy, isFinding } from "./report.ts";
+import { describeExperiment, describeIssues, describeRemedy, isFinding } from "./report.ts";
 import { reproductions } from "./reproductions.ts";
 import { type DefectRow, evidenceOfRow, rowOf, rowsOf, worstFirst } from "./table.ts";
 import { describeTally, talliesOf } from "./track-record.ts";
@@ -49,7 +49,8 @@ export function defectsPage(): string {
     ...harmless.flatMap(sectionOf),
     "# Unconfirmed defects",
     "",
-    "No command reproduces these on unmodified servers.",
+    "`zabcheck reproduce` cannot show these on unmodified servers. Those that are known from a test are exceptions whose effect on",
+    "clients was measured, by the tests in `harness/defects/exceptions`.",
     "",
     ...matrix(suspected, "expected impact", "known from"),
     "",
@@ -107,6 +108,7 @@ function sectionOf(row: DefectRow): readonly string[] {
     `It is in \`${method}\`, and is ${describeFix(asIssue(defect))}${issueLink}.`,
     `Releases: ${describeRanges(defect)}.`,
   ];
+  if (defect.experiment !== undefined) items.push(describeExperiment(defect.experiment));
   if (harmless !== undefined) items.push(`It is harmless: ${harmless}.`);
   if (proposal !== undefined) items.push(`Remedy: ${describeRemedy(defect)}`);
   if (!isInTracker && (isFinding(row) || (upstream ?? reportedAs) !== undefined))
@@ -114,7 +116,9 @@ function sectionOf(row: DefectRow): readonly string[] {
   else if (reportedAs !== undefined) items.push(reportedAs);
   // A finding is an open defect that has our own name, and its own page in docs/findings.
   if (isFinding(row))
-    items.push(`[Our report](findings/${issue}.md) has the messages, and links to the code.`);
+    items.push(
+      `[Our report](findings/${issue}.md) ${isConfirmed ? "has the messages, and links" : "links"} to the code.`,
+    );
   items.push(...commands);
   if (explorations !== undefined)
     items.push(`\`zabcheck explore zookeeper --defect ${shortId(issue)}\` shows it in the model.`);

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { serverDefect, serverDefects } from "../../model/index.ts";
 import { type SideResult, headlineOfSides } from "./headline.ts";
 import { findingOf } from "./findings.ts";
-import { findingPage, isFinding, reportOf } from "./report.ts";
+import { experimentPage, findingPage, isFinding, reportOf } from "./report.ts";
 import { findReproduction, reproductions } from "./reproductions.ts";
 import { rowOf } from "./table.ts";
 
@@ -12,9 +12,11 @@ const pages = readdirSync(new URL("../../docs/findings", import.meta.url)).map((
 );
 const findings = pages.map((id) => findingOf(id)!);
 
-test.each(pages)("the page of %s is up to date, and its defect is confirmed", async (id) => {
-  const { confirmed } = rowOf(serverDefect(id)!);
-  await expect(findingPage(confirmed!.name), "run: npx vitest run harness/defects -u").toMatchFileSnapshot(
+test.each(pages)("the page of %s is up to date, and its defect is confirmed or has a test", async (id) => {
+  const defect = serverDefect(id)!;
+  const { experiment } = defect;
+  const page = experiment ? experimentPage(defect, experiment) : findingPage(rowOf(defect).confirmed!.name);
+  await expect(page, "run: npx vitest run harness/defects -u").toMatchFileSnapshot(
     `../../docs/findings/${id}.md`,
   );
 });
@@ -24,10 +26,23 @@ test("each open defect that no issue describes has a page", () => {
   expect(pages).toEqual(expect.arrayContaining(rows.map(({ issue }) => issue)));
 });
 
+test("each experiment of a record has its test, and only a measurement makes a record harmless", () => {
+  const folder = new URL("exceptions/", import.meta.url);
+  const tests = readdirSync(folder).map((file) => readFileSync(new URL(file, folder), "utf8"));
+  for (const { id } of serverDefects.filter(({ experiment }) => experiment !== undefined))
+    expect(tests.join(), id).toMatch(new RegExp(`"${id}[: ]`));
+  const unmeasured = serverDefects.filter(
+    (each) => each.experiment === undefined && !rowOf(each).isConfirmed,
+  );
+  expect(unmeasured.filter(({ harmless }) => harmless !== undefined).map(({ id }) => id)).toEqual([]);
+});
+
 test("each reproduction gets a report, also if its defect has no page", () => {
   const seen = { headline: "seen", command: "zabcheck reproduce", measured: [] };
   const explained = reproductions.map((each) => reportOf(each, seen)).filter(({ finding }) => finding);
-  expect(new Set(explained.map(({ id }) => id))).toEqual(new Set(pages));
+  expect(new Set(explained.map(({ id }) => id))).toEqual(
+    new Set(pages.filter((id) => serverDefect(id)!.experiment === undefined)),
+  );
   expect(explained.length).toBeLessThan(reproductions.length);
 });
 

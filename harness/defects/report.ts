@@ -1,6 +1,15 @@
 import { describeFix } from "../../checkers/index.ts";
 import { omitUndefined } from "../../checkers/support/collections.ts";
-import { type Defect, type ServerDefect, asIssue, isServerDefect, issueSearch } from "../../model/index.ts";
+import {
+  type Defect,
+  type DefectExperiment,
+  type ServerDefect,
+  asIssue,
+  inWords,
+  isServerDefect,
+  issueSearch,
+  serverDefect,
+} from "../../model/index.ts";
 import {
   type DefectReport,
   type DefectFinding,
@@ -107,10 +116,16 @@ export function defectFacts(
     ["Method", `\`${defect.method}\``],
     ["Issue", `${describeIssues(defect)} ${defect.related ?? ""}`.trim()],
   ];
+  if (defect.experiment !== undefined) facts.push(["Tested", describeExperiment(defect.experiment)]);
   if (defect.harmless !== undefined) facts.push(["Harmless", defect.harmless]);
   const hasRemedy = (defect.patch ?? defect.proposal) !== undefined || finding !== undefined;
   if (hasRemedy && defect.fixedIn.length === 0) facts.push(["Remedy", describeRemedy(defect)]);
   return facts;
+}
+
+/** The releases on which a test shows a defect, and what happens there, as sentences. */
+export function describeExperiment({ on, shows }: DefectExperiment): string {
+  return `A test shows it on ${inWords(on)}. ${shows}`;
 }
 
 /** A defect's issues, or when none was found, as sentences. */
@@ -149,10 +164,31 @@ function hasIssue({ id }: Defect): boolean {
   return /^[A-Z]+-\d+$/.test(id);
 }
 
-/** True if `docs/findings` has a file for this defect: it is reproduced, open, and has our own name. */
-export function isFinding({ confirmed, fixedIn }: DefectRow): boolean {
-  if (confirmed === undefined || fixedIn.length > 0) return false;
-  return !hasIssue(findReproduction(confirmed.name).defect);
+/** True if `docs/findings` has a file for this defect: it has our own name, and a test, or is reproduced and open. */
+export function isFinding({ issue, confirmed, fixedIn }: DefectRow): boolean {
+  const defect = serverDefect(issue)!;
+  if (hasIssue(defect)) return false;
+  return defect.experiment !== undefined || (confirmed !== undefined && fixedIn.length === 0);
+}
+
+/** The file in `docs/findings` for a defect that only a test shows. */
+export function experimentPage(defect: ServerDefect, { on }: DefectExperiment): string {
+  const { id, summary } = defect;
+  const finding = findingOf(id);
+  return defectMarkdown(
+    omitUndefined({
+      id,
+      headline: `Shown by a test on ${inWords(on)}.`,
+      summary,
+      facts: defectFacts(defect, undefined, finding),
+      command: `npx vitest run --project release harness/defects/exceptions -t ${id}`,
+      measured: [
+        "The command needs a clone of zabcheck, Linux, Java and Maven. It runs the unmodified jars of Maven Central.",
+      ],
+      steps: [],
+      finding,
+    }),
+  );
 }
 
 /** The file in `docs/findings`, from the track record of this reproduction and the defect's others. */

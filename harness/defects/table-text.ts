@@ -94,7 +94,11 @@ function section(category: DefectCategory, where: string, allRows: readonly Defe
   const cells = rows.map((row) => [
     row.issue,
     row.impact,
-    `${row.needs}${row.isByDesign === true ? " (by design)" : ""}`,
+    [
+      row.needs,
+      ...(row.isByDesign === true ? ["(by design)"] : []),
+      ...(category === "unconfirmed" && row.harmless !== undefined ? ["(harmless)"] : []),
+    ].join(" "),
     evidenceOfRow(row),
   ]);
   return [sectionTitles[category](where), ...linesOfRow(headings), ...cells.flatMap(linesOfRow), ""];

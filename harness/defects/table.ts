@@ -30,7 +30,7 @@ export interface DefectRow extends Pick<
     readonly runs: number;
   };
   /** What an unconfirmed defect rests on. */
-  readonly suspectedFrom?: "its fix" | "a single run" | "the model" | "its issue";
+  readonly suspectedFrom?: "its fix" | "a test" | "a single run" | "the model" | "its issue";
 }
 
 /** The row of a defect, with the measurement that says most about `release`. */
@@ -86,7 +86,9 @@ function sourceOfSuspicion({
   fixedIn,
   seenOn,
   explorations,
+  experiment,
 }: ServerDefect): NonNullable<DefectRow["suspectedFrom"]> {
+  if (experiment !== undefined) return "a test";
   if (fixedIn.length > 0) return "its fix";
   if (seenOn !== undefined) return "a single run";
   return explorations === undefined && id.startsWith("ZOOKEEPER-") ? "its issue" : "the model";

@@ -33,12 +33,16 @@ export interface ServerDefect extends DefectRecord {
   readonly seenOn?: readonly string[];
   /** For an unconfirmed defect: what was tried to show it on unmodified servers, and what happened. */
   readonly tried?: string;
+  /** For a defect that no schedule can show: the test that shows it. */
+  readonly experiment?: DefectExperiment;
   /** The Java method whose code differs. */
   readonly method: string;
   /** The first release of each line that has the defect; absent where every release before the fix has it. */
   readonly since?: readonly string[];
   /** The first release of each line that has the fix; empty while the issue is open. */
   readonly fixedIn: readonly string[];
+  /** The branches of apache/zookeeper that have the fix, while no release has it. */
+  readonly mergedInto?: readonly string[];
   /** The proposed fix that `--with` adds while the issue is open. */
   readonly proposal?: string;
   /** What happened when servers ran with that fix, in sentences. Absent if it is untried. */
@@ -51,7 +55,8 @@ export interface ServerDefect extends DefectRecord {
   /** Issues and defects that are close to it, in sentences. */
   readonly related?: string;
   /**
-   * Why it does no harm, as a clause. Such a record explains what runs see, and is not counted as a defect.
+   * Why it does no harm, as a clause. That must have been measured on a real server. Such a record explains what
+   * runs see, and is not counted as a defect.
    */
   readonly harmless?: string;
   /** True for documented behaviour, which no release will change. */
@@ -67,6 +72,14 @@ export interface ServerDefect extends DefectRecord {
   readonly logPatterns?: readonly LogSignature[];
   /** Explorations that find it. The model `zookeeper` has a switch for each defect that has one. */
   readonly explorations?: readonly DefectExploration[];
+}
+
+/** A test in harness/defects/exceptions, whose name begins with the defect's id. It runs unmodified jars. */
+export interface DefectExperiment {
+  /** The affected releases on which it runs, the newest first. */
+  readonly on: readonly [string, ...string[]];
+  /** How it provokes the defect, and what clients experience, in sentences. */
+  readonly shows: string;
 }
 
 /** Byteman rules that remove a defect from a running server. `zabcheck reproduce` proves that. */
@@ -120,6 +133,11 @@ export interface LogSignature {
   readonly summary: string;
   /** True if the line is the reason why a server refuses to start. */
   readonly preventsStart?: true;
+  /**
+   * For the kind `known-exception`: a run tolerates it as it does the errors with this cause
+   * (checkers/servers/server-logs/lines/cause-table.ts), within the same bounds.
+   */
+  readonly toleratedAs?: "connections" | "shutdown" | "reconfiguration";
 }
 
 /**

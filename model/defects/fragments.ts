@@ -123,3 +123,12 @@ export const fullSockets: JsonObject = { workload: "register", rate: 50, time: "
 
 /** What clients see while a server waits for a socket. */
 export const stallSymptoms: readonly FindingKind[] = ["unavailable", "not-serving"];
+
+/**
+ * Matches a NullPointerException whose stack begins with `frames`. From Java 15 on, its message names what was
+ * null, and that must end with `what`. Older ones have no message, for which some loggers print "null".
+ */
+export function nullPointer(what: RegExp, frames: RegExp): RegExp {
+  const message = `(: null|: .*(${what.source})" is null)?`;
+  return new RegExp(String.raw`^java\.lang\.NullPointerException${message} at (${frames.source})`);
+}

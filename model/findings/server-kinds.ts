@@ -162,6 +162,8 @@ export const logKinds = {
   "unread-layout": "conduct",
   /** A thread met a java.lang.Error, such as an OutOfMemoryError. */
   "jvm-error": "conduct",
+  /** The exception of a known defect, which runs tolerate. */
+  "known-exception": "conduct",
   /** A line that matches one of the user's patterns. */
   "user-pattern": "conduct",
   /** The server's tree has another digest than the leader's. */

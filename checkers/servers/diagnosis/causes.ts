@@ -1,4 +1,4 @@
-import { type Finding, formatLoggedZxid, inWords, plural } from "../../../model/index.ts";
+import { type Finding, formatLoggedZxid, inWords, plural, serverDefect } from "../../../model/index.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import type { ExaminedServer } from "./server.ts";
 
@@ -8,9 +8,11 @@ const typesMax = 4;
 export function describeCauses(checks: readonly Verdict[]): readonly string[] {
   const issues = new Map(checks.flatMap(({ issues = [] }) => issues).map((each) => [each.issue, each]));
   return Array.from(issues.values(), ({ issue, summary, fixedIn }) => {
+    const branches = serverDefect(issue)?.mergedInto;
+    const merged = branches === undefined ? "" : ` Its fix is merged into ${inWords(branches)}.`;
     const fix =
       fixedIn.length === 0
-        ? "No release fixes it yet."
+        ? `No release fixes it yet.${merged}`
         : `Fixed in ${inWords(fixedIn)}: upgrade after the repair.`;
     return `${issue}: ${summary} ${fix}`;
   });

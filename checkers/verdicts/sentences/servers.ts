@@ -90,6 +90,7 @@ export const serverSentences: Sentences<ServerDetails> = {
   "jvm-error": (lines) => `${describePlace(lines)}: ${lines.quote}.`,
   "unread-layout": ({ server, quote }) =>
     `The layout of the log of ${server} is not understood, so that log can show no loss or outage: ${quote}`,
+  "known-exception": (lines) => `${describePlace(lines)}: ${lines.quote}`,
   "user-pattern": (lines) => `${describePlace(lines)}: ${lines.quote}`,
   "digest-mismatch": logs(
     "Its digest differs from the one that the leader logged with the same transaction.",

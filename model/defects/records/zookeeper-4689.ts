@@ -10,8 +10,9 @@ export const zookeeper4689: ServerDefect = {
   needs: "a znode whose ACL is replaced by a new one during a snapshot, and a restart or a SNAP",
   method: "ReferenceCountedACLCache.addUsage",
   fixedIn: [],
+  mergedInto: ["master", "branch-3.10", "branch-3.9"],
   related:
-    "ZOOKEEPER-3306 and ZOOKEEPER-4846 restore the ACL when the znode's create is replayed. Pull request 2425 proposes a fix for the rest.",
+    "ZOOKEEPER-3306 and ZOOKEEPER-4846 restore the ACL when the znode's create is replayed. Pull request 2425 fixes the rest. It was merged on 2026-11-18 (7f4ebb356 on master), and not into branch-3.8.",
   patch: {
     rules: "4689",
     does: "a server keeps the ids of missing ACLs free, and replays a transaction without them",
