@@ -66,13 +66,14 @@ class Causes {
   }
 
   explain(finding: Finding): readonly string[] {
-    if (finding.kind === "user-pattern") return this.#declaredCauses(finding);
+    if (finding.kind === "user-pattern" || finding.kind === "known-exception")
+      return this.#declaredCauses(finding);
     // An experiment has decided these.
     if (finding.kind in episodeKinds) return finding.causes ?? [];
     return this.sightingsOf(finding).map(({ defect }) => defect.id);
   }
 
-  /** The causes that the user has given for a pattern, as far as the build can have these defects. */
+  /** The causes that the user or a record has given for a pattern, as far as the build can have these defects. */
   #declaredCauses({ blame, causes = [] }: Finding): readonly string[] {
     const releases = this.#facts.releases(blamedServers(blame));
     return causes.filter((id) => !this.#facts.fixed.includes(id) && isPossibleIn(releases, id));

@@ -1,4 +1,4 @@
-import type { ServerDisk } from "../../../model/index.ts";
+import { type ServerDisk, inWords, plural } from "../../../model/index.ts";
 import { sumBy } from "../../support/collections.ts";
 import { type Tolerance, sumTolerated } from "../../verdicts/tolerances/index.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
@@ -6,6 +6,7 @@ import {
   type Complaint,
   type ReadServerLog,
   analyzeServerLogs,
+  exceptionsWithRecords,
   preventsStart,
   recurrenceMsMax,
 } from "../server-logs/index.ts";
@@ -15,13 +16,31 @@ const streakMax = 9;
 
 /**
  * A run knows all that happens to its servers, so any unlisted error counts there. In production, no list of
- * harmless errors is complete. So an unlisted one decides only if the server is still repeating it.
+ * harmless errors is complete. So an unlisted one decides only if it is a programming error, or if the server is
+ * still repeating it.
  */
 export function checkErrorSignatures(logs: readonly ReadServerLog[], disks: readonly ServerDisk[]): Verdict {
   const recognized = logs.map((log) =>
-    tolerate(log, "observed errors", (each) => each.kind === "unknown-error" && !isOngoing(each, log)),
+    tolerate(log, "observed errors", (each) => isUnlisted(each) && !isOngoing(each, log)),
   );
   return analyzeServerLogs(recognized, { disks, hasOnlySignatures: true });
+}
+
+/** A sentence for each harmless exception, which begins with the name of its record. */
+export function harmlessExceptions(logs: readonly ReadServerLog[]): readonly string[] {
+  const all = logs.flatMap((log) =>
+    exceptionsWithRecords(log, logs).map((each) => ({ ...each, server: log.server })),
+  );
+  return [...Map.groupBy(all, ({ defect }) => defect)].flatMap(([defect, group]) => {
+    if (defect?.harmless === undefined) return [];
+    const count = sumBy(group, ({ complaint }) => complaint.count);
+    const servers = inWords(group.map(({ server }) => server));
+    return `${defect.id}: ${servers} logged ${plural(count, "harmless exception")}: ${defect.harmless}.`;
+  });
+}
+
+function isUnlisted({ kind, isProgrammingError }: Complaint): boolean {
+  return kind === "unknown-error" && isProgrammingError !== true;
 }
 
 function isOngoing({ streak, lastMs = Infinity }: Complaint, { incarnations = [] }: ReadServerLog): boolean {

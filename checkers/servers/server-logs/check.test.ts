@@ -277,7 +277,11 @@ describe("other errors", () => {
 
   test("a session that begins while its server stops is ordinary", async () => {
     const [only] = await verdictsOn(sessionInShutdown);
-    expect(only).toMatchObject({ name: "server-logs", verdict: "holds", counts: { shutdown: 1 } });
+    expect(only).toMatchObject({
+      name: "server-logs",
+      verdict: "holds",
+      tolerated: { "exceptions of session-bean": 1 },
+    });
   });
 
   test("a standalone server may be asked for its status, or for a session, before it has a database", async () => {
@@ -436,7 +440,7 @@ java.lang.NullPointerException: Cannot invoke "org.apache.zookeeper.server.ZooKe
 
 test("a TLS handshake that breaks off is routine", async () => {
   expect(await verdictsOn(brokenHandshakes)).toMatchObject([
-    { verdict: "holds", counts: { connections: 2 } },
+    { verdict: "holds", counts: { connections: 1 }, tolerated: { "exceptions of handshake-count": 1 } },
   ]);
 });
 

@@ -11,12 +11,13 @@ import { describeFinding, type DetailsOf } from "../../verdicts/sentences/index.
 import { endOfTime } from "../../support/time-units.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import type { Complaint } from "./complaint-table.ts";
+import { exceptionsWithRecords } from "./known-exceptions.ts";
 import { logClock } from "./log-clock.ts";
 import { type Cause, routineCauses } from "./lines/index.ts";
 import type { ReadServerLog } from "./read-server-log.ts";
 import type { ServerEventKind } from "./server-events.ts";
 import { releaseLine } from "../../../model/releases.ts";
-import { sumTolerated } from "../../verdicts/tolerances/index.ts";
+import { ToleranceTally, sumTolerated } from "../../verdicts/tolerances/index.ts";
 import { declared } from "../../verdicts/checks/index.ts";
 import { conclude, undecided } from "../../verdicts/conclude.ts";
 
@@ -24,6 +25,7 @@ import { conclude, undecided } from "../../verdicts/conclude.ts";
  * Turns the servers' text logs into one verdict. The reader of a log has already sorted its entries:
  *
  * - *ordinary* errors are routine, or a fault explains them. They are only counted, by cause.
+ * - *known exceptions* have a record. They are counted under its name, or become findings in production.
  * - *complaints* are the other errors. Each becomes a finding.
  * - *events* are steps in a server's life. Only the `symptomEvents` become findings.
  *
@@ -60,7 +62,8 @@ const symptomEvents: ReadonlyMap<ServerEventKind, Symptom> = new Map([
  * Checks what servers have logged. It reports symptoms; `attribute` says which known defects have caused
  * them.
  */
-export function analyzeServerLogs(logs: readonly ReadServerLog[], context: ServerLogContext = {}): Verdict {
+export function analyzeServerLogs(given: readonly ReadServerLog[], context: ServerLogContext = {}): Verdict {
+  const logs = given.map((log) => judgeKnownExceptions(log, given, context.hasOnlySignatures === true));
   const coverage = { examined: logs.length, skipped: context.unread ?? 0 };
   const meaning = context.hasOnlySignatures === true && { meaning: "Servers log no known error signature." };
   const common = { ...declared("server-logs"), ...meaning, covered: logs.length, coverage };
@@ -105,6 +108,26 @@ export function analyzeServerLogs(logs: readonly ReadServerLog[], context: Serve
     counts: { ...counts, unexplained: sumBy(evidence, ({ count }) => count) },
     evidence,
   });
+}
+
+/**
+ * A run's own faults and probes provoke these exceptions, and its history shows what clients have suffered. In
+ * production only the log does, so there only the harmless ones are tolerated.
+ */
+function judgeKnownExceptions(
+  log: ReadServerLog,
+  allLogs: readonly ReadServerLog[],
+  isProduction: boolean,
+): ReadServerLog {
+  const complaints = [...log.complaints];
+  const tolerated = new ToleranceTally();
+  for (const { complaint, defect } of exceptionsWithRecords(log, allLogs)) {
+    if (defect === undefined) complaints.push({ ...complaint, kind: "unknown-error", quote: complaint.text });
+    else if (isProduction && defect.harmless === undefined)
+      complaints.push({ ...complaint, issue: defect.id });
+    else tolerated.add(`exceptions of ${defect.id}`, complaint.count);
+  }
+  return { ...log, complaints, ...sumTolerated([log, tolerated.field]) };
 }
 
 /** Only the first findings are quoted, so a violation must come before earlier errors that are undecided. */

@@ -6,8 +6,10 @@ import { type ParsedEntry, type Said, shortened } from "./lines/index.ts";
 export interface Complaint {
   readonly kind: LogFindingKind;
   readonly severity: Severity;
-  /** The defect that a user's pattern names. */
+  /** The defect that a user's pattern names, or whose exception this is. */
   readonly issue?: string | undefined;
+  /** For an unknown error: true if it is a NullPointerException or the like, in the server's code. */
+  readonly isProgrammingError?: boolean;
   /** What to show if the kind says too little: the line, or the text of the user's pattern. */
   readonly quote?: string;
   /** The first occurrence as the server wrote it, on one line. `line` and `timeMs` are its place. */
@@ -25,7 +27,7 @@ export interface Complaint {
   readonly zxids?: readonly Zxid[];
 }
 
-export type Classification = Pick<Complaint, "kind" | "severity" | "issue" | "quote">;
+export type Classification = Pick<Complaint, "kind" | "severity" | "issue" | "quote" | "isProgrammingError">;
 
 /** Once the table is full, all new complaints are counted as this one, under a key of its own. */
 const overflow: Classification = { kind: "unknown-error", severity: "undecided" };
@@ -46,7 +48,8 @@ export class ComplaintTable {
 
   add(wantedKey: string, classification: Classification, text: string, { line, timeMs }: ParsedEntry): void {
     // Unknown errors may fill only half of the table, so that a flood of them leaves room for symptoms.
-    const sizeMax = classification.kind === "unknown-error" ? complaintsMax : 2 * complaintsMax;
+    const isVague = classification.kind === "unknown-error" && classification.isProgrammingError !== true;
+    const sizeMax = isVague ? complaintsMax : 2 * complaintsMax;
     const fits = this.#byKey.has(wantedKey) || this.#byKey.size < sizeMax;
     const key = fits ? wantedKey : overflowKey;
     const storedClassification = fits ? classification : overflow;

@@ -11,6 +11,7 @@ import {
   shortened,
   withoutNumbers,
 } from "./lines/index.ts";
+import { type KnownException, KnownExceptions } from "./known-exceptions.ts";
 import { OvertakenCommit } from "./overtaken-commit.ts";
 import { Repeats, faultLimit, productionLimit, quietLimit } from "./repeats.ts";
 import { Rollovers } from "./rollovers.ts";
@@ -54,7 +55,7 @@ function findsUnfinishedLog(exception: Statement, { says }: ParsedEntry): boolea
  *     a user's pattern                         a complaint, unless the user declares it harmless
  *     the signature of a symptom               a complaint of that kind
  *     a java.lang.Error                        a complaint of the kind "jvm-error"
- *     a cause that is routine or explained     an ordinary error, which is only counted
+ *     a cause that is routine or explained     an ordinary error, which is only counted; or a known exception
  *     a warning that is expected in a run      only counted; so is any warning outside of runs
  *     anything else                            a complaint of the kind "unknown-error"
  *
@@ -70,6 +71,7 @@ export class Complaints {
   readonly #complaints = new ComplaintTable();
   readonly #repeatedHole = new RepeatedHole(this.#complaints);
   readonly #ordinary = new Map<Cause, number>();
+  readonly #knownExceptions = new KnownExceptions();
   readonly #followUps = new FollowUps();
   readonly #snapshotWarnings: SnapshotWarnings;
   readonly #rollovers: Rollovers;
@@ -112,6 +114,10 @@ export class Complaints {
 
   get ordinary(): ReadonlyMap<Cause, number> {
     return this.#ordinary;
+  }
+
+  get knownExceptions(): readonly KnownException[] {
+    return this.#knownExceptions.all;
   }
 
   read(entry: ParsedEntry, isServing: boolean): void {
@@ -171,7 +177,7 @@ export class Complaints {
   }
 
   #forgiveRaces(): void {
-    while (this.#races.pop() !== undefined) this.#countOrdinary("shutdown");
+    for (const { error, entry } of this.#races.splice(0)) this.#forgive(error, "shutdown", entry);
   }
 
   /** No exception has followed these announcements, so each is an error by itself. */
@@ -293,8 +299,10 @@ export class Complaints {
     // A routine cause needs no fault to explain it, and is no reason for an exit.
     const isRoutine = cause !== undefined && routineCauses.has(cause);
     if (!isRoutine) this.#followUps.noteError(entry);
-    if (cause !== undefined && (isRoutine || this.#explains(cause, entry.timeMs))) {
-      if (!this.#tryRecordRepeat(error, entry)) this.#countOrdinary(cause);
+    // Outside of runs, no fault is known that a known exception could need.
+    const needsNoFault = isRoutine || (error.knownException !== undefined && this.#isQuiet === undefined);
+    if (cause !== undefined && (needsNoFault || this.#explains(cause, entry.timeMs))) {
+      if (!this.#tryRecordRepeat(error, entry)) this.#forgive(error, cause, entry);
       return;
     }
     if (this.#hasDiverged && says.responseWithoutStat)
@@ -304,14 +312,20 @@ export class Complaints {
     this.#recordUnknown(error, entry);
   }
 
-  #recordUnknown({ quote: text }: Statement, entry: ParsedEntry): void {
-    const quote = shortened(text);
+  #recordUnknown(error: Statement | ParsedException, entry: ParsedEntry): void {
+    const { quote: text } = error;
+    const isProgrammingError = "headline" in error && error.isProgrammingError;
     this.#complaints.add(
       withoutNumbers(text),
-      { kind: "unknown-error", severity: "undecided", quote },
+      { kind: "unknown-error", severity: "undecided", quote: shortened(text), isProgrammingError },
       text,
       entry,
     );
+  }
+
+  #forgive({ knownException, quote }: Statement, cause: Cause, entry: ParsedEntry): void {
+    if (knownException === undefined) this.#countOrdinary(cause);
+    else this.#knownExceptions.add(knownException, quote, entry);
   }
 
   /**

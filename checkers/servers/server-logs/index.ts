@@ -24,6 +24,7 @@ export {
   hasLandmark,
   unwrap,
 } from "./heads/index.ts";
+export { exceptionsWithRecords } from "./known-exceptions.ts";
 export { logClock } from "./log-clock.ts";
 export { type ServerEvent, type ServerEventKind, type ZxidRange, describeDetails } from "./server-events.ts";
 export { type WarningGroup, isUnusual } from "./warning-groups.ts";

@@ -2,6 +2,7 @@ import { describe, expect, test } from "vitest";
 import type { LogFindingKind } from "../../../model/index.ts";
 import { expectDetails, type RowFindings } from "../../testing/details.ts";
 import { expectReadable } from "../../testing/readable.ts";
+import type { Verdict } from "../../verdicts/verdict.ts";
 import { analyzeServerLogs } from "./check.ts";
 import type { Explains } from "./complaints.ts";
 import { stateOf } from "./incarnations.ts";
@@ -136,6 +137,10 @@ const rules: { readonly [kind in LogFindingKind]: readonly [Row, Row, ...Row[]] 
     ["unreadable-check", "Unsupported Txn with type=13"],
     ["", "Txn with type=13"],
   ],
+  "known-exception": [
+    ["known-exception undecided", nullAt("server.ZooKeeperServer.removeCnxn")],
+    ["", nullAt("server.ServerCnxnFactory.registerConnection")],
+  ],
   "monitor-without-server": [
     [
       "monitor-without-server",
@@ -204,12 +209,15 @@ const rules: { readonly [kind in LogFindingKind]: readonly [Row, Row, ...Row[]] 
   ],
 };
 
-/** The rows are logs of a run, except for the one rule that counts only outside of runs. */
-const optionsFor = (rule: string) => (rule === "request-too-long" ? {} : { isQuiet: () => true });
+/** The rows are logs of a run, except for the rules that count only outside of runs. */
+async function verdictOn(rule: string, entries: readonly string[]): Promise<Verdict> {
+  const log = await read(entries, rule === "request-too-long" ? {} : { isQuiet: () => true });
+  return analyzeServerLogs([log], { hasOnlySignatures: rule === "known-exception" });
+}
 
 describe.each(Object.entries(rules))("%s", (rule, rows) => {
   test.for(rows)("row %$ finds '%s'", async ([expected, ...entries]) => {
-    const verdict = analyzeServerLogs([await read(entries, optionsFor(rule))]);
+    const verdict = await verdictOn(rule, entries);
     const { findings = [] } = verdict;
     expectReadable([verdict]);
     expect(verdict.evidence === undefined).toBe(findings.every(({ severity }) => severity === "warning"));
@@ -248,8 +256,6 @@ test("a flood of unknown errors is bounded, and does not push out a symptom", as
   ]);
 });
 
-const npe = "java.lang.NullPointerException";
-
 /** True if the text counts only at the start of a line. Elsewhere it is the cause of some other error. */
 test.each<readonly [Cause, string, boolean]>([
   ["disk", "Input/output error", false],
@@ -267,19 +273,10 @@ test.each<readonly [Cause, string, boolean]>([
   ["reconfiguration", "My id 12 not in the peer list", false],
   ["reconfiguration", "/conf/zoo.cfg.tmp (Permission denied)", false],
   ["reconfiguration", "setLastSeenQuorumVerifier called with stale config", true],
-  [
-    "reconfiguration",
-    'java.lang.NullPointerException: Cannot read field "addr" because "leaderServer" is null at Follower.followLeader',
-    true,
-  ],
   ["shutdown", "java.lang.Exception: shutdown Follower", true],
   ["shutdown", "java.lang.InterruptedException", true],
   ["shutdown", "java.util.concurrent.RejectedExecutionException", true],
   ["shutdown", "javax.management.InstanceNotFoundException", true],
-  ["shutdown", `${npe} at ServerCnxnFactory.registerConnection`, true],
-  ["shutdown", `${npe}: "LeaderZooKeeperServer.getLeader()" is null`, true],
-  ["connections", `${npe} at ZooKeeperServer.removeCnxn, NIOServerCnxn.close, NIOServerCnxn.doIO`, true],
-  ["connections", `${npe}: "this.zkServer" is null at NettyServerCnxnFactory$CertificateVerifier.run`, true],
   ["connections", "Unsuccessful handshake with session 0x0", true],
   ["connections", "org.eclipse.jetty.io.EofException", true],
   [
@@ -563,7 +560,7 @@ test("the findings of all rows have their details", async () => {
   const rows = Object.entries(rules).flatMap(([rule, ofRule]) =>
     ofRule.map(async ([expected, ...entries]): Promise<RowFindings> => [
       expected,
-      analyzeServerLogs([await read(entries, optionsFor(rule))]).findings!,
+      (await verdictOn(rule, entries)).findings!,
     ]),
   );
   await expectDetails("rules", await Promise.all(rows));

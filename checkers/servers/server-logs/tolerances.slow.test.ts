@@ -7,7 +7,7 @@ import { closedAt, diskFull, read, thrown } from "./testing/entries.ts";
 
 const idle = (seconds: number): readonly string[] => Array.from({ length: seconds }, () => "x");
 const term = ["LOOKING", "Peer state changed: following - broadcast"];
-const race = thrown('lang.NullPointerException: "LeaderZooKeeperServer.getLeader()" is null');
+const race = thrown("util.concurrent.RejectedExecutionException");
 const closed = closedAt("X.run");
 const tooLong = "io.IOException: Unreasonable length = 9999999";
 const snap = "Getting a snapshot from leader 0x10";

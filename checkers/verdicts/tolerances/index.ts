@@ -10,7 +10,9 @@ export type Tolerance =
   | keyof typeof historyTolerances
   | keyof typeof recipeTolerances
   | keyof typeof serverTolerances
-  | keyof typeof runTolerances;
+  | keyof typeof runTolerances
+  // The row "exceptions of DEFECT" has one name for each record.
+  | `exceptions of ${string}`;
 
 /** Every tolerance, by its heading in the reference. */
 export const toleranceGroups: { readonly [heading: string]: { readonly [name: string]: ToleranceRow } } = {

@@ -95,6 +95,19 @@ export const serverTolerances = {
     ],
     inPieces: ["checkers/servers/server-logs/tolerances.slow.test.ts", "around the end of a minute"],
   },
+  "exceptions of DEFECT": {
+    checks: "server-logs",
+    reason:
+      "Faults and probes provoke some NullPointerExceptions of stock servers, which harm at most one connection. Each is counted under the name of its record, which `zabcheck defects DEFECT` prints.",
+    bound:
+      "Only in a release that has the defect, and within the bounds of routine errors, or of errors after a reconfiguration. Outside of runs, only if the record is harmless.",
+    isExcuse: false,
+    tests: [
+      "checkers/servers/server-logs/known-exceptions.test.ts",
+      "a run counts it under its record's name",
+      "a release with the fix",
+    ],
+  },
   "errors after faults": {
     checks: "server-logs",
     reason:
@@ -294,7 +307,7 @@ export const serverTolerances = {
     reason:
       "In production, clients, probes and scanners cause errors that no list can name. `diagnose` shows them.",
     bound:
-      "Only outside of runs. The line matches no known error signature, is no java.lang.Error, and its server serves. At most 9 equal ones in a row, each within an hour of the next, unless they ended before its last start or its last hour.",
+      "Only outside of runs. The line matches no known error signature, is no java.lang.Error, is no programming error of the server such as a NullPointerException, and its server serves. At most 9 equal ones in a row, each within an hour of the next, unless they ended before its last start or its last hour.",
     isExcuse: false,
     tests: [
       "checkers/servers/diagnosis/tolerances.test.ts",

@@ -26,12 +26,13 @@ export const routineCauses: ReadonlySet<Cause> = new Set([
   "fuzzy snapshots",
 ]);
 
-const nullPointer = "java.lang.NullPointerException";
 const inputOutput = "java.io.IOException: ~";
 
 /**
  * It has what stock servers from 3.4.14 on log, without faults and with each kind of
  * fault. What begins with a package is an exception, as `textOfException` writes it.
+ *
+ * A programming error never belongs here. It gets a record in model/defects, with `toleratedAs`.
  */
 const rows: readonly (readonly [Cause, ...Pattern[]])[] = [
   ["disk", /\b(No space left on device|Input\/output error|Read-only file system|Disk quota exceeded)\b/],
@@ -65,21 +66,6 @@ const rows: readonly (readonly [Cause, ...Pattern[]])[] = [
     /\/zoo\.cfg\S* \(Permission denied\)/,
     "setLastSeenQuorumVerifier called with stale config",
   ],
-  // A vote with a newer configuration restarts the election, which sets the proposed leader to -1. An
-  // election that is just ending returns that leader. The server fails to find it, and looks again.
-  [
-    "reconfiguration",
-    /^java\.lang\.NullPointerException: .*"leaderServer" is null at Follower\.followLeader\b/,
-  ],
-  // A standalone server accepts a client or a four-letter word before it has a database, and then fails to
-  // forget that connection.
-  [
-    "connections",
-    /^java\.lang\.NullPointerException.* at ZooKeeperServer\.removeCnxn, (NIO|Netty)ServerCnxn\.close, .*ServerCnxn\.(cleanupWriterSocket|doIO)/,
-  ],
-  // In 3.4, a connection that closes can abort the selector's round before it has cleared its keys. The next
-  // round then tries to accept a client again, finds none, and logs this. No client is affected.
-  ["connections", /^java\.lang\.NullPointerException: .*"sc" is null at NIOServerCnxnFactory\.run\b/],
   [
     "shutdown",
     "java.lang.Exception: ~shutdown Leader",
@@ -87,29 +73,11 @@ const rows: readonly (readonly [Cause, ...Pattern[]])[] = [
     "java.lang.Exception: ~shutdown Observer",
     /^java\.lang\.InterruptedException\b|^java\.util\.concurrent\.RejectedExecutionException\b|^javax\.management\./,
   ],
-  // A session that begins while its server stops is missing in JMX.
-  ["shutdown", `${nullPointer}{} at ~ServerCnxnFactory.registerConnection`],
-  // A server does not wait for its threads at the end of a term. Their last request or handshake finds the
-  // role gone.
-  [
-    "shutdown",
-    /^java\.lang\.NullPointerException: .*ZooKeeperServer\.get(Leader|Learner|Follower|Observer)\(\)" is null/,
-  ],
   ["connections", /^(java\.net|java\.nio\.channels|javax\.net|javax\.security|io\.netty)\./],
-  // A client has hung up during its TLS handshake. A server that does not serve fails to count that.
-  [
-    "connections",
-    "Unsuccessful handshake with session 0x0$",
-    /^java\.lang\.NullPointerException: .*zkServer" is null at NettyServerCnxnFactory\$CertificateVerifier\./,
-  ],
+  // A client has hung up during its TLS handshake.
+  ["connections", "Unsuccessful handshake with session 0x0$"],
   // A peer that stalls or hangs up before its first bytes of TLS is taken for one without TLS.
   ["connections", `${inputOutput}Blocked insecure connection attempt`],
-  // With Netty, a server that has just stopped serving fails to count a new connection. It would have refused
-  // that one anyway.
-  [
-    "shutdown",
-    /^java\.lang\.NullPointerException: .*zkServer" is null at NettyServerCnxnFactory\$CnxnChannelHandler\.channelActive\b/,
-  ],
   // A server stops while JaCoCo's agent sends its coverage.
   ["shutdown", /^java\.lang\.RuntimeException: java\.net\.SocketException: .* at ExecutionDataWriter\./],
   // A client of the admin server has hung up.
@@ -128,14 +96,8 @@ const rows: readonly (readonly [Cause, ...Pattern[]])[] = [
   ["elections", "LearnerHandler is too far behind ("],
   // An observer master has accepted a connection just before its term ended, and now refuses that observer.
   ["shutdown", "java.lang.RuntimeException: ~ObserverMaster is not running"],
-  // An observer master's thread can outlive its term, and forward a session before the next connection to a
-  // leader exists.
-  [
-    "shutdown",
-    /^java\.lang\.NullPointerException: .*(leaderOs|sender)" is null at .*\bObserverMaster\.revalidateSession\b/,
-  ],
-  // The same thread's REVALIDATE (type 6) can also land in the next handshake. The leader hangs up, and the
-  // follower connects again.
+  // An observer master's thread can outlive its term, and its REVALIDATE (type 6) can land in the next
+  // handshake. The leader hangs up, and the follower connects again.
   ["elections", /^(First packet )?6,-1,#[0-9a-f]+,v\{\}/],
   // A leader and a learner find that they are incompatible, and look for a leader again.
   [
@@ -166,6 +128,10 @@ export const causeTable: Table<Cause> = /* @__PURE__ */ new Table(
   rows.map(([cause, ...patterns]) => [cause, patterns] as const),
 );
 
+/** An exception that only a mistake in the code throws, or one that wraps it. */
+export const programmingError: RegExp =
+  /(^|; caused by )java\.(lang|util)\.(NullPointer|ClassCast|Arithmetic|\w*IndexOutOfBounds|NegativeArraySize|ArrayStore|IllegalMonitorState|ConcurrentModification|NoSuchElement)Exception\b/;
+
 /** Exceptions of a routine class that no client, broken connection or shutdown can cause. */
 const neverRoutine: readonly RegExp[] = [
   // A transaction is decoded from memory, after all of its bytes have arrived.
@@ -174,7 +140,7 @@ const neverRoutine: readonly RegExp[] = [
   /^java\.io\.IOException: Unreasonable length.* at .*\b(Learner\.readPacket|DataTree\.deserialize)\b/,
   /^org\.apache\.zookeeper\.KeeperException\$(DataInconsistency|RuntimeInconsistency|SystemError)/,
   /(^|; caused by )[\w.]+\.(OutOf\w*Memory|StackOverflow|Assertion)Error\b/,
-  /; caused by java\.\w+\.(NullPointer|ClassCast|ConcurrentModification)Exception\b/,
+  programmingError,
 ];
 
 export function causeOf(text: string): Cause | undefined {

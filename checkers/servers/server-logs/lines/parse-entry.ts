@@ -1,3 +1,4 @@
+import { programmingError } from "./cause-table.ts";
 import type { Said } from "./events.ts";
 import { eventsIn } from "./event-table.ts";
 import { type LogLevel, type Writer, guessHead, unwrap } from "../heads/index.ts";
@@ -24,6 +25,8 @@ export interface ParsedException extends Statement {
   /** True if nobody listens on the port that was called. */
   readonly isConnectionRefused: boolean;
   readonly endsMainThread: boolean;
+  /** True if it shows a mistake in the server's code. The JVM leaves out the stack of a frequent one. */
+  readonly isProgrammingError: boolean;
 }
 
 /** An entry of a log as typed events. Code outside this folder reads nothing else. */
@@ -72,10 +75,11 @@ export function entryParser(patterns: readonly LogPattern[]): (entry: LogEntry) 
   const parseException = (exception: LoggedException): ParsedException => {
     const quote = textOfException(exception);
     if (known.size >= exceptionsMax) known.clear();
-    return known.getOrInsertComputed(`${exception.endsMainThread} ${quote}`, () => ({
+    return known.getOrInsertComputed(`${exception.endsMainThread} ${exception.isForeign} ${quote}`, () => ({
       ...statementOf(quote, patternOf(quote), true),
       briefQuote: briefRootCause(exception),
       endsMainThread: exception.endsMainThread,
+      isProgrammingError: !exception.isForeign && programmingError.test(quote),
       className: /^(?:[\w$]+\.)*([\w$]{1,120})/.exec(exception.firstLine)?.[1],
       headline: exception.firstLine,
       wrappedHeadline: exception.causes[0],

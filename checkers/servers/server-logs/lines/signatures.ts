@@ -25,9 +25,15 @@ export interface Signature extends Omit<LogSignature, "summary"> {
   readonly followsDiskErrors?: boolean;
 }
 
+/** The exceptions of known defects that runs tolerate. Records of different releases can share one. */
+export const knownExceptions: readonly LogSignature[] = serverDefects
+  .flatMap(({ logPatterns = [] }) => logPatterns)
+  .filter(({ toleratedAs }) => toleratedAs !== undefined);
+
 export const signatures: readonly Signature[] = [
   ...serverDefects
     .flatMap(({ logPatterns = [] }) => logPatterns)
+    .filter(({ toleratedAs }) => toleratedAs === undefined)
     .map((signature): Signature => ({ ...signature, severity: "anomaly" })),
   {
     kind: "digest-mismatch",

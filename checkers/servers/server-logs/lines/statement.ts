@@ -1,7 +1,8 @@
+import type { LogSignature } from "../../../../model/defects/index.ts";
 import { type Cause, causeOf } from "./cause-table.ts";
 import { type LoggedRefusal, eventsIn, refusalTable } from "./event-table.ts";
 import type { Said } from "./events.ts";
-import { type LogPattern, type Signature, signatures } from "./signatures.ts";
+import { type LogPattern, type Signature, knownExceptions, signatures } from "./signatures.ts";
 import { type Occasion, clientCode, occasionTable } from "./warning-table.ts";
 
 /** What a message or an exception says. */
@@ -10,8 +11,9 @@ export interface Statement {
   readonly quote: string;
   readonly says: Said;
   readonly signature: Signature | undefined;
+  readonly knownException: LogSignature | undefined;
   readonly userPattern: LogPattern | undefined;
-  /** Why a correct server may log it as an error. */
+  /** Why a stock server may log it as an error. */
   readonly cause: Cause | undefined;
   /** When a correct server logs it as a warning. */
   readonly occasions: readonly Occasion[];
@@ -32,12 +34,14 @@ export function statementOf(
   const mayEnd = says.fails !== undefined || says.jvmDies !== undefined;
   const needsCause = isTrouble || mayEnd;
   const occasions = needsCause ? occasionTable.matches(quote).map(([occasion]) => occasion) : [];
+  const knownException = isTrouble ? knownExceptions.find(({ pattern }) => pattern.test(quote)) : undefined;
   return {
     quote,
     says,
     signature,
+    knownException,
     userPattern,
-    cause: needsCause ? causeOf(quote) : undefined,
+    cause: needsCause ? (knownException?.toleratedAs ?? causeOf(quote)) : undefined,
     occasions,
     growsWithLoad: needsCause && (occasions.includes("load") || clientCode.test(quote)),
     refusal: needsCause ? refusalTable.keyOf(quote) : undefined,

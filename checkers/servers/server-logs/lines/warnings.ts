@@ -61,10 +61,10 @@ function kindOf(message: Statement, thrown: Thrown | undefined): Warning["kind"]
   if (connection === "timeout" || connection === "unreachable") return connection;
   // A truncated file also throws an EOFException, but that is no lost connection.
   if (connection === "disconnected" && cause !== "damaged files") return connection;
-  // The table of causes lists the known harmless NullPointerExceptions in the code that handles connections.
-  const isHarmlessRace = cause === "connections" && root.includes("NullPointerException");
+  // It has a name of its own, and none of them keeps a server from serving.
+  if (thrown?.statement.knownException !== undefined) return "notice";
   const isRoutine = cause === "shutdown" || cause === "purges" || connection === "ended";
-  return isRoutine || isHarmlessRace ? "notice" : "unusual";
+  return isRoutine ? "notice" : "unusual";
 }
 
 /** The root exception first, because the end of a long quote is cut; then what the server was doing. */
