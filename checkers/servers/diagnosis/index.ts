@@ -33,7 +33,7 @@ import { type TimelineEntry, entriesOf, timelineOf } from "./timeline.ts";
 import { type TreeSizes, blamesLargeTree, measureTree } from "./tree-sizes.ts";
 import { type EnsembleWarning, warningsOf } from "./warnings.ts";
 import { conclude, undecided } from "../../verdicts/conclude.ts";
-import { checkErrorSignatures, withoutRefusals } from "./error-signatures.ts";
+import { checkErrorSignatures, harmlessExceptions, withoutRefusals } from "./error-signatures.ts";
 import { declared } from "../../verdicts/checks/index.ts";
 
 export { nextRelease } from "./server.ts";
@@ -85,7 +85,7 @@ export interface Diagnosis {
   readonly tree?: TreeSizes | undefined;
   /** The warnings and errors of the logs, the best explanation first. */
   readonly warnings: readonly EnsembleWarning[];
-  /** A sentence for each unusual warning, in the order of `warnings`, and for each counted failure. Empty for a run. */
+  /** A sentence for each unusual warning, in the order of `warnings`, each counted failure and each harmless exception. Empty for a run. */
   readonly observed: readonly string[];
   readonly timeline: readonly TimelineEntry[];
 }
@@ -141,7 +141,7 @@ export function diagnose(givenServers: readonly GivenServer[], options: Diagnosi
     differences: isWrong ? differingZnodes(servers) : [],
     tree: options.measuresTree === true || servers.some(blamesLargeTree) ? measureTree(servers) : undefined,
     warnings,
-    observed,
+    observed: isOfRun ? observed : [...observed, ...harmlessExceptions(logs)],
     timeline: entriesOf(servers),
   };
 }

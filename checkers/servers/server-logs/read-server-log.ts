@@ -8,6 +8,7 @@ import { ExceptionCounts } from "./exception-counts.ts";
 import { EmbeddedEvents, type ServerEvent, ZookeeperEvents } from "./server-events.ts";
 import { type Incarnation, IncarnationReader, stateOf } from "./incarnations.ts";
 import { type Cause, LogEntries, type LogPattern, entryParser } from "./lines/index.ts";
+import type { KnownException } from "./known-exceptions.ts";
 import type { LoggedTrigger } from "./triggers.ts";
 import { type WarningGroup, WarningGroups } from "./warning-groups.ts";
 import type { Tolerated } from "../../verdicts/tolerances/index.ts";
@@ -23,6 +24,8 @@ export interface ReadServerLog {
   readonly events: readonly ServerEvent[];
   /** Signs of defects, and errors that nothing explains. Empty for embedded servers, which log no errors. */
   readonly complaints: readonly Complaint[];
+  /** The exceptions of known defects that runs tolerate. They are not among the complaints. */
+  readonly knownExceptions?: readonly KnownException[];
   /** All warnings and errors, whatever their cause. Absent for embedded servers. */
   readonly warnings?: readonly WarningGroup[];
   /** How often it has logged each class of exceptions. Absent for embedded servers. */
@@ -139,6 +142,7 @@ export async function readServerLines(
     id: lives.id,
     settings: lives.settings,
     complaints: complaints.all,
+    knownExceptions: complaints.knownExceptions,
     warnings: warnings.all,
     exceptions: exceptions.all,
     isOfClient: writers.hasClient && !writers.hasServer,
