@@ -11,8 +11,10 @@ export type Tolerance =
   | keyof typeof recipeTolerances
   | keyof typeof serverTolerances
   | keyof typeof runTolerances
-  // The row "exceptions of DEFECT" has one name for each record.
-  | `exceptions of ${string}`;
+  | OfDefect;
+
+/** The row "exceptions of DEFECT" has one name for each record. */
+type OfDefect = `exceptions of ${string}`;
 
 /** Every tolerance, by its heading in the reference. */
 export const toleranceGroups: { readonly [heading: string]: { readonly [name: string]: ToleranceRow } } = {
@@ -30,7 +32,9 @@ export function isExcuse(name: string): boolean {
 }
 
 /** How often each tolerance was used. One that was not used is absent. */
-export type Tolerated = { readonly [tolerance in Tolerance]?: number };
+export type Tolerated = { readonly [tolerance in Exclude<Tolerance, OfDefect>]?: number } & {
+  readonly [tolerance: OfDefect]: number;
+};
 
 /** Counts the tolerances that a check uses. */
 export class ToleranceTally {

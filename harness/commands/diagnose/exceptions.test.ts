@@ -19,7 +19,8 @@ test.for(files)("diagnose names the record of %s", async (file) => {
   const id = idOf(file);
   const log = await readServerLines(linesOf(file), { server: "s1" });
   const { checks, causes, observed } = diagnose([{ name: "s1", log }]);
-  const named = (texts: readonly string[]): readonly string[] => texts.map((text) => text.split(":")[0]!);
+  const named = (texts: readonly string[]): readonly string[] =>
+    texts.flatMap((text) => serverDefect(text.split(":")[0]!)?.id ?? []);
   expect([outcomeOf(checks), named(causes), named(observed)]).toEqual(
     serverDefect(id)!.harmless === undefined ? ["known-defect", [id], []] : ["holds", [], [id]],
   );

@@ -1,5 +1,4 @@
 import type { ServerDefect } from "../defect.ts";
-import { nullPointer } from "../fragments.ts";
 
 export const requestAfterTerm: ServerDefect = {
   id: "request-after-term",

@@ -16,12 +16,13 @@ export const zookeeper3988: ServerDefect = {
   since: ["3.6.3", "3.7.0"],
   fixedIn: ["3.6.4", "3.7.1", "3.8.0"],
   related:
-    "It came with ZOOKEEPER-3978. In apache/pulsar#11070, the first server never passed its health check, so Kubernetes did not start the others. The fix leaves the race `connection-count`.",
+    "It came with ZOOKEEPER-3978. In apache/pulsar#11070, the first server kept failing its health check, and the ensemble never started. The fix leaves the race `connection-count`.",
   logPatterns: [
     {
       kind: "known-exception",
       pattern: nullPointer(/zkServer/, /NettyServerCnxnFactory\$CnxnChannelHandler\.channelActive\b/),
-      summary: "It dropped a new connection while it did not serve, so a probe such as ruok got no answer.",
+      summary:
+        "A NullPointerException ended a new connection while it did not serve, so a probe got no answer.",
       toleratedAs: "shutdown",
     },
   ],

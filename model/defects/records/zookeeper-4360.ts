@@ -20,7 +20,7 @@ export const zookeeper4360: ServerDefect = {
     {
       kind: "known-exception",
       pattern: nullPointer(/getLeader\(\)/, /LeaderZooKeeperServer\.lambda\$registerMetrics/),
-      summary: "It failed to read a leader's metrics when it no longer led.",
+      summary: "A NullPointerException ended a request for its metrics, because it no longer led.",
       toleratedAs: "shutdown",
     },
   ],

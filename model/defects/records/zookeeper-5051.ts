@@ -10,7 +10,7 @@ export const zookeeper5051: ServerDefect = {
   experiment: {
     on: ["3.10.0", "3.4.14"],
     shows:
-      "Byteman holds the server before it creates its database; that window is otherwise some milliseconds long. `srvr` gets its answer, but its connection is still open 30 s after the server has begun to serve. With NIO, a request for a session hangs until the client's timeout, and the server keeps each socket even after the client has hung up. With Netty, that request is closed, and the sockets end with their clients. They do not count for `maxClientCnxns`, and new connections work.",
+      "Byteman holds the server before it creates its database; the window is short otherwise, but frequent probes hit it. `srvr` gets its answer, but its connection is still open 30 s after the server has begun to serve. With NIO, a request for a session hangs until the client's timeout, and the server keeps each socket even after the client has hung up. With Netty, that request is closed, and the sockets end with their clients. They do not count for `maxClientCnxns`, and new connections work.",
   },
   method: "ZooKeeperServer.removeCnxn",
   fixedIn: [],
@@ -21,7 +21,7 @@ export const zookeeper5051: ServerDefect = {
       // No session can exist before the database does.
       pattern: nullPointer(/zkDb/, /ZooKeeperServer\.removeCnxn\b(?!.*Session)/),
       summary:
-        "It failed to close a connection that came during its start, so a probe or a client may have hung.",
+        "A NullPointerException kept it from closing a connection during its start, so a probe may have hung.",
       toleratedAs: "connections",
     },
   ],
