@@ -7,7 +7,7 @@ export const staleAcl: ServerDefect = {
   impact: "wrong outcome",
   needs: "a write right behind a setACL",
   method: "PrepRequestProcessor.pRequest2Txn",
-  fixedIn: ["3.9.7"],
+  fixedIn: ["3.8.8", "3.9.7"],
   patch: {
     rules: "stale-acl",
     does: "a leader checks a write against the ACL of the last setACL that it has prepared",
