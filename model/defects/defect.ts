@@ -61,7 +61,7 @@ export interface ServerDefect extends DefectRecord {
   readonly harmless?: string;
   /** True for documented behaviour, which no release will change. */
   readonly isByDesign?: true;
-  /** Its triggers and symptoms. Without them, it never explains a finding. */
+  /** Its triggers and symptoms. Without them, it explains no finding but its `known-exception`. */
   readonly mechanisms?: readonly DefectMechanism[];
   /**
    * How it shows among modelled peers. An experiment decides which patch or release removes a deviation. These

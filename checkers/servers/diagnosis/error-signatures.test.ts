@@ -9,8 +9,9 @@ const nullPointer = "java.lang.NullPointerException";
 
 /** A server that serves logs each of these once. */
 function afterExceptions(...exceptions: readonly string[]): Promise<Diagnosis> {
-  const lines = ["LOOKING", "Peer state changed: following - broadcast"];
-  return diagnosed([{ log: { ...[...lines, ...exceptions.map((each) => `WARN x\n${each}`)] } }]);
+  const term = ["LOOKING", "Peer state changed: following - broadcast"];
+  const lines = [...term, ...exceptions.map((each) => `WARN x\n${each}`)];
+  return diagnosed([{ log: Object.fromEntries(lines.entries()) }]);
 }
 
 test.for([

@@ -62,8 +62,12 @@ const symptomEvents: ReadonlyMap<ServerEventKind, Symptom> = new Map([
  * Checks what servers have logged. It reports symptoms; `attribute` says which known defects have caused
  * them.
  */
-export function analyzeServerLogs(given: readonly ReadServerLog[], context: ServerLogContext = {}): Verdict {
-  const logs = given.map((log) => judgeKnownExceptions(log, given, context.hasOnlySignatures === true));
+export function analyzeServerLogs(logs: readonly ReadServerLog[], context: ServerLogContext = {}): Verdict {
+  const judged = logs.map((log) => judgeKnownExceptions(log, logs, context.hasOnlySignatures === true));
+  return verdictOn(judged, context);
+}
+
+function verdictOn(logs: readonly ReadServerLog[], context: ServerLogContext): Verdict {
   const coverage = { examined: logs.length, skipped: context.unread ?? 0 };
   const meaning = context.hasOnlySignatures === true && { meaning: "Servers log no known error signature." };
   const common = { ...declared("server-logs"), ...meaning, covered: logs.length, coverage };

@@ -98,7 +98,7 @@ export const serverTolerances = {
   "exceptions of DEFECT": {
     checks: "server-logs",
     reason:
-      "Faults and probes provoke some NullPointerExceptions of stock servers, which harm at most one connection. Each is counted under the name of its record, which `zabcheck defects DEFECT` prints.",
+      "Faults and probes provoke some NullPointerExceptions of stock servers. Each harms at most its own connection, and is counted under the name of its record, which `zabcheck defects DEFECT` prints.",
     bound:
       "Only in a release that has the defect, and within the bounds of routine errors, or of errors after a reconfiguration. Outside of runs, only if the record is harmless.",
     isExcuse: false,
