@@ -72,7 +72,7 @@ export function remediesForRefusedWords(servers: readonly ExaminedServer[]): rea
   if (refusing.length === 0) return [];
   const words = [...new Set(refusing.flatMap(({ status }) => status!.refused!))];
   return [
-    `${namesOf(refusing)} refused ${inWords(words)}. Add ${words.length === 1 ? "it" : "them"} to the setting 4lw.commands.whitelist, as in 4lw.commands.whitelist=${[...new Set(["srvr", ...words])].join()}.`,
+    `${namesOf(refusing)} refused ${inWords(words)}. Add ${words.length === 1 ? "it" : "them"} to the setting 4lw.commands.whitelist, as in 4lw.commands.whitelist=${[...new Set(["srvr", "mntr", "conf", ...words])].join()}.`,
   ];
 }
 
