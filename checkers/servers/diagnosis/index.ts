@@ -42,7 +42,14 @@ export type { TimelineEntry } from "./timeline.ts";
 export type { Subtree, TreeSizes } from "./tree-sizes.ts";
 export type { GivenServer } from "./server.ts";
 export { hostOf } from "./addresses.ts";
-export { type SavedStatus, hasRole, mergeStatuses, newestCommitted, parseSavedStatus } from "./status.ts";
+export {
+  type SavedStatus,
+  hasRole,
+  loggingOf,
+  mergeStatuses,
+  newestCommitted,
+  parseSavedStatus,
+} from "./status.ts";
 export type { CanStop, Stopping } from "./stopping.ts";
 
 export interface DiagnosisOptions extends TransactionLogOptions {

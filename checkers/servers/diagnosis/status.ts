@@ -17,6 +17,8 @@ export interface SavedStatus {
   readonly zxid?: Zxid | undefined;
   /** A zxid that another server had applied before, and that this one did not reach while we waited. */
   readonly lacks?: Zxid | undefined;
+  /** True if it had transactions to write to its log, and wrote none while we waited. */
+  readonly isLogStuck?: boolean | undefined;
   readonly nodes?: number | undefined;
   readonly release?: string | undefined;
   readonly id?: number | undefined;
@@ -86,8 +88,8 @@ function asPlainResponse(response: string): string {
 
 function asMemberLines(votingView: Json | undefined): string {
   const lines = Object.entries(fieldsOf(votingView)).map(([id, server]) => {
-    const addresses = fieldsOf(server)["serverAddresses"];
-    return `server.${id}=${Array.isArray(addresses) ? String(addresses[0]) : ""}`;
+    const firstOf = (name: string): string => String([fieldsOf(server)[name]].flat()[0]);
+    return `server.${id}=${firstOf("server_addresses")}:${firstOf("election_addresses").split(":").at(-1)}`;
   });
   return [votingViewTitle, ...lines].join("\n");
 }
@@ -146,4 +148,11 @@ export function voterCountIn(statuses: readonly (SavedStatus | undefined)[]): nu
       status?.metrics?.get("quorum_size"),
     ])
     .find((count) => count !== undefined);
+}
+
+/** How many transactions SyncRequestProcessor has been given, and has written. The metrics are there since 3.6. */
+export function loggingOf({ metrics }: SavedStatus): { queued: number; flushed: number } | undefined {
+  const queued = metrics?.get("sync_processor_request_queued");
+  const flushed = metrics?.get("sum_sync_processor_batch_size");
+  return queued === undefined || flushed === undefined ? undefined : { queued, flushed };
 }

@@ -27,6 +27,7 @@ const at = (epoch: number, counter: number): SavedStatus => ({ zxid: makeZxid(ep
 
 const withObserver = members(3, "server.4=s4:2888:3888:observer");
 const inContainer = (id: number) => members(3, "", (each) => (each === id ? "0.0.0.0" : `s${each}`));
+const moved = members(3, "server.3=former:2888:3888");
 const byAddress = members(3, "", (id) => `10.0.0.${id}`);
 
 async function answers(servers: readonly Given[], options = {}): Promise<string | undefined> {
@@ -80,6 +81,32 @@ test.for<readonly [string, string, ...Given[]]>([
     follower(3, five),
   ],
   ["the leader knows more voters", "unknown unknown unknown", leader(1, 2, five), follower(2), follower(3)],
+  [
+    "one follower would vote for a server that the other does not know",
+    "unknown yes yes yes",
+    leader(1, 2),
+    follower(2),
+    follower(3, members(4)),
+    follower(4, members(4)),
+  ],
+  [
+    "the old voters elect a leader among themselves",
+    "yes yes yes yes yes",
+    leader(1, 2),
+    follower(2),
+    follower(3),
+    follower(4, five),
+    follower(5, five),
+  ],
+  ["a follower has an old address", "unknown yes yes", leader(1, 2), follower(2, moved), follower(3)],
+  ["only the leader has an old address", "yes yes yes", leader(1, 2, moved), follower(2), follower(3)],
+  [
+    "a follower has a wrong port for one with 0.0.0.0",
+    "unknown yes yes",
+    leader(1, 2),
+    follower(2, members(3, "server.3=s3:2889:3888")),
+    follower(3, inContainer(3)),
+  ],
   ["a follower under two names", "unknown unknown unknown", leader(1, 2), follower(2), follower(2)],
   ["the leader under two names", "yes yes yes yes", leader(1, 2), follower(2), follower(3), leader(1, 2)],
   ["two leaders", "unknown unknown unknown", leader(1, 1), follower(2), leader(3, 1)],

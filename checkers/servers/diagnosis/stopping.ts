@@ -1,11 +1,12 @@
 /*
  * Which servers can be stopped now without losing the quorum? Only responses count, because a log may be old.
- * The answer is yes if the other witnesses (witnesses.ts) are a quorum in every member's configuration. It is
- * no if all other voters that may be up are a quorum in none of them.
+ * The answer is yes if the other witnesses (witnesses.ts) are a quorum in every member's configuration, and can
+ * elect a leader if they must (election.ts). It is no if all other voters that may be up are a quorum in none.
  */
 import { containsQuorum, inWords, plural, votersIn } from "../../../model/index.ts";
 import { namesOf } from "../names-of.ts";
 import { shortHostOf } from "./addresses.ts";
+import { doubtAboutElection } from "./election.ts";
 import type { GivenServer } from "./server.ts";
 import { hasRole, votingFollowersOf } from "./status.ts";
 import { type Census, type StatedVotes, takeCensus } from "./witnesses.ts";
@@ -45,7 +46,7 @@ export function whichCanStop(
       ? [
           describeWitnesses(servers, census),
           ...census.gaps,
-          ...(isOpen ? describeMissing(servers, census) : []),
+          ...(isOpen ? [...describeMissing(servers, census), ...describeElection(census)] : []),
           ...(answers.some(({ canStop }) => canStop === "yes") ? assumptionsOf(servers, census) : []),
         ]
       : [`The quorums depend on ${unmodelled}, which zabcheck does not model.`];
@@ -60,18 +61,16 @@ export function whichCanStop(
 const outsider = "";
 
 /** `keys` are those that the server to stop may have. */
-function answerWithoutOneOf(
-  keys: readonly string[],
-  { members, witnesses }: Census,
-  mayBeUp: readonly string[],
-): CanStop {
+function answerWithoutOneOf(keys: readonly string[], census: Census, mayBeUp: readonly string[]): CanStop {
+  const { members, witnesses } = census;
   if (members.length === 0) return "unknown";
   const quorumsAmong = (voters: readonly string[]): readonly boolean[] =>
     keys.flatMap((key) => {
       const others = voters.filter((voter) => voter !== key);
       return members.map(({ groups }) => containsQuorum(groups, others));
     });
-  if (!quorumsAmong(witnesses.map(({ key }) => key)).includes(false)) return "yes";
+  if (!quorumsAmong(witnesses.map(({ key }) => key)).includes(false))
+    return keys.every((key) => doubtAboutElection(key, census) === undefined) ? "yes" : "unknown";
   return quorumsAmong(mayBeUp).includes(true) ? "unknown" : "no";
 }
 
@@ -154,12 +153,18 @@ function describeMissing(servers: readonly GivenServer[], census: Census): reado
   return sentences;
 }
 
+function describeElection(census: Census): readonly string[] {
+  const leader = census.members.find(({ server }) => server.status!.role === "leader");
+  const doubt = doubtAboutElection(leader?.key ?? outsider, census);
+  return doubt === undefined ? [] : [doubt];
+}
+
 function assumptionsOf(servers: readonly GivenServer[], census: Census): readonly string[] {
   const unnamed = servers.filter((server) => possibleKeysOf(server, census).join() === outsider);
   const identity = `It is assumed that ${namesOf(unnamed)} ${unnamed.length === 1 ? "is" : "are"} none of the servers that answer with a role.`;
   return [
     ...census.assumptions,
     ...(unnamed.length === 0 ? [] : [identity]),
-    "The others are assumed to reach each other, which no response shows.",
+    "The others are assumed to reach each other, and to have space on their disks, which no response shows.",
   ];
 }

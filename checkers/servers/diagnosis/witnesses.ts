@@ -48,12 +48,14 @@ export function takeCensus(servers: readonly GivenServer[], stated: StatedVotes)
       : censusById(serving, stated.hasEqualVotes === true);
 
   const behind = serving.filter(({ status }) => isBehind(status!, serving));
+  const stuck = serving.filter(({ status }) => status!.isLogStuck === true);
   const witnesses = census.members.filter(
-    ({ server }) => server.status!.role !== "observer" && !behind.includes(server),
+    ({ server }) => server.status!.role !== "observer" && !behind.includes(server) && !stuck.includes(server),
   );
   const contradiction = findStrangers(serving) ?? findRivals(serving) ?? findUncounted(witnesses);
   const gaps = [...census.gaps];
   if (behind.length > 0) gaps.push(`Not in sync with the others: ${namesOf(behind)}.`);
+  if (stuck.length > 0) gaps.push(`Transactions wait to be written to the disk of ${namesOf(stuck)}.`);
   if (contradiction !== undefined) gaps.push(contradiction);
   return { ...census, witnesses: contradiction === undefined ? witnesses : [], gaps };
 }

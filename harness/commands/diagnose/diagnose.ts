@@ -31,7 +31,7 @@ import { writeOutput } from "../../../results/store/index.ts";
 import { type GivenFiles, gather } from "./given-files.ts";
 import { restoreCopies } from "./restore.ts";
 import { type ConnectFlags, askServers, timeoutDefaultMs } from "./running-servers.ts";
-import { type StopAnswer, answerAbout } from "./stop-answer.ts";
+import { type StopAnswer, answerAbout, parseServerToStop } from "./stop-answer.ts";
 import { briefDiagnosisLines, diagnosisLines } from "./text.ts";
 
 interface DiagnoseFlags extends Verbosity, ConnectFlags {
@@ -89,6 +89,7 @@ export function defineDiagnose(command: Command): void {
     .option(
       "--stop <server>",
       "a name or a myid: exit with 0 if that server can be stopped without losing the quorum, 1 if not, 2 if unknown",
+      parseServerToStop,
     )
     .option("--equal-votes", "state that each voter has one vote, where no response to conf shows it")
     .option(

@@ -61,9 +61,12 @@ async function forwarder(host: string, port: number, to: string): Promise<Dispos
 
 /** The operator's options, and the names by which it can ask about each server. */
 function questionIn(situation: Situation, ids: readonly number[], servers: ServerProcesses) {
-  const { asksAdminServers, omitted, secondName, states, change, voters } = situation;
+  const { asksAdminServers, asksClientPort, omitted, secondName, states, change, voters } = situation;
   const port = asksAdminServers ? ports.admin : ports.client;
-  const nameOf = (id: number): string => `${asksAdminServers ? "http://" : ""}${servers.hostOf(id)}:${port}`;
+  const nameOf = (id: number): string =>
+    asksClientPort[id] === true
+      ? `${servers.hostOf(id)}:${ports.client}`
+      : `${asksAdminServers ? "http://" : ""}${servers.hostOf(id)}:${port}`;
   const kept = ids.filter((_, at) => !omitted.some((number) => number % ids.length === at));
   const names = new Map((kept.length > 0 ? kept : ids).map((id) => [nameOf(id), id]));
   const twice = secondName === undefined ? undefined : ids[secondName % ids.length]!;

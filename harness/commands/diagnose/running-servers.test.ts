@@ -6,18 +6,26 @@ import { main } from "../../main.ts";
 const members = [1, 2, 3].map((id) => `server.${id}=127.0.0.1:288${id}:388${id}:participant\n`).join("");
 
 /** Listens on a free port. Server 1 leads. Without an id, it never answers. `zxids` are those of its responses to srvr. */
-async function server(id: number | undefined, zxids = [5], allowsConf = true): Promise<string> {
+async function server(
+  id: number | undefined,
+  zxids = [5],
+  allowsConf = true,
+  metrics = () => "",
+): Promise<string> {
   const role = id === 1 ? "leader" : "follower";
   const nextZxid = (): number => (zxids.length > 1 ? zxids.shift()! : zxids[0]!);
   const responses: Record<string, () => string> = {
     srvr: () => `Zxid: 0x10000000${nextZxid()}\nMode: ${role}\n`,
-    mntr: () => `zk_server_state\t${role}\nzk_quorum_size\t3\nzk_synced_followers\t2\n`,
+    mntr: () => `zk_server_state\t${role}\nzk_quorum_size\t3\nzk_synced_followers\t2\n${metrics()}`,
     conf: () =>
       allowsConf
         ? `serverId=${id}\nmembership: \n${members}version=0`
         : "conf is not executed because it is not in the whitelist.\n",
   };
-  const votingView = [1, 2, 3].map((each) => [each, { serverAddresses: [`127.0.0.1:288${each}`] }]);
+  const votingView = [1, 2, 3].map((each) => [
+    each,
+    { server_addresses: [`127.0.0.1:288${each}`], election_addresses: [`127.0.0.1:388${each}`] },
+  ]);
   const bodies: Record<string, object> = {
     srvr: { server_stats: { server_state: role } },
     mntr: { server_state: role, synced_followers: 2 },
@@ -83,6 +91,33 @@ test("a follower counts once it has applied what the leader had", async () => {
   expect((await ask([leader, follower, await server(3, [3])], "--stop", "2", "--timeout", "300ms"))[0]).toBe(
     2,
   );
+});
+
+test("a leader counts only if it writes the transactions that wait for its disk", async () => {
+  const logging = (flushed: () => number) => () =>
+    `zk_sync_processor_request_queued\t60\nzk_sum_sync_processor_batch_size\t${flushed()}\n`;
+  const followers = [await server(2), await server(3)];
+  let flushed = 0;
+  const busy = await server(
+    1,
+    [5],
+    true,
+    logging(() => flushed++),
+  );
+  expect((await ask([busy, ...followers], "--stop", "2", ...patient))[0]).toBe(0);
+  const stuck = await server(
+    1,
+    [5],
+    true,
+    logging(() => 0),
+  );
+  expect((await ask([stuck, ...followers], "--stop", "2", "--timeout", "500ms"))[0]).toBe(2);
+});
+
+test("--stop takes one server", async () => {
+  using stderr = vi.spyOn(process.stderr, "write").mockReturnValue(true);
+  expect((await ask([await server(1)], "--stop", "2", "--stop", "3"))[0]).toBe(64);
+  expect(stderr.mock.calls.join("")).toContain("ask again");
 });
 
 test("a myid names a member that was not given, and no other number does", async () => {

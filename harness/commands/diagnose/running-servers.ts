@@ -3,6 +3,7 @@ import {
   type GivenServer,
   type SavedStatus,
   hasRole,
+  loggingOf,
   mergeStatuses,
   newestCommitted,
   parseSavedStatus,
@@ -51,16 +52,28 @@ export async function askServers(
   );
 }
 
-/** Waits until the server has applied `committed`, which shows that it hears from its leader. */
+/**
+ * Waits until the server has applied `committed`, which shows that it hears from its leader, and until it writes
+ * to its log. A leader whose disk hangs goes on committing for as long as its followers alone are a quorum.
+ */
 async function statusAfter(committed: Zxid | undefined, ask: Ask, timeoutMs: number): Promise<SavedStatus> {
   const words = ["srvr", "mntr", "conf", "voting_view"] as const;
   const untilMs = performance.now() + timeoutMs;
+  let first: SavedStatus | undefined;
   for (;;) {
     const status = statusOf(await Promise.all(words.map(ask)));
-    if (!hasRole(status) || committed === undefined || (status.zxid ?? Infinity) >= committed) return status;
-    if (performance.now() >= untilMs) return { ...status, lacks: committed };
+    first ??= status;
+    const lags = committed !== undefined && (status.zxid ?? Infinity) < committed;
+    const isLogStuck = status.role !== "observer" && hasNotLogged(first, status);
+    if (!hasRole(status) || !(lags || isLogStuck)) return status;
+    if (performance.now() >= untilMs) return { ...status, lacks: lags ? committed : undefined, isLogStuck };
     await sleep(pauseMs);
   }
+}
+
+function hasNotLogged(earlier: SavedStatus, later: SavedStatus): boolean {
+  const [before, after] = [loggingOf(earlier), loggingOf(later)];
+  return before !== undefined && before.queued > before.flushed && after?.flushed === before.flushed;
 }
 
 type Ask = (word: Word) => Promise<FourLetterReply>;

@@ -42,3 +42,10 @@ function findServer(
   const { name } = found[0]!;
   return { name, canStop: stopping?.servers.find((server) => server.name === name)?.canStop };
 }
+
+/** An answer is about one server alone, so a second --stop must not replace the first in silence. */
+export function parseServerToStop(server: string, previous: string | undefined): string {
+  if (previous !== undefined)
+    throw new InputError("--stop is given twice", "stop one server, and then ask again for the next");
+  return server;
+}

@@ -11,7 +11,7 @@ export interface Situation {
   readonly votes: "equal" | "weights" | "groups";
   readonly weights: readonly number[];
   /** The first two use reconfig. The others are rolling restarts, of which `restarts` are done. */
-  readonly change: "none" | "remove" | "join" | "grow" | "shrink" | "replace" | "reweigh";
+  readonly change: "none" | "remove" | "join" | "add" | "grow" | "shrink" | "replace" | "reweigh" | "mistype";
   readonly restarts: number;
   readonly startsNewServers: boolean;
   readonly faults: readonly { readonly kind: "dead" | "frozen" | "loading"; readonly server: number }[];
@@ -19,6 +19,8 @@ export interface Situation {
   readonly whitelists: readonly string[];
   readonly leaderServes: boolean;
   readonly asksAdminServers: boolean;
+  /** With `asksAdminServers`: the servers that are asked at their client port all the same, by id. */
+  readonly asksClientPort: readonly boolean[];
   readonly omitted: readonly number[];
   readonly secondName: number | undefined;
   /** True if the operator uses --equal-votes and --voters, as far as they are true. */
@@ -43,6 +45,7 @@ const ensemble = {
   restarts: fc.integer({ min: 1, max: 3 }),
   startsNewServers: fc.boolean(),
   isBusy: fc.boolean(),
+  asksClientPort: forEachId(fc.constantFrom(false, false, true)),
 };
 
 const healthy: fc.Arbitrary<Situation> = fc.record({
@@ -59,7 +62,19 @@ const healthy: fc.Arbitrary<Situation> = fc.record({
 
 const troubled: fc.Arbitrary<Situation> = fc.record({
   ...ensemble,
-  change: fc.constantFrom("none", "none", "none", "remove", "join", "grow", "shrink", "replace", "reweigh"),
+  change: fc.constantFrom(
+    "none",
+    "none",
+    "none",
+    "remove",
+    "join",
+    "add",
+    "grow",
+    "shrink",
+    "replace",
+    "reweigh",
+    "mistype",
+  ),
   faults: fc.array(fc.record({ kind: fc.constantFrom("dead", "frozen", "loading"), server }), {
     maxLength: 2,
   }),
@@ -93,11 +108,17 @@ export function range(from: number, to: number): readonly number[] {
 /** The observer has the last id, so that new voters can follow the old ones. */
 const observerId = idsMax + 1;
 
-function memberLines(situation: Situation, voters: readonly number[], servers: ServerProcesses): string[] {
+/** The line of the server `mistyped` has a host at which nobody listens. */
+function memberLines(
+  situation: Situation,
+  voters: readonly number[],
+  servers: ServerProcesses,
+  mistyped: number | undefined,
+): string[] {
   const { observers, votes, weights } = situation;
   const lines = [...voters, ...(observers > 0 ? [observerId] : [])].map((id) => {
     const role = id === observerId ? "observer" : "participant";
-    const host = servers.hostOf(id);
+    const host = servers.hostOf(id === mistyped ? 99 : id);
     return `server.${id}=${host}:${ports.quorum}:${ports.election}:${role};${host}:${ports.client}`;
   });
   if (votes === "equal") return lines;
@@ -113,9 +134,9 @@ function memberLines(situation: Situation, voters: readonly number[], servers: S
 /** Starts the ensemble, and begins its change of members. Returns the ids of all servers that now run. */
 export async function build(drawn: Situation, servers: ServerProcesses): Promise<readonly number[]> {
   const { voters: count, change, restarts, startsNewServers } = drawn;
-  const configure = (id: number, voters: readonly number[], situation = drawn): void =>
+  const configure = (id: number, voters: readonly number[], situation = drawn, mistyped?: number): void =>
     servers.configure(id, [
-      ...memberLines(situation, voters, servers),
+      ...memberLines(situation, voters, servers, mistyped),
       `4lw.commands.whitelist=${drawn.whitelists[id % idsMax]}`,
       `admin.enableServer=${drawn.asksAdminServers}`,
       `reconfigEnabled=${change === "remove" || change === "join"}`,
@@ -140,17 +161,19 @@ export async function build(drawn: Situation, servers: ServerProcesses): Promise
     servers.start(count + 1);
   } else if (change !== "none") {
     const voters = {
+      add: range(1, count + 1),
       grow: range(1, count + 2),
       shrink: range(1, Math.max(2, count - 2)),
       replace: range(2, count + 1),
       reweigh: old,
+      mistype: old,
     }[change];
     const votes =
       change === "reweigh" ? ({ votes: "weights", weights: drawn.weights.toReversed() } as const) : {};
     const restarted = voters.filter((id) => old.includes(id)).slice(0, restarts);
     for (const id of [...restarted, ...(startsNewServers ? voters.filter((id) => id > count) : [])]) {
       await servers.kill(id);
-      configure(id, voters, { ...drawn, ...votes });
+      configure(id, voters, { ...drawn, ...votes }, change === "mistype" ? 1 + (id % count) : undefined);
       servers.start(id);
       await settle(drawn, servers, 5000);
     }
