@@ -90,18 +90,17 @@ export async function readServerLog(
 /** Like `readServerLog`, for lines from any source. */
 export async function readServerLines(
   lines: AsyncIterable<string> | Iterable<string>,
-  {
-    server,
-    kind = "zookeeper",
-    explains = () => false,
-    isQuiet,
-    patterns = [],
-    firstCounter = 1,
-    isUntimed = false,
-  }: ServerLogOptions,
+  options: ServerLogOptions,
 ): Promise<ReadServerLog | undefined> {
-  if (kind === "embedded") return readEmbeddedLines(lines, server);
+  return options.kind === "embedded"
+    ? readEmbeddedLines(lines, options.server)
+    : readZookeeperLines(lines, options);
+}
 
+async function readZookeeperLines(
+  lines: AsyncIterable<string> | Iterable<string>,
+  { server, explains = () => false, isQuiet, patterns = [], firstCounter = 1, isUntimed }: ServerLogOptions,
+): Promise<ReadServerLog | undefined> {
   const events = new ZookeeperEvents();
   const lives = new IncarnationReader(firstCounter);
   const detectors = createTriggerDetectors(firstCounter);
@@ -122,7 +121,7 @@ export async function readServerLines(
     warnings.read(entry, stateOf(lives.current));
     exceptions.read(entry);
     complaints.read(entry, stateOf(lives.current) === "serves");
-  }, isUntimed);
+  }, isUntimed === true);
 
   for await (const line of lines) {
     writers.readLine(line);
@@ -130,7 +129,7 @@ export async function readServerLines(
   }
   entries.end();
   complaints.end();
-  if (!entries.hasEntries && !isUntimed) return undefined;
+  if (!entries.hasEntries && isUntimed !== true) return undefined;
   return {
     server,
     releases: [...events.releases],

@@ -113,17 +113,7 @@ export async function readTexts(
   }
 
   options.progress.phase("reading the logs");
-  const logs: PlacedLog[] = [];
-  for (const [place, parts] of partsByPlace) logs.push(await readLog(place, parts, options));
-  const idsOfDisks = servers.all.map(({ disk }) => disk?.id);
-  for (const group of groupRotated(logs, idsOfDisks)) {
-    const newest = group.at(-1)!;
-    const allParts = group.flatMap(({ parts }) => parts);
-    const {
-      place,
-      log,
-      parts: inOrder,
-    } = group.length === 1 ? newest : await readLog(newest.place, allParts, options);
+  for await (const { place, log, parts: inOrder } of wholeLogs(partsByPlace, servers, options)) {
     if (log.isOfClient) {
       clients.push({ ...log, server: inOrder[0]!.path });
       continue;
@@ -145,6 +135,22 @@ export async function readTexts(
     server.files.push(...inOrder.map(({ path }) => path));
   }
   return { unread: unreadFiles, clients };
+}
+
+/** The logs of all places, of which the rotated ones are joined. */
+async function* wholeLogs(
+  partsByPlace: ReadonlyMap<string, readonly LogPart[]>,
+  servers: CollectedServers,
+  options: TextOptions,
+): AsyncIterable<PlacedLog> {
+  const logs: PlacedLog[] = [];
+  for (const [place, parts] of partsByPlace) logs.push(await readLog(place, parts, options));
+  const idsOfDisks = servers.all.map(({ disk }) => disk?.id);
+  for (const group of groupRotated(logs, idsOfDisks)) {
+    const newest = group.at(-1)!;
+    const allParts = group.flatMap(({ parts }) => parts);
+    yield group.length === 1 ? newest : await readLog(newest.place, allParts, options);
+  }
 }
 
 function isOfZookeeper(text: string): boolean {

@@ -80,6 +80,7 @@ test.each([
   ["check PARTIAL", "--initial 0"],
   ["diagnose RUN --quiet", "--timeline"],
   ["diagnose ANSWER", "--timeout 1s"],
+  ["diagnose DISK --quiet", "--equal-votes"],
   ["diagnose --connect 127.0.0.1:1", "--release 3.9.6"],
   ["diagnose ANSWER --quiet", "--history HISTORY"],
   ["diagnose DISK --quiet", "--log-patterns PATTERNS"],

@@ -25,7 +25,7 @@ export function parseLogLines(
   originNs: number,
 ): readonly LogLine[] {
   const entries: LogLine[] = [];
-  const take = ({ number, text: line, head }: HeadedLine): void => {
+  const take = ({ number, text: line, head }: Omit<HeadedLine, "writer">): void => {
     if (head?.timeMs === undefined) return void entries.at(-1)?.source.push(line);
     const timeNs = Math.round((head.timeMs - zeroMs) * 1e6 - originNs);
     entries.push({ server, number, timeNs, level: head.level, message: head.message, source: [line] });
