@@ -164,8 +164,24 @@ function checkSameTransaction({ zxid, copies }: ZxidHolders, ensemble: LoggedEns
 function findConflict(
   copies: readonly RecordCopy[],
 ): { readonly one: RecordCopy; readonly other: RecordCopy } | undefined {
-  const [one] = copies;
+  const one = copies.find((copy) => !lacksPaths(copy)) ?? copies[0];
   if (one === undefined) return undefined;
-  const other = copies.find(({ entry }) => entry.record.content !== one.entry.record.content);
+  const other = copies.find((copy) => !isCopyOf(one, copy));
   return other && { one, other };
+}
+
+/** A server before 3.6 logs a closeSession without the paths that its newer leader has sent. */
+function lacksPaths({ entry }: RecordCopy): boolean {
+  const { body } = entry.record.transaction;
+  return body.type === "closeSession" && body.paths === null;
+}
+
+function isCopyOf(original: RecordCopy, copy: RecordCopy): boolean {
+  const [one, other] = [original.entry.record, copy.entry.record];
+  if (one.content === other.content) return true;
+  return (
+    lacksPaths(copy) &&
+    one.transaction.body.type === "closeSession" &&
+    JSON.stringify(one.transaction.header) === JSON.stringify(other.transaction.header)
+  );
 }

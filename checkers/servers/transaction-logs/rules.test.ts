@@ -52,6 +52,7 @@ const endsWith = (value: string) =>
 const { readTree: _readTree, ...unreadable } = snap(11, [otherA]);
 const inVersion = (version: number) => txn(12, { type: "setData", path: "/a", data: "", version });
 const session = txn(11, { type: "createSession", timeoutMs: 1 });
+const closing = (paths: readonly string[] | null) => txn(11, { type: "closeSession", paths });
 const refusal = txn(11, { type: "error", error: "BadVersion" });
 const failed = request(11, { type: "fail", error: "BadVersion" });
 const create = (path: string, mode = "persistent") => request(11, { f: "create", value: { path, mode } });
@@ -168,6 +169,12 @@ const rules: { readonly [kind in DiskFindingKind]: readonly [Row, Row, ...Row[]]
   "conflicting-transactions": [
     ["other content", "conflicting-transactions s1|s2 1:1", [s1([11]), s2([at(11, "x")])]],
     ["the same content", "", [s1([11]), s2([11])]],
+    ["a closeSession of 3.5 has no paths", "", [s1([closing(null)]), s2([closing(["/a"])])]],
+    [
+      "other paths",
+      "conflicting-transactions s2|s3 1:1",
+      [s1([closing(null)]), s2([closing([])]), s3([closing(["/a"])])],
+    ],
     [
       "replaced by a snapshot",
       "conflicting-transactions s1|s2 1:1 (warning)",
