@@ -27,6 +27,7 @@ const at = (epoch: number, counter: number): SavedStatus => ({ zxid: makeZxid(ep
 
 const withObserver = members(3, "server.4=s4:2888:3888:observer");
 const inContainer = (id: number) => members(3, "", (each) => (each === id ? "0.0.0.0" : `s${each}`));
+const observerInGroup = members(3, "server.4=s4:2888:3888:observer\ngroup.1=1:2:3:4");
 const moved = members(3, "server.3=former:2888:3888");
 const byAddress = members(3, "", (id) => `10.0.0.${id}`);
 
@@ -106,6 +107,21 @@ test.for<readonly [string, string, ...Given[]]>([
     leader(1, 2),
     follower(2, members(3, "server.3=s3:2889:3888")),
     follower(3, inContainer(3)),
+  ],
+  [
+    "an empty response beside others",
+    "unknown unknown yes",
+    leader(1, 2),
+    follower(2),
+    follower(3, three, { isSilent: true }),
+  ],
+  [
+    "an observer in a group",
+    "no no no yes",
+    leader(1, 2, observerInGroup),
+    follower(2, observerInGroup),
+    follower(3, observerInGroup),
+    follower(4, observerInGroup, { role: "observer" }),
   ],
   ["a follower under two names", "unknown unknown unknown", leader(1, 2), follower(2), follower(2)],
   ["the leader under two names", "yes yes yes yes", leader(1, 2), follower(2), follower(3), leader(1, 2)],

@@ -100,7 +100,9 @@ function absentIn({ members, hosts }: Pick<Census, "members" | "hosts">): readon
 
 /** The absent voters are down if the leader does not count them, or as many given servers do not serve. */
 function votersThatMayBeUp(servers: readonly GivenServer[], census: Census): readonly string[] {
-  const present = [...new Set(census.members.map(({ key }) => key))];
+  // A group may name an observer. Its weight then counts toward the total, but it never votes.
+  const voting = census.members.filter(({ server }) => server.status!.role !== "observer");
+  const present = [...new Set(voting.map(({ key }) => key))];
   const absent = absentIn(census);
   const leader = census.members.find(({ server }) => server.status!.role === "leader");
   const serving = servers.filter(({ status }) => hasRole(status));

@@ -49,13 +49,16 @@ export function takeCensus(servers: readonly GivenServer[], stated: StatedVotes)
 
   const behind = serving.filter(({ status }) => isBehind(status!, serving));
   const stuck = serving.filter(({ status }) => status!.isLogStuck === true);
+  const silent = serving.filter(({ status }) => status!.isSilent === true);
+  const doubted = new Set([...behind, ...stuck, ...silent]);
   const witnesses = census.members.filter(
-    ({ server }) => server.status!.role !== "observer" && !behind.includes(server) && !stuck.includes(server),
+    ({ server }) => server.status!.role !== "observer" && !doubted.has(server),
   );
   const contradiction = findStrangers(serving) ?? findRivals(serving) ?? findUncounted(witnesses);
   const gaps = [...census.gaps];
   if (behind.length > 0) gaps.push(`Not in sync with the others: ${namesOf(behind)}.`);
   if (stuck.length > 0) gaps.push(`Transactions wait to be written to the disk of ${namesOf(stuck)}.`);
+  if (silent.length > 0) gaps.push(`A saved response of ${namesOf(silent)} is empty. Ask again.`);
   if (contradiction !== undefined) gaps.push(contradiction);
   return { ...census, witnesses: contradiction === undefined ? witnesses : [], gaps };
 }
@@ -78,7 +81,7 @@ function censusById(serving: readonly GivenServer[], hasEqualVotes: boolean): Om
   const gaps: string[] = [];
   if (anonymous.length > 0)
     gaps.push(
-      `No response shows the id and the members of ${namesOf(anonymous)}. ${allowConf} (3.5 and later), or state the voters with --voters and --equal-votes.`,
+      `No response shows the id and the members of ${namesOf(anonymous)}. ${allowConf} (3.5 and later), save voting_view of an admin server, or state the voters with --voters and --equal-votes.`,
     );
   if (unweighted.length > 0)
     gaps.push(

@@ -33,6 +33,13 @@ function findServer(
       return { name: `server.${id}`, canStop: member?.canStop };
   }
 
+  const byId = overview.find(({ id }) => String(id) === wanted);
+  if (byId !== undefined && found.some(({ id }) => id !== byId.id))
+    throw new InputError(
+      `--stop ${wanted}: this is the name of one server, and the myid of ${byId.name}`,
+      "give the servers names that are no numbers",
+    );
+
   const distinct = new Set(found.map(({ name, id }) => id ?? name));
   if (distinct.size !== 1)
     throw new InputError(
