@@ -22,6 +22,12 @@ const leader = (id: number, followers: number, membership = three, more: SavedSt
 const follower = (id: number, membership = three, more: SavedStatus = {}): Given => ({
   status: { role: "follower", id, membership, ...more },
 });
+const backlog = (queued: number, longest: number): SavedStatus =>
+  counting(2, {
+    sync_processor_request_queued: queued,
+    sum_sync_processor_batch_size: 0,
+    max_sync_processor_queue_size: longest,
+  });
 const silent: Given = { status: { isSilent: true } };
 const at = (epoch: number, counter: number): SavedStatus => ({ zxid: makeZxid(epoch, counter) });
 
@@ -122,6 +128,13 @@ test.for<readonly [string, string, ...Given[]]>([
     follower(2, observerInGroup),
     follower(3, observerInGroup),
     follower(4, observerInGroup, { role: "observer" }),
+  ],
+  [
+    "more transactions wait for the leader's disk than ever before",
+    "yes unknown unknown",
+    leader(1, 2, three, backlog(60, 0)),
+    follower(2, three, backlog(60, 50)),
+    follower(3),
   ],
   ["a follower under two names", "unknown unknown unknown", leader(1, 2), follower(2), follower(2)],
   ["the leader under two names", "yes yes yes yes", leader(1, 2), follower(2), follower(3), leader(1, 2)],

@@ -62,16 +62,21 @@ const outsider = "";
 
 /** `keys` are those that the server to stop may have. */
 function answerWithoutOneOf(keys: readonly string[], census: Census, mayBeUp: readonly string[]): CanStop {
-  const { members, witnesses } = census;
-  if (members.length === 0) return "unknown";
-  const quorumsAmong = (voters: readonly string[]): readonly boolean[] =>
-    keys.flatMap((key) => {
-      const others = voters.filter((voter) => voter !== key);
-      return members.map(({ groups }) => containsQuorum(groups, others));
-    });
-  if (!quorumsAmong(witnesses.map(({ key }) => key)).includes(false))
+  if (census.members.length === 0) return "unknown";
+  if (keys.every((key) => hasWitnessesWithout(key, census)))
     return keys.every((key) => doubtAboutElection(key, census) === undefined) ? "yes" : "unknown";
-  return quorumsAmong(mayBeUp).includes(true) ? "unknown" : "no";
+  return keys.some((key) => quorumsWithout(key, mayBeUp, census).includes(true)) ? "unknown" : "no";
+}
+
+/** For each member: whether the other voters are a quorum in its configuration. */
+function quorumsWithout(stopped: string, voters: readonly string[], { members }: Census): readonly boolean[] {
+  const others = voters.filter((voter) => voter !== stopped);
+  return members.map(({ groups }) => containsQuorum(groups, others));
+}
+
+function hasWitnessesWithout(stopped: string, census: Census): boolean {
+  const witnesses = census.witnesses.map(({ key }) => key);
+  return !quorumsWithout(stopped, witnesses, census).includes(false);
 }
 
 /** A server that has not named its id may be a witness under another name. */
@@ -142,7 +147,9 @@ function describeMissing(servers: readonly GivenServer[], census: Census): reado
     .filter((key) => voters.has(key))
     .map((key) => (isByName ? key : `server.${key} (${hosts.get(key)})`));
   const sentences =
-    absent.length === 0 ? [] : [`No response names ${inWords(absent)}: give the address of each voter.`];
+    absent.length === 0
+      ? []
+      : [`No response names ${inWords(absent)}: give an address at which each voter answers.`];
 
   const refusing = servers.filter(({ status }) => status?.role === "none");
   if (refusing.length > 0 && !servers.some(({ status }) => status?.role === "leader"))
@@ -157,13 +164,14 @@ function describeMissing(servers: readonly GivenServer[], census: Census): reado
 
 function describeElection(census: Census): readonly string[] {
   const leader = census.members.find(({ server }) => server.status!.role === "leader");
-  const doubt = doubtAboutElection(leader?.key ?? outsider, census);
+  const key = leader?.key ?? outsider;
+  const doubt = hasWitnessesWithout(key, census) ? doubtAboutElection(key, census) : undefined;
   return doubt === undefined ? [] : [doubt];
 }
 
 function assumptionsOf(servers: readonly GivenServer[], census: Census): readonly string[] {
   const unnamed = servers.filter((server) => possibleKeysOf(server, census).join() === outsider);
-  const identity = `It is assumed that ${namesOf(unnamed)} ${unnamed.length === 1 ? "is" : "are"} none of the servers that answer with a role.`;
+  const identity = `It is assumed that no server that serves is also known as ${namesOf(unnamed)}.`;
   return [
     ...census.assumptions,
     ...(unnamed.length === 0 ? [] : [identity]),

@@ -7,7 +7,14 @@ import { type VotingGroups, epochOf, equalVotes, inWords, votersIn } from "../..
 import { namesOf } from "../names-of.ts";
 import { areStrangers, hostOf, isWildcard, membersOf } from "./addresses.ts";
 import type { GivenServer } from "./server.ts";
-import { type SavedStatus, hasRole, newestCommitted, voterCountIn, votingFollowersOf } from "./status.ts";
+import {
+  type SavedStatus,
+  hasRole,
+  loggingOf,
+  newestCommitted,
+  voterCountIn,
+  votingFollowersOf,
+} from "./status.ts";
 
 /** What a user can state where the responses do not show it. */
 export interface StatedVotes {
@@ -48,7 +55,7 @@ export function takeCensus(servers: readonly GivenServer[], stated: StatedVotes)
       : censusById(serving, stated.hasEqualVotes === true);
 
   const behind = serving.filter(({ status }) => isBehind(status!, serving));
-  const stuck = serving.filter(({ status }) => status!.isLogStuck === true);
+  const stuck = serving.filter(({ status }) => status!.isLogStuck === true || hasUnusualBacklog(status!));
   const silent = serving.filter(({ status }) => status!.isSilent === true);
   const doubted = new Set([...behind, ...stuck, ...silent]);
   const witnesses = census.members.filter(
@@ -58,7 +65,7 @@ export function takeCensus(servers: readonly GivenServer[], stated: StatedVotes)
   const gaps = [...census.gaps];
   if (behind.length > 0) gaps.push(`Not in sync with the others: ${namesOf(behind)}.`);
   if (stuck.length > 0) gaps.push(`Transactions wait to be written to the disk of ${namesOf(stuck)}.`);
-  if (silent.length > 0) gaps.push(`A saved response of ${namesOf(silent)} is empty. Ask again.`);
+  if (silent.length > 0) gaps.push(`${namesOf(silent)} did not answer each question. Ask again.`);
   if (contradiction !== undefined) gaps.push(contradiction);
   return { ...census, witnesses: contradiction === undefined ? witnesses : [], gaps };
 }
@@ -152,6 +159,14 @@ function isBehind({ zxid, lacks }: SavedStatus, serving: readonly GivenServer[])
   return (
     lacks !== undefined || (zxid !== undefined && newest !== undefined && epochOf(zxid) < epochOf(newest))
   );
+}
+
+/** One response can show it too: the thread that writes the log notes the length of its queue at each turn. */
+function hasUnusualBacklog(status: SavedStatus): boolean {
+  const { queued = 0, flushed = 0 } = loggingOf(status) ?? {};
+  const longestQueue = status.metrics?.get("max_sync_processor_queue_size") ?? Infinity;
+  const largestBatch = status.metrics?.get("max_sync_processor_batch_size") ?? 0;
+  return queued - flushed > 2 * (longestQueue + largestBatch + 1);
 }
 
 function findStrangers(serving: readonly GivenServer[]): string | undefined {

@@ -27,7 +27,7 @@ async function server(
     { server_addresses: [`127.0.0.1:288${each}`], election_addresses: [`127.0.0.1:388${each}`] },
   ]);
   const bodies: Record<string, object> = {
-    srvr: { server_stats: { server_state: role } },
+    srvr: { server_stats: { server_state: role, last_processed_zxid: 0x1_0000_0005 } },
     mntr: { server_state: role, synced_followers: 2 },
     conf: { server_id: id },
     voting_view: { current_config: Object.fromEntries(votingView) },
@@ -72,6 +72,12 @@ test("an admin server shows no weights, so the user must state them", async () =
   expect((await ask(servers, "--stop", "2", "--equal-votes", ...patient))[0]).toBe(0);
 });
 
+test("a leader at its client port and at its admin server is no split brain", async () => {
+  const leader = await server(1);
+  const servers = [leader, `http://${leader}`, await server(2), await server(3)];
+  expect((await ask(servers, "--equal-votes", ...patient))[0]).toBe(2);
+});
+
 test("a refused word gets its setting, and the user can state the voters instead", async () => {
   const servers = await Promise.all([1, 2, 3].map((id) => server(id, [5], false)));
   const question = ["--stop", servers[0]!, ...patient];
@@ -95,7 +101,7 @@ test("a follower counts once it has applied what the leader had", async () => {
 
 test("a leader counts only if it writes the transactions that wait for its disk", async () => {
   const logging = (flushed: () => number) => () =>
-    `zk_sync_processor_request_queued\t60\nzk_sum_sync_processor_batch_size\t${flushed()}\n`;
+    `zk_sync_processor_request_queued\t60\nzk_sum_sync_processor_batch_size\t${flushed()}\nzk_max_sync_processor_queue_size\t99\n`;
   const followers = [await server(2), await server(3)];
   let flushed = 0;
   const busy = await server(

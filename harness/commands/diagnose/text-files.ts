@@ -183,8 +183,9 @@ async function splitByMyid(part: LogPart): Promise<readonly LogPart[]> {
 
 /** Adds a saved response to srvr, mntr or conf to its server. Returns false if the text is none. */
 function tryAddStatus(servers: CollectedServers, path: string, text: string): boolean {
-  const isSilent = text === "" && /(?<![a-z])(srvr|stat|mntr)(?![a-z])/.test(basename(path));
-  const status: SavedStatus | undefined = isSilent ? { isSilent } : parseSavedStatus(text);
+  // Such a file is empty, or has the error of nc or curl, if the server has not answered.
+  const isSilent = /(?<![a-z])(srvr|stat|mntr)(?![a-z])/.test(basename(path)) && !/\n./.test(text);
+  const status: SavedStatus | undefined = parseSavedStatus(text) ?? (isSilent ? { isSilent } : undefined);
   if (status === undefined) return false;
 
   const place = placeOfText(path);
