@@ -45,7 +45,7 @@ export class Writers {
 function isServersInfo(says: Said): boolean {
   const { release, startsPeer, bindsPort, election, peerState, createsLog, writesSnapshot } = says;
   const ofSessions = says.sessionEstablished ?? says.sessionActivity ?? says.clientAhead;
-  const ofRoles = election ?? peerState ?? says.looking ?? says.established;
+  const ofRoles = election ?? peerState ?? says.looking ?? says.following ?? says.leading ?? says.established;
   return (
     (release ?? startsPeer ?? bindsPort ?? ofRoles ?? createsLog ?? writesSnapshot ?? ofSessions) !==
     undefined
