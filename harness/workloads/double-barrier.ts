@@ -41,7 +41,10 @@ export interface DoubleBarrierOptions {
   readonly crash: number;
 }
 
-const barriers: Check = { name: "double-barrier", run: (history) => checkBarriers(history) };
+/** A client keeps its name after a timeout, and a new copy of a program continues no call of the old one. */
+const ownClients = { keepsProcessNames: true };
+
+const barriers: Check = { name: "double-barrier", run: (history) => checkBarriers(history, ownClients) };
 
 /**
  * Double barriers, one after the other: all clients of a group enter, work and leave. A client that loses its
@@ -87,7 +90,7 @@ export const doubleBarrier: BuiltInWorkload<DoubleBarrierOptions> = {
   programs: {
     task: barrierTask,
     functions: ["enter", "leave"],
-    check: { name: "double-barrier", run: (history) => checkBarriers(byCopy(history)) },
+    check: { name: "double-barrier", run: (history) => checkBarriers(byCopy(history), ownClients) },
   },
 };
 

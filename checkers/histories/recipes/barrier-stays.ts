@@ -1,111 +1,210 @@
-import { type Event, EventError, type Operation, isRecord, pairOperations } from "../../../model/index.ts";
-import { canonicalJson } from "../../../model/key-order.ts";
-import { programOf } from "../../../model/recipes/index.ts";
-import { type Stay, isRefusal } from "../../../model/sequential/index.ts";
-import type { Doubt } from "../../verdicts/sentences/index.ts";
-import { hasFaults } from "./contention.ts";
-import { type Loss, Sessions } from "./sessions.ts";
+import type { Event } from "../../../model/index.ts";
+import type { Stay, Vacancy } from "../../../model/sequential/index.ts";
+import { type Attempt, callOf, endOf } from "./barrier-attempts.ts";
+import type { BarrierLosses } from "./barrier-losses.ts";
 
-/** An `enter` or a `leave`, and its process's neighbours at this barrier. `okAt` is Infinity unless it passed. */
-export type Attempt = Operation &
-  Record<"size" | "call" | "okAt", number> & { before?: Attempt; next?: Attempt; nextEntryAt?: number };
-type LossOf = (entry: Attempt, granted: readonly Doubt[]) => Loss | undefined;
+/*
+ * Turns the attempts at one barrier into the stays of the specification. A stay is what one process does from
+ * its first `enter` until a `leave` succeeds. A call that is sent again belongs to it, so it fills one place:
+ *
+ *     |- enter -?  |- enter -| false  |- enter -|     |- leave -?  |- leave -|
+ *     ^ arrives                                 ^     ^ awaitedUntil         ^ exits
+ *                                             passes
+ *
+ * If its last call has timed out, and its process is never heard of again, its place is vacant for a new one.
+ */
 
-const endOf = ({ invocation, completion = invocation }: Attempt): number => completion.index;
-const isFailedEntry = (attempt?: Attempt): boolean => attempt?.f === "enter" && attempt.okAt === Infinity;
+/**
+ * What may have happened although the history does not show it:
+ *
+ *     unseen-expiry        a named session has ended
+ *     unanswered-arrival   a new process has sent a call again that is still open
+ *     thread-pool          one thread has made a call for another
+ */
+export type BarrierDoubt = "unseen-expiry" | "unanswered-arrival" | "thread-pool";
 
-/** A `leave` without a name is about the barrier that its process has entered last. */
-export function* attemptsByBarrier(events: readonly Event[]): Generator<[name: string, Attempt[]]> {
-  const [entered, byName] = [new Map<Event["process"], Attempt>(), new Map<string, Attempt[]>()];
-  const isOfPrograms = programOf(events) !== undefined;
-  for (const operation of pairOperations(events)) {
-    const { f, process, invocation, completion } = operation;
-    // A program refuses with a failure, too.
-    if ((f !== "enter" && f !== "leave") || (completion?.type === "fail" && !isOfPrograms)) continue;
-    const okAt = completion?.type === "ok" && !isRefusal(completion.value) ? completion.index : Infinity;
-    const attempt = { ...operation, size: sizeOf(invocation), call: invocation.index, okAt };
-    if (f === "enter" && entered.has(process)) entered.get(process)!.nextEntryAt = attempt.call;
-    if (f === "enter") entered.set(process, attempt);
-    const named = invocation.value ?? entered.get(process)?.invocation.value ?? null;
-    const name = canonicalJson(isRecord(named) ? (named["barrier"] ?? named["name"] ?? null) : named);
-    byName.getOrInsert(name, []).push(attempt);
-  }
-  for (const [name, all] of byName) {
-    const entries = all.filter(({ f }) => f === "enter");
-    const least = all.reduce((size, each) => Math.min(size, each.size), Infinity);
-    const processes = new Set((entries[0] ? entries : all).map(({ process }) => process));
-    for (const each of all) if (each.size === Infinity) each.size = least < Infinity ? least : processes.size;
-    // Exits whose entries the history lacks are a barrier of their own, with only one side.
-    const exits = all.splice(0, entries[0] ? all.indexOf(entries[0]) : all.length);
-    for (const attempts of [exits.map((exit) => ({ ...exit, f: "enter" })), all]) {
-      for (const own of Map.groupBy(attempts, ({ process }) => process).values())
-        own.forEach((each, at) => Object.assign(each, { before: own[at - 1], next: own[at + 1] }));
-      yield [name, attempts];
-    }
-  }
+/** How to read the attempts. Each doubt that is granted allows more. */
+export interface Reading {
+  readonly losses: BarrierLosses;
+  readonly keepsProcessNames: boolean;
+  readonly granted: readonly BarrierDoubt[];
 }
 
-/** Infinity if none is given. Throws InputError for a size that is not a positive integer. */
-export function sizeOf({ value, index }: Event): number {
-  const size = isRecord(value) ? (value["size"] ?? null) : null;
-  if (size === null || (Number.isInteger(size) && Number(size) >= 1)) return Number(size ?? Infinity);
-  const message = `the size of a barrier is ${JSON.stringify(size)}; expected a positive integer`;
-  throw new EventError(index, message, "Give the number of participants, without quotes.");
+/** Which calls one thread may make for another, apart from those that a new process sends after a timeout. */
+type Sharing = "none" | "refused calls" | "all calls";
+
+type Rules = Reading & { readonly sharing: Sharing };
+
+/** The calls of one stay. Only the last of each list can have passed. */
+interface Passage {
+  readonly entries: Attempt[];
+  readonly leaves: Attempt[];
+  /** The call with which its process begins its next stay at this barrier. */
+  next?: Attempt;
 }
 
-export function lossesIn(events: readonly Event[]): LossOf {
-  const [sessions, isOfPrograms] = [new Sessions(events), programOf(events) !== undefined];
-  const hasCause = isOfPrograms && (hasFaults(events) || events.some(({ f }) => f === "session-expired"));
-  return ({ call, completion, next, nextEntryAt = Infinity }, granted) => {
-    const leave = next?.f === "leave" ? next : undefined;
-    // A client that leaves with a new session knows of its loss, and should have reported it.
-    const grant = leave?.invocation.session === undefined ? completion! : leave.invocation;
-    const loss = sessions.lossOf(grant, call, Math.min(leave?.okAt ?? Infinity, nextEntryAt));
-    if (loss.report !== undefined) return loss;
-    // A program reports a loss by a `leave` that does not succeed.
-    if (isOfPrograms) return hasCause && !Number.isFinite(leave?.okAt) ? { ...loss, shownAt: -1 } : undefined;
-    return grant.session && (loss.shownAt < Infinity || granted.includes("unseen-expiry")) ? loss : undefined;
-  };
-}
-
-/** The attempts at one barrier, in call order, as stays. Each doubt that is granted allows more. */
-export function staysOf(attempts: readonly Attempt[], lossOf: LossOf, granted: readonly Doubt[]): Stay[] {
-  // Our own clients keep their names after a timeout.
-  const hasTimedOut = ({ process: id, completion: end }: Attempt): boolean =>
-    !`${id}`.startsWith("client-") && (end ? end.type === "info" : granted.includes("unanswered-arrival"));
-  const timeouts = attempts.filter((one) => hasTimedOut(one) && [one, one.before].some(isFailedEntry));
-  const timeoutAt = timeouts.reduce((first, each) => Math.min(first, endOf(each)), Infinity);
-  const firstInfo = attempts.find(({ completion }) => completion?.type === "info")?.call ?? Infinity;
-  const isForAnother = ({ f, before, call, okAt }: Attempt): boolean =>
-    (before?.f === f && before.okAt < call && okAt < Infinity && !lossOf(before, [])?.report) ||
-    (before === undefined && f === "leave" && call <= firstInfo);
-  const isPool = granted.includes("thread-pool") && attempts.some(isForAnother);
-  const continuesStay = ({ f, before }: Attempt): boolean =>
-    f === "leave" && (before?.f === "enter" ? !isPool : before?.okAt === Infinity);
-  const firsts = attempts.filter((each) => !continuesStay(each));
-  const lastLeave = firsts.findLast(({ f }) => f === "leave")?.call ?? -1;
-  const nameOf = (last: Attempt): Stay["name"] => {
-    if (isFailedEntry(last)) return hasTimedOut(last) ? "enter timed out" : null;
-    if (last.call > lastLeave) return null;
-    return last.f === "enter" ? "abandoned" : hasTimedOut(last) ? "leave timed out" : null;
-  };
-
-  return firsts.map((first): Stay => {
-    const { f, size, call, okAt, before, next } = first;
-    let last = first;
-    while (last.next && continuesStay(last.next)) last = last.next;
-    // A new process may continue any entry that has timed out.
-    const continues = before ? isFailedEntry(before) && endOf(first) : timeoutAt < call && "enter timed out";
-    const stay = { f, size, arrives: call, name: nameOf(last), continues, exits: Infinity } as const;
-    if (f === "leave") return { ...stay, passes: Infinity, departs: call, exits: last.okAt };
-    // A refused entry may keep its place until its retry or its leave has ended.
-    const later = last === first ? next : last;
-    const passes = (later?.next ? endOf(later) : (later?.okAt ?? Infinity)) - 0.5;
-    if (okAt === Infinity) return { ...stay, name: next ? endOf(next) : stay.name, passes, departs: -1 };
-    const { from = Infinity, shownAt = Infinity } = lossOf(first, granted) ?? {};
-    const leaves = last === first ? Infinity : next!.call;
-    // A client that can know of its loss need not wait for the others.
-    const exits = last === first || (from < leaves && shownAt < last.okAt) ? Infinity : last.okAt;
-    return { ...stay, passes: okAt, departs: from > okAt ? Math.min(from, leaves) : -1, exits };
+/** `attempts` are in call order, and so are the stays. */
+export function staysOf(attempts: readonly Attempt[], reading: Reading): Stay[] {
+  const rules = { ...reading, sharing: sharingIn(attempts, reading) };
+  const stays = passagesOf(attempts, rules).map((passage): Stay => {
+    const first = passage.entries[0] ?? passage.leaves[0]!;
+    return {
+      begins: first.f,
+      size: first.size,
+      arrives: callOf(first),
+      isNewProcess: first.isFirst || rules.sharing === "all calls",
+      ...courseOf(passage, rules),
+    };
   });
+  return withoutUselessVacancies(stays);
+}
+
+function passagesOf(attempts: readonly Attempt[], rules: Rules): Passage[] {
+  const passages: Passage[] = [];
+  const latest = new Map<Event["process"], Passage>();
+  for (const attempt of attempts) {
+    let passage = latest.get(attempt.process);
+    if (passage === undefined || !continues(lastCallOf(passage), attempt, rules)) {
+      if (passage !== undefined) passage.next = attempt;
+      passage = { entries: [], leaves: [] };
+      passages.push(passage);
+      latest.set(attempt.process, passage);
+    }
+    (attempt.f === "enter" ? passage.entries : passage.leaves).push(attempt);
+  }
+  return passages;
+}
+
+/** Whether the next call of a process surely belongs to the same stay as its last one. */
+function continues(last: Attempt, next: Attempt, { sharing, losses }: Rules): boolean {
+  if (sharing === "all calls") return false;
+  if (last.f !== next.f) return next.f === "leave";
+  if (last.outcome === "passed") return false;
+  if (last.outcome === "refused" && sharing === "refused calls") return false;
+  // A place goes with its session, so an entry in a new one may need another.
+  return next.f === "leave" || !losses.hasNewSession(last, next);
+}
+
+function sharingIn(attempts: readonly Attempt[], { granted, losses, keepsProcessNames }: Reading): Sharing {
+  if (!granted.includes("thread-pool")) return "none";
+  if (showsPool(attempts, losses)) return "all calls";
+  return keepsProcessNames ? "none" : "refused calls";
+}
+
+/** Whether some process passes one side twice in a row, or leaves without an entry before any timeout. */
+function showsPool(attempts: readonly Attempt[], losses: BarrierLosses): boolean {
+  const latest = new Map<Event["process"], Attempt>();
+  let hasTimeout = false;
+  for (const attempt of attempts) {
+    const last = latest.get(attempt.process);
+    if (last === undefined && attempt.f === "leave" && !hasTimeout) return true;
+    const passesTwice = last?.f === attempt.f && last.outcome === "passed" && attempt.outcome === "passed";
+    if (passesTwice && !losses.isReportedBetween(last, attempt)) return true;
+    hasTimeout ||= attempt.outcome === "timed out";
+    latest.set(attempt.process, attempt);
+  }
+  return false;
+}
+
+type Course = Pick<Stay, "passes" | "givesUp" | "awaitedUntil" | "exits" | "vacancy">;
+
+/** What becomes of a stay after its arrival. */
+function courseOf(passage: Passage, rules: Rules): Course {
+  const entry = passage.entries.at(-1);
+  if (entry === undefined) return courseWithoutEntry(passage, rules);
+  return entry.outcome === "passed"
+    ? courseInside(passage, entry, rules)
+    : courseOutside(passage, entry, rules);
+}
+
+/** It leaves for another stay, which may or may not have passed. */
+function courseWithoutEntry(passage: Passage, rules: Rules): Course {
+  const last = lastCallOf(passage);
+  const leftAt = leftAtOf(passage);
+  const mayBeLost = passage.leaves[0]!.isFirst || rules.sharing !== "none";
+  const isLost = mayBeLost && rules.losses.isReportedBy(last);
+  return { givesUp: leftAt, exits: isLost ? undefined : leftAt, vacancy: vacancyAfter(last, rules) };
+}
+
+/** Its entry has not passed. It may fill a place until it has left, or enters again. */
+function courseOutside(passage: Passage, entry: Attempt, rules: Rules): Course {
+  const { next, leaves } = passage;
+  const last = lastCallOf(passage);
+  const leftAt = leftAtOf(passage);
+  if (rules.sharing === "all calls") return { vacancy: vacancyAfter(last, rules) };
+
+  const isShared = entry.outcome === "refused" && rules.sharing === "refused calls";
+  const shared: Vacancy | undefined = isShared ? { from: endOf(entry), heir: "anybody" } : undefined;
+  if (leftAt !== undefined || next === undefined)
+    return { givesUp: leftAt, vacancy: shared ?? vacancyAfter(last, rules) };
+  // Its process enters again. After a leave or a loss, that may be in this place or in another.
+  const givesUp = callOf(next);
+  if (shared === undefined) return { givesUp, vacancy: { from: endOf(last), heir: givesUp } };
+  const isRetry = leaves.length === 0 && !rules.losses.hasNewSession(entry, next);
+  return { givesUp, vacancy: isRetry ? { ...shared, reclaimedAt: givesUp } : shared };
+}
+
+/** Its entry has passed. Its round waits until it begins to leave, or is lost. */
+function courseInside(passage: Passage, entry: Attempt, rules: Rules): Course {
+  const { leaves, next } = passage;
+  const last = lastCallOf(passage);
+  const leftAt = leftAtOf(passage);
+  const vacancy = vacancyAfter(last, rules);
+
+  // A leave names its process's session, even if it may be for another.
+  const ownLeaves = next?.f === "leave" ? [...leaves, next] : leaves;
+  const loss = rules.losses.inside(entry, ownLeaves, rules.granted.includes("unseen-expiry"));
+  const { from: lostFrom = Infinity, shownAt = Infinity } = loss ?? {};
+  const leavesAt = leaves[0] === undefined ? Infinity : callOf(leaves[0]);
+  // A client that can know of its loss need not wait for the others.
+  const mustWait = leftAt !== undefined && (lostFrom >= callOf(last) || leftAt <= shownAt);
+  return {
+    passes: endOf(entry),
+    awaitedUntil: lostFrom > endOf(entry) ? Math.min(lostFrom, leavesAt) : undefined,
+    exits: mustWait ? leftAt : undefined,
+    vacancy: vacancy && { ...vacancy, lostAt: shownAt },
+  };
+}
+
+/** Who may continue a stay after its last call. */
+function vacancyAfter(last: Attempt, { granted, keepsProcessNames, sharing }: Rules): Vacancy | undefined {
+  const forAnybody: Vacancy = { from: endOf(last), heir: "anybody" };
+  // A process that appears again has not been continued by a new one.
+  const forNewProcess: Vacancy | undefined =
+    keepsProcessNames || last.isFollowed ? undefined : { from: endOf(last), heir: "a new process" };
+  switch (last.outcome) {
+    case "passed":
+      // A leave without an entry may be for one who never leaves.
+      return last.f === "enter" ? forAnybody : undefined;
+    case "refused":
+      return sharing === "none" ? undefined : forAnybody;
+    case "timed out":
+      return sharing === "all calls" ? forAnybody : forNewProcess;
+    case "open":
+      return granted.includes("unanswered-arrival") ? forNewProcess : undefined;
+  }
+}
+
+/** A vacancy keeps its round in the state of the search, so each should have a stay that can take it. */
+function withoutUselessVacancies(stays: readonly Stay[]): Stay[] {
+  const lastArrival = (fits: (stay: Stay) => boolean): number => stays.findLast(fits)?.arrives ?? -Infinity;
+  const lastLeave = lastArrival(({ begins }) => begins === "leave");
+  const lastNewProcess = lastArrival(({ isNewProcess }) => isNewProcess);
+  return stays.map((stay) => {
+    const { vacancy, passes } = stay;
+    if (vacancy === undefined) return stay;
+    const lacksLeave = passes !== undefined && lastLeave < vacancy.from;
+    const lacksProcess = vacancy.heir === "a new process" && lastNewProcess < vacancy.from;
+    return lacksLeave || lacksProcess ? { ...stay, vacancy: undefined } : stay;
+  });
+}
+
+function lastCallOf({ entries, leaves }: Passage): Attempt {
+  return leaves.at(-1) ?? entries.at(-1)!;
+}
+
+/** When its leave has succeeded. */
+function leftAtOf({ leaves }: Passage): number | undefined {
+  const last = leaves.at(-1);
+  return last?.outcome === "passed" ? endOf(last) : undefined;
 }

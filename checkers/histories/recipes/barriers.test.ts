@@ -65,8 +65,10 @@ test.each([
   expect([verdict.verdict, verdict.vacuous]).toEqual(["holds", undefined]);
 });
 
-test("a search without time is undecided", () => {
-  expect(checkBarriers(together("enter 0 1").events, { timeMs: -1 })).toMatchObject([{ verdict: "unknown" }]);
+test("a search without time is undecided, and names no response", () => {
+  expect(checkBarriers(together("enter 0 1").events, { timeMs: -1 })).toMatchObject([
+    { verdict: "unknown", findings: [{ events: [] }] },
+  ]);
 });
 
 test.each([
@@ -110,8 +112,8 @@ test.each([
   ["a leave after a refusal is for nobody else", "violated", 2, `2:enter 2! ${inside} 2:leave 1:leave 1`],
   ["a retry waits for a member that passes late", "violated", 2, "0:enter 1:enter 0! 0:enter 0 0:leave 0 1"],
   [
-    "a refused entry fills a place while its retry is open",
-    "holds",
+    "a refused entry and its retry do not fill two rounds",
+    "violated",
     2,
     "0:enter 0! 0:enter 1:enter 1 1:leave 1 1:enter 1",
   ],
@@ -134,6 +136,20 @@ test.each([
     2,
     "0:enter 1:enter 0 1! 0:leave 1:enter 1! 1:enter 1",
   ],
+  ["unless it was lost in between", "holds", 2, "0:enter 0! 1:enter 1 lost:0 0:enter 1:leave 1 1:enter 1"],
+  ["nor do a timeout and its retry", "violated", 2, "0:enter 0? 1:enter 1 1:leave 1 0:enter 1:enter 0 1"],
+  ["nor if the retry passes", "violated", 2, "0:enter 0! 1:enter 1 1:leave 1 0:enter 1:enter 0 1"],
+  ["a retry after a timeout is awaited", "violated", 2, "0:enter 0? 0:enter 1:enter 1 1:leave 1 0 0:leave 0"],
+  ["so is one after a refusal", "violated", 2, "0:enter 0! 0:enter 1:enter 1 1:leave 1 0 0:leave 0"],
+  ["and one that begins after the exit", "violated", 2, "0:enter 0! 1:enter 1 1:leave 1 0:enter 0"],
+  ["and one from a new process", "violated", 2, "0:enter 0? 1:enter 1 1:leave 1 2:enter 2 2:leave 2"],
+  ["a process that appears again is not continued", "violated", 2, "0:enter 1:enter 0 1? 3:enter 3 1:leave"],
+  ["also if that stays inside", "violated", 2, "0:enter 0? 1:enter 1 1:leave 1 2:enter 2 3:leave"],
+  ["one timeout has one heir", "violated", 2, "0:enter 0? 2:leave 2 3:leave 3"],
+  ["an heir that gives up frees the place", "violated", 2, "0:enter 0? 2:leave 2 1:enter 1"],
+  ["another thread may have retried a refused entry", "unknown", 2, "0:enter 1:enter 0 1! 3:enter 3"],
+  ["or a refused leave", "unknown", 2, `${inside} 0:leave 1:leave 1! 0? 2:leave 2 3:leave 3`],
+  ["while the first thread enters again", "unknown", 2, "0:enter 1:enter 0 1! 3:enter 3 1:enter 4:enter 1 4"],
   ["a new process may send that leave again", "holds", 2, "0:enter 0! 0:leave 0? 2:leave 2"],
   ["an open leave without an entry shows a pool", "unknown", 2, "1:enter 2:enter 1 0:leave 2 1:leave 1"],
   // The search takes entries that have timed out for equal, whenever they have arrived.
@@ -163,12 +179,13 @@ test("a step with too many rounds to try ends at the deadline", () => {
   expect(checkBarriers(events, { timeMs: 100 })).toMatchObject([{ verdict: "unknown" }]);
 });
 
-test("a new process with a name continues an entry, too", () => {
+test("a new process with a name continues an entry, unless processes keep their names", () => {
   const { events } = typed(2, "0:enter 1:enter 0 1? 3:enter 3");
   const named = (prefix: string) =>
     events.map((event) => ({ ...event, process: `${prefix}${event.process}` }));
   expect(checkBarriers(named("thread-"))).toMatchObject([{ verdict: "holds" }]);
-  expect(checkBarriers(named("client-"))).toMatchObject([{ verdict: "violated" }]);
+  expect(checkBarriers(named("client-"))).toMatchObject([{ verdict: "holds" }]);
+  expect(checkBarriers(events, { keepsProcessNames: true })).toMatchObject([{ verdict: "violated" }]);
 });
 
 test.each([

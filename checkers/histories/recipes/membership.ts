@@ -4,9 +4,16 @@ import { programOf } from "../../../model/recipes/index.ts";
 import { beginCheck } from "../../verdicts/checks/index.ts";
 import { placeOfEvent } from "../../verdicts/event-names.ts";
 import type { BrokenGuarantee } from "../../verdicts/guarantee-check.ts";
+import type { Doubt } from "../../verdicts/sentences/index.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
-import { type Conflict, boundLists, decideGroup } from "../linearizability/recipes/index.ts";
-import { type MemberCall, cachedGroups, lossOf, plainCalls, withSessions } from "./group-calls.ts";
+import {
+  type Conflict,
+  type GroupDecision,
+  boundLists,
+  decideGroup,
+} from "../linearizability/recipes/index.ts";
+import { type MemberCall, cachedGroups, lossOf, plainCalls } from "./group-calls.ts";
+import { GroupSessions } from "./group-sessions.ts";
 import { type RecipeOptions, deadlineOf } from "./options.ts";
 import { Sessions } from "./sessions.ts";
 
@@ -19,54 +26,66 @@ export function checkMembership(events: readonly Event[], options: RecipeOptions
   guarantee.covered(lists.filter((list) => namesOf(list).length > 0).length);
 
   const writes = Map.groupBy(calls, ({ argument }) => argument.member);
-  for (const part of partsOf(events, calls)) {
-    const result = decideGroup(part, deadline);
-    if ("order" in result) guarantee.tolerate("missing members", countSilentLosses(result.order, writes));
+  for (const { decision, doubt } of decide(events, calls, deadline)) {
+    if ("order" in decision) guarantee.tolerate("missing members", countSilentLosses(decision.order, writes));
     else
-      for (const conflict of result.conflicts)
-        guarantee.broken(report(conflict, writes.get(conflict.member) ?? []));
+      for (const conflict of decision.conflicts) {
+        const observation = report(conflict, writes.get(conflict.member) ?? []);
+        guarantee.broken({ ...observation, doubt: observation.doubt ?? doubt });
+      }
   }
   return [guarantee.verdict("each list shows one state of the group", "lists")];
 }
 
-/** The groups that must all hold. */
-function partsOf(events: readonly Event[], calls: readonly MemberCall[]): Iterable<readonly MemberCall[]> {
+interface Decided {
+  readonly decision: GroupDecision<MemberCall>;
+  /** What would explain its conflicts. */
+  readonly doubt?: Doubt;
+}
+
+/** Decides the groups that must all hold. */
+function* decide(
+  events: readonly Event[],
+  calls: readonly MemberCall[],
+  deadline: number,
+): Generator<Decided> {
   const sessions = new Sessions(events);
-  if (programOf(events) === undefined) return [withSessions(calls, sessions)];
+  if (programOf(events) === undefined)
+    return yield decideSessions(new GroupSessions(calls, sessions), deadline);
   // Even a cache has no member beside one that joined only after it had left.
   const whole = [...calls, ...calls.filter(({ f }) => f === "join").map((join) => lossOf(join))];
-  return boundLists(whole).wrong.length > 0 ? [whole] : cachedGroups(calls, sessions);
+  for (const part of boundLists(whole).wrong.length > 0 ? [whole] : cachedGroups(calls, sessions))
+    yield { decision: decideGroup(part, deadline) };
 }
 
 /**
- * The lists that lack a member for which the history has neither a leave nor a loss. Only the first one counts if its
- * process has fallen silent. One that still gets responses could have reported its loss.
+ * A session that still gets lists may have expired, because a server that is cut off answers reads. So its members
+ * may be missing without a violation. But a pass needs an order in which only silent sessions are lost unseen.
  */
+function decideSessions(group: GroupSessions, deadline: number): Decided {
+  const possible = decideGroup(group.callsWithLosses("write"), deadline);
+  if ("conflicts" in possible || !possible.order.some((call) => call.isBeforeResponse))
+    return { decision: possible };
+  return { decision: decideGroup(group.callsWithLosses("response"), deadline), doubt: "unseen-expiry" };
+}
+
+/** The lists that are the first to lack a member for which the history has neither a leave nor a loss. */
 function countSilentLosses(
   order: readonly MemberCall[],
   writes: ReadonlyMap<unknown, readonly MemberCall[]>,
 ): number {
-  const answered = order.filter((call) => call.return < Infinity).sort((a, b) => a.return - b.return);
-  const lastResponses = new Map(answered.map((call) => [call.operation.process, call.return]));
-  const lost = new Map<unknown, { from: number; leftAt: number; livesUntil: number }>();
-  let [count, lists] = [0, 0];
-  for (const { f, argument, isSilent, operation, return: end } of order) {
+  /** For each member that was lost since the last list: when it begins to leave. */
+  const lost = new Map<unknown, number>();
+  let count = 0;
+  for (const { f, argument, isSilent, return: end } of order) {
     if (f === "join") lost.delete(argument.member);
     if (isSilent === true) {
       const later = searchFirst(writes.get(argument.member)!, (write) => write.call > argument.join!);
-      const leftAt = later?.f === "leave" ? later.call : Infinity;
-      lost.set(argument.member, {
-        from: lists,
-        leftAt,
-        livesUntil: lastResponses.get(operation.process) ?? 0,
-      });
+      lost.set(argument.member, later?.f === "leave" ? later.call : Infinity);
     }
     if (f !== "members") continue;
-    for (const [member, { from, leftAt, livesUntil }] of lost) {
-      if (end < leftAt && (from === lists || end <= livesUntil)) break;
-      lost.delete(member);
-    }
-    [count, lists] = [count + Math.sign(lost.size), lists + 1];
+    if (lost.values().some((leavesAt) => end < leavesAt)) count++;
+    lost.clear();
   }
   return count;
 }

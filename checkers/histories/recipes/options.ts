@@ -2,6 +2,11 @@
 export interface RecipeOptions {
   /** Whether the history begins in the middle, so that few of its values are seen. */
   readonly isExcerpt?: boolean;
+  /**
+   * Whether each client makes all its calls as one process, also after a timeout. By default, a new process may
+   * continue one that has timed out, as in Jepsen.
+   */
+  readonly keepsProcessNames?: boolean;
   /** The time for its searches; a minute by default. Beyond it, the verdict is `unknown`. */
   readonly timeMs?: number;
 }

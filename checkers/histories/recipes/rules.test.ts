@@ -333,7 +333,7 @@ const rules: Record<RecipeKind, RecipeRule> = {
     ["other events", "ok 0", twice("/m/n-0000000001"), twice("/l/n-0000000001", "NodeCreated")],
   ],
   "barrier-passed-early": [
-    checkBarriers,
+    (events) => checkBarriers(events, { keepsProcessNames: true }),
     ["it enters alone", "double-barrier: barrier-passed-early 0,1,2", enter, during(enter)],
     ["together", "ok 2", during(enter, enter), during(leave, leave)],
     ["beside one that was refused", "double-barrier: barrier-passed-early 2,3", ending("fail", enter), enter],
@@ -416,7 +416,23 @@ const rules: Record<RecipeKind, RecipeRule> = {
   "member-returns": [
     checkMembership,
     ["without a join", "membership: member-returns 3,4,5", joins, members([]), members(["a"])],
-    ["with one", "ok 2; missing members (1)", joins, members([]), joins, members(["a"])],
+    [
+      "with one",
+      "ok 3; missing members (1)",
+      joins,
+      members(["a"], other),
+      members([], other),
+      joins,
+      members(["a"], other),
+    ],
+    [
+      "if its own list lacked it",
+      "membership: stale-members? 0,1,2,3",
+      joins,
+      members([]),
+      joins,
+      members(["a"]),
+    ],
   ],
   "members-diverge": [
     checkMembership,

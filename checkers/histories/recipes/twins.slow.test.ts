@@ -1,24 +1,21 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { type Event, type Json, fieldsOf, pairOperations } from "../../../model/index.ts";
-import { barrier, fifoQueue, group, recipeLock, uniqueIds } from "../../../model/sequential/index.ts";
+import { fifoQueue, recipeLock, uniqueIds } from "../../../model/sequential/index.ts";
 import { sized } from "../../../model/testing/index.ts";
 import { outcomeOf } from "../../verdicts/verdict.ts";
 import { operationsOf } from "../linearizability/operations.ts";
-import { barrierCalls } from "../linearizability/recipes/barrier.ts";
 import { confirmImpossible } from "../linearizability/verify.ts";
-import { attemptsByBarrier, lossesIn, staysOf } from "./barrier-stays.ts";
-import { checkBarriers } from "./barriers.ts";
-import { plainCalls, withSessions } from "./group-calls.ts";
 import { checkLocks } from "./locks.ts";
-import { checkMembership } from "./membership.ts";
 import { checkQueue } from "./queue.ts";
-import { Sessions } from "./sessions.ts";
 import { endings, histories, outcome } from "./testing/histories.ts";
-import { type Played, played, playedBarrier, playedGroup, playedLocks } from "./testing/played.ts";
+import { type Played, played, playedLocks } from "./testing/played.ts";
 import { checkUniqueIds } from "./unique-ids.ts";
 
-/* Compares each recipe's check with a search that tries every order of its specification's calls. */
+/*
+ * Compares the checks of locks, queues and ids with a search that tries every order of their specifications' calls.
+ * Barriers and groups are in simulated.slow.test.ts.
+ */
 
 const numRuns = sized(1500, 100_000);
 
@@ -44,22 +41,6 @@ async function compare(inputs: fc.Arbitrary<Partial<Played>>, check, isRight): P
   expect(Math.min(counts.holds, counts.violated)).toBeGreaterThan(numRuns / 20);
   expect(counts.unknown).toBeLessThan(numRuns / 1000);
 }
-
-test("barriers", async () => {
-  const barriers = fc.constantFrom(2, 2, 3).map((size) => () => playedBarrier(size));
-  await compare(played(barriers, 4, 45), checkBarriers, (events) =>
-    attemptsByBarrier(events).every(([, attempts]) =>
-      hasOrder(barrierCalls(staysOf(attempts, lossesIn(events), []), events.length), barrier),
-    ),
-  );
-});
-
-test("groups", async () => {
-  const groups = fc.tuple(fc.nat(2), fc.boolean()).map((options) => () => playedGroup(...options));
-  await compare(played(groups, 4, 32), checkMembership, (events) =>
-    hasOrder(withSessions(plainCalls(events), new Sessions(events)), group),
-  );
-});
 
 test("locks", async () => {
   /** A loss, like a release that is not answered, need not happen. */

@@ -16,12 +16,13 @@ export type OwnedZnode = { name: string; session: string; client?: string | unde
 /** The details of findings about locks, elections and barriers. */
 export interface CoordinationDetails {
   "barrier-passed-early": {
-    process: number | string;
     barrier: string;
-    passed: EventPlace;
+    size: number;
+    /** Both are absent if the search has not ended, so that no response is known to be early. */
+    process?: number | string;
+    passed?: EventPlace;
     /** Absent if enough had arrived, but not those of its round. */
     there?: number | undefined;
-    size: number;
   };
   "overlapping-writers": { write: OperationReference; token: number; earlier: number };
   "write-under-read-lock": { read: OperationReference; version: number; earlier: number };
@@ -66,11 +67,15 @@ export interface CoordinationDetails {
 
 /** Their sentences. */
 export const coordinationSentences: Sentences<CoordinationDetails> = {
-  "barrier-passed-early": ({ process, barrier, passed, there, size }) =>
-    `${nameOfProcess(process)} passed ${barrier} at ${eventName(passed)}, ` +
-    (there === undefined
-      ? `before all ${size} of its round had arrived`
-      : `when only ${there} of ${size} had arrived`),
+  "barrier-passed-early": ({ process, barrier, passed, there, size }) => {
+    if (process === undefined || passed === undefined)
+      return `no rounds of ${size} were found that explain the barrier ${barrier}`;
+    const when =
+      there === undefined
+        ? `before all ${size} of its round had arrived`
+        : `when only ${there} of ${size} had arrived`;
+    return `${nameOfProcess(process)} passed ${barrier} at ${eventName(passed)}, ${when}`;
+  },
   "overlapping-writers": ({ write, token, earlier }) =>
     `${nameOf(write)} has fencing token ${token}, but follows a write with token ${earlier}, as if both clients held the lock`,
   "write-under-read-lock": ({ read, version, earlier }) =>

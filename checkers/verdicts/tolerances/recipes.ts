@@ -37,12 +37,12 @@ export const recipeTolerances = {
   "missing members": {
     checks: "membership",
     reason: "A member goes with its session, and a history need not show that.",
-    bound: "Once for each join, and only after the last successful write of its session.",
+    bound: "Once for each join, and only after the last response to its session.",
     isExcuse: true,
     tests: [
       "checkers/histories/recipes/edges.test.ts",
       "a member that is silent may be lost",
-      "not if it writes again",
+      "a live process that does not see its own join is no pass",
     ],
   },
   "elements of unanswered dequeues": {

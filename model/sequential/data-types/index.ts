@@ -1,6 +1,14 @@
 export { casRegister, register } from "./registers.ts";
 export { compareValues, identityOf, priorityQueue, setOfValues, stack } from "./collections.ts";
-export { type Stay, barrier, barrierSuccessors } from "./barrier.ts";
+export {
+  type BarrierStep,
+  type Heir,
+  type Stay,
+  type Vacancy,
+  barrier,
+  barrierSuccessors,
+  rolesOf,
+} from "./barrier.ts";
 export { type GroupCall, group } from "./group.ts";
 export { recipeLock } from "./recipe-lock.ts";
 export { counter } from "./counter.ts";

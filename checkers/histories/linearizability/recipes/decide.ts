@@ -37,6 +37,16 @@ export function decideCalls<State>(
   return finding === terminated ? { verdict: "unknown", ranOut: "time", passed: 0, ...origin } : finding;
 }
 
+/** Whether the verifier accepts a witness before the deadline. */
+export function isLinearization<State>(
+  calls: readonly IntervalCall[],
+  witness: Witness,
+  specification: SequentialSpecification<State>,
+  deadline: number,
+): boolean {
+  return flawOf(calls.map(asOperation), witness, specification, deadline) === undefined;
+}
+
 /** Replays the order that a sweep has found. If that fails, the sweep has a bug. */
 export function assertLinearization<State>(
   calls: readonly Pick<Call, "f" | "argument">[],

@@ -1,6 +1,7 @@
 import { type GroupCall, group } from "../../../../model/sequential/index.ts";
-import { type IntervalCall, decideCalls } from "./decide.ts";
+import { type IntervalCall, decideCalls, isLinearization } from "./decide.ts";
 import { boundLists, memberOf } from "./group-bounds.ts";
+import { orderByZxids } from "./group-by-zxids.ts";
 import { proposeOrder } from "./group-order.ts";
 
 /** Lists that no order explains together, in the order of their returns. */
@@ -21,9 +22,9 @@ const partSizes: readonly number[] = [2, 6, 24];
 const partMs = 2000;
 
 /**
- * Decides calls of the specification `group`. A sweep finds the lists that are wrong by themselves, and a
- * proposal orders nearly all right histories. Where that is stuck, the search tries to refute a few members and
- * lists, and only then gets the whole history.
+ * Decides calls of the specification `group`. A sweep finds the lists that are wrong by themselves. If all
+ * responses have zxids, those give the order. Otherwise a proposal orders nearly all right histories. Where that is
+ * stuck, the search tries to refute a few members and lists, and only then gets the whole history.
  */
 export function decideGroup<Call extends IntervalCall>(
   all: readonly Call[],
@@ -33,6 +34,12 @@ export function decideGroup<Call extends IntervalCall>(
   if (wrong.length > 0) return { conflicts: wrong.map(({ list, member }) => ({ lists: [list], member })) };
   const unequal = findUnequalLists(calls);
   if (unequal !== undefined) return { conflicts: [unequal] };
+
+  const sorted = orderByZxids(calls, deadline);
+  if (sorted !== undefined && "lists" in sorted)
+    return { conflicts: [{ lists: sorted.lists.map((at) => calls[at]!), member: sorted.member }] };
+  if (sorted !== undefined && isLinearization(calls, sorted, group, deadline))
+    return { order: sorted.order.map((at) => calls[at]!) };
 
   const proposal = proposeOrder(calls, deadline);
   const conflict =

@@ -1,4 +1,4 @@
-export { findEarlyPass } from "./barrier.ts";
+export { type BarrierDecision, type EarlyPass, decideBarrier } from "./barrier.ts";
 export { type IntervalCall, assertLinearization } from "./decide.ts";
 export { boundLists } from "./group-bounds.ts";
-export { type Conflict, decideGroup } from "./group.ts";
+export { type Conflict, type GroupDecision, decideGroup } from "./group.ts";
