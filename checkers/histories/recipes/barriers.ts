@@ -76,7 +76,7 @@ function judge(
     case "unknown":
       return report(barrier, shown, "many-rounds");
     case "holds":
-      return report(barrier, shown, doubts.find((one) => decide([one]).verdict === "holds") ?? doubts[0]);
+      return report(barrier, shown, doubts.find((one) => decide([one]).verdict !== "violated") ?? doubts[0]);
   }
 }
 

@@ -437,6 +437,16 @@ test.for<readonly [string, string, ...RecipeScript[]]>([
     ...ownLists(0),
     ...Array(11).fill(lists("b")),
   ],
+  [
+    "a join without a response can come after its leave, and be lost",
+    "holds",
+    ending("info", joins()),
+    leaves(),
+    call("members", null, ["a"], by(1)),
+    loses(1),
+    lists("a"),
+    lists(""),
+  ],
   ["lists that are all empty test nothing", "vacuous", joins(), lists(""), lists("")],
   [
     "nor do lists that each need a loss",

@@ -10,8 +10,8 @@ export type MemberCall = Omit<IntervalCall, "argument"> & {
   readonly operation: Operation;
   /** True for a loss that the history does not show. */
   readonly isSilent?: boolean;
-  /** True for such a loss if it may come before a response to its own session. */
-  readonly isBeforeResponse?: boolean;
+  /** For such a loss: the last operation in which its session was answered. */
+  readonly lastAnswered?: Operation | undefined;
 };
 
 /** The joins, the leaves and the lists, each as its client saw it. A `leave` without a name undoes its process's last join. */

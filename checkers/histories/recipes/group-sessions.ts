@@ -101,8 +101,8 @@ export class GroupSessions {
     const orders = this.#afterZxids(loss.call, Math.max(zxidOf(join), last === undefined ? 0 : zxidOf(last)));
     // It follows its own join anyway.
     if (last !== undefined && last !== join) orders[this.#names[at]!] = [last.return + 1, Infinity];
-    const isBeforeResponse = isSilent && response !== last && response !== join;
-    return { ...loss, argument: { ...loss.argument, orders }, isSilent, isBeforeResponse };
+    const lastAnswered = isSilent ? response?.operation : undefined;
+    return { ...loss, argument: { ...loss.argument, orders }, isSilent, lastAnswered };
   }
 }
 

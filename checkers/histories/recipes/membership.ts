@@ -1,5 +1,5 @@
 import { searchFirst } from "../../../model/ascending.ts";
-import type { Event, Json } from "../../../model/index.ts";
+import type { Event, Json, Operation } from "../../../model/index.ts";
 import { programOf } from "../../../model/recipes/index.ts";
 import { beginCheck } from "../../verdicts/checks/index.ts";
 import { placeOfEvent } from "../../verdicts/event-names.ts";
@@ -64,9 +64,24 @@ function* decide(
  */
 function decideSessions(group: GroupSessions, deadline: number): Decided {
   const possible = decideGroup(group.callsWithLosses("write"), deadline);
-  if ("conflicts" in possible || !possible.order.some((call) => call.isBeforeResponse))
-    return { decision: possible };
+  if ("conflicts" in possible || !losesLiveSession(possible.order)) return { decision: possible };
   return { decision: decideGroup(group.callsWithLosses("response"), deadline), doubt: "unseen-expiry" };
+}
+
+/** Whether an order has an unseen loss before a call that its session gets answered. */
+function losesLiveSession(order: readonly MemberCall[]): boolean {
+  const later = new Set<Operation>();
+  let firstReturn = Infinity;
+  for (const { operation, lastAnswered, return: end } of order.toReversed()) {
+    if (
+      lastAnswered !== undefined &&
+      (later.has(lastAnswered) || firstReturn < lastAnswered.invocation.index)
+    )
+      return true;
+    if (end < Infinity) later.add(operation);
+    firstReturn = Math.min(firstReturn, end);
+  }
+  return false;
 }
 
 /** The lists that are the first to lack a member for which the history has neither a leave nor a loss. */

@@ -186,8 +186,10 @@ class Proposer {
     for (const order of this.#orders[at]!) {
       let position = order.doneCount;
       while (this.#has(candidate, order.byEnd[position]!)) position++;
-      const first = order.byEnd[position]!;
-      if (this.#intervalIn(order, first)[1] < this.#intervalIn(order, at)[0]) return first;
+      // At the deadline, the search can be stuck at a call that has its place.
+      const first = order.byEnd[position];
+      if (first !== undefined && this.#intervalIn(order, first)[1] < this.#intervalIn(order, at)[0])
+        return first;
     }
     return undefined;
   }

@@ -45,31 +45,56 @@ export function isBarrierLegal({ calls, losses, size }: BarrierRecording): boole
  * history shows. A report may come long before or after its loss.
  */
 export function hasLegalBarrierReading(recording: BarrierRecording): boolean {
-  const { losses, size, spelling } = recording;
-  for (const chains of chainsOf([
-    ...Map.groupBy(withEffect(recording.calls), (call) => call.process).values(),
-  ])) {
-    const versions = chains.map((calls) => {
-      const own = losses.filter(({ reported }) => calls.some(({ process }) => reported.includes(process)));
-      // An entry that is sent again in another session shows a loss, too.
-      const renewals = calls.filter((call, at) => spelling.hasSessions && isRenewal(calls[at - 1], call));
-      const times = new Set([
-        ...own.map(({ noticedAt }) => noticedAt),
-        ...renewals.map(({ begin }) => begin),
-      ]);
-      const choices = [...times].map((noticedAt) =>
-        [false, true].map((keepsPlace) => ({
-          noticedAt,
-          departsAt: -Infinity,
-          vanishesAt: Infinity,
-          keepsPlace,
-        })),
-      );
-      return [...product(choices)].map((chosen) => ({ calls, losses: chosen }));
-    });
-    if (product(versions).some((participants) => areLegal(participants, size))) return true;
-  }
-  return false;
+  const byProcess = Map.groupBy(withEffect(recording.calls), ({ process }) => process);
+  const pieces = [...byProcess.values()]
+    .flatMap(piecesOf)
+    .sort((a, b) => a.calls[0]!.begin - b.calls[0]!.begin);
+  return chainsOf(pieces).some((chains) =>
+    product(chains.map((chain) => participantsOf(chain, recording))).some((all) =>
+      areLegal(all, recording.size),
+    ),
+  );
+}
+
+/** Calls of one process. It begins another piece if it enters while it is inside, because another may leave for it. */
+interface Piece {
+  readonly calls: readonly TrueCall[];
+  readonly isFirst: boolean;
+  /** When the next piece begins. */
+  readonly until: number;
+}
+
+function piecesOf(calls: readonly TrueCall[]): Piece[] {
+  const entersAgain = (at: number): boolean =>
+    calls[at]!.f === "enter" && calls[at - 1]!.f === "enter" && calls[at - 1]!.outcome === "ok";
+  const starts = [...calls.keys()].filter((at) => at === 0 || entersAgain(at));
+  return starts.map((start, number) => {
+    const end = starts[number + 1] ?? calls.length;
+    return { calls: calls.slice(start, end), isFirst: start === 0, until: calls[end]?.begin ?? Infinity };
+  });
+}
+
+/** The participants that a chain can be. After each loss, it may or may not get its old place again. */
+function participantsOf(chain: readonly Piece[], { losses, spelling }: BarrierRecording): Participant[] {
+  const calls = chain.flatMap((piece) => piece.calls);
+  const reports = losses.filter(({ reported, noticedAt }) =>
+    chain.some((piece) => reported.includes(piece.calls[0]!.process) && noticedAt <= piece.until),
+  );
+  // An entry that is sent again in another session shows a loss, too.
+  const renewals = calls.filter((call, at) => spelling.hasSessions && isRenewal(calls[at - 1], call));
+  const times = new Set([
+    ...reports.map(({ noticedAt }) => noticedAt),
+    ...renewals.map(({ begin }) => begin),
+  ]);
+  const choices = [...times].map((noticedAt) =>
+    [false, true].map((keepsPlace) => ({
+      noticedAt,
+      departsAt: -Infinity,
+      vanishesAt: Infinity,
+      keepsPlace,
+    })),
+  );
+  return [...product(choices)].map((chosen) => ({ calls, losses: chosen }));
 }
 
 function isRenewal(last: TrueCall | undefined, call: TrueCall): boolean {
@@ -81,15 +106,13 @@ function withEffect(calls: readonly TrueCall[]): TrueCall[] {
 }
 
 /** Every way in which processes can continue earlier ones: after a timeout, or to leave for one who is inside. */
-function* chainsOf(
-  processes: readonly TrueCall[][],
-  chains: readonly TrueCall[][] = [],
-): Generator<readonly TrueCall[][]> {
-  const [next, ...rest] = processes;
+function* chainsOf(pieces: readonly Piece[], chains: readonly Piece[][] = []): Generator<readonly Piece[][]> {
+  const [next, ...rest] = pieces;
   if (next === undefined) return yield chains;
-  yield* chainsOf(rest, [...chains, next]);
+  yield* chainsOf(rest, [...chains, [next]]);
   for (const [at, chain] of chains.entries())
-    if (mayContinue(chain.at(-1)!, next)) yield* chainsOf(rest, chains.with(at, [...chain, ...next]));
+    if (next.isFirst && mayContinue(chain.at(-1)!.calls.at(-1)!, next.calls))
+      yield* chainsOf(rest, chains.with(at, [...chain, next]));
 }
 
 /** This leaves out what explains nothing, such as a process whose calls all time out again. */
