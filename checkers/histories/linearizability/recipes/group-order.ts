@@ -171,10 +171,14 @@ class Proposer {
     return [...listed.union(this.#members).union(candidate.changes)].filter(isWrong).map((member) => {
       const helps = (at: number): boolean =>
         !this.#has(candidate, at) && listed.has(member) === (this.#after(candidate, at) !== out);
-      // A loss is of no use later, unlike a leave without a response.
+      const isBlockedLoss = (at: number): boolean =>
+        this.#lostJoin(at) !== undefined && !this.#isFree(candidate, at);
+      // A loss is of no use later, unlike a leave without a response. But it may have to wait for its session.
       const rank = (at: number): number =>
         Math.min(this.#calls[at]!.return, 2 ** 40 - (this.#argument(at).join ?? out));
-      const [first] = [...this.#openOf(member)].filter(helps).sort((a, b) => rank(a) - rank(b));
+      const [first] = [...this.#openOf(member)]
+        .filter(helps)
+        .sort((a, b) => Number(isBlockedLoss(a)) - Number(isBlockedLoss(b)) || rank(a) - rank(b));
       if (first === undefined || !this.#isFree(candidate, first))
         this.#obstacles.getOrInsert(list, new Set()).add(member);
       return first;
