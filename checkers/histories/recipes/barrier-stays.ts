@@ -106,7 +106,7 @@ function showsPool(attempts: readonly Attempt[], losses: BarrierLosses): boolean
   return false;
 }
 
-type Course = Pick<Stay, "passes" | "givesUp" | "awaitedUntil" | "exits" | "vacancy">;
+type Course = Pick<Stay, "passes" | "givesUp" | "awaitedUntil" | "exits" | "isLost" | "vacancy">;
 
 /** What becomes of a stay after its arrival. */
 function courseOf(passage: Passage, rules: Rules): Course {
@@ -123,7 +123,7 @@ function courseWithoutEntry(passage: Passage, rules: Rules): Course {
   const leftAt = leftAtOf(passage);
   const mayBeLost = passage.leaves[0]!.isFirst || rules.sharing !== "none";
   const isLost = mayBeLost && rules.losses.isReportedBy(last);
-  return { givesUp: leftAt, exits: isLost ? undefined : leftAt, vacancy: vacancyAfter(last, rules) };
+  return { givesUp: leftAt, exits: leftAt, isLost, vacancy: vacancyAfter(last, rules) };
 }
 
 /** Its entry has not passed. It may fill a place until it has left, or enters again. */

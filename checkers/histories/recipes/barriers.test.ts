@@ -145,6 +145,13 @@ test.each([
   ["and one from a new process", "violated", 2, "0:enter 0? 1:enter 1 1:leave 1 2:enter 2 2:leave 2"],
   ["a process that appears again is not continued", "violated", 2, "0:enter 1:enter 0 1? 3:enter 3 1:leave"],
   ["also if that stays inside", "violated", 2, "0:enter 0? 1:enter 1 1:leave 1 2:enter 2 3:leave"],
+  [
+    "an heir that is lost need not wait",
+    "holds",
+    2,
+    `${inside} 0:leave 0? 2:leave 2! lost:2 2:leave 2 1:leave 1`,
+  ],
+  ["but it needs a place", "violated", 2, `${inside} 0:leave 1:leave 0? 1 2:leave 2 3:leave lost:3 3`],
   ["one timeout has one heir", "violated", 2, "0:enter 0? 2:leave 2 3:leave 3"],
   ["an heir that gives up frees the place", "violated", 2, "0:enter 0? 2:leave 2 1:enter 1"],
   ["another thread may have retried a refused entry", "unknown", 2, "0:enter 1:enter 0 1! 3:enter 3"],

@@ -51,6 +51,8 @@ export type Stay = Place & {
   readonly begins: "enter" | "leave";
   readonly arrives: number;
   readonly isNewProcess: boolean;
+  /** True if it begins with `leave`, and knows that the place is lost. It needs that place, but need not wait. */
+  readonly isLost?: boolean;
 };
 
 /** The calls of the specification. The argument of each is its stay. */
@@ -170,7 +172,8 @@ function inherit(place: Place, heir: Stay): Place {
   const vacancy = heir.vacancy && { ...heir.vacancy, lostAt };
   // After an entry that has not passed, a leave only gives up, and waits for nobody.
   if (passes === undefined) return { size, givesUp: heir.givesUp, vacancy };
-  const exits = heir.exits !== undefined && heir.exits < lostAt ? heir.exits : undefined;
+  const mustWait = heir.exits !== undefined && heir.exits < lostAt && heir.isLost !== true;
+  const exits = mustWait ? heir.exits : undefined;
   const awaitedUntil =
     place.awaitedUntil === undefined ? undefined : Math.min(place.awaitedUntil, heir.arrives);
   return { size, passes, awaitedUntil, exits, vacancy };
