@@ -135,7 +135,7 @@ function courseOutside(passage: Passage, entry: Attempt, rules: Rules): Course {
 
   const isShared = entry.outcome === "refused" && rules.sharing === "refused calls";
   const shared: Vacancy | undefined = isShared ? { from: endOf(entry), heir: "anybody" } : undefined;
-  if (leftAt !== undefined || next === undefined)
+  if (leftAt !== undefined || next?.f !== "enter")
     return { givesUp: leftAt, vacancy: shared ?? vacancyAfter(last, rules) };
   // Its process enters again. After a leave or a loss, that may be in this place or in another.
   const givesUp = callOf(next);

@@ -152,6 +152,12 @@ test.each([
     `${inside} 0:leave 0? 2:leave 2! lost:2 2:leave 2 1:leave 1`,
   ],
   ["but it needs a place", "violated", 2, `${inside} 0:leave 1:leave 0? 1 2:leave 2 3:leave lost:3 3`],
+  [
+    "a refused leave that gives up is no obstacle to a doubt",
+    "unknown",
+    2,
+    "5:enter 5! 5:leave 5! 5:leave 5 0:enter 1:enter 0 1! 3:enter 3",
+  ],
   ["one timeout has one heir", "violated", 2, "0:enter 0? 2:leave 2 3:leave 3"],
   ["an heir that gives up frees the place", "violated", 2, "0:enter 0? 2:leave 2 1:enter 1"],
   ["another thread may have retried a refused entry", "unknown", 2, "0:enter 1:enter 0 1! 3:enter 3"],

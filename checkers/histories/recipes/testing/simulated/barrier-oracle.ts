@@ -7,6 +7,8 @@ import type { TrueCall } from "./recorder.ts";
 interface Participant {
   readonly calls: readonly TrueCall[];
   readonly losses: readonly Loss[];
+  /** The last calls of its processes for which a loss is reported, however late. */
+  readonly lastBeforeReport?: readonly TrueCall[];
 }
 
 interface Loss {
@@ -94,7 +96,14 @@ function participantsOf(chain: readonly Piece[], { losses, spelling }: BarrierRe
       keepsPlace,
     })),
   );
-  return [...product(choices)].map((chosen) => ({ calls, losses: chosen }));
+  const lastBeforeReport = chain
+    .map((piece) => piece.calls.at(-1)!)
+    .filter(
+      ({ process, end, outcome }) =>
+        outcome === "timed out" &&
+        reports.some(({ reported, noticedAt }) => end < noticedAt && reported.includes(process)),
+    );
+  return [...product(choices)].map((chosen) => ({ calls, losses: chosen, lastBeforeReport }));
 }
 
 function isRenewal(last: TrueCall | undefined, call: TrueCall): boolean {
@@ -137,9 +146,15 @@ function areLegal(participants: readonly Participant[], size: number): boolean {
     for (const [at, calls] of runs.entries()) {
       const nextAt = runs[at + 1]?.[0]!.begin ?? Infinity;
       const losses = participant.losses.filter(({ noticedAt }) => calls[0]!.begin < noticedAt);
-      if (calls[0]!.f === "enter") passages.push(passageOf(calls, losses, nextAt));
-      // Nobody leaves who has not entered.
-      else if (calls.some(({ outcome }) => outcome === "ok")) return false;
+      if (calls[0]!.f === "leave") {
+        // Nobody leaves who has not entered.
+        if (calls.some(({ outcome }) => outcome === "ok")) return false;
+        continue;
+      }
+      const passage = passageOf(calls, losses, nextAt);
+      // A leave may have timed out because of a loss that is reported only after its heir has left.
+      const isLost = calls.some((call) => call.f === "leave" && participant.lastBeforeReport?.includes(call));
+      passages.push(isLost ? { ...passage, departsAt: -Infinity } : passage);
     }
   }
   return Map.groupBy(passages, ({ name }) => name)
