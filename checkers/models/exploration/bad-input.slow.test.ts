@@ -297,6 +297,7 @@ describe("a checkpoint", () => {
 
   it("of a model with other witnesses, initial states or parameter lists is refused", async () => {
     const model = buildModel(publishedZab, { parameters });
+    rmSync(folder, { recursive: true });
     await explore(model, { checkpoint: folder, depthMax: 8 });
     const changes: readonly Partial<Model<unknown>>[] = [
       { witnesses: [{ name: "Always", seen: () => true }] },

@@ -1,5 +1,4 @@
 import { rmSync } from "node:fs";
-import { refuseOverwrite } from "../../support/outputs.ts";
 import { InputError, messageOf } from "../../../model/errors.ts";
 import { equal, withJoins, type Model, type ModelDefinition } from "../../../model/specification/index.ts";
 import { enterCall, leaveCall } from "../running-calls.ts";
@@ -30,7 +29,7 @@ import { symmetriesOf } from "./states/symmetry.ts";
 import { makeValueLog, unlockValueLog } from "./states/value-log.ts";
 import { blameModel } from "./steps/attempt.ts";
 import { placeOfError, placeOfFunction } from "./steps/source-place.ts";
-import { Checkpoints } from "./storage/checkpoint.ts";
+import { Checkpoints, refuseReplacing } from "./storage/checkpoint.ts";
 import { ControlBlock } from "./storage/control.ts";
 import { identityOf, type ExplorationIdentity } from "./storage/exploration-identity.ts";
 import { chunkIntsFor } from "./storage/frontier.ts";
@@ -121,7 +120,7 @@ async function exploreWithTableDepths(
   const single = { ...selectProperties(fullModel, options.properties), [tableDepths]: depths };
   checkOptions({ ...options, model: single });
 
-  if (options.checkpoint !== undefined) refuseOverwrite(options.checkpoint, "checkpoint");
+  if (options.checkpoint !== undefined) refuseReplacing(options.checkpoint, options.resume);
   const spill = options.spill === undefined ? null : makeSpillFolder(options.spill);
   try {
     const result = await runSearch(subject, single, options, spill);

@@ -45,3 +45,4 @@ export { decide, undecided } from "./findings/decide.ts";
 export { graphStatesMax } from "./whole-graph.ts";
 export * from "./findings/next-steps.ts";
 export { describeGrowth, findGrowth } from "./growth.ts";
+export { discardOutdated } from "./storage/checkpoint.ts";

@@ -4,6 +4,7 @@ import {
   blameModel,
   buildModel,
   OutdatedCheckpoint,
+  discardOutdated,
   type Counterexample,
   type ExplorationOptions,
 } from "../../../checkers/models/exploration/index.ts";
@@ -239,6 +240,7 @@ async function resumeOrStartOver(
     if (!(error instanceof OutdatedCheckpoint) || module !== null) throw error;
     const { resume, ...fresh } = options;
     note(`${resume}: the model has changed since this checkpoint, so the search starts over`);
+    discardOutdated(resume!, fresh.checkpoint);
     return exploreSelected(definition, model, flags, fresh);
   }
 }

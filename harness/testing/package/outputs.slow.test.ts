@@ -140,7 +140,7 @@ describe.each(outputs)("$name", ({ name, flag, isFolder }) => {
     const path = isFolder ? newFolder() : written("output", "");
     await write(command(path));
     expect(isFolder ? readdirSync(path).length : readFileSync(path).length).toBeGreaterThan(0);
-    await write(command(path));
+    await write([...command(path), ...(flag === "--checkpoint" ? ["--resume", path] : [])]);
     for (const other of outputs.filter(
       (each) => each.name !== name && !(each.flag === flag && flag === "--report"),
     ))

@@ -49,3 +49,11 @@ it("neither deletes nor replaces the user's files in its folder", async () => {
   writeFileSync(join(checkpoint, "checkpoint.json"), "{}");
   await expect(explore(dieHard, { checkpoint })).rejects.toThrow("is not a checkpoint that zabcheck wrote");
 });
+
+it("replaces a checkpoint only by one that continues it", async () => {
+  const checkpoint = mkdtempSync(join(tmpdir(), "zabcheck-checkpoint-"));
+  onTestFinished(() => rmSync(checkpoint, { recursive: true }));
+  await explore(dieHard, { checkpoint, depthMax: 2 });
+  await expect(explore(dieHard, { checkpoint })).rejects.toThrow("already has a checkpoint");
+  expect((await explore(dieHard, { checkpoint, resume: `${checkpoint}/` })).depth).toBeGreaterThan(2);
+});

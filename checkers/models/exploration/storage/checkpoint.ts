@@ -1,7 +1,8 @@
-import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, statSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, realpathSync, renameSync, rmSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
-import { OperationError, messageOf } from "../../../../model/errors.ts";
+import { InputError, OperationError, messageOf } from "../../../../model/errors.ts";
 import { formatVersions } from "../../../../model/formats/index.ts";
+import { refuseOverwrite } from "../../../support/outputs.ts";
 import { logBytes } from "../states/value-log.ts";
 import {
   checkpointParts,
@@ -144,6 +145,25 @@ export class Checkpoints {
         yield new Uint8Array(buffer);
     }
   }
+}
+
+/** A checkpoint may be days of work. So this throws InputError if the folder has one, unless the search resumes it. */
+export function refuseReplacing(directory: string, resumed: string | undefined): void {
+  refuseOverwrite(directory, "checkpoint");
+  if (!existsSync(join(directory, headerName)) || isSameFolder(directory, resumed)) return;
+  throw new InputError(
+    `${directory}: already has a checkpoint`,
+    "continue it with --resume and this folder, or delete it, or choose another folder",
+  );
+}
+
+/** Frees the folder of a checkpoint that cannot be resumed, if the search that starts over writes there. */
+export function discardOutdated(resumed: string, directory: string | undefined): void {
+  if (isSameFolder(resumed, directory)) rmSync(join(resumed, headerName));
+}
+
+function isSameFolder(existing: string, other: string | undefined): boolean {
+  return other !== undefined && existsSync(other) && realpathSync(other) === realpathSync(existing);
 }
 
 function replaceHeader(directory: string, header: CheckpointHeader): void {
