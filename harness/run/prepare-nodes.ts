@@ -15,7 +15,6 @@ import { chooseFaults } from "../schedules/choose-faults.ts";
 import type { TimedClientFault } from "../schedules/client-faults.ts";
 import { type Aim, drawNodeFaults } from "../schedules/node-faults.ts";
 import { faultOfNodeStep } from "../schedules/node-steps.ts";
-import { peerPlanKeys } from "../schedules/peer-plans.ts";
 import type { Schedule, TimedFault } from "../schedules/schedule.ts";
 import { type NodeDefinition, groupsOf } from "../workloads/nodes/node-definition.ts";
 import { nodesOfCompose } from "./compose-option.ts";
@@ -118,19 +117,11 @@ export function requirePart(
   throw new InputError(`${subject} ${problem}`, hint);
 }
 
-const planKeys = ["target", "among", "request", ...peerPlanKeys];
-
 /** Throws InputError if a schedule names a node that the run lacks, or a fault that its nodes cannot have. */
 export function requireNodes(spec: RunSpec, schedule: Schedule): void {
   const { nodes, members } = clientsOf(spec);
   const faults = clientFaultsIn(schedule);
   const plans = nodes.length === 0 ? [] : faults.map(({ plan }) => plan);
-  const unknownKey = plans.flatMap(Object.keys).find((key) => !planKeys.includes(key));
-  if (unknownKey !== undefined)
-    throw new InputError(
-      `a fault's plan has the unknown key '${unknownKey}'`,
-      hintOfNames(unknownKey, planKeys),
-    );
   const ofSteps = schedule.steps.flatMap((step) => (step.do === "node" ? step.node : []));
   for (const target of [...plans.flatMap((plan) => plan["target"] ?? []).map(String), ...ofSteps]) {
     const role = roleOfTarget(target);

@@ -10,6 +10,7 @@ import type { Aim } from "../schedules/node-faults.ts";
 import type { InjectionAction } from "../schedules/failpoints/injection.ts";
 import type { Family, ServerSetup } from "../schedules/faults/fault-family.ts";
 import { type Schedule, type TimedFault, familiesIn, scriptedClientsIn } from "../schedules/schedule.ts";
+import { requirePlans } from "../schedules/plan-fields.ts";
 import { copiesIn, formatProgramStep } from "../schedules/program-steps.ts";
 import { tryCleanup } from "../io/terminal/cleanup.ts";
 import { type Progress, duration } from "../io/terminal/progress.ts";
@@ -107,7 +108,7 @@ export async function prepareRun(
   const completed = completeSpec(requested, workload, fixedSchedule);
   const spec = await fitToRelease(completed, fixedSchedule, leaveOut, progress.note);
   const hasProgramSteps = programCopiesIn(fixedSchedule) > 0;
-  if (fixedSchedule !== undefined) requireNodes(spec, fixedSchedule);
+  if (fixedSchedule !== undefined) requireSchedule(spec, fixedSchedule);
   const nodes = nodesOf(spec);
   const clients = prepareClients(spec, workload, {
     isDirected: hasProgramSteps,
@@ -262,4 +263,10 @@ function withScriptedClients(spec: RunSpec, schedule: Schedule): RunSpec {
     );
   const sessionTimeout = Math.max(scriptedSessionMs, spec.sessionTimeout);
   return { ...spec, clients, sessionTimeout, options: { ...spec.options, keys: String(clients) } };
+}
+
+/** Throws InputError for a schedule that would fail only when its faults are due. */
+function requireSchedule(spec: RunSpec, schedule: Schedule): void {
+  requirePlans(schedule);
+  requireNodes(spec, schedule);
 }

@@ -10,16 +10,6 @@ import { linksAcross } from "./links.ts";
  * target takes the place of the leader, and has the position 0.
  */
 
-export const peerPlanKeys: readonly string[] = [
-  "shape",
-  "first",
-  "direction",
-  "from",
-  "around",
-  "minMs",
-  "spreadMs",
-];
-
 /** What a plan means for these nodes; undefined if it leaves no link to hit. */
 export function faultBetweenNodes(
   kind: "partition" | "delay",

@@ -273,13 +273,6 @@ test("destructive faults spare a majority of the voters", async () => {
   );
 });
 
-test("limits the numbers of a plan from a file to valid values", () => {
-  const plan = { target: "leader", around: "leader", direction: "both", percent: 1e9, first: "x", minMs: -5 };
-  expect(named("loss").resolve(plan, view(3))).toMatchObject({ share: 1 });
-  expect(named("delay").resolve(plan, view(3))).toMatchObject({ delayMs: [0, 50] });
-  expect(named("cpu-throttle").resolve({ ...plan, percent: null }, view(3))).toMatchObject({ share: 0.05 });
-});
-
 test("rolling restarts and upgrades need a leader and end with it", () => {
   for (const name of ["rolling-restart", "upgrade"]) {
     expect(named(name).resolve({}, view(3, 0, 1))).toMatchObject({

@@ -13,7 +13,7 @@ export const clockRate: FaultFamily = {
   },
   resolve(plan, view) {
     const servers = targets(plan, view);
-    const rate = numberOf(plan, "percent", 120, [10, 1_000]) / 100;
+    const rate = numberOf(plan, "percent", 120) / 100;
     return servers.length === 0 ? undefined : { kind: "clock-rate", servers, rate };
   },
 };

@@ -18,7 +18,7 @@ export const clock: FaultFamily = {
   },
   resolve(plan, view) {
     const servers = targets(plan, view);
-    const offsetMs = numberOf(plan, "offsetMs", 60 * secondMs, [-365 * dayMs, 365 * dayMs]);
+    const offsetMs = numberOf(plan, "offsetMs", 60 * secondMs);
     return servers.length === 0 ? undefined : { kind: "clock", servers, offsetMs };
   },
 };

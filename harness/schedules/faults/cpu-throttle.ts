@@ -13,7 +13,7 @@ export const cpuThrottle: FaultFamily = {
   },
   resolve(plan, view) {
     const servers = targets(plan, view);
-    const share = numberOf(plan, "percent", 5, [1, 100]) / 100;
+    const share = numberOf(plan, "percent", 5) / 100;
     return servers.length === 0 ? undefined : { kind: "cpu-throttle", servers, share };
   },
 };

@@ -22,8 +22,8 @@ export const delay: FaultFamily = {
   },
   resolve(plan, view) {
     const links = linksOfPlan(plan, view);
-    const minMs = numberOf(plan, "minMs", 50, [0, 60_000]);
-    const maxMs = minMs + numberOf(plan, "spreadMs", 50, [0, 60_000]);
+    const minMs = numberOf(plan, "minMs", 50);
+    const maxMs = minMs + numberOf(plan, "spreadMs", 50);
     return links.length === 0 ? undefined : { kind: "delay", links, delayMs: [minMs, maxMs] };
   },
 };

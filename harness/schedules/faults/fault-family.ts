@@ -40,7 +40,7 @@ export interface ServerSetup {
   readonly jvmFlags: readonly string[];
 }
 
-/** One kind of fault in `--faults`. To add one, create a file in this folder and list it in index.ts. */
+/** One kind of fault in `--faults`. To add one, create a file in this folder and list it in index.ts and ../plan-fields.ts. */
 export interface Family {
   /** The name in `--faults`. */
   readonly name: string;
@@ -97,7 +97,7 @@ export function rotated(servers: readonly ServerName[], first: number): readonly
  * that leaves a majority.
  */
 export function targets(plan: FaultPlan, view: EnsembleView): readonly ServerName[] {
-  const first = numberOf(plan, "first", 0, [0, Number.MAX_SAFE_INTEGER]);
+  const first = numberOf(plan, "first", 0);
   const voters = rotated(view.voters, first);
   switch (plan["target"]) {
     case "leader":
@@ -123,13 +123,8 @@ export function leaderLast({ servers, leader }: EnsembleView): readonly ServerNa
   return leader === undefined ? undefined : [...servers.filter((server) => server !== leader), leader];
 }
 
-/** A number from a plan, clamped to its bounds because plans may come from files. */
-export function numberOf(
-  plan: FaultPlan,
-  name: string,
-  usual: number,
-  [min, max]: readonly [min: number, max: number],
-): number {
+/** A number from a plan. `requirePlans` has checked its bounds. */
+export function numberOf(plan: FaultPlan, name: string, usual: number): number {
   const value = plan[name];
-  return Math.min(max, Math.max(min, typeof value === "number" && Number.isFinite(value) ? value : usual));
+  return typeof value === "number" ? value : usual;
 }

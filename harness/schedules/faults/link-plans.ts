@@ -21,7 +21,7 @@ export function linkPlans(
 export function linksOfPlan(plan: FaultPlan, view: EnsembleView): readonly Link[] {
   const { servers, leader } = view;
   if (plan["around"] === "all") return linksBetween(servers, servers);
-  const first = numberOf(plan, "first", 0, [0, Number.MAX_SAFE_INTEGER]);
+  const first = numberOf(plan, "first", 0);
   const middle = plan["around"] === "leader" ? leader : rotated(servers, first)[0];
   if (middle === undefined) return [];
   return linksAcross([middle], servers).filter(([from, to]) => {

@@ -16,7 +16,7 @@ export const loss: FaultFamily = {
   },
   resolve(plan, view) {
     const links = linksOfPlan(plan, view);
-    const share = numberOf(plan, "percent", 20, [0, 100]) / 100;
+    const share = numberOf(plan, "percent", 20) / 100;
     return links.length === 0 ? undefined : { kind: "loss", links, share };
   },
 };

@@ -55,7 +55,7 @@ export const partition: FaultFamily = {
 
 function cutsOf(plan: FaultPlan, view: EnsembleView): readonly Link[] {
   const { leader, servers, voters } = view;
-  const circle = rotated(voters, numberOf(plan, "first", 0, [0, Number.MAX_SAFE_INTEGER]));
+  const circle = rotated(voters, numberOf(plan, "first", 0));
   switch (plan["shape"]) {
     case "leader-alone":
       return leader === undefined ? [] : linksAcross([leader], servers);

@@ -15,7 +15,7 @@ export const slowDisk: FaultFamily = {
   },
   resolve(plan, view) {
     const servers = targets(plan, view);
-    const delayMs = numberOf(plan, "delayMs", 100, [0, 60_000]);
+    const delayMs = numberOf(plan, "delayMs", 100);
     return servers.length === 0 ? undefined : { kind: "slow-disk", servers, delayMs };
   },
 };

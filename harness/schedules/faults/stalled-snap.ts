@@ -15,7 +15,7 @@ export const stalledSnap: FaultFamily = {
   plans: (voters, observers) =>
     voters < 3 ? undefined : fc.record({ first: fc.nat(voters + observers - 1) }),
   resolve(plan, { servers, leader }) {
-    const first = numberOf(plan, "first", 0, [0, Number.MAX_SAFE_INTEGER]);
+    const first = numberOf(plan, "first", 0);
     const learner = rotated(servers, first).find((server) => server !== leader);
     if (leader === undefined || learner === undefined) return undefined;
     return { kind: "breakpoint", servers: [learner], ...breakpoint };

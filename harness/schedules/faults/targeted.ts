@@ -264,7 +264,7 @@ function wait(plan: FaultPlan, name: string): ScheduleStep {
 /** A time of a plan, which may come from a file. */
 function msOf(plan: FaultPlan, name: string): number {
   const defaultMs = 500;
-  return Math.round(numberOf(plan, name, defaultMs, [1, 60_000]));
+  return Math.max(1, Math.round(numberOf(plan, name, defaultMs)));
 }
 
 /** A word of a plan, which may come from a file. */
