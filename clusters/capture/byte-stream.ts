@@ -58,6 +58,12 @@ export class ByteStream {
     if (this.#waiting.length > waitingMax) this.flush();
   }
 
+  /** The first sequence number that is missing before this segment, if it has data and follows a hole. */
+  holeBefore({ sequence, payload }: Segment): number | undefined {
+    if (this.#nextSequence === undefined || !payload?.length) return undefined;
+    return signedDistance(this.#nextSequence, sequence) > 0 ? this.#nextSequence : undefined;
+  }
+
   /**
    * The other end has received everything before this number. If the capture lacks some of those bytes, no
    * retransmission will bring them, so the stream skips them.
@@ -65,20 +71,20 @@ export class ByteStream {
   onAcknowledgement(sequence: number): void {
     if (this.#nextSequence === undefined) return;
     const lacksData = signedDistance(this.#nextSequence, sequence) > flagLength;
-    if (lacksData) this.#skipTo(sequence);
+    if (lacksData) this.skipTo(sequence);
   }
 
   /** Gives up on all holes. */
   flush(): void {
     const last = this.#waiting.at(-1);
-    if (last !== undefined) this.#skipTo(advance(last.sequence, last.bytes.length));
+    if (last !== undefined) this.skipTo(advance(last.sequence, last.bytes.length));
   }
 
   /**
    * Reports a gap, and drops what waits before that number. Events get the time of their delivery, so
-   * requests in those bytes would seem to be sent later than they were.
+   * requests in those bytes would seem to be sent later than they were. `Lookahead` calls this before any wait.
    */
-  #skipTo(sequence: number): void {
+  skipTo(sequence: number): void {
     this.#nextSequence = sequence;
     this.#listener.gap();
     this.#deliverUpToHole();

@@ -2,7 +2,16 @@ import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { Event } from "../../model/index.ts";
 import { CaptureReader } from "./capture-reader.ts";
-import { type Framing, historyOf, packetOf, packetsOf, pcapOf, pcapngOf, recorded } from "./testing/index.ts";
+import {
+  CaptureWriter,
+  type Framing,
+  historyOf,
+  packetOf,
+  packetsOf,
+  pcapOf,
+  pcapngOf,
+  recorded,
+} from "./testing/index.ts";
 import { TrafficAccount } from "./traffic-account.ts";
 
 const kafka = recorded("kafka").bytes;
@@ -57,6 +66,27 @@ test("segments may be split, repeated and swapped, and sequence numbers may wrap
     }),
     { numRuns: 5 },
   );
+});
+
+test("a hole in both directions costs no later exchange, and delays none", () => {
+  const pieces: Buffer[] = [];
+  const writer = new CaptureWriter((bytes) => pieces.push(Buffer.from(bytes)));
+  writer.connect(0, "0x1", 4000);
+  const exchange = (xid: number): void => {
+    const request = { op: "delete", path: `/${xid}`, version: -1 } as const;
+    writer.request(0, xid, request);
+    writer.respond(0, xid, request, { zxid: xid, error: null, result: {} });
+  };
+  exchange(1);
+  const before = pieces.length;
+  exchange(2);
+  const missing = pieces.length - before;
+  exchange(3);
+  const invoked = (kept: readonly Buffer[]) =>
+    historyOf(Buffer.concat(kept))
+      .events.filter(({ f }) => f === "delete")
+      .map(({ type, time, value }) => [type, time, value]);
+  expect(invoked(pieces.toSpliced(before, missing))).toEqual(invoked(pieces).toSpliced(2, 2));
 });
 
 test("chunks may end anywhere", () => {

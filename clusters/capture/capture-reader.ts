@@ -2,6 +2,7 @@ import { type EventDraft, missingPackets } from "../../model/sequential/znodes/i
 import { ProtocolError } from "../protocol/index.ts";
 import { ConnectionDecoder, captureEnded } from "./connection-decoder.ts";
 import { Flow, synSequenceOf } from "./flow.ts";
+import { Lookahead } from "./lookahead.ts";
 import { type Packet, PacketReader } from "./packets.ts";
 import { type Segment, parseSegment } from "./segments.ts";
 import { RecentMap } from "./recent-map.ts";
@@ -68,6 +69,11 @@ export class CaptureReader {
   readonly #flows = new Map<string, Flow>();
   /** A ring of the newest segments. */
   readonly #recentSegments: Segment[] = [];
+  readonly #lookahead = new Lookahead(({ flow, segment, timeUs }) => {
+    // The timestamps of packets can go backwards, but those of a history must not.
+    this.#timeUs = Math.max(this.#timeUs, timeUs);
+    flow.addSegment(segment);
+  });
   readonly #heldEvents = new HeldEvents();
   /** For each host: how many of its latest segments had a wrong checksum. */
   readonly #wrongChecksums = new RecentMap<string, number>();
@@ -105,6 +111,7 @@ export class CaptureReader {
   /** Returns the events that `write` has held back. */
   flush(): readonly CapturedEvent[] {
     this.#file.packets.flush();
+    this.#lookahead.flush();
     return this.#heldEvents.releaseAll();
   }
 
@@ -124,6 +131,7 @@ export class CaptureReader {
   /** Completes the account, and returns the last events. */
   end(): readonly CapturedEvent[] {
     this.#file.packets.flush();
+    this.#lookahead.flush();
     for (const flow of this.#flows.values()) flow.finish(captureEnded, this.#options.account);
     return this.flush();
   }
@@ -158,9 +166,7 @@ export class CaptureReader {
     if (!this.#claimBytes(segment)) return flow.skip(segment, "repeated");
 
     if (segment.payload === undefined) counts.shortened++;
-    // The timestamps of packets can go backwards, but those of a history must not.
-    this.#timeUs = Math.max(this.#timeUs, packet.timeUs);
-    flow.addSegment(segment);
+    this.#lookahead.add({ flow, segment, timeUs: packet.timeUs });
   }
 
   /**
@@ -204,6 +210,7 @@ export class CaptureReader {
     if (old !== undefined) {
       const isNewConnection = opening !== undefined && opening !== old.synSequence;
       if (!isNewConnection) return old;
+      this.#lookahead.flush();
       old.finish("the connection was closed", this.#options.account);
     } else if (this.#flows.size >= flowsMax) {
       this.#forgetFlows();
@@ -236,6 +243,7 @@ export class CaptureReader {
    * the capture.
    */
   #forgetFlows(): void {
+    this.#lookahead.flush();
     const flows = [...this.#flows].sort(
       ([, a], [, b]) => Number(b.isClosed) - Number(a.isClosed) || a.lastPacket - b.lastPacket,
     );

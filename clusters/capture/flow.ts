@@ -66,6 +66,16 @@ export class Flow {
     this.#tally.count(fate, length);
   }
 
+  /** The first sequence number that is missing before this segment, if it has data and follows a hole. */
+  holeBefore(segment: Segment): number | undefined {
+    return this.#endsFrom(segment.from)[0].stream.holeBefore(segment);
+  }
+
+  /** Gives up on the bytes before this segment, so that it is decoded as soon as it is added. */
+  skipHoleBefore(segment: Segment): void {
+    this.#endsFrom(segment.from)[0].stream.skipTo(segment.sequence);
+  }
+
   addSegment(segment: Segment): void {
     const [source, destination] = this.#endsFrom(segment.from);
     if (segment.acknowledged !== undefined) destination.stream.onAcknowledgement(segment.acknowledged);
