@@ -60,6 +60,8 @@ class Parser {
   readonly #scanner: EdnScanner;
   /** The number of enclosing forms. It is limited, so that hostile input cannot overflow the stack. */
   #depth = 0;
+  /** Where the innermost open map, vector, list or set begins. */
+  #openedAt: number | undefined;
 
   constructor(text: string, texts: StringPool) {
     this.#scanner = new EdnScanner(text, texts);
@@ -104,7 +106,7 @@ class Parser {
       case ascii.caret:
         return this.#readFormWithMetadata();
       default:
-        if (scanner.isAtDelimiter) throw this.#error(`expected a form, not '${String.fromCharCode(code)}'`);
+        if (scanner.isAtDelimiter) throw this.#strayBracketError(String.fromCharCode(code));
         return scanner.tryReadSmallInteger() ?? scanner.readAtom();
     }
   }
@@ -124,7 +126,7 @@ class Parser {
   /** Keys without a namespace get the given one. */
   #readMap(namespace?: string): Json {
     const map: { [key: string]: Json } = {};
-    this.#skipCharacter();
+    const outer = this.#open();
 
     while (this.skipBlanks() !== ascii.closeBrace) {
       const keyOffset = this.offset;
@@ -134,11 +136,14 @@ class Parser {
 
       const value = this.#readInnerForm();
       if (Object.hasOwn(map, key))
-        throw new EdnError(`expected each key of the map once, not ${key} twice`, keyOffset);
+        throw new EdnError(
+          `expected each key of the map once, not ${key} twice`,
+          key.startsWith("{") ? this.#openedAt! : keyOffset,
+        );
       setField(map, key, value);
     }
 
-    this.#skipCharacter();
+    this.#close(outer);
     return map;
   }
 
@@ -152,9 +157,9 @@ class Parser {
 
   #readSequence(closingCode: number): Json[] {
     const items: Json[] = [];
-    this.#skipCharacter();
+    const outer = this.#open();
     while (this.skipBlanks() !== closingCode) items.push(this.#readInnerForm());
-    this.#skipCharacter();
+    this.#close(outer);
 
     // An array that grew has room for 16 more items. A history has millions of short ones, so they are
     // copied.
@@ -210,6 +215,28 @@ class Parser {
     const namespace = this.#scanner.readToken();
     if (this.skipBlanks() !== ascii.openBrace) throw this.#error(`expected a map after #:${namespace}`);
     return this.#readMap(namespace);
+  }
+
+  /** Returns where the collection around this one begins. */
+  #open(): number | undefined {
+    const outer = this.#openedAt;
+    this.#openedAt = this.offset;
+    this.#skipCharacter();
+    return outer;
+  }
+
+  #close(outer: number | undefined): void {
+    this.#openedAt = outer;
+    this.#skipCharacter();
+  }
+
+  /** A collection that lacks its end swallows what follows, so the wrong bracket can be far from the mistake. */
+  #strayBracketError(bracket: string): EdnError {
+    if (this.#openedAt === undefined) return this.#error(`expected a form, not '${bracket}'`);
+    return new EdnError(
+      `expected the end of the collection that begins here, not '${bracket}'`,
+      this.#openedAt,
+    );
   }
 
   /** Moves past a bracket or a prefix that the caller has already seen. */

@@ -53,6 +53,12 @@ describe("Jepsen's EDN", () => {
     ["a broken form", `${one}{:process 0 :type}`, "file:3: this is not valid EDN"],
     ["an unfinished vector", `[${one}`, "ends within the list"],
     ["an unfinished map", `${one}{:process 0`, "file:3: the file ends within a map"],
+    ["a map without its end", `[${one}{:process 0 :value 1\n${one}]`, "file:3: this is not valid EDN"],
+    [
+      "a set without its end",
+      `[${one}{:process 0 :value #{1}\n${one}${one}]`,
+      "file:3: this is not valid EDN",
+    ],
     ["stray text", `${one}hello`, "file:3: expected a map"],
     ["nothing", "[]", "there is no event"],
     ["binary data", "{:process \u0000}", "file:1: the line holds a NUL byte"],
