@@ -22,6 +22,7 @@ export {
   linearizable,
   type LinearizabilityOptions,
   type LinearizabilityVerdict,
+  type StatedReading,
 } from "./histories/linearizability/index.ts";
 
 // Histories, disks and logs of ZooKeeper.

@@ -102,6 +102,9 @@ export class EventError extends InputError {
   }
 }
 
+/** Several readings fit a history, and their verdicts differ. */
+export class AmbiguousHistory extends InputError {}
+
 /**
  * Stops the program if the condition is false. Only a bug, or a limit that nobody expects to reach, can cause
  * that.

@@ -1,5 +1,5 @@
-import { type Verdict, checkCurrentReads, linearizable } from "../../checkers/index.ts";
-import { casRegister, type Event } from "../../model/index.ts";
+import { type Verdict, checkCurrentReads, linearizableTable } from "../../checkers/index.ts";
+import { EventTable, casRegister, type Event } from "../../model/index.ts";
 import { createIfAbsent } from "../clients/create-if-absent.ts";
 import { performScripted } from "../clients/scripted-client.ts";
 import type { Session } from "../clients/session.ts";
@@ -72,7 +72,10 @@ const registerFunctions: ReadonlySet<string> = new Set(["read", "write", "cas"])
 /** Checks the reads, writes and exchanges of programs. */
 export function checkRegister(events: readonly Event[]): readonly Verdict[] {
   const ownEvents = events.filter(({ f }) => registerFunctions.has(f));
-  return [linearizable(ownEvents, casRegister(), { timeMs: searchMs }), checkCurrentReads(ownEvents)];
+  return [
+    linearizableTable(EventTable.of(ownEvents), casRegister(), { timeMs: searchMs }),
+    checkCurrentReads(ownEvents),
+  ];
 }
 
 /**

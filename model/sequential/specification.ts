@@ -11,7 +11,7 @@ import type { Json } from "../json.ts";
  *
  * The optional members have three purposes:
  *
- *     prepare the calls     refuse, interpret
+ *     prepare the calls     forms, refuse, interpret
  *     speed up the search   dataType, begins, beginnings, partition, readOnly, effect, restrictedTo
  *     word the report       describeState, describeCall
  */
@@ -52,6 +52,23 @@ export type DataType =
   | "priority-queue"
   | "append-list";
 
+/** What a checker must know about a built-in type to read the histories of other tools (docs/histories.md). */
+export interface CallForms {
+  /** Its calls take `{lock, owner, permits}`. */
+  readonly isLock?: true;
+  readonly hasOwners?: true;
+  readonly hasPermits?: true;
+  /** Its calls name their keys in a form of their own, by which `partition` splits them. */
+  readonly hasOwnKeys?: true;
+  /** That form is `{key, value}`. */
+  readonly takesEntries?: true;
+  readonly readsLists?: true;
+  /** An update may answer whether it has changed anything. */
+  readonly tellsChanges?: true;
+  /** Its calls wait, so one that answers "timeout" has given up. */
+  readonly waits?: true;
+}
+
 /**
  * A sequential specification: what an object does when operations come one at a time.
  *
@@ -68,6 +85,8 @@ export interface SequentialSpecification<State> {
    */
   readonly dataType?: DataType;
   readonly begins?: Json;
+  /** Lets a checker infer keys, owners and refusals. Without it, `step` gets the values as they were recorded. */
+  readonly forms?: CallForms;
   /**
    * Converts the calls of a whole history, in order, to the form that `step` takes. Use it for calls whose
    * meaning depends on their caller or on other calls. A call may be replaced by several, which then overlap.

@@ -1,4 +1,4 @@
-import { type Event, nameOfProcess, pairOperations, plural } from "../../../model/index.ts";
+import { EventTable, type Event, nameOfProcess, pairOperations, plural } from "../../../model/index.ts";
 import { isClientProcess, isSettling, nodesOfClients } from "../../../model/recipes/index.ts";
 import { counter, setOfValues } from "../../../model/sequential/index.ts";
 import { unknownBlame } from "../../verdicts/blame.ts";
@@ -6,7 +6,7 @@ import { beginCheck } from "../../verdicts/checks/index.ts";
 import type { BrokenGuarantee, GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
 import type { LastFault } from "../../verdicts/sentences/index.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
-import { linearizable } from "../linearizability/index.ts";
+import { linearizableTable } from "../linearizability/index.ts";
 import { type AppliedFault, appliedFaults, lastOf } from "./last-fault.ts";
 
 /*
@@ -133,7 +133,9 @@ function checkOrder({ own, reads, faults, nameOf }: Additions): Verdict {
     for (const each of shown) if (!firstReads.has(each)) firstReads.set(each, at);
   }
   const verdict = order.verdict("no read lacks an element of an earlier read", "reads");
-  return verdict.verdict === "violated" ? verdict : linearizable(own, setOfValues(), { timeMs: searchMs });
+  return verdict.verdict === "violated"
+    ? verdict
+    : linearizableTable(EventTable.of(own), setOfValues(), { timeMs: searchMs });
 }
 
 function elementsOf({ completion: { value } }: Answered): readonly unknown[] {
@@ -277,7 +279,7 @@ export function checkCounter(events: readonly Event[], promise: ReadsPromise): r
     lagging,
   );
   if (promise !== "linearizable" || verdict.verdict === "violated") return [verdict];
-  return [verdict, linearizable(additions.own, counter(), { timeMs: searchMs })];
+  return [verdict, linearizableTable(EventTable.of(additions.own), counter(), { timeMs: searchMs })];
 }
 
 function verdictOf(guarantee: GuaranteeCheck, what: string, unit: string, lagging: number): Verdict {

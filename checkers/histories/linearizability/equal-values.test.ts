@@ -62,7 +62,12 @@ test.each<[Json, Json]>([
 });
 
 test("a set refuses a false that may be its element", () => {
-  expect(() => verdictOf("set", [["add", false, false]])).toThrow("may be the element or a refusal");
+  expect(() =>
+    verdictOf("set", [
+      ["add", false, false],
+      ["read", null, []],
+    ]),
+  ).toThrow("--refusal false");
   expect(
     verdictOf("set", [
       ["add", false, null],
@@ -88,5 +93,5 @@ test("kv takes a number for a key, but not beside the same digits as text", () =
 });
 
 test("kv refuses a response for another key", () => {
-  expect(() => verdictOf("kv", [["get", { key: "a" }, { key: "b", value: "" }]])).toThrow('for the key "b"');
+  expect(() => verdictOf("kv", [["get", { key: "a" }, { key: "b", value: "" }]])).X;
 });

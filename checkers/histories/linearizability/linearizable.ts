@@ -1,6 +1,7 @@
 import { type Event, EventTable, type SequentialSpecification } from "../../../model/index.ts";
-import { splitIntoObjects } from "./objects.ts";
+import { type SplitHistory, splitIntoObjects } from "./objects.ts";
 import { type Locate, PairedHistory } from "./operations.ts";
+import { type Reading, type StatedReading, checkReadings, readingsOf } from "./readings/index.ts";
 import { type CheckLimits, decideAll } from "./turns.ts";
 import { buildVerdict, type LinearizabilityVerdict } from "./verdicts.ts";
 
@@ -16,9 +17,12 @@ export interface LinearizabilityOptions {
   /**
    * If all values are tuples `[key value]`, treat them as Jepsen's independent keys, each a separate object.
    * Plain values can be pairs too, so `true` splits only if a read or a cas proves that there are keys.
-   * "always" needs no proof, and makes it an InputError if a value is not such a tuple.
+   * "always" needs no proof, and makes it an InputError if a value is not such a tuple. The default is `true` for
+   * the built-in specifications, and `false` for your own.
    */
   readonly independentKeys?: boolean | "always";
+  /** What names the object, the owner and the value, and what a refusal looks like. By default, the history shows it. */
+  readonly reading?: StatedReading;
   /** How events are named in messages about bad input. */
   readonly locate?: Locate;
 }
@@ -46,7 +50,8 @@ export interface LinearizabilityOptions {
  *
  * `info` completions and missing ones may have happened at any later time or never, `fail` never happened;
  * intervals are closed, at equal times invocations come first. Throws InputError for an invalid history,
- * and for calls that the specification refuses. `violation` and `explanation` are computed when first read.
+ * for calls that the specification refuses, and if the verdict depends on what `reading` does not state.
+ * A pass is `vacuous` unless two processes use one object. `violation` and `explanation` are computed when first read.
  *
  * @example
  * import { linearizable } from "zabcheck/checkers";
@@ -60,27 +65,57 @@ export function linearizable<State>(
   specification: SequentialSpecification<State>,
   options: LinearizabilityOptions = {},
 ): LinearizabilityVerdict {
-  return check(EventTable.of(events), specification, options, limitsOf(options, { isOwnCode: false }));
+  const history = new PairedHistory(EventTable.of(events), options.locate);
+  const limits = limitsOf(options, { isOwnCode: false });
+  const { verdicts } = checkReadings(readingsFor(history, specification, options), (reading) => ({
+    reading,
+    verdicts: [linearizableAsRead(history, specification, reading, options, limits)],
+  }));
+  return verdicts[0]!;
 }
 
-/** Like `linearizable`, for events in columns and one of our own specifications. */
+/**
+ * Like `linearizable`, for what our own clients and models have recorded, and one of our own specifications. Only the
+ * likeliest reading counts. A pass needs no contention, because the caller has a cover condition of its own.
+ */
 export function linearizableTable<State>(
   events: EventTable,
   specification: SequentialSpecification<State>,
   options: LinearizabilityOptions,
 ): LinearizabilityVerdict {
-  return check(events, specification, options, limitsOf(options, { isOwnCode: true }));
+  const history = new PairedHistory(events, options.locate);
+  const split = splitIntoObjects(
+    history,
+    specification,
+    readingsFor(history, specification, options)[0]!,
+    options,
+  );
+  return decide({ ...split, covered: split.answered }, limitsOf(options, { isOwnCode: true }));
 }
 
-function check<State>(
-  events: EventTable,
+/** Like `linearizable`, under one reading. */
+export function linearizableAsRead<State>(
+  history: PairedHistory,
   specification: SequentialSpecification<State>,
+  reading: Reading,
   options: LinearizabilityOptions,
-  limits: CheckLimits,
+  limits: CheckLimits = limitsOf(options, { isOwnCode: true }),
 ): LinearizabilityVerdict {
-  const split = splitIntoObjects(new PairedHistory(events, options.locate), specification, options);
+  return decide(splitIntoObjects(history, specification, reading, options), limits);
+}
+
+function decide<State>(split: SplitHistory<State>, limits: CheckLimits): LinearizabilityVerdict {
   const startMs = performance.now();
   return buildVerdict(split, decideAll(split.objects, limits), startMs, limits);
+}
+
+function readingsFor(
+  history: PairedHistory,
+  { forms }: Pick<SequentialSpecification<unknown>, "forms">,
+  { independentKeys = forms !== undefined, reading: stated = {} }: LinearizabilityOptions,
+): readonly Reading[] {
+  const key = stated.key ?? (independentKeys === "always" ? "pair" : undefined);
+  return readingsOf(history, forms, { ...stated, key }, independentKeys !== false);
 }
 
 /** The limits of a check that begins now. */

@@ -30,17 +30,18 @@ test("a reduced violation still fails, and passes without any one of its operati
   let [violated, several, concurrent] = [0, 0, 0];
   const types = Object.keys(specifications);
   const algorithms = fc.constantFrom("auto", "search");
+  const reading = { refusals: [] };
   await fc.assert(
     fc.property(draws, fc.constantFrom(...types), algorithms, (draw, type, algorithm) => {
       const shape = { processes: 1 + draw(4), operations: 2 + draw(6), unanswered: draw(2) * 15, failed: 0 };
       const events = randomHistory(randomTypes[type] as (typeof randomTypes)[string], shape, draw);
       const specification = specifications[type] as SequentialSpecification<Json>;
-      const { objects, violation } = linearizable(events, specification, { algorithm });
+      const { objects, violation } = linearizable(events, specification, { algorithm, reading });
       const { key, explanation } = objects.find((object) => object.verdict === "violated") ?? {};
       if (explanation === undefined) return;
       expect(explanation.isEarliest).toBe(true);
       expect(explanation.confirmed).toBe("impossible");
-      expect(linearizable(violation?.events ?? [], specification).verdict).toBe("violated");
+      expect(linearizable(violation?.events ?? [], specification, { reading }).verdict).toBe("violated");
 
       const all = operationsOf(events).filter(
         (operation) => key === undefined || specification.partition?.(operation) === key,

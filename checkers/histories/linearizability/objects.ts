@@ -1,13 +1,12 @@
 import { InputError } from "../../../model/errors.ts";
 import type { SequentialSpecification } from "../../../model/index.ts";
-import { splitByIndependentKey } from "./independent.ts";
 import { ObjectCheck, type ObjectFinding, type Turn } from "./object-check.ts";
 import { isAnswered, type PairedHistory, type TimedOperation } from "./operations.ts";
+import { type ReadHistory, type Reading, readAs } from "./readings/index.ts";
 
 /** As in `LinearizabilityOptions`. */
 interface SplitOptions {
   readonly algorithm?: "auto" | "search";
-  readonly independentKeys?: boolean | "always";
 }
 
 /** A history that is split into independent objects. It is linearizable exactly if each object's is. */
@@ -17,7 +16,8 @@ export interface SplitHistory<State> {
   readonly objects: readonly KeyedObject<State>[];
   /** Whether the objects' keys begin with one of Jepsen's independent keys. */
   readonly isIndependent: boolean;
-  /** The number of responses that could have been wrong. */
+  /** The number of responses that could have been wrong, and of those on objects that two processes use. */
+  readonly answered: number;
   readonly covered: number;
 }
 
@@ -70,73 +70,75 @@ interface Part {
 }
 
 /**
- * Splits a history twice: by Jepsen's independent keys (outer), then by the specification's keys (inner).
+ * Splits a history twice: by the keys of the reading (outer), then by the specification's keys (inner).
  * Small histories are far cheaper to search. Throws InputError for a call that the specification refuses.
  */
 export function splitIntoObjects<State>(
   history: PairedHistory,
   specification: SequentialSpecification<State>,
+  reading: Reading,
   options: SplitOptions,
 ): SplitHistory<State> {
-  const byKey = splitByOuterKey(history, options);
-  const hasKeys = byKey !== undefined;
-  const outerParts = [...(byKey ?? [[undefined, history.invocations] as const])].map(
-    ([key, invocations]): Part => ({
-      key,
-      invocations,
-      load: () => history.operationsAt(invocations, hasKeys),
-    }),
-  );
-
+  const read = readAs(history, specification.forms ?? {}, reading);
   // An operation with an `effect`, such as a plain write, is possible in every state.
   const canBeWrong = (operation: TimedOperation): boolean =>
     isAnswered(operation) && specification.effect?.(operation) === undefined;
-  let covered = 0;
-  for (let at = 0; at < history.invocations.length; at++) {
-    const operation = history.operationAt(history.invocations[at]!, hasKeys);
-    const reason = specification.refuse?.(operation);
-    if (reason !== undefined) throw refusalError(history, operation, specification, reason);
-    if (canBeWrong(operation)) covered++;
-  }
+  const hasInnerParts = specification.interpret !== undefined || specification.partition !== undefined;
 
-  let parts = outerParts;
-  if (specification.interpret !== undefined || specification.partition !== undefined) {
-    parts = outerParts.flatMap((part) => innerParts(part, specification));
-    // The specification may have replaced calls.
-    covered = parts.reduce((sum, { load }) => sum + load().filter(canBeWrong).length, 0);
+  const parts: Part[] = [];
+  let [answered, covered] = [0, 0];
+  const count = (responses: number, isContended: boolean): void => {
+    answered += responses;
+    if (isContended) covered += responses;
+  };
+  for (const { key, invocations, isContended } of read.objects) {
+    let responses = 0;
+    for (let at = 0; at < invocations.length; at++) {
+      const operation = read.operationAt(invocations[at]!);
+      const reason = specification.refuse?.(operation);
+      if (reason !== undefined) throw refusalError(history, operation, specification, reason);
+      if (canBeWrong(operation)) responses++;
+    }
+    const outer = { key, invocations, load: () => operationsAt(read, invocations) };
+    if (!hasInnerParts) count(responses, isContended);
+    for (const part of hasInnerParts ? innerParts(outer, specification) : [outer]) {
+      parts.push(part);
+      // The specification may have replaced calls. The elements of a set are parts, but no objects of their own.
+      if (!hasInnerParts) continue;
+      const operations = part.load();
+      count(
+        operations.filter(canBeWrong).length,
+        specification.forms?.hasOwnKeys ? hasTwoProcesses(operations) : isContended,
+      );
+    }
   }
 
   const begin = (operations: readonly TimedOperation[]): ObjectCheck<State> =>
     new ObjectCheck(operations, specification, options.algorithm !== "search");
   const objects = parts.map((part) => new KeyedObject(part, begin));
-  return { history, specification, objects, isIndependent: hasKeys, covered };
+  return { history, specification, objects, isIndependent: reading.key === "pair", answered, covered };
 }
 
-/** Tells for any specification whether it refuses none of these operations. */
-export function acceptedBy(
-  history: PairedHistory,
-  options: SplitOptions,
-): (specification: SequentialSpecification<unknown>) => boolean {
-  const hasKeys = splitByOuterKey(history, options) !== undefined;
-  return (specification) =>
-    history.invocations.every((at) => specification.refuse?.(history.operationAt(at, hasKeys)) === undefined);
+function operationsAt(read: ReadHistory, invocations: Int32Array): readonly TimedOperation[] {
+  const operations: TimedOperation[] = [];
+  for (let at = 0; at < invocations.length; at++) operations.push(read.operationAt(invocations[at]!));
+  return operations;
 }
 
-/** Undefined if there are no independent keys. Throws InputError if they are declared but missing. */
-function splitByOuterKey(
-  history: PairedHistory,
-  { independentKeys = false }: SplitOptions,
-): ReadonlyMap<string, Int32Array> | undefined {
-  if (independentKeys === false) return undefined;
+function hasTwoProcesses(operations: readonly TimedOperation[]): boolean {
+  return operations.some(({ process }) => process !== operations[0]!.process);
+}
 
-  const isDeclared = independentKeys === "always";
-  const byKey = splitByIndependentKey(history, isDeclared);
-  if (byKey === undefined && isDeclared)
-    throw new InputError(
-      "--independent-keys: expected [key value] in every invocation and completion",
-      "leave it out",
-    );
-  return byKey;
+/** True if the specification refuses none of the operations under this reading. */
+export function isAcceptedBy(
+  history: PairedHistory,
+  specification: SequentialSpecification<unknown>,
+  reading: Reading,
+): boolean {
+  const read = readAs(history, specification.forms ?? {}, reading);
+  return read.objects.every(({ invocations }) =>
+    invocations.every((position) => specification.refuse?.(read.operationAt(position)) === undefined),
+  );
 }
 
 /** What `interpret` returns cannot be made again from the events, so these parts keep their operations. */

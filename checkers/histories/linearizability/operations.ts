@@ -136,31 +136,42 @@ export class PairedHistory {
     return this.#endsWith(invokedAt, "ok") ? this.events.valueAt(this.#completions[invokedAt]!) : undefined;
   }
 
-  /** With `hasKeys`, each value is a tuple `[key value]`, and the operation gets it without the key. */
-  operationAt(invokedAt: number, hasKeys: boolean): TimedOperation {
+  /** The positions of all invocations, including those that have failed. */
+  *allInvocations(): Generator<number> {
+    const { events } = this;
+    for (let position = 0; position < events.length; position++)
+      if (events.typeAt(position) === "invoke" && !bystanders.has(events.processAt(position))) yield position;
+  }
+
+  hasFailed(invokedAt: number): boolean {
+    return this.#endsWith(invokedAt, "fail");
+  }
+
+  /** The session that an operation's completion names, or else its invocation. */
+  sessionAt(invokedAt: number): string | undefined {
+    const sessionOf = (position: number): string | undefined =>
+      position !== none && this.events.mayHaveEvidenceAt(position)
+        ? this.events.at(position).session
+        : undefined;
+    return sessionOf(this.#completions[invokedAt]!) ?? sessionOf(invokedAt);
+  }
+
+  /** With its values as they were recorded. */
+  operationAt(invokedAt: number): TimedOperation {
     const { events } = this;
     const completedAt = this.#completions[invokedAt]!;
     // After `info`, the operation may still take effect at any time.
     const isOk = this.#endsWith(invokedAt, "ok");
-    const argument = events.valueAt(invokedAt);
-    const result = isOk ? events.valueAt(completedAt) : undefined;
     return {
       process: events.processAt(invokedAt),
       f: events.functionAt(invokedAt),
-      argument: hasKeys ? (argument as readonly Json[])[1]! : argument,
-      result: hasKeys ? (result as readonly Json[] | undefined)?.[1] : result,
+      argument: events.valueAt(invokedAt),
+      result: isOk ? events.valueAt(completedAt) : undefined,
       call: this.#ranks?.[invokedAt] ?? invokedAt,
       return: isOk ? (this.#ranks?.[completedAt] ?? completedAt) : Infinity,
       invokedAt,
       completedAt: completedAt === none ? undefined : completedAt,
     };
-  }
-
-  operationsAt(invocations: Int32Array, hasKeys: boolean): TimedOperation[] {
-    const operations: TimedOperation[] = [];
-    for (let at = 0; at < invocations.length; at++)
-      operations.push(this.operationAt(invocations[at]!, hasKeys));
-    return operations;
   }
 
   withEvents(operation: TimedOperation): RecordedOperation {
@@ -186,7 +197,7 @@ export class PairedHistory {
 /** All operations of a history, in call order. Throws InputError as `PairedHistory` does. */
 export function operationsOf(events: readonly Event[]): RecordedOperation[] {
   const history = new PairedHistory(EventTable.of(events));
-  return history.operationsAt(history.invocations, false).map((operation) => history.withEvents(operation));
+  return Array.from(history.invocations, (position) => history.withEvents(history.operationAt(position)));
 }
 
 function validateTimes(events: EventTable, locate: Locate): void {

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { EventTable, keyValue, specificationNamed, type Event, type Json } from "../../../model/index.ts";
+import { keyValue, type Event, type Json } from "../../../model/index.ts";
 import { linearizable } from "./linearizable.ts";
-import { linearizableInParallel } from "./parallel.ts";
+import { inParallel } from "./testing/as-read.ts";
 import { drawFrom, randomHistory, randomTypes } from "./testing/random-histories.ts";
 
 /** Sets are hard when they are read whole: many additions at once, none of them answered in any order. */
@@ -38,7 +38,7 @@ test("worker threads reach the same verdicts as one thread", async () => {
       draw,
     );
     const alone = linearizable(events, keyValue());
-    const parallel = await linearizableInParallel(EventTable.of(events), keyValue(), {
+    const parallel = await inParallel(events, {
       name: "kv",
       initial: undefined,
     });
@@ -48,10 +48,8 @@ test("worker threads reach the same verdicts as one thread", async () => {
 
 test("hard keys are given to workers, and what is left undone is unknown", async () => {
   const events = numbered([...hardKey(1, 0), ...hardKey(2, 1000)]);
-  const specification = specificationNamed("kv");
-  const verdict = await linearizableInParallel(
-    EventTable.of(events),
-    specification,
+  const verdict = await inParallel(
+    events,
     { name: "kv", initial: undefined },
     { timeMs: 1_500, allKeys: true },
   );

@@ -1,11 +1,12 @@
 import { availableParallelism } from "node:os";
 import type { Worker } from "node:worker_threads";
-import type { EventTable, Json, SequentialSpecification } from "../../../model/index.ts";
+import type { Json, SequentialSpecification } from "../../../model/index.ts";
 import { moduleFile } from "../../../model/module-file.ts";
 import { limitsOf, type LinearizabilityOptions } from "./linearizable.ts";
 import type { ObjectFinding } from "./object-check.ts";
 import { splitIntoObjects } from "./objects.ts";
-import { PairedHistory, type TimedOperation } from "./operations.ts";
+import type { PairedHistory, TimedOperation } from "./operations.ts";
+import type { Reading } from "./readings/index.ts";
 import { decideAll } from "./turns.ts";
 import { buildVerdict, type LinearizabilityVerdict } from "./verdicts.ts";
 
@@ -21,20 +22,21 @@ export interface WorkerTask {
 }
 
 /**
- * Like `linearizable`, for a specification of the model's table (`specificationNamed(name, initial)`):
+ * Like `linearizableAsRead`, for a specification of the model's table (`specificationNamed(name, initial)`):
  * objects that are not decided at once are given to worker threads. The first violation ends the run unless
  * `allKeys` is set.
  */
 export async function linearizableInParallel<State>(
-  events: EventTable,
+  history: PairedHistory,
   specification: SequentialSpecification<State>,
+  reading: Reading,
   named: { readonly name: string; readonly initial: Json | undefined },
   options: LinearizabilityOptions = {},
 ): Promise<LinearizabilityVerdict> {
   const startMs = performance.now();
   const limits = limitsOf(options, { isOwnCode: true });
   const { deadline, allKeys } = limits;
-  const split = splitIntoObjects(new PairedHistory(events, options.locate), specification, options);
+  const split = splitIntoObjects(history, specification, reading, options);
   const { objects } = split;
   const verdictOf = (found: readonly (ObjectFinding | undefined)[]): LinearizabilityVerdict =>
     buildVerdict(split, found, startMs, limits);

@@ -29,7 +29,10 @@ test.each(names)(
       const { outcome } = searchPlainly(operations, type.specification, quick);
       if (outcome === "unknown") continue;
       found[outcome]++;
-      const { verdict } = linearizable(events, type.specification, { timeMs: 5_000 });
+      const { verdict } = linearizable(events, type.specification, {
+        timeMs: 5_000,
+        reading: { refusals: [] },
+      });
       expect(verdict, `seed ${seed}`).toBe(outcome);
     }
     expect(found.holds).toBeGreaterThan(10);
@@ -48,7 +51,10 @@ test.each(["queue", "growing set", "append-list"].filter((name) => sized(name ==
       const operations = operationsOf(events);
       // Three cases show that these histories are hard, and each one uses up the whole budget.
       if (lost < 3 && searchPlainly(operations, type.specification, quick).outcome === "unknown") lost++;
-      const { verdict } = linearizable(events, type.specification, { timeMs: 5_000 });
+      const { verdict } = linearizable(events, type.specification, {
+        timeMs: 5_000,
+        reading: { refusals: [] },
+      });
       expect(verdict, `seed ${seed}`).toBe("holds");
     }
     expect(lost).toBeGreaterThan(2);

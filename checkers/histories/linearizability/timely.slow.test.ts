@@ -5,6 +5,7 @@ import { sized } from "../../../model/testing/index.ts";
 import { linearizable } from "./linearizable.ts";
 import { operationsOf, type TimedOperation } from "./operations.ts";
 import type { ProblemOperation } from "./problem.ts";
+import { operationsAsRead } from "./testing/as-read.ts";
 import { drawFrom, draws, randomHistory, randomTypes } from "./testing/random-histories.ts";
 import { isLinearizableSlowly } from "./testing/slow-twin.ts";
 import { specifications } from "./testing/twin-comparison.ts";
@@ -29,8 +30,7 @@ test("the attempt finds a linearization exactly if the slow twin finds one withi
   const property = fc.property(types, draws, (type, draw) => {
     const specification = specifications[type]!;
     const shape = { processes: 1 + draw(4), operations: 2 + draw(6), unanswered: 40, failed: 0 };
-    const recorded = operationsOf(randomHistory(randomTypes[type]!, shape, draw));
-    const operations = specification.interpret?.(recorded) ?? recorded;
+    const operations = operationsAsRead(randomHistory(randomTypes[type]!, shape, draw), specification);
     const grace = draw(3);
     const timely = withDeadlines(operations, specification, grace);
     if (!timely.some(({ isOptional }) => isOptional)) return;

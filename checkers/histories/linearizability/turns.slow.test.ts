@@ -1,9 +1,9 @@
 import { afterEach, describe, expect, test, vi } from "vitest";
-import { type Event, EventTable, HistoryBuilder, keyValue } from "../../../model/index.ts";
+import { type Event, HistoryBuilder } from "../../../model/index.ts";
 import type { LinearizabilityOptions } from "./linearizable.ts";
 import type { KeyedObject } from "./objects.ts";
-import { linearizableInParallel } from "./parallel.ts";
 import type { Budget } from "./strategy.ts";
+import { inParallel } from "./testing/as-read.ts";
 import { decideAll } from "./turns.ts";
 
 /* How the objects of a history share time, memory and threads. The tests own the clock. */
@@ -75,7 +75,7 @@ describe("objects that their first turn does not decide", () => {
     let now = 0;
     vi.spyOn(performance, "now").mockImplementation(() => (now += 1));
     const named = { name: "kv", initial: undefined };
-    const { objects } = await linearizableInParallel(EventTable.of(historyOf(keys)), keyValue(), named, {
+    const { objects } = await inParallel(historyOf(keys), named, {
       allKeys,
       algorithm: "search",
     });

@@ -1,10 +1,10 @@
 import { describe, expect, test, vi } from "vitest";
 import { EventTable, InputError, specificationNamed } from "../../../model/index.ts";
 import { assertWellFormed } from "../zookeeper/testing/scripts/test-rules.ts";
-import { splitByIndependentKey } from "./independent.ts";
 import { type LinearizabilityOptions, linearizable } from "./linearizable.ts";
 import { operationsOf, PairedHistory } from "./operations.ts";
-import { linearizableInParallel } from "./parallel.ts";
+import { readingsOf } from "./readings/index.ts";
+import { inParallel } from "./testing/as-read.ts";
 import { type CallsRow, calls, evaluate, read, readKey, write } from "./testing/calls.ts";
 
 test("not-linearizable: one of the servers in the smallest counterexample is to blame", () => {
@@ -90,31 +90,32 @@ describe("keys", () => {
 
   test("one read tests something, whichever key it has", () => {
     expect(
-      evaluate([write(["a", 1]), readKey("b", null)], { independentKeys: true }).vacuous,
+      evaluate([write(["a", 1]), write(["b", 1]), readKey("b", 1)], { independentKeys: true }).vacuous,
     ).toBeUndefined();
   });
 
-  test("pairs are keys only on request", () => {
+  test("pairs are keys if a read shows it, or on request", () => {
     const keys = (options: LinearizabilityOptions, ...more: CallsRow[]) =>
       evaluate([write(["a", 1]), ...more], options).objects.map(({ key }) => key);
-    expect(() => keys({}, readKey("a", 1))).toThrow(InputError);
+    expect(keys({}, readKey("a", 1))).toEqual(['"a"']);
     expect(() => keys({ independentKeys: false }, readKey("a", 1))).toThrow(InputError);
     expect(keys({ independentKeys: true })).toEqual([undefined]);
     expect(keys({ independentKeys: "always" })).toEqual(['"a"']);
   });
 
-  test.each<[CallsRow, string?]>([
-    ...["read", "dequeue", "pop", "delete-min", "acquire", "release", "drain", "generate"].map(
-      (f): [CallsRow, string] => [[f, [1, null]], "1"],
-    ),
-    [["read", [[1], null], [[1], 5]], "[1]"],
-    [["read", [1, null], [2, 5]]],
-    [["read", [1, null], 5]],
-    [["read", [1, 5]]],
-    [["read", [1, null, null]]],
-    [["write", [1, null]]],
-    [["write", [1, [2, 3]]]],
-    [["cas", [1, 2]]],
+  test.each<[CallsRow, string]>([
+    ...["read", "dequeue", "pop", "delete-min", "drain", "generate"].map((f): [CallsRow, string] => [
+      [f, [1, null]],
+      "pair",
+    ]),
+    [["read", [[1], null], [[1], 5]], "pair"],
+    [["read", [1, null], 5], "pair"],
+    [["read", [1, 5]], "none"],
+    [["read", [1, null, null]], "none"],
+    [["write", [1, null]], "none"],
+    [["write", [1, [2, 3]]], "none"],
+    [["cas", [1, 2]], "none"],
+    [["cas", [1, [2, 3]]], "pair"],
     [
       [
         "cas",
@@ -123,13 +124,11 @@ describe("keys", () => {
           [3, 4],
         ],
       ],
+      "none",
     ],
-  ])("%j shows the key %s", (...[row, key]) => {
-    expect(
-      splitByIndependentKey(new PairedHistory(EventTable.of(calls(row).events)))
-        ?.keys()
-        .next().value,
-    ).toBe(key);
+  ])("%j shows the key %s", (row, key) => {
+    const history = new PairedHistory(EventTable.of(calls(row).events));
+    expect(readingsOf(history, {}, {}).map((reading) => reading.key)).toEqual([key]);
   });
 
   test("a specification splits each independent key further", () => {
@@ -170,14 +169,7 @@ describe("limits", () => {
   test("in parallel too, a violation ends the check, and memory is limited", async () => {
     using _clock = hastyClock(1);
     const counts = async (initial: number, options: LinearizabilityOptions) =>
-      (
-        await linearizableInParallel(
-          EventTable.of(hard("a", "b", "c")),
-          specificationNamed("counter", initial),
-          { name: "counter", initial },
-          options,
-        )
-      ).counts;
+      (await inParallel(hard("a", "b", "c"), { name: "counter", initial }, options)).counts;
     expect(await counts(1, { independentKeys: true })).toMatchObject({ violated: 1, undecided: 3 });
     expect(await counts(0, { ...keyed, memoryBytes: 1000 })).toMatchObject({ undecided: 3 });
   });
@@ -194,12 +186,7 @@ describe("limits", () => {
     "the keys %j are decided after their first turn, in parallel",
     async (keys) => {
       using _clock = hastyClock(1);
-      const { counts } = await linearizableInParallel(
-        EventTable.of(hard(...keys)),
-        counter,
-        { name: "counter", initial: undefined },
-        keyed,
-      );
+      const { counts } = await inParallel(hard(...keys), { name: "counter", initial: undefined }, keyed);
       expect(counts).toMatchObject({ violated: keys.length, undecided: 0 });
     },
   );

@@ -62,7 +62,7 @@ export function buildVerdict<State>(
   startMs: number,
   limits: CheckLimits,
 ): LinearizabilityVerdict {
-  const { history, specification, objects, covered } = split;
+  const { history, specification, objects, answered, covered } = split;
   const operations = history.invocations.length;
   const time = explanationTime(startMs, limits, objects.length);
   const verdicts = objects.map((object, index) => objectVerdict(split, object, findings[index], time));
@@ -73,7 +73,9 @@ export function buildVerdict<State>(
 
   const conclusion: Conclusion =
     failed === undefined && covered === 0
-      ? untestedConclusion(objects.flatMap((object) => object.operations()))
+      ? answered > 0
+        ? { detail: withoutContention, covered }
+        : untestedConclusion(objects.flatMap((object) => object.operations()))
       : { failure: failed && { verdict: failed, detail }, detail, covered };
   const verdict = combineVerdicts(conclusion, verdicts, operations);
   return defineLazy(verdict, "evidence", () => ({
@@ -87,6 +89,8 @@ export function buildVerdict<State>(
     }),
   }));
 }
+
+const withoutContention = "no two processes use one object, so nothing was tested";
 
 type Conclusion = Pick<CheckReport, "failure" | "detail" | "covered">;
 

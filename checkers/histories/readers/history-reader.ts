@@ -55,3 +55,6 @@ export function tornWarnings(file: string, torn: TornLine | undefined): readonly
   if (torn === undefined) return [];
   return [`${file}:${torn.line}: the last line is cut off after ${torn.bytes} bytes and was left out`];
 }
+
+/** True if a field beside an event's value is a part of the call: for this function, or without one for any. */
+export type IsOfCall = (field: string, f?: string) => boolean;

@@ -13,7 +13,7 @@ import { normalizeEvent } from "../../../model/sequential/znodes/index.ts";
 import { EdnError, parseEdn } from "./edn.ts";
 import { EventList, type ForeignEvent } from "./event-list.ts";
 import { TopForms } from "./forms.ts";
-import { textBytesMax, type ParsedHistory, type HistoryReader } from "./history-reader.ts";
+import { textBytesMax, type HistoryReader, type IsOfCall, type ParsedHistory } from "./history-reader.ts";
 import { nameOfVector } from "./jepsen-log-lines.ts";
 import { StringPool } from "./texts.ts";
 
@@ -34,7 +34,7 @@ const notation = {
 /**
  * Reads histories with one map for each event, in EDN (Jepsen's `history.edn`, Knossos's) or JSON. The maps
  * follow each other or are in one list, tagged (`#jepsen.history.Op{...}`) or not. Porcupine's key-value logs
- * are such files, too; their `:key` and `:value` become {key, value}.
+ * are such files, too; their `:key` and `:value` become {key, value}. Other fields join the value if `isOfCall` says so.
  */
 export class JepsenMapsReader implements HistoryReader {
   readonly #file: string;
@@ -46,13 +46,18 @@ export class JepsenMapsReader implements HistoryReader {
   /** "read" for `:read`. */
   readonly #names: Map<string, string> = new Map();
 
-  constructor(file: string, format: keyof typeof notation) {
+  readonly #isOfCall: IsOfCall;
+  /** The fields met so far that may join a value. Most files have none, which keeps them fast. */
+  readonly #callFields: Set<string> = new Set();
+
+  constructor(file: string, format: keyof typeof notation, isOfCall: IsOfCall = () => false) {
+    this.#isOfCall = isOfCall;
     this.#file = file;
     this.#format = format;
     this.#list = new EventList(file);
     this.#maps = new MapReader({
       parseEdn: format === "jepsen-edn" ? (text) => parseEdn(text, this.#texts) : undefined,
-      isUsed: (name) => usedFields.has(bareName(name)),
+      isUsed: (name) => this.#noteField(bareName(name)) || usedFields.has(bareName(name)),
     });
     this.#forms = new TopForms(file, {
       load: (bytes) => this.#maps.load(bytes),
@@ -61,7 +66,7 @@ export class JepsenMapsReader implements HistoryReader {
         if (map !== undefined) this.#addMap(map as Fields, line);
         return map && this.#maps;
       },
-      take: (text, line) => this.#addMap(this.#parse(text, line), line),
+      take: (text, line) => this.#addMap(this.#withNotedFields(this.#parse(text, line)), line),
       refuse: (line, problem) =>
         this.#inputError(
           line,
@@ -108,7 +113,7 @@ export class JepsenMapsReader implements HistoryReader {
     const map = withoutNamespace(parsed);
     const events = historyIn(map);
     if (events === undefined) this.#addEvent(map, line);
-    else for (const event of events) this.#addEvent(withoutNamespace(event), line);
+    else for (const event of events) this.#addEvent(withoutNamespace(this.#withNotedFields(event)), line);
   }
 
   /** The general parser, for the maps that `MapReader` declines. */
@@ -147,7 +152,8 @@ export class JepsenMapsReader implements HistoryReader {
     const time = this.#readTime(map, line);
 
     const { index, key, value: given = null } = map;
-    const value = key === undefined ? given : { key, value: given };
+    const keyed = key === undefined ? given : { key, value: given };
+    const value = (this.#callFields.size > 0 ? this.#valueWithFields(map, f) : undefined) ?? keyed;
     const event = {
       index: Number.isSafeInteger(index) ? (index as number) : Number.NaN,
       time,
@@ -158,6 +164,28 @@ export class JepsenMapsReader implements HistoryReader {
     };
     addEvidence(event, map);
     this.#list.add(event, line);
+  }
+
+  /** Undefined if the event has no such field. */
+  #valueWithFields(map: Fields, f: string): Json | undefined {
+    const names = [...this.#callFields].filter((name) => map[name] !== undefined && this.#isOfCall(name, f));
+    if (names.length === 0) return undefined;
+    const fields = ["key", ...names]
+      .filter((name) => map[name] !== undefined)
+      .map((name) => [name, map[name]!] as const);
+    return { ...Object.fromEntries(fields), value: map["value"] ?? null };
+  }
+
+  /** True if it may join a value. */
+  #noteField(name: string): boolean {
+    const mayJoin = name !== "key" && name !== "value" && this.#isOfCall(name);
+    if (mayJoin) this.#callFields.add(name);
+    return mayJoin;
+  }
+
+  #withNotedFields(map: Fields): Fields {
+    for (const name in map) if (!usedFields.has(name)) this.#noteField(bareName(name));
+    return map;
   }
 
   #readType(map: Fields, line: number): EventType {
@@ -251,7 +279,7 @@ function historyIn(map: Fields): readonly Fields[] | undefined {
 function addEvidence(event: ForeignEvent, { error = null, zxid, xid, server, session, stat }: Fields): void {
   if (Number.isSafeInteger(zxid)) event.zxid = zxid as number;
   if (typeof server === "string") event.server = server;
-  if (typeof session === "string") event.session = session;
+  if (typeof session === "string" || typeof session === "number") event.session = String(session);
   if (Number.isSafeInteger(xid)) event.xid = xid as number;
   if (isStat(stat)) event.stat = stat;
   // An error may be any value, such as `[:timeout 5]`.

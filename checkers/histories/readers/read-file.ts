@@ -5,7 +5,7 @@ import type { Event } from "../../../model/history/index.ts";
 import type { Json } from "../../../model/json.ts";
 import { inUtf8 } from "../../../model/text.ts";
 import { etcdClientsIn, historiesIn } from "./directory.ts";
-import type { Format, ParsedHistory, HistoryReader } from "./history-reader.ts";
+import type { Format, ParsedHistory, IsOfCall, HistoryReader } from "./history-reader.ts";
 import { unpackedChunksOf } from "./file-chunks.ts";
 import { bytesAt, unreadable } from "./open-file.ts";
 import { unpackedBytesOf } from "./unpack.ts";
@@ -32,7 +32,10 @@ export interface FileHistory extends Omit<FileTable, "table"> {
  * Loads the code for a format and returns a function that creates a reader. `file` names the source in
  * messages.
  */
-export async function readerOf(format: Format): Promise<(file: string) => HistoryReader> {
+export async function readerOf(
+  format: Format,
+  isOfCall?: IsOfCall,
+): Promise<(file: string) => HistoryReader> {
   switch (format) {
     case "zabcheck": {
       const { ZabcheckReader } = await import("./zabcheck-jsonl.ts");
@@ -49,7 +52,7 @@ export async function readerOf(format: Format): Promise<(file: string) => Histor
     case "jepsen-edn":
     case "jepsen-json": {
       const { JepsenMapsReader } = await import("./jepsen-maps.ts");
-      return (file) => new JepsenMapsReader(file, format);
+      return (file) => new JepsenMapsReader(file, format, isOfCall);
     }
   }
 }
@@ -108,12 +111,16 @@ export async function readHistory(path: string, format: Format | "auto" = "auto"
 }
 
 /** Like `readHistory`, but the events stay in columns. */
-export async function readTable(path: string, format: Format | "auto"): Promise<FileTable> {
-  if (!isDirectory(path)) return readFile(path, format);
+export async function readTable(
+  path: string,
+  format: Format | "auto",
+  isOfCall?: IsOfCall,
+): Promise<FileTable> {
+  if (!isDirectory(path)) return readFile(path, format, isOfCall);
   const files = historiesIn(path);
   const clients = files.length === 0 ? etcdClientsIn(path) : [];
   if (clients.length > 0 && (format === "auto" || format === "etcd-report")) return readReport(path, clients);
-  return readFirst(path, files, format);
+  return readFirst(path, files, format, isOfCall);
 }
 
 /** Reads the first readable one of several files with the same history. */
@@ -121,11 +128,12 @@ async function readFirst(
   directory: string,
   files: readonly string[],
   format: Format | "auto",
+  isOfCall: IsOfCall | undefined,
 ): Promise<FileTable> {
   const errors: InputError[] = [];
   for (const file of files) {
     try {
-      const history = await readFile(file, format);
+      const history = await readFile(file, format, isOfCall);
       const warnings = errors.map((error) => `${error.message}; ${file} was read instead`);
       return { ...history, warnings: [...warnings, ...history.warnings] };
     } catch (error) {
@@ -144,14 +152,18 @@ async function readFirst(
   );
 }
 
-async function readFile(path: string, format: Format | "auto"): Promise<FileTable> {
+async function readFile(
+  path: string,
+  format: Format | "auto",
+  isOfCall: IsOfCall | undefined,
+): Promise<FileTable> {
   const { detectFormat } = await import("./detect.ts");
   let reader: HistoryReader | undefined;
   for await (const chunk of inUtf8(unpackedChunksOf(path))) {
     // The format is detected from unpacked text, so the reader can be chosen only with the first chunk.
     if (reader === undefined) {
       const beginning = chunk.subarray(0, detectionBytes);
-      const make = await readerOf(format === "auto" ? detectFormat(beginning, path) : format);
+      const make = await readerOf(format === "auto" ? detectFormat(beginning, path) : format, isOfCall);
       reader = make(path);
     }
     reader.write(chunk);

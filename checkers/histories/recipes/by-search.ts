@@ -1,4 +1,5 @@
 import {
+  EventTable,
   casRegister,
   nodeName,
   pairOperations,
@@ -13,7 +14,7 @@ import {
   childPath,
 } from "../../../model/index.ts";
 import { unknownBlame } from "../../verdicts/blame.ts";
-import { linearizable, type LinearizabilityVerdict } from "../linearizability/index.ts";
+import { linearizableTable, type LinearizabilityVerdict } from "../linearizability/index.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import { declared } from "../../verdicts/checks/index.ts";
 import { concludeAs } from "../../verdicts/conclude.ts";
@@ -46,7 +47,7 @@ export function checkWritesBySearch(
   isRegister: (path: string) => boolean,
 ): Verdict {
   const calls = asVersionedRegisters(history, isRegister);
-  const verdict = linearizable(calls, versionedRegister("absent"), searchOptions);
+  const verdict = linearizableTable(EventTable.of(calls), versionedRegister("absent"), searchOptions);
   const restored = withOriginals(withZnodePaths(verdict, pathIn), byIndex(history));
   return concludeAs(declared("writes-by-search"), restored, countRewrites(calls, ["setData", "delete"]));
 }
@@ -151,7 +152,11 @@ export function withOriginals(verdict: Verdict, origins: readonly Event[]): Verd
 /** Checks compare-and-set operations, `cas {path, old, new}`, together with the final reads. */
 export function checkCasBySearch(history: readonly Event[], initial: string): Verdict {
   const calls = asCasRegisters(history);
-  const verdict = linearizable(calls, partitionByPath(casRegister(initial)), searchOptions);
+  const verdict = linearizableTable(
+    EventTable.of(calls),
+    partitionByPath(casRegister(initial)),
+    searchOptions,
+  );
   const restored = withOriginals(withZnodePaths(verdict, pathIn), byIndex(history));
   return concludeAs(declared("cas-by-search"), restored, countRewrites(calls, ["cas"]));
 }
@@ -195,7 +200,7 @@ export function checkSetBySearch(history: readonly Event[], parent: string): Ver
   // A final list becomes many calls, so the events need new numbers.
   const events = derivedCalls.map(({ call }, index) => ({ ...call, index }));
   const origins = derivedCalls.map(({ origin }) => origin);
-  const verdict = linearizable(events, setOfValues(), searchOptions);
+  const verdict = linearizableTable(EventTable.of(events), setOfValues(), searchOptions);
   const pathOfElement = (name: Json): string => childPath(parent, String(name));
   const restored = withOriginals(withZnodePaths(verdict, pathOfElement), origins);
   const changes = events.filter(({ type, f }) => type === "ok" && f !== "contains").length;

@@ -13,6 +13,7 @@ import {
   namedChecks,
 } from "./index.ts";
 import { finalData, finalList } from "./testing/data-rules.ts";
+import { checkAs } from "./testing/recorded.ts";
 import { type RecipeScript, type RecipeCheck, call, ending, numbered } from "./testing/rows.ts";
 
 /* What the verdicts on recipes hold besides the kinds of their findings. */
@@ -110,13 +111,13 @@ test.each([
 });
 
 test("a key without operations to check does not make the others vacuous", () => {
-  const ids = namedChecks.find(({ name }) => name === "ids")!;
-  const [verdict] = ids.check(
+  const [verdict] = checkAs(
+    "ids",
     numbered([
       call("generate", ["a", null]),
       call("generate", ["b", null], ["b", 1]),
       call("generate", ["c", null], ["c", 1]),
-      call("generate", ["c", null], ["c", 2]),
+      call("generate", ["c", null], ["c", 2], { process: 7 }),
     ]),
   );
   expect([verdict?.verdict, verdict?.vacuous, verdict?.coverage?.examined]).toEqual(["holds", undefined, 3]);
@@ -146,12 +147,11 @@ test("the search over compare-and-set quotes the values, and keeps overlapping e
 });
 
 test("a key may have an operation without a response", () => {
-  const ids = namedChecks.find(({ name }) => name === "ids")!;
   const calls = [
     ending("open", call("generate", ["a", null])),
     ...["a", "a"].map((key) => call("generate", [key, null], [key, 1])),
   ];
-  expect(ids.check(numbered(calls))[0]!.findings).toMatchObject([{ kind: "repeated-id" }]);
+  expect(checkAs("ids", numbered(calls))[0]!.findings).toMatchObject([{ kind: "repeated-id" }]);
 });
 
 test("a wrong balance comes with what is due", () => {

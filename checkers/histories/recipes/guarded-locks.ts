@@ -66,7 +66,7 @@ export function checkGuardReaders(
     ({ session, path }) => `${session} ${path}`,
   );
   const sessions = new Sessions(events);
-  const holds = collectHolds(lockOperations(events).operations, sessions).map(certainPart);
+  const holds = collectHolds(lockOperations(events), sessions).map(certainPart);
   const firstReads: ZnodeCall[] = [];
   for (const { lock, shared, from, endIndex, loss } of holds) {
     if (!shared) continue;

@@ -13,7 +13,8 @@ export { type Overlap, stepDownTimeoutsMax, checkHolders, findOverlaps } from ".
 export { checkLeadership } from "./leadership.ts";
 export { checkLocks } from "./locks.ts";
 export { checkMembership } from "./membership.ts";
-export { namedChecks, type NamedCheck } from "./named.ts";
+export { namedChecks, type NamedCheck, type NamedRecipe } from "./named.ts";
+export { checkRecorded } from "./recorded.ts";
 export { checkOwnEphemerals } from "./own-ephemerals.ts";
 export { checkProgress, checkTurns } from "./progress.ts";
 export { checkQueueOfZnodes, checkQueueRemains } from "./queue-of-znodes.ts";

@@ -1,8 +1,10 @@
 import { describe, expect, test } from "vitest";
 import { type Event, HistoryBuilder, type Json, mutex, ownedMutex, semaphore } from "../../../model/index.ts";
 import { linearizable } from "../linearizability/index.ts";
-import { checkLocks } from "./locks.ts";
 import { outcome } from "./testing/histories.ts";
+import { checkAs } from "./testing/recorded.ts";
+
+const checkLocks = (events: readonly Event[], reading = {}) => checkAs("lock", events, reading);
 
 type Line = readonly [process: number, f: string, argument: Json, response?: Json];
 
@@ -47,6 +49,14 @@ describe("mutual exclusion", () => {
     expect(exclusion([0, "acquire", null], [1, "release", null, false])).toBe("vacuous");
   });
 
+  test("a release by another thread of the owner may overtake the grant", () => {
+    const builder = new HistoryBuilder()
+      .invoke(0, "acquire", { owner: "a" })
+      .invoke(1, "release", { owner: "a" });
+    const { events } = builder.ok(0).ok(1).invoke(2, "acquire", { owner: "b" }).ok(2);
+    expect(outcome(checkLocks(events), "mutual-exclusion")).toBe("holds");
+  });
+
   test("a release that failed frees nothing", () => {
     const held = (): HistoryBuilder => new HistoryBuilder().invoke(0, "acquire").ok(0).invoke(0, "release");
     const next = ({ events }: HistoryBuilder): string => outcome(checkLocks(events), "mutual-exclusion");
@@ -56,13 +66,12 @@ describe("mutual exclusion", () => {
     expect(next(held().ok(0).invoke(1, "acquire").ok(1))).toBe("holds");
   });
 
-  test("values name the owners if each process has its own, and otherwise the locks", () => {
+  test("a value of one process may name its owner or its lock, so the user must choose", () => {
+    const events = history([0, "acquire", "a"], [1, "acquire", "b"]);
+    expect(() => checkLocks(events)).toThrow("--key value");
     expect(exclusion([0, "acquire", "node-1"], [1, "acquire", "node-2"])).toBe("violated");
-    expect(
-      exclusion([0, "acquire", "a"], [1, "acquire", "b"], [0, "release", "a"], [0, "acquire", "c"]),
-    ).toBe("vacuous");
-    expect(exclusion([0, "acquire", { lock: "a" }], [1, "acquire", { lock: "b" }])).toBe("vacuous");
-    expect(exclusion([0, "acquire", "/locks/a"], [1, "acquire", "/locks/b"])).toBe("vacuous");
+    expect(outcome(checkLocks(events, { owner: "value" }), "mutual-exclusion")).toBe("violated");
+    expect(outcome(checkLocks(events, { key: "value" }), "mutual-exclusion")).toBe("vacuous");
   });
 
   test("fencing tokens rise from owner to owner", () => {
@@ -72,9 +81,9 @@ describe("mutual exclusion", () => {
         [0, "release", "u2", { client: "n1", fence: 0 }],
         [1, "acquire", "u3", { client: "n2", fence: second }],
       );
-    expect(outcome(checkLocks(turns(6)), "fencing-tokens")).toBe("holds");
-    expect(outcome(checkLocks(turns(5)), "fencing-tokens")).toBe("violated");
-    expect(outcome(checkLocks(turns(4)), "fencing-tokens")).toBe("violated");
+    expect(outcome(checkLocks(turns(6), { key: "none" }), "fencing-tokens")).toBe("holds");
+    expect(outcome(checkLocks(turns(5), { key: "none" }), "fencing-tokens")).toBe("violated");
+    expect(outcome(checkLocks(turns(4), { key: "none" }), "fencing-tokens")).toBe("violated");
   });
 
   test.each([
@@ -102,7 +111,14 @@ describe("what people write", () => {
 
   test.each(["lock", "name", "resource", "lock-name", "lockId", "path"])("%s names a lock", (field) => {
     const named = (name: string): Json => ({ [field]: name });
-    expect(bothOf([0, "acquire", named("a")], [1, "acquire", named("b")])).toEqual(["vacuous", "holds"]);
+    const [a, b] = [named("a"), named("b")];
+    const turns: Line[] = [
+      [0, "acquire", a],
+      [1, "acquire", b],
+      [0, "release", a],
+      [1, "acquire", a],
+    ];
+    expect(bothOf(...turns)).toEqual(["holds", "holds"]);
     expect(bothOf([0, "acquire", named("a")], [1, "acquire", named("a")])).toEqual(["violated", "violated"]);
   });
 
@@ -125,11 +141,6 @@ describe("what people write", () => {
     ];
     expect(bothOf(...lines(refused))).toEqual(["holds", "holds"]);
     expect(bothOf(...lines(granted))).toEqual(["violated", "violated"]);
-  });
-
-  test("numbers that are not those of the processes may be locks or owners, so that nothing is certain", () => {
-    expect(exclusion([0, "acquire", 7], [1, "acquire", 9])).toBe("unknown");
-    expect(exclusion([0, "acquire", 0], [1, "acquire", 1])).toBe("violated");
   });
 });
 

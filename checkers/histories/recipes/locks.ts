@@ -1,20 +1,16 @@
 import {
   type Event,
   type LockCall,
-  type RecordedCall,
-  type ValuesName,
   compareNumbers,
-  mayNameLocks,
+  fieldsOf,
+  isRecord,
   pairOperations,
   parseLockCall,
-  valuesNameIn,
-  withPlainRefusals,
 } from "../../../model/index.ts";
 import { unknownBlame } from "../../verdicts/blame.ts";
 import type { Doubt } from "../../verdicts/sentences/index.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import { greatestBefore } from "./greatest-before.ts";
-import type { RecipeOptions } from "./options.ts";
 import { type Loss, Sessions } from "./sessions.ts";
 import { assertLinearization } from "../linearizability/recipes/index.ts";
 import { recipeLock } from "../../../model/sequential/index.ts";
@@ -24,27 +20,25 @@ import { type Use, countContended } from "./contention.ts";
 
 /**
  * Checks mutual exclusion by a sweep over the intervals of certain possession. Operations: `acquire` and
- * `release`, also with `-read` and `-write`. Their value names the lock or the owner (see `valuesNameIn`). An
- * acquire that returns `false` gets no lock. An owner may acquire a lock again, and then holds it until it
+ * `release`, also with `-read` and `-write`. Their value is the lock's name, or `{lock, owner}`. An
+ * owner may acquire a lock again, and then holds it until it
  * has released it equally often.
  *
- * An unanswered release ends a hold, but not one that failed or returned `false`. An overlap is tolerated if
+ * An unanswered release ends a hold, but not one that failed. An overlap is tolerated if
  * the loss of one session was shown before it, and undecided if one may have been lost.
  *
  * Holders can take turns if and only if their certain intervals do not overlap, because each can be taken to
  * acquire at the response and release at the request. A pass replays that order against `recipeLock`.
  * O(n log n).
  */
-export function checkLocks(events: readonly Event[], { isExcerpt = false }: RecipeOptions = {}): Verdict[] {
-  const { operations, valuesName, calls } = lockOperations(events);
+export function checkLocks(events: readonly Event[]): Verdict[] {
+  const operations = lockOperations(events);
   const guarantee = beginCheck("mutual-exclusion");
   const holds = collectHolds(operations, new Sessions(events));
   guarantee.checked(holds.length);
   const requests = operations.filter(({ action }) => action === "acquire");
   guarantee.covered(countContended(holds.map(useOf), requests.map(useOf)));
 
-  // If values that were taken for owners name locks after all, two holders need not conflict.
-  const isUnclear = valuesName !== "lock" && mayNameLocks(calls, isExcerpt);
   const believed = findConflicts(holds);
   const live = endedAt(holds, ({ loss }) => loss.shownAt);
   const conflicts = believed.size === 0 ? believed : withDoubts(findConflicts(live), holds);
@@ -59,12 +53,11 @@ export function checkLocks(events: readonly Event[], { isExcerpt = false }: Reci
         given: placeOfEvent(hold.from),
         holder: other.process,
         since: placeOfEvent(other.from),
-        valuesName,
       },
       at: hold.from,
       with: [other.from, other.innerRelease, other.end],
       blame: unknownBlame,
-      doubt: doubt ?? (isUnclear ? "unclear-values" : undefined),
+      doubt,
     });
   }
 
@@ -185,9 +178,7 @@ function checkFences(operations: readonly LockOperation[], holds: readonly Hold[
 
 /** The grants whose owner surely had the lock when it heard of it: it released it later, in a live session. */
 function confirmedGrants(operations: readonly LockOperation[], holds: readonly Hold[]): ReadonlySet<Event> {
-  const successful = operations.filter(
-    ({ completion, isRefused }) => completion?.type === "ok" && !isRefused,
-  );
+  const successful = operations.filter(({ completion }) => completion?.type === "ok");
   const invocations = new Set<Event | undefined>(successful.map(({ invocation }) => invocation));
   const lives = ({ from, loss }: Hold): boolean => from.session === undefined || loss.from > from.index;
   return new Set(holds.filter((hold) => invocations.has(hold.end) && lives(hold)).map(({ from }) => from));
@@ -214,12 +205,14 @@ function greaterOf(
   return one === undefined || (other !== undefined && compareFences(other, one) > 0) ? other : one;
 }
 
-function useOf({ lock, owner }: Pick<Hold, "lock" | "owner">): Use {
-  return { key: lock, client: owner };
+/** That one process continues another may be a guess, so only a common session makes them one contender. */
+function useOf(use: Hold | LockOperation): Use {
+  const { session } = "from" in use ? use.from : (use.completion ?? use.invocation);
+  return { key: use.lock, client: `${use.owner} ${session ?? use.process}` };
 }
 
-function isGrant({ action, isRefused, completion }: LockOperation): boolean {
-  return action === "acquire" && completion?.type === "ok" && !isRefused;
+function isGrant({ action, completion }: LockOperation): boolean {
+  return action === "acquire" && completion?.type === "ok";
 }
 
 function compareFences(one: LockOperation, other: LockOperation): number {
@@ -247,41 +240,27 @@ interface Hold {
 interface LockOperation extends LockCall {
   readonly process: number | string;
   readonly owner: string;
+  /** True if any later process may release what this one holds when a call times out. */
+  readonly mayBeContinued: boolean;
   readonly invocation: Event;
   readonly completion: Event | undefined;
 }
 
-/** `valuesName` says what a plain argument, as in `acquire "a"`, names in this history. */
-export function lockOperations(events: readonly Event[]): {
-  readonly operations: readonly LockOperation[];
-  readonly valuesName: ValuesName;
-  readonly calls: readonly RecordedCall[];
-} {
-  const pairs = pairOperations(events);
-  const calls = withPlainRefusals(
-    pairs.map(({ process, f, invocation, completion }) => ({
-      process,
-      f,
-      argument: invocation.value,
-      result: completion?.type === "ok" ? completion.value : undefined,
-    })),
-  );
-
-  // Only zabcheck's own recipes record the session of an acquire, and their argument is always the lock. For
-  // a foreign history, we have to guess whether it names the lock or the owner.
-  const hasSessions = events.some(({ f, session }) => session !== undefined && f.startsWith("acquire"));
-  const valuesName = hasSessions ? "lock" : valuesNameIn(calls);
-
+export function lockOperations(events: readonly Event[]): readonly LockOperation[] {
   const resolveOwner = ownerResolver();
-  const operations = pairs.flatMap(
-    ({ process, invocation, completion }, position): readonly LockOperation[] => {
-      const parsed = parseLockCall(calls[position] as RecordedCall, valuesName);
+  return pairOperations(events).flatMap(
+    ({ process, f, invocation, completion }): readonly LockOperation[] => {
+      const argument = isRecord(invocation.value) ? invocation.value : { lock: invocation.value };
+      // Our own clients call the fence a token.
+      const { token = null, fence = token } = fieldsOf(completion?.type === "ok" ? completion.value : null);
+      const parsed = parseLockCall({ f, argument, result: { fence } });
       if (parsed === undefined) return [];
       const owner = resolveOwner(parsed, process, completion?.session ?? invocation.session);
-      return [{ ...parsed, process, owner, invocation, completion }];
+      return [
+        { ...parsed, process, owner, mayBeContinued: argument["owner"] === null, invocation, completion },
+      ];
     },
   );
-  return { operations, valuesName, calls };
 }
 
 /**
@@ -307,11 +286,13 @@ export function collectHolds(operations: readonly LockOperation[], sessions: Ses
   const holds: OpenHold[] = [];
   const openHolds = new OpenHolds();
   for (const operation of operations) {
-    const { action, isRefused, completion } = operation;
-    if (isRefused || completion?.type === "fail") continue;
+    const { action, completion } = operation;
+    if (completion?.type === "fail") continue;
     // A hold must be certain. So an unanswered release ends one, but an unanswered acquire begins none.
     if (action === "release") openHolds.release(operation);
     else if (completion?.type === "ok") holds.push(openHolds.acquire(operation, completion));
+    if (operation.mayBeContinued && completion?.type === "info")
+      openHolds.releaseAll(operation.owner, completion);
   }
 
   return holds.map((hold) => {
@@ -357,6 +338,12 @@ class OpenHolds {
     for (const outer of stack) outer.innerRelease ??= invocation;
   }
 
+  releaseAll(owner: string, end: Event): void {
+    for (const stack of this.#stacks.values())
+      if (stack[0]?.owner === owner)
+        for (const hold of stack.splice(0)) Object.assign(hold, { endIndex: end.index, end });
+  }
+
   #stackOf({ shared, lock, owner }: Pick<Hold, "shared" | "lock" | "owner">): OpenHold[] {
     return this.#stacks.getOrInsert(`${shared} ${lock} ${owner}`, []);
   }
@@ -366,7 +353,7 @@ class OpenHolds {
 function endedAt(holds: readonly Hold[], endOf: (hold: Hold) => number): readonly Hold[] {
   return holds.flatMap((hold) => {
     const endIndex = endOf(hold);
-    if (endIndex < hold.from.index) return [];
+    if (Math.min(endIndex, hold.endIndex) < hold.from.index) return [];
     return [endIndex < hold.endIndex ? { ...hold, endIndex, end: undefined } : hold];
   });
 }

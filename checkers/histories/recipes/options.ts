@@ -1,7 +1,5 @@
 /** What the check of a recipe may know, and spend. */
 export interface RecipeOptions {
-  /** Whether the history begins in the middle, so that few of its values are seen. */
-  readonly isExcerpt?: boolean;
   /**
    * Whether each client makes all its calls as one process, also after a timeout. By default, a new process may
    * continue one that has timed out, as in Jepsen.

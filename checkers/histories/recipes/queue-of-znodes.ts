@@ -1,8 +1,15 @@
-import { type Event, type Json, type Operation, isFinalRead, pairOperations } from "../../../model/index.ts";
+import {
+  EventTable,
+  type Event,
+  type Json,
+  type Operation,
+  isFinalRead,
+  pairOperations,
+} from "../../../model/index.ts";
 import { fifoQueue } from "../../../model/sequential/index.ts";
 import { firstThat } from "../../../model/ascending.ts";
 import { placeOfEvent } from "../../verdicts/event-names.ts";
-import { linearizable } from "../linearizability/index.ts";
+import { linearizableTable } from "../linearizability/index.ts";
 import { describeFinding } from "../../verdicts/sentences/index.ts";
 import { type Verdict, plainVerdict } from "../../verdicts/verdict.ts";
 import { byIndex, withOriginals } from "./by-search.ts";
@@ -74,7 +81,10 @@ function firstUnexplained(history: readonly Event[]): Event | undefined {
     // The final lists come later, so no element is known to remain.
     const remaining = new Set<string>();
     const prefix = resolvedWith(events.slice(0, last + 1), remaining);
-    return linearizable(eventsOf(prefix), fifoQueue(), { timeMs: searchTimeMs }).verdict === "holds";
+    return (
+      linearizableTable(EventTable.of(eventsOf(prefix)), fifoQueue(), { timeMs: searchTimeMs }).verdict ===
+      "holds"
+    );
   };
   // A binary search. If all events are explained, it ends beyond the last one.
   return events[firstThat(events.length, (last) => !isExplainedUpTo(last))];

@@ -10,6 +10,7 @@ import { checkLeadership } from "./leadership.ts";
 import { checkLocks } from "./locks.ts";
 import { checkMembership } from "./membership.ts";
 import { namedChecks } from "./named.ts";
+import { checkAs } from "./testing/recorded.ts";
 
 describe("leadership", () => {
   function handOver(early: boolean): ElectionRecorder {
@@ -171,9 +172,9 @@ describe("queues, ids, barriers, membership", () => {
 
   const recipes = namedChecks;
 
-  test.each(recipes)("$name refuses an operation that it does not know", ({ name, check }) => {
+  test.each(recipes)("$name refuses an operation that it does not know", ({ name }) => {
     const { events } = new HistoryBuilder().invoke(0, "wibble", 1).ok(0);
-    expect(() => check(events)).toThrow(`event 0: ${name} knows no operation "wibble", only `);
+    expect(() => checkAs(name, events)).toThrow(`event 0: ${name} knows no operation "wibble", only `);
   });
 
   test("a client may come back to a barrier as another process", () => {
@@ -193,13 +194,15 @@ describe("queues, ids, barriers, membership", () => {
       .ok(0)
       .invoke(0, "enqueue", ["y", 2])
       .ok(0)
-      .invoke(0, "dequeue", ["y", null])
-      .ok(0, ["y", 2])
+      .invoke(1, "dequeue", ["y", null])
+      .ok(1, ["y", 2])
       .invoke(0, "dequeue", ["x", null])
       .ok(0, ["x", 2]);
-    const check = namedChecks.find(({ name }) => name === "recipe-queue")?.check;
-    expect(check?.(events.slice(0, 6)).map(({ verdict }) => verdict)).toEqual(["holds", "holds"]);
-    expect(check?.(events)[0]).toMatchObject({
+    expect(checkAs("recipe-queue", events.slice(0, 6)).map(({ verdict }) => verdict)).toEqual([
+      "holds",
+      "holds",
+    ]);
+    expect(checkAs("recipe-queue", events)[0]).toMatchObject({
       verdict: "violated",
       findings: [{ kind: "dequeued-before-enqueue", events: [6, 7] }],
     });
@@ -208,7 +211,7 @@ describe("queues, ids, barriers, membership", () => {
   test("a recipe is checked alongside the ZooKeeper calls that it consists of", () => {
     const builder = new HistoryBuilder().invoke(0, "acquire").ok(0);
     builder.add({ process: 1, type: "invoke", f: "create", value: null, session: "0x1" });
-    const [verdict] = namedChecks.find(({ name }) => name === "lock")?.check(builder.events) ?? [];
+    const [verdict] = checkAs("lock", builder.events);
     expect(verdict).toMatchObject({ verdict: "holds", counts: { "calls of ZooKeeper not checked": 1 } });
   });
 
@@ -228,9 +231,9 @@ describe("queues, ids, barriers, membership", () => {
     const builder = new HistoryBuilder()
       .invoke(0, "enqueue", 1)
       .ok(0, false)
-      .invoke(0, "dequeue")
-      .ok(0, null);
-    expect(outcome(checkQueue(builder.events), "queue-elements")).toBe("holds");
+      .invoke(1, "dequeue")
+      .ok(1, null);
+    expect(outcome(checkAs("recipe-queue", builder.events), "queue-elements")).toBe("holds");
     const ids = new HistoryBuilder().invoke(0, "generate").ok(0, null).invoke(0, "generate").ok(0, null);
     expect(outcome(checkUniqueIds(ids.events), "unique-ids")).toBe("vacuous");
   });

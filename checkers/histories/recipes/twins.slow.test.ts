@@ -6,10 +6,10 @@ import { sized } from "../../../model/testing/index.ts";
 import { outcomeOf } from "../../verdicts/verdict.ts";
 import { operationsOf } from "../linearizability/operations.ts";
 import { confirmImpossible } from "../linearizability/verify.ts";
-import { checkLocks } from "./locks.ts";
 import { checkQueue } from "./queue.ts";
 import { endings, histories, outcome } from "./testing/histories.ts";
 import { type Played, played, playedLocks } from "./testing/played.ts";
+import { checkAs } from "./testing/recorded.ts";
 import { checkUniqueIds } from "./unique-ids.ts";
 
 /*
@@ -58,6 +58,11 @@ test("locks", async () => {
       return [{ ...operation, f, argument }, ...(isLost ? [release] : [])];
     });
   }
+  const checkLocks = (events: readonly Event[]) =>
+    checkAs("lock", events, {
+      key: events.some(({ type }) => type === "invoke") ? ":lock" : "none",
+      refusals: [false],
+    });
   await compare(played(fc.constant(playedLocks), 3, 30), checkLocks, (events) =>
     hasOrder(lockCalls(events), recipeLock),
   );

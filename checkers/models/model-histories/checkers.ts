@@ -1,6 +1,11 @@
 import { EventTable, specificationNamed, type Event, type HistoryGuarantee } from "../../../model/index.ts";
 import { linearizableTable } from "../../histories/linearizability/index.ts";
-import { checkLeadership, namedChecks, type NamedCheck } from "../../histories/recipes/index.ts";
+import {
+  checkLeadership,
+  checkRecorded,
+  namedChecks,
+  type NamedCheck,
+} from "../../histories/recipes/index.ts";
 import { type Verdict, worstVerdict } from "../../verdicts/verdict.ts";
 import { checkZookeeper, checksRequest } from "../../histories/zookeeper/index.ts";
 
@@ -36,9 +41,18 @@ const election: NamedCheck = {
   check: (events) => [...checkLeadership(events), ...checkZookeeper(events)],
 };
 
+/** The models of recipes record sessions, in the form of our own clients. A user's model may spell its calls otherwise. */
+const recipes = namedChecks.map((recipe): NamedCheck => ({
+  ...recipe,
+  check: (events) =>
+    events.some(({ session }) => session !== undefined)
+      ? recipe.check(events)
+      : checkRecorded(recipe, events).verdicts,
+}));
+
 /** `as` names either a check with several verdicts, such as "lock", or a data type, such as "register". */
 function findNamedCheck(as: string): NamedCheck | undefined {
-  return [zookeeper, election, ...namedChecks].find(({ name }) => name === as);
+  return [zookeeper, election, ...recipes].find(({ name }) => name === as);
 }
 
 function checkOf(guarantee: HistoryGuarantee): Checker {

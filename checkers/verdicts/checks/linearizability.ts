@@ -4,7 +4,7 @@ export const linearizabilityChecks = {
       "The history is linearizable: some order of the operations explains all responses, and respects real time.",
     source: "linearizability",
     evidence: "any history, and its type (`--as`)",
-    cover: "a response that depends on the state",
+    cover: "a response that depends on the state, of an object that two processes use",
     advice: "check --as",
   },
   "writes-by-search": {

@@ -1,5 +1,4 @@
 import { nameOfProcess } from "../../../model/history/index.ts";
-import type { ValuesName } from "../../../model/index.ts";
 import { type Zxid, formatZxid } from "../../../model/zxid.ts";
 import { type EventPlace, eventName } from "../event-names.ts";
 import { type Sentences, type Pair, type OperationReference, nameOf, seconds } from "./words.ts";
@@ -54,7 +53,6 @@ export interface CoordinationDetails {
     given: EventPlace;
     holder: number | string;
     since: EventPlace;
-    valuesName: ValuesName;
   };
   "no-progress": {
     process: string;
@@ -117,10 +115,9 @@ export const coordinationSentences: Sentences<CoordinationDetails> = {
     `after ${formatZxid(earlier)} had been accepted`,
   "falling-fence": ({ process, token, other, earlier }) =>
     `${nameOfProcess(process)} was given the token ${token} after ${nameOfProcess(other)} was given ${earlier}`,
-  "two-holders": ({ lock, process, given, holder, since, valuesName }) =>
+  "two-holders": ({ lock, process, given, holder, since }) =>
     `${nameOfProcess(process)} acquired the lock${lock === "null" ? "" : ` ${lock}`} (${eventName(given)}) ` +
-    `while ${nameOfProcess(holder)} held it since ${eventName(since)}` +
-    (valuesName === "owner" ? "; the values name the owners, as each belongs to one process" : ""),
+    `while ${nameOfProcess(holder)} held it since ${eventName(since)}`,
   "no-progress": ({ process, f, waitedNs, awaited, znodes }) =>
     `${nameOfProcess(process)} still waits ${/^(?:lead|acquire)/.test(f) ? "for its turn" : `in ${f}`}, ` +
     `${seconds(waitedNs / 1e6)} after all faults have ended` +

@@ -1,5 +1,4 @@
 import type { FindingDetails } from "../../../model/index.ts";
-import { unclearValues } from "../../../model/sequential/index.ts";
 import { type Zxid, formatZxid } from "../../../model/zxid.ts";
 import {
   type RecordReference,
@@ -35,7 +34,6 @@ type PlainDoubt =
   | "unknown-clocks"
   | "unseen-requests"
   | "blind-write"
-  | "unclear-values"
   | "partly-released"
   | "session-unseen"
   | "unseen-expiry"
@@ -78,7 +76,6 @@ const doubts: { readonly [doubt in PlainDoubt]: string } = {
     "the ensemble is split, unless a long syncLimit, read-only mode or wrong clocks explain it",
   "blind-write": "that loses an update unless the new data does not depend on the old",
   "unseen-requests": "transactions that the history lacks may have made it the owner",
-  "unclear-values": unclearValues,
   "partly-released": "it had released it before, though not as often as acquired",
   "session-unseen": "the history lacks requests or replies that might show it",
   "unseen-expiry": "a session may have expired, but the history does not show that",

@@ -1,9 +1,14 @@
-import { acceptedBy, PairedHistory } from "../../../checkers/histories/linearizability/index.ts";
+import {
+  PairedHistory,
+  isAcceptedBy,
+  readingsOf,
+} from "../../../checkers/histories/linearizability/index.ts";
 import { namedChecks } from "../../../checkers/histories/recipes/index.ts";
 import type { Outcome } from "../../../checkers/index.ts";
-import { InputError } from "../../../model/errors.ts";
+import { AmbiguousHistory, InputError } from "../../../model/errors.ts";
 import { type EventTable, bystanders } from "../../../model/history/index.ts";
-import { namedSpecifications } from "../../../model/sequential/data-types/index.ts";
+import type { SequentialSpecification } from "../../../model/index.ts";
+import { lockFunction, namedSpecifications } from "../../../model/sequential/data-types/index.ts";
 import type { CheckFlags } from "./flags.ts";
 import type { HistoryFile } from "./history-file.ts";
 import { historyTypes } from "./history-types.ts";
@@ -27,7 +32,7 @@ export async function checkAsAssumedType<Result extends { readonly verdict: Outc
       results.set(name, await checkAs(name));
     } catch (error) {
       // An option such as --initial can rule a type out.
-      if (!(error instanceof InputError)) throw error;
+      if (!(error instanceof InputError) || error instanceof AmbiguousHistory) throw error;
       refusal ??= error;
     }
   }
@@ -43,14 +48,23 @@ export async function checkAsAssumedType<Result extends { readonly verdict: Outc
 
 function acceptingTypes({ history, loaded }: HistoryFile, flags: CheckFlags): ReadonlySet<string> {
   const paired = new PairedHistory(history.table, (event) => loaded!.locate(event));
-  const accepts = acceptedBy(paired, {
-    independentKeys: flags.independentKeys === true ? "always" : true,
-  });
+  const functions = functionsIn(history.table);
+  const accepts = (specification: SequentialSpecification<unknown>): boolean => {
+    // Most types lack the very first function, which spares reading the history for them.
+    const [first] = paired.invocations;
+    const isLock = first !== undefined && lockFunction(history.table.functionAt(first)) !== undefined;
+    if (first !== undefined && isLock !== (specification.forms?.isLock === true)) return false;
+    try {
+      return isAcceptedBy(paired, specification, readingsOf(paired, specification.forms, flags.reading)[0]!);
+    } catch (error) {
+      if (error instanceof InputError) return false;
+      throw error;
+    }
+  };
   // A semaphore needs some number of permits, and accepts the same operations with each.
   const objects = namedSpecifications.filter((type) =>
     accepts(type.make(type.initial !== undefined && type.initial.assumed === undefined ? 1 : undefined)),
   );
-  const functions = functionsIn(history.table);
   const recipes = namedChecks.filter((recipe) => functions.every((f) => recipe.covers(f)));
   return new Set([...objects, ...recipes].map(({ name }) => name));
 }

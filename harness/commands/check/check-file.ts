@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { checkEvidence } from "../../../checkers/evidence/index.ts";
 import { storedVerdict } from "../../../checkers/verdicts/verdict.ts";
-import { InputError } from "../../../model/errors.ts";
+import { AmbiguousHistory, InputError } from "../../../model/errors.ts";
 import { gatherEvidence } from "./file-evidence.ts";
 import type { CheckedInput, FileOutcome } from "./file-outcome.ts";
 import type { CheckFlags } from "./flags.ts";
@@ -40,6 +40,7 @@ export async function checkFile(file: string, flags: CheckFlags): Promise<Checke
     };
     return { file, ...read, format, readSeconds, operations, ...(await checkHistory(input, flags)), shown };
   } catch (error) {
+    if (error instanceof AmbiguousHistory) throw new InputError(`${file}: ${error.message}`, error.hint);
     throw input.explain(error);
   }
 }
@@ -60,11 +61,12 @@ async function checkHistory(input: HistoryFile, flags: CheckFlags): Promise<Chec
 }
 
 async function checkAsNamed(input: HistoryFile, flags: CheckFlags): Promise<Omit<Checked, "seconds">> {
-  const { evidence, initial, observations, warnings } = await gatherEvidence(input, flags);
+  const { evidence, initial, reading, observations, warnings } = await gatherEvidence(input, flags);
   const { outcome, verdicts, withoutEvidence } = await checkEvidence(evidence);
   return {
     verdict: outcome,
     ...(initial && { initial }),
+    ...(reading && { reading }),
     warnings: [...input.warnings, ...warnings],
     checks: verdicts.map(storedVerdict),
     ...(withoutEvidence.length > 0 && { withoutEvidence }),

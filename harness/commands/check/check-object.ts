@@ -1,22 +1,26 @@
 import type { FileTable } from "../../../checkers/histories/readers/index.ts";
 import type { Verdict } from "../../../checkers/index.ts";
 import {
+  type Agreement,
+  type CheckedReading,
   type LinearizabilityOptions,
   type LinearizabilityVerdict,
-  linearizableTable,
+  PairedHistory,
+  type Reading,
+  agreementOf,
+  linearizableAsRead,
   linearizableInParallel,
   observedValueOf,
+  readingsOf,
+  readingsToCheck,
 } from "../../../checkers/histories/linearizability/index.ts";
 import { omitUndefined } from "../../../checkers/support/collections.ts";
-import type { Event, EventTable, Json, RecordedCall, SequentialSpecification } from "../../../model/index.ts";
+import type { Event, Json, SequentialSpecification } from "../../../model/index.ts";
 import {
   casRegister,
-  lockFunction,
-  mayNameLocks,
   namedSpecifications,
   register,
   specificationNamed,
-  unclearValues,
   versionedRegisterOrAbsent,
   withNullAtFirst,
   withUnknownValue,
@@ -34,11 +38,27 @@ import { violatedWith } from "../../../checkers/verdicts/verdict.ts";
  * most other objects, a violation becomes `unknown`.
  */
 
-/** The verdicts on a history. */
-export interface HistoryAnalysis {
-  readonly verdicts: readonly Verdict[];
+/** The verdicts on a history under one reading. */
+interface ReadingAnalysis extends CheckedReading {
   readonly initial?: InitialValue;
-  readonly warnings?: readonly string[];
+}
+
+/** The verdicts on a history. */
+export type HistoryAnalysis = Agreement<ReadingAnalysis> & { readonly warnings: readonly string[] };
+
+/** A history under one reading. */
+interface Subject {
+  readonly file: FileTable;
+  readonly history: PairedHistory;
+  readonly reading: Reading;
+  readonly options: LinearizabilityOptions & { readonly timeMs: number };
+}
+
+function decide<State>(
+  { history, reading, options }: Subject,
+  specification: SequentialSpecification<State>,
+): LinearizabilityVerdict {
+  return linearizableAsRead(history, specification, reading, options);
 }
 
 const registers: { readonly [name: string]: (initial: Json) => SequentialSpecification<Json> } = {
@@ -54,12 +74,12 @@ export async function checkObject(
   whole: FileTable,
   name: string,
   givenInitial: Json | undefined,
-  flags: Pick<CheckFlags, "time" | "memory" | "allKeys" | "independentKeys" | "isUnexplained">,
+  flags: Pick<CheckFlags, "time" | "memory" | "allKeys" | "reading" | "isUnexplained">,
 ): Promise<HistoryAnalysis> {
   const specification = specificationNamed(name, givenInitial);
   const isRefused = ({ f, value }: Event): boolean =>
     specification.refuse?.({ f, argument: value, result: undefined }) !== undefined;
-  const { history, warnings } = withoutUnclear(whole, isRefused);
+  const { history: file, warnings } = withoutUnclear(whole, isRefused);
   const deadline = performance.now() + flags.time;
   const options = {
     // Some histories are checked several times, and `--time` is for all of those checks together.
@@ -68,30 +88,50 @@ export async function checkObject(
     },
     memoryBytes: flags.memory,
     allKeys: flags.allKeys === true,
-    // With `true`, the checker splits the history by keys only if its values look like [key value].
-    independentKeys: flags.independentKeys === true ? ("always" as const) : true,
-    locate: (event: Event): string => history.locate(event),
   };
 
-  const registerAnalysis = checkRegisterWithUnclearStart(history, name, givenInitial, options);
-  if (registerAnalysis !== undefined) return { ...registerAnalysis, warnings };
+  const history = new PairedHistory(file.table, (event) => file.locate(event));
+  const checked: ReadingAnalysis[] = [];
+  for (const reading of readingsToCheck(readingsOf(history, specification.forms, flags.reading), checked)) {
+    const subject = { file, history, reading, options };
+    const analysis =
+      checkRegisterWithUnclearStart(subject, name, givenInitial) ??
+      (await checkFromInitial(subject, name, givenInitial, flags.isUnexplained === true));
+    checked.push({ reading, ...analysis });
+  }
+  return { ...agreementOf(checked), warnings };
+}
 
+type Analysis = Omit<ReadingAnalysis, "reading">;
+
+async function checkFromInitial(
+  subject: Subject,
+  name: string,
+  givenInitial: Json | undefined,
+  isUnexplained: boolean,
+): Promise<Analysis> {
+  const { file, history, reading, options } = subject;
+  const specification = specificationNamed(name, givenInitial);
   // The specification of zookeeper-register remembers the calls that it has seen, so another thread cannot
   // use it.
   const decided =
     name === "zookeeper-register"
-      ? linearizableTable(history.table, specification, options)
-      : await linearizableInParallel(history.table, specification, { name, initial: givenInitial }, options);
+      ? decide(subject, specification)
+      : await linearizableInParallel(
+          history,
+          specification,
+          reading,
+          { name, initial: givenInitial },
+          options,
+        );
   // In a history of ZooKeeper, the explanation may lead to a known defect, and so decide the exit code.
-  const isForeign = history.format !== "zabcheck" && name !== "zookeeper-register";
-  const plainVerdict = flags.isUnexplained === true && isForeign ? withoutExplanation(decided) : decided;
-  const verdict = withFailedWrite(plainVerdict, history.table);
+  const isForeign = file.format !== "zabcheck" && name !== "zookeeper-register";
+  const plainVerdict = isUnexplained && isForeign ? withoutExplanation(decided) : decided;
+  const verdict = withFailedWrite(plainVerdict, file.table);
   const initial = initialValueOf(name, givenInitial);
-  const fitting =
-    givenInitial === undefined ? fittingInitial(plainVerdict, history, name, options) : undefined;
+  const fitting = givenInitial === undefined ? fittingInitial(plainVerdict, subject, name) : undefined;
   return {
-    verdicts: [downgradeIfUncertain(verdict, history, name, givenInitial)],
-    warnings,
+    verdicts: [downgradeIfUncertain(verdict, file, name, givenInitial)],
     ...omitUndefined({ initial: initial && { ...initial, ...omitUndefined({ fitting }) } }),
   };
 }
@@ -112,9 +152,8 @@ const fittingMsMax = 2000;
  */
 function fittingInitial(
   { objects }: LinearizabilityVerdict,
-  { table }: FileTable,
+  subject: Subject,
   name: string,
-  options: LinearizabilityOptions & { readonly timeMs: number },
 ): Json | undefined {
   const makeRegister = registers[name];
   const explanation = objects.find(({ verdict }) => verdict === "violated")?.explanation;
@@ -122,22 +161,22 @@ function fittingInitial(
     return undefined;
   const value = observedValueOf(explanation.earliest);
   if (value === undefined) return undefined;
-  const timeMs = Math.min(options.timeMs, fittingMsMax);
-  const { verdict } = linearizableTable(table, makeRegister(value), { ...options, timeMs });
+  const options = { ...subject.options, timeMs: Math.min(subject.options.timeMs, fittingMsMax) };
+  const { verdict } = decide({ ...subject, options }, makeRegister(value));
   return verdict === "violated" ? undefined : value;
 }
 
 /** Checks a register whose first reads may return more than one value. Undefined for any other history. */
 function checkRegisterWithUnclearStart(
-  history: FileTable,
+  subject: Subject,
   name: string,
   givenInitial: Json | undefined,
-  options: LinearizabilityOptions,
-): HistoryAnalysis | undefined {
+): Analysis | undefined {
+  const history = subject.file;
   // A history that creates its znodes need not begin with them.
   const mayBeAbsent = name === "versioned-register" && givenInitial === undefined && !history.isExcerpt;
   if (mayBeAbsent && history.table.functions.includes("create")) {
-    const verdict = linearizableTable(history.table, versionedRegisterOrAbsent(), options);
+    const verdict = decide(subject, versionedRegisterOrAbsent());
     const initial = { isAssumed: true, value: "", mayBeAbsent };
     return { verdicts: [withFailedWrite(verdict, history.table)], initial };
   }
@@ -146,12 +185,12 @@ function checkRegisterWithUnclearStart(
   if (makeRegister === undefined) return undefined;
 
   if (givenInitial !== undefined && mayReadNullAtFirst(history, givenInitial)) {
-    const verdict = linearizableTable(history.table, withNullAtFirst(makeRegister(givenInitial)), options);
+    const verdict = decide(subject, withNullAtFirst(makeRegister(givenInitial)));
     const initial = { isAssumed: false, value: givenInitial, isNullAtFirst: true };
     return { verdicts: [withFailedWrite(verdict, history.table)], initial };
   }
   if (givenInitial === undefined && history.isExcerpt) {
-    const verdict = checkRegisterExcerpt(history, makeRegister(null), options);
+    const verdict = checkRegisterExcerpt(subject, makeRegister(null));
     return { verdicts: [verdict], initial: { isAssumed: false } };
   }
   return undefined;
@@ -164,10 +203,7 @@ function initialValueOf(name: string, givenInitial: Json | undefined): InitialVa
   return value === undefined ? undefined : { value, isAssumed: givenInitial === undefined };
 }
 
-/**
- * Makes a violation `unknown` if an unknown initial state, or another reading of the values, could explain
- * it.
- */
+/** Makes a violation `unknown` if an unknown initial state could explain it. */
 function downgradeIfUncertain(
   verdict: Verdict,
   history: FileTable,
@@ -179,27 +215,19 @@ function downgradeIfUncertain(
   const isStateKnown = initial !== undefined && name !== "semaphore";
   // An id that is issued twice is wrong regardless of what was issued earlier.
   const dependsOnUnknownState = !isStateKnown && name !== "unique-ids";
-  if (history.isExcerpt && dependsOnUnknownState) return downgradeForExcerpt(verdict);
-
-  // If the values may be the names of different locks, two holders at once need not be a violation.
-  const hasLocks = history.table.functions.some((f) => lockFunction(f) !== undefined);
-  return hasLocks && mayNameLocks(invocationsOf(history.table))
-    ? downgradeToUnknown(verdict, unclearValues)
-    : verdict;
+  return history.isExcerpt && dependsOnUnknownState ? downgradeForExcerpt(verdict) : verdict;
 }
 
 /** Checks a register whose initial value is unknown. `emptyRegister` begins with null. */
-function checkRegisterExcerpt(
-  history: FileTable,
-  emptyRegister: SequentialSpecification<Json>,
-  options: LinearizabilityOptions,
-): Verdict {
-  const { table } = history;
-  const verdict = decideRegister(history, withUnknownValue(emptyRegister), options);
+function checkRegisterExcerpt(subject: Subject, emptyRegister: SequentialSpecification<Json>): Verdict {
+  const { table } = subject.file;
+  const verdict = decideRegister(subject.history, (history) =>
+    decide({ ...subject, history }, withUnknownValue(emptyRegister)),
+  );
   if (verdict.verdict === "holds" && table.some((position) => table.typeAt(position) === "fail")) {
     // Suppose that write(3) fails and a read returns 3. That holds if the initial value was 3. But the file
     // of one Jepsen key only looks like an excerpt, and really begins with null. So we check from null too.
-    const fromNull = linearizableTable(table, emptyRegister, options);
+    const fromNull = decide(subject, emptyRegister);
     const explained = explainByFailedWrite(fromNull, table);
     if (explained !== undefined)
       return downgradeToUnknown(
@@ -208,12 +236,6 @@ function checkRegisterExcerpt(
       );
   }
   return withFailedWrite(verdict, table);
-}
-
-function invocationsOf(table: EventTable): readonly RecordedCall[] {
-  return table
-    .select((position) => table.typeAt(position) === "invoke")
-    .map(({ process, f, value }) => ({ process, f, argument: value, result: undefined }));
 }
 
 /** In Jepsen's histories, a register may read as null until its first write, whatever its initial value. */
@@ -225,6 +247,6 @@ function mayReadNullAtFirst({ format, table }: FileTable, initial: Json): boolea
 
 function isReadOfNull({ type, f, value }: Event): boolean {
   if (type !== "ok" || f !== "read") return false;
-  // In a history with keys, the value is [key, value].
-  return (Array.isArray(value) ? value[1] : value) === null;
+  // In a history with keys, the value is [key, value] or {key, value}.
+  return value === null || (typeof value === "object" && Object.values(value).includes(null));
 }

@@ -7,11 +7,14 @@ import { type RunAnalysis, analyzeRun, saveAnalysis } from "../../run/analysis/a
 import { builtInNames, loadWorkload } from "../../workloads/index.ts";
 import type { Workload } from "../../workloads/workload.ts";
 import type { CheckedInput } from "./file-outcome.ts";
-import { type CheckFlags, electionOptions, searchOptions } from "./flags.ts";
+import { type CheckFlags, electionOptions, readingOptions, searchOptions } from "./flags.ts";
 
 /** Checks a stored run as the run itself did. Throws InputError if the directory does not hold one. */
 export async function checkRun(directory: string, flags: CheckFlags): Promise<CheckedInput> {
-  flags.given.refuse([...searchOptions, "--format", "--logs", "--clock-error"], "a stored run");
+  flags.given.refuse(
+    [...searchOptions, ...readingOptions, "--format", "--logs", "--clock-error"],
+    "a stored run",
+  );
   const run = RunDirectory.open(directory);
   if (!clientsOf(run.manifest.spec).has("relay")) flags.given.refuse(electionOptions, "a run without --app");
   if (flags.save === true) flags.given.refuse(electionOptions, "--save, which keeps the run's own options");

@@ -79,8 +79,16 @@ test("--json has a verdict for each file, and the worst one decides the exit cod
 });
 
 const edn = (...events: readonly string[]): string => events.map((event) => `{${event}}\n`).join("");
+/** A pass needs two processes. */
 const readOf = (value: string): string =>
-  edn(":process 0 :type :invoke :f :read :value nil", `:process 0 :type :ok :f :read :value ${value}`);
+  [0, 1]
+    .map((process) =>
+      edn(
+        `:process ${process} :type :invoke :f :read :value nil`,
+        `:process ${process} :type :ok :f :read :value ${value}`,
+      ),
+    )
+    .join("");
 const writeThenRead = (value: string): string =>
   edn(":process 0 :type :invoke :f :write :value 3", ":process 0 :type :ok :f :write :value 3") +
   readOf(value);
@@ -109,7 +117,10 @@ describe("the initial value", () => {
   });
 
   test("can be set for every object, and is refused for other types", async () => {
-    const history = file("a.log", "0 :invoke :dequeue nil\n0 :ok :dequeue 5\n");
+    const history = file(
+      "a.log",
+      "0 :invoke :dequeue nil\n0 :ok :dequeue 5\n1 :invoke :dequeue nil\n1 :ok :dequeue nil\n",
+    );
     expect(await main(["check", history, "--as", "queue", "--initial", "[5]"])).toBe(0);
     expect(await main(["check", history, "--as", "queue", "--initial", "5"])).toBe(64);
     expect(stderr).toContain("initial value of a queue is 5");
@@ -123,8 +134,10 @@ describe("the initial value", () => {
     const text = edn(
       ":process 0 :type :invoke :f :write :value 8 :index 10",
       ":process 0 :type :fail :f :write :value 8 :index 11",
-      ":process 0 :type :invoke :f :read :value nil :index 14",
-      ":process 0 :type :ok :f :read :value 8 :index 15",
+      ":process 1 :type :invoke :f :read :value nil :index 14",
+      ":process 1 :type :ok :f :read :value 8 :index 15",
+      ":process 0 :type :invoke :f :read :value nil :index 16",
+      ":process 0 :type :ok :f :read :value 8 :index 17",
     );
     expect(await main(["check", file("a.edn", text), "--as", "register"])).toBe(2);
     expect(await main(["check", file("a.edn", text), "--as", "register", "--initial", "8"])).toBe(0);
@@ -135,8 +148,8 @@ describe("the initial value", () => {
       edn(
         ":process 0 :type :invoke :f :read :value nil :index 10",
         ":process 0 :type :ok :f :read :value 4 :index 11",
-        ":process 0 :type :invoke :f :read :value nil :index 14",
-        `:process 0 :type :ok :f :read :value ${value} :index 15`,
+        ":process 1 :type :invoke :f :read :value nil :index 14",
+        `:process 1 :type :ok :f :read :value ${value} :index 15`,
       );
     expect(await main(["check", file("a.edn", excerpt("4")), "--as", "register"])).toBe(0);
     expect(stdout).toContain("initial value: unknown, because the history begins in the middle");
@@ -171,9 +184,8 @@ describe("--as", () => {
   test.each(historyTypes)("$name accepts the example in the help", async ({ name, example, initial }) => {
     const words = ["check", file("example", example.join("\n")), "--as", name];
     if (initial !== undefined) words.push("--initial", initial);
-    // One operation cannot exercise a check that needs a second client, or a member.
-    const needsMore = ["lock", "barrier", "ids", "increasing-ids", "election", "membership"].includes(name);
-    expect([await main(words), stderr]).toEqual([needsMore ? 2 : 0, ""]);
+    // One operation has no contention. Only ZooKeeper's own guarantees need none.
+    expect([await main(words), stderr]).toEqual([name === "zookeeper" ? 0 : 2, ""]);
   });
 
   test("has a line in the help for every type", async () => {
@@ -207,9 +219,7 @@ describe("--as", () => {
       expect(names).toContain("writes-linearizable");
       expect(names).toContain("set-by-search");
     }
-    expect(
-      await main(["check", file("a.log", "0 :invoke :read nil\n0 :ok :read #{}\n"), "--as", "set"]),
-    ).toBe(0);
+    expect(await main(["check", file("a.log", readOf("#{}")), "--as", "set"])).toBe(0);
   });
 });
 

@@ -26,6 +26,7 @@ async function checked(events: readonly Event[], as: string, initial?: string): 
   const file = join(folder, "history.jsonl");
   writeFileSync(file, events.map((event) => `${JSON.stringify(event)}\n`).join(""));
   const flags = {
+    reading: {},
     as,
     given: new GivenOptions(new Command()),
     format: "auto",

@@ -1,11 +1,7 @@
 import type { FileTable } from "../../../checkers/histories/readers/index.ts";
 import type { Verdict } from "../../../checkers/index.ts";
-import {
-  linearizable,
-  linearizableTable,
-  type LinearizabilityOptions,
-} from "../../../checkers/histories/linearizability/index.ts";
-import { type Event, EventTable, type Json, type SequentialSpecification } from "../../../model/index.ts";
+import { PairedHistory } from "../../../checkers/histories/linearizability/index.ts";
+import { type Event, EventTable, type Json } from "../../../model/index.ts";
 import { downgradeToUnknown } from "../../../checkers/verdicts/uncertain.ts";
 
 /*
@@ -54,17 +50,13 @@ const lateWritesMax = 3;
  * Checks a register in an excerpt. After a violation it checks again, with pending writes from before the
  * excerpt for each value that was seen. If these writes explain the responses, the verdict is `unknown`.
  */
-export function decideRegister<State>(
-  { table }: FileTable,
-  specification: SequentialSpecification<State>,
-  options: LinearizabilityOptions,
-): Verdict {
-  const verdict = linearizableTable(table, specification, options);
+export function decideRegister(history: PairedHistory, decide: (history: PairedHistory) => Verdict): Verdict {
+  const verdict = decide(history);
   // Reading `violation` computes the explanation, before the second check can use up the time.
   if (verdict.violation === undefined) return verdict;
-  const events = table.select();
+  const events = history.events.select();
   if (isHandPicked(events)) return verdict;
-  const withLate = linearizable([...lateWrites(events), ...events], specification, options);
+  const withLate = decide(new PairedHistory(EventTable.of([...lateWrites(events), ...events])));
   // Report the first verdict, because the second one may mention the invented writes.
   if (withLate.verdict === "violated") return verdict;
   return downgradeToUnknown(

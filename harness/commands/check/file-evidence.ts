@@ -5,15 +5,16 @@ import {
   zookeeperPurpose,
 } from "../../../checkers/evidence/index.ts";
 import { textBytesOf } from "../../../checkers/histories/readers/index.ts";
-import type { Observation, Verdict } from "../../../checkers/index.ts";
+import type { NamedRecipe, Observation, Verdict } from "../../../checkers/index.ts";
 import { downgradeForExcerpt } from "../../../checkers/verdicts/uncertain.ts";
 import { InputError } from "../../../model/errors.ts";
-import type { Partiality } from "../../../model/index.ts";
+import type { Event, Partiality } from "../../../model/index.ts";
 import type { BuiltInWorkload } from "../../workloads/workload.ts";
-import { type CheckFlags, electionOptions, searchOptions } from "./flags.ts";
+import { type CheckFlags, electionOptions, readingOptions, searchOptions } from "./flags.ts";
 import type { HistoryFile } from "./history-file.ts";
-import { type InitialValue, parseInitial } from "./initial-value.ts";
+import { type InitialValue, parseValue } from "./initial-value.ts";
 import { countUnchecked, notChecked, unknownErrors } from "./not-checked.ts";
+import { type ReadingSummary, summaryOfReading } from "./reading.ts";
 import { type ResolvedType, isZookeeperType, resolveTypes } from "./resolve-type.ts";
 
 /* Gathers the evidence in a history file. Each type imports its code only when it is used. */
@@ -23,6 +24,8 @@ export interface FileEvidence {
   readonly warnings: readonly string[];
   /** Only for histories of one object. */
   readonly initial?: InitialValue | undefined;
+  /** Only for histories of an object or a recipe. */
+  readonly reading?: ReadingSummary | undefined;
   /** Only for partial histories. */
   readonly observations?: readonly Observation[];
 }
@@ -62,7 +65,7 @@ export async function gatherEvidence(input: HistoryFile, flags: CheckFlags): Pro
   const warnings = [...parts.flatMap((part) => part.warnings ?? []), ...uncheckedWarnings(input, parts)];
   if (clients?.requests !== undefined)
     warnings.push(...unknownErrors(file, history.calls.unknownErrorCounts));
-  return { evidence, warnings, initial: parts.at(-1)?.initial };
+  return { evidence, warnings, initial: parts.at(-1)?.initial, reading: parts.at(-1)?.reading };
 }
 
 function refuseObjectOptions({ kind, name }: ResolvedType, { initial, given }: CheckFlags): void {
@@ -70,11 +73,11 @@ function refuseObjectOptions({ kind, name }: ResolvedType, { initial, given }: C
   if (initial !== undefined && initial !== "unknown")
     throw new InputError(`--initial: ${name} has no initial value`, "leave --initial out");
   const unused = searchOptions.filter((option) => option !== "--time" || kind !== "recipe");
-  given.refuse(unused, `a history of the type ${name}`);
+  given.refuse(kind === "recipe" ? unused : [...unused, ...readingOptions], `a history of the type ${name}`);
 }
 
 /** What one type adds. */
-interface TypeEvidence extends Pick<FileEvidence, "initial"> {
+interface TypeEvidence extends Pick<FileEvidence, "initial" | "reading"> {
   readonly own: readonly OwnVerdicts[];
   readonly purposes: readonly Purpose[];
   /** What it says about ZooKeeper's part in the history. */
@@ -105,12 +108,27 @@ async function gatherType(type: ResolvedType, task: Task): Promise<TypeEvidence>
       const purposes = [zookeeperPurpose(wrongTypeAdvice)];
       return { own: [], purposes, clients: { history, requests: {} }, covers: checksRequest };
     }
-    case "recipe": {
-      const options = { isExcerpt: task.isExcerpt, timeMs: task.flags.time };
-      const verdicts = withCertainty(type.recipe.check(history.events, options), task);
-      return { own: [{ verdicts }], purposes: [anyOf(verdicts)], covers: (f) => type.recipe.covers(f) };
-    }
+    case "recipe":
+      return gatherRecipe(type.recipe, task);
   }
+}
+
+async function gatherRecipe(recipe: NamedRecipe, task: Task): Promise<TypeEvidence> {
+  const { checkRecorded } = await import("../../../checkers/histories/recipes/index.ts");
+  const { input, flags } = task;
+  const locate = input.loaded && { locate: (event: Event): string => input.loaded!.locate(event) };
+  const checked = checkRecorded(recipe, input.history.events, {
+    timeMs: flags.time,
+    reading: flags.reading,
+    ...locate,
+  });
+  const verdicts = withCertainty(checked.verdicts, task);
+  return {
+    own: [{ verdicts }],
+    purposes: [anyOf(verdicts)],
+    covers: (f) => recipe.covers(f),
+    reading: summaryOfReading(checked, flags.reading),
+  };
 }
 
 function anyOf(verdicts: readonly Verdict[]): Purpose {
@@ -127,9 +145,11 @@ async function gatherObject(name: string, { input, flags, isExcerpt }: Task): Pr
   // A file may declare its own type and initial value. `--as` overrides both, and `--initial` the value.
   const declared = flags.as === undefined ? history.declared?.initial : undefined;
   const isGiven = flags.initial !== undefined && flags.initial !== "unknown";
-  const initialValue = isGiven ? await parseInitial(flags.initial) : declared;
-  const { verdicts, initial, warnings = [] } = await checkObject(history, name, initialValue, flags);
-  return { own: [{ verdicts }], purposes: [anyOf(verdicts)], covers: () => true, initial, warnings };
+  const initialValue = isGiven ? await parseValue("--initial", flags.initial) : declared;
+  const checked = await checkObject(history, name, initialValue, flags);
+  const { verdicts, initial, warnings } = checked;
+  const reading = summaryOfReading(checked, flags.reading);
+  return { own: [{ verdicts }], purposes: [anyOf(verdicts)], covers: () => true, initial, reading, warnings };
 }
 
 /** With `--as zookeeper`, a larger file is not loaded only to confirm by search what its zxids show. */
@@ -175,7 +195,7 @@ async function gatherPartial(
   partial: Partiality,
   flags: CheckFlags,
 ): Promise<FileEvidence> {
-  flags.given.refuse([...searchOptions, "--initial"], "a capture or a partial history");
+  flags.given.refuse([...searchOptions, ...readingOptions, "--initial"], "a capture or a partial history");
   if (flags.as !== undefined && !isZookeeperType(flags.as))
     throw new InputError(
       `${file}:1: a partial history cannot be checked as ${flags.as}`,

@@ -1,5 +1,6 @@
 import type { FileHistory, Format, Outcome, Verdict, Observation } from "../../../checkers/index.ts";
 import type { InitialValue } from "./initial-value.ts";
+import type { ReadingSummary } from "./reading.ts";
 
 /** The outcome for one file. */
 export interface FileOutcome {
@@ -19,6 +20,7 @@ export interface FileOutcome {
   /** The type as which it was checked, if neither the file nor `--as` names one. */
   readonly assumedType?: string;
   readonly initial?: InitialValue;
+  readonly reading?: ReadingSummary;
   readonly warnings: readonly string[];
   readonly checks: readonly Verdict[];
   /** The checks of ZooKeeper that did not run, for lack of their evidence. */

@@ -1,3 +1,4 @@
+import type { StatedReading } from "../../../checkers/index.ts";
 import type { GivenOptions } from "../../io/terminal/given-options.ts";
 import type { KnownDefects } from "../../io/terminal/known-defects.ts";
 import type { Verbosity } from "../../io/terminal/summary.ts";
@@ -11,7 +12,8 @@ export interface CheckFlags extends Verbosity {
   readonly initial?: string | undefined;
   readonly time: number;
   readonly memory: number;
-  readonly independentKeys?: boolean;
+  /** What `--key`, `--owner`, `--value`, `--refusal` and `--independent-keys` state. */
+  readonly reading: StatedReading;
   readonly allKeys?: boolean;
   /** True if violations of objects get no explanation, which takes longer than finding them. */
   readonly isUnexplained?: boolean;
@@ -42,4 +44,13 @@ export function needsAllEvents({ election }: CheckFlags): boolean {
 export const electionOptions: readonly string[] = ["--election", "--guards"];
 
 /** The options that only the search for a linearization of an object uses. */
-export const searchOptions: readonly string[] = ["--time", "--memory", "--independent-keys", "--all-keys"];
+export const searchOptions: readonly string[] = ["--time", "--memory", "--all-keys"];
+
+/** The options that say what the values of an object or a recipe mean. */
+export const readingOptions: readonly string[] = [
+  "--key",
+  "--owner",
+  "--value",
+  "--refusal",
+  "--independent-keys",
+];

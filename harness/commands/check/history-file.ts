@@ -31,8 +31,10 @@ export async function openHistory(file: string, flags: CheckFlags): Promise<Hist
   const needsEvents = [flags.report, flags.initial, flags.logs].some((flag) => flag !== undefined);
   const header = needsEvents ? undefined : headerOfWholeHistory(file, format);
   const ownType = header && typeOf({ file, format: "zabcheck", ...header });
-  if (header === undefined || !isZookeeperType(flags.as ?? ownType))
-    return inMemory(await readTable(file, format));
+  if (header === undefined || !isZookeeperType(flags.as ?? ownType)) {
+    const { fieldsOfCallsBy } = await import("../../../checkers/histories/linearizability/readings/index.ts");
+    return inMemory(await readTable(file, format, fieldsOfCallsBy(flags.reading)));
+  }
 
   const { readZookeeperFile } = await import("../../../checkers/histories/zookeeper/index.ts");
   const { history, table, ...read } = readZookeeperFile(file);

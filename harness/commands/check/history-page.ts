@@ -12,6 +12,7 @@ import {
 } from "../../../results/index.ts";
 import type { CheckedInput, FileOutcome, ShownHistory } from "./file-outcome.ts";
 import { assumedTypeLine, initialLine } from "./initial-value.ts";
+import { readingLine } from "./reading.ts";
 
 /**
  * Maps an event's index to its line in the file. Undefined unless the lines increase from event to event. In
@@ -79,6 +80,7 @@ export function writeHistoryPage(path: string, input: CheckedInput, all: readonl
   const facts = [...input.warnings];
   if (error === undefined) facts.unshift(`${plural(events.length, "event")}, ${history.format}`);
   if (assumedType !== undefined) facts.push(assumedTypeLine(assumedType));
+  if (input.reading !== undefined) facts.push(readingLine(input.reading));
   if (initial !== undefined && format !== undefined) facts.push(initialLine(initial, format));
   if (withoutEvidence.length > 0)
     facts.push(`Not checked, for lack of evidence: ${withoutEvidence.join(", ")}`);

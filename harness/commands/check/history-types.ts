@@ -83,7 +83,7 @@ export const historyTypes: readonly HistoryType[] = [
   },
   {
     name: "mutex",
-    operations: "acquire; release; false means that it was not acquired; anybody may release it",
+    operations: "acquire; release, which anybody may do",
     example: events("acquire", "nil", "nil"),
   },
   {
@@ -104,7 +104,7 @@ export const historyTypes: readonly HistoryType[] = [
   },
   {
     name: "read-write-lock",
-    operations: "acquire-read, release-read, acquire-write, release-write; the value names the owner",
+    operations: "acquire-read, release-read, acquire-write, release-write; only readers share it",
     example: events("acquire-read", '"a"', '"a"'),
   },
   {
@@ -115,7 +115,7 @@ export const historyTypes: readonly HistoryType[] = [
   },
   {
     name: "lock",
-    operations: "acquire and release, also -read and -write; the value names the lock or its owner",
+    operations: "acquire and release, also -read and -write; a lost session releases it",
     example: events("acquire", "nil", "nil"),
   },
   {

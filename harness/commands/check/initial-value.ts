@@ -17,7 +17,7 @@ export interface InitialValue {
 }
 
 /** Parses a value in JSON, or `nil` in EDN. Throws InputError for anything else. */
-export async function parseInitial(text: string): Promise<Json> {
+export async function parseValue(option: string, text: string): Promise<Json> {
   try {
     return JSON.parse(text) as Json;
   } catch {
@@ -25,7 +25,7 @@ export async function parseInitial(text: string): Promise<Json> {
       return await readEdnValue(text);
     } catch (error) {
       const hint = "give a value such as 0, nil or '[1,2]'";
-      throw new InputError(`--initial ${text} is not a value in JSON or EDN`, hint, error);
+      throw new InputError(`${option} ${text} is not a value in JSON or EDN`, hint, error);
     }
   }
 }

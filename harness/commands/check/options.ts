@@ -16,6 +16,7 @@ import { addVerbosity } from "../../io/terminal/summary.ts";
 import { workloadNames } from "../../workloads/index.ts";
 import type { CheckFlags } from "./flags.ts";
 import { historyTypes } from "./history-types.ts";
+import { type ReadingFlags, addReadingOptions, statedIn } from "./reading.ts";
 
 const formats: readonly (Format | "auto" | "pcap")[] = [
   "auto",
@@ -34,6 +35,7 @@ export function defineCheck(command: Command): void {
     "histories or packet captures, may be compressed with gzip, or a run: its directory, or latest; - is the standard input",
   );
   addHistoryOptions(command);
+  addReadingOptions(command);
   addCaptureOptions(command);
   command
     .optionsGroup("Output:")
@@ -50,14 +52,20 @@ export function defineCheck(command: Command): void {
     );
   addVerbosity(command);
   addShortHelp(command, { common: commonFlags, short: () => shortHelp, full: () => `\n${help()}` });
-  command.action(async (files: readonly string[], flags: Omit<CheckFlags, "given">) => {
-    const { checkFiles } = await import("./check-command.ts");
-    const { endPipes } = await import("../../../checkers/histories/readers/index.ts");
-    const paths = files.map((file) => (file === "-" ? "/dev/stdin" : file));
-    // The summary repeats these words when it suggests the same command with more options.
-    const words = command.parent?.args ?? [];
-    await checkFiles(paths, { ...flags, given: new GivenOptions(command) }, words).finally(endPipes);
-  });
+  command.action(
+    async (files: readonly string[], flags: Omit<CheckFlags, "given" | "reading"> & ReadingFlags) => {
+      const { checkFiles } = await import("./check-command.ts");
+      const { endPipes } = await import("../../../checkers/histories/readers/index.ts");
+      const paths = files.map((file) => (file === "-" ? "/dev/stdin" : file));
+      // The summary repeats these words when it suggests the same command with more options.
+      const words = command.parent?.args ?? [];
+      await checkFiles(
+        paths,
+        { ...flags, given: new GivenOptions(command), reading: await statedIn(flags) },
+        words,
+      ).finally(endPipes);
+    },
+  );
 }
 
 function addHistoryOptions(command: Command): void {
@@ -84,10 +92,6 @@ function addHistoryOptions(command: Command): void {
       ),
     )
     .addOption(optionWithDefault("--memory <size>", "memory for the search", parseSizeBytes, "2g"))
-    .option(
-      "--independent-keys",
-      "each value is [key value], as with jepsen.independent (default: if the history shows it)",
-    )
     .option("--all-keys", "check every key, even after a violation");
 }
 

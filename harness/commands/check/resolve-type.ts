@@ -1,4 +1,4 @@
-import type { HistorySource, NamedCheck } from "../../../checkers/index.ts";
+import type { HistorySource, NamedRecipe } from "../../../checkers/index.ts";
 import { InputError } from "../../../model/errors.ts";
 import type { EventTable } from "../../../model/index.ts";
 import { operationNamed, sessionsProcess } from "../../../model/sequential/znodes/index.ts";
@@ -16,7 +16,7 @@ import { historyTypes } from "./history-types.ts";
 /** What a name in `--as` or in a header stands for. An object has a sequential specification. */
 export type ResolvedType = { readonly name: string } & (
   | { readonly kind: "object" | "zookeeper" }
-  | { readonly kind: "recipe"; readonly recipe: NamedCheck }
+  | { readonly kind: "recipe"; readonly recipe: NamedRecipe }
   | { readonly kind: "workload"; readonly workload: Workload }
 );
 

@@ -23,6 +23,7 @@ import { allVerdictLines, observationLines } from "../../io/terminal/verdicts.ts
 import type { FileOutcome } from "./file-outcome.ts";
 import type { CheckFlags } from "./flags.ts";
 import { assumedTypeLine, initialLine } from "./initial-value.ts";
+import { readingLine } from "./reading.ts";
 import { workloadOfHistory } from "./run-beside.ts";
 
 /** What `zabcheck check` prints at its end. `words` are its arguments, from "check" on. */
@@ -132,7 +133,7 @@ function freeReportName(): string {
 }
 
 function factLines(outcome: FileOutcome): readonly string[] {
-  const { file, read, format, operations, seconds, initial, assumedType } = outcome;
+  const { file, read, format, operations, seconds, initial, reading, assumedType } = outcome;
   const lines: string[] = [];
   if (read !== undefined) lines.push(`read ${shortPath(read)}`);
   // The user has named a history inside a run's directory, and may expect that the whole run is checked.
@@ -142,6 +143,7 @@ function factLines(outcome: FileOutcome): readonly string[] {
 
   lines.push(`${plural(operations, "operation")}, checked in ${seconds.toFixed(3)} s`);
   if (assumedType !== undefined) lines.push(assumedTypeLine(assumedType));
+  if (reading !== undefined) lines.push(readingLine(reading));
   if (initial !== undefined && format !== undefined) lines.push(initialLine(initial, format));
   return lines;
 }

@@ -213,7 +213,7 @@ test("as a versioned register, each znode may begin absent or empty, but not bot
   const readEmpty = (of: string) =>
     ["getData", { path: of }, { value: { data: "", stat: { version: 0 } } }] as const;
   const as = ["--as", "versioned-register"];
-  expect(await check(historyOf(create, readEmpty("/b")), ...as), stdout).toBe(0);
+  expect(await check(historyOf(create, readEmpty("/b"), readEmpty("/b")), ...as), stdout).toBe(0);
   expect(await check(historyOf(readEmpty("/a"), create), ...as)).toBe(1);
   expect(await check(historyOf(create, create), ...as)).toBe(1);
   expect(await check(historyOf(create), ...as, "--initial", '""')).toBe(1);

@@ -71,6 +71,8 @@ test("a small check loads only what it needs", async () => {
     { format: "zabcheck-history", version: 1 },
     { index: 0, time: 0, process: 0, type: "invoke", f: "read", value: null },
     { index: 1, time: 1, process: 0, type: "ok", f: "read", value: null },
+    { index: 2, time: 2, process: 1, type: "invoke", f: "read", value: null },
+    { index: 3, time: 3, process: 1, type: "ok", f: "read", value: null },
   ];
   writeFileSync(join(folder, "history.jsonl"), lines.map((line) => `${JSON.stringify(line)}\n`).join(""));
   const loaded = await loadedBy("check", "history.jsonl", "--as", "register");

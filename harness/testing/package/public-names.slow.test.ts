@@ -39,7 +39,7 @@ const publicNames: { readonly [entry: string]: { readonly values: string; readon
       linearizable readHistory readServerLog readZookeeperFile`,
     types: `Counterexample ExplorationOptions ExplorationResult FileHistory CauseEvidence Finding Incident
       LinearizabilityOptions
-      LinearizabilityVerdict Outcome TransactionLogOptions Verdict Violation ZookeeperOptions`,
+      LinearizabilityVerdict Outcome StatedReading TransactionLogOptions Verdict Violation ZookeeperOptions`,
   },
   clusters: {
     values: "EmbeddedCluster createDockerCluster readServerDisks",

@@ -6,7 +6,7 @@ import { type MutableObject, stepInPlace } from "../in-place.ts";
 import { type LastWrite, type Sum, withProjections } from "../projections.ts";
 import type { Call, SequentialSpecification } from "../specification.ts";
 import { canonicalJson } from "../../key-order.ts";
-import { refusal, refuseNoList, refuseNullElement, withNilAs, withoutRefused } from "./refusal.ts";
+import { refusal, refuseNoList, refuseNullElement, withNilAs } from "./refusal.ts";
 
 /*
  * Sequential specifications of collections. An unanswered call has the result undefined, which fits any
@@ -31,8 +31,9 @@ export function setOfValues(initial: Values = []): SequentialSpecification<Value
   return {
     name: "set",
     dataType: "set",
+    forms: { readsLists: true, tellsChanges: true },
     interpret: (recorded) => withNilAs(recorded, "read", []),
-    refuse: (call) => refusal(call, calls.set) ?? refuseNoList(call) ?? refuseAmbiguousFalse(call),
+    refuse: (call) => refusal(call, calls.set) ?? refuseNoList(call),
     initial: sorted(initial),
     key: (state) => JSON.stringify(state),
     step: withProjections(stepInPlace(mutableSet), lastChange),
@@ -85,14 +86,6 @@ export function contents<State>(put: string, valuesIn: (state: State) => Values)
     valueIn: (state, key) => valuesIn(state).filter((value) => identityOf(value) === key).length,
   };
   return [size, copies];
-}
-
-/** Jepsen's clients repeat the element in their response. */
-function refuseAmbiguousFalse({ f, argument, result }: Call): string | undefined {
-  const isAmbiguous = f !== "contains" && argument === false && result === false;
-  return isAmbiguous
-    ? `${f} false answers false, which may be the element or a refusal; answer nil`
-    : undefined;
 }
 
 function mutableSet(state: Values): MutableObject<Values> {
@@ -163,8 +156,7 @@ export function stack(initial: Values = []): SequentialSpecification<Values> {
   return {
     name: "stack",
     dataType: "stack",
-    // A push that answers false has added nothing, so it is left out of the history.
-    interpret: (recorded) => withoutRefused(recorded, "push"),
+    forms: {},
     refuse: (call) => refusal(call, calls.stack) ?? refuseNullElement(call, "push"),
     initial,
     key: (state) => JSON.stringify(state),
@@ -197,7 +189,7 @@ export function priorityQueue(initial: Values = []): SequentialSpecification<Val
   return {
     name: "priority-queue",
     dataType: "priority-queue",
-    interpret: (recorded) => withoutRefused(recorded, "insert"),
+    forms: {},
     refuse: (call) => refusal(call, calls.priorityQueue) ?? refuseNullElement(call, "insert"),
     initial: sorted(initial),
     key: (state) => JSON.stringify(state),

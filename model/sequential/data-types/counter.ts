@@ -7,6 +7,7 @@ import { refusal, withNilAs } from "./refusal.ts";
 export function counter(initial: number | string = 0): SequentialSpecification<number | string> {
   return {
     name: "counter",
+    forms: {},
     interpret: (recorded) => withNilAs(recorded, "read", 0),
     refuse: (call) => refusal(call, ["add", "read"]) ?? refuseNoNumber(call),
     initial,

@@ -44,6 +44,7 @@ const readOnlyTypes = ["range", "defragment"];
 export function etcd(): SequentialSpecification<EtcdState> {
   return {
     name: "etcd",
+    forms: { hasOwnKeys: true },
     initial: { revision: 1, compacted: -1, keys: {}, leases: [] },
     key: (state) =>
       JSON.stringify([state.revision, state.compacted, Object.entries(state.keys).sort(byKey), state.leases]),

@@ -12,18 +12,7 @@ export {
 export { type GroupCall, group } from "./group.ts";
 export { recipeLock } from "./recipe-lock.ts";
 export { counter } from "./counter.ts";
-export {
-  isRefusal,
-  type LockCall,
-  lockFunction,
-  lockFunctions,
-  mayNameLocks,
-  unclearValues,
-  withPlainRefusals,
-  parseLockCall,
-  valuesNameIn,
-  type ValuesName,
-} from "./lock-calls.ts";
+export { type LockCall, lockFunction, lockFunctions, parseLockCall } from "./lock-calls.ts";
 export { mutex, ownedMutex, semaphore } from "./locks.ts";
 export { keyValue } from "./key-value.ts";
 export { appendList, uniqueIds } from "./lists.ts";

@@ -26,6 +26,7 @@ export function keyValue(initial: Store = {}): SequentialSpecification<Store> {
   const beginsEmpty = Object.keys(initial).length === 0;
   return {
     name: "kv",
+    forms: { hasOwnKeys: true, takesEntries: true },
     refuse: (call) => refusal(call, ["get", "put", "append"]) ?? refuseMalformedEntry(call),
     interpret: requireUnambiguousKeys,
     initial,

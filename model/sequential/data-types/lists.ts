@@ -4,14 +4,15 @@ import { type LastWrite, withProjections } from "../projections.ts";
 import type { SequentialSpecification } from "../specification.ts";
 import { canonicalJson } from "../../key-order.ts";
 import { identityOf } from "./collections.ts";
-import { refusal, refuseNoList, withNilAs, withoutRefused } from "./refusal.ts";
+import { refusal, refuseNoList, withNilAs } from "./refusal.ts";
 
 /** A list that grows at its end: `append v`, `read` -> every element in order. */
 export function appendList(initial: readonly Json[] = []): SequentialSpecification<readonly Json[]> {
   return {
     name: "append-list",
     dataType: "append-list",
-    interpret: (recorded) => withNilAs(withoutRefused(recorded, "append"), "read", []),
+    forms: { readsLists: true },
+    interpret: (recorded) => withNilAs(recorded, "read", []),
     refuse: (call) => refusal(call, ["append", "read"]) ?? refuseNoList(call),
     initial,
     key: canonicalJson,
@@ -57,6 +58,7 @@ function mutableList(state: readonly Json[]): MutableObject<readonly Json[]> {
 export function uniqueIds(initial: readonly string[] = []): SequentialSpecification<readonly string[]> {
   return {
     name: "unique-ids",
+    forms: {},
     refuse: (call) => refusal(call, ["generate"]),
     initial,
     key: (state) => state.join(","),

@@ -1,47 +1,12 @@
 import { compareNumbers } from "../../history/long-integers.ts";
-import type { Json } from "../../json.ts";
 import { type Alternation, type Capacity, withProjections } from "../projections.ts";
-import type { Call, RecordedCall, SequentialSpecification } from "../specification.ts";
-import { canonicalJson } from "../../key-order.ts";
-import {
-  lockFunctions,
-  parseLockCall,
-  type LockCall,
-  unnamedLock,
-  valuesNameIn,
-  withPlainRefusals,
-} from "./lock-calls.ts";
+import type { Call, SequentialSpecification } from "../specification.ts";
+import { lockFunctions, parseLockCall, type LockCall, unnamedLock } from "./lock-calls.ts";
 
-/*
- * Sequential specifications of mutexes and semaphores. A check has two phases. First `interpretLockCalls`
- * looks at the whole history, and rewrites each call so that it names its lock and its owner. Then `step`
- * judges one call at a time. For example, if each of two processes calls `acquire "/lock"`:
- *
- *     as recorded           as `step` gets it
- *     p1 acquire "/lock"    acquire {lock: "/lock", permits: 1, owner: 1}
- *     p2 acquire "/lock"    acquire {lock: "/lock", permits: 1, owner: 2}
- *
- * A `LockCall` and a state name locks and owners by JSON texts.
- *
- * Two words are close. A call `isRefused` if the lock answered "no". A specification's `refuse` rejects a
- * call that is malformed.
- */
+/* Sequential specifications of mutexes and semaphores. A `LockCall` and a state name owners by JSON texts. */
 
-/** What all locks have in common: how their calls are read, separated and shown. */
-export const lockCalls: Required<
-  Pick<SequentialSpecification<unknown>, "interpret" | "partition" | "readOnly" | "describeCall">
-> = {
-  interpret: interpretLockCalls,
-  partition: ({ argument }) => {
-    const lock = (argument as { readonly lock?: Json } | null)?.lock;
-    return lock === undefined ? undefined : canonicalJson(lock);
-  },
-  readOnly: (call) => parseAlone(call)?.isRefused === true,
-  describeCall: describeLockCall,
-};
-
-function describeLockCall(call: Call): string {
-  const { lock, owner, permits } = parseAlone(call) ?? { lock: unnamedLock, owner: undefined, permits: 1 };
+export function describeLockCall(call: Call): string {
+  const { lock, owner, permits } = parseLockCall(call) ?? { lock: unnamedLock, owner: undefined, permits: 1 };
   const words = [call.f];
   if (lock !== unnamedLock) words.push(lock);
   if (permits !== 1) words.push(`(${permits} permits)`);
@@ -52,12 +17,13 @@ function describeLockCall(call: Call): string {
 
 /**
  * A mutex without owners, as in Knossos: `acquire` needs it free, `release` needs it held. A call that was
- * answered `false` did nothing.
+ * answered `false` did nothing (see `StatedReading`).
  */
 export function mutex(initial: boolean = false): SequentialSpecification<boolean> {
   return {
-    ...lockCalls,
     name: "mutex",
+    forms: { isLock: true },
+    describeCall: describeLockCall,
     refuse: (call) => refuseLockCall(call),
     initial,
     key: (held) => (held ? "held" : "free"),
@@ -112,13 +78,8 @@ export function semaphore(permits: number): SequentialSpecification<MutexState> 
   const mayAcquire: AcquireRule = ({ holders }, _owner, wanted) => holders.length + wanted <= permits;
   return {
     ...lockWithOwners("semaphore", [], mayAcquire, permitsOf(permits), permitsByOwner(permits)),
-    refuse: (call) => refuseLockCall(call) ?? refuseNumber(call),
+    forms: { isLock: true, hasOwners: true, hasPermits: true },
   };
-}
-
-function refuseNumber({ f, argument }: Call): string | undefined {
-  if (typeof argument !== "number") return undefined;
-  return `${f} ${argument} may mean permits or an owner: write {permits: ${argument}} or {owner: ${argument}}`;
 }
 
 function lockWithOwners(
@@ -128,8 +89,9 @@ function lockWithOwners(
   ...holds: readonly Capacity[]
 ): SequentialSpecification<MutexState> {
   return {
-    ...lockCalls,
     name,
+    forms: { isLock: true, hasOwners: true },
+    describeCall: describeLockCall,
     refuse: (call) => refuseLockCall(call),
     initial: { holders, fence: 0 },
     key: (state) => `${String(state.fence)} ${state.holders.join(" ")}`,
@@ -192,8 +154,8 @@ export function capacity(
   permits?: number,
 ): Capacity {
   const changeBy: Capacity["changeBy"] = (call) => {
-    const lock = parseAlone(call);
-    if (lock === undefined || lock.isRefused) return undefined;
+    const lock = parseLockCall(call);
+    if (lock === undefined) return undefined;
     return { pools: poolsOf(lock), by: (lock.action === "acquire" ? 1 : -1) * (permits ?? lock.permits) };
   };
   return { kind: "capacity", changeBy, conflictIn };
@@ -210,10 +172,7 @@ function permitsOf(permits: number, eachCall?: number): Capacity {
 const alternation: Alternation<boolean> = {
   kind: "alternation",
   isHeldIn: (held) => held,
-  actionOf(call) {
-    const lock = parseAlone(call);
-    return lock?.isRefused === false ? lock.action : undefined;
-  },
+  actionOf: (call) => parseLockCall(call)?.action,
 };
 
 const poolOfOwner = ({ owner = anybody }: LockCall): readonly string[] => (owner === anybody ? [] : [owner]);
@@ -234,23 +193,17 @@ function mayBeSameOwner(one: string, other: string): boolean {
   return one === other || one === anybody || other === anybody;
 }
 
-/** Parses a call without looking at the rest of the history. A plain value then names the owner. */
-function parseAlone(call: Call): LockCall | undefined {
-  return parseLockCall(call, "owner");
-}
-
 /**
  * Returns the states that can follow a call. `after` gives the state if the call succeeds, or undefined if it
- * cannot succeed. A refused call changes nothing, and neither does an unanswered call that cannot succeed.
+ * cannot succeed. An unanswered call that cannot succeed changes nothing.
  */
 export function stepOfLock<State>(
   state: State,
   call: Call,
   after: (lock: LockCall) => State | undefined,
 ): readonly State[] {
-  const lock = parseAlone(call);
+  const lock = parseLockCall(call);
   if (lock === undefined) return [];
-  if (lock.isRefused) return [state];
   const next = after(lock);
   if (next !== undefined) return [next];
   return call.result === undefined ? [state] : [];
@@ -261,100 +214,11 @@ export function refuseLockCall(
   call: Call,
   { mayShare = false }: { readonly mayShare?: boolean } = {},
 ): string | undefined {
-  const lock = parseAlone(call);
+  const lock = parseLockCall(call);
   if (lock !== undefined && !Number.isInteger(lock.permits))
     return `${call.f} needs a whole number of permits, not ${lock.permits}`;
   if (lock !== undefined && (mayShare || lock.mode !== "read")) return undefined;
 
   const known = mayShare ? lockFunctions : ["acquire", "release"];
   return `there is no operation ${JSON.stringify(call.f)}, only ${known.join(", ")}`;
-}
-
-// The rest of this file is the first phase: `interpretLockCalls`, and the two ways in which it infers owners.
-
-/** Infers the owner of a call that names none. Returns undefined if the owner may be anybody. */
-type OwnerInference = (call: RecordedCall, index: number) => string | undefined;
-
-/**
- * For a history in which no call names an owner: the process is the owner. What a process holds at an unanswered
- * call is an exception. Its client may continue as another process, and release the lock from there.
- */
-function ownersFromProcesses(
-  calls: readonly RecordedCall[],
-  parsed: readonly (LockCall | undefined)[],
-): OwnerInference {
-  /** For each process: how much it holds, and since which call. */
-  const stays = new Map<RecordedCall["process"], { held: number; since: number; hasCrashed: boolean }>();
-  for (const [index, { process, result }] of calls.entries()) {
-    const stay = stays.getOrInsertComputed(process, () => ({ held: 0, since: index, hasCrashed: false }));
-    const { action, isRefused = true, permits = 0 } = parsed[index] ?? {};
-    if (stay.held === 0 && !stay.hasCrashed) stay.since = index;
-    stay.hasCrashed ||= result === undefined;
-    if (!isRefused) stay.held = Math.max(0, stay.held + (action === "acquire" ? permits : -permits));
-  }
-  return ({ process }, index) => {
-    const { since, hasCrashed } = stays.get(process)!;
-    return hasCrashed && index >= since ? undefined : canonicalJson(process);
-  };
-}
-
-/**
- * For a history in which some calls name owners. A call gets the owner of the last call with the same value,
- * or else an owner that its process has named. A process may change its name. So a release prefers the name
- * that the process used before, and an acquire prefers the name that the process uses next.
- */
-function ownersFromOtherCalls(
-  calls: readonly RecordedCall[],
-  parsed: readonly (LockCall | undefined)[],
-): OwnerInference {
-  const byValue = new Map<Json, string>();
-  for (const [index, { argument }] of calls.entries()) {
-    const owner = parsed[index]?.owner;
-    if (owner !== undefined && typeof argument === "string") byValue.set(argument, owner);
-  }
-
-  const uses = calls.map(({ process }, index) => ({ process, owner: parsed[index]?.owner }));
-  const previous = latestOwners(uses);
-  const next = latestOwners(uses.toReversed()).toReversed();
-  return ({ argument }, index) => {
-    const preferred = parsed[index]?.action === "release" ? previous[index] : next[index];
-    return byValue.get(argument) ?? preferred ?? previous[index] ?? next[index];
-  };
-}
-
-/** For each call: the last owner that its process has named up to there. */
-function latestOwners(
-  uses: readonly (Pick<RecordedCall, "process"> & Pick<LockCall, "owner">)[],
-): readonly (string | undefined)[] {
-  const byProcess = new Map<string, string>();
-  return uses.map(({ process, owner }) => {
-    if (owner !== undefined) byProcess.set(String(process), owner);
-    return byProcess.get(String(process));
-  });
-}
-
-/**
- * Rewrites each argument as `{lock, permits, owner}`, so that a call can be read without the others. A token
- * in the argument is dropped: the client has chosen it, so it is no fencing token that the lock has issued.
- */
-function interpretLockCalls<Recorded extends RecordedCall>(
-  recorded: readonly Recorded[],
-): readonly Recorded[] {
-  const calls = withPlainRefusals(recorded);
-  const valuesName = valuesNameIn(calls);
-  const parsed = calls.map((call) => parseLockCall(call, valuesName));
-  const namesOwners = parsed.some((call) => call?.owner !== undefined);
-  const ownerOf = namesOwners ? ownersFromOtherCalls(calls, parsed) : ownersFromProcesses(calls, parsed);
-  const namesLocks = parsed.some((call) => call !== undefined && call.lock !== unnamedLock);
-  return calls.map((call, index) => {
-    const lock = parsed[index];
-    if (lock === undefined) return call;
-    const owner = lock.owner ?? ownerOf(call, index);
-    const argument: { [field: string]: Json } = {};
-    // Without this field, `partition` keeps all calls together.
-    if (namesLocks) argument["lock"] = JSON.parse(lock.lock) as Json;
-    argument["permits"] = lock.permits;
-    if (owner !== undefined) argument["owner"] = JSON.parse(owner) as Json;
-    return { ...call, argument };
-  });
 }

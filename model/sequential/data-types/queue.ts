@@ -3,7 +3,7 @@ import { type MutableObject, stepInPlace } from "../in-place.ts";
 import { withProjections } from "../projections.ts";
 import type { Call, RecordedCall, SequentialSpecification } from "../specification.ts";
 import { contents, mayReturn } from "./collections.ts";
-import { refusal, refuseNullElement, withNilAs, withoutRefused } from "./refusal.ts";
+import { refusal, refuseNullElement, withNilAs } from "./refusal.ts";
 
 /*
  * A *drain* dequeues until the queue is empty. It is not atomic, so it is checked as several dequeues:
@@ -44,8 +44,8 @@ export function fifoQueue(initial: readonly Json[] = []): SequentialSpecificatio
     name: "queue",
     dataType: "queue",
     begins: initial,
-    interpret: (recorded) =>
-      expandDrains(withNilAs(withoutRefused(recorded, "enqueue"), "drain", []), initial.length),
+    forms: {},
+    interpret: (recorded) => expandDrains(withNilAs(recorded, "drain", []), initial.length),
     refuse: (call) =>
       refusal(call, ["enqueue", "dequeue", "drain"]) ??
       refuseNullElement(call, "enqueue") ??

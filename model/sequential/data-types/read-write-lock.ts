@@ -1,7 +1,7 @@
 import { type Capacity, withProjections } from "../projections.ts";
 import type { SequentialSpecification } from "../specification.ts";
 import type { LockCall } from "./lock-calls.ts";
-import { anybody, capacity, lockCalls, refuseLockCall, stepOfLock, withoutHolder } from "./locks.ts";
+import { anybody, capacity, describeLockCall, refuseLockCall, stepOfLock, withoutHolder } from "./locks.ts";
 
 /** Who holds a read/write lock: owners as JSON texts. */
 export interface ReadWriteState {
@@ -18,8 +18,9 @@ export function readWriteLock(
   initial: ReadWriteState = { readers: [], writer: undefined },
 ): SequentialSpecification<ReadWriteState> {
   return {
-    ...lockCalls,
     name: "read-write-lock",
+    forms: { isLock: true, hasOwners: true },
+    describeCall: describeLockCall,
     refuse: (call) => refuseLockCall(call, { mayShare: true }),
     initial,
     key: ({ readers, writer }) => `${writer ?? ""}|${readers.join(",")}`,

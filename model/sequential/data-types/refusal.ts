@@ -1,11 +1,7 @@
 import type { Json } from "../../json.ts";
 import type { Call, RecordedCall } from "../specification.ts";
 
-/*
- * Two parties can refuse a call. A specification's `refuse` rejects a malformed call: `refusal` and
- * its relatives return the reason, or undefined for a valid call. And the tested container can refuse an
- * element: `withoutRefused` drops such calls.
- */
+/* A specification's `refuse` rejects a malformed call. These return the reason, or undefined for a valid call. */
 
 /** Refuses a call whose name is not one of these, or whose argument or response has the wrong form. */
 export function refusal(call: Call, names: readonly string[]): string | undefined {
@@ -36,20 +32,6 @@ export function refuseNoList(call: Call): string | undefined {
 export function refuseNullElement({ f, argument }: Call, insertion: string): string | undefined {
   if (f !== insertion || argument !== null) return undefined;
   return `${insertion} needs a value other than null, because the response null means "empty"`;
-}
-
-/**
- * The calls, minus each insertion that was answered `false` because the container was full. Such a call says
- * no more than a failed one. `insertion` is the name of the container's operation, such as "enqueue".
- */
-export function withoutRefused<Recorded extends RecordedCall>(
-  calls: readonly Recorded[],
-  insertion: string,
-): readonly Recorded[] {
-  // A response may repeat its argument. So `enqueue false` -> false does not show a refusal.
-  const isRefused = ({ f, argument, result }: Recorded): boolean =>
-    f === insertion && result === false && argument !== false;
-  return calls.some(isRefused) ? calls.filter((call) => !isRefused(call)) : calls;
 }
 
 /**

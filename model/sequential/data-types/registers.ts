@@ -22,6 +22,7 @@ export function casRegister(initial: Json = null): SequentialSpecification<Json>
   return {
     name: "cas-register",
     dataType: "cas-register",
+    forms: {},
     refuse: (call) => refusal(call, ["read", "write", "cas"]),
     initial,
     key: textOf,

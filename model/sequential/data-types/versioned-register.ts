@@ -24,6 +24,7 @@ export function versionedRegister(
 ): SequentialSpecification<VersionedState> {
   return {
     name: "versioned-register",
+    forms: { hasOwnKeys: true },
     refuse: (call) => refusal(call, operations) ?? refuseRequest(call),
     initial,
     key: (state) => (state === "absent" ? "" : `${state.version} ${JSON.stringify(state.data)}`),

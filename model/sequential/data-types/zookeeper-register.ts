@@ -67,6 +67,7 @@ export function zookeeperRegister(initial: Json = null): SequentialSpecification
 
   return {
     name: "zookeeper-register",
+    forms: {},
     initial: { value: initial, explained: [] },
     refuse: (call) => plain.refuse?.(call),
     interpret(calls) {
@@ -136,7 +137,8 @@ function placeCalls<Recorded extends RecordedCall>(
   const placed: Recorded[] = [];
   for (const call of calls) {
     // A cas that did not match may have compared a stale value, so it says nothing.
-    const isInformative = call.f === "read" ? call.result !== undefined : call.result !== false;
+    const isInformative =
+      call.f === "read" ? call.result !== undefined : call.f !== "cas" || call.result !== false;
     if (!isInformative) continue;
     if (!processes.has(call.process)) processes.set(call.process, { process: processes.size, reads: [] });
     const { process, reads } = processes.get(call.process)!;

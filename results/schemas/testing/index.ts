@@ -140,6 +140,21 @@ const checkOutput: z.ZodType = z.object({
           })
           .optional()
           .describe("the object's initial value"),
+        reading: z
+          .object({
+            key: z.string(),
+            owner: z.string().optional(),
+            value: z.string().optional(),
+            refusals: z.array(z.unknown()).optional(),
+            assumed: z
+              .array(z.enum(["key", "owner", "value", "refusals"]))
+              .describe("the parts that no option has stated"),
+            others: z.int().describe("how many other readings were checked"),
+          })
+          .optional()
+          .describe(
+            "what its values were taken to mean, in the words of --key, --owner, --value and --refusal",
+          ),
         assumedType: z.string().optional().describe("its type, if neither the file nor --as names one"),
         seconds: z.number().nonnegative().describe("time until the verdict, without reading the file"),
         windowSeconds: z

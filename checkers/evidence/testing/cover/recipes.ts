@@ -75,7 +75,7 @@ export const recipeCases: CoverCases = {
   linearizable: history(
     (events) => linearizable(events, casRegister()),
     call("write", 1),
-    answered(call("read", null, 1)),
+    answered(call("read", null, 1, { process: "client-1" })),
   ),
   "cas-by-search": history(
     (events) => checkCasBySearch(events, "0"),

@@ -4,6 +4,7 @@ import { HistoryBuilder, counter, mutex, specificationNamed } from "../../../../
 import { sized } from "../../../../model/testing/index.ts";
 import { histories } from "../../recipes/testing/histories.ts";
 import { linearizable } from "../linearizable.ts";
+import { operationsAsRead } from "../testing/as-read.ts";
 import { operationsOf } from "../operations.ts";
 import { confirmImpossible } from "../verify.ts";
 import { findContradiction } from "./index.ts";
@@ -85,7 +86,7 @@ test.each([
   await fc.assert(
     fc.property(histories(moves, 7), (events) => {
       const specification = specificationNamed(name, name === "semaphore" ? 2 : undefined);
-      const operations = specification.interpret?.(operationsOf(events)) ?? operationsOf(events);
+      const operations = operationsAsRead(events, specification);
       if (findContradiction(specification, operations) === undefined) return;
       found++;
       expect(confirmImpossible(operations, specification, Infinity)).toBe("impossible");
@@ -167,9 +168,7 @@ test.each([
     for (const owner of renewing)
       for (const f of ["release", "acquire"]) history.invoke(owner, f, { owner }).ok(owner);
     const semaphore = specificationNamed("semaphore", 2);
-    expect(findContradiction(semaphore, semaphore.interpret(operationsOf(history.events)))?.count).toEqual(
-      count,
-    );
+    expect(findContradiction(semaphore, operationsAsRead(history.events, semaphore))?.count).toEqual(count);
   },
 );
 
@@ -178,5 +177,5 @@ test("a release by another owner does not free a mutex with owners", () => {
   for (const [owner, f] of ["acquire", "release", "acquire"].entries())
     history.invoke(owner, f, { owner }).ok(owner);
   const owned = specificationNamed("owner-aware-mutex");
-  expect(findContradiction(owned, owned.interpret(operationsOf(history.events)))?.involved).toEqual([0, 2]);
+  expect(findContradiction(owned, operationsAsRead(history.events, owned))?.involved).toEqual([0, 2]);
 });

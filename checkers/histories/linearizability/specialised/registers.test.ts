@@ -18,5 +18,5 @@ test("accepts a read of false after a write whose completion repeats the value f
   // A value is written twice, so the algorithm for distinct values does not apply.
   for (const value of [false, true, false]) history.invoke(0, "write", value).ok(0, value);
   history.invoke(0, "read").ok(0, false);
-  expect(linearizable(history.events, register()).verdict).toBe("holds");
+  expect(linearizable(history.events, register(), { reading: { refusals: [] } }).verdict).toBe("holds");
 });

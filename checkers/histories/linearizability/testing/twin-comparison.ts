@@ -124,7 +124,10 @@ async function compare(
   const covered: TwinComparison = { violated: 0, decided: {} };
   const agrees = fc.property(fc.constantFrom(...types), draws, (type, draw) => {
     const [events, specification] = generate(type, draw);
-    const { verdict, objects } = linearizable(events, specification, { algorithm });
+    const { verdict, objects } = linearizable(events, specification, {
+      algorithm,
+      reading: { refusals: [] },
+    });
     const expected = expectedOf(operationsOf(events), specification);
     if (verdict !== expected) throw new Error(`${verdict} instead of ${expected}: ${JSON.stringify(events)}`);
     if (verdict === "violated") covered.violated++;

@@ -9,21 +9,21 @@ import {
 
 test.each<[readonly CallsRow[], unknown]>([
   [
-    [read(null)],
+    [read(null), read(null)],
     [
-      "cas-register: 1 operation can be linearized; the order was found (distinct-values register) and verified",
+      "cas-register: 2 operations can be linearized; the order was found (distinct-values register) and verified",
     ],
   ],
   [
-    [readKey("a", null)],
+    [readKey("a", null), readKey("a", null)],
     [
-      "cas-register: 1 operation on 1 independent key can be linearized; the order was found (distinct-values register) and verified",
+      "cas-register: 2 operations on 1 independent key can be linearized; the order was found (distinct-values register) and verified",
     ],
   ],
   [
-    [readKey("a", null), readKey("b", null)],
+    [readKey("a", null), readKey("a", null), readKey("b", null)],
     [
-      "cas-register: 2 operations on 2 independent keys can be linearized; the order was found (distinct-values register) and verified",
+      "cas-register: 3 operations on 2 independent keys can be linearized; the order was found (distinct-values register) and verified",
     ],
   ],
   [
