@@ -1,0 +1,37 @@
+import { expect, test } from "vitest";
+import { sized, testSeed } from "../../../model/testing/index.ts";
+import { answerOf, drawTrial, expectedOf } from "./testing/simulated/comparison.ts";
+import { Tally } from "./testing/simulated/tally.ts";
+import { simulatedTypes } from "./testing/simulated/types.ts";
+
+const trials = sized(200, 20_000);
+
+test.each(simulatedTypes)(
+  "a simulated $name gets its true verdict, however its history is spelled",
+  (type) => {
+    const inferred = new Tally();
+    const stated = new Tally();
+    const ambiguous = new Tally();
+    for (let number = 0; number < trials; number++) {
+      const trial = drawTrial(type, `${testSeed}/${number}`);
+      const expected = expectedOf(trial);
+      if (trial.breakage === undefined) expect(expected, "the search accepts a correct system").toBe("holds");
+      // A correct set that acknowledges each add with true writes what a broken one writes that says whether it has
+      // changed. No checker can decide those, so they count apart, and only must get no wrong verdict.
+      const isAmbiguous = type.name === "set" && trial.spelling.choices["acknowledgement"] === "true";
+      (isAmbiguous ? ambiguous : inferred).add(trial, expected, answerOf(trial, {}));
+      stated.add(trial, expected, answerOf(trial, trial.spelling.reading));
+    }
+    console.log(
+      `${type.name}, seed ${testSeed}: ${String(inferred)}; with the reading stated: ${String(stated)}`,
+    );
+
+    if (ambiguous.correct.all > 0) console.log(`${type.name}, acknowledged with true: ${String(ambiguous)}`);
+    expect.soft(ambiguous.shortestWrong, "a wrong verdict, ambiguous").toBeUndefined();
+    for (const [label, tally] of Object.entries({ inferred, stated })) {
+      expect.soft(tally.shortestWrong, `a wrong verdict, ${label}`).toBeUndefined();
+      expect.soft(tally.correct.undecided, `undecided, ${label}`).toBeLessThanOrEqual(tally.correct.all / 20);
+      expect.soft(tally.caught, `caught, ${label}`).toEqual(new Set(type.breakages));
+    }
+  },
+);
