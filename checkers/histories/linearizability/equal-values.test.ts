@@ -93,5 +93,7 @@ test("kv takes a number for a key, but not beside the same digits as text", () =
 });
 
 test("kv refuses a response for another key", () => {
-  expect(() => verdictOf("kv", [["get", { key: "a" }, { key: "b", value: "" }]])).X;
+  expect(() => verdictOf("kv", [["get", { key: "a" }, { key: "b", value: "" }]])).toThrow(
+    'its response has "b"',
+  );
 });

@@ -120,7 +120,7 @@ function missingKeyError(history: PairedHistory, position: number, { key }: Read
 }
 
 function readLocks(history: PairedHistory, reading: Reading): ReadHistory {
-  const named = new Array<NamedRequest | undefined>(history.events.length);
+  const named = Array.from<NamedRequest | undefined>({ length: history.events.length });
   for (const each of nameRequests(history, reading)) named[each.request.position] = each;
   const drafts = new Map<string | number, Draft>();
   for (const position of history.allInvocations()) {

@@ -5,7 +5,7 @@ import { JepsenMapsReader } from "../../../readers/jepsen-maps.ts";
 import { checkAs } from "../../../recipes/testing/recorded.ts";
 import { linearizable } from "../../linearizable.ts";
 import { fieldsOfCallsBy } from "../../readings/index.ts";
-import { type Numbering, type Spelling, type StatedReading, drawNumbering, spell } from "./spelling.ts";
+import { type Numbering, type Spelling, type TrueReading, drawNumbering, spell } from "./spelling.ts";
 import type { TrueHistory } from "./truth.ts";
 import type { SimulatedType } from "./types.ts";
 
@@ -38,14 +38,14 @@ export function expectedOf({ type, history, spelling }: Trial): "holds" | "viola
   return type.isLegal({ ...history, calls }) ? "holds" : "violated";
 }
 
-export function eventsOf({ history, spelling, numbering }: Trial): readonly Event[] {
+function eventsOf({ history, spelling, numbering }: Trial): readonly Event[] {
   return spell(history, spelling, numbering);
 }
 
 const recipes = new Set(["lock", "recipe-queue", "ids"]);
 
 /** What the checker says of the events. */
-export function answerOf(trial: Trial, reading: StatedReading): Answer {
+export function answerOf(trial: Trial, reading: TrueReading): Answer {
   const { name } = trial.type;
   const text = eventsOf(trial)
     .map((event) => `${JSON.stringify(event)}\n`)

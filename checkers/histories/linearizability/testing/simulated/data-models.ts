@@ -1,9 +1,9 @@
 import type { Json } from "../../../../../model/index.ts";
-import type { Model } from "./truth.ts";
+import type { TrueModel } from "./truth.ts";
 
 type List = readonly Json[];
 
-export const register: Model<Json> = {
+export const register: TrueModel<Json> = {
   initial: null,
   apply(state, { f, argument }) {
     if (f === "read") return { state, result: state };
@@ -20,7 +20,7 @@ export interface Versions {
 }
 
 /** Writes see the newest version. A read sees any that is not older than what its process has seen. */
-export const zookeeperRegister: Model<Versions> = {
+export const zookeeperRegister: TrueModel<Versions> = {
   initial: { values: [null], seen: {} },
   apply(state, call) {
     const { values, seen } = state;
@@ -40,7 +40,7 @@ export const zookeeperRegister: Model<Versions> = {
   },
 };
 
-export const text: Model<string> = {
+export const text: TrueModel<string> = {
   initial: "",
   apply(state, { f, argument }) {
     if (f === "get") return { state, result: state };
@@ -48,7 +48,7 @@ export const text: Model<string> = {
   },
 };
 
-export const counter: Model<number> = {
+export const counter: TrueModel<number> = {
   initial: 0,
   apply: (state, { f, argument }) =>
     f === "read" ? { state, result: state } : { state: state + (argument as number) },
@@ -62,7 +62,7 @@ function sorted(values: List): List {
 }
 
 /** `add` and `remove` answer whether they have changed it. */
-export const set: Model<List> = {
+export const set: TrueModel<List> = {
   initial: [],
   apply(state, { f, argument }) {
     const isPresent = state.includes(argument);
@@ -74,7 +74,7 @@ export const set: Model<List> = {
 };
 
 /** A list that is taken from at its front. The types differ in where they insert. */
-function list(insert: (state: List, element: Json) => List): Model<List> {
+function list(insert: (state: List, element: Json) => List): TrueModel<List> {
   return {
     initial: [],
     apply(state, { f, argument }) {
@@ -85,11 +85,11 @@ function list(insert: (state: List, element: Json) => List): Model<List> {
   };
 }
 
-export const queue: Model<List> = list((state, element) => [...state, element]);
-export const stack: Model<List> = list((state, element) => [element, ...state]);
-export const priorityQueue: Model<List> = list((state, element) => sorted([...state, element]));
+export const queue: TrueModel<List> = list((state, element) => [...state, element]);
+export const stack: TrueModel<List> = list((state, element) => [element, ...state]);
+export const priorityQueue: TrueModel<List> = list((state, element) => sorted([...state, element]));
 
-export const ids: Model<List> = {
+export const ids: TrueModel<List> = {
   initial: [],
   apply(state, { result }) {
     if (result === undefined) return { state };

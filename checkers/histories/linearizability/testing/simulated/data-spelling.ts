@@ -1,5 +1,5 @@
 import type { Json, Random } from "../../../../../model/index.ts";
-import { type Spelling, type StatedReading, type Written, nodeOf } from "./spelling.ts";
+import { type Spelling, type TrueReading, type Written, nodeOf } from "./spelling.ts";
 import { type Setup, type TrueCall, type TrueHistory, queries } from "./truth.ts";
 
 /** The words that tools use for one type. */
@@ -107,7 +107,7 @@ function written(choices: Choices, call: TrueCall, plain: Json): Written {
   return { value: choices.key === "pair" ? [name, value] : value, beside: fieldsAt("beside") };
 }
 
-function readingOf(choices: Choices, { mayAnswerChanged = false }: Vocabulary): StatedReading {
+function readingOf(choices: Choices, { mayAnswerChanged = false }: Vocabulary): TrueReading {
   const { key, keyField, valueField, acknowledgement, refusal } = choices;
   const stated = new Set<Json>(refusal === "fail" ? [] : [refusals[refusal]]);
   // This is how to state that a set's `true` only acknowledges.

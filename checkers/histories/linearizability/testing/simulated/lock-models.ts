@@ -1,4 +1,4 @@
-import type { Call, Model } from "./truth.ts";
+import type { ModelCall, TrueModel } from "./truth.ts";
 
 export interface Hold {
   readonly owner: number;
@@ -9,11 +9,11 @@ export interface Hold {
 
 export type Holds = readonly Hold[];
 
-export function holdOf({ f, owner, start }: Call): Hold {
+export function holdOf({ f, owner, start }: ModelCall): Hold {
   return { owner: owner!, isShared: f.endsWith("-read"), start };
 }
 
-export function isAcquire({ f }: Pick<Call, "f">): boolean {
+export function isAcquire({ f }: Pick<ModelCall, "f">): boolean {
   return f.startsWith("acquire");
 }
 
@@ -24,7 +24,7 @@ function isSame(one: Hold, other: Hold): boolean {
 function lock(
   admits: (holds: Holds, wanted: Hold) => boolean,
   releases: (held: Hold, released: Hold) => boolean = isSame,
-): Model<Holds> {
+): TrueModel<Holds> {
   return {
     initial: [],
     apply(holds, call) {
@@ -36,16 +36,16 @@ function lock(
   };
 }
 
-export const mutex: Model<Holds> = lock(
+export const mutex: TrueModel<Holds> = lock(
   (holds) => holds.length === 0,
   () => true,
 );
 
-export const reentrantMutex: Model<Holds> = lock((holds, wanted) =>
+export const reentrantMutex: TrueModel<Holds> = lock((holds, wanted) =>
   holds.every((held) => held.owner === wanted.owner),
 );
 
-export const readWriteLock: Model<Holds> = lock((holds, wanted) =>
+export const readWriteLock: TrueModel<Holds> = lock((holds, wanted) =>
   holds.every((held) => held.isShared && wanted.isShared),
 );
 
@@ -54,7 +54,7 @@ export const readWriteLock: Model<Holds> = lock((holds, wanted) =>
  * So `acquire` (timeout), `release` (ok) beside another's hold shows no overlap: a correct lock that has dropped the
  * acquire writes the same events as a broken one that has granted it.
  */
-export const recipeLock: Model<Holds> = {
+export const recipeLock: TrueModel<Holds> = {
   initial: [],
   apply(holds, call) {
     if (isAcquire(call)) return readWriteLock.apply(holds, call);
@@ -64,6 +64,6 @@ export const recipeLock: Model<Holds> = {
   },
 };
 
-export function semaphore(permits: number): Model<Holds> {
+export function semaphore(permits: number): TrueModel<Holds> {
   return lock((holds) => holds.length < permits);
 }

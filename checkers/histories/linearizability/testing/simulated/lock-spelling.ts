@@ -1,6 +1,6 @@
 import type { Json, Random } from "../../../../../model/index.ts";
 import { isAcquire } from "./lock-models.ts";
-import { type Fields, type Spelling, type StatedReading, type Written, nodeOf } from "./spelling.ts";
+import { type Fields, type Spelling, type TrueReading, type Written, nodeOf } from "./spelling.ts";
 import type { TrueCall, TrueHistory } from "./truth.ts";
 
 interface Choices {
@@ -183,7 +183,7 @@ function written(choices: Choices, call: TrueCall, value: Json): Written {
   };
 }
 
-function readingOf({ key, keyField, owner, ownerField, refusal }: Choices): StatedReading {
+function readingOf({ key, keyField, owner, ownerField, refusal }: Choices): TrueReading {
   const field = `:${ownerField}` as const;
   // If only the process names the owner, that is the client, which may have had several processes.
   const owners = {

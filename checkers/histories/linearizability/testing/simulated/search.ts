@@ -1,14 +1,14 @@
 import { isDeepStrictEqual } from "node:util";
-import type { Model, TrueCall } from "./truth.ts";
+import type { TrueModel, TrueCall } from "./truth.ts";
 
 /** Whether the calls of each object have a legal order that respects real time. It tries every order. */
-export function isLegal<State>(model: Model<State>, calls: readonly TrueCall[]): boolean {
+export function isLegal<State>(model: TrueModel<State>, calls: readonly TrueCall[]): boolean {
   const possible = calls.filter((call) => !call.isRefused);
   const objects = Map.groupBy(possible, (call) => call.object);
   return objects.values().every((ofObject) => hasOrder(model, ofObject));
 }
 
-function hasOrder<State>(model: Model<State>, calls: readonly TrueCall[]): boolean {
+function hasOrder<State>(model: TrueModel<State>, calls: readonly TrueCall[]): boolean {
   const visited = new Set<string>();
 
   function canFinish(state: State, remaining: readonly TrueCall[]): boolean {

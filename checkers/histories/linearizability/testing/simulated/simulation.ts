@@ -1,8 +1,8 @@
 import type { Json, Random } from "../../../../../model/index.ts";
-import type { Call, Effect, Model, Request, Setup, TrueCall, TrueHistory } from "./truth.ts";
+import type { ModelCall, Effect, TrueModel, Request, Setup, TrueCall, TrueHistory } from "./truth.ts";
 
 /** Chooses what the clients ask. */
-export interface Workload {
+export interface ClientWorkload {
   next(client: number): Request;
   /** Tells it what a client has learned. */
   ended?(call: TrueCall): void;
@@ -10,8 +10,8 @@ export interface Workload {
 
 /** What a server knows when it executes a call. */
 export interface Situation<State> {
-  readonly model: Model<State>;
-  readonly call: Call;
+  readonly model: TrueModel<State>;
+  readonly call: ModelCall;
   readonly state: State;
   /** The object's states so far, oldest first. */
   readonly past: readonly State[];
@@ -26,8 +26,8 @@ export interface Execution<State> extends Effect<State> {
 export type Breakage<State> = (situation: Situation<State>) => Execution<State> | undefined;
 
 export interface System<State> {
-  model(setup: Setup): Model<State>;
-  workload(setup: Setup, random: Random): Workload;
+  model(setup: Setup): TrueModel<State>;
+  workload(setup: Setup, random: Random): ClientWorkload;
   /** Chooses a result where the model allows several. */
   choose?(situation: Situation<State>): Json | undefined;
   readonly breakages: Readonly<Record<string, Breakage<State>>>;
@@ -103,7 +103,7 @@ function startServer<State>(
   breakage: Breakage<State> | undefined,
   setup: Setup,
   random: Random,
-): (call: Call) => NonNullable<Sent["response"]> {
+): (call: ModelCall) => NonNullable<Sent["response"]> {
   const model = system.model(setup);
   const objects = Array.from({ length: setup.objects }, () => [model.initial]);
   const overloadRate = random.pick([0, 0.05, 0.15]);

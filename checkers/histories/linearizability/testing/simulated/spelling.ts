@@ -2,7 +2,7 @@ import { type Event, HistoryBuilder, type Json, type Random } from "../../../../
 import type { LinearizabilityOptions } from "../../linearizable.ts";
 import type { TrueCall, TrueHistory } from "./truth.ts";
 
-export type StatedReading = NonNullable<LinearizabilityOptions["reading"]>;
+export type TrueReading = NonNullable<LinearizabilityOptions["reading"]>;
 export type Fields = Readonly<Record<string, Json>>;
 
 /** An event's value, and the fields beside it. */
@@ -16,7 +16,7 @@ export interface Spelling {
   /** What was drawn, for the message of a failure. */
   readonly choices: object;
   /** What a user who knows the tool would state. */
-  readonly reading: StatedReading;
+  readonly reading: TrueReading;
   invocation(call: TrueCall): Written;
   /** Undefined if the tool writes the type `fail`. */
   response(call: TrueCall): Written | undefined;

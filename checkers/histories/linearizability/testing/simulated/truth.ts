@@ -10,7 +10,7 @@ export interface Request {
 }
 
 /** A request as a model sees it. */
-export interface Call extends Request {
+export interface ModelCall extends Request {
   /** A client's life between two restarts, numbered in the order in which they begin. */
   readonly process: number;
   /** Absent if the call has none, or if nobody has seen it. */
@@ -20,7 +20,7 @@ export interface Call extends Request {
 }
 
 /** A call as it really went. `start` and `end` are ticks of one clock, and no two are equal. */
-export interface TrueCall extends Call {
+export interface TrueCall extends ModelCall {
   readonly client: number;
   /** How often the client had restarted before. */
   readonly restarts: number;
@@ -53,10 +53,10 @@ export interface Effect<State> {
 }
 
 /** One object, used by one call at a time. */
-export interface Model<State> {
+export interface TrueModel<State> {
   readonly initial: State;
   /** Undefined if the call is impossible. Where several results are possible, it follows the call's own. */
-  apply(state: State, call: Call): Effect<State> | undefined;
+  apply(state: State, call: ModelCall): Effect<State> | undefined;
 }
 
 /** The calls that answer with data. All others are only acknowledged or refused. */

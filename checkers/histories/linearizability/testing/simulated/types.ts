@@ -7,7 +7,7 @@ import { drawLockSpelling } from "./lock-spelling.ts";
 import { isLegal } from "./search.ts";
 import { type System, simulate } from "./simulation.ts";
 import type { Spelling } from "./spelling.ts";
-import type { Model, Setup, TrueHistory } from "./truth.ts";
+import type { TrueModel, Setup, TrueHistory } from "./truth.ts";
 import { type LockHabits, dataWorkload, lockWorkload } from "./workloads.ts";
 import { type Znode, drawZnodeSpelling, znode, znodeWorkload } from "./znodes.ts";
 
@@ -52,7 +52,7 @@ function drawSetup(values: Values, random: Random): Setup {
 }
 
 interface DataType<State> extends Pick<System<State>, "breakages" | "choose">, Partial<Vocabulary> {
-  readonly model: Model<State>;
+  readonly model: TrueModel<State>;
   readonly calls: Readonly<Record<string, number>>;
   readonly values?: Values;
 }

@@ -1,6 +1,6 @@
 import type { Json, Random } from "../../../../../model/index.ts";
 import { isAcquire } from "./lock-models.ts";
-import type { Workload } from "./simulation.ts";
+import type { ClientWorkload } from "./simulation.ts";
 import { type Request, type Setup, queries } from "./truth.ts";
 
 /** Clients that call functions with these weights, and may send a write again that was not acknowledged. */
@@ -8,7 +8,7 @@ export function dataWorkload(
   weights: Readonly<Record<string, number>>,
   setup: Setup,
   random: Random,
-): Workload {
+): ClientWorkload {
   const retryRate = random.pick([0, 0, 0.8]);
   const retries = new Map<number, Request>();
   const written: Json[] = [];
@@ -53,7 +53,11 @@ export interface LockHabits {
 }
 
 /** Clients that acquire and release. Some release even after a refusal, as in Jepsen's tests of locks. */
-export function lockWorkload({ modes, nestingRate }: LockHabits, setup: Setup, random: Random): Workload {
+export function lockWorkload(
+  { modes, nestingRate }: LockHabits,
+  setup: Setup,
+  random: Random,
+): ClientWorkload {
   const hasLeases = setup.ownerLifetime === "lease";
   const releasesAfterRefusal = random.chance(0.4);
   const retryRate = random.pick([0, 0.5]);

@@ -1,7 +1,7 @@
 import type { Json, Random } from "../../../../../model/index.ts";
-import type { Workload } from "./simulation.ts";
+import type { ClientWorkload } from "./simulation.ts";
 import { type Spelling, nodeOf } from "./spelling.ts";
-import type { Model, Setup, TrueCall } from "./truth.ts";
+import type { TrueModel, Setup, TrueCall } from "./truth.ts";
 
 /** Null while it does not exist. */
 export type Znode = { readonly data: string; readonly version: number } | null;
@@ -10,7 +10,7 @@ type Change = { readonly data?: string; readonly version?: number };
 
 const anyVersion = -1;
 
-export const znode: Model<Znode> = {
+export const znode: TrueModel<Znode> = {
   initial: { data: "", version: 0 },
   apply(state, { f, argument }) {
     const { data = "", version = anyVersion } = argument as Change;
@@ -21,7 +21,7 @@ export const znode: Model<Znode> = {
   },
 };
 
-export function znodeWorkload({ objects }: Setup, random: Random): Workload {
+export function znodeWorkload({ objects }: Setup, random: Random): ClientWorkload {
   let writes = 0;
   return {
     next() {
