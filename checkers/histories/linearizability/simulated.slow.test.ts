@@ -6,6 +6,9 @@ import { simulatedTypes } from "./testing/simulated/types.ts";
 
 const trials = sized(200, 20_000);
 
+/** One in twenty. A small sample may lie three standard deviations above that by chance. */
+const mostUndecidedOf = (correct: number) => correct / 20 + sized(3, 0) * Math.sqrt(correct * 0.05 * 0.95);
+
 test.each(simulatedTypes)(
   "a simulated $name gets its true verdict, however its history is spelled",
   (type) => {
@@ -30,7 +33,9 @@ test.each(simulatedTypes)(
     expect.soft(ambiguous.shortestWrong, "a wrong verdict, ambiguous").toBeUndefined();
     for (const [label, tally] of Object.entries({ inferred, stated })) {
       expect.soft(tally.shortestWrong, `a wrong verdict, ${label}`).toBeUndefined();
-      expect.soft(tally.correct.undecided, `undecided, ${label}`).toBeLessThanOrEqual(tally.correct.all / 20);
+      expect
+        .soft(tally.correct.undecided, `undecided, ${label}`)
+        .toBeLessThanOrEqual(mostUndecidedOf(tally.correct.all));
       expect.soft(tally.caught, `caught, ${label}`).toEqual(new Set(type.breakages));
     }
   },
