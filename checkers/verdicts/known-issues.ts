@@ -1,5 +1,5 @@
 import { hasDefect, serverDefect, type KnownIssue } from "../../model/defects/index.ts";
-import { inWords } from "../../model/index.ts";
+import { inWords } from "../../model/plural.ts";
 
 /** The cause of a failure that only all fixes and patches together remove, or one whose record does not fit it. */
 export const someKnownDefect = "a known defect";
