@@ -155,6 +155,13 @@ describe("refusals", () => {
     expect(outcome("zookeeper-register", calls)).toBe("violated");
   });
 
+  test("in a short history of true and false, it may be either", () => {
+    const writes: Call[] = [false, true, true, false].map((value, at) => [at % 2, "write", value]);
+    expect(outcome("register", [...writes, [0, "read", null, false]])).toMatch(
+      /violated with --refusal false/,
+    );
+  });
+
   test("the true of a set may say that it has changed, or only acknowledge", () => {
     const calls: Call[] = [
       [0, "add", 1, true],

@@ -127,10 +127,8 @@ export class ResponseTallies {
         if (isEmpty || (response === false && (role === "compare" || answersChanges(tally, forms)))) continue;
         if (role === "take" ? !this.#arguments.has(text) : isRefusal(f, suspect, tally))
           certain.push(response);
-        else if (role === "update" && !tally.echoesValues && tally.calls < callsToProveEcho) {
+        else if (role === "update" && !tally.echoesValues && tally.calls < callsToProveEcho)
           possible.push(response);
-          if (tally.calls > callsRefusedByChanceMax) doubt = "weaker";
-        }
       }
       if (role !== "update") continue;
       if (answersChanges(tally, forms)) {
