@@ -1,11 +1,11 @@
 export { extractFiles, extractTarball, unpackingBudget } from "./engine/archive.ts";
-export { packagePath } from "./data-files.ts";
+export { packagePath } from "../host-tools/package-path.ts";
 export { createDockerCluster, type DockerCluster } from "./docker-cluster.ts";
-export { connectEngine } from "./engine/engine.ts";
+export { connectEngine, type Engine, type EngineResources, engineResources } from "./engine/engine.ts";
 export { probePartitions } from "./faults/packets.ts";
 export { jaasFlag } from "./access/credentials.ts";
 export type { Deployment } from "./configuration/deployment.ts";
-export type { RandomSetup } from "./options.ts";
+export type { RandomSetup, PatchRules } from "./options.ts";
 export { buildHasZooCfg, librariesMissingInBuild, releasesOf } from "./images/of-ensemble.ts";
 export { javaVersions } from "./images/java.ts";
 export { findImage } from "./images/local-images.ts";
@@ -29,7 +29,6 @@ export { sweep, type Swept } from "./undo-killed-runs.ts";
 export { ownStores, parseSettings } from "./configuration/configuration.ts";
 export { complaintAboutRules } from "./patches/patch-rules.ts";
 export { restoreWithRelease } from "./restore.ts";
-export type { PatchRules } from "./options.ts";
 export { copiesFolder, readCopies } from "./failpoints/crash-states.ts";
 export { classesOfJars, digestOfJars, jarsOfImage } from "./classes.ts";
 export {
@@ -51,7 +50,5 @@ export {
   parseBlockingCalls,
 } from "./blocking-calls/index.ts";
 export { releaseOfJars } from "./images/class-path.ts";
-export type { Engine } from "./engine/engine.ts";
-export { type EngineResources, engineResources } from "./engine/engine.ts";
 export { prepareImages, releaseToUpgradeFrom } from "./builds/prepare-images.ts";
-export { tryLock } from "./engine/lock.ts";
+export { tryLock } from "../host-tools/lock.ts";

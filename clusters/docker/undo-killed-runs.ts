@@ -6,7 +6,7 @@ import { Shell } from "./engine/shell.ts";
 import { type Owner, livenessOf, thisOwner } from "../process-owner.ts";
 import { ownerOf, runLabel } from "./engine/owner.ts";
 import { removeContainer, removeNetwork, removeTags, removeVolume } from "./engine/removal.ts";
-import { listScratch, removeScratch } from "./engine/scratch.ts";
+import { listScratch, removeScratch } from "../host-tools/scratch.ts";
 import { folderLabel, nodesPrefix, removeLeftFolder } from "./shared-folders.ts";
 
 /** What a sweep has removed. */

@@ -72,3 +72,25 @@ export function lastErrors(output: string): string {
   const chosen = errors.length > 0 ? errors.slice(0, 1) : lines.slice(-2);
   return chosen.join(" ").slice(0, 600);
 }
+
+const lineCharsMax = 300;
+
+/** The end of a tool's output on one line. It begins with a whole word. */
+export function oneLine(output: string): string {
+  const line = output.replaceAll(/\s+/g, " ").trim();
+  return line.length <= lineCharsMax ? line : line.slice(-lineCharsMax).replace(/^\S* /, "... ");
+}
+
+const progressEveryMs = 5000;
+
+/** Shows where long work stands, until the caller clears the timer. */
+export function reportLastLine(output: () => string, progress: ProgressListener): NodeJS.Timeout {
+  const from = performance.now();
+  return setInterval(() => {
+    const line = output()
+      .trim()
+      .split(/[\r\n]/)
+      .at(-1)!;
+    progress(`  ${Math.round((performance.now() - from) / 1000)} s: ${line.slice(0, 90)}`);
+  }, progressEveryMs);
+}

@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, symlinkSync } from "node:fs";
 import { basename, join } from "node:path";
 import type { JavaClass } from "../bytecode/index.ts";
-import { makeScratch, removeScratch } from "../docker/engine/scratch.ts";
+import { makeScratch, removeScratch } from "../host-tools/scratch.ts";
 import { type PatchGuard, guardByComparison, guardOf } from "../docker/patches/patch-guard.ts";
 import type { ProgressListener } from "../host-tools/tool.ts";
 import { type Jars, jarsOfRelease } from "./jars.ts";

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Deviation, Struck } from "../../model/peers/index.ts";
-import { packagePath } from "../docker/data-files.ts";
+import { packagePath } from "../host-tools/package-path.ts";
 import { LineBuffer } from "../interposer/lines.ts";
 import type { JavaProcess, Machine } from "./machine.ts";
 

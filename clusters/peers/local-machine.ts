@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { rmSync } from "node:fs";
 import { connect } from "node:net";
 import { delimiter } from "node:path";
-import { makeScratch, removeScratch } from "../docker/engine/scratch.ts";
+import { makeScratch, removeScratch } from "../host-tools/scratch.ts";
 import { readFolder, writeFolder } from "./folders.ts";
 import type { Machine } from "./machine.ts";
 

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { includesChange } from "../../model/index.ts";
-import { packagePath } from "../docker/data-files.ts";
+import { packagePath } from "../host-tools/package-path.ts";
 import { formatRule } from "../docker/faults/byteman.ts";
 
 /** A method of Java's library with which a server changes its files. */

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { connect, createServer } from "node:net";
 import { Transform, pipeline } from "node:stream";
 import { findEngine } from "../docker/engine/engine-address.ts";
-import { makeScratch, removeScratch } from "../docker/engine/scratch.ts";
+import { makeScratch, removeScratch } from "../host-tools/scratch.ts";
 
 /**
  * A relay to the local Engine that takes a capability out of every request. So

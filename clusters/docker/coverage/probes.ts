@@ -10,10 +10,9 @@ import {
   parseJavap,
 } from "../../bytecode/index.ts";
 import { cachedFolder } from "../../host-tools/cache.ts";
-import type { ProgressListener } from "../../host-tools/tool.ts";
+import { type ProgressListener, oneLine } from "../../host-tools/tool.ts";
 import { digestOfJars, jarFiles, javapInto, unpackJars } from "../classes.ts";
 import type { Engine } from "../engine/engine.ts";
-import { oneLine } from "../faults/effect.ts";
 import { temporaryLabels } from "../engine/owner.ts";
 import { tryOut } from "../engine/try-out.ts";
 import { jacocoCommand, jacocoImage } from "./jacoco.ts";

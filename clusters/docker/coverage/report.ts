@@ -1,10 +1,9 @@
 import { XmlElement, parseXml } from "@rgrove/parse-xml";
 import { OperationError } from "../../../model/index.ts";
-import type { ProgressListener } from "../../host-tools/tool.ts";
+import { type ProgressListener, oneLine } from "../../host-tools/tool.ts";
 import { jarFiles, unpackJars } from "../classes.ts";
 import type { FilesByPath } from "../engine/container-files.ts";
 import { streamingEngine } from "../engine/engine.ts";
-import { oneLine } from "../faults/effect.ts";
 import { temporaryLabels } from "../engine/owner.ts";
 import { tryOut } from "../engine/try-out.ts";
 import { jacocoCommand, jacocoImage } from "./jacoco.ts";

@@ -36,7 +36,7 @@ import type { FittedPatches } from "../patches/patch-rules.ts";
 import { planMembers } from "./plans.ts";
 import { type QuorumView, awaitQuorum, awaitServing, statusesOf } from "../server/quorum.ts";
 import { removeNetwork } from "../engine/removal.ts";
-import { makeScratch, removeScratch } from "../engine/scratch.ts";
+import { makeScratch, removeScratch } from "../../host-tools/scratch.ts";
 import { startInOrder } from "../server/start-order.ts";
 import { type Subnet, createNetwork } from "../engine/subnet.ts";
 import { UndoJournal } from "../faults/undo-journal.ts";

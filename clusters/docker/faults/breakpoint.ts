@@ -1,7 +1,8 @@
 import { type Breakpoint, type Fault, OperationError, assert, placeOf } from "../../../model/index.ts";
 import type { DockerServer } from "../server/docker-server.ts";
 import { formatRule } from "./byteman.ts";
-import { type DockerEnsemble, type FaultEntry, oneLine } from "./effect.ts";
+import type { DockerEnsemble, FaultEntry } from "./effect.ts";
+import { oneLine } from "../../host-tools/tool.ts";
 
 /*
  * Each breakpoint has a Byteman rule in every server, and a folder on the volume that the server shares with

@@ -2,7 +2,8 @@ import { OperationError } from "../../../model/index.ts";
 import type { DockerServer } from "../server/docker-server.ts";
 import { faketimeFiles } from "../images/tools-image.ts";
 import { tryOut } from "../engine/try-out.ts";
-import { type FaultEntry, hits, type Mechanism, oneLine, type ProbeEnvironment } from "./effect.ts";
+import { type FaultEntry, hits, type Mechanism, type ProbeEnvironment } from "./effect.ts";
+import { oneLine } from "../../host-tools/tool.ts";
 
 /** A file in the volume /logs, which the side container also has. libfaketime reads it once a second. */
 const file = "logs/false-clock";

@@ -145,11 +145,3 @@ export function isRemoved(server: ServerName, inForce: readonly Fault[]): boolea
 export function releaseOlderThan(first: string, { releases }: ProbeEnvironment): string | undefined {
   return releases.find((release) => release !== undefined && compareReleases(release, first) < 0);
 }
-
-const outputCharsMax = 300;
-
-/** The end of a tool's output on one line. It begins with a whole word. */
-export function oneLine(output: string): string {
-  const line = output.replaceAll(/\s+/g, " ").trim();
-  return line.length <= outputCharsMax ? line : line.slice(-outputCharsMax).replace(/^\S* /, "... ");
-}

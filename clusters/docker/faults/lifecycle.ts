@@ -7,9 +7,9 @@ import {
   heldDead,
   isRemoved,
   type Mechanism,
-  oneLine,
   type ProbeEnvironment,
 } from "./effect.ts";
+import { oneLine } from "../../host-tools/tool.ts";
 import { logWrites } from "./log-writes.ts";
 
 /** Keeps a server running, dead or frozen. */

@@ -3,7 +3,8 @@ import type { ServerName } from "../../../model/server-names.ts";
 import { traceContainerOf, traceHost } from "../engine/containers.ts";
 import type { DockerServer } from "../server/docker-server.ts";
 import { tryOut } from "../engine/try-out.ts";
-import { heldDead, hits, type Mechanism, oneLine, type ProbeEnvironment } from "./effect.ts";
+import { heldDead, hits, type Mechanism, type ProbeEnvironment } from "./effect.ts";
+import { oneLine } from "../../host-tools/tool.ts";
 
 /** The strace that is attached to a server. */
 interface Trace {

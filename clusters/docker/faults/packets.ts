@@ -3,7 +3,7 @@
  * probe, which installs a sample filter in a temporary container to see whether this machine's kernel has
  * the modules for it. A probe returns the reason for a failure, or undefined after a success.
  */
-import type { ProgressListener } from "../../host-tools/tool.ts";
+import { type ProgressListener, oneLine } from "../../host-tools/tool.ts";
 import { sideHost } from "../engine/containers.ts";
 import { connectEngine } from "../engine/engine.ts";
 import { dockerfileStageImage } from "../images/tools-image.ts";
@@ -17,13 +17,7 @@ import {
   tableOf,
 } from "../network/packet-filter.ts";
 import { relayResets } from "./message-rules.ts";
-import {
-  type FaultEntry,
-  type Mechanism,
-  oneLine,
-  type ProbeEnvironment,
-  releaseOlderThan,
-} from "./effect.ts";
+import { type FaultEntry, type Mechanism, type ProbeEnvironment, releaseOlderThan } from "./effect.ts";
 
 /** Keeps a server's packet filter equal to what all faults in force demand together. */
 export const packetFiltering: Mechanism = {

@@ -7,7 +7,8 @@ import { toolText } from "../data-files.ts";
 import type { DockerServer } from "../server/docker-server.ts";
 import { openFilter } from "../network/packet-filter.ts";
 import { tryOut } from "../engine/try-out.ts";
-import { type FaultEntry, type Mechanism, oneLine, type ProbeEnvironment } from "./effect.ts";
+import type { FaultEntry, Mechanism, ProbeEnvironment } from "./effect.ts";
+import { oneLine } from "../../host-tools/tool.ts";
 import { packetFiltering, probeFilter } from "./packets.ts";
 
 /*

@@ -3,9 +3,9 @@ import { join } from "node:path";
 import { Readable } from "node:stream";
 import { pack, type Pack } from "tar-stream";
 import { OperationError } from "../../../model/index.ts";
-import { type ProgressListener, lastErrors } from "../../host-tools/tool.ts";
+import { type ProgressListener, lastErrors, reportLastLine } from "../../host-tools/tool.ts";
 import { type Engine, engineFailure, streamingEngine } from "../engine/engine.ts";
-import { makeScratch, removeScratch, whileLocked } from "../engine/scratch.ts";
+import { makeScratch, removeScratch, whileLocked } from "../../host-tools/scratch.ts";
 import { findImage } from "./local-images.ts";
 
 export interface Build {
@@ -22,7 +22,6 @@ export interface Build {
 }
 
 const waitMsMax = 30 * 60_000;
-const progressEveryMs = 5000;
 
 /**
  * Calls `make` with a scratch folder, unless the Engine has that image and may keep it. Jobs that need the
@@ -75,18 +74,6 @@ export async function buildImage(build: Build, progress: ProgressListener): Prom
   } finally {
     clearInterval(reporting);
   }
-}
-
-/** Shows where long work stands, until the caller clears the timer. */
-export function reportLastLine(output: () => string, progress: ProgressListener): NodeJS.Timeout {
-  const from = performance.now();
-  return setInterval(() => {
-    const line = output()
-      .trim()
-      .split(/[\r\n]/)
-      .at(-1)!;
-    progress(`  ${Math.round((performance.now() - from) / 1000)} s: ${line.slice(0, 90)}`);
-  }, progressEveryMs);
 }
 
 /** What the Engine reports while it builds or pulls an image. */

@@ -5,7 +5,7 @@ import { InputError, messageOf } from "../../../model/errors.ts";
 import type { ProgressListener } from "../../host-tools/tool.ts";
 import { extractTarball } from "../engine/archive.ts";
 import type { Engine } from "../engine/engine.ts";
-import { makeScratch, removeScratch } from "../engine/scratch.ts";
+import { makeScratch, removeScratch } from "../../host-tools/scratch.ts";
 import { releaseOfJars } from "./class-path.ts";
 import { newestJava } from "./java.ts";
 import { makeServerImage } from "./server-image.ts";

@@ -1,11 +1,11 @@
 import { existsSync, readFileSync } from "node:fs";
 import { rootCertificates } from "node:tls";
 import { OperationError } from "../../../model/index.ts";
-import { type ProgressListener, lastErrors } from "../../host-tools/tool.ts";
+import { type ProgressListener, lastErrors, reportLastLine } from "../../host-tools/tool.ts";
 import { connectEngine, streamingEngine } from "../engine/engine.ts";
 import { temporaryLabels } from "../engine/owner.ts";
 import { type Trial, tryOut } from "../engine/try-out.ts";
-import { proxySettings, reportLastLine } from "./build-image.ts";
+import { proxySettings } from "./build-image.ts";
 import { dockerfileStageImage } from "./tools-image.ts";
 
 /** Files that a script fetches from a package repository. It puts them into /out/lib. */

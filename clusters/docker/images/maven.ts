@@ -1,9 +1,8 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { OperationError } from "../../../model/index.ts";
-import { type ProgressListener, lastErrors, runTool } from "../../host-tools/tool.ts";
-import { makeScratch, removeScratch } from "../engine/scratch.ts";
-import { reportLastLine } from "./build-image.ts";
+import { type ProgressListener, lastErrors, runTool, reportLastLine } from "../../host-tools/tool.ts";
+import { makeScratch, removeScratch } from "../../host-tools/scratch.ts";
 import { type Download, download } from "./download.ts";
 
 /** A Java program or library. */

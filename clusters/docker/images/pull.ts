@@ -1,7 +1,7 @@
 import { OperationError } from "../../../model/index.ts";
-import type { ProgressListener } from "../../host-tools/tool.ts";
+import { type ProgressListener, reportLastLine } from "../../host-tools/tool.ts";
 import { type Engine, reasonOf, streamingEngine } from "../engine/engine.ts";
-import { followEvents, reportLastLine } from "./build-image.ts";
+import { followEvents } from "./build-image.ts";
 import { findImage } from "./local-images.ts";
 
 /** How long a registry may take to answer, and how long a download may pause, in ms. */

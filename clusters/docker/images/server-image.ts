@@ -2,7 +2,7 @@ import { copyFileSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { InputError } from "../../../model/index.ts";
 import type { ProgressListener } from "../../host-tools/tool.ts";
-import { packagePath } from "../data-files.ts";
+import { packagePath } from "../../host-tools/package-path.ts";
 import { type Engine, engineFailure, isConflict, isMissing } from "../engine/engine.ts";
 import { buildImage, ensureImage } from "./build-image.ts";
 import { bytemanFiles } from "./byteman.ts";

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import type { ProgressListener } from "../../host-tools/tool.ts";
-import { packagePath } from "../data-files.ts";
+import { packagePath } from "../../host-tools/package-path.ts";
 import type { Engine } from "../engine/engine.ts";
 import { debianImage } from "./bootstrap.ts";
 import { buildImage, ensureImage } from "./build-image.ts";

@@ -10,9 +10,8 @@ import {
   serverDefects,
 } from "../../../model/index.ts";
 import { cachedFolder } from "../../host-tools/cache.ts";
-import type { ProgressListener } from "../../host-tools/tool.ts";
+import { type ProgressListener, oneLine } from "../../host-tools/tool.ts";
 import { type Engine, connectEngine } from "../engine/engine.ts";
-import { oneLine } from "../faults/effect.ts";
 import { releaseOfJars } from "../images/class-path.ts";
 import type { Images } from "../images/of-ensemble.ts";
 import { bytemanFiles, bytemanVersion } from "../images/byteman.ts";

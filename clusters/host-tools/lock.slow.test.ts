@@ -3,9 +3,9 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, utimesSync, writeFileSync 
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { sized } from "../../../model/testing/index.ts";
+import { sized } from "../../model/testing/index.ts";
 import { tryLock } from "./lock.ts";
-import { thisOwner } from "../../process-owner.ts";
+import { thisOwner } from "../process-owner.ts";
 
 function lockWith(owner?: string): string {
   const path = join(mkdtempSync(join(tmpdir(), "zabcheck-lock-")), "lock");

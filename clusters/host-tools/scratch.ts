@@ -11,9 +11,9 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { OperationError } from "../../../model/index.ts";
+import { OperationError } from "../../model/index.ts";
 import { ownerFile, readOwner, tryLock } from "./lock.ts";
-import { livenessOf, type Liveness, thisOwner } from "../../process-owner.ts";
+import { livenessOf, type Liveness, thisOwner } from "../process-owner.ts";
 
 /**
  * Folders that are needed only while a process runs: a run's journal, or an incomplete image. Each names its

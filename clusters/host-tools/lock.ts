@@ -10,7 +10,7 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Owner, livenessOf, ownerSchema, thisOwner } from "../../process-owner.ts";
+import { type Owner, livenessOf, ownerSchema, thisOwner } from "../process-owner.ts";
 
 /*
  * A lock between processes is a folder with its owner's name in it. The owner touches it regularly, because

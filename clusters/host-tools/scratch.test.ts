@@ -2,8 +2,8 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { OperationError } from "../../../model/index.ts";
-import { thisOwner } from "../../process-owner.ts";
+import { OperationError } from "../../model/index.ts";
+import { thisOwner } from "../process-owner.ts";
 import { listScratch, makeScratch, removeScratch, scratchRoot, whileLocked } from "./scratch.ts";
 
 let folder: string;
