@@ -1,7 +1,7 @@
 /// <reference types="node" preserve="true" />
 export * from "./cluster.ts";
 export * from "./cluster-parts.ts";
-export * from "./bytecode/index.ts";
+export * from "./builds/bytecode/index.ts";
 export * from "./capture/index.ts";
 export * from "./connected/index.ts";
 export * from "./docker/index.ts";
@@ -15,8 +15,13 @@ export { isFromThisUser, ownerOfPeer } from "./socket-owner.ts";
 export { clientCommand, type System, systems } from "./systems/index.ts";
 
 export { cacheDirectory, cachedFolder } from "./host-tools/cache.ts";
-export { hasTool } from "./host-tools/tool.ts";
-export type { Settings } from "./docker/configuration/configuration.ts";
+export { hasTool, lastErrors, type ProgressListener, runTool } from "./host-tools/tool.ts";
 
 export { timeoutsOf, timingOf } from "./docker/configuration/configuration.ts";
 export { readClocks } from "./tunnel/clocks.ts";
+export { extractFiles, extractTarball, unpackingBudget } from "./host-tools/archive.ts";
+export { packagePath } from "./host-tools/package-path.ts";
+export type { PatchRules } from "./builds/patches.ts";
+export { digestOfJars } from "./builds/classes.ts";
+export { releaseOfJars } from "./builds/class-path.ts";
+export { tryLock } from "./host-tools/lock.ts";

@@ -1,29 +1,38 @@
-import { createHash } from "node:crypto";
-import { readFileSync, readdirSync } from "node:fs";
-import { join } from "node:path";
-import { gunzipSync } from "node:zlib";
-import { OperationError } from "../../model/index.ts";
-import { type JavaClass, parseJavap } from "../bytecode/index.ts";
+import { readFileSync } from "node:fs";
+import { basename, join } from "node:path";
+import { InputError } from "../../model/index.ts";
+import type { JavaClass } from "../builds/bytecode/index.ts";
+import { releaseOfJars } from "../builds/class-path.ts";
+import { cachedClasses, disassemble, jarFiles, unreadableClasses } from "../builds/classes.ts";
+import { type Jars, pathsIn } from "../builds/jars.ts";
 import { cachedFolder } from "../host-tools/cache.ts";
-import { runTool, oneLine } from "../host-tools/tool.ts";
-import type { Engine } from "./engine/engine.ts";
-import { newestJava } from "./images/java.ts";
-import { dockerfileStageImage } from "./images/tools-image.ts";
+import type { ProgressListener } from "../host-tools/tool.ts";
+import { type Engine, connectEngine } from "./engine/engine.ts";
 import { temporaryLabels } from "./engine/owner.ts";
 import { type Trial, tryOut } from "./engine/try-out.ts";
+import { newestJava } from "./images/java.ts";
+import { requireImage } from "./images/pull.ts";
+import { dockerfileStageImage } from "./images/tools-image.ts";
 
-/* The jars and the classes of a build. Reading them takes seconds, so the results are cached. */
+/* The jars and the classes of an image. Reading them takes seconds, so the results are cached. */
 
 /** Runs in the server's image. Copies ZooKeeper's jars, wherever they are, to /jars, which `find` skips. */
 const copyJars = `mkdir /jars && find / -xdev -path /jars -prune -o -iname '*zookeeper*.jar' \\
   ! -name '*-sources.jar' ! -name '*-javadoc.jar' ! -name '*-tests.jar' -exec cp {} /jars \\; && ls /jars/*`;
 
 /** A folder with ZooKeeper's own jars from an image. Throws OperationError "classes" if it has none. */
-export async function jarsOfImage(engine: Engine, image: string): Promise<string> {
-  const { Id } = await engine.getImage(image).inspect();
-  const fill = (into: string): Promise<void> =>
-    readClasses(engine, { image, script: copyJars, copy: { from: "/jars", into } });
-  return join(await cachedFolder(`jars-${Id.slice(-16)}`, () => {}, fill), "jars");
+export function jarsOfImage(engine: Engine, image: string): Promise<string> {
+  return readImage(engine, image, "jars", copyJars, "jars");
+}
+
+/** Unlike `copyJars`, it succeeds without any jar. */
+const listServerJars = `mkdir /out; find / -xdev -name 'zookeeper-[0-9]*.jar' \\
+  ! -name '*-sources.jar' ! -name '*-javadoc.jar' ! -name '*-tests.jar' | sed 's|.*/||' >/out/names.txt`;
+
+/** The version in the name of an image's jar, if it has one. Throws OperationError "classes". */
+export async function versionInImage(engine: Engine, image: string): Promise<string | undefined> {
+  const folder = await readImage(engine, image, "names", listServerJars, "out");
+  return releaseOfJars(readFileSync(join(folder, "names.txt"), "utf8").split("\n"));
 }
 
 /** Copies the jars in the folder of the server's, and those in its `lib`. */
@@ -33,12 +42,24 @@ const copyClassPath = String.raw`mkdir /jars
     [ ! -f "$jar" ] || cp "$jar" /jars
   done`;
 
-/** Like `jarsOfImage`, with the server's libraries. */
-export async function classPathOfImage(engine: Engine, image: string): Promise<string> {
-  const { Id } = await engine.getImage(image).inspect();
-  const fill = (into: string): Promise<void> =>
-    readClasses(engine, { image, script: copyClassPath, copy: { from: "/jars", into } });
-  return join(await cachedFolder(`class-path-${Id.slice(-16)}`, () => {}, fill), "jars");
+/**
+ * An image's server with its libraries. Throws OperationError, and InputError if these jars may not be the code
+ * that the image runs.
+ */
+export async function jarsOfServerImage(image: string, progress: ProgressListener): Promise<Jars> {
+  const engine = await connectEngine();
+  await requireImage(engine, image, progress);
+  const jars = pathsIn(await readImage(engine, image, "class-path", copyClassPath, "jars"));
+  const names = new Set(jars.map((jar) => basename(jar)));
+  const places = [...(await placesOfClasses(engine, image)).values()]
+    .filter((each) => each.length > 1)
+    .flat();
+  const other = places.find((place) => !names.has(basename(place)));
+  if (other === undefined) return jars;
+  throw new InputError(
+    `${image} has other copies of ZooKeeper's classes in ${other}`,
+    "give the jars that it runs with --distribution",
+  );
 }
 
 /** Prints "PLACE:CLASS" for a class in a jar, whose directory is not compressed, and "PLACE/CLASS" in a folder. */
@@ -52,73 +73,35 @@ export async function placesOfClasses(
   engine: Engine,
   image: string,
 ): Promise<ReadonlyMap<string, readonly string[]>> {
-  const { Id } = await engine.getImage(image).inspect();
-  const fill = (into: string): Promise<void> =>
-    readClasses(engine, { image, script: listClasses, copy: { from: "/out", into } });
-  const folder = await cachedFolder(`places-${Id.slice(-16)}`, () => {}, fill);
-  const lines = readFileSync(join(folder, "out", "classes.txt"), "utf8");
+  const folder = await readImage(engine, image, "places", listClasses, "out");
+  const lines = readFileSync(join(folder, "classes.txt"), "utf8");
   const places = new Map<string, readonly string[]>();
   for (const [, place, name] of lines.matchAll(/^(.*)[:/](org\/apache\/zookeeper\/.*)\.class$/gm))
     places.set(name!, [...(places.get(name!) ?? []), place!]);
   return places;
 }
 
-/** The jars in a folder, as the files of a container's /jars. */
-export function jarFiles(folder: string): Record<string, Buffer> {
-  const names = readdirSync(folder).toSorted();
-  return Object.fromEntries(names.map((name) => [`jars/${name}`, readFileSync(join(folder, name))]));
-}
-
-/** Equal for folders with the same jars. */
-export function digestOfJars(folder: string): string {
-  const hash = createHash("sha256");
-  for (const bytes of Object.values(jarFiles(folder))) hash.update(bytes);
-  return hash.digest("hex").slice(0, 16);
-}
-
-/** The folders of ZooKeeper's own classes. */
-export const ownPackages = ["org/apache/jute", "org/apache/zookeeper"] as const;
-
-/** A script that unpacks those classes from /jars into /classes, goes there, and makes /out; all below $top. */
-export const unpackJars: string = `set -e
-  mkdir "$top/classes" "$top/out"
-  cd "$top/classes"
-  for jar in "$top"/jars/*; do java -m jdk.jartool/sun.tools.jar.Main xf "$jar" ${ownPackages.join(" ")}; done`;
-
-/**
- * A script that disassembles the classes below its folder. `grep` drops the constant pools, because javap
- * repeats each constant where it is used.
- */
-export function javapInto(gzipFile: string): string {
-  return `find . -name '*.class' | sort |
-    xargs java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -m jdk.jdeps/com.sun.tools.javap.Main -p -v >"$top/javap.txt"
-  grep -avE '^ {1,5}#[0-9]+ = ' "$top/javap.txt" | gzip >${gzipFile}`;
-}
-
-const disassemble = `${unpackJars}\n${javapInto('"$top/out/javap.txt.gz"')}`;
-
 /** ZooKeeper's classes in a folder of jars. Throws OperationError "classes". */
-export async function classesOfJars(engine: Engine, jars: string): Promise<readonly JavaClass[]> {
-  const fill = async (into: string): Promise<void> => {
+export function classesOfJars(engine: Engine, jars: string): Promise<readonly JavaClass[]> {
+  return cachedClasses(String(newestJava), jars, async (into) => {
     const image = await dockerfileStageImage(engine, "tools", () => {});
     const files = jarFiles(jars);
     await readClasses(engine, { image, script: disassemble, files, copy: { from: "/out", into } });
-  };
-  return disassemblyIn(await cachedFolder(`javap-${digestOfJars(jars)}-${newestJava}`, () => {}, fill));
+  });
 }
 
-/** The same with this machine's Java. Each version of javap may print other details. */
-export async function classesOfJarsLocally(javaId: string, jars: string): Promise<readonly JavaClass[]> {
-  const fill = async (into: string): Promise<void> => {
-    const script = `top=$0; ln -s "$1" "$top/jars"\n${disassemble}\ncd "$top"; rm -r jars classes javap.txt`;
-    const { code, output } = await runTool("sh", ["-c", script, into, jars]);
-    if (code !== 0) throw unreadable(output, "expected a JDK, which has jar and javap");
-  };
-  return disassemblyIn(await cachedFolder(`javap-${digestOfJars(jars)}-${javaId}`, () => {}, fill));
-}
-
-function disassemblyIn(folder: string): readonly JavaClass[] {
-  return parseJavap(String(gunzipSync(readFileSync(join(folder, "out", "javap.txt.gz")))));
+/** Runs a script in an image once, and returns a cached copy of the folder `output` that it makes at the top. */
+async function readImage(
+  engine: Engine,
+  image: string,
+  name: string,
+  script: string,
+  output: string,
+): Promise<string> {
+  const { Id } = await engine.getImage(image).inspect();
+  const fill = (into: string): Promise<void> =>
+    readClasses(engine, { image, script, copy: { from: `/${output}`, into } });
+  return join(await cachedFolder(`${name}-${Id.slice(-16)}`, () => {}, fill), output);
 }
 
 /** The disassembly takes about ten seconds on an idle machine. */
@@ -127,9 +110,5 @@ const readingMsMax = 300_000;
 async function readClasses(engine: Engine, trial: Trial): Promise<void> {
   const labels = temporaryLabels("reading-an-image");
   const { code, output } = await tryOut(engine, labels, { ...trial, timeoutMs: readingMsMax });
-  if (code !== 0) throw unreadable(output, "expected a zookeeper*.jar in the image");
-}
-
-function unreadable(output: string, hint: string): OperationError {
-  return new OperationError("classes", `the server's classes cannot be read: ${oneLine(output)}`, hint);
+  if (code !== 0) throw unreadableClasses(output, "expected a zookeeper*.jar in the image");
 }

@@ -1,18 +1,11 @@
-import { type Breakpoint, InputError, type ServerDefect } from "../../model/index.ts";
+import { type Breakpoint, InputError } from "../../model/index.ts";
 import type { FailpointOptions } from "../failpoints.ts";
 import type { Settings } from "./configuration/configuration.ts";
 import type { Deployment } from "./configuration/deployment.ts";
-import { requireRelease } from "./images/names.ts";
+import { requireRelease } from "../builds/class-path.ts";
 import type { System } from "../systems/index.ts";
 import type { ProgressListener } from "../host-tools/tool.ts";
-
-/** Byteman rules that remove a defect from the servers. Several patches may have the same rules. */
-export interface PatchRules {
-  readonly name: string;
-  readonly rules: string;
-  /** Only a release with this defect gets them. Absent for the user's own. */
-  readonly defect?: ServerDefect;
-}
+import type { PatchRules } from "../builds/patches.ts";
 
 /** The part of a run's dimensions that changes its servers. */
 export interface RandomSetup {

@@ -4,7 +4,7 @@ import { gunzipSync, gzipSync } from "node:zlib";
 import { type LoadedState, type PlannedRestore, redact } from "../../model/index.ts";
 import type { ProgressListener } from "../host-tools/tool.ts";
 import { logHeader, restoreFiles } from "../protocol/index.ts";
-import { filesOf } from "./engine/archive.ts";
+import { filesOf } from "../host-tools/archive.ts";
 import {
   type Settings,
   configurationOf,

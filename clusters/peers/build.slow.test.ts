@@ -12,11 +12,11 @@ import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { afterAll, afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { InputError, defaultRelease, serverDefects } from "../../model/index.ts";
-import { copyJarsLocally } from "../docker/images/maven.ts";
-import { formatRule } from "../docker/faults/byteman.ts";
-import type { PatchRules } from "../docker/options.ts";
+import { copyJarsLocally } from "../builds/maven.ts";
+import { formatRule } from "../builds/byteman.ts";
+import type { PatchRules } from "../builds/patches.ts";
 import { prepareBuild } from "./build.ts";
-import { jarsOfRelease } from "./jars.ts";
+import { jarsOfRelease } from "../builds/jars.ts";
 
 const scratch = mkdtempSync(join(tmpdir(), "peers-build-"));
 const progress = (): void => {};

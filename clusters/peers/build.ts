@@ -1,4 +1,5 @@
 import { basename } from "node:path";
+import { text } from "node:stream/consumers";
 import {
   InputError,
   type LoadedPatches,
@@ -8,16 +9,15 @@ import {
   knownRelease,
   releases,
 } from "../../model/index.ts";
-import { bytemanJar } from "../docker/images/byteman.ts";
-import { releaseOfJars } from "../docker/images/class-path.ts";
-import { requireRelease } from "../docker/images/names.ts";
-import type { PatchRules } from "../docker/options.ts";
-import { distinctRules, neededPatches, sortOutPatches } from "../docker/patches/patch-rules.ts";
+import { bytemanJar } from "../builds/byteman.ts";
+import { releaseOfJars, requireRelease } from "../builds/class-path.ts";
+import { type PatchRules, distinctRules, neededPatches, sortOutPatches } from "../builds/patches.ts";
 import type { ProgressListener } from "../host-tools/tool.ts";
-import { guardOfJars } from "./guard.ts";
-import { type Jars, jarsOfDistribution, jarsOfRelease, jarsOfServerImage } from "./jars.ts";
+import { guardOfJars } from "../builds/guard-of-jars.ts";
+import { type Jars, jarsOfDistribution, jarsOfRelease } from "../builds/jars.ts";
+import { jarsOfServerImage } from "../docker/index.ts";
 import type { OpenMachine } from "./machine.ts";
-import { checkRules, rulesInZooKeeper } from "./rule-check.ts";
+import { type RunJava, checkRules } from "../builds/rule-check.ts";
 import { drivingRules } from "./rules.ts";
 import { findToolchain } from "./toolchain.ts";
 
@@ -65,14 +65,35 @@ export async function prepareBuild(options: BuildOptions): Promise<PeersBuild> {
 
   const needed = neededPatches(options.patches, [version]);
   const driving = rulesInZooKeeper(drivingRules(release));
+  const id = [toolchain.javaId, ...jars].join("\n");
   const needsGuard = own !== undefined && needed.some(({ defect }) => defect !== undefined);
   const [complaintAbout, guard] = await Promise.all([
-    checkRules(open, [toolchain.javaId, byteman, ...jars].join("\n"), [driving, ...distinctRules(needed)]),
+    checkRules({ name: "the build", id, java: javaOn(open) }, [driving, ...distinctRules(needed)]),
     needsGuard ? guardOfJars(toolchain, jars, version, progress) : () => undefined,
   ]);
   const { fitting, unfit } = sortOutPatches(needed, [guard], complaintAbout);
   const misfit = complaintAbout(driving);
   return { version, release, isStock: own === undefined, patches: fitting, unfit, misfit, open };
+}
+
+/** The same lines, with only the rules in ZooKeeper's classes. Which others fit depends on Java and the logger. */
+function rulesInZooKeeper(rules: string): string {
+  return rules.replaceAll(/^RULE .*\nCLASS (?!org\.apache\.zookeeper\.)[^]*?^ENDRULE/gm, (rule) =>
+    rule.replaceAll(/.+/g, ""),
+  );
+}
+
+function javaOn(open: OpenMachine): RunJava {
+  return async (words, files) => {
+    const machine = await open([]);
+    try {
+      await machine.write(machine.folder, files);
+      const { outputs } = machine.java(["-cp", `${machine.bytemanJar}:${machine.classPath}`, ...words]);
+      return (await Promise.all(outputs.map((each) => text(each)))).join("\n");
+    } finally {
+      await machine.close();
+    }
+  };
 }
 
 async function ownJars({ distribution, image, progress }: BuildOptions): Promise<Jars | undefined> {

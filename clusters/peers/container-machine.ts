@@ -5,7 +5,7 @@ import { finished } from "node:stream/promises";
 import type { Container, ContainerCreateOptions } from "dockerode";
 import { OperationError } from "../../model/index.ts";
 import { bundleProgram } from "../bundle-program.ts";
-import { archiveOf } from "../docker/engine/archive.ts";
+import { archiveOf } from "../host-tools/archive.ts";
 import { attach, outputOf } from "../docker/engine/attach.ts";
 import { type Engine, engineFailure, reasonOf, streamingEngine } from "../docker/engine/engine.ts";
 import { temporaryLabels } from "../docker/engine/owner.ts";
@@ -13,7 +13,7 @@ import { removeContainer } from "../docker/engine/removal.ts";
 import { attachTo } from "../docker/engine/shell.ts";
 import { loopback } from "../tunnel/multiplexer.ts";
 import { Tunnel } from "../tunnel/tunnel.ts";
-import type { Jars } from "./jars.ts";
+import type { Jars } from "../builds/jars.ts";
 import { type FileRequest, decodeFiles, encodeFiles, fileServiceAt } from "./file-service.ts";
 import type { FileMap, JavaProcess, Machine } from "./machine.ts";
 

@@ -1,4 +1,4 @@
-import type { Settings } from "../docker/configuration/configuration.ts";
+import type { Settings } from "../docker/index.ts";
 import type { PeersBuild } from "./build.ts";
 import { Jvm, Reports } from "./jvm.ts";
 import type { FileMap, Machine } from "./machine.ts";

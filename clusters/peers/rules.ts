@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { includesChange } from "../../model/index.ts";
 import { packagePath } from "../host-tools/package-path.ts";
-import { formatRule } from "../docker/faults/byteman.ts";
+import { formatRule } from "../builds/byteman.ts";
 
 /** A method of Java's library with which a server changes its files. */
 interface DiskStep {

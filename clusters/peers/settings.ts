@@ -1,5 +1,5 @@
 import type { Setup } from "../../model/peers/index.ts";
-import type { Settings } from "../docker/configuration/configuration.ts";
+import type { Settings } from "../docker/index.ts";
 import type { Addresses } from "./addresses.ts";
 import { sessionTimeoutMs } from "./contents.ts";
 import type { Host } from "./host.ts";

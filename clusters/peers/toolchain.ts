@@ -1,23 +1,25 @@
 import { OperationError } from "../../model/index.ts";
-import type { JavaClass } from "../bytecode/index.ts";
-import { classesOfJars, classesOfJarsLocally } from "../docker/classes.ts";
-import { type Engine, connectEngine } from "../docker/engine/engine.ts";
-import { type CopyJars, copyJars, copyJarsLocally } from "../docker/images/maven.ts";
-import { dockerfileStageImage } from "../docker/images/tools-image.ts";
-import { sweep } from "../docker/undo-killed-runs.ts";
+import {
+  classesOfJars,
+  type Engine,
+  connectEngine,
+  copyJars,
+  dockerfileStageImage,
+  sweep,
+} from "../docker/index.ts";
+import { classesOfJarsLocally } from "../builds/classes.ts";
+import { type CopyJars, copyJarsLocally } from "../builds/maven.ts";
 import { type ProgressListener, hasTool, runTool } from "../host-tools/tool.ts";
 import { containerMachine } from "./container-machine.ts";
-import { type Jars, digestOf } from "./jars.ts";
+import { type Jars, digestOf } from "../builds/jars.ts";
 import { localMachine } from "./local-machine.ts";
 import type { OpenMachine } from "./machine.ts";
+import type { BuildTools } from "../builds/guard-of-jars.ts";
 
 /** Java and Maven: those of this machine, or those of the tools image. */
-export interface Toolchain {
+export interface Toolchain extends BuildTools {
   /** Differs between versions of Java. */
   readonly javaId: string;
-  readonly copyJars: CopyJars;
-  /** ZooKeeper's classes in a folder of jars. */
-  classesOf(folder: string): Promise<readonly JavaClass[]>;
   machineWith(jars: Jars, bytemanJar: string): OpenMachine;
 }
 

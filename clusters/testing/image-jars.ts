@@ -1,4 +1,4 @@
-import { extractFiles } from "../docker/engine/archive.ts";
+import { extractFiles } from "../host-tools/archive.ts";
 import { connectEngine } from "../docker/engine/engine.ts";
 import { temporaryLabels } from "../docker/engine/owner.ts";
 import { makeServerImage } from "../docker/images/server-image.ts";

@@ -1,10 +1,10 @@
 export { dockerForTests } from "./docker.ts";
 export { stat } from "./disk-contents.ts";
-export { resolveClassPath } from "../docker/images/class-path.ts";
+export { resolveClassPath } from "../builds/class-path.ts";
 export { engineWithout } from "./limited-engine.ts";
-export { classOf } from "../bytecode/testing/classes.ts";
+export { classOf } from "../builds/bytecode/testing/classes.ts";
 export { copyJarsOfImage } from "./image-jars.ts";
 export { asUser, stranger } from "./other-user.ts";
-export { bytemanJar } from "../docker/images/byteman.ts";
-export { copyJarsLocally } from "../docker/images/maven.ts";
-export { jarsOfRelease } from "../peers/jars.ts";
+export { bytemanJar } from "../builds/byteman.ts";
+export { copyJarsLocally } from "../builds/maven.ts";
+export { jarsOfRelease } from "../builds/jars.ts";

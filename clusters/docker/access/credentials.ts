@@ -2,7 +2,7 @@
 import { randomBytes } from "node:crypto";
 import { type ConnectionOptions as TlsOptions, createSecureContext } from "node:tls";
 import { type AuthId, OperationError, learnSecrets } from "../../../model/index.ts";
-import { filesOf } from "../engine/archive.ts";
+import { filesOf } from "../../host-tools/archive.ts";
 import { ownStores } from "../configuration/configuration.ts";
 import { toolText } from "../data-files.ts";
 import type { Deployment } from "../configuration/deployment.ts";

@@ -1,4 +1,4 @@
-import { formatRule } from "../faults/byteman.ts";
+import { formatRule } from "../../builds/byteman.ts";
 
 /*
  * Byteman rules with which a server records its blocking calls. They are injected into Java's library and name

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import { basename, isAbsolute } from "node:path";
-import { prometheusArtifact } from "../images/class-path.ts";
+import { prometheusArtifact } from "../../builds/class-path.ts";
 import { librariesMissingIn } from "../images/libraries.ts";
 import { InputError } from "../../../model/errors.ts";
 import { learnSecrets } from "../../../model/secrets.ts";

@@ -3,7 +3,7 @@ import { type Jacoco, attachJacoco } from "../coverage/index.ts";
 import { type Engine, connectEngine } from "../engine/engine.ts";
 import { type Images, imagesOf } from "../images/of-ensemble.ts";
 import { type DockerClusterOptions, validate } from "../options.ts";
-import { type FittedPatches, fitPatches } from "../patches/patch-rules.ts";
+import { type FittedPatches, fitPatches } from "./fit-patches.ts";
 import { sweep } from "../undo-killed-runs.ts";
 
 /** What the servers of an ensemble are made of. */

@@ -8,10 +8,10 @@ import {
   type Method,
   type MethodId,
   parseJavap,
-} from "../../bytecode/index.ts";
+} from "../../builds/bytecode/index.ts";
 import { cachedFolder } from "../../host-tools/cache.ts";
 import { type ProgressListener, oneLine } from "../../host-tools/tool.ts";
-import { digestOfJars, jarFiles, javapInto, unpackJars } from "../classes.ts";
+import { digestOfJars, jarFiles, javapInto, unpackJars } from "../../builds/classes.ts";
 import type { Engine } from "../engine/engine.ts";
 import { temporaryLabels } from "../engine/owner.ts";
 import { tryOut } from "../engine/try-out.ts";

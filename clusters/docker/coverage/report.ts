@@ -1,7 +1,7 @@
 import { XmlElement, parseXml } from "@rgrove/parse-xml";
 import { OperationError } from "../../../model/index.ts";
 import { type ProgressListener, oneLine } from "../../host-tools/tool.ts";
-import { jarFiles, unpackJars } from "../classes.ts";
+import { jarFiles, unpackJars } from "../../builds/classes.ts";
 import type { FilesByPath } from "../engine/container-files.ts";
 import { streamingEngine } from "../engine/engine.ts";
 import { temporaryLabels } from "../engine/owner.ts";

@@ -1,5 +1,5 @@
 import type { Container } from "dockerode";
-import { archiveOf, extractFiles, filesOf } from "./archive.ts";
+import { archiveOf, extractFiles, filesOf } from "../../host-tools/archive.ts";
 import { type MemberPlan, folders, idle, mountOf } from "./containers.ts";
 import { type Engine, engineFailure, isMissing, isPodman } from "./engine.ts";
 import { removeContainer } from "./removal.ts";

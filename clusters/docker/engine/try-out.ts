@@ -1,6 +1,6 @@
 import type { Container, ContainerCreateOptions, HostConfig } from "dockerode";
 import { attach } from "./attach.ts";
-import { archiveOf, extractFiles } from "./archive.ts";
+import { archiveOf, extractFiles } from "../../host-tools/archive.ts";
 import { logOf } from "./container-log.ts";
 import { type Engine, reasonOf } from "./engine.ts";
 import { removeContainer } from "./removal.ts";

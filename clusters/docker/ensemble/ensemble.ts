@@ -32,7 +32,7 @@ import { type Images, releaseOfImage } from "../images/of-ensemble.ts";
 import type { DockerClusterOptions } from "../options.ts";
 import { temporaryLabels } from "../engine/owner.ts";
 import { type DockerPart, type DockerParts, type EnsembleCore, partsOf } from "../parts/index.ts";
-import type { FittedPatches } from "../patches/patch-rules.ts";
+import type { FittedPatches } from "../builds/fit-patches.ts";
 import { planMembers } from "./plans.ts";
 import { type QuorumView, awaitQuorum, awaitServing, statusesOf } from "../server/quorum.ts";
 import { removeNetwork } from "../engine/removal.ts";

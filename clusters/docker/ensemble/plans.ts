@@ -4,7 +4,7 @@ import { snapshotOf } from "../../protocol/index.ts";
 import type { AddressBook } from "../network/address-book.ts";
 import { hostNameFiles, hostNameFlags } from "../server/addressing.ts";
 import { inParallel } from "../all.ts";
-import { archiveOf } from "../engine/archive.ts";
+import { archiveOf } from "../../host-tools/archive.ts";
 import { keyStoresOf } from "../builds/build.ts";
 import {
   configurationOf,

@@ -2,7 +2,7 @@ import { type DiskFailure, type ServerName, placeOf } from "../../../model/index
 import type { Endpoint } from "../../cluster-parts.ts";
 import { type FailpointOptions, type FailpointSite, breakpointAt, isInputOutput } from "../../failpoints.ts";
 import { toolText } from "../data-files.ts";
-import { formatRule } from "../faults/byteman.ts";
+import { formatRule } from "../../builds/byteman.ts";
 
 /*
  * Writes the Byteman rules that stop a server's threads at failpoints. Byteman is a Java agent. It injects a

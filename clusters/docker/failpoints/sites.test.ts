@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { placeOf } from "../../../model/index.ts";
-import { classOf } from "../../bytecode/testing/classes.ts";
+import { classOf } from "../../builds/bytecode/testing/classes.ts";
 import { breakpointAt } from "../../failpoints.ts";
 import { sitesIn } from "./sites.ts";
 

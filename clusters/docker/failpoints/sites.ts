@@ -1,4 +1,4 @@
-import { type JavaClass, type Method, referenceOf } from "../../bytecode/index.ts";
+import { type JavaClass, type Method, referenceOf } from "../../builds/bytecode/index.ts";
 import type { FailpointKind, FailpointSite } from "../../failpoints.ts";
 import { classesOfJars, jarsOfImage } from "../classes.ts";
 import type { Engine } from "../engine/engine.ts";

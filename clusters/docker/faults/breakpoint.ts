@@ -1,6 +1,6 @@
 import { type Breakpoint, type Fault, OperationError, assert, placeOf } from "../../../model/index.ts";
 import type { DockerServer } from "../server/docker-server.ts";
-import { formatRule } from "./byteman.ts";
+import { formatRule } from "../../builds/byteman.ts";
 import type { DockerEnsemble, FaultEntry } from "./effect.ts";
 import { oneLine } from "../../host-tools/tool.ts";
 

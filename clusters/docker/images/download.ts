@@ -7,14 +7,10 @@ import { temporaryLabels } from "../engine/owner.ts";
 import { type Trial, tryOut } from "../engine/try-out.ts";
 import { proxySettings } from "./build-image.ts";
 import { dockerfileStageImage } from "./tools-image.ts";
+import type { JarsWanted } from "../../builds/maven.ts";
 
 /** Files that a script fetches from a package repository. It puts them into /out/lib. */
-export interface Download extends Pick<Trial, "script" | "files"> {
-  /** For messages: "ZooKeeper 3.9.5". */
-  readonly name: string;
-  /** What a user can do if it fails. */
-  readonly otherwise: string;
-}
+type Download = Pick<Trial, "script" | "files"> & Pick<JarsWanted, "name" | "otherwise">;
 
 const downloadMsMax = 30 * 60_000;
 

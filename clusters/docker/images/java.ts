@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { basename } from "node:path";
 import { InputError, messageOf } from "../../../model/index.ts";
-import { javaNeededBy } from "../../bytecode/index.ts";
+import { javaNeededBy } from "../../builds/bytecode/index.ts";
 
 /** The JREs that our images can have. */
 export const javaVersions: readonly number[] = [17, 21, 25];

@@ -1,5 +1,5 @@
 import type Docker from "dockerode";
-import { filesOf } from "../engine/archive.ts";
+import { filesOf } from "../../host-tools/archive.ts";
 import { type Engine, engineFailure, isMissing } from "../engine/engine.ts";
 import { temporaryLabels } from "../engine/owner.ts";
 import { removeContainer } from "../engine/removal.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { InputError } from "../../../model/index.ts";
-import { releaseOfJars } from "./class-path.ts";
-import { requireRelease, releaseOfTag } from "./names.ts";
+import { releaseOfJars, requireRelease } from "../../builds/class-path.ts";
+import { releaseOfTag } from "./names.ts";
 
 test("a release has three numbers and possibly a suffix", () => {
   for (const release of ["3.9.4", "3.4.14", "3.5.3-beta", "3.10.0-SNAPSHOT"])

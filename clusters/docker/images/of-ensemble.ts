@@ -1,7 +1,7 @@
 import type { ProgressListener } from "../../host-tools/tool.ts";
 import type { Engine } from "../engine/engine.ts";
 import type { DockerClusterOptions } from "../options.ts";
-import { imageOfDistribution } from "./distribution.ts";
+import { imageOfDistribution } from "./of-distribution.ts";
 import { librariesMissingIn } from "./libraries.ts";
 import { findImage } from "./local-images.ts";
 import { releaseLabel, releaseOfTag } from "./names.ts";

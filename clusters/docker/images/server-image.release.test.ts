@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
-import { archiveOf, extractFiles } from "../engine/archive.ts";
+import { archiveOf, extractFiles } from "../../host-tools/archive.ts";
 import { connectEngine, type Engine } from "../engine/engine.ts";
 import { dockerForTests } from "../../testing/docker.ts";
 import { runLabel, temporaryLabels } from "../engine/owner.ts";

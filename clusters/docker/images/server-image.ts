@@ -6,12 +6,13 @@ import { packagePath } from "../../host-tools/package-path.ts";
 import { type Engine, engineFailure, isConflict, isMissing } from "../engine/engine.ts";
 import { buildImage, ensureImage } from "./build-image.ts";
 import { bytemanFiles } from "./byteman.ts";
-import { jarsIn, releaseOfJars, resolveClassPath } from "./class-path.ts";
+import { jarsIn, releaseOfJars, resolveClassPath, requireRelease } from "../../builds/class-path.ts";
 import { javaForJars, newestJava } from "./java.ts";
 import { findImage, firstLocal } from "./local-images.ts";
-import { officialImageTag, ownImageTag, requireRelease, releaseLabel } from "./names.ts";
+import { officialImageTag, ownImageTag, releaseLabel } from "./names.ts";
 import { pullImage, requireImage } from "./pull.ts";
 import { dockerfileStageImage } from "./tools-image.ts";
+import { copyJars } from "./copy-jars.ts";
 
 export interface ImageOptions {
   /** The release, such as "3.9.4"; by default, that of `jars`. */
@@ -128,7 +129,7 @@ async function gatherJars(
   scratch: string,
   progress: ProgressListener,
 ): Promise<void> {
-  if (given === undefined) return await resolveClassPath(release, scratch, progress);
+  if (given === undefined) return await resolveClassPath(release, scratch, progress, copyJars);
   const lib = join(scratch, "lib");
   mkdirSync(lib);
   for (const jar of jarsIn(given)) copyFileSync(join(given, jar), join(lib, jar));

@@ -6,7 +6,7 @@ import type { System } from "../../systems/index.ts";
 import type { Engine } from "../engine/engine.ts";
 import { buildImage, ensureImage } from "./build-image.ts";
 import { download } from "./download.ts";
-import { copyJars } from "./maven.ts";
+import { copyJars } from "./copy-jars.ts";
 import { releaseLabel } from "./names.ts";
 import { dockerfileStageImage } from "./tools-image.ts";
 

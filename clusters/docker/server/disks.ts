@@ -1,7 +1,7 @@
 import type { Container, HostConfig } from "dockerode";
 import { OperationError } from "../../../model/index.ts";
 import type { ServerName } from "../../../model/server-names.ts";
-import { archiveOf } from "../engine/archive.ts";
+import { archiveOf } from "../../host-tools/archive.ts";
 import { idle } from "../engine/containers.ts";
 import { toolText } from "../data-files.ts";
 import { type Engine, engineFailure } from "../engine/engine.ts";

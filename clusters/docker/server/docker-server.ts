@@ -6,7 +6,7 @@ import { parseZooCfg } from "../../../model/zoo-cfg.ts";
 import { OperationError, type ProcessFact } from "../../../model/index.ts";
 import type { ServerName } from "../../../model/server-names.ts";
 import { inParallel } from "../all.ts";
-import { filesOf } from "../engine/archive.ts";
+import { filesOf } from "../../host-tools/archive.ts";
 import { ContainerFiles, type FilesByPath } from "../engine/container-files.ts";
 import { logOf, saveLog } from "../engine/container-log.ts";
 import {

@@ -24,6 +24,7 @@ import {
   settle,
   situations,
 } from "./testing/stop-situations.ts";
+import { copyJars } from "../../../clusters/index.ts";
 
 /* Really stopping a stock server is the oracle of `--stop`. */
 
@@ -43,7 +44,7 @@ const jarsByRelease = new Map<string, Promise<string>>();
 async function fetchJars(release: string): Promise<string> {
   const jars = join(root, `jars-${release}`);
   mkdirSync(jars);
-  await resolveClassPath(release, jars, () => undefined);
+  await resolveClassPath(release, jars, () => undefined, copyJars);
   writeFileSync(join(jars, "logback.xml"), '<configuration><root level="OFF"/></configuration>');
   return jars;
 }

@@ -6,6 +6,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { knownMessages } from "../../../checkers/index.ts";
 import { copyJarsOfImage, dockerForTests, resolveClassPath } from "../../../clusters/testing/index.ts";
 import { defaultRelease, releases } from "../../../model/index.ts";
+import { copyJars } from "../../../clusters/index.ts";
 
 /*
  * The table of log lines quotes ZooKeeper's source. The string constants in its classes are the oracle, so a
@@ -26,7 +27,7 @@ async function classesOf(release: string): Promise<readonly ClassFile[]> {
   const folder = join(root, release);
   mkdirSync(folder);
   if (release === defaultRelease) await copyJarsOfImage(release, folder);
-  else await resolveClassPath(release, folder, () => undefined);
+  else await resolveClassPath(release, folder, () => undefined, copyJars);
   for (const jar of readdirSync(join(folder, "lib")).filter((name) => name.startsWith("zookeeper")))
     execFileSync("jar", ["xf", join("lib", jar), "org"], { cwd: folder });
   return readdirSync(join(folder, "org"), { recursive: true, encoding: "utf8" })

@@ -3,6 +3,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { resolveClassPath } from "../../../../clusters/testing/index.ts";
+import { copyJars } from "../../../../clusters/index.ts";
 
 /** A tree as a stock server has it. */
 export interface StockTree {
@@ -24,7 +25,7 @@ export interface OperatedServers {
 /** Starts one JVM for many ensembles. Its servers take a snapshot every 5 to 10 transactions. */
 export async function operatedServers(release: string, jars: string): Promise<OperatedServers> {
   mkdirSync(jars);
-  await resolveClassPath(release, jars, () => undefined);
+  await resolveClassPath(release, jars, () => undefined, copyJars);
   writeFileSync(join(jars, "logback.xml"), '<configuration><root level="OFF"/></configuration>');
   const settings = [
     "snapCount=10",

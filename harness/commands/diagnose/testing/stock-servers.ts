@@ -5,6 +5,7 @@ import { promisify } from "node:util";
 import * as fc from "fast-check";
 import { includesChange } from "../../../../model/index.ts";
 import { resolveClassPath } from "../../../../clusters/testing/index.ts";
+import { copyJars } from "../../../../clusters/index.ts";
 
 /** From the project's root, because benchmarks run a compiled copy of this file. */
 const program = "harness/commands/diagnose/testing/StockServers.java";
@@ -19,7 +20,7 @@ export type StockServers = (
 /** Puts the jars of a release into a new folder. Its servers take a snapshot every 10 to 20 transactions. */
 export async function stockServers(release: string, jars: string): Promise<StockServers> {
   mkdirSync(jars);
-  await resolveClassPath(release, jars, () => undefined);
+  await resolveClassPath(release, jars, () => undefined, copyJars);
   writeFileSync(join(jars, "logback.xml"), '<configuration><root level="OFF"/></configuration>');
   const classPath = ["-cp", `${jars}:${jars}/lib/*`];
   await promisify(execFile)("javac", [...classPath, "-proc:none", "-d", jars, program]);

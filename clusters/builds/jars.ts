@@ -1,15 +1,11 @@
 import { createHash } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { InputError } from "../../model/index.ts";
-import { classPathOfImage, placesOfClasses } from "../docker/classes.ts";
-import { connectEngine } from "../docker/engine/engine.ts";
-import { jarsIn, resolveClassPath } from "../docker/images/class-path.ts";
-import { withJarsOfDistribution } from "../docker/images/distribution.ts";
-import type { CopyJars } from "../docker/images/maven.ts";
-import { requireImage } from "../docker/images/pull.ts";
 import { cachedFolder } from "../host-tools/cache.ts";
 import type { ProgressListener } from "../host-tools/tool.ts";
+import { jarsIn, resolveClassPath } from "./class-path.ts";
+import { withJarsOfDistribution } from "./distribution.ts";
+import type { CopyJars } from "./maven.ts";
 
 /** The paths of jars in the user's cache. A path there always stands for the same bytes. */
 export type Jars = readonly string[];
@@ -41,24 +37,8 @@ export function jarsOfDistribution(path: string): Promise<Jars> {
   });
 }
 
-/** Throws OperationError, and InputError if these jars may not be the code that the image runs. */
-export async function jarsOfServerImage(image: string, progress: ProgressListener): Promise<Jars> {
-  const engine = await connectEngine();
-  await requireImage(engine, image, progress);
-  const jars = pathsIn(await classPathOfImage(engine, image));
-  const names = new Set(jars.map((jar) => basename(jar)));
-  const places = [...(await placesOfClasses(engine, image)).values()]
-    .filter((each) => each.length > 1)
-    .flat();
-  const other = places.find((place) => !names.has(basename(place)));
-  if (other === undefined) return jars;
-  throw new InputError(
-    `${image} has other copies of ZooKeeper's classes in ${other}`,
-    "give the jars that it runs with --distribution",
-  );
-}
-
-function pathsIn(folder: string): Jars {
+/** The jars in a folder of the cache. Throws InputError if it has no server. */
+export function pathsIn(folder: string): Jars {
   return jarsIn(folder)
     .toSorted()
     .map((name) => join(folder, name));

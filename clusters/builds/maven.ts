@@ -1,12 +1,15 @@
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { OperationError } from "../../../model/index.ts";
-import { type ProgressListener, lastErrors, runTool, reportLastLine } from "../../host-tools/tool.ts";
-import { makeScratch, removeScratch } from "../../host-tools/scratch.ts";
-import { type Download, download } from "./download.ts";
+import { OperationError } from "../../model/index.ts";
+import { type ProgressListener, lastErrors, runTool, reportLastLine } from "../host-tools/tool.ts";
+import { makeScratch, removeScratch } from "../host-tools/scratch.ts";
 
 /** A Java program or library. */
-export interface JarsWanted extends Pick<Download, "name" | "otherwise"> {
+export interface JarsWanted {
+  /** For messages: "ZooKeeper 3.9.5". */
+  readonly name: string;
+  /** What a user can do if it cannot be fetched. */
+  readonly otherwise: string;
   /**
    * Each as "group:artifact:version", or with ":classifier" after that. They come with their dependencies.
    */
@@ -22,33 +25,6 @@ const excluded = ["org.apache.directory.jdbm", "com.github.spotbugs"];
 
 /** Copies jars into `directory/lib`. Throws OperationError. */
 export type CopyJars = (wanted: JarsWanted, directory: string, progress: ProgressListener) => Promise<void>;
-
-/** Maven runs in the Engine, with the user's settings. */
-export const copyJars: CopyJars = (wanted, directory, progress) => {
-  const settings = join(process.env["HOME"] ?? "/", ".m2/settings.xml");
-  const files = {
-    "out/pom.xml": projectOf(wanted),
-    ...(existsSync(settings) ? { "root/.m2/settings.xml": readFileSync(settings) } : {}),
-  };
-  // Two at once could damage the cache.
-  const maven = scriptOf(
-    wanted,
-    `flock /cache mvn -Dmaven.repo.local=${repository} -DoutputDirectory=/out/lib`,
-  );
-  // Single jars that the Engine has already need neither Maven's start nor a network.
-  const { artifacts, alone = [] } = wanted;
-  const copy = `cp ${alone.map(pathInRepository).join(" ")} /out/lib 2>/dev/null && exit`;
-  const areSingleJars = artifacts.length === 0 && alone.every((each) => each.split(":").length === 3);
-  const script = areSingleJars ? `${copy}\n${maven}` : maven;
-  return download({ ...wanted, script, files }, directory, progress);
-};
-
-const repository = "/cache/maven";
-
-function pathInRepository(artifact: string): string {
-  const [group = "", name, version] = artifact.split(":");
-  return `${repository}/${group.replaceAll(".", "/")}/${name}/${version}/${name}-${version}.jar`;
-}
 
 /** This machine's Maven runs. */
 export const copyJarsLocally: CopyJars = async (wanted, directory, progress) => {
@@ -69,7 +45,7 @@ export const copyJarsLocally: CopyJars = async (wanted, directory, progress) => 
 };
 
 /** With -U, Maven asks again for files that were missing the last time. */
-function scriptOf({ artifacts, alone = [] }: JarsWanted, maven: string): string {
+export function scriptOf({ artifacts, alone = [] }: JarsWanted, maven: string): string {
   const goals = [
     ...(artifacts.length === 0 ? [] : ["dependency:copy-dependencies -DincludeScope=runtime"]),
     ...alone.map((each) => `dependency:copy -Dartifact=${each}`),
@@ -84,7 +60,7 @@ function dependencyOn(artifact: string, more: string): string {
   return `<dependency>${name.join("")}${more}</dependency>`;
 }
 
-function projectOf({ artifacts, versionsFrom }: JarsWanted): string {
+export function projectOf({ artifacts, versionsFrom }: JarsWanted): string {
   const exclusions = excluded
     .map((group) => `<exclusion><groupId>${group}</groupId><artifactId>*</artifactId></exclusion>`)
     .join("");

@@ -1,20 +1,20 @@
 import { readFileSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { InputError, includesChange, messageOf, releaseLine, releases } from "../../../model/index.ts";
-import { type CopyJars, type JarsWanted, copyJars } from "./maven.ts";
-import type { ProgressListener } from "../../host-tools/tool.ts";
+import { InputError, includesChange, messageOf, releaseLine, releases } from "../../model/index.ts";
+import { type CopyJars, type JarsWanted } from "./maven.ts";
+import type { ProgressListener } from "../host-tools/tool.ts";
 
 /** The tarball has this provider of metrics too, and zoo_sample.cfg suggests it. */
 export const prometheusArtifact = "zookeeper-prometheus-metrics";
 
 const ownArtifacts = ["zookeeper", "zookeeper-jute"];
 
-/** Copies the jars of a release's server into `directory/lib`. Throws the errors of `download`. */
+/** Copies the jars of a release's server into `directory/lib`. Throws the errors of `copy`. */
 export async function resolveClassPath(
   release: string,
   directory: string,
   progress: ProgressListener,
-  copy: CopyJars = copyJars,
+  copy: CopyJars,
 ): Promise<void> {
   const wanted = { name: `ZooKeeper ${release}`, otherwise: "give the jars with --distribution" };
   const copyRelease = async (version: string, alone: readonly string[] = []): Promise<void> => {
@@ -121,4 +121,12 @@ export function jarsIn(directory: string): readonly string[] {
 /** The version in the name of the server's jar. */
 export function releaseOfJars(jars: readonly string[]): string | undefined {
   return jars.map((jar) => /^zookeeper-(\d.*)\.jar$/.exec(jar)?.[1]).find((version) => version !== undefined);
+}
+
+/**
+ * Returns the release. Throws InputError if it does not look like one of ZooKeeper's ("3.9.4", "3.5.3-beta").
+ */
+export function requireRelease(text: string): string {
+  if (/^3\.\d{1,2}\.\d{1,2}(-[a-zA-Z0-9][a-zA-Z0-9.-]{0,40})?$/.test(text)) return text;
+  throw new InputError(`'${text}' is not a release of ZooKeeper`, "expected three numbers, such as 3.9.4");
 }

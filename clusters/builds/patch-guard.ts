@@ -1,31 +1,9 @@
 import { basename } from "node:path";
-import { InputError, OperationError, inWords, knownRelease } from "../../../model/index.ts";
-import { type JavaClass, changesBetween, changesUnder, footprintOf } from "../../bytecode/index.ts";
-import type { ProgressListener } from "../../host-tools/tool.ts";
-import { classesOfJars, jarsOfImage, placesOfClasses } from "../classes.ts";
-import type { Engine } from "../engine/engine.ts";
-import { imageOfRelease } from "../images/server-image.ts";
+import { InputError, OperationError, inWords, knownRelease } from "../../model/index.ts";
+import { type JavaClass, changesBetween, changesUnder, footprintOf } from "./bytecode/index.ts";
 
 /** Why these Byteman rules could hide a change of a build; undefined if they cannot. */
 export type PatchGuard = (rules: string) => string | undefined;
-
-/** The guard of an image. */
-export function patchGuardOf(
-  engine: Engine,
-  image: string,
-  release: string,
-  progress: ProgressListener,
-): Promise<PatchGuard> {
-  return guardByComparison(release, async (known) => {
-    const stock = await imageOfRelease(engine, known, progress);
-    const idOf = async (name: string): Promise<string> => (await engine.getImage(name).inspect()).Id;
-    if ((await idOf(stock)) === (await idOf(image))) return () => undefined;
-    const classesOf = async (name: string): Promise<readonly JavaClass[]> =>
-      classesOfJars(engine, await jarsOfImage(engine, name));
-    const build = { classes: await classesOf(image), places: await placesOfClasses(engine, image) };
-    return guardOf(build, await classesOf(stock), known);
-  });
-}
 
 /**
  * Compares a build with the stock release that its jars name. A patch is written for the code of releases.

@@ -1,41 +1,12 @@
-import { createHash } from "node:crypto";
-import { copyFileSync, mkdirSync, readdirSync, readFileSync, statSync, existsSync } from "node:fs";
+import { existsSync, readdirSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
-import { InputError, messageOf } from "../../../model/errors.ts";
-import type { ProgressListener } from "../../host-tools/tool.ts";
-import { extractTarball } from "../engine/archive.ts";
-import type { Engine } from "../engine/engine.ts";
-import { makeScratch, removeScratch } from "../../host-tools/scratch.ts";
+import { InputError, messageOf } from "../../model/errors.ts";
+import { extractTarball } from "../host-tools/archive.ts";
+import { makeScratch, removeScratch } from "../host-tools/scratch.ts";
 import { releaseOfJars } from "./class-path.ts";
-import { newestJava } from "./java.ts";
-import { makeServerImage } from "./server-image.ts";
 
 const hint =
   "expected a binary tarball of ZooKeeper (apache-zookeeper-VERSION-bin.tar.gz), its folder, or a folder with its jars";
-
-/**
- * The image of a user's own build. Its name follows from the content of the jars, so it is built once, and
- * never replaces the image of a release. Throws InputError if the path does not hold a server, and the errors
- * of `makeServerImage`.
- */
-export async function imageOfDistribution(
-  engine: Engine,
-  path: string,
-  progress: ProgressListener,
-  java: number = newestJava,
-): Promise<string> {
-  return withJarsOfDistribution(path, async (paths, scratch) => {
-    const jars = join(scratch, "jars");
-    const hash = createHash("sha256");
-    mkdirSync(jars);
-    for (const jar of paths) {
-      copyFileSync(jar, join(jars, basename(jar)));
-      hash.update(basename(jar)).update(readFileSync(jar));
-    }
-    const tag = `zabcheck/build:${hash.digest("hex").slice(0, 16)}-jre-${java}`;
-    return (await makeServerImage(engine, { jars, java, tag, reuse: true, progress })).tag;
-  });
-}
 
 /**
  * Calls `use` with the paths of a tarball's or a folder's jars, which may be gone afterwards, and with a

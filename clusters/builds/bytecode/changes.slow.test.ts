@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
-import { filesBelow } from "../protocol/index.ts";
+import { filesBelow } from "../../protocol/index.ts";
 import { type CodeChanges, changesBetween } from "./changes.ts";
 import { type JavaClass, parseJavap } from "./javap.ts";
 

@@ -1,25 +1,29 @@
 import { mkdirSync, readFileSync, symlinkSync } from "node:fs";
 import { basename, join } from "node:path";
-import type { JavaClass } from "../bytecode/index.ts";
+import type { JavaClass } from "./bytecode/index.ts";
 import { makeScratch, removeScratch } from "../host-tools/scratch.ts";
-import { type PatchGuard, guardByComparison, guardOf } from "../docker/patches/patch-guard.ts";
+import { type PatchGuard, guardByComparison, guardOf } from "./patch-guard.ts";
 import type { ProgressListener } from "../host-tools/tool.ts";
 import { type Jars, jarsOfRelease } from "./jars.ts";
-import type { Toolchain } from "./toolchain.ts";
+import type { CopyJars } from "./maven.ts";
+
+/** Maven and the JDK, wherever they run. */
+export interface BuildTools {
+  readonly copyJars: CopyJars;
+  /** ZooKeeper's classes in a folder of jars. */
+  classesOf(folder: string): Promise<readonly JavaClass[]>;
+}
 
 /** The guard of a user's build. */
 export function guardOfJars(
-  toolchain: Toolchain,
+  tools: BuildTools,
   jars: Jars,
   version: string,
   progress: ProgressListener,
 ): Promise<PatchGuard> {
   return guardByComparison(version, async (release) => {
-    const stock = await jarsOfRelease(release, toolchain.copyJars, progress);
-    const [classes, stockClasses] = await Promise.all([
-      classesOf(toolchain, jars),
-      classesOf(toolchain, stock),
-    ]);
+    const stock = await jarsOfRelease(release, tools.copyJars, progress);
+    const [classes, stockClasses] = await Promise.all([classesOf(tools, jars), classesOf(tools, stock)]);
     return guardOf({ classes, places: placesOfClasses(jars) }, stockClasses, release);
   });
 }
@@ -36,13 +40,13 @@ function placesOfClasses(jars: Jars): ReadonlyMap<string, readonly string[]> {
   return places;
 }
 
-async function classesOf(toolchain: Toolchain, jars: Jars): Promise<readonly JavaClass[]> {
+async function classesOf(tools: BuildTools, jars: Jars): Promise<readonly JavaClass[]> {
   const scratch = makeScratch("classes");
   try {
     const folder = join(scratch, "jars");
     mkdirSync(folder);
     for (const jar of jars) if (classNamesIn(jar).size > 0) symlinkSync(jar, join(folder, basename(jar)));
-    return await toolchain.classesOf(folder);
+    return await tools.classesOf(folder);
   } finally {
     removeScratch(scratch);
   }

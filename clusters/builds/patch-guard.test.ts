@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import type { JavaClass } from "../../bytecode/index.ts";
-import { classOf } from "../../bytecode/testing/classes.ts";
+import type { JavaClass } from "./bytecode/index.ts";
+import { classOf } from "./bytecode/testing/classes.ts";
 import { guardOf } from "./patch-guard.ts";
 
 const call = (method: string): string => `invokevirtual #1 // Method ${method}:()V`;
