@@ -271,3 +271,12 @@ export interface EpochFile {
   readonly path: string;
   readonly epoch: number;
 }
+
+/** A server replays its logs, in order, from the last one that starts at or before its snapshot, or else all. */
+export function logsAfter<Log extends { readonly firstZxid: Zxid }>(
+  logs: readonly Log[],
+  snapshotZxid: Zxid,
+): readonly Log[] {
+  const first = logs.findLastIndex(({ firstZxid }) => firstZxid <= snapshotZxid);
+  return first === -1 ? logs : logs.slice(first);
+}

@@ -1,4 +1,4 @@
-import { type LoggedTransaction, ZnodeTree, type Zxid, formatZxid } from "../../model/index.ts";
+import { type LoggedTransaction, ZnodeTree, type Zxid, formatZxid, logsAfter } from "../../model/index.ts";
 import { Deviation, type Disk, type Files, type History, emptyHistory } from "../../model/peers/index.ts";
 import { bufferSource } from "../protocol/disk/byte-source.ts";
 import { forEachRecord, readLog } from "../protocol/disk/log-reader.ts";
@@ -62,14 +62,8 @@ export class DiskReader {
     ) ?? [0];
     const snapshot = path === undefined ? undefined : this.#snapshot(zxid, path, files.get(path)!);
 
-    const logs = named(zxidOfLog);
-    const needed = logs.slice(
-      Math.max(
-        0,
-        logs.findLastIndex(([first]) => first <= zxid),
-      ),
-    );
-    const all = needed.flatMap(([, path]) => this.#records(path, files.get(path)!));
+    const logs = named(zxidOfLog).map(([firstZxid, path]) => ({ firstZxid, path }));
+    const all = logsAfter(logs, zxid).flatMap(({ path }) => this.#records(path, files.get(path)!));
     const first = all.findIndex(({ transaction }) => transaction.header.zxid > zxid);
     const records = first < 0 ? [] : all.slice(first);
     const history = records.reduce(

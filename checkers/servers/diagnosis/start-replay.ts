@@ -4,6 +4,7 @@ import {
   type Zxid,
   epochOf,
   formatLoggedZxid,
+  logsAfter,
   recordBytesUsualMax,
 } from "../../../model/index.ts";
 import { newestOf } from "../../support/zxids.ts";
@@ -37,12 +38,6 @@ export function allLogs(disk: ServerDisk): readonly LogRuns[] {
 export function lastReplayedZxid(logs: readonly LogRuns[], snapshotZxid: Zxid): Zxid {
   const runs = logsAfter(logs, snapshotZxid).flatMap((log) => log.runs);
   return newestOf([snapshotZxid, ...runs.map(({ to }) => to)]);
-}
-
-/** A server begins with the last log that starts at or before its snapshot. Without one, it reads all. */
-function logsAfter(logs: readonly LogRuns[], zxid: Zxid): readonly LogRuns[] {
-  const first = logs.findLastIndex(({ firstZxid }) => firstZxid <= zxid);
-  return first === -1 ? logs : logs.slice(first);
 }
 
 /** The first problem that the server meets in the logs after its snapshot. */
