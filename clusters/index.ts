@@ -24,4 +24,5 @@ export { packagePath } from "./host-tools/package-path.ts";
 export type { PatchRules } from "./builds/patches.ts";
 export { digestOfJars } from "./builds/classes.ts";
 export { releaseOfJars } from "./builds/class-path.ts";
+export { readWholeLines } from "./host-tools/whole-lines.ts";
 export { tryLock } from "./host-tools/lock.ts";

@@ -1,7 +1,5 @@
 import { closeSync, openSync, readSync } from "node:fs";
-import { StringDecoder } from "node:string_decoder";
-import { readMessages, type MessageEvent } from "../../model/index.ts";
-import { LineBuffer } from "./lines.ts";
+import { LineSplitter, readMessages, type MessageEvent } from "../../model/index.ts";
 
 const chunkBytes = 1 << 18;
 
@@ -15,16 +13,19 @@ export function readMessageRecord(
   skipped: readonly MessageEvent["type"][] = ["PING", "REQUEST"],
 ): readonly MessageEvent[] {
   const events: MessageEvent[] = [];
+  const decoder = new TextDecoder();
+  const splitter = new LineSplitter(Infinity, {
+    lines(bytes) {
+      for (const event of readMessages(`${decoder.decode(bytes)}\n`))
+        if (!skipped.includes(event.type)) events.push(event);
+    },
+    tooLong() {},
+  });
   const file = openSync(path, "r");
   try {
     const bytes = Buffer.allocUnsafe(chunkBytes);
-    const decoder = new StringDecoder("utf8");
-    const lines = new LineBuffer();
-    for (let count = readSync(file, bytes); count > 0; count = readSync(file, bytes)) {
-      for (const event of readMessages(lines.add(decoder.write(bytes.subarray(0, count))))) {
-        if (!skipped.includes(event.type)) events.push(event);
-      }
-    }
+    for (let count = readSync(file, bytes); count > 0; count = readSync(file, bytes))
+      splitter.write(bytes.subarray(0, count));
   } finally {
     closeSync(file);
   }

@@ -1,6 +1,6 @@
 import type { Duplex, Readable } from "node:stream";
 import { OperationError } from "../../model/index.ts";
-import { LineBuffer } from "./lines.ts";
+import { readWholeLines } from "../host-tools/whole-lines.ts";
 import type { RelayCommand } from "./relay.ts";
 
 const readyTimeoutMs = 20_000;
@@ -78,7 +78,9 @@ function awaitStart(
     const timer = setTimeout(fail, readyTimeoutMs);
     stream.once("end", fail);
 
-    readLines(output, (lines) => {
+    readWholeLines(output, (lines) => {
+      // The relay was killed in the middle of this line.
+      if (!lines.endsWith("\n")) return;
       if (isReady) return onLines(lines);
       startupOutput += lines;
       const readyAt = startupOutput.indexOf(readyLine);
@@ -88,15 +90,5 @@ function awaitStart(
       const rest = startupOutput.slice(readyAt + readyLine.length);
       if (rest !== "") onLines(rest);
     });
-  });
-}
-
-/** Calls `onLines` with one or more whole lines at a time. */
-function readLines(output: Readable, onLines: (lines: string) => void): void {
-  const buffer = new LineBuffer();
-  output.setEncoding("utf8");
-  output.on("data", (text: string) => {
-    const lines = buffer.add(text);
-    if (lines !== "") onLines(lines);
   });
 }

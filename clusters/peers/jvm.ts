@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Deviation, Struck } from "../../model/peers/index.ts";
 import { packagePath } from "../host-tools/package-path.ts";
-import { LineBuffer } from "../interposer/lines.ts";
+import { readWholeLines } from "../host-tools/whole-lines.ts";
 import type { JavaProcess, Machine } from "./machine.ts";
 
 /** The build does something that the peers cannot follow, and that need not be wrong. */
@@ -87,13 +87,11 @@ export class Jvm {
   private constructor(process: JavaProcess) {
     this.#process = process;
     process.input.on("error", () => {});
-    for (const output of process.outputs) {
-      const lines = new LineBuffer();
-      output.setEncoding("utf8").on("data", (text: string) => {
-        for (const line of lines.add(text).split("\n").slice(0, -1)) this.#read(line);
+    for (const output of process.outputs)
+      readWholeLines(output, (lines) => {
+        for (const line of lines.split("\n").slice(0, -1)) this.#read(line);
         this.wake();
       });
-    }
     this.#timer = setInterval(() => {
       this.#rounds++;
       this.wake();

@@ -4,7 +4,7 @@ const lineFeed = 10;
 export interface LineReceiver {
   /** Whole lines, with line feeds between them but none at the end. The bytes may be overwritten later. */
   lines(bytes: Uint8Array): void;
-  /** The next line is longer than the limit. Unless this throws, the line is cut short. */
+  /** The next line is longer than the limit. It is cut short, unless this throws or calls `takeRest`. */
   tooLong(): void;
 }
 
@@ -51,10 +51,9 @@ export class LineSplitter {
   }
 
   #keep(piece: Uint8Array): void {
-    const room = this.#bytesMax - this.#pieceBytes;
-    if (piece.length > room) this.#receiver.tooLong();
+    if (this.#pieceBytes + piece.length > this.#bytesMax) this.#receiver.tooLong();
     // It is copied, because the caller may reuse its chunk. The `slice` of a Buffer would share the memory.
-    const kept = new Uint8Array(piece.subarray(0, room));
+    const kept = new Uint8Array(piece.subarray(0, this.#bytesMax - this.#pieceBytes));
     if (kept.length > 0) this.#pieces.push(kept);
     this.#pieceBytes += kept.length;
   }

@@ -17,7 +17,7 @@ import type { NodeDefinition } from "./node-definition.ts";
 import { OutputLog } from "./output-log.ts";
 import { RoleSessions } from "./role-sessions.ts";
 import { SessionCount } from "./session-count.ts";
-import { readWholeLines } from "./whole-lines.ts";
+import { readWholeLines } from "../../../clusters/index.ts";
 
 /** How long a node may take to get its first response, and the probes to show a leader. */
 export const startMs = 180_000;

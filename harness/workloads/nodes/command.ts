@@ -3,7 +3,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { OperationError } from "../../../model/index.ts";
 import type { NodeHost } from "./launch.ts";
 import type { Environment } from "./process-handle.ts";
-import { readWholeLines } from "./whole-lines.ts";
+import { readWholeLines } from "../../../clusters/index.ts";
 
 /** What a command has started may keep its pipes open. */
 const lastOutputMs = 200;

@@ -10,7 +10,7 @@ import {
   type ProgramNotification,
   type ProgramRequest,
 } from "./lines.ts";
-import { readWholeLines } from "../nodes/whole-lines.ts";
+import { readWholeLines } from "../../../clusters/index.ts";
 
 /** The longest line that a program may write, in characters. */
 const lineMax = 1_000_000;
