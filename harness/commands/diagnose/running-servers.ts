@@ -11,6 +11,7 @@ import {
 import { type Endpoint, type FourLetterReply, askServer } from "../../../clusters/index.ts";
 import { InputError, type Zxid } from "../../../model/index.ts";
 import { parseServers, readCredentials } from "../../run/connected.ts";
+import { askAdminServer } from "./admin-server.ts";
 
 /** With a hanging server, the whole command still takes under two seconds. */
 export const timeoutDefaultMs = 1500;
@@ -86,18 +87,9 @@ function askerOf(address: string, tls: Endpoint["tls"], timeoutMs: number): Ask 
       word === "voting_view"
         ? { answered: false, reason: "it is no four-letter word" }
         : askServer(word, { host, port, tls, timeoutMs });
-  const options = { host, port, tls: scheme === "https" ? (tls ?? {}) : undefined, timeoutMs };
   const base = path.replace(/\/$/, "") || "/commands";
-  return async (word) => {
-    // With HTTP/1.0, the body comes in one piece, and the server then closes the connection.
-    const reply = await askServer(`GET ${base}/${word} HTTP/1.0\r\nHost: ${authority}\r\n\r\n`, options);
-    if (!reply.answered) return { answered: false, reason: reply.reason.replace(/GET [^]*\r\n/, word) };
-    const [head = "", ...body] = reply.text.split("\r\n\r\n");
-    const [statusLine = ""] = head.split("\r\n");
-    return /^HTTP\/\S+ 200\b/.test(statusLine)
-      ? { answered: true, text: body.join("").trim() }
-      : { answered: false, reason: statusLine.slice(0, 80) };
-  };
+  const keys = scheme === "https" ? (tls ?? {}) : undefined;
+  return (word) => askAdminServer(base, word, { host, port, tls: keys }, timeoutMs);
 }
 
 /** A server that is going down can answer one word, and not the next. `srvr` is the first, and decides. */
