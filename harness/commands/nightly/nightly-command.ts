@@ -3,28 +3,13 @@ import { InputError, redactData } from "../../../model/index.ts";
 import { type RunOptions, clusterKindOf } from "../../run/spec.ts";
 import { print } from "../../io/terminal/command-line.ts";
 import type { GivenOptions } from "../../io/terminal/given-options.ts";
-import type { KnownDefects } from "../../io/terminal/known-defects.ts";
-import type { Verbosity } from "../../io/terminal/summary.ts";
 import { parsePlan } from "../../nightly/plan/parse-plan.ts";
 import { formatPlan } from "../../nightly/plan/plan-file.ts";
 import type { NightlyPlan } from "../../nightly/plan/plan.ts";
 import { readTriage } from "../../nightly/summary/triage.ts";
 import { checkExplorations } from "./check-explorations.ts";
-import { type PlanFlags, choosePlan, realServers } from "./choose-plan.ts";
-
-/** The options of `zabcheck nightly`. */
-export interface NightlyFlags extends PlanFlags, Verbosity {
-  readonly print?: boolean;
-  readonly memory?: number;
-  readonly seed?: number;
-  readonly fresh?: boolean;
-  readonly mutants?: string;
-  readonly triage?: string;
-  readonly sources?: string;
-  readonly knownDefects?: KnownDefects;
-  readonly results: string;
-  readonly json?: boolean;
-}
+import { choosePlan, realServers } from "./choose-plan.ts";
+import type { NightlyFlags } from "./flags.ts";
 
 /**
  * Runs `zabcheck nightly PLAN`. The exit code is 1 after a violation that is not accepted, 3 after a known

@@ -14,7 +14,7 @@ import { knownDefectsOption } from "../../io/terminal/known-defects.ts";
 import { addShortHelp } from "../../io/terminal/short-help.ts";
 import { addVerbosity } from "../../io/terminal/summary.ts";
 import { parseQueueAddress } from "../../nightly/queue/address.ts";
-import type { NightlyFlags } from "./nightly-command.ts";
+import type { NightlyFlags } from "./flags.ts";
 
 /** `zabcheck nightly PLAN`: runs a test plan. */
 export function defineNightly(command: Command): void {

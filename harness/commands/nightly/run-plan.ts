@@ -32,7 +32,7 @@ import { makeDisplay, type Display } from "./display.ts";
 import { prepareImagesOf } from "./prepare-images.ts";
 import { requirePartitions } from "./require-partitions.ts";
 import { decidingOutcome, summarize } from "./summarize.ts";
-import type { NightlyFlags } from "./nightly-command.ts";
+import type { NightlyFlags } from "./flags.ts";
 
 /** A plan that is known to be valid. `planName` is what the user has typed. */
 interface CheckedPlan {

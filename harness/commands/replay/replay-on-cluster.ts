@@ -7,19 +7,25 @@ import { exitWith, printJson } from "../../io/terminal/command-line.ts";
 import { withInterruption } from "../../io/terminal/interruption.ts";
 import { marked } from "../../io/terminal/marked-lines.ts";
 import { makeProgress } from "../../io/terminal/progress.ts";
-import { fileLine, printSummary, paragraph } from "../../io/terminal/summary.ts";
+import { type Verbosity, fileLine, printSummary, paragraph } from "../../io/terminal/summary.ts";
 import { sameHistory } from "../../run/traces/same-history.ts";
 import { sameLogs } from "../../run/traces/server-path.ts";
 import { loadTrace, readTrace } from "../../run/traces/trace-workload.ts";
-import { exitOutcome } from "../../io/terminal/known-defects.ts";
+import { type KnownDefects, exitOutcome } from "../../io/terminal/known-defects.ts";
 import { runTerminalSummary } from "../run/text.ts";
-import type { ReplayFlags } from "./replay-run.ts";
+
+interface Flags extends Verbosity {
+  readonly results: string;
+  readonly variant?: string;
+  readonly knownDefects?: KnownDefects;
+  readonly json?: boolean;
+}
 
 /**
  * `zabcheck replay TRACE --cluster KIND`: an ensemble takes the steps of a trace. Throws the errors
  * of `runTrace`.
  */
-export async function replayOnCluster(path: string, servers: RunOptions, flags: ReplayFlags): Promise<void> {
+export async function replayOnCluster(path: string, servers: RunOptions, flags: Flags): Promise<void> {
   const trace = readTrace(path);
   const loaded = await loadTrace(trace, path, flags.variant);
   const progress = await makeProgress(flags);

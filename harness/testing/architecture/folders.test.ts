@@ -38,16 +38,39 @@ function importsOnCycles(all: readonly Import[]): readonly string[] {
       },
     ];
   });
-  const reached = (start: string): ReadonlySet<string> => {
-    const seen = new Set([start]);
-    for (const folder of seen) for (const { from, to } of edges) if (from === folder) seen.add(to);
-    return seen;
-  };
-  return edges.filter(({ from, to }) => reached(to).has(from)).map(({ text }) => text);
+  return onCycles(edges);
 }
 
+/** The linter does not follow `import()`, so it misses a cycle of files that has one. */
+function importsOnCyclesOfFiles(all: readonly Import[]): readonly string[] {
+  return onCycles(all.map(([from, to]) => ({ from, to, text: `${from} -> ${to}` })));
+}
+
+function onCycles(edges: readonly { from: string; to: string; text: string }[]): readonly string[] {
+  const leaving = Map.groupBy(edges, ({ from }) => from);
+  const reached = new Map<string, ReadonlySet<string>>();
+  const reachedFrom = (start: string): ReadonlySet<string> => {
+    const seen = new Set([start]);
+    for (const node of seen) for (const { to } of leaving.get(node) ?? []) seen.add(to);
+    return seen;
+  };
+  return edges
+    .filter(({ from, to }) => reached.getOrInsertComputed(to, reachedFrom).has(from))
+    .map(({ text }) => text);
+}
+
+const all = ["model", "checkers", "clusters", "results", "harness"].flatMap(imports);
+
+test("no file imports itself through others, not even later or for a type", () => {
+  expect(importsOnCyclesOfFiles(all)).toEqual([]);
+  const planted: Import = [
+    "harness/commands/nightly/run-plan.ts",
+    "harness/commands/nightly/nightly-command.ts",
+  ];
+  expect(importsOnCyclesOfFiles([...all, planted])).toContain(planted.join(" -> "));
+});
+
 test("no folder imports itself through its siblings", () => {
-  const all = ["model", "checkers", "clusters", "results", "harness"].flatMap(imports);
   expect(all.length).toBeGreaterThan(1000);
   expect(importsOnCycles(all)).toEqual([]);
 });
