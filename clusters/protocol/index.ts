@@ -2,7 +2,12 @@ export { type Dialect, dialectOf } from "./codes.ts";
 export { connectToServer, withTls } from "./handshake.ts";
 export { ProtocolError } from "./errors.ts";
 export type { ServerStatus } from "../cluster-parts.ts";
-export { type FourLetterReply, askServer, parseServerStatus } from "./four-letter-words.ts";
+export {
+  type FourLetterOptions,
+  type FourLetterReply,
+  askServer,
+  parseServerStatus,
+} from "./four-letter-words.ts";
 export * from "./disk/index.ts";
 
 export {

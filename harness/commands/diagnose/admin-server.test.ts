@@ -8,7 +8,7 @@ async function replyOf(respond: (socket: Socket) => void, timeoutMs = 60_000): P
   onTestFinished(() => void listener.close());
   await once(listener.listen(0, "127.0.0.1"), "listening");
   const { port } = listener.address() as AddressInfo;
-  const reply = await askAdminServer("/commands", "srvr", { host: "127.0.0.1", port }, timeoutMs);
+  const reply = await askAdminServer("/commands", "srvr", { host: "127.0.0.1", port, timeoutMs });
   return reply.answered ? reply.text : `failed: ${reply.reason}`;
 }
 

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { type IncomingMessage, get } from "node:http";
 import { get as getSecurely } from "node:https";
-import type { Endpoint, FourLetterReply } from "../../../clusters/index.ts";
+import type { FourLetterOptions, FourLetterReply } from "../../../clusters/index.ts";
 import { messageOf } from "../../../model/index.ts";
 
 const responseBytesMax = 1024 * 1024;
@@ -10,8 +10,7 @@ const responseBytesMax = 1024 * 1024;
 export async function askAdminServer(
   base: string,
   command: string,
-  { host, port, tls }: Endpoint,
-  timeoutMs: number,
+  { host, port, tls, timeoutMs }: FourLetterOptions & { readonly timeoutMs: number },
 ): Promise<FourLetterReply> {
   const signal = AbortSignal.timeout(Math.ceil(timeoutMs));
   const failure = (reason: string): FourLetterReply => ({ answered: false, reason });

@@ -89,7 +89,7 @@ function askerOf(address: string, tls: Endpoint["tls"], timeoutMs: number): Ask 
         : askServer(word, { host, port, tls, timeoutMs });
   const base = path.replace(/\/$/, "") || "/commands";
   const keys = scheme === "https" ? (tls ?? {}) : undefined;
-  return (word) => askAdminServer(base, word, { host, port, tls: keys }, timeoutMs);
+  return (word) => askAdminServer(base, word, { host, port, tls: keys, timeoutMs });
 }
 
 /** A server that is going down can answer one word, and not the next. `srvr` is the first, and decides. */
