@@ -14,7 +14,7 @@ export {
   type Counterexample,
   type ExplorationOptions,
   type ExplorationResult,
-} from "./models/exploration/index.ts";
+} from "./models/index.ts";
 
 // Histories of any data type.
 export { readHistory, type FileHistory } from "./histories/readers/index.ts";

@@ -7,7 +7,7 @@ import {
   findingOf,
   traceOf,
   type Trace,
-} from "../../checkers/models/exploration/index.ts";
+} from "../../checkers/models/index.ts";
 import { worst, type Outcome, type Verdict, outcomeOf } from "../../checkers/index.ts";
 import { omitUndefined } from "../../checkers/support/collections.ts";
 import { InputError, plural } from "../../model/index.ts";

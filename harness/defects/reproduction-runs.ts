@@ -1,4 +1,4 @@
-import { explore } from "../../checkers/models/exploration/index.ts";
+import { explore } from "../../checkers/models/index.ts";
 import { omitUndefined } from "../../checkers/support/collections.ts";
 import type { ProgressListener } from "../../clusters/index.ts";
 import {

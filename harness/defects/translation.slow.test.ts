@@ -6,7 +6,7 @@ import {
   type Counterexample,
   completeParameters,
   encodeValue,
-} from "../../checkers/models/exploration/index.ts";
+} from "../../checkers/models/index.ts";
 import { type Parameters, serverDefect, type Value } from "../../model/index.ts";
 import { zookeeperModel, parametersOfExploration } from "../../model/zookeeper/index.ts";
 import { formatStep } from "../schedules/step-text.ts";

@@ -1,4 +1,4 @@
-import type { Trace } from "../../checkers/models/exploration/index.ts";
+import type { Trace } from "../../checkers/models/index.ts";
 import type { Cluster } from "../../clusters/cluster.ts";
 import { prepareProgramImages } from "../../clusters/index.ts";
 import { InputError, plural } from "../../model/index.ts";

@@ -1,4 +1,4 @@
-import type { Trace } from "../../checkers/models/exploration/index.ts";
+import type { Trace } from "../../checkers/models/index.ts";
 import { InputError, type JsonObject, defaultRelease, fieldsOf } from "../../model/index.ts";
 import { zookeeperModel } from "../../model/zookeeper/index.ts";
 import type { Progress } from "../io/terminal/progress.ts";

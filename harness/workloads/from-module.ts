@@ -1,6 +1,6 @@
 import { resolve } from "node:path";
 import { z } from "zod";
-import { placeOfError, shownPath } from "../../checkers/models/exploration/index.ts";
+import { placeOfError, shownPath } from "../../checkers/models/index.ts";
 import { InputError, OperationError, isRecord, messageOf } from "../../model/index.ts";
 import { importModule } from "../io/files/import-module.ts";
 import { fields, firstIssue } from "../io/files/json-file.ts";

@@ -3,8 +3,7 @@ import { sized } from "../testing/index.ts";
 import { fastLeaderElection } from "../fast-leader-election/index.ts";
 import { fencingLock, paxos, raft, redlock, threePhaseCommit, twoPhaseCommit } from "./index.ts";
 import type { ModelDefinition, Parameters } from "../index.ts";
-import { completeParameters } from "../../checkers/models/exploration/input/parameters.ts";
-import { explore } from "../../checkers/models/exploration/explore.ts";
+import { completeParameters, explore } from "../../checkers/models/index.ts";
 
 /** [generated, distinct, depth] as TLC counts them. */
 type Row = readonly [

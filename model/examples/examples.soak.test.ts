@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { raft, twoPhaseCommit } from "./index.ts";
-import { explore } from "../../checkers/models/exploration/explore.ts";
+import { explore } from "../../checkers/models/index.ts";
 
 const rows = [
   {

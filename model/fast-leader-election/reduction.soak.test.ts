@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { exploreEach } from "../../checkers/models/exploration/index.ts";
+import { exploreEach } from "../../checkers/models/index.ts";
 import type { Parameters } from "../index.ts";
 import { fastLeaderElection } from "./index.ts";
 import type { Fle, FleTransaction } from "./state.ts";

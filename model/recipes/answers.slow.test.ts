@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { explore } from "../../checkers/models/exploration/index.ts";
+import { explore } from "../../checkers/models/index.ts";
 import { models } from "../registry.ts";
 import { addVariant } from "../specification/index.ts";
 import { rest, send } from "./decisions.ts";

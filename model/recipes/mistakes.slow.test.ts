@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { buildModel, explore } from "../../checkers/models/exploration/index.ts";
+import { buildModel, explore } from "../../checkers/models/index.ts";
 import { models } from "../registry.ts";
 import { type Action, type Client, disabled } from "../specification/index.ts";
 import type { ServiceState } from "./service/index.ts";

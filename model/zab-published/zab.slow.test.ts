@@ -1,9 +1,8 @@
 import { expect, it } from "vitest";
 import { sized } from "../testing/index.ts";
 import { publishedZab } from "./index.ts";
-import { exploreNaively } from "../../checkers/models/exploration/testing/slow-twin.ts";
-import { completeParameters } from "../../checkers/models/exploration/input/parameters.ts";
-import { explore } from "../../checkers/models/exploration/explore.ts";
+import { exploreNaively } from "../../checkers/models/testing/index.ts";
+import { completeParameters, explore } from "../../checkers/models/index.ts";
 
 /** With a restart that needs only its own budget: the published table's rows. */
 const separate = [

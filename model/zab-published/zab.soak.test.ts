@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { publishedZab } from "./index.ts";
-import { explore } from "../../checkers/models/exploration/explore.ts";
+import { explore } from "../../checkers/models/index.ts";
 
 const rows = [
   { parameters: { timeouts: 1, restarts: 0 }, symmetry: false, counts: [3_659_611, 1_507_798, 43] },

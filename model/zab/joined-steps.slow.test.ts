@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { buildModel, explore, replay, traceOf } from "../../checkers/models/exploration/index.ts";
+import { buildModel, explore, replay, traceOf } from "../../checkers/models/index.ts";
 import { fieldsOf } from "../json.ts";
 import {
   addVariant,

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { explore } from "../../checkers/models/exploration/explore.ts";
+import { explore } from "../../checkers/models/index.ts";
 import type { Parameters } from "../index.ts";
 import { zabModel } from "./index.ts";
 import { serversOf } from "./properties.ts";

@@ -7,15 +7,17 @@ import {
   propertiesOf,
   walksOf,
   type Counterexample,
-} from "../../checkers/models/exploration/index.ts";
-import { exploreNaively } from "../../checkers/models/exploration/testing/slow-twin.ts";
-import { exploreHistories } from "../../checkers/models/model-histories/index.ts";
+  loadModelHistories,
+} from "../../checkers/models/index.ts";
+import { exploreNaively } from "../../checkers/models/testing/index.ts";
 import { checkZookeeper } from "../../checkers/histories/zookeeper/index.ts";
 import { disabled, eventsOf, withProperties, type Model, type Parameters } from "../index.ts";
 import { sized } from "../testing/index.ts";
 import { zabModel } from "./index.ts";
 import { guarantees } from "./properties.ts";
 import { variants } from "./variants.ts";
+
+const { exploreHistories } = await loadModelHistories();
 
 /** The guarantees that the checker of real runs finds violated in the history of a path. */
 function violatedIn(model: Model<unknown>, path: Counterexample): readonly string[] {

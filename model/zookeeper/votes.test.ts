@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { buildModel } from "../../checkers/models/exploration/index.ts";
+import { buildModel } from "../../checkers/models/index.ts";
 import type { Fle } from "../fast-leader-election/state.ts";
 import { type Server, successors } from "../index.ts";
 import { zookeeperModel } from "./index.ts";

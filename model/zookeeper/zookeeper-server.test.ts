@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { buildModel } from "../../checkers/models/exploration/index.ts";
+import { buildModel } from "../../checkers/models/index.ts";
 import { makeZxid } from "../zxid.ts";
 import { codeOf } from "./code.ts";
 import { constantsOf } from "./constants.ts";

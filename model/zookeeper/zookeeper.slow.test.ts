@@ -1,10 +1,12 @@
 import { expect, it, vi } from "vitest";
 import { sized } from "../testing/index.ts";
-import { exploreEachDefect } from "../../checkers/models/exploration/explore-each-defect.ts";
-import { explore } from "../../checkers/models/exploration/explore.ts";
-import type { ExplorationResult } from "../../checkers/models/exploration/findings/result.ts";
-import { completeParameters } from "../../checkers/models/exploration/input/parameters.ts";
-import { exploreNaively } from "../../checkers/models/exploration/testing/slow-twin.ts";
+import {
+  exploreEachDefect,
+  explore,
+  type ExplorationResult,
+  completeParameters,
+} from "../../checkers/models/index.ts";
+import { exploreNaively } from "../../checkers/models/testing/index.ts";
 import { InputError, type Parameters } from "../index.ts";
 import { patches, zookeeperModel } from "./index.ts";
 import { patched, testDefects, testPatches, defectRows } from "./testing/index.ts";

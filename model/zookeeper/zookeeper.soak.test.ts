@@ -1,6 +1,5 @@
 import { expect, it } from "vitest";
-import { exploreEachDefect } from "../../checkers/models/exploration/explore-each-defect.ts";
-import { explore } from "../../checkers/models/exploration/explore.ts";
+import { exploreEachDefect, explore } from "../../checkers/models/index.ts";
 import { patches, zookeeperModel } from "./index.ts";
 import { testDefects, testPatches, defectRows } from "./testing/index.ts";
 

@@ -1,4 +1,4 @@
-import type { MessageArrow } from "../../checkers/models/exploration/index.ts";
+import type { MessageArrow } from "../../checkers/models/index.ts";
 import { type Event, plural, watchesProcess } from "../../model/index.ts";
 import { invocationsOf, pathOf, pauseNs } from "./requests.ts";
 import { type ElectionScene, service } from "./scene.ts";

@@ -1,4 +1,4 @@
-import type { MessageArrow } from "../../checkers/models/exploration/index.ts";
+import type { MessageArrow } from "../../checkers/models/index.ts";
 import type { Picture } from "../../model/index.ts";
 
 /** What the workspace draws: the path of a model, or the part of a history that explains a violation. */

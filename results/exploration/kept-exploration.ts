@@ -3,7 +3,7 @@ import type {
   ExplorationResult,
   PathDetails,
   SpaceTime,
-} from "../../checkers/models/exploration/index.ts";
+} from "../../checkers/models/index.ts";
 import type { Event } from "../../model/index.ts";
 
 /** The stored result of an exploration. */

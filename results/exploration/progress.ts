@@ -1,4 +1,4 @@
-import type { ExplorationProgress } from "../../checkers/models/exploration/index.ts";
+import type { ExplorationProgress } from "../../checkers/models/index.ts";
 import { formatCount, plural } from "../../model/plural.ts";
 
 /** The progress of an exploration at one moment, as the terminal and the page show it. */

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Trace } from "../../checkers/models/exploration/index.ts";
+import type { Trace } from "../../checkers/models/index.ts";
 import { outcomeOf } from "../../checkers/verdicts/verdict.ts";
 import { InputError } from "../../model/index.ts";
 import type { Manifest, ExplorationManifest } from "../store/manifest.ts";

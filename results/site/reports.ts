@@ -1,7 +1,7 @@
 import { statSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { gzipSync } from "node:zlib";
-import { pathLines } from "../../checkers/models/exploration/index.ts";
+import { pathLines } from "../../checkers/models/index.ts";
 import type { Observation } from "../../checkers/histories/applications/index.ts";
 import { chunksOf } from "../../checkers/histories/readers/index.ts";
 import { refuseOverwrite } from "../../checkers/support/outputs.ts";

@@ -10,12 +10,7 @@ import {
   InputError,
 } from "../../../model/index.ts";
 import { linearizable } from "../linearizability/index.ts";
-import {
-  simulatedHistory,
-  simulatedTypes,
-  type Draw,
-  draws,
-} from "../linearizability/testing/random-histories.ts";
+import { simulatedHistory, simulatedTypes, type Draw, draws } from "../linearizability/testing/index.ts";
 import type { Format } from "./index.ts";
 import { readPieces, type ReadHistory } from "./testing/pieces.ts";
 

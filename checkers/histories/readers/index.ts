@@ -1,4 +1,4 @@
-export { formats, type Format } from "./history-reader.ts";
+export { formats, tornWarnings, type Format } from "./history-reader.ts";
 export {
   headerOfWholeHistory,
   readEdnValue,

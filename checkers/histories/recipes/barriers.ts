@@ -5,7 +5,7 @@ import { placeOfEvent } from "../../verdicts/event-names.ts";
 import type { BrokenGuarantee } from "../../verdicts/guarantee-check.ts";
 import type { Doubt } from "../../verdicts/sentences/index.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
-import { type BarrierDecision, type EarlyPass, decideBarrier } from "../linearizability/recipes/index.ts";
+import { type BarrierDecision, type EarlyPass, decideBarrier } from "./sweeps/index.ts";
 import {
   type Attempt,
   type AttemptsAtBarrier,

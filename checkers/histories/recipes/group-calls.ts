@@ -1,7 +1,7 @@
 import { type Event, EventError, type Json, type Operation, pairOperations } from "../../../model/index.ts";
 import { canonicalJson } from "../../../model/key-order.ts";
 import type { GroupCall } from "../../../model/sequential/index.ts";
-import type { IntervalCall } from "../linearizability/recipes/index.ts";
+import type { IntervalCall } from "./sweeps/index.ts";
 import type { Sessions } from "./sessions.ts";
 
 /** A call of the specification `group`, and the operation from which it comes. Members are JSON texts. */

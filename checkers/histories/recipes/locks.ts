@@ -12,7 +12,7 @@ import type { Doubt } from "../../verdicts/sentences/index.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import { greatestBefore } from "./greatest-before.ts";
 import { type Loss, Sessions } from "./sessions.ts";
-import { assertLinearization } from "../linearizability/recipes/index.ts";
+import { assertLinearization } from "./sweeps/index.ts";
 import { recipeLock } from "../../../model/sequential/index.ts";
 import { placeOfEvent } from "../../verdicts/event-names.ts";
 import { beginCheck } from "../../verdicts/checks/index.ts";

@@ -6,12 +6,7 @@ import { placeOfEvent } from "../../verdicts/event-names.ts";
 import type { BrokenGuarantee } from "../../verdicts/guarantee-check.ts";
 import type { Doubt } from "../../verdicts/sentences/index.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
-import {
-  type Conflict,
-  type GroupDecision,
-  boundLists,
-  decideGroup,
-} from "../linearizability/recipes/index.ts";
+import { type Conflict, type GroupDecision, boundLists, decideGroup } from "./sweeps/index.ts";
 import { type MemberCall, cachedGroups, lossOf, plainCalls } from "./group-calls.ts";
 import { GroupSessions } from "./group-sessions.ts";
 import { type RecipeOptions, deadlineOf } from "./options.ts";

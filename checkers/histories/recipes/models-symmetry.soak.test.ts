@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { mention, type ModelDefinition } from "../../../model/index.ts";
 import { recipeModels } from "../../../model/registry.ts";
-import { buildModel } from "../../models/exploration/index.ts";
+import { buildModel } from "../../models/index.ts";
 import { exchangeIdentities } from "./testing/models-symmetry.ts";
 
 const symmetric: readonly ModelDefinition[] = recipeModels.filter(({ name }) => name !== "double-barrier");

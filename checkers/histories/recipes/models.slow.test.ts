@@ -12,7 +12,7 @@ import {
 } from "../../../model/recipes/index.ts";
 import { greatest, isMeasuring, type ModelDefinition, type Parameters } from "../../../model/index.ts";
 import { recipeModels } from "../../../model/registry.ts";
-import { buildModel, explore } from "../../models/exploration/index.ts";
+import { buildModel, explore } from "../../models/index.ts";
 import { sayings } from "./testing/models.ts";
 
 /** Every mistake, and the states of its shortest counterexample within the variant's own bounds. */

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { ModelDefinition, Parameters } from "../../../model/index.ts";
 import { recipeModels } from "../../../model/registry.ts";
-import { buildModel, explore } from "../../models/exploration/index.ts";
+import { buildModel, explore } from "../../models/index.ts";
 import { sayings } from "./testing/models.ts";
 import { exchangeIdentities } from "./testing/models-symmetry.ts";
 

@@ -4,8 +4,8 @@ import { type Event, type Json, fieldsOf, pairOperations } from "../../../model/
 import { fifoQueue, recipeLock, uniqueIds } from "../../../model/sequential/index.ts";
 import { sized } from "../../../model/testing/index.ts";
 import { outcomeOf } from "../../verdicts/verdict.ts";
-import { operationsOf } from "../linearizability/operations.ts";
-import { confirmImpossible } from "../linearizability/verify.ts";
+import { operationsOf } from "../linearizability/index.ts";
+import { confirmImpossible } from "../linearizability/testing/index.ts";
 import { checkQueue } from "./queue.ts";
 import { endings, histories, outcome } from "./testing/histories.ts";
 import { type Played, played, playedLocks } from "./testing/played.ts";

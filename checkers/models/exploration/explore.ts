@@ -1,7 +1,7 @@
 import { rmSync } from "node:fs";
 import { InputError, messageOf } from "../../../model/errors.ts";
 import { equal, withJoins, type Model, type ModelDefinition } from "../../../model/specification/index.ts";
-import { enterCall, leaveCall } from "../running-calls.ts";
+import { enterCall, leaveCall } from "../../support/running-calls.ts";
 import { auditAllIfCheap } from "./audit-all.ts";
 import type { EndedExploration } from "./findings/ended.ts";
 import type { ExplorationResult } from "./findings/result.ts";

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { explore } from "./index.ts";
+import { explore } from "../index.ts";
 import {
   disabled,
   each,

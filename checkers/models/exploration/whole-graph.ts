@@ -1,7 +1,7 @@
 import type { Model } from "../../../model/index.ts";
 import { formatCount } from "../../../model/plural.ts";
 import { terminated } from "../../support/watchdog.ts";
-import { isEnding, runModelUntil } from "../running-calls.ts";
+import { isEnding, runModelUntil } from "../../support/running-calls.ts";
 import type { GraphResults, TemporalResult, WhyUnchecked } from "./findings/ended.ts";
 import { conditionsOf } from "./graph/fairness.ts";
 import { checkTemporalProperty } from "./graph/temporal-properties.ts";

@@ -10,7 +10,7 @@ import {
   type ModelDefinition,
   type Parameters as ModelParameters,
 } from "../../../model/index.ts";
-import { buildModel, explore, replay, traceOf, type ExplorationOptions } from "../exploration/index.ts";
+import { buildModel, explore, replay, traceOf, type ExplorationOptions } from "../index.ts";
 import { exploreHistories, type HistoryExploration } from "./explore-histories.ts";
 import { historyObserver, withGuarantees } from "./tally.ts";
 

@@ -7,16 +7,12 @@ import {
   formatCount,
   plural,
 } from "../../../model/index.ts";
-import {
-  decide,
-  decodeValue,
-  describeBounds,
-  explore,
-  withDeadline,
-  type Counterexample,
-  type ExplorationOptions,
-  type ExplorationResult,
-} from "../exploration/index.ts";
+import type { Counterexample } from "../exploration/findings/counterexample.ts";
+import { withDeadline, type ExplorationOptions } from "../exploration/options.ts";
+import { explore } from "../exploration/explore.ts";
+import { describeBounds, type ExplorationResult } from "../exploration/findings/result.ts";
+import { decodeValue } from "../exploration/states/value-codec.ts";
+import { decide } from "../exploration/findings/decide.ts";
 import { omitUndefined } from "../../support/collections.ts";
 import type { Verdict, Violation } from "../../verdicts/verdict.ts";
 import { checkedEvents, findChecker } from "./checkers.ts";

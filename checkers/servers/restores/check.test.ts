@@ -9,7 +9,7 @@ import {
   openAcl,
 } from "../../../model/index.ts";
 import { attribute } from "../attribution/index.ts";
-import { predictStart } from "../diagnosis/start.ts";
+import { predictStart } from "../diagnosis/testing/index.ts";
 import { analyzeServerLogs, readServerLines } from "../server-logs/index.ts";
 import { checkTransactionLogs } from "../transaction-logs/index.ts";
 import { disk, record, snapshot, zxidOf } from "../transaction-logs/testing/server-disks.ts";

@@ -32,7 +32,7 @@ export async function openHistory(file: string, flags: CheckFlags): Promise<Hist
   const header = needsEvents ? undefined : headerOfWholeHistory(file, format);
   const ownType = header && typeOf({ file, format: "zabcheck", ...header });
   if (header === undefined || !isZookeeperType(flags.as ?? ownType)) {
-    const { fieldsOfCallsBy } = await import("../../../checkers/histories/linearizability/readings/index.ts");
+    const { fieldsOfCallsBy } = await import("../../../checkers/histories/linearizability/index.ts");
     return inMemory(await readTable(file, format, fieldsOfCallsBy(flags.reading)));
   }
 

@@ -1,4 +1,4 @@
-import type { ExplorationResult } from "../../../checkers/models/exploration/index.ts";
+import type { ExplorationResult } from "../../../checkers/models/index.ts";
 import { type Impact, type ServerDefect, impacts, plural, shortId } from "../../../model/index.ts";
 import { commandLines, paragraph, wrapList } from "../../io/terminal/summary.ts";
 import type { DefectChoice } from "./known-defects.ts";

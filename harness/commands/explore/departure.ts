@@ -3,7 +3,7 @@ import {
   describeBounds,
   seekDeparture,
   type ExplorationOptions,
-} from "../../../checkers/models/exploration/index.ts";
+} from "../../../checkers/models/index.ts";
 import { omitUndefined } from "../../../checkers/support/collections.ts";
 import { plural, type Model } from "../../../model/index.ts";
 import type { ShownExploration } from "./histories.ts";

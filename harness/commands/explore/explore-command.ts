@@ -7,7 +7,7 @@ import {
   discardOutdated,
   type Counterexample,
   type ExplorationOptions,
-} from "../../../checkers/models/exploration/index.ts";
+} from "../../../checkers/models/index.ts";
 import { omitUndefined } from "../../../checkers/support/collections.ts";
 import { outcomeOf } from "../../../checkers/verdicts/verdict.ts";
 import { InputError, type Model, type Parameters } from "../../../model/index.ts";

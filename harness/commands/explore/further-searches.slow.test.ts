@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { type ExplorationOptions, buildModel } from "../../../checkers/models/exploration/index.ts";
+import { type ExplorationOptions, buildModel } from "../../../checkers/models/index.ts";
 import { type ModelDefinition, opaque, vocabulary } from "../../../model/index.ts";
 import { exploreSelected } from "./selection.ts";
 

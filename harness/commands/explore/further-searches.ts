@@ -9,7 +9,7 @@ import {
   type ExplorationOptions,
   type ExplorationResult,
   type SearchSummary,
-} from "../../../checkers/models/exploration/index.ts";
+} from "../../../checkers/models/index.ts";
 import { omitUndefined } from "../../../checkers/support/collections.ts";
 import { isUntested, type Verdict } from "../../../checkers/verdicts/verdict.ts";
 import type { ModelDefinition } from "../../../model/index.ts";

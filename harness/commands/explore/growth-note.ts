@@ -1,5 +1,5 @@
-import { describeGrowth, findGrowth } from "../../../checkers/models/exploration/index.ts";
-import { runModelUntil } from "../../../checkers/models/running-calls.ts";
+import { describeGrowth, findGrowth } from "../../../checkers/models/index.ts";
+import { runModelUntil } from "../../../checkers/support/running-calls.ts";
 import { terminated } from "../../../checkers/support/watchdog.ts";
 import type { Model } from "../../../model/index.ts";
 

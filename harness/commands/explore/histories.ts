@@ -4,8 +4,10 @@ import {
   decodePath,
   type Counterexample,
   type ExplorationResult,
-} from "../../../checkers/models/exploration/index.ts";
-import type { HistoryExample, HistoryExploration } from "../../../checkers/models/model-histories/index.ts";
+  type HistoryExample,
+  type HistoryExploration,
+  loadModelHistories,
+} from "../../../checkers/models/index.ts";
 import {
   encodeEvent,
   encodeHeader,
@@ -125,6 +127,6 @@ export function writeHistory(path: string, events: readonly Event[], type: Decla
  */
 export async function withItsGuarantees(model: Model<unknown>): Promise<Model<unknown>> {
   if (model.history === undefined) return model;
-  const { withGuarantees } = await import("../../../checkers/models/model-histories/index.ts");
+  const { withGuarantees } = await loadModelHistories();
   return withGuarantees(model);
 }

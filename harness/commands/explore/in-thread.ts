@@ -1,6 +1,6 @@
 import { getHeapStatistics } from "node:v8";
 import { type ResourceLimits, Worker } from "node:worker_threads";
-import { watchThreads } from "../../../checkers/models/running-calls.ts";
+import { watchThreads } from "../../../checkers/support/running-calls.ts";
 import { moduleFile } from "../../../model/module-file.ts";
 import { InputError, OperationError } from "../../../model/errors.ts";
 import { parseDurationMs, parseSizeBytes } from "../../io/terminal/command-line.ts";
@@ -96,7 +96,7 @@ async function runThread(words: readonly string[], hasFilledHeap: boolean): Prom
     return await withInterruption(supervise, () => undefined);
   } catch (error) {
     // A timer or a promise of the model can throw where nothing in the thread catches it.
-    const { blameModel } = await import("../../../checkers/models/exploration/index.ts");
+    const { blameModel } = await import("../../../checkers/models/index.ts");
     throw blameModel(words[0]!, error);
   } finally {
     clearInterval(watchdog);

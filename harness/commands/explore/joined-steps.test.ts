@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import type { PathRow } from "../../../checkers/models/exploration/index.ts";
+import type { PathRow } from "../../../checkers/models/index.ts";
 import { joinSteps } from "./joined-steps.ts";
 
 const step = (number: number, text = "A"): PathRow => ({ kind: "step", number, text });

@@ -1,4 +1,4 @@
-import { type PathRow, rowHead } from "../../../checkers/models/exploration/index.ts";
+import { type PathRow, rowHead } from "../../../checkers/models/index.ts";
 import { columnsMax } from "../../io/terminal/summary.ts";
 
 /** The width of "11-14. " */

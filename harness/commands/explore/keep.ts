@@ -4,8 +4,8 @@ import {
   type ExplorationResult,
   describePath,
   nextStepsOn,
-} from "../../../checkers/models/exploration/index.ts";
-import { runModelUntil } from "../../../checkers/models/running-calls.ts";
+} from "../../../checkers/models/index.ts";
+import { runModelUntil } from "../../../checkers/support/running-calls.ts";
 import { terminated } from "../../../checkers/support/watchdog.ts";
 import { omitUndefined } from "../../../checkers/support/collections.ts";
 import { thisOwner } from "../../../clusters/process-owner.ts";

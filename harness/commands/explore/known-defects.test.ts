@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { ExplorationResult } from "../../../checkers/models/exploration/index.ts";
+import type { ExplorationResult } from "../../../checkers/models/index.ts";
 import type { Parameters } from "../../../model/index.ts";
 import { patches, zookeeperModel } from "../../../model/zookeeper/index.ts";
 import { defectLines } from "./defect-lines.ts";

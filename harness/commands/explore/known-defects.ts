@@ -1,4 +1,4 @@
-import { withDefects } from "../../../checkers/models/exploration/index.ts";
+import { withDefects } from "../../../checkers/models/index.ts";
 import {
   type DefectExploration,
   InputError,

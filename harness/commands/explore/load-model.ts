@@ -6,7 +6,7 @@ import {
   traceOf,
   type Counterexample,
   type Trace,
-} from "../../../checkers/models/exploration/index.ts";
+} from "../../../checkers/models/index.ts";
 import { InputError, type Model, type ModelDefinition } from "../../../model/index.ts";
 import { models } from "../../../model/registry.ts";
 import { importModule } from "../../io/files/import-module.ts";

@@ -3,7 +3,7 @@ import {
   undecided,
   type ExplorationOptions,
   type ExplorationResult,
-} from "../../../checkers/models/exploration/index.ts";
+} from "../../../checkers/models/index.ts";
 import { omitUndefined } from "../../../checkers/support/collections.ts";
 import { type Verdict, isUntested } from "../../../checkers/verdicts/verdict.ts";
 import { isMeasuring, type Model, type ModelDefinition, type Property } from "../../../model/index.ts";

@@ -1,5 +1,5 @@
 import { type Verdict, outcomeOf } from "../../../checkers/verdicts/verdict.ts";
-import type { Counterexample } from "../../../checkers/models/exploration/index.ts";
+import type { Counterexample } from "../../../checkers/models/index.ts";
 import type { ShownExploration } from "./histories.ts";
 import type { StepLabels } from "./step-labels.ts";
 import type { ViolationReason } from "./why-broken.ts";

@@ -1,5 +1,5 @@
 import { InvalidArgumentError, Option, type Command } from "commander";
-import { checkDefinition, optionName } from "../../../checkers/models/exploration/index.ts";
+import { checkDefinition, optionName } from "../../../checkers/models/index.ts";
 import {
   type ModelDefinition,
   type ParameterDeclaration,

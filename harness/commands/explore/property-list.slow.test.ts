@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { buildModel, type ExplorationOptions } from "../../../checkers/models/exploration/index.ts";
+import { buildModel, type ExplorationOptions } from "../../../checkers/models/index.ts";
 import { type ModelDefinition, type Parameters, opaque, vacuous, vocabulary } from "../../../model/index.ts";
 import { models } from "../../../model/registry.ts";
 import { namesIn, searchesOf } from "./searches.ts";

@@ -8,7 +8,7 @@ import {
   notSelected,
   undecided,
   type ExplorationResult,
-} from "../../../checkers/models/exploration/index.ts";
+} from "../../../checkers/models/index.ts";
 import { omitUndefined } from "../../../checkers/support/collections.ts";
 import { type Verdict, isUntested } from "../../../checkers/verdicts/verdict.ts";
 import { InputError, type Model, type ModelDefinition, type Parameters } from "../../../model/index.ts";

@@ -1,8 +1,4 @@
-import {
-  buildModel,
-  propertiesOf,
-  type ExplorationOptions,
-} from "../../../checkers/models/exploration/index.ts";
+import { buildModel, propertiesOf, type ExplorationOptions } from "../../../checkers/models/index.ts";
 import { omitUndefined } from "../../../checkers/support/collections.ts";
 import { type Verdict, fromTheWorst } from "../../../checkers/verdicts/verdict.ts";
 import type { FurtherSearch, Model, ModelDefinition } from "../../../model/index.ts";

@@ -7,7 +7,8 @@ import {
   notSelected,
   type ExplorationOptions,
   type ExplorationResult,
-} from "../../../checkers/models/exploration/index.ts";
+  loadModelHistories,
+} from "../../../checkers/models/index.ts";
 import {
   InputError,
   buildVariant,
@@ -166,7 +167,7 @@ async function exploreChecked(
   options: ExplorationOptions,
 ): Promise<ShownExploration> {
   if (model.history !== undefined && guarantees.length > 0) {
-    const { exploreHistories } = await import("../../../checkers/models/model-histories/index.ts");
+    const { exploreHistories } = await loadModelHistories();
     return exploreHistories(
       { ...model, history: { ...model.history, guarantees } },
       { ...definition.exploration, ...options },

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { buildModel, type ExplorationOptions } from "../../../checkers/models/exploration/index.ts";
+import { buildModel, type ExplorationOptions } from "../../../checkers/models/index.ts";
 import { disabled, opaque, servers, vocabulary, type ModelDefinition } from "../../../model/index.ts";
 import { describeSmallerBounds } from "../../../results/text/index.ts";
 import { exploreSelected } from "./selection.ts";

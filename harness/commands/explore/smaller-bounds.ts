@@ -9,7 +9,7 @@ import {
   inPhase,
   type ExplorationOptions,
   type ExplorationResult,
-} from "../../../checkers/models/exploration/index.ts";
+} from "../../../checkers/models/index.ts";
 import { omitUndefined } from "../../../checkers/support/collections.ts";
 import { isUntested, type Verdict } from "../../../checkers/verdicts/verdict.ts";
 import { InputError, type Model, type ModelDefinition, type Parameters } from "../../../model/index.ts";

@@ -5,7 +5,7 @@ import {
   type Counterexample,
   type Departure,
   type ExplorationResult,
-} from "../../../checkers/models/exploration/index.ts";
+} from "../../../checkers/models/index.ts";
 import { greatest, type Measure, type Model } from "../../../model/index.ts";
 
 /** The model's own descriptions and measures for an exploration. */

@@ -6,7 +6,7 @@ import {
   pathRows,
   type Counterexample,
   type ExplorationResult,
-} from "../../../checkers/models/exploration/index.ts";
+} from "../../../checkers/models/index.ts";
 import type { Incident } from "../../../checkers/verdicts/incidents/index.ts";
 import { type Outcome, type Verdict, isUntested, outcomeOf } from "../../../checkers/verdicts/verdict.ts";
 import { isMeasuring, plural, type Model, type ModelDefinition } from "../../../model/index.ts";

@@ -9,7 +9,7 @@ import {
   type ExplorationResult,
   type ShownExpressions,
   type StepDetails,
-} from "../../../checkers/models/exploration/index.ts";
+} from "../../../checkers/models/index.ts";
 import type { Verdict } from "../../../checkers/verdicts/verdict.ts";
 import { isMeasuring, type Event, formatZxid, plural, formatCount } from "../../../model/index.ts";
 import { marked } from "../../io/terminal/marked-lines.ts";

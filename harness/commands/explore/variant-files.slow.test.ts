@@ -3,7 +3,7 @@ import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, wri
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { Counterexample, ExplorationResult } from "../../../checkers/models/exploration/index.ts";
+import type { Counterexample, ExplorationResult } from "../../../checkers/models/index.ts";
 import { models, recipeModels } from "../../../model/registry.ts";
 import { sized } from "../../../model/testing/index.ts";
 import { startProcess, type EndedProcess } from "../../../results/testing/index.ts";

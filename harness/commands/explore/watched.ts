@@ -4,7 +4,7 @@ import {
   encodeValue,
   showValue,
   type ShownExpressions,
-} from "../../../checkers/models/exploration/index.ts";
+} from "../../../checkers/models/index.ts";
 import { equal, InputError, nameOf, type Model, type Value, messageOf } from "../../../model/index.ts";
 
 /**

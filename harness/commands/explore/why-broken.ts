@@ -3,7 +3,7 @@ import {
   placeOfFunction,
   whyFalse,
   type Counterexample,
-} from "../../../checkers/models/exploration/index.ts";
+} from "../../../checkers/models/index.ts";
 import type { Model, Value } from "../../../model/index.ts";
 
 /**

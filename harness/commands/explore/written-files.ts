@@ -5,8 +5,8 @@ import {
   walksOf,
   type Counterexample,
   type ExplorationResult,
-} from "../../../checkers/models/exploration/index.ts";
-import { runModelUntil } from "../../../checkers/models/running-calls.ts";
+} from "../../../checkers/models/index.ts";
+import { runModelUntil } from "../../../checkers/support/running-calls.ts";
 import { terminated } from "../../../checkers/support/watchdog.ts";
 import { type Model, plural } from "../../../model/index.ts";
 import { commandLines, commandOf } from "../../io/terminal/summary.ts";

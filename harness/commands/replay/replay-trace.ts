@@ -7,8 +7,8 @@ import {
   wordsOf,
   type TraceReplay,
   type Trace,
-} from "../../../checkers/models/exploration/index.ts";
-import { withGuarantees } from "../../../checkers/models/model-histories/index.ts";
+  loadModelHistories,
+} from "../../../checkers/models/index.ts";
 import { InputError, type ModelDefinition } from "../../../model/index.ts";
 import { exitWith, print } from "../../io/terminal/command-line.ts";
 import { refuseVariantFile, requireConsent } from "../../io/terminal/consent.ts";
@@ -31,7 +31,7 @@ type BuildArguments = Parameters<ModelDefinition["build"]>;
 export async function replayInModel(path: string, flags: Flags): Promise<void> {
   const trace = readTrace(path);
   try {
-    replayAndReport(await loadWithModel(trace, path, flags), flags);
+    await replayAndReport(await loadWithModel(trace, path, flags), flags);
   } catch (error) {
     throw blameModel(trace.model, error);
   }
@@ -40,8 +40,12 @@ export async function replayInModel(path: string, flags: Flags): Promise<void> {
 /** The verdict for each outcome of a replay. "changed" means that the model no longer allows the trace. */
 const verdicts = { broken: "violated", holds: "holds", changed: "unknown" } as const;
 
-function replayAndReport({ trace, definition, hasVariantChanged }: LoadedTrace, flags: Flags): void {
+async function replayAndReport(
+  { trace, definition, hasVariantChanged }: LoadedTrace,
+  flags: Flags,
+): Promise<void> {
   // If the model records histories, their guarantees are also properties.
+  const { withGuarantees } = await loadModelHistories();
   const withAllProperties = {
     ...definition,
     build: (...given: BuildArguments) => withGuarantees(definition.build(...given)),

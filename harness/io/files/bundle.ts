@@ -4,7 +4,7 @@ import { dirname, extname, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { stripVTControlCharacters } from "node:util";
 import { rolldown, type Plugin } from "rolldown";
-import { shownPath } from "../../../checkers/models/exploration/index.ts";
+import { shownPath } from "../../../checkers/models/index.ts";
 import { moduleFile } from "../../../model/module-file.ts";
 import { InputError } from "../../../model/index.ts";
 

@@ -1,5 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
-import { enterCall, leaveCall, placeOfError, shownPath } from "../../../checkers/models/exploration/index.ts";
+import { placeOfError, shownPath } from "../../../checkers/models/index.ts";
+import { enterCall, leaveCall } from "../../../checkers/support/running-calls.ts";
 import { InputError, messageOf } from "../../../model/index.ts";
 
 /** A user's module, after it has run. */

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { resolve } from "node:path";
 import { z } from "zod";
-import { completeParameters, placeOfError, shownPath } from "../../../checkers/models/exploration/index.ts";
+import { completeParameters, placeOfError, shownPath } from "../../../checkers/models/index.ts";
 import {
   InputError,
   addVariant,

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { buildModel, decodePath, namedWalk, traceOf } from "../../../checkers/models/exploration/index.ts";
+import { buildModel, decodePath, namedWalk, traceOf } from "../../../checkers/models/index.ts";
 import { readHistory } from "../../../checkers/index.ts";
 import { type Event, defaultRelease, evaluateInvariant } from "../../../model/index.ts";
 import { coveringPaths, takePath, zookeeperModel } from "../../../model/zookeeper/index.ts";

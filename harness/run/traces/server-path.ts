@@ -3,7 +3,7 @@
  * (../../schedules/from-model/checkpoints.ts). The comparison uses the model's names and zxids, in which 1:1
  * stands for all that was written before the path.
  */
-import { type Trace, buildModel, namedWalk, traceOf } from "../../../checkers/models/exploration/index.ts";
+import { type Trace, buildModel, namedWalk, traceOf } from "../../../checkers/models/index.ts";
 import { type Verdict, violatedWith } from "../../../checkers/verdicts/verdict.ts";
 import {
   type Event,

@@ -7,7 +7,7 @@ import {
   decodePath,
   describeKind,
   replay,
-} from "../../../checkers/models/exploration/index.ts";
+} from "../../../checkers/models/index.ts";
 import { type Verdict, declared, conclude, undecided } from "../../../checkers/index.ts";
 import { violatedWith } from "../../../checkers/verdicts/verdict.ts";
 import {

@@ -1,4 +1,4 @@
-import type { Counterexample } from "../../../checkers/models/exploration/index.ts";
+import type { Counterexample } from "../../../checkers/models/index.ts";
 import type { Server, Parameters } from "../../../model/index.ts";
 import { performablePath } from "./performable-path.ts";
 import { elections, serversIn, type PathTransition, Obstacle } from "./transitions.ts";

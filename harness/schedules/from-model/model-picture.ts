@@ -1,4 +1,4 @@
-import { buildModel, type Counterexample, detailsOf } from "../../../checkers/models/exploration/index.ts";
+import { buildModel, type Counterexample, detailsOf } from "../../../checkers/models/index.ts";
 import { nameOf, type Parameters } from "../../../model/index.ts";
 import { zookeeperModel } from "../../../model/zookeeper/index.ts";
 import type { ModelPicture } from "../../../results/index.ts";

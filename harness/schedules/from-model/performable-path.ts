@@ -1,4 +1,4 @@
-import { decodeValue, type Counterexample } from "../../../checkers/models/exploration/index.ts";
+import { decodeValue, type Counterexample } from "../../../checkers/models/index.ts";
 import {
   isIdentity,
   evaluateInvariant,

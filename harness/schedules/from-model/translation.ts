@@ -5,7 +5,7 @@
  * looking for a leader stays dead or cut off until it meets another server in the model.
  * The files named `*-steps.ts` have the translations of the single actions.
  */
-import type { Counterexample } from "../../../checkers/models/exploration/index.ts";
+import type { Counterexample } from "../../../checkers/models/index.ts";
 import {
   type JsonObject,
   type MessageType,

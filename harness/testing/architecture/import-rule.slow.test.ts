@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -11,7 +11,9 @@ const repository = fileURLToPath(new URL("../../..", import.meta.url));
 function lint(files: { readonly [path: string]: string }): readonly string[] {
   const folder = mkdtempSync(join(tmpdir(), "zabcheck-lint-"));
   try {
-    writeFileSync(join(folder, ".oxlintrc.json"), readFileSync(join(repository, ".oxlintrc.json")));
+    copyFileSync(join(repository, "oxlint.config.ts"), join(folder, "oxlint.config.ts"));
+    writeFileSync(join(folder, "package.json"), '{ "type": "module" }');
+    symlinkSync(join(repository, "node_modules"), join(folder, "node_modules"));
     for (const [path, text] of Object.entries(files)) {
       mkdirSync(dirname(join(folder, path)), { recursive: true });
       writeFileSync(join(folder, path), text);
@@ -24,15 +26,19 @@ function lint(files: { readonly [path: string]: string }): readonly string[] {
 }
 
 /** The imports that the linter refuses in a module. */
-function refused(moduleName: string, specifiers: readonly string[]): readonly string[] {
+function refused(
+  moduleName: string,
+  specifiers: readonly string[],
+  { file = "part/probe-N.ts", source = 'import { x } from "PATH";\nexport const y = x;\n' } = {},
+): readonly string[] {
   const probes = specifiers.map((specifier, at) => [
-    `${moduleName}/part/probe-${at}.ts`,
-    `import { x } from "${specifier}";\nexport const y = x;\n`,
+    `${moduleName}/${file.replace("N", String(at))}`,
+    source.replace("PATH", specifier),
   ]);
   const lines = lint(Object.fromEntries(probes) as { readonly [path: string]: string }).filter((line) =>
     line.includes("restricted"),
   );
-  return specifiers.filter((_, at) => lines.some((line) => line.includes(`probe-${at}.ts`)));
+  return specifiers.filter((_, at) => lines.some((line) => line.includes(`probe-${at}.`)));
 }
 
 const below: { readonly [moduleName: string]: readonly string[] } = {
@@ -55,6 +61,43 @@ test.each(Object.entries(below))("%s/ sees only the doors of the modules below i
   ).toEqual(
     others.flatMap((other) => (seen.includes(other) ? inside(other) : [...doors(other), ...inside(other)])),
   );
+});
+
+const sealedEntries = ["models", "histories/linearizability", "histories/readers", "servers/diagnosis"].map(
+  (folder) => `../../checkers/${folder}/index.ts`,
+);
+const insideOfSealed = sealedEntries.flatMap((entry) =>
+  ["thing.ts", "part/index.ts", "part/thing.ts"].map((file) => entry.replace("index.ts", file)),
+);
+
+test.each([
+  ["model", { file: "part/probe-N.test.ts" }],
+  ["checkers", {}],
+  ["results", {}],
+  ["results/page/run", {}],
+  ["harness", {}],
+  ["harness/nightly", {}],
+  ["harness", { source: 'export const y = await import("PATH");\n' }],
+  ["harness", { source: 'export type { X } from "PATH";\n' }],
+])("%s/ sees only the entries of the sealed parts: %j", (folder, probe) => {
+  expect(refused(folder, [...sealedEntries, ...insideOfSealed], probe)).toEqual(insideOfSealed);
+});
+
+test.each(["model", "clusters"])("an entry does not open a sealed part to %s/", (moduleName) => {
+  expect(refused(moduleName, sealedEntries)).toEqual(sealedEntries);
+});
+
+test("a sealed part is sealed for its neighbours too", () => {
+  const inside = ["../linearizability/search.ts", "../readers/edn.ts", "../diagnosis/start.ts"];
+  expect(refused("checkers", [...inside, "../diagnosis/testing/index.ts"])).toEqual(inside);
+  expect(refused("harness", ["../diagnose/diagnose.ts", "../diagnose/text.ts"])).toEqual([
+    "../diagnose/text.ts",
+  ]);
+});
+
+test("the peers take only containers from docker/", () => {
+  const specifiers = ["index.ts", "engine/attach.ts", "images/pull.ts"].map((file) => `../docker/${file}`);
+  expect(refused("clusters/peers", specifiers, { file: "probe-N.ts" })).toEqual(specifiers.slice(2));
 });
 
 test("model/ has no I/O", () => {

@@ -12,7 +12,7 @@ import {
   znodeCompletion,
   znodeInvocation,
 } from "../../../model/index.ts";
-import { disksOf, emptyEnsemble } from "../../commands/diagnose/testing/stock-servers.ts";
+import { disksOf, emptyEnsemble } from "../../commands/diagnose/testing/index.ts";
 import { file, fileInPieces } from "./row.ts";
 import { Traffic, sessionOf } from "./traffic.ts";
 

@@ -6,7 +6,7 @@ import {
 } from "../../../checkers/evidence/testing/cover/index.ts";
 import { checkEvidence, historyInMemory } from "../../../checkers/evidence/index.ts";
 import { checkFinalMembers, readHistory } from "../../../checkers/index.ts";
-import { buildModel, explore } from "../../../checkers/models/exploration/index.ts";
+import { buildModel, explore } from "../../../checkers/models/index.ts";
 import { TrafficAccount } from "../../../clusters/capture/index.ts";
 import { type Event, OperationError, pairOperations } from "../../../model/index.ts";
 import { setups } from "../../../model/peers/index.ts";

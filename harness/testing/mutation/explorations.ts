@@ -1,6 +1,6 @@
 /* The only test of a model's mutant is `zabcheck explore` with default options. */
 import { spawnSync } from "node:child_process";
-import type { ExplorationResult } from "../../../checkers/models/exploration/index.ts";
+import type { ExplorationResult } from "../../../checkers/models/index.ts";
 import { exitCodes } from "../../io/terminal/exit-codes.ts";
 import type { SourceMutant } from "./mutants.ts";
 import { original } from "./switch.ts";

@@ -13,7 +13,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Command } from "commander";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { explore } from "../../../checkers/models/exploration/index.ts";
+import { explore } from "../../../checkers/models/index.ts";
 import { models } from "../../../model/registry.ts";
 import { renderRun } from "../../../results/index.ts";
 import { exploreCommand } from "../../commands/explore/explore-command.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { buildModel, type ExplorationResult } from "../../../checkers/models/exploration/index.ts";
+import { buildModel, type ExplorationResult } from "../../../checkers/models/index.ts";
 import type { Verdict } from "../../../checkers/index.ts";
 import { greatest, isMeasuring, type Model } from "../../../model/index.ts";
 import { models } from "../../../model/registry.ts";

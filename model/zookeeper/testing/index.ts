@@ -1,7 +1,5 @@
 import { expect, it } from "vitest";
-import { defectsBehind } from "../../../checkers/models/exploration/defects-behind.ts";
-import { explore } from "../../../checkers/models/exploration/explore.ts";
-import type { ExplorationResult } from "../../../checkers/models/exploration/findings/result.ts";
+import { defectsBehind, explore, type ExplorationResult } from "../../../checkers/models/index.ts";
 import type { DefectExploration } from "../../defects/index.ts";
 import type { Parameters } from "../../index.ts";
 import { modelledDefects, parametersOfExploration } from "../code.ts";

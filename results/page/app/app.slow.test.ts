@@ -1,7 +1,7 @@
 import { cpSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, expect } from "vitest";
-import { explore } from "../../../checkers/models/exploration/index.ts";
+import { explore } from "../../../checkers/models/index.ts";
 import { fencingLock } from "../../../model/examples/index.ts";
 import { storeExploration } from "../../exploration/index.ts";
 import { pageTests } from "../testing/index.ts";

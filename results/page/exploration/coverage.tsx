@@ -4,7 +4,7 @@ import {
   describeEffort,
   describeSearch,
   describeSkipped,
-} from "../../../checkers/models/exploration/index.ts";
+} from "../../../checkers/models/index.ts";
 import { isMeasuring } from "../../../model/index.ts";
 import type { KeptExploration } from "../../exploration/kept-exploration.ts";
 import { formatCount } from "../common/format.ts";

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, expect } from "vitest";
-import { buildModel, describePath, explore, traceOf } from "../../../checkers/models/exploration/index.ts";
+import { buildModel, describePath, explore, traceOf } from "../../../checkers/models/index.ts";
 import { leaderElectionModel } from "../../../model/recipes/index.ts";
 import { zabModel } from "../../../model/zab/index.ts";
 import type { ModelDefinition } from "../../../model/index.ts";

@@ -1,6 +1,6 @@
 import type { ComponentChild } from "preact";
 import { useState } from "preact/hooks";
-import { type DescribedPath, showCall } from "../../../checkers/models/exploration/index.ts";
+import { type DescribedPath, showCall } from "../../../checkers/models/index.ts";
 import type { KeptExploration } from "../../exploration/kept-exploration.ts";
 import { Show, useLoaded } from "../common/loading.tsx";
 import { askModel } from "../stepping/ask-model.ts";

@@ -1,10 +1,6 @@
 import type { ComponentChild } from "preact";
 import { useMemo } from "preact/hooks";
-import {
-  type DescribedPath,
-  describeEffort,
-  describeKind,
-} from "../../../checkers/models/exploration/index.ts";
+import { type DescribedPath, describeEffort, describeKind } from "../../../checkers/models/index.ts";
 import type { KeptExploration } from "../../exploration/kept-exploration.ts";
 import { CommandLine } from "../common/command.tsx";
 import type { Listing } from "../common/data.ts";

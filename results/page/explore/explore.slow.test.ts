@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";
-import { asTrace, replay } from "../../../checkers/models/exploration/index.ts";
+import { asTrace, replay } from "../../../checkers/models/index.ts";
 import { models } from "../../../model/registry.ts";
 import { zabModel } from "../../../model/zab/index.ts";
 import { pageTests } from "../testing/index.ts";

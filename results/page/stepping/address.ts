@@ -1,4 +1,4 @@
-import { optionName } from "../../../checkers/models/exploration/index.ts";
+import { optionName } from "../../../checkers/models/index.ts";
 import type { Parameters } from "../../../model/index.ts";
 import { hrefOf } from "../common/data.ts";
 import type { ModelOption, ChosenPath } from "./chosen-path.ts";

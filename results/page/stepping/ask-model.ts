@@ -6,7 +6,7 @@ import ModelWorker from "./model-worker.ts?worker&inline";
 export type AskModel = <Call extends keyof Calls>(
   call: Call,
   ...args: Parameters<Calls[Call]>
-) => Promise<ReturnType<Calls[Call]>>;
+) => Promise<Awaited<ReturnType<Calls[Call]>>>;
 
 /** A worker that starts with the first question. After `cancel`, no open question gets an answer. */
 export function modelThread(): { readonly ask: AskModel; cancel(this: void): void } {

@@ -14,8 +14,8 @@ import {
   type NextStep,
   type PathStep,
   type Trace,
-} from "../../../checkers/models/exploration/index.ts";
-import { withGuarantees } from "../../../checkers/models/model-histories/index.ts";
+  loadModelHistories,
+} from "../../../checkers/models/index.ts";
 import {
   InputError,
   stateKey,
@@ -64,8 +64,8 @@ export interface FollowedPath {
 const soughtStatesMax = 150_000;
 
 /** Follows a path. Throws InputError if there is no such model. */
-export function follow(chosenPath: ChosenPath, at: number): FollowedPath {
-  const model = modelOf(chosenPath);
+export async function follow(chosenPath: ChosenPath, at: number): Promise<FollowedPath> {
+  const model = await modelOf(chosenPath);
   const { initial, steps } = takeSteps(model, chosenPath);
   const path = pathOf(model, initial, steps, chosenPath.violation);
   // The state after `at` steps, or after the last possible one. Index -1 gives the initial state.
@@ -81,8 +81,12 @@ export function follow(chosenPath: ChosenPath, at: number): FollowedPath {
 }
 
 /** A path, extended by a random walk. */
-export function wander(chosenPath: ChosenPath, seed: number, length: number): readonly string[] {
-  const model = modelOf(chosenPath);
+export async function wander(
+  chosenPath: ChosenPath,
+  seed: number,
+  length: number,
+): Promise<readonly string[]> {
+  const model = await modelOf(chosenPath);
   const { initial, steps } = takeSteps(model, chosenPath);
   const start = { ...model, initial: [steps.at(-1)?.state ?? initial] };
   const [path] = walksOf(start, { count: 1, seed, depthMax: length });
@@ -94,8 +98,8 @@ export function wander(chosenPath: ChosenPath, seed: number, length: number): re
  * A path, extended by the shortest way to a state that matches a witness, reaches a goal or breaks a
  * property. Undefined if none of the states searched does.
  */
-export function seek(chosenPath: ChosenPath, property: string): readonly string[] | undefined {
-  const model = modelOf(chosenPath);
+export async function seek(chosenPath: ChosenPath, property: string): Promise<readonly string[] | undefined> {
+  const model = await modelOf(chosenPath);
   const { initial, steps } = takeSteps(model, chosenPath);
   const isFound = targetPredicate(model, property);
   const start = steps.at(-1)?.state ?? initial;
@@ -128,7 +132,7 @@ function stepsTo(reachedState: ReachedState): readonly PathStep[] {
   return steps.reverse();
 }
 
-function modelOf({ model: name, variant, parameters }: ChosenModel): Model<unknown> {
+async function modelOf({ model: name, variant, parameters }: ChosenModel): Promise<Model<unknown>> {
   const definition = models.find((definition) => definition.name === name);
   if (definition === undefined)
     throw new InputError(
@@ -136,6 +140,7 @@ function modelOf({ model: name, variant, parameters }: ChosenModel): Model<unkno
       "Use zabcheck explore and its option --trace.",
     );
   const typed = typedParameters(definition, parameters);
+  const { withGuarantees } = await loadModelHistories();
   return withGuarantees(
     buildModel(definition, { parameters: typed, ...(variant === undefined ? {} : { variant }) }),
   );

@@ -17,16 +17,15 @@ export type ModelResponse =
   | { readonly id: number; readonly response: unknown }
   | { readonly id: number; readonly problem: string };
 
-addEventListener("message", ({ data }: MessageEvent<ModelRequest>) => {
-  const { id, call, args } = data;
-  let message: ModelResponse;
+addEventListener("message", ({ data }: MessageEvent<ModelRequest>) => void respond(data).then(postMessage));
+
+async function respond({ id, call, args }: ModelRequest): Promise<ModelResponse> {
   try {
-    message = { id, response: (calls[call] as (...args: readonly unknown[]) => unknown)(...args) };
+    return { id, response: await (calls[call] as (...args: readonly unknown[]) => unknown)(...args) };
   } catch (error) {
-    message = { id, problem: problemOf(error) };
+    return { id, problem: problemOf(error) };
   }
-  postMessage(message);
-});
+}
 
 function problemOf(error: unknown): string {
   if (error instanceof InputError) return `${error.message}; ${error.hint}`;

@@ -1,5 +1,5 @@
 import type { ComponentChild } from "preact";
-import type { NextStep } from "../../../checkers/models/exploration/index.ts";
+import type { NextStep } from "../../../checkers/models/index.ts";
 import { Data } from "../common/text.tsx";
 import { hrefOfPath, withSteps, type PathSettings } from "./address.ts";
 import type { ChosenPath } from "./chosen-path.ts";

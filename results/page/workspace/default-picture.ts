@@ -1,8 +1,4 @@
-import {
-  showValue,
-  type Counterexample,
-  type EncodedValue,
-} from "../../../checkers/models/exploration/index.ts";
+import { showValue, type Counterexample, type EncodedValue } from "../../../checkers/models/index.ts";
 import type { Picture, PicturePart } from "../../../model/index.ts";
 import { entriesOf, stateAt, variableOf, withoutNotation } from "./path.ts";
 

@@ -1,5 +1,5 @@
 import type { ComponentChild } from "preact";
-import type { MessageArrow } from "../../../checkers/models/exploration/index.ts";
+import type { MessageArrow } from "../../../checkers/models/index.ts";
 import type { PicturePart } from "../../../model/index.ts";
 import type { Storyboard } from "../../election/index.ts";
 import { mentions, visible } from "../common/text.tsx";

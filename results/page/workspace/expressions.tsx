@@ -8,7 +8,7 @@ import {
   parseExpression,
   showValue,
   type EncodedValue,
-} from "../../../checkers/models/exploration/index.ts";
+} from "../../../checkers/models/index.ts";
 import { type Value, messageOf } from "../../../model/index.ts";
 import { setParameters } from "../common/route.ts";
 import { Data } from "../common/text.tsx";

@@ -1,4 +1,4 @@
-import type { DescribedPath } from "../../../checkers/models/exploration/index.ts";
+import type { DescribedPath } from "../../../checkers/models/index.ts";
 import type { Storyboard } from "../../election/index.ts";
 import { defaultPictures } from "./default-picture.ts";
 import { explainedAt, wordsAt } from "./path.ts";

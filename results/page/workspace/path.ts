@@ -6,7 +6,7 @@ import {
   type Counterexample,
   type DescribedPath,
   type EncodedValue,
-} from "../../../checkers/models/exploration/index.ts";
+} from "../../../checkers/models/index.ts";
 
 /** A row of the diagram: the state after a step (0 is the initial state), or a remark between steps. */
 export type DiagramRow =

@@ -1,9 +1,5 @@
 import type { ComponentChild } from "preact";
-import type {
-  DescribedPath,
-  BrokenFor,
-  CheckedProperty,
-} from "../../../checkers/models/exploration/index.ts";
+import type { DescribedPath, BrokenFor, CheckedProperty } from "../../../checkers/models/index.ts";
 import { Data } from "../common/text.tsx";
 import "./properties.css";
 

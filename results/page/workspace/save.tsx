@@ -1,6 +1,6 @@
 import type { ComponentChild } from "preact";
 import { render } from "preact";
-import { type DescribedPath, pathLines, type Trace } from "../../../checkers/models/exploration/index.ts";
+import { type DescribedPath, pathLines, type Trace } from "../../../checkers/models/index.ts";
 import { cut } from "../../text/event-text.ts";
 import { CopyButton } from "../common/command.tsx";
 import { download } from "../common/download.ts";

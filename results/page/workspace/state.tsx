@@ -4,7 +4,7 @@ import {
   changedParts,
   showValue,
   type EncodedValue,
-} from "../../../checkers/models/exploration/index.ts";
+} from "../../../checkers/models/index.ts";
 import { setParameters } from "../common/route.ts";
 import { Data } from "../common/text.tsx";
 import { entriesOf, stateAt, variableOf } from "./path.ts";

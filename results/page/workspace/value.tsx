@@ -1,5 +1,5 @@
 import type { ComponentChild } from "preact";
-import { showValue, type EncodedValue } from "../../../checkers/models/exploration/index.ts";
+import { showValue, type EncodedValue } from "../../../checkers/models/index.ts";
 import { Data } from "../common/text.tsx";
 
 /** A value that is longer than this is folded at first. */

@@ -1,6 +1,6 @@
 import type { ComponentChild } from "preact";
 import { useMemo } from "preact/hooks";
-import type { DescribedPath } from "../../../checkers/models/exploration/index.ts";
+import type { DescribedPath } from "../../../checkers/models/index.ts";
 import type { Picture } from "../../../model/index.ts";
 import { StatePicture } from "../common/state-picture.tsx";
 import { Data } from "../common/text.tsx";

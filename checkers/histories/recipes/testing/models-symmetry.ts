@@ -1,5 +1,5 @@
 import type { Model } from "../../../../model/index.ts";
-import { explore } from "../../../models/exploration/index.ts";
+import { explore } from "../../../models/index.ts";
 
 const statesWanted = 120;
 const walksMax = 20;

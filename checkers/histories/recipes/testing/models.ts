@@ -1,5 +1,5 @@
 import type { ModelDefinition, Parameters } from "../../../../model/index.ts";
-import { buildModel, exploreEach } from "../../../models/exploration/index.ts";
+import { buildModel, exploreEach } from "../../../models/index.ts";
 
 /** The verdict on each property, whatever the others are. */
 export async function sayings(

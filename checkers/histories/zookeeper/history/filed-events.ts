@@ -3,7 +3,7 @@ import { OperationError } from "../../../../model/errors.ts";
 import { type Event, EventTable, HistoryDecoder, parseExactJson } from "../../../../model/history/index.ts";
 import { normalizeEvent } from "../../../../model/sequential/znodes/index.ts";
 import type { RecordedEvents } from "../../../verdicts/recorded-events.ts";
-import { chunksOf } from "../../readers/file-chunks.ts";
+import { chunksOf } from "../../readers/index.ts";
 
 /** The longest line that is read in one piece, in bytes. Longer lines take several reads. */
 const readBytes = 4096;

@@ -6,8 +6,7 @@ import {
   type TornLine,
 } from "../../../../model/history/index.ts";
 import { normalizeEvent } from "../../../../model/sequential/znodes/index.ts";
-import { tornWarnings } from "../../readers/history-reader.ts";
-import { chunksOf } from "../../readers/file-chunks.ts";
+import { tornWarnings, chunksOf } from "../../readers/index.ts";
 import { FiledEvents } from "./filed-events.ts";
 import { CallReader } from "./read-events.ts";
 import type { ZookeeperHistory } from "./zookeeper-history.ts";

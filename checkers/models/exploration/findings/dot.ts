@@ -6,7 +6,7 @@ import {
   type Successor,
   type Value,
 } from "../../../../model/specification/index.ts";
-import { enterCall, leaveCall, runModelUntil } from "../../running-calls.ts";
+import { enterCall, leaveCall, runModelUntil } from "../../../support/running-calls.ts";
 import { decodeValue, encodeValue } from "../states/value-codec.ts";
 import { changesBetween, type Counterexample } from "./counterexample.ts";
 import { layoutOf, type Layout } from "../states/layout.ts";

@@ -5,7 +5,7 @@ import { leaderElectionModel } from "../../../../model/recipes/index.ts";
 import { zabModel } from "../../../../model/zab/index.ts";
 import { zookeeperModel } from "../../../../model/zookeeper/index.ts";
 import { buildModel, explore } from "../explore.ts";
-import { encodeValue, findingOf, pathOf, type PathStep, showValue } from "../index.ts";
+import { encodeValue, findingOf, pathOf, type PathStep, showValue } from "../../index.ts";
 import { detailsOf, type PathDetails } from "./path-details.ts";
 
 async function detailsFor(

@@ -8,7 +8,7 @@ import {
 } from "../../../../model/index.ts";
 import { omitUndefined } from "../../../support/collections.ts";
 import { terminated } from "../../../support/watchdog.ts";
-import { runModelUntil } from "../../running-calls.ts";
+import { runModelUntil } from "../../../support/running-calls.ts";
 import { witnessFlag } from "../properties/property-flags.ts";
 import { comparesByIdentity } from "../search/auditor.ts";
 import type { ViolatingStep } from "../search/expansion.ts";

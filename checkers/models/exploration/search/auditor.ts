@@ -1,5 +1,5 @@
 import { OperationError } from "../../../../model/errors.ts";
-import { runModelUntil } from "../../running-calls.ts";
+import { runModelUntil } from "../../../support/running-calls.ts";
 import { Random } from "../../../../model/random.ts";
 import {
   ModelError,

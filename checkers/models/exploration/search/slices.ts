@@ -1,5 +1,5 @@
 import { terminated } from "../../../support/watchdog.ts";
-import { runModelUntil } from "../../running-calls.ts";
+import { runModelUntil } from "../../../support/running-calls.ts";
 
 /** How often long work on the calling thread lets other code run. */
 const sliceMs = 50;

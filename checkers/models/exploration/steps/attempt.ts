@@ -4,7 +4,7 @@ import { ModelError, type Value } from "../../../../model/specification/index.ts
 import { PackingOutgrown } from "../states/layout.ts";
 import { showCall } from "../states/show-value.ts";
 import { encodeValue } from "../states/value-codec.ts";
-import { enterCall, leaveCall } from "../../running-calls.ts";
+import { enterCall, leaveCall } from "../../../support/running-calls.ts";
 import { isShippedPlace, placeOfError, placeOfFunction } from "./source-place.ts";
 import { TrieConflict } from "./trie.ts";
 

@@ -8,7 +8,7 @@ import {
   type ParametersOf,
   type Value,
 } from "../../../../model/specification/index.ts";
-import { enterCall, leaveCall } from "../../running-calls.ts";
+import { enterCall, leaveCall } from "../../../support/running-calls.ts";
 import type { Ids, Layout, Packing, Row } from "../states/layout.ts";
 import type { ValueStore } from "../states/value-store.ts";
 import { attempt, failureOf } from "./attempt.ts";

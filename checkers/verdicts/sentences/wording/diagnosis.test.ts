@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { diagnosed, dies, fails, role } from "../../../servers/diagnosis/testing/diagnosed.ts";
+import { diagnosed, dies, fails, role } from "../../../servers/diagnosis/testing/index.ts";
 import { s1 } from "../../../servers/transaction-logs/testing/rows.ts";
 
 test("the summary has the number of transactions, or the error with which a server ended", async () => {

@@ -5,7 +5,7 @@ import {
   read,
   readKey,
   write,
-} from "../../../histories/linearizability/testing/calls.ts";
+} from "../../../histories/linearizability/testing/index.ts";
 
 test.each<[readonly CallsRow[], unknown]>([
   [

@@ -1,5 +1,5 @@
 import { expect } from "vitest";
-import { buildModel, explore, traceOf, type Trace } from "../../../../checkers/models/exploration/index.ts";
+import { buildModel, explore, traceOf, type Trace } from "../../../../checkers/models/index.ts";
 import { checkEvidence, historyInMemory } from "../../../../checkers/index.ts";
 import type { Cluster, ClusterClient } from "../../../../clusters/cluster.ts";
 import {

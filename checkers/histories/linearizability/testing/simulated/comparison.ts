@@ -1,7 +1,7 @@
 import { type Event, InputError, Random } from "../../../../../model/index.ts";
 import { specificationNamed } from "../../../../../model/sequential/data-types/index.ts";
 import type { Verdict } from "../../../../verdicts/verdict.ts";
-import { JepsenMapsReader } from "../../../readers/jepsen-maps.ts";
+import { JepsenMapsReader } from "../../../readers/testing/index.ts";
 import { checkAs } from "../../../recipes/testing/recorded.ts";
 import { linearizable } from "../../linearizable.ts";
 import { fieldsOfCallsBy } from "../../readings/index.ts";

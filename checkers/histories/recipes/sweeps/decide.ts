@@ -1,8 +1,14 @@
 import type { Call, SequentialSpecification } from "../../../../model/index.ts";
 import { runUntil, terminated } from "../../../support/watchdog.ts";
-import { ObjectCheck, type ObjectFinding } from "../object-check.ts";
-import type { TimedOperation } from "../operations.ts";
-import { type VerifiedOperation, type Witness, anyState, verify } from "../verify.ts";
+import {
+  ObjectCheck,
+  type ObjectFinding,
+  type TimedOperation,
+  type VerifiedOperation,
+  type Witness,
+  anyState,
+  verify,
+} from "../../linearizability/index.ts";
 
 /* For the checks of recipes, which derive their calls from a history, and word their own findings. */
 

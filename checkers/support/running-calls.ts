@@ -1,10 +1,10 @@
 import { getEnvironmentData, setEnvironmentData, threadId } from "node:worker_threads";
-import { runUntil, type terminated } from "../support/watchdog.ts";
+import { runUntil, type terminated } from "./watchdog.ts";
 
 /*
  * Tracks which function of a model each thread runs. A thread that is caught in an endless loop cannot report
  * that or receive signals. So each thread records what it calls, and another one watches. This file is
- * outside of `exploration`, so that the watching thread need not load the engine.
+ * outside of `../models`, so that the watching thread need not load the engine.
  */
 
 const key = "zabcheck.running-calls";

@@ -1,0 +1,3 @@
+export { confirmImpossible } from "../verify.ts";
+export { type CallsRow, evaluate, read, readKey, write } from "./calls.ts";
+export { type Draw, draws, simulatedHistory, simulatedTypes } from "./  simulatedTypes,";

@@ -1,0 +1,1 @@
+export { JepsenMapsReader } from "../jepsen-maps.ts";

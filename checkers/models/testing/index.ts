@@ -1,0 +1,1 @@
+export { exploreNaively } from "../exploration/testing/slow-twin.ts";

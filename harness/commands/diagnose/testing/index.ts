@@ -1,0 +1,1 @@
+export { disksOf, emptyEnsemble } from "./stock-servers.ts";
