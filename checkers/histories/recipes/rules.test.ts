@@ -1,4 +1,5 @@
-import type { RecipeKind } from "../../../model/findings/index.ts";
+import { expect, test } from "vitest";
+import { type RecipeKind, recipeKinds } from "../../../model/findings/index.ts";
 import { type Event, type Json, watchEventDraft } from "../../../model/index.ts";
 import { candidatesPath, guardPath, oneLeader, settlingDraft } from "../../../model/recipes/index.ts";
 import {
@@ -508,6 +509,10 @@ function born(prefix: string, number: number, zxid: number): RecipeScript {
     { process: 1, session: "0x1", zxid },
   );
 }
+
+test("every kind of finding has its rows", () => {
+  expect(Object.keys(rules).toSorted()).toEqual(Object.keys(recipeKinds).toSorted());
+});
 
 testRules("rules", rules);
 

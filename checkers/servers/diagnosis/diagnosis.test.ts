@@ -25,6 +25,9 @@ const withZooCfg = (lines: string): Given => ({
   disk: { ...disk, config: serverConfigOf({ zooCfg: `${required}dataLogDir=/log\n${lines}` }) },
 });
 const accepted = (acceptedEpoch: number): Given => ({ disk: s1([11], { currentEpoch: 1, acceptedEpoch }) });
+const counting = (metrics: Readonly<Record<string, number>>): Given => ({
+  status: { role: "follower", metrics: new Map(Object.entries(metrics)) },
+});
 const refusing = { disk, log: { 1: refuses("100000002") } };
 const three = { 1: cannotJoin, 2: cannotJoin, 3: cannotJoin };
 
@@ -66,6 +69,23 @@ const rules: { readonly [kind in keyof typeof ensembleKinds]: readonly [Row, Row
     ["its log ends with an error", "server-down s1", { log: { 1: dies } }],
     ["it serves again", "", { log: { 1: dies, 2: serves } }],
     ["its status says that it serves", "", { log: { 1: dies }, ...role("follower") }],
+  ],
+  "failure-counted": [
+    ["a digest has differed", "failure-counted s1 (undecided)", counting({ digest_mismatches_count: 1 })],
+    ["none has", "", counting({ digest_mismatches_count: 0 })],
+    [
+      "a critical thread has died",
+      "failure-counted s1 (undecided)",
+      counting({ unrecoverable_error_count: 1 }),
+    ],
+    [
+      "nine tenths of the file descriptors",
+      "failure-counted s1 (undecided)",
+      counting({ open_file_descriptor_count: 90, max_file_descriptor_count: 100 }),
+    ],
+    ["one less", "", counting({ open_file_descriptor_count: 89, max_file_descriptor_count: 100 })],
+    ["file descriptors without a limit", "", counting({ open_file_descriptor_count: 90 })],
+    ["a failure that one client can cause", "", counting({ auth_failed_count: 1 })],
   ],
   "log-without-info": [
     ["only warnings", "log-without-info s1 (undecided)", { log: { 1: "WARN x" }, ...role("follower") }],
@@ -347,6 +367,10 @@ const rules: { readonly [kind in keyof typeof ensembleKinds]: readonly [Row, Row
     ],
   ],
 };
+
+test("every kind of finding has its rows", () => {
+  expect(Object.keys(rules).toSorted()).toEqual(Object.keys(ensembleKinds).toSorted());
+});
 
 describe.each(Object.entries(rules))("%s", (_, rows) => {
   test.for(rows)("%s", async ([, expected, ...servers]) => {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { LogFindingKind } from "../../../model/index.ts";
+import { type LogFindingKind, logKinds } from "../../../model/index.ts";
 import { expectDetails, type RowFindings } from "../../testing/details.ts";
 import { expectReadable } from "../../testing/readable.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
@@ -46,6 +46,12 @@ const rules: { readonly [kind in LogFindingKind]: readonly [Row, Row, ...Row[]] 
   "repeated-error": [
     ["repeated-error undecided", ...Array<string>(31).fill(closedAt("X.run"))],
     ["", ...Array<string>(30).fill(closedAt("X.run"))],
+  ],
+  "unread-layout": [
+    ["unread-layout undecided", "[main] New election. My id = 1, zxid=0x5"],
+    ["", "New election. My id = 1, proposed zxid=0x5"],
+    ["unread-layout undecided", "Snapshotting: 0x{} to {}"],
+    ["", "path /Snapshotting: 0x{}"],
   ],
   "unknown-error": [
     [unknown, "!It Failed"],
@@ -214,6 +220,10 @@ async function verdictOn(rule: string, entries: readonly string[]): Promise<Verd
   const log = await read(entries, rule === "request-too-long" ? {} : { isQuiet: () => true });
   return analyzeServerLogs([log], { hasOnlySignatures: rule === "known-exception" });
 }
+
+test("every kind of finding has its rows", () => {
+  expect(Object.keys(rules).toSorted()).toEqual(Object.keys(logKinds).toSorted());
+});
 
 describe.each(Object.entries(rules))("%s", (rule, rows) => {
   test.for(rows)("row %$ finds '%s'", async ([expected, ...entries]) => {

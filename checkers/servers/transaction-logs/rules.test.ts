@@ -1,5 +1,12 @@
 import { describe, expect, test } from "vitest";
-import type { DiskFindingKind, Event, LogEnd, ServerDisk, SnapshotFile } from "../../../model/index.ts";
+import {
+  type DiskFindingKind,
+  type Event,
+  type LogEnd,
+  type ServerDisk,
+  type SnapshotFile,
+  diskKinds,
+} from "../../../model/index.ts";
 import { expectDetails, type RowFindings } from "../../testing/details.ts";
 import { at } from "./testing/checked-disks.ts";
 import {
@@ -456,6 +463,10 @@ const rules: { readonly [kind in DiskFindingKind]: readonly [Row, Row, ...Row[]]
     ],
   ],
 };
+
+test("every kind of finding has its rows", () => {
+  expect(Object.keys(rules).toSorted()).toEqual(Object.keys(diskKinds).toSorted());
+});
 
 describe.each(Object.entries(rules))("%s", (kind, rows) => {
   test("has a row that breaks it, and a neighbour that passes", () => {
