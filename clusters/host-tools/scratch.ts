@@ -1,15 +1,6 @@
-import {
-  existsSync,
-  lstatSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from "node:fs";
+import { lstatSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { OperationError } from "../../model/index.ts";
 import { ownerFile, readOwner, tryLock } from "./lock.ts";
@@ -48,15 +39,29 @@ export function makeScratch(kind: string): string {
 
 /** Deletes a scratch folder and its content, but nothing on other file systems that are mounted there. */
 export function removeScratch(folder: string): void {
-  if (!existsSync(folder)) return;
-  const device = statSync(folder).dev;
-  const inside = readdirSync(folder, { withFileTypes: true });
-  for (const entry of inside) {
-    const path = join(folder, entry.name);
+  try {
+    const device = statSync(folder).dev;
     // Another device means that something is mounted here. The whole folder then stays.
-    if (entry.isDirectory() && lstatSync(path).dev !== device) return;
+    if (readdirSync(folder).some((name) => isFolderOnOtherDevice(join(folder, name), device))) return;
+  } catch (error) {
+    // Several processes may sweep at once.
+    if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
   }
   rmSync(folder, { recursive: true, force: true, maxRetries: 2 });
+}
+
+function isFolderOnOtherDevice(path: string, device: number): boolean {
+  const found = lstatSync(path, { throwIfNoEntry: false });
+  return found?.isDirectory() === true && found.dev !== device;
+}
+
+/**
+ * Removes the folders of this user's dead processes, as far as that needs no Docker Engine. The journal of a run in
+ * Docker stays for the sweep that undoes its faults, and a lock for the process that takes it over.
+ */
+export function removeDeadScratch(): void {
+  for (const { folder, liveness } of listScratch())
+    if (liveness === "dead" && !/^(run|lock)-/.test(basename(folder))) removeScratch(folder);
 }
 
 /** All scratch folders, and whether their owners are still running. */

@@ -1,5 +1,7 @@
 import {
   copyFileSync,
+  cpSync,
+  existsSync,
   mkdirSync,
   mkdtempSync,
   readFileSync,
@@ -7,7 +9,7 @@ import {
   symlinkSync,
   writeFileSync,
 } from "node:fs";
-import { execFileSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { afterAll, afterEach, beforeEach, describe, expect, it, vi } from "vitest";
@@ -17,6 +19,8 @@ import { formatRule } from "../builds/byteman.ts";
 import type { PatchRules } from "../builds/patches.ts";
 import { prepareBuild } from "./build.ts";
 import { jarsOfRelease } from "../builds/jars.ts";
+import { makeScratch } from "../host-tools/scratch.ts";
+import { stranger } from "../testing/other-user.ts";
 
 const scratch = mkdtempSync(join(tmpdir(), "peers-build-"));
 const progress = (): void => {};
@@ -83,6 +87,24 @@ describe("a build without Docker", () => {
       { name: "hides", reason: expect.stringMatching(/could hide .*Learner\.registerWithMaster/) as string },
     ]);
     expect(build.misfit).toContain(`"remember a learner's socket"`);
+  });
+
+  it("removes the scratch folders of killed runs, and no others", async () => {
+    const temporary = mkdtempSync(join(scratch, "tmp-"));
+    vi.stubEnv("TMPDIR", temporary);
+    const program = `import { makeScratch } from "${new URL("../host-tools/scratch.ts", import.meta.url).href}";
+      console.log(["peers", "classes", "run"].map(makeScratch).join("\\n"));
+      process.kill(process.pid, "SIGKILL");`;
+    const { stdout } = spawnSync(process.execPath, ["--input-type=module", "-e", program], {
+      encoding: "utf8",
+    });
+    const [peers, classes, journal] = stdout.trim().split("\n") as [string, string, string];
+    const ofOtherUser = join(temporary, `zabcheck-${stranger}`, basename(peers));
+    cpSync(peers, ofOtherUser, { recursive: true });
+    const folders = [peers, classes, journal, ofOtherUser, makeScratch("peers")];
+    expect(folders.every((folder) => existsSync(folder))).toBe(true);
+    await prepareBuild({ patches: [], progress });
+    expect(folders.filter((folder) => !existsSync(folder))).toEqual([peers, classes]);
   });
 
   it("refuses a release before 3.5", async () => {

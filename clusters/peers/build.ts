@@ -20,6 +20,7 @@ import type { OpenMachine } from "./machine.ts";
 import { type RunJava, checkRules } from "../builds/rule-check.ts";
 import { drivingRules } from "./rules.ts";
 import { findToolchain } from "./toolchain.ts";
+import { removeDeadScratch } from "../host-tools/scratch.ts";
 
 /** A server that is ready to be started among peers. */
 export interface PeersBuild {
@@ -50,6 +51,7 @@ export interface BuildOptions {
 /** Gets a server's jars, and finds out which rules fit them. Throws InputError and OperationError. */
 export async function prepareBuild(options: BuildOptions): Promise<PeersBuild> {
   const { progress } = options;
+  removeDeadScratch();
   const own = await ownJars(options);
   const version =
     own === undefined
