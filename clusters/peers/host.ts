@@ -3,7 +3,7 @@ import type { PeersBuild } from "./build.ts";
 import { Jvm, Reports } from "./jvm.ts";
 import type { FileMap, Machine } from "./machine.ts";
 import { Network } from "./network.ts";
-import { drivingRules } from "./rules.ts";
+import { drivingRules, tokenRule } from "./rules.ts";
 
 export interface HostOptions {
   /** Byteman rules of patches and mutants. */
@@ -48,7 +48,8 @@ export class Host {
     this.network = network;
     this.machine = machine;
     this.settings = settings;
-    this.#launch = () => Jvm.launch(machine, `${drivingRules(release)}\n${rules}`, jvmFlags);
+    const allRules = [drivingRules(release), tokenRule(network.token, network.peerPorts), rules].join("\n");
+    this.#launch = () => Jvm.launch(machine, allRules, jvmFlags);
   }
 
   get jvm(): Jvm {

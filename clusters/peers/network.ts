@@ -1,5 +1,5 @@
-import { randomInt } from "node:crypto";
-import { type Server, createServer } from "node:net";
+import { randomBytes, randomInt, timingSafeEqual } from "node:crypto";
+import { type Server, type Socket, createServer } from "node:net";
 import type { Duplex } from "node:stream";
 import { OperationError } from "../../model/index.ts";
 import { Deviation, type Id } from "../../model/peers/index.ts";
@@ -66,6 +66,8 @@ export class Wire {
 
 /** The peers' ports, on which we listen, and those of the tested server. */
 export class Network {
+  /** The tested server's JVM writes this first on each connection to a peer (`tokenRule`), and nobody else knows it. */
+  readonly token: string = randomBytes(16).toString("hex");
   readonly #first: number;
   readonly #listeners: Server[] = [];
   readonly #sockets = new Set<Duplex>();
@@ -101,11 +103,20 @@ export class Network {
 
   #listen(port: number): Promise<void> {
     const listener = createServer({ noDelay: true }, (socket) => {
-      this.#accepted.push({ port, socket: this.#track(socket) });
-      this.#jvm?.wake();
+      this.#track(socket).once("data", (bytes: Buffer) => this.#admit(port, socket, bytes));
     });
     this.#listeners.push(listener);
     return new Promise((resolve, reject) => listener.on("error", reject).listen(port, "127.0.0.1", resolve));
+  }
+
+  /** The token is one small write, so it arrives whole. A stranger who stays silent goes with the next `reset`. */
+  #admit(port: number, socket: Socket, first: Buffer): void {
+    const token = Buffer.from(this.token);
+    if (first.length < token.length || !timingSafeEqual(first.subarray(0, token.length), token))
+      return void socket.destroy();
+    socket.pause().unshift(first.subarray(token.length));
+    this.#accepted.push({ port, socket });
+    this.#jvm?.wake();
   }
 
   #track(socket: Duplex): Duplex {
@@ -138,7 +149,7 @@ export class Network {
       this.#accepted.find((each) => each.port === port),
     );
     this.#accepted = this.#accepted.filter((each) => each !== found);
-    return new Wire(found.socket, this.#jvm!);
+    return new Wire(found.socket.resume(), this.#jvm!);
   }
 
   dial(machine: Machine, kind: PortKind | "client"): Promise<Wire> {

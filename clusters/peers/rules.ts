@@ -180,6 +180,18 @@ export function drivingRules(release: string): string {
   ].join("\n");
 }
 
+/** Lets the peers at these ports tell the server's connections from a stranger's. Only our user can read the rules. */
+export function tokenRule(token: string, peerPorts: readonly number[]): string {
+  return formatRule({
+    name: "a connection to a peer begins with the token",
+    className: "java.net.Socket",
+    method: "connect(java.net.SocketAddress, int)",
+    location: "AT EXIT",
+    condition: `$0.getInetAddress().isLoopbackAddress() && $0.getPort() >= ${Math.min(...peerPorts)} && $0.getPort() <= ${Math.max(...peerPorts)}`,
+    actions: [`$0.getOutputStream().write("${token}".getBytes())`],
+  });
+}
+
 /** The same rules, which act only after the command `set NAME on`. */
 export function switchable(name: string, rules: string): string {
   return rules.replaceAll(/^IF (.*?)\nDO /gms, `IF linked("${name}") != null && ($1)\nDO `);
