@@ -28,12 +28,7 @@ export { propertiesOf } from "./exploration/input/select-properties.ts";
 export { checkDefinition } from "./exploration/input/check-model.ts";
 export { noProperty } from "./exploration/findings/verdicts.ts";
 export * from "./exploration/findings/walks.ts";
-export {
-  inPhase,
-  withDeadline,
-  type ExplorationOptions,
-  type ExplorationProgress,
-} from "./exploration/options.ts";
+export { inPhase, type ExplorationOptions, type ExplorationProgress } from "./exploration/options.ts";
 export * from "./exploration/input/parameters.ts";
 export * from "./exploration/findings/result.ts";
 export * from "./exploration/states/show-value.ts";
@@ -52,9 +47,15 @@ export * from "./exploration/findings/next-steps.ts";
 export { describeGrowth, findGrowth } from "./exploration/growth.ts";
 export { discardOutdated } from "./exploration/storage/checkpoint.ts";
 
-export type { HistoryExample, HistoryExploration } from "./model-histories/index.ts";
+export type { HistoryExample, HistoryExploration } from "./model-histories/explore-histories.ts";
 
-/** What checks the histories of a model. It needs all checkers of histories, and most models record none. */
-export function loadModelHistories(): Promise<typeof import("./model-histories/index.ts")> {
-  return import("./model-histories/index.ts");
+/* The next two need all checkers of histories, and most models record no history. So they load them on demand. */
+
+export const exploreHistories: typeof import("./model-histories/explore-histories.ts").exploreHistories =
+  async (...given) => (await import("./model-histories/explore-histories.ts")).exploreHistories(...given);
+
+export async function loadWithGuarantees(): Promise<
+  typeof import("./model-histories/tally.ts").withGuarantees
+> {
+  return (await import("./model-histories/tally.ts")).withGuarantees;
 }

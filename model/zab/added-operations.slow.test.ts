@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { buildModel, loadModelHistories } from "../../checkers/models/index.ts";
+import { buildModel, exploreHistories } from "../../checkers/models/index.ts";
 import { addVariant, disabled, each, type Parameters, type Server } from "../specification/index.ts";
 import { sized } from "../testing/index.ts";
 import { beginRead, endRead, endWrite } from "./added-operations.ts";
@@ -9,8 +9,6 @@ import { rulesOfZab } from "./protocol/rules.ts";
 import { steps } from "./protocol/steps.ts";
 import type { ZabVariant } from "./variant.ts";
 import { zabModel } from "./zab.ts";
-
-const { exploreHistories } = await loadModelHistories();
 
 const expects = [linearizable("Linearizable", "", "getData")];
 

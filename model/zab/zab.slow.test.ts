@@ -7,7 +7,7 @@ import {
   propertiesOf,
   walksOf,
   type Counterexample,
-  loadModelHistories,
+  exploreHistories,
 } from "../../checkers/models/index.ts";
 import { exploreNaively } from "../../checkers/models/testing/index.ts";
 import { checkZookeeper } from "../../checkers/histories/zookeeper/index.ts";
@@ -16,8 +16,6 @@ import { sized } from "../testing/index.ts";
 import { zabModel } from "./index.ts";
 import { guarantees } from "./properties.ts";
 import { variants } from "./variants.ts";
-
-const { exploreHistories } = await loadModelHistories();
 
 /** The guarantees that the checker of real runs finds violated in the history of a path. */
 function violatedIn(model: Model<unknown>, path: Counterexample): readonly string[] {

@@ -6,7 +6,7 @@ import {
   type ExplorationResult,
   type HistoryExample,
   type HistoryExploration,
-  loadModelHistories,
+  loadWithGuarantees,
 } from "../../../checkers/models/index.ts";
 import {
   encodeEvent,
@@ -127,6 +127,6 @@ export function writeHistory(path: string, events: readonly Event[], type: Decla
  */
 export async function withItsGuarantees(model: Model<unknown>): Promise<Model<unknown>> {
   if (model.history === undefined) return model;
-  const { withGuarantees } = await loadModelHistories();
+  const withGuarantees = await loadWithGuarantees();
   return withGuarantees(model);
 }

@@ -7,7 +7,7 @@ import {
   notSelected,
   type ExplorationOptions,
   type ExplorationResult,
-  loadModelHistories,
+  exploreHistories,
 } from "../../../checkers/models/index.ts";
 import {
   InputError,
@@ -167,7 +167,6 @@ async function exploreChecked(
   options: ExplorationOptions,
 ): Promise<ShownExploration> {
   if (model.history !== undefined && guarantees.length > 0) {
-    const { exploreHistories } = await loadModelHistories();
     return exploreHistories(
       { ...model, history: { ...model.history, guarantees } },
       { ...definition.exploration, ...options },

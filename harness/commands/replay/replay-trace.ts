@@ -7,7 +7,7 @@ import {
   wordsOf,
   type TraceReplay,
   type Trace,
-  loadModelHistories,
+  loadWithGuarantees,
 } from "../../../checkers/models/index.ts";
 import { InputError, type ModelDefinition } from "../../../model/index.ts";
 import { exitWith, print } from "../../io/terminal/command-line.ts";
@@ -45,7 +45,7 @@ async function replayAndReport(
   flags: Flags,
 ): Promise<void> {
   // If the model records histories, their guarantees are also properties.
-  const { withGuarantees } = await loadModelHistories();
+  const withGuarantees = await loadWithGuarantees();
   const withAllProperties = {
     ...definition,
     build: (...given: BuildArguments) => withGuarantees(definition.build(...given)),

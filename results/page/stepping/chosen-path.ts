@@ -14,7 +14,7 @@ import {
   type NextStep,
   type PathStep,
   type Trace,
-  loadModelHistories,
+  loadWithGuarantees,
 } from "../../../checkers/models/index.ts";
 import {
   InputError,
@@ -140,7 +140,7 @@ async function modelOf({ model: name, variant, parameters }: ChosenModel): Promi
       "Use zabcheck explore and its option --trace.",
     );
   const typed = typedParameters(definition, parameters);
-  const { withGuarantees } = await loadModelHistories();
+  const withGuarantees = await loadWithGuarantees();
   return withGuarantees(
     buildModel(definition, { parameters: typed, ...(variant === undefined ? {} : { variant }) }),
   );

@@ -1,3 +1,3 @@
 export { confirmImpossible } from "../verify.ts";
 export { type CallsRow, evaluate, read, readKey, write } from "./calls.ts";
-export { type Draw, draws, simulatedHistory, simulatedTypes } from "./  simulatedTypes,";
+export { type Draw, draws, simulatedHistory, simulatedTypes } from "./random-histories.ts";

@@ -1,2 +1,0 @@
-export { exploreHistories, type HistoryExample, type HistoryExploration } from "./explore-histories.ts";
-export { withGuarantees } from "./tally.ts";
