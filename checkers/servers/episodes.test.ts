@@ -4,7 +4,8 @@ import { checkEvidence, historyInMemory } from "../evidence/index.ts";
 import { incidentsOf } from "../index.ts";
 import type { EpisodeFailure, EpisodesRecord } from "./episodes.ts";
 
-const episode = { setup: setups[0]!, moves: ["s2 crashes"] };
+const move = { kind: "crashes", server: 2 } as const;
+const episode = { setup: setups[0]!, moves: [move] };
 const failure: EpisodeFailure = { kind: "exits", saw: "an exception", allowed: "a vote", episode, count: 1 };
 const known: EpisodeFailure = { ...failure, kind: "files-keep-too-much", causes: ["truncation"] };
 const situations = { met: 90, of: 100, unmet: [], hasEachKind: true };
@@ -26,6 +27,8 @@ test.each<readonly [string, Partial<EpisodesRecord>, string, readonly string[]]>
     ["violated", "known-defect"],
   ],
   ["a failure that did not repeat", { failures: [{ ...failure, isUnrepeated: true }] }, "unknown", []],
+  ["a step that was not taken", { skipped: [{ number: 2, move }] }, "unknown", []],
+  ["snapshots ahead of their logs", { snapshotsAhead: 3 }, "holds", []],
   ["a rule that does not fit", { unsupported: "the rule 'stop' does not fit" }, "unknown", []],
   ["a failure before that rule", { unsupported: "a rule", failures: [failure] }, "violated", ["violated"]],
   [

@@ -1,9 +1,10 @@
 import { type EpisodeFindingKind, type Finding, formatCount, plural, serverName } from "../../model/index.ts";
-import type { Episode } from "../../model/peers/index.ts";
+import { type Episode, type SkippedMove, describeMove, describeStep } from "../../model/peers/index.ts";
 import { omitUndefined } from "../support/collections.ts";
 import { type RecordedMessages, messagesAround } from "./conformance/index.ts";
 import { declared } from "../verdicts/checks/index.ts";
-import { conclude, undecided } from "../verdicts/conclude.ts";
+import { type Failure, conclude, undecided } from "../verdicts/conclude.ts";
+import { ToleranceTally } from "../verdicts/tolerances/index.ts";
 import type { Verdict } from "../verdicts/verdict.ts";
 
 /** An episode in whose last step the server has deviated, or has answered otherwise than its baseline. */
@@ -41,6 +42,10 @@ export interface EpisodesRecord {
   readonly differences: readonly EpisodeFailure[];
   /** Why the peers cannot follow this build. */
   readonly unsupported?: string;
+  /** The moves of one given episode that could not be taken. Absent if the server has deviated nonetheless. */
+  readonly skipped?: readonly SkippedMove[];
+  /** How often the tolerance "snapshots ahead of their logs" was needed. */
+  readonly snapshotsAhead?: number;
 }
 
 /** With the messages of the stored episode. */
@@ -48,16 +53,27 @@ export type EpisodesEvidence = EpisodesRecord & { readonly messages?: RecordedMe
 
 function findingOf({ kind, saw, allowed, episode, causes, baseline, isUnrepeated }: EpisodeFailure): Finding {
   const server = serverName(episode.setup.tested);
-  const step = { step: episode.moves.length, move: episode.moves.at(-1) ?? `${server} starts` };
+  const step = { step: episode.moves.length, move: describeStep(episode.setup.tested, episode.moves.at(-1)) };
   const isDoubtful = isUnrepeated === true && causes === undefined;
   const severity = kind === "differs-from-baseline" ? "warning" : isDoubtful ? "undecided" : "violation";
   const details = omitUndefined({ server, ...step, saw, allowed, baseline, isUnrepeated });
   return { kind, severity, blame: { all: [server] }, events: [], details, ...(causes && { causes }) };
 }
 
+/** Why it proves nothing that the server has not deviated. */
+function doubtOf({ unsupported, skipped = [] }: EpisodesRecord): Failure | undefined {
+  if (unsupported !== undefined) return undecided(`The peers cannot follow this build: ${unsupported}`);
+  const [first, ...later] = skipped;
+  if (first === undefined) return undefined;
+  const others = later.length === 0 ? "" : `, nor could ${plural(later.length, "later step")}`;
+  return undecided(
+    `Step ${first.number}, '${describeMove(first.move)}', could not be taken${others}. So the episode was not repeated`,
+  );
+}
+
 /** The model has judged each step while it was played. This concludes from what it has found. */
 export function checkEpisodes(record: EpisodesEvidence): Verdict {
-  const { episode, episodes, synchronizations, situations, failures, differences, unsupported } = record;
+  const { episode, episodes, synchronizations, situations, failures, differences } = record;
   const { record: events, zeroMs } = record.messages ?? { record: [], zeroMs: 0 };
   const isLastWrong = failures[0]?.kind === "wrong-packet" || failures[0]?.kind === "truncates-committed";
   const last = {
@@ -69,6 +85,8 @@ export function checkEpisodes(record: EpisodesEvidence): Verdict {
   const isViolated = failures.some(
     ({ causes, isUnrepeated }) => causes === undefined && isUnrepeated !== true,
   );
+  const tally = new ToleranceTally();
+  tally.add("snapshots ahead of their logs", record.snapshotsAhead ?? 0);
   return conclude({
     ...declared("answers-peers"),
     // Only the first is at the end of the stored episode. The others are in episodes of their own.
@@ -77,15 +95,13 @@ export function checkEpisodes(record: EpisodesEvidence): Verdict {
       timeNs: each === failures[0] ? endNs : 0,
     })),
     ...(failures.length > 0 && { messages: messagesAround(events, last, zeroMs) }),
-    failure:
-      unsupported === undefined || isViolated
-        ? undefined
-        : undecided(`The peers cannot follow this build: ${unsupported}`),
+    failure: isViolated ? undefined : doubtOf(record),
     detail:
       situations === undefined
         ? plural(episode.moves.length, "step")
         : `met ${formatCount(situations.met)} of ${plural(situations.of, "situation")}`,
     covered: situations === undefined ? episode.moves.length : situations.hasEachKind ? situations.met : 0,
     counts: { episodes, synchronizations },
+    ...tally.field,
   });
 }

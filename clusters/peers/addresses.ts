@@ -1,5 +1,12 @@
 import { type Zxid, counterOf, epochOf, formatZxid, makeZxid } from "../../model/index.ts";
-import { type Configuration, Deviation, type Id, type Setup } from "../../model/peers/index.ts";
+import {
+  type Conduct,
+  type Configuration,
+  Deviation,
+  type Id,
+  type Setup,
+  wrongField,
+} from "../../model/peers/index.ts";
 import { modelZxids } from "../../model/zookeeper/index.ts";
 import type { Network, PortKind } from "./network.ts";
 
@@ -12,7 +19,7 @@ export function realZxid(zxid: number): Zxid {
 export function modelZxid(zxid: Zxid): number {
   if (zxid < 0) return zxid;
   if (counterOf(zxid) > modelZxids.counterMax)
-    throw new Deviation("wrong-field", `the zxid ${formatZxid(zxid)}`, "one that exists");
+    throw new Deviation("wrong-field", { kind: "zxid", value: formatZxid(zxid) }, { kind: "known-zxid" });
   return modelZxids.makeZxid(epochOf(zxid), counterOf(zxid));
 }
 
@@ -47,7 +54,7 @@ export class Addresses {
    * Throws Deviation unless the server's text says the same. Without reconfig, releases differ in the version, so
    * only the baseline can tell whether that is right. Returns it.
    */
-  require(where: string, text: string, configuration: Configuration): number {
+  require(of: Conduct, text: string, configuration: Configuration): number {
     const [saw, allowed] = [text, this.text(configuration)].map((each) =>
       each
         .replaceAll(/;.*/g, "")
@@ -59,8 +66,7 @@ export class Addresses {
           this.text(configuration).includes(address) ? "" : address,
         ),
     );
-    if (saw !== allowed)
-      throw new Deviation("wrong-field", `${where} with the configuration '${saw}'`, `'${allowed}'`);
+    if (saw !== allowed) throw wrongField("wrong-field", of, "configuration", [`'${saw}'`, `'${allowed}'`]);
     return modelZxid(Number.parseInt(/^version=(\w+)/m.exec(text)?.[1] ?? "0", 16));
   }
 }

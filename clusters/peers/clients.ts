@@ -13,13 +13,20 @@ import {
   znodeCompletion,
   znodeInvocation,
 } from "../../model/index.ts";
-import { Deviation, type History, type Id, type Request, contains } from "../../model/peers/index.ts";
+import {
+  Deviation,
+  type History,
+  type Id,
+  type Request,
+  contains,
+  wrongField,
+} from "../../model/peers/index.ts";
 import { JuteReader } from "../protocol/jute-reader.ts";
 import { JuteWriter } from "../protocol/jute-writer.ts";
 import { readConnectResponse, readReplyHeader, writeConnectRequest } from "../protocol/records.ts";
 import { readResponse } from "../protocol/replies.ts";
 import { requestType, writeRequest } from "../protocol/requests.ts";
-import { realZxid } from "./addresses.ts";
+import { modelZxid, realZxid } from "./addresses.ts";
 import { type Contents, sessionTimeoutMs } from "./contents.ts";
 import { type Wire, framed } from "./network.ts";
 
@@ -86,18 +93,18 @@ export class Clients {
   async resume(at: Id, number: number, isValid?: boolean, resumed: boolean = true): Promise<void> {
     if (isValid === undefined)
       return at === this.#tested ? this.#connect(this.#contents.sessionId(number)) : undefined;
-    const what = "the response to a handshake";
+    const what = { kind: "handshake" } as const;
     // A server that applies the end of the session closes the connection instead.
     const bytes =
       at === this.#tested &&
       (await (isValid ? this.#wire!.required(what, framed) : this.#wire!.next(what, framed)));
     if (bytes) {
       const response = readConnectResponse(new JuteReader(bytes, 4));
-      const saw = `the session ${response.session} with ${response.timeoutMs} ms`;
+      const saw = `${response.session} with ${response.timeoutMs} ms`;
       const allowed = isValid
-        ? `the session ${this.#contents.sessionId(number, response.session)} with ${sessionTimeoutMs} ms`
-        : "the session 0x0 with 0 ms";
-      if (saw !== allowed) throw new Deviation("wrong-response", saw, allowed);
+        ? `${this.#contents.sessionId(number, response.session)} with ${sessionTimeoutMs} ms`
+        : "0x0 with 0 ms";
+      if (saw !== allowed) throw wrongField("wrong-response", what, "session", [saw, allowed]);
       this.#password = response.password;
     }
     const session = this.#contents.sessionId(number);
@@ -118,15 +125,15 @@ export class Clients {
     if (this.#connected.has(at)) this.#report(at, this.#connected.get(at)!, "disconnect", { reason });
     this.#connected.delete(at);
     if (at !== this.#tested) return;
-    if (isByServer && (await this.#wire!.next("the end of its client's connection", framed)) !== null)
-      throw new Deviation("wrong-response", "a response", "the end of its client's connection");
+    if (isByServer && (await this.#wire!.next({ kind: "disconnect" }, framed)) !== null)
+      throw new Deviation("wrong-response", { kind: "any-response" }, { kind: "disconnect" });
     this.#wire?.socket.destroy();
   }
 
   /** Throws Deviation if the tested server has sent a response that is not due. */
   requireSilence(): void {
     if (this.#wire?.socket.destroyed === false && this.#wire.unread.length > 0)
-      throw new Deviation("wrong-response", "a response", "none before its request is committed and applied");
+      throw new Deviation("wrong-response", { kind: "any-response" }, { kind: "no-response" });
   }
 
   /** Each read must show a history from `least` to `most`. Returns the zxid of the last. */
@@ -138,8 +145,8 @@ export class Clients {
         const history = this.#contents.historyOf(seen);
         if (history !== undefined && contains(history, least) && contains(most, history))
           return this.#answer(request, history, seen);
-        const allowed = [least, most].map((each) => formatZxid(realZxid(each.zxid))).join(" to ");
-        throw new Deviation("wrong-response", `a read at ${formatZxid(seen)}`, allowed);
+        const allowed = { kind: "read", least: least.zxid, zxid: most.zxid } as const;
+        throw new Deviation("wrong-response", { kind: "read", zxid: modelZxid(seen) }, allowed);
       }));
     }
     return zxid;
@@ -192,10 +199,10 @@ export class Clients {
     const [{ request, xid }] = this.#calls.get(at) as [Call];
     let response = modelled!;
     if (at === this.#tested) {
-      const reader = new JuteReader(await this.#wire!.required(`the response to ${request.op}`, framed), 4);
+      const due = { kind: "response", op: request.op } as const;
+      const reader = new JuteReader(await this.#wire!.required(due, framed), 4);
       const header = readReplyHeader(reader);
-      if (header.xid !== xid)
-        throw new Deviation("wrong-response", "the response to another request", `that to ${request.op}`);
+      if (header.xid !== xid) throw new Deviation("wrong-response", { kind: "other-response" }, due);
       response = readResponse(reader, request, requestType(request, "3.4"), header);
     }
     this.#complete(at, () => ({ outcome: "answered", response, xid }));
@@ -243,10 +250,7 @@ function requireResponse({ op }: ZnodeRequest, response: ZnodeResponse, expected
   const field = Object.keys(saw).find(
     (name) => saw[name] !== undefined && !isDeepStrictEqual(saw[name], allowed[name]),
   );
-  if (field !== undefined)
-    throw new Deviation(
-      "wrong-response",
-      `a response to ${op} with the ${field} ${JSON.stringify(saw[field])}`,
-      JSON.stringify(allowed[field]) ?? "none",
-    );
+  if (field === undefined) return;
+  const values = [JSON.stringify(saw[field]), JSON.stringify(allowed[field]) ?? "none"] as const;
+  throw wrongField("wrong-response", { kind: "response", op }, field, values);
 }

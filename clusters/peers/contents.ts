@@ -9,11 +9,17 @@ import {
   ZnodeTree,
   type Zxid,
   digestVersion,
-  formatZxid,
   openAcl,
   statOf,
 } from "../../model/index.ts";
-import { Deviation, type History, type Request, contains } from "../../model/peers/index.ts";
+import {
+  type Conduct,
+  type Deviation,
+  type History,
+  type Request,
+  contains,
+  wrongField,
+} from "../../model/peers/index.ts";
 import { type Addresses, modelZxid, realZxid } from "./addresses.ts";
 
 /** So long that no session expires by itself. */
@@ -32,6 +38,14 @@ interface Content {
 interface Logged {
   readonly transaction: Transaction;
   readonly digest?: TreeDigest | undefined;
+}
+
+/** A session or a znode of a tree, or its absence. */
+type Entry = Extract<Conduct, { kind: "entry" | "no-entry" }>;
+
+export interface TreeDifference {
+  readonly seen: Entry;
+  readonly expected: Entry;
 }
 
 /** What the model's requests and zxids stand for. The model of znodes decides what each request does. */
@@ -56,12 +70,16 @@ export class Contents {
     return this.#histories.get(modelZxid(zxid));
   }
 
-  /** True if a later transaction creates or ends a session. */
-  hasLater(history: History): boolean {
-    const isOfSession = ({ write }: History): boolean => /Session|expiry/.test(write?.kind ?? "");
+  /** True if a transaction after `history` creates just this surplus session, or ends just this missing one. */
+  isDueLater({ seen, expected }: TreeDifference, history: History): boolean {
+    if (seen.type !== "session" || seen.kind === expected.kind) return false;
+    const kinds = seen.kind === "entry" ? ["createSession"] : ["closeSession", "expiry"];
+    // The tested server may not have told us the id of a session that it has just created.
+    const isOfSession = ({ kind, session }: Request): boolean =>
+      kinds.includes(kind) && (this.#sessions.get(session) ?? seen.name) === seen.name;
     return this.#histories
       .values()
-      .some((each) => each !== history && isOfSession(each) && contains(each, history));
+      .some((each) => each !== history && contains(each, history) && isOfSession(each.write!));
   }
 
   /** The id of a session. The tested server chooses those of its own clients, and `seen` tells us. */
@@ -156,7 +174,7 @@ export class Contents {
    * A transaction that the tested server has sent or logged must be the last of this history. The first sight of
    * one that it has prepared itself tells its time. Throws Deviation.
    */
-  require(history: History, { transaction, digest }: Logged, where: string, kind: Deviation["kind"]): void {
+  require(history: History, { transaction, digest }: Logged, of: Conduct, kind: Deviation["kind"]): void {
     const { header } = transaction;
     const write = history.write!;
     if (write.kind === "createSession") this.sessionId(write.session, header.session);
@@ -174,39 +192,42 @@ export class Contents {
       // Old releases have no digest, and do not list what closeSession deletes.
       const isOptional = (field === "digest" || field === "paths") && (value ?? null) === null;
       if (field === "data" && saw.type === "reconfig") {
-        this.#addresses.require(where, String(value), { voters: write.voters!, version: history.zxid });
+        this.#addresses.require(of, String(value), { voters: write.voters!, version: history.zxid });
       } else if (one !== other && !isOptional) {
-        throw new Deviation(
-          kind,
-          `${where} ${formatZxid(realZxid(history.zxid))} with the ${field} ${one}`,
-          other ?? "none",
-        );
+        throw wrongField(kind, of, field, [String(one), other ?? "none"]);
       }
     }
   }
 
-  /** The first difference between a tree and that of a history, as what it has and what it must have. */
-  difference(tree: ZnodeTree, history: History): readonly [saw: string, allowed: string] | undefined {
-    const [saw, allowed] = [tree, this.treeOf(history)].map(linesOf) as [
-      Map<string, string>,
-      Map<string, string>,
+  /** Where a tree differs from that of a history. */
+  differences(tree: ZnodeTree, history: History): readonly TreeDifference[] {
+    const right = this.treeOf(history);
+    return [
+      ...differing("session", sessionsOf(tree), sessionsOf(right)),
+      ...differing("znode", znodesOf(tree), znodesOf(right)),
     ];
-    const name = [...saw.keys(), ...allowed.keys()].find((each) => saw.get(each) !== allowed.get(each));
-    if (name === undefined) return undefined;
-    const [one, other] = [saw, allowed].map((lines) =>
-      lines.has(name) ? `${name} ${lines.get(name)}` : `no ${name}`,
-    );
-    return [one!, other!];
   }
 }
 
+type Values = ReadonlyMap<string, string>;
+
+function differing(type: Entry["type"], seen: Values, expected: Values): readonly TreeDifference[] {
+  const entry = (name: string, value: string | undefined): Entry =>
+    value === undefined ? { kind: "no-entry", type, name } : { kind: "entry", type, name, value };
+  return [...new Set([...seen.keys(), ...expected.keys()])]
+    .filter((name) => seen.get(name) !== expected.get(name))
+    .map((name) => ({ seen: entry(name, seen.get(name)), expected: entry(name, expected.get(name)) }));
+}
+
+function sessionsOf(tree: ZnodeTree): Values {
+  return new Map([...tree.sessions].map(([id, timeoutMs]) => [id, `with ${timeoutMs} ms`]));
+}
+
 /** Each server writes its own configuration into its tree. */
-function linesOf(tree: ZnodeTree): Map<string, string> {
-  const lines = new Map(
-    [...tree.sessions].map(([id, timeoutMs]) => [`session ${id}`, `with ${timeoutMs} ms`]),
-  );
+function znodesOf(tree: ZnodeTree): Values {
+  const znodes = new Map<string, string>();
   for (const [path, node] of tree.entries())
     if (path !== configPath)
-      lines.set(`znode ${path}`, JSON.stringify({ data: node.data, ...statOf(node), acl: node.acl }));
-  return lines;
+      znodes.set(path, JSON.stringify({ data: node.data, ...statOf(node), acl: node.acl }));
+  return znodes;
 }

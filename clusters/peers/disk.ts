@@ -1,4 +1,4 @@
-import { type LoggedTransaction, ZnodeTree, type Zxid, formatZxid, logsAfter } from "../../model/index.ts";
+import { type LoggedTransaction, ZnodeTree, type Zxid, logsAfter } from "../../model/index.ts";
 import { Deviation, type Disk, type Files, type History, emptyHistory } from "../../model/peers/index.ts";
 import { bufferSource } from "../protocol/disk/byte-source.ts";
 import { forEachRecord, readLog } from "../protocol/disk/log-reader.ts";
@@ -6,7 +6,7 @@ import { unpack } from "../protocol/disk/read-server-disk.ts";
 import { zxidOfLog, zxidOfSnapshot, zxidOfUnrenamedSnapshot } from "../protocol/disk/server-folders.ts";
 import { readSnapshot, readSnapshotTree } from "../protocol/disk/snapshot-reader.ts";
 import { ProtocolError } from "../protocol/errors.ts";
-import { realZxid } from "./addresses.ts";
+import { modelZxid, realZxid } from "./addresses.ts";
 import type { Contents } from "./contents.ts";
 import type { FileMap } from "./machine.ts";
 
@@ -31,6 +31,8 @@ interface Snapshot {
 
 /** Says which history the files of the tested server hold. Each version of a file is decoded once. */
 export class DiskReader {
+  /** The zxids of the snapshots that have needed the tolerance "snapshots ahead of their logs". */
+  readonly snapshotsAhead: Set<Zxid> = new Set();
   readonly #contents: Contents;
   readonly #snapshots = new Map<string, Snapshot | undefined>();
   readonly #logs = new Map<string, readonly LoggedTransaction[]>();
@@ -47,7 +49,7 @@ export class DiskReader {
       return { written, synced: this.#load(afterPowerCut(files, synced)) };
     } catch (error) {
       if (!(error instanceof Deviation)) throw error;
-      throw new Deviation("files-not-synced", error.saw, error.allowed);
+      throw new Deviation("files-not-synced", error.seen, ...error.expected);
     }
   }
 
@@ -71,39 +73,45 @@ export class DiskReader {
       this.#contents.historyOf(zxid) ?? emptyHistory,
     );
 
-    // A fuzzy snapshot can be ahead of the log, because a server may apply a commit before it has logged it.
-    if (snapshot?.isExact === false && snapshot.newestZxid <= realZxid(history.zxid)) {
-      const isAhead = this.#contents.hasLater(history);
-      const tree = snapshot.tree.copy();
-      for (const { transaction } of records) tree.applyWithoutResponse(transaction.header, transaction.body);
-      const [saw, allowed] = this.#contents.difference(tree, history) ?? [];
-      if (saw !== undefined && !(isAhead && saw.includes("session 0x")))
-        throw new Deviation(
-          "files-inconsistent",
-          `the snapshot ${formatZxid(zxid)}, which gives ${saw}`,
-          allowed!,
-        );
-    }
+    if (snapshot?.isExact === false) this.#requireTree(zxid, snapshot, records, history);
     const epoch = (name: string): number =>
       Number.parseInt(files.get(`${dataFolder}${name}Epoch`)?.toString() ?? "");
     return { acceptedEpoch: epoch("accepted"), currentEpoch: epoch("current"), history };
   }
 
+  /**
+   * With the records after it, a fuzzy snapshot must give the tree of their history. It can be ahead of them,
+   * because a server may apply a commit before it has logged it.
+   */
+  #requireTree(
+    zxid: Zxid,
+    snapshot: Snapshot,
+    records: readonly LoggedTransaction[],
+    history: History,
+  ): void {
+    if (snapshot.newestZxid > realZxid(history.zxid)) return void this.snapshotsAhead.add(zxid);
+    const tree = snapshot.tree.copy();
+    for (const { transaction } of records) tree.applyWithoutResponse(transaction.header, transaction.body);
+    const of = { kind: "snapshot", zxid: modelZxid(zxid) } as const;
+    for (const difference of this.#contents.differences(tree, history)) {
+      if (!this.#contents.isDueLater(difference, history))
+        throw new Deviation("files-inconsistent", { ...difference.seen, of }, difference.expected);
+      this.snapshotsAhead.add(zxid);
+    }
+  }
+
   #after(previous: History, record: LoggedTransaction): History {
     const { zxid } = record.transaction.header;
     const history = this.#contents.historyOf(zxid);
-    if (history?.previous !== previous || realZxid(history.zxid) !== zxid) {
-      const allowed = history?.previous
-        ? `after ${formatZxid(realZxid(history.previous.zxid))}`
-        : "no such record";
+    const of = { kind: "record", zxid: modelZxid(zxid) } as const;
+    if (history?.previous !== previous || realZxid(history.zxid) !== zxid)
       throw new Deviation(
         "files-inconsistent",
-        `the record ${formatZxid(zxid)} after ${formatZxid(realZxid(previous.zxid))}`,
-        allowed,
+        { ...of, previous: previous.zxid },
+        history?.previous ? { ...of, previous: history.previous.zxid } : { kind: "no-record" },
       );
-    }
     const key = `${record.content} ${record.digest?.value}`;
-    if (!this.#checked.has(key)) this.#contents.require(history, record, "the record", "files-inconsistent");
+    if (!this.#checked.has(key)) this.#contents.require(history, record, of, "files-inconsistent");
     this.#checked.add(key);
     return history;
   }
@@ -122,8 +130,12 @@ export class DiskReader {
       }
       const history = this.#contents.historyOf(zxid);
       if (history === undefined)
-        throw new Deviation("files-inconsistent", `a snapshot of ${formatZxid(zxid)}`, "a zxid that exists");
-      return { tree, newestZxid, isExact: this.#contents.difference(tree, history) === undefined };
+        throw new Deviation(
+          "files-inconsistent",
+          { kind: "snapshot", zxid: modelZxid(zxid) },
+          { kind: "known-zxid" },
+        );
+      return { tree, newestZxid, isExact: this.#contents.differences(tree, history).length === 0 };
     });
   }
 
@@ -136,8 +148,8 @@ export class DiskReader {
       if (end.kind === "damaged")
         throw new Deviation(
           "files-inconsistent",
-          `a damaged record in ${path.replace(dataFolder, "")}`,
-          "a valid one",
+          { kind: "damaged-record", value: path.replace(dataFolder, "") },
+          { kind: "valid" },
         );
       return records;
     });

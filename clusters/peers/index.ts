@@ -1,6 +1,13 @@
 export { type PeersBuild, prepareBuild } from "./build.ts";
 export { Host } from "./host.ts";
 export { type Continuation, type Played, play, predict } from "./play.ts";
-export { historyOf, messagesOf, storyOf, synchronizationsOf, transcriptOf } from "./record.ts";
+export {
+  firstDifference,
+  historyOf,
+  messagesOf,
+  storyOf,
+  synchronizationsOf,
+  transcriptOf,
+} from "./record.ts";
 export { switchable } from "./rules.ts";
 export { overriddenAmongPeers } from "./settings.ts";

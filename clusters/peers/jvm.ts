@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Deviation, Struck } from "../../model/peers/index.ts";
+import { type Conduct, Deviation, Struck } from "../../model/peers/index.ts";
 import { packagePath } from "../host-tools/package-path.ts";
 import { readWholeLines } from "../host-tools/whole-lines.ts";
 import type { JavaProcess, Machine } from "./machine.ts";
@@ -53,6 +53,16 @@ const jvmFlags = [
   "-Dzookeeper.jmx.log4j.disable=true",
 ];
 
+/** `report` quotes the JVM. Of that, only the exception's class stays the same from one episode to the next. */
+function exited(report: string, expected: Conduct): Deviation {
+  const exception = /\w+(?:Exception|Error)\b/.exec(report)?.[0];
+  return new Deviation("exits", { kind: "exit", exception, value: report }, expected);
+}
+
+export function unanswered(expected: Conduct): Deviation {
+  return new Deviation("no-answer", { kind: "nothing" }, expected);
+}
+
 /** The process in which the tested server starts again and again. */
 export class Jvm {
   reports: Reports = new Reports();
@@ -97,7 +107,7 @@ export class Jvm {
       this.wake();
     }, roundMs);
     void process.ended.then(() =>
-      this.#ends(new Deviation("exits", `its JVM ended: ${this.#lastError()}`, "a running server")),
+      this.#ends(exited(`its JVM ended: ${this.#lastError()}`, { kind: "running" })),
     );
   }
 
@@ -163,7 +173,7 @@ export class Jvm {
     const last = this.#rounds + msMax / roundMs;
     while (this.#answered < this.#asked) {
       if (this.#rounds > last)
-        this.#ends(new Deviation("no-answer", "nothing", `the end of '${commands.at(-1)!.split(" ")[0]}'`));
+        this.#ends(unanswered({ kind: "command", command: commands.at(-1)!.split(" ")[0]! }));
       if (this.end !== undefined) throw this.end;
       await this.#next();
     }
@@ -178,7 +188,7 @@ export class Jvm {
   }
 
   /** The only wait for the server. Throws Deviation if it does not do `what` it must, and Struck. */
-  async until<T>(what: string, ready: () => T | undefined | false): Promise<T> {
+  async until<T>(what: Conduct, ready: () => T | undefined | false): Promise<T> {
     for (let rounds = 0, seen = this.#rounds; ;) {
       const { isStruck, exit } = this.reports;
       const value = isStruck && !this.survivesFault ? undefined : ready();
@@ -186,9 +196,8 @@ export class Jvm {
       if (!this.survivesFault || exit !== undefined || rounds > roundsMax.afterDiskError)
         this.requireNoFault();
       if (this.end !== undefined) throw this.end;
-      if (exit !== undefined) throw new Deviation("exits", exit, what);
-      if (rounds > roundsMax.usual * (this.#isCold ? 3 : 1))
-        throw new Deviation("no-answer", "nothing", what);
+      if (exit !== undefined) throw exited(exit, what);
+      if (rounds > roundsMax.usual * (this.#isCold ? 3 : 1)) throw unanswered(what);
       if (seen === this.#rounds) await this.#next();
       else {
         await this.tell("nothing");
@@ -199,15 +208,15 @@ export class Jvm {
   }
 
   /** Repeats an attempt until it succeeds, for the few things of which nothing tells. */
-  async retry<T>(what: string, attempt: () => Promise<T | undefined | false>): Promise<T> {
+  async retry<T>(what: Conduct, attempt: () => Promise<T | undefined | false>): Promise<T> {
     for (let attempts = 0; attempts < roundsMax.usual * roundMs; attempts++) {
       const value = await attempt();
       if (value !== undefined && value !== false) return value;
       await Promise.all([sleep(1), this.tell("nothing")]);
       this.requireNoFault();
-      if (this.reports.exit !== undefined) throw new Deviation("exits", this.reports.exit, what);
+      if (this.reports.exit !== undefined) throw exited(this.reports.exit, what);
     }
-    throw new Deviation("no-answer", "nothing", what);
+    throw unanswered(what);
   }
 
   async close(): Promise<void> {

@@ -2,7 +2,7 @@ import { randomBytes, randomInt, timingSafeEqual } from "node:crypto";
 import { type Server, type Socket, createServer } from "node:net";
 import type { Duplex } from "node:stream";
 import { OperationError } from "../../model/index.ts";
-import { Deviation, type Id } from "../../model/peers/index.ts";
+import { type Conduct, type Id, closed, unexpected } from "../../model/peers/index.ts";
 import type { Jvm } from "./jvm.ts";
 import type { Machine } from "./machine.ts";
 
@@ -43,7 +43,7 @@ export class Wire {
   }
 
   /** The next message, or null if the server has closed its end. */
-  async next(what: string, split: Splitter): Promise<Buffer | null> {
+  async next(what: Conduct, split: Splitter): Promise<Buffer | null> {
     const length = await this.#jvm.until(what, () => split(this.unread) ?? (this.isClosed && 0));
     if (length === 0) {
       // A server may hang up because of a disk error that it has only just reported.
@@ -57,9 +57,9 @@ export class Wire {
   }
 
   /** Throws Deviation if the server has closed its end. */
-  async required(what: string, split: Splitter): Promise<Buffer> {
+  async required(what: Conduct, split: Splitter): Promise<Buffer> {
     const message = await this.next(what, split);
-    if (message === null) throw new Deviation("hangs-up", "the end of the connection", what);
+    if (message === null) throw unexpected(closed, what);
     return message;
   }
 }
@@ -145,7 +145,7 @@ export class Network {
 
   async accept(kind: PortKind, peer: Id): Promise<Wire> {
     const port = this.peerPort(kind, peer);
-    const found = await this.#jvm!.until(`a connection to the ${kind} port of s${peer}`, () =>
+    const found = await this.#jvm!.until({ kind: "connection", port: kind, peer }, () =>
       this.#accepted.find((each) => each.port === port),
     );
     this.#accepted = this.#accepted.filter((each) => each !== found);
@@ -159,7 +159,7 @@ export class Network {
         const socket = this.#track(machine.dial(this.testedPort(kind)));
         socket.on("connect", () => resolve(new Wire(socket, jvm))).on("close", () => resolve(false));
       });
-    return jvm.retry(`an open ${kind} port`, attempt);
+    return jvm.retry({ kind: "port", port: kind }, attempt);
   }
 
   close(): void {

@@ -1,5 +1,13 @@
-import { type MessageType, formatZxid, messageTypes } from "../../model/index.ts";
-import { Deviation, type Ends, type Id, type Packet, type Request } from "../../model/peers/index.ts";
+import { type MessageType, messageTypes } from "../../model/index.ts";
+import {
+  type Conduct,
+  Deviation,
+  type Ends,
+  type Id,
+  type Packet,
+  type Request,
+  wrongField,
+} from "../../model/peers/index.ts";
 import { opCode } from "../protocol/codes.ts";
 import { readSentTree } from "../protocol/disk/snapshot-reader.ts";
 import { sentTreeOf } from "../protocol/disk/snapshot-writer.ts";
@@ -111,31 +119,30 @@ export class Packets {
     );
     const packet: Packet = type === expected.type ? { ...expected, zxid } : { type, zxid };
     const history = this.#contents.historyOf(realZxid(zxid));
-    const where = zxid < 0 ? type : `${type} ${formatZxid(realZxid(zxid))}`;
+    const of: Conduct = { kind: "packet", packet: { type, zxid } };
 
     const isOfClient = type === "REQUEST" && packet.request?.kind !== "createSession";
     if (isOfClient !== identities.includes("ip:127.0.0.1"))
-      throw new Deviation(
-        "wrong-field",
-        `${where} with the identities [${identities.join()}]`,
+      throw wrongField("wrong-field", of, "identities", [
+        `[${identities.join()}]`,
         isOfClient ? "its client's" : "none",
-      );
+      ]);
     if (type === "SNAP" && history !== undefined) {
-      const [saw, allowed] =
-        this.#contents.difference(readSentTree(bytes.subarray(reader.offset), realZxid(zxid)), history) ?? [];
-      if (saw !== undefined) throw new Deviation("wrong-sync", `${where} with ${saw}`, allowed!);
+      const tree = readSentTree(bytes.subarray(reader.offset), realZxid(zxid));
+      const [first] = this.#contents.differences(tree, history);
+      if (first !== undefined) throw new Deviation("wrong-sync", { ...first.seen, of }, first.expected);
     }
     if (type === "PROPOSAL" || type.startsWith("INFORM")) {
       const logged = readTransaction(data.subarray(type === "INFORMANDACTIVATE" ? 8 : 0));
-      if (history?.zxid === zxid && zxid > 0) this.#contents.require(history, logged, type, "wrong-field");
+      if (history?.zxid === zxid && zxid > 0) this.#contents.require(history, logged, of, "wrong-field");
     } else if (type === "NEWLEADER" && expected.configuration !== undefined) {
-      const version = this.#addresses.require(where, data.toString(), expected.configuration);
+      const version = this.#addresses.require(of, data.toString(), expected.configuration);
       return { ...packet, configuration: { ...expected.configuration, version } };
-    } else if (type === expected.type) this.#requireData(ends, where, data, packet);
+    } else if (type === expected.type) this.#requireData(ends, of, data, packet);
     return packet;
   }
 
-  #requireData(ends: Ends, where: string, data: Buffer, packet: Packet): void {
+  #requireData(ends: Ends, of: Conduct, data: Buffer, packet: Packet): void {
     const { tested } = this.#addresses.setup;
     if (packet.request?.kind === "createSession")
       this.#contents.sessionId(packet.request.session, new JuteReader(data).hex64("session"));
@@ -148,9 +155,7 @@ export class Packets {
       throw new Unsupported(
         `its ${packet.type} has ${data.length - allowed.length} more bytes than that of a release`,
       );
-    const [saw, wanted] = [data, allowed].map((bytes) =>
-      bytes.length === 0 ? "no data" : `the data 0x${bytes.toString("hex", 0, 48)}`,
-    );
-    throw new Deviation("wrong-field", `${where} with ${saw}`, wanted!);
+    const hex = (bytes: Buffer): string => (bytes.length === 0 ? "''" : `0x${bytes.toString("hex", 0, 48)}`);
+    throw wrongField("wrong-field", of, "data", [hex(data), hex(allowed)]);
   }
 }

@@ -1,10 +1,14 @@
 import { Random, messageOf } from "../../model/index.ts";
 import {
   Deviation,
+  type Enabled,
   type Episode,
   type Move,
+  type Situation,
+  type SkippedMove,
   type TestedServer,
   begin,
+  isSameMove,
   movesOf,
   perform,
   predictedServer,
@@ -22,9 +26,10 @@ export interface Continuation {
 }
 
 export interface PlayedMove {
-  readonly name: string;
+  /** Undefined for the server's start. */
+  readonly move: Move | undefined;
   readonly happenings: (Happening & { readonly timeMs: number })[];
-  situations: readonly string[];
+  situations: readonly Situation[];
 }
 
 export interface Played {
@@ -32,6 +37,8 @@ export interface Played {
   readonly episode: Episode;
   /** The server's start, and then one for each move. */
   readonly steps: readonly PlayedMove[];
+  /** The given moves that were not possible at their turn. Those after a deviation have had no turn. */
+  readonly skipped: readonly SkippedMove[];
   /** In the last step. */
   readonly deviation?: Deviation;
   /** Why the peers could not follow the server in the last step. */
@@ -44,24 +51,31 @@ export interface Played {
 /** An episode that gets nowhere ends too. */
 const movesPerTermMax = 80;
 
-/** Takes an episode's moves. One that is not possible at its turn is left out. `steps` gets each before it begins. */
+/** What has happened so far. It outlives a deviation. */
+interface Course {
+  readonly steps: PlayedMove[];
+  readonly skipped: SkippedMove[];
+}
+
+/** Takes an episode's moves, and skips one that is not possible at its turn. `steps` gets each before it begins. */
 async function drive(
   server: TestedServer,
   { setup, moves }: Episode,
-  steps: PlayedMove[],
+  { steps, skipped }: Course,
   continuation?: Continuation,
 ): Promise<void> {
-  const begins = (name: string): void => void steps.push({ name, happenings: [], situations: [] });
-  begins(`s${setup.tested} starts`);
+  const begins = (move?: Move): void => void steps.push({ move, happenings: [], situations: [] });
+  begins();
   const ensemble = await begin(setup, server);
-  const take = async (move: Move): Promise<void> => {
-    begins(move.name);
-    await perform(ensemble, move);
+  const take = async (enabled: Enabled): Promise<void> => {
+    begins(enabled.move);
+    await perform(ensemble, enabled);
     steps.at(-1)!.situations = ensemble.met;
   };
-  for (const name of moves) {
-    const move = movesOf(ensemble).find((each) => each.name === name);
-    if (move !== undefined) await take(move);
+  for (const [at, move] of moves.entries()) {
+    const enabled = movesOf(ensemble).find((each) => isSameMove(each.move, move));
+    if (enabled === undefined) skipped.push({ number: at + 1, move });
+    else await take(enabled);
   }
   if (continuation === undefined) return;
   const random = new Random(continuation.seed);
@@ -71,52 +85,46 @@ async function drive(
 }
 
 function episodeOf({ setup }: Episode, steps: readonly PlayedMove[]): Episode {
-  return { setup, moves: steps.slice(1).map(({ name }) => name) };
+  return { setup, moves: steps.flatMap(({ move }) => move ?? []) };
 }
 
 /** What an episode meets if the server does just what the model expects. */
 export async function predict(
   episode: Episode,
   continuation?: Continuation,
-): Promise<Pick<Played, "episode" | "steps">> {
-  const steps: PlayedMove[] = [];
-  await drive(predictedServer, episode, steps, continuation);
-  return { episode: episodeOf(episode, steps), steps };
+): Promise<Pick<Played, "episode" | "steps" | "skipped">> {
+  const course: Course = { steps: [], skipped: [] };
+  await drive(predictedServer, episode, course, continuation);
+  return { episode: episodeOf(episode, course.steps), ...course };
 }
 
 /** Plays an episode with a real server, which begins on an empty disk. */
 export async function play(host: Host, episode: Episode, continuation?: Continuation): Promise<Played> {
   const { setup } = episode;
-  const steps: PlayedMove[] = [];
+  const course: Course = { steps: [], skipped: [] };
   const server = new RealServer(host, setup, (happening) =>
-    steps.at(-1)!.happenings.push({ ...happening, timeMs: performance.now() }),
+    course.steps.at(-1)!.happenings.push({ ...happening, timeMs: performance.now() }),
   );
   await host.prepare();
   host.jvm.log = [];
   for (const name of ["commitLogCount", "snapshotSizeFactor"] as const)
     host.setVariable(name, name in host.settings ? undefined : setup[name]);
-  const end = await drive(server, episode, steps, continuation).then(() => ({}), endBy);
+  const end = await drive(server, episode, course, continuation).then(() => ({}), endBy);
   const files = await server.image().catch(() => new Map());
   const log = [...host.jvm.log];
   await host.stop();
-  return { episode: episodeOf(episode, steps), steps, log, files, server, ...end };
+  return { episode: episodeOf(episode, course.steps), ...course, log, files, server, ...end };
 }
 
 function endBy(error: unknown): Pick<Played, "deviation" | "unsupported"> {
   if (error instanceof Deviation) return { deviation: error };
   if (error instanceof Unsupported) return { unsupported: error.message };
-  if (error instanceof ProtocolError)
-    return {
-      deviation: new Deviation(
-        "wrong-field",
-        `bytes that cannot be read (${messageOf(error)})`,
-        "valid ones",
-      ),
-    };
-  throw error;
+  if (!(error instanceof ProtocolError)) throw error;
+  const seen = { kind: "unreadable", value: messageOf(error) } as const;
+  return { deviation: new Deviation("wrong-field", seen, { kind: "valid" }) };
 }
 
-function chooseMove(moves: readonly Move[], random: Random): Move {
+function chooseMove(moves: readonly Enabled[], random: Random): Enabled {
   let left = random.fraction() * moves.reduce((sum, { weight }) => sum + weight, 0);
   return moves.find(({ weight }) => (left -= weight) < 0) ?? moves.at(-1)!;
 }

@@ -15,14 +15,13 @@ import {
   type TestedServer,
   closed,
   contains,
-  describePacket,
 } from "../../model/peers/index.ts";
-import { describeModelZxid } from "../../model/zookeeper/index.ts";
 import { Addresses, modelZxid, realZxid } from "./addresses.ts";
 import { Clients } from "./clients.ts";
 import { Contents } from "./contents.ts";
 import { DiskReader, afterPowerCut } from "./disk.ts";
 import type { Host } from "./host.ts";
+import { unanswered } from "./jvm.ts";
 import type { FileMap } from "./machine.ts";
 import type { Wire } from "./network.ts";
 import { Packets, splitPacket } from "./packets.ts";
@@ -51,12 +50,12 @@ const halfTicksMax = 500;
 export class RealServer implements TestedServer {
   readonly packets: Packets;
   readonly contents: Contents;
+  readonly disk: DiskReader;
   readonly #host: Host;
   readonly #tested: Id;
   readonly #addresses: Addresses;
   readonly #votes: VoteWires;
   readonly #clients: Clients;
-  readonly #disk: DiskReader;
   readonly #record: (happening: Happening) => void;
   /** By learner. */
   readonly #links = new Map<Id, Wire>();
@@ -72,7 +71,7 @@ export class RealServer implements TestedServer {
     this.contents = new Contents(this.#addresses);
     this.packets = new Packets(this.#addresses, this.contents);
     this.#votes = new VoteWires(this.#addresses, network, machine);
-    this.#disk = new DiskReader(this.contents);
+    this.disk = new DiskReader(this.contents);
     this.#clients = new Clients(
       setup.tested,
       this.contents,
@@ -98,7 +97,7 @@ export class RealServer implements TestedServer {
       this.#passed = jvm.reports.reads = 0;
     } else if (leader === this.#tested) {
       this.#links.set(learner, await network.dial(machine, "quorum"));
-      await jvm.until("a handler for the new connection", () => jvm.reports.waits.delete("learner 0"));
+      await jvm.until({ kind: "handler" }, () => jvm.reports.waits.delete("learner 0"));
     }
   }
 
@@ -119,7 +118,7 @@ export class RealServer implements TestedServer {
 
   async receive(ends: Ends, expected: Packet): Promise<Packet> {
     for (;;) {
-      const bytes = await this.#wireOf(ends)!.next(describePacket(expected), splitPacket);
+      const bytes = await this.#wireOf(ends)!.next({ kind: "packet", packet: expected }, splitPacket);
       if (bytes === null) return closed;
       const packet = this.packets.decode(ends, bytes, expected);
       // A leader pings until it has noticed that it has no quorum.
@@ -136,7 +135,7 @@ export class RealServer implements TestedServer {
     const { jvm } = this.#host;
     const wire = this.#wireOf(ends)!;
     let waits = 0;
-    const outcome = await jvm.retry("DIFF, TRUNC or SNAP", async () => {
+    const outcome = await jvm.retry({ kind: "sync" }, async () => {
       await jvm.tell(`handler ${ends.learner}`);
       waits = jvm.reports.handler.endsWith("WAITING") ? waits + 1 : 0;
       return wire.unread.length > 0 || wire.isClosed ? "sends" : waits > 2 && "waits";
@@ -161,9 +160,8 @@ export class RealServer implements TestedServer {
     const { jvm } = this.#host;
     const { reports } = jvm;
     const hasTaken = (): boolean => senders.every((id) => reports.took.has(id));
-    const what = expected ? "the end of its election, which has a quorum" : "a wait for more votes";
     await jvm.until(
-      what,
+      { kind: expected ? "election-end" : "more-votes" },
       () => hasTaken() && (reports.election === "quorum" || (reports.election === "waits" && !expected)),
     );
     reports.took.clear();
@@ -172,7 +170,7 @@ export class RealServer implements TestedServer {
 
   async restartsElection(): Promise<void> {
     const { wires } = this.#votes;
-    await this.#host.jvm.until("a new start of its election", () =>
+    await this.#host.jvm.until({ kind: "new-election" }, () =>
       wires.values().every(({ isClosed }) => isClosed),
     );
     wires.clear();
@@ -195,7 +193,7 @@ export class RealServer implements TestedServer {
   }
 
   read(least: History, most: History): Promise<number> {
-    return this.#host.jvm.retry(`a read that shows ${describeModelZxid(most.zxid)}`, async () => {
+    return this.#host.jvm.retry({ kind: "read", zxid: most.zxid }, async () => {
       const zxid = await this.#clients.read(least, most);
       return this.contents.historyOf(zxid) === most && modelZxid(zxid);
     });
@@ -208,26 +206,24 @@ export class RealServer implements TestedServer {
     else if (point.at === "next packet") await this.#awaitRead();
     else if (point.at === "logged") await this.#awaitLog(point.history);
     else if (point.at === "touched") await this.#awaitTouch(this.contents.sessionId(point.session));
-    else if (point.at === "gate")
-      await jvm.until(`an attempt to ${point.gate} a transaction`, () => reports.isHeld);
+    else if (point.at === "gate") await jvm.until({ kind: "gate", gate: point.gate }, () => reports.isHeld);
     else if ("history" in point) {
       const { at, history } = point;
-      const what = `the ${at === "applied" ? "application" : "proposal"} of ${describeModelZxid(history.zxid)}`;
-      await jvm.until(what, () => reports[at] >= realZxid(history.zxid));
-    } else await jvm.until("the start of its service", () => reports.isAtTick);
+      await jvm.until({ kind: at, zxid: history.zxid }, () => reports[at] >= realZxid(history.zxid));
+    } else await jvm.until({ kind: "service" }, () => reports.isAtTick);
   }
 
   async #awaitRead(): Promise<void> {
     const { jvm } = this.#host;
     const wire = this.#links.get(this.#tested)!;
-    const what = "a read of the next packet";
+    const what = { kind: "next-packet" } as const;
     await jvm.until(what, () => jvm.reports.reads >= this.#passed || wire.isClosed);
     while (wire.isClosed) await wire.required(what, splitPacket);
   }
 
   async #awaitTouch(session: string): Promise<void> {
     const { jvm } = this.#host;
-    await jvm.until(`a new timeout for the session ${session}`, () => jvm.reports.touched.delete(session));
+    await jvm.until({ kind: "touched", value: session }, () => jvm.reports.touched.delete(session));
   }
 
   async #awaitLog(history: History): Promise<void> {
@@ -235,17 +231,14 @@ export class RealServer implements TestedServer {
     for (;;) {
       const { syncs } = jvm.reports;
       if (contains((await this.files()).synced.history, history)) return;
-      await jvm.until(
-        `a synced record of ${describeModelZxid(history.zxid)}`,
-        () => jvm.reports.syncs > syncs,
-      );
+      await jvm.until({ kind: "logged", zxid: history.zxid }, () => jvm.reports.syncs > syncs);
     }
   }
 
   /** A leader that sends something instead has not waited for its quorum. */
-  async #awaitWait(what: string, id: Id): Promise<void> {
+  async #awaitWait(what: "epochs" | "promises" | "acks", id: Id): Promise<void> {
     const { jvm } = this.#host;
-    const allowed = `a wait for a quorum of ${what}`;
+    const allowed = { kind: "wait", of: what } as const;
     const isSyncing = what === "acks" && id === this.#tested;
     const early = (): [Id, Wire] | undefined =>
       this.#links
@@ -257,7 +250,7 @@ export class RealServer implements TestedServer {
       { learner: sender[0], leader: this.#tested },
       { type: "CLOSED", zxid: -1 },
     );
-    throw new Deviation("wrong-packet", describePacket(packet), allowed);
+    throw new Deviation("wrong-packet", { kind: "packet", packet }, allowed);
   }
 
   hold(gate: Gate): Promise<void> {
@@ -272,7 +265,7 @@ export class RealServer implements TestedServer {
     await jvm.tell("release");
     if (isHeld)
       await jvm.until(
-        "the end of what was held",
+        { kind: "release" },
         () => jvm.reports.syncs > syncs || jvm.reports.applications > applications,
       );
   }
@@ -304,19 +297,22 @@ export class RealServer implements TestedServer {
     const { jvm } = this.#host;
     jvm.reports.isAtTick = false;
     await jvm.tell(`tick ${skipped}`);
-    await jvm.until("the end of a tick", () => jvm.reports.isAtTick || jvm.reports.election !== "busy");
+    await jvm.until({ kind: "tick-end" }, () => jvm.reports.isAtTick || jvm.reports.election !== "busy");
     return jvm.reports.isAtTick;
   }
 
   async tick(isLate: boolean): Promise<void> {
     if (!(await this.#halfTick(isLate ? limits.syncLimit - 1 : 0)))
-      throw new Deviation("hangs-up", "the end of its term", "a ping, because it has a quorum");
+      throw new Deviation(
+        "hangs-up",
+        { kind: "term-end" },
+        { kind: "packet", packet: { type: "PING", zxid: -1 } },
+      );
   }
 
   async tickOut(): Promise<void> {
     for (let count = 0; await this.#halfTick(0); count++)
-      if (count > halfTicksMax)
-        throw new Deviation("no-answer", "more ticks", "the end of its term, because it has no quorum");
+      if (count > halfTicksMax) throw unanswered({ kind: "term-end" });
     this.#endLeading();
   }
 
@@ -340,7 +336,7 @@ export class RealServer implements TestedServer {
     const files = await this.image();
     const { jvm } = this.#host;
     if (!jvm.survivesFault) jvm.requireNoFault();
-    return this.#disk.read(files, jvm.synced);
+    return this.disk.read(files, jvm.synced);
   }
 
   arm(fault: DiskStepFault, step: number): Promise<void> {

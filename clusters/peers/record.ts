@@ -1,12 +1,16 @@
+import { isDeepStrictEqual } from "node:util";
 import type { EventDraft, MessageEvent } from "../../model/index.ts";
 import {
+  type Conduct,
+  Deviation,
   type Ends,
   type Id,
   type Packet,
-  describeNotification,
-  describePacket,
+  describeConduct,
+  describeStep,
+  isAckOfProposal,
+  statedIn,
 } from "../../model/peers/index.ts";
-import { describeModelZxid } from "../../model/zookeeper/index.ts";
 import { readPacket } from "../protocol/quorum-messages.ts";
 import { realZxid } from "./addresses.ts";
 import type { Played } from "./play.ts";
@@ -29,24 +33,30 @@ function otherEnd({ learner, leader }: Ends, from: Id): Id {
   return from === learner ? leader : learner;
 }
 
-function linesOf(played: Steps, happenings: readonly Happening[]): readonly string[] {
-  return happenings.flatMap((each) => {
-    if (each.is === "vote" && ![each.from, each.to].includes(played.episode.setup.tested)) return [];
-    if (each.is === "vote") return `s${each.from}>s${each.to} ${describeNotification(each.notification)}`;
-    if (each.is === "restart") return `a restart after a ${each.fault}`;
+/** The restarts of the tested server, and what it got and sent. */
+function conductIn(played: Steps, happenings: readonly Happening[]): readonly Conduct[] {
+  return happenings.flatMap((each): Conduct | [] => {
+    if (each.is === "restart") return { kind: "restart", fault: each.fault };
+    if (each.is === "vote") {
+      const { from, to, notification } = each;
+      if (![from, to].includes(played.episode.setup.tested)) return [];
+      return { kind: "sent", from, to, message: { kind: "vote", vote: statedIn(notification) } };
+    }
     if (each.is !== "packet" || !concerns(played, each.ends) || isBarrier(each.packet)) return [];
-    const version = (each.packet.type === "NEWLEADER" && each.packet.configuration?.version) || 0;
-    const configuration = version === 0 ? "" : ` with the configuration ${describeModelZxid(version)}`;
-    return `s${each.from}>s${otherEnd(each.ends, each.from)} ${describePacket(each.packet)}${configuration}`;
+    const { ends, from } = each;
+    const { configuration, ...packet } = each.packet;
+    const version = (packet.type === "NEWLEADER" && configuration?.version) || 0;
+    const message = { kind: "packet", packet } as const;
+    return { kind: "sent", from, to: otherEnd(ends, from), message, ...(version !== 0 && { version }) };
   });
 }
 
 /** Each step, with what the tested server got and sent in it. */
 export function storyOf(played: Steps): string {
   return played.steps
-    .flatMap(({ name, happenings }, number) => [
-      `${number}. ${name}`,
-      ...linesOf(played, happenings).map((line) => `     ${line}`),
+    .flatMap(({ move, happenings }, number) => [
+      `${number}. ${describeStep(played.episode.setup.tested, move)}`,
+      ...conductIn(played, happenings).map((each) => `     ${describeConduct(each)}`),
     ])
     .map((line) => `${line}\n`)
     .join("");
@@ -60,14 +70,36 @@ function withoutLastPackets({ episode }: Steps, happenings: readonly Happening[]
   return happenings.filter((each, at) => !(isOwn(each) && start < at && at < end));
 }
 
-/** The messages of each step, and at last the files' names. A log thread may send an ACK a step earlier or later. */
-export function transcriptOf(played: Played): readonly (readonly string[])[] {
-  const isTimed = (line: string): boolean => / ACK \d+:[1-9]/.test(line);
+/** The messages of each step, and at last the files' names. */
+export type Transcript = readonly (readonly Conduct[])[];
+
+export function transcriptOf(played: Played): Transcript {
+  // A log thread may send an ACK a step earlier or later.
+  const isUntimed = (each: Happening): boolean => each.is !== "packet" || !isAckOfProposal(each.packet);
   const messages = played.steps.map(({ happenings }) =>
-    linesOf(played, withoutLastPackets(played, happenings)).filter((line) => !isTimed(line)),
+    conductIn(played, withoutLastPackets(played, happenings).filter(isUntimed)),
   );
-  const files = [...played.files.keys()].flatMap((path) => /\/((log|snapshot)\..*)/.exec(path)?.[1] ?? []);
-  return [...messages, files.toSorted().map((name) => `the file ${name}`)];
+  const files = [...played.files.keys()].toSorted().flatMap((path): Conduct | [] => {
+    const [, type, value] = /\/(log|snapshot)\.(.*)/.exec(path) ?? [];
+    return type === undefined ? [] : { kind: "file", type, value: value! };
+  });
+  return [...messages, files];
+}
+
+/** The first place in which a build's transcript differs from that of its baseline. */
+export function firstDifference(
+  own: Transcript,
+  stock: Transcript,
+): { readonly step: number; readonly deviation: Deviation } | undefined {
+  const step = own.findIndex((each, number) => !isDeepStrictEqual(each, stock[number]));
+  if (step < 0) return undefined;
+  const [seen = [], expected = []] = [own[step], stock[step]];
+  const at = [...seen, null].findIndex((each, position) => !isDeepStrictEqual(each, expected[position]));
+  const nothing = { kind: "nothing-more" } as const;
+  return {
+    step,
+    deviation: new Deviation("differs-from-baseline", seen[at] ?? nothing, expected[at] ?? nothing),
+  };
 }
 
 export function synchronizationsOf(played: Steps): number {

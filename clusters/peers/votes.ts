@@ -1,4 +1,4 @@
-import { Deviation, type Id, type Notification, describeNotification } from "../../model/peers/index.ts";
+import { type Id, type Notification, statedIn, wrongField } from "../../model/peers/index.ts";
 import { JuteReader } from "../protocol/jute-reader.ts";
 import { JuteWriter } from "../protocol/jute-writer.ts";
 import { readGreeting, serverStates } from "../protocol/quorum-messages.ts";
@@ -40,10 +40,11 @@ export class VoteWires {
   async #accept(peer: Id): Promise<Wire> {
     const { tested } = this.#addresses.setup;
     const wire = await this.#network.accept("election", peer);
-    const greeting = await wire.required(`a greeting for s${peer}`, (bytes) => readGreeting(bytes)?.length);
+    const greeting = await wire.required({ kind: "greeting", peer }, (bytes) => readGreeting(bytes)?.length);
     const allowed = `${tested} at 127.0.0.1:${this.#addresses.port("election", tested)}`;
     const saw = `${readGreeting(greeting)!.message!.details!["server"]} at ${greeting.toString("latin1", 20)}`;
-    if (saw !== allowed) throw new Deviation("wrong-field", `a greeting of ${saw}`, allowed);
+    if (saw !== allowed)
+      throw wrongField("wrong-field", { kind: "greeting", peer }, "sender", [saw, allowed]);
     if (peer < tested) return wire;
     wire.socket.destroy();
     return this.#dial(peer);
@@ -59,7 +60,7 @@ export class VoteWires {
     if (!this.wires.has(peer)) this.wires.set(peer, await this.#accept(peer));
     const bytes = await this.wires
       .get(peer)!
-      .required(`${describeNotification(expected)}, for s${peer}`, framed);
+      .required({ kind: "vote", vote: statedIn(expected), peer }, framed);
     const reader = new JuteReader(bytes, 4);
     const state = (serverStates[reader.i32("state")] ?? "no state") as Notification["state"];
     const [leader, zxid, round, epoch] = ["leader", "zxid", "round", "epoch"].map((field) => {
@@ -71,7 +72,7 @@ export class VoteWires {
       throw new Unsupported(`its notifications have the version ${version}, which no release has`);
     const { configuration } = expected;
     this.#addresses.require(
-      "a vote",
+      { kind: "any-vote" },
       version < notificationVersion ? "" : reader.string("configuration"),
       configuration,
     );

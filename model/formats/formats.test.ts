@@ -43,12 +43,16 @@ test("migrations take any JSON, and leave their input as it is", async () => {
     "plan",
   ];
   const more = ["name", "property", "kind", "vary", "repairs", "faults", "words", "command", "triage"];
+  const ofEpisodes = ["episodes", "episode", "moves"];
   const { json } = fc.letrec<{ json: Json }>((tie) => ({
     json: fc.oneof(
       { maxDepth: 5 },
       fc.constantFrom(null, true, 1, "run", "--path"),
       fc.array(tie("json"), { maxLength: 3 }),
-      fc.dictionary(fc.constantFrom(...keys, ...more), tie("json"), { maxKeys: 6, noNullPrototype: true }),
+      fc.dictionary(fc.constantFrom(...keys, ...more, ...ofEpisodes), tie("json"), {
+        maxKeys: 6,
+        noNullPrototype: true,
+      }),
     ),
   }));
   const migrations = formats.flatMap((name) => storedFormats[name].migrations);
@@ -127,7 +131,7 @@ test("a varied run gets the dimensions of the settings that it drew", () => {
     spec: { dimensions: "frequent-snapshots,read-only-mode" },
   });
   const named = { formatVersion: 2, spec: { ...spec, dimensions: "netty" }, build };
-  expect(read("manifest", named)).toEqual(named);
+  expect(read("manifest", named)).toEqual({ ...named, formatVersion: 3 });
 });
 
 test("the stored jobs of a night get today's options, and its plan today's defaults", () => {
@@ -198,5 +202,30 @@ test("a run's findings get times before they are grouped, unless they have incid
     verdicts: { grouped: [{ findings: [50, 50, 90, 60].map((timeNs) => ({ timeNs })) }] },
   });
   const titled = { ...run, verdicts: [{ findings: [{ events: [], incident: "lost write" }] }] };
-  expect(readStored("manifest", titled, reading)).toEqual(titled);
+  expect(readStored("manifest", titled, reading)).toEqual({ ...titled, formatVersion: 3 });
+});
+
+test("a step that no release has written keeps its place in an episode, and gets a note", () => {
+  const episode = { moves: ["s2 crashes", "s2 falls asleep", "s1 follows s2"] };
+  const moves = [
+    { kind: "crashes", server: 2 },
+    { kind: "unknown", text: "s2 falls asleep" },
+    { kind: "follows", server: 1, other: 2 },
+  ];
+  const episodes = { episode, failures: [{ episode }], differences: [{ episode }] };
+  expect(read("manifest", { formatVersion: 2, episodes })).toMatchObject({
+    episodes: {
+      episode: { moves },
+      failures: [{ episode: { moves } }],
+      differences: [{ episode: { moves } }],
+    },
+  });
+  const notes: string[] = [];
+  const kept = read("kept episodes", { "hangs up": episode, "follows; SNAP": { moves: [] } }, notes);
+  expect(kept).toEqual([
+    { incident: "hangs up", episode: { moves } },
+    { situation: [{ kind: "follows" }, { kind: "sync", mode: "SNAP" }], episode: { moves: [] } },
+  ]);
+  expect(notes).toEqual([expect.stringContaining("s2 falls asleep")]);
+  expect(read("kept episodes", kept)).toEqual(kept);
 });

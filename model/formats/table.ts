@@ -1,4 +1,5 @@
 import type { Migration } from "./migrations/edit.ts";
+import { migrateEpisodesOfRun, migrateKeptEpisodes } from "./migrations/episodes.ts";
 import { migrateManifest } from "./migrations/manifest.ts";
 import { migrateJournalLine, migrateNightlyRun, migrateSummary } from "./migrations/nightly.ts";
 import { migratePlan } from "./migrations/options.ts";
@@ -7,7 +8,7 @@ import { migrateTriage } from "./migrations/triage.ts";
 /** The versions that this zabcheck writes. */
 export const formatVersions = {
   history: 1,
-  manifest: 2,
+  manifest: 3,
   "nightly run": 3,
   "nightly summary": 3,
   "job coverage": 1,
@@ -19,7 +20,13 @@ export const formatVersions = {
 type VersionedName = keyof typeof formatVersions;
 
 /** People write the first three. A journal grows across releases, when a nightly run is resumed. */
-export type StoredFormatName = VersionedName | "plan" | "schedule" | "triage file" | "journal line";
+export type StoredFormatName =
+  | VersionedName
+  | "plan"
+  | "schedule"
+  | "triage file"
+  | "journal line"
+  | "kept episodes";
 
 export interface StoredFormat {
   /** The field with a file's version, and the versions that open. Absent if files have none. */
@@ -40,7 +47,10 @@ export const storedFormats: { readonly [name in StoredFormatName]: StoredFormat 
   // Version 2 has had two forms.
   manifest: {
     ...versioned("manifest", "formatVersion", 2),
-    migrations: [{ upTo: 2, migrate: migrateManifest }],
+    migrations: [
+      { upTo: 2, migrate: migrateManifest },
+      { upTo: 2, migrate: migrateEpisodesOfRun },
+    ],
   },
   "nightly run": {
     ...versioned("nightly run", "formatVersion", 2),
@@ -52,6 +62,7 @@ export const storedFormats: { readonly [name in StoredFormatName]: StoredFormat 
   },
   "job coverage": { ...versioned("job coverage", "formatVersion", 1), migrations: [] },
   "journal line": { migrations: [{ migrate: migrateJournalLine }] },
+  "kept episodes": { migrations: [{ migrate: migrateKeptEpisodes }] },
   trace: { ...versioned("trace", "formatVersion", 1), migrations: [] },
   checkpoint: { ...versioned("checkpoint", "formatVersion", 2), migrations: [] },
   // A cache: without it, the page reads the history itself.

@@ -4,10 +4,10 @@ import { type Ensemble, committedAt, diskOf, isQuorum, linksOf } from "./ensembl
 import { type Id, type Request, type Write, emptyHistory, isOpen, since, znodeWrites } from "./history.ts";
 import { propose } from "./leader.ts";
 import { isBusy } from "./link-moves.ts";
-import { type Move, move } from "./move.ts";
+import { type Enabled, enabled } from "./enabled.ts";
 
 /** What clients request, and which sessions expire. */
-export function* clientMoves(ensemble: Ensemble): Generator<Move> {
+export function* clientMoves(ensemble: Ensemble): Generator<Enabled> {
   const { ids, members, reconfig, configuration, setup } = ensemble;
   for (const id of ids) {
     const { applied, ballot } = members[id]!;
@@ -42,17 +42,22 @@ function hasZxidsLeft(ensemble: Ensemble, leader: Id): boolean {
   );
 }
 
-function requesting(id: Id, kind: Request["kind"], voters?: readonly Id[]): Move["take"] {
+function requesting(id: Id, kind: Request["kind"], voters?: readonly Id[]): Enabled["take"] {
   return async (ensemble) => {
     const sent = await request(ensemble, id, kind, voters);
     if (ensemble.members[id]!.link === null) await propose(ensemble, id, sent as Write);
   };
 }
 
-function* requestsAt({ members, setup, tested }: Ensemble, id: Id, weight: number): Generator<Move> {
+function* requestsAt({ members, setup, tested }: Ensemble, id: Id, weight: number): Generator<Enabled> {
   const { client, link } = members[id]!;
-  const asking = (kind: Request["kind"], share: number, isExplored: boolean): Move =>
-    move(`the client of s${id} requests ${kind}`, weight * share, requesting(id, kind), isExplored);
+  const asking = (kind: Request["kind"], share: number, isExplored: boolean): Enabled =>
+    enabled(
+      { kind: "requests", server: id, request: kind },
+      weight * share,
+      requesting(id, kind),
+      isExplored,
+    );
   // Several new clients of a peer may connect at once.
   if (client.state === "away" && (id !== setup.tested || client.pending.length === 0))
     yield asking("createSession", id === setup.tested ? 3 : 1, true);
@@ -65,7 +70,7 @@ function* requestsAt({ members, setup, tested }: Ensemble, id: Id, weight: numbe
 }
 
 /** The leader ends a session that no client uses at the moment. */
-function* expiries(ensemble: Ensemble, leader: Id): Generator<Move> {
+function* expiries(ensemble: Ensemble, leader: Id): Generator<Enabled> {
   const { ids, members, setup } = ensemble;
   const { history } = diskOf(ensemble, leader);
   const isUsed = ({ at, session }: Write): boolean => {
@@ -81,7 +86,7 @@ function* expiries(ensemble: Ensemble, leader: Id): Generator<Move> {
   for (const id of ids) {
     const { session } = idle.findLast(({ at }) => at === id) ?? {};
     if (session === undefined) continue;
-    yield move(`a session of s${id} expires`, 0.2, async (next) => {
+    yield enabled({ kind: "session-expires", server: id }, 0.2, async (next) => {
       if (leader === setup.tested) await next.server.expire(session);
       await propose(next, leader, { number: ++next.requests, kind: "expiry", at: id, session });
     });
@@ -89,7 +94,7 @@ function* expiries(ensemble: Ensemble, leader: Id): Generator<Move> {
 }
 
 /** A voter becomes an observer, or the reverse. All peers are there, and the tested server is too, or looks on. */
-function* reconfigs(ensemble: Ensemble, at: Id, leader: Id): Generator<Move> {
+function* reconfigs(ensemble: Ensemble, at: Id, leader: Id): Generator<Enabled> {
   const { ids, members, setup, tested, configuration } = ensemble;
   const isIdle = (id: Id): boolean => {
     const { link, client } = members[id]!;
@@ -111,13 +116,10 @@ function* reconfigs(ensemble: Ensemble, at: Id, leader: Id): Generator<Move> {
     // Whether a server starts its election again for a new version of the same voters depends on its zoo.cfg.
     if (String(to) === String(tested.configuration.voters)) continue;
     if (to.length < 3 || !isQuorum(from, votes) || !isQuorum(to, votes)) continue;
-    yield move(
-      `the client of s${at} makes s${id} ${to.includes(id) ? "a voter" : "an observer"}`,
-      3,
-      (next) => {
-        next.reconfig = { from, to };
-        return requesting(at, "reconfig", to)(next);
-      },
-    );
+    const kind = to.includes(id) ? "makes-voter" : "makes-observer";
+    yield enabled({ kind, server: at, other: id }, 3, (next) => {
+      next.reconfig = { from, to };
+      return requesting(at, "reconfig", to)(next);
+    });
   }
 }

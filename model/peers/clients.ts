@@ -9,6 +9,7 @@ import {
   writesOfOpenSession,
 } from "./history.ts";
 import { send } from "./links.ts";
+import type { Fact, RequestClass, Role } from "./situation.ts";
 
 /* Each server has one client. It keeps its session from term to term, and never moves to another server. */
 
@@ -16,10 +17,10 @@ function update({ members }: Ensemble, id: Id, change: Partial<ClientState>): vo
   members[id]!.client = { ...members[id]!.client, ...change };
 }
 
-export function roleOf({ members, setup }: Ensemble): "leads" | "follows" | "observes" {
+export function roleOf({ members, setup }: Ensemble): Role {
   const { link } = members[setup.tested]!;
-  if (link === null) return "leads";
-  return link.isObserver ? "observes" : "follows";
+  if (link === null) return { kind: "leads" };
+  return { kind: link.isObserver ? "observes" : "follows" };
 }
 
 /** The client sends a request. A learner forwards it, and a leader must handle it. */
@@ -51,10 +52,10 @@ export async function respond(ensemble: Ensemble, at: Id): Promise<void> {
     update(ensemble, at, { session: answered.session, state: "connected" });
   if (answered.kind === "closeSession") update(ensemble, at, { state: "away" });
   if (at === ensemble.setup.tested)
-    meet(ensemble, roleOf(ensemble), `its client's ${kindOf(answered)} is answered`);
+    meet(ensemble, roleOf(ensemble), { kind: "answered", request: classOf(answered) });
 }
 
-export function kindOf({ kind }: Request): string {
+export function classOf({ kind }: Request): RequestClass {
   return kind === "createSession" || kind === "closeSession" || kind === "sync" ? kind : "write";
 }
 
@@ -76,15 +77,15 @@ export async function apply(ensemble: Ensemble, id: Id, committed: History): Pro
 }
 
 /** What the last transaction does. Some writes need the one znode that `create` makes and `delete` removes. */
-function effectOf({ write, previous }: History): string {
+function effectOf({ write, previous }: History): Fact {
   const { kind, session } = write!;
   if (kind === "closeSession" || kind === "expiry") {
-    const owns = writesOfOpenSession(previous!, session).some((each) => each.kind === "ephemeral");
-    return `a session ${owns ? "with" : "without"} ephemeral znodes ends by ${kind}`;
+    const hasEphemerals = writesOfOpenSession(previous!, session).some((each) => each.kind === "ephemeral");
+    return { kind: "session-ends", hasEphemerals, by: kind };
   }
-  if (!["create", "delete", "setData", "setACL"].includes(kind)) return `applies a write: ${kind}`;
+  if (!["create", "delete", "setData", "setACL"].includes(kind)) return { kind: "applies", write: kind };
   const last = longestPrefix(previous!, (each) => ["create", "delete"].includes(each.write!.kind));
-  return `applies a write: ${kind} of ${last.write?.kind === "create" ? "an existing" : "a missing"} znode`;
+  return { kind: "applies", write: kind, exists: last.write?.kind === "create" };
 }
 
 /** A server has begun to serve, and its client comes back. A learner asks the leader whether the session lives. */
@@ -105,7 +106,7 @@ export async function resumed(ensemble: Ensemble, id: Id, isValid: boolean): Pro
   await ensemble.server.resume(id, ensemble.members[id]!.client.session!, isValid);
   update(ensemble, id, isValid ? { state: "connected" } : { state: "away", session: null });
   if (id === ensemble.setup.tested)
-    meet(ensemble, roleOf(ensemble), `its client returns with ${isValid ? "an open" : "an expired"} session`);
+    meet(ensemble, roleOf(ensemble), { kind: "client-returns", isOpen: isValid });
 }
 
 /** A server stops serving. Its client's pending requests may or may not take effect. */

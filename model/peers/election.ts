@@ -10,6 +10,7 @@ import {
   look,
 } from "./look.ts";
 import { type Ballot, type Notification, beats, isSameVote } from "./messages.ts";
+import type { ElectionFact } from "./situation.ts";
 import { follow, lead } from "./terms.ts";
 
 /*
@@ -21,11 +22,12 @@ function update({ tested }: Ensemble, change: Partial<Election>): void {
   tested.election = { ...tested.election, ...change };
 }
 
-function meetVote(ensemble: Ensemble, event: string): void {
-  const { setup, tested } = ensemble;
-  const size = tested.configuration.voters.length === 5 ? "five" : "three";
-  const who = setup.isOld === true ? "votes among peers of 3.4" : `votes among ${size}`;
-  meet(ensemble, isVoter(ensemble) ? who : "seeks a leader to observe", event);
+function meetVote(ensemble: Ensemble, fact: ElectionFact): void {
+  // Four voters, which only a reconfig gives, count as three.
+  const voters = ensemble.tested.configuration.voters.length === 5 ? 5 : 3;
+  if (!isVoter(ensemble)) meet(ensemble, { kind: "seeks-leader" }, fact);
+  else if (ensemble.setup.isOld === true) meet(ensemble, { kind: "votes-among-old" }, fact);
+  else meet(ensemble, { kind: "votes-among", voters }, fact);
 }
 
 /** A peer sends a notification to the tested server. */
@@ -43,13 +45,13 @@ export async function notify(ensemble: Ensemble, peer: Id, notification: Notific
     const state = ballot === null ? "LOOKING" : link === null ? "LEADING" : "FOLLOWING";
     const round = isVoter(ensemble, peer) ? tested.lastBallot.round : election.round;
     await expectVote(ensemble, peer, { ...tested.lastBallot, round, state, configuration });
-    return meet(ensemble, `answers ${isVoter(ensemble, peer) ? "a voter" : "an observer"} with ${state}`);
+    return meet(ensemble, { kind: "answers", isVoter: isVoter(ensemble, peer), state });
   }
   if (notification.state === "LOOKING" && notification.round < election.round)
     await expectVote(ensemble, peer, currentNotification(ensemble));
   if (election.hasQuorum) {
     const isBetter = beats(notification, election.vote);
-    meetVote(ensemble, `${isBetter ? "a better" : "no better"} vote comes after a quorum`);
+    meetVote(ensemble, { kind: "vote-after-quorum", isBetter });
     if (!isBetter) return awaitElection(ensemble, [peer]);
     update(ensemble, { hasQuorum: false });
   }
@@ -61,27 +63,20 @@ async function countLooking(ensemble: Ensemble, peer: Id, notification: Notifica
   const { tested, setup } = ensemble;
   const { round, leader, zxid, epoch } = notification;
   if (round < tested.election.round) {
-    meetVote(ensemble, "a vote of an earlier round");
+    meetVote(ensemble, { kind: "earlier-vote" });
     return awaitElection(ensemble, [peer]);
   }
   const isLater = round > tested.election.round;
   if (isLater) update(ensemble, { round, vote: initialVote(ensemble), received: {} });
   const { vote } = tested.election;
   const isBetter = beats(notification, vote);
-  const reason = epoch !== vote.epoch ? "epoch" : zxid !== vote.zxid ? "zxid" : "id";
-  const kind = isSameVote(notification, vote)
-    ? "the same vote"
-    : `a ${isBetter ? "better" : "worse"} ${reason}`;
+  const by = epoch !== vote.epoch ? "epoch" : zxid !== vote.zxid ? "zxid" : "id";
+  const order = isSameVote(notification, vote) ? {} : ({ isBetter, by } as const);
   if (isBetter) update(ensemble, { vote: { leader, zxid, epoch } });
   if (isBetter || isLater) await expectBroadcast(ensemble);
   update(ensemble, { received: { ...tested.election.received, [peer]: notification } });
   countVotes(ensemble);
-  meetVote(
-    ensemble,
-    isLater
-      ? `${kind} in a later round`
-      : `${kind} ${tested.election.hasQuorum ? "makes a" : "makes no"} quorum`,
-  );
+  meetVote(ensemble, { kind: "vote", ...order, ...(!isLater && { hasQuorum: tested.election.hasQuorum }) });
   await awaitElection(ensemble, isBetter || isLater ? [peer, setup.tested] : [peer]);
 }
 
@@ -95,7 +90,7 @@ function countVotes(ensemble: Ensemble): void {
 /** A peer that has a leader says so. A quorum must agree, and the leader itself must say that it leads. */
 async function countDecided(ensemble: Ensemble, peer: Id, notification: Notification): Promise<void> {
   const { tested, setup } = ensemble;
-  const { leader, epoch, round } = notification;
+  const { leader, epoch, round, state } = notification;
   const isThisRound = round === tested.election.round;
   if (isThisRound) update(ensemble, { received: { ...tested.election.received, [peer]: notification } });
   update(ensemble, { outOfElection: { ...tested.election.outOfElection, [peer]: notification } });
@@ -109,14 +104,12 @@ async function countDecided(ensemble: Ensemble, peer: Id, notification: Notifica
     isQuorum(tested.configuration.voters, (id) => agrees(votes[id])),
   );
   if (quorums.some((votes) => (leader === setup.tested ? isThisRound : votes[leader]?.state === "LEADING"))) {
-    meetVote(ensemble, `${notification.state} ends the election`);
+    meetVote(ensemble, { kind: "decided-vote", state, hasQuorum: true });
     update(ensemble, { round });
     return endElection(ensemble, { leader, zxid: notification.zxid, epoch, round });
   }
-  meetVote(
-    ensemble,
-    quorums.length > 0 ? "a quorum lacks its leader" : `${notification.state} makes no quorum`,
-  );
+  if (quorums.length > 0) meetVote(ensemble, { kind: "quorum-without-leader" });
+  else meetVote(ensemble, { kind: "decided-vote", state, hasQuorum: false });
   await awaitElection(ensemble, [peer]);
 }
 
@@ -124,7 +117,7 @@ async function countDecided(ensemble: Ensemble, peer: Id, notification: Notifica
 export async function timeOutElection(ensemble: Ensemble): Promise<void> {
   const { vote, round, hasQuorum } = ensemble.tested.election;
   await ensemble.server.timeOut("election");
-  meetVote(ensemble, `a timeout ${hasQuorum ? "with" : "without"} a quorum`);
+  meetVote(ensemble, { kind: "election-timeout", hasQuorum });
   if (hasQuorum) return endElection(ensemble, { ...vote, round });
   await expectBroadcast(ensemble);
   // It counts only when a vote arrives, such as its own.
@@ -148,7 +141,7 @@ async function restartElection(ensemble: Ensemble): Promise<void> {
   const { server, tested, setup } = ensemble;
   await server.restartsElection();
   await server.timeOut("election");
-  meet(ensemble, "learns of a new configuration from a vote");
+  meet(ensemble, { kind: "configuration-in-vote" });
   await look(ensemble, 1, [tested.confirmed], tested.confirmed);
   tested.lastBallot = { ...ownVote(ensemble, setup.tested), round: 0 };
 }

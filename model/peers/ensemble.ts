@@ -13,6 +13,7 @@ import {
   type Vote,
   noVote,
 } from "./messages.ts";
+import { type Fact, type Open, type Relation, type Situation, situationOf } from "./situation.ts";
 import type { Disk, Ends, DiskStepFault, Gate, TestedServer } from "./tested-server.ts";
 
 /** What stays the same during an episode. */
@@ -58,9 +59,9 @@ export interface SyncFacts {
   readonly mode: Packet["type"];
   /** What the leader had committed when it began. */
   readonly committed: Zxid;
-  readonly logs: "empty" | "the same" | "behind" | "ahead" | "diverged" | "at an epoch's start";
+  readonly logs: Relation;
   readonly leader: "new" | "established";
-  readonly open: "nothing open" | "open proposals" | "a commit before NEWLEADER" | "traffic before UPTODATE";
+  readonly open: Open;
 }
 
 export interface ClientState {
@@ -140,7 +141,7 @@ export interface Ensemble {
   /** The terms that the tested server has begun. */
   terms: number;
   /** The situations of the current move. */
-  met: readonly string[];
+  met: readonly Situation[];
 }
 
 const emptyDisk: Disk = { acceptedEpoch: 0, currentEpoch: 0, history: emptyHistory };
@@ -306,6 +307,6 @@ export function name(ensemble: Ensemble, zxid: Zxid, history: History): void {
 }
 
 /** Notes a situation of the tested server. It counts if the move ends without a deviation. */
-export function meet(ensemble: Ensemble, ...parts: readonly string[]): void {
-  ensemble.met = [...ensemble.met, parts.join("; ")];
+export function meet(ensemble: Ensemble, ...facts: readonly Fact[]): void {
+  ensemble.met = [...ensemble.met, situationOf(facts)];
 }

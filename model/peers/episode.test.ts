@@ -4,8 +4,10 @@ import { sized, testSeed } from "../testing/index.ts";
 import { guarantees } from "../zab/properties.ts";
 import { type Ensemble, type Setup, at } from "./ensemble.ts";
 import { begin, movesOf, perform } from "./episode.ts";
-import { setups } from "./situations.ts";
-import { Deviation, type TestedServer, predictedServer } from "./tested-server.ts";
+import { setups } from "./explore.ts";
+import { keyOf } from "./data.ts";
+import { Deviation } from "./deviation.ts";
+import { type TestedServer, predictedServer } from "./tested-server.ts";
 
 /** Takes random moves for twelve terms. */
 async function walk(setup: Setup, server: TestedServer, seed: string, see?: (ensemble: Ensemble) => void) {
@@ -22,15 +24,15 @@ async function walk(setup: Setup, server: TestedServer, seed: string, see?: (ens
   }
 }
 
-test("the peers keep the guarantees of ZAB, and a name stands for one move", async () => {
+test("the peers keep the guarantees of ZAB, and no two possible moves are equal", async () => {
   const withoutObservers = setups.filter(({ observers }) => observers.length === 0);
   let longest = 0;
   for (let number = 0; number < sized(9, 900); number++) {
     await walk(withoutObservers[number % 3]!, predictedServer, `${testSeed}/${number}`, (ensemble) => {
       const { ids, zab } = ensemble;
       const broken = guarantees.filter(({ holds }) => ids.some((id) => holds(zab, at(id), 1) === false));
-      const names = movesOf(ensemble).map(({ name }) => name);
-      expect({ broken, moves: new Set(names).size }).toEqual({ broken: [], moves: names.length });
+      const keys = movesOf(ensemble).map(({ move }) => keyOf(move));
+      expect({ broken, moves: new Set(keys).size }).toEqual({ broken: [], moves: keys.length });
       longest = Math.max(longest, zab.log[at(2)].length);
     });
   }

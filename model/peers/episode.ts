@@ -1,12 +1,12 @@
 import { clientMoves } from "./client-moves.ts";
 import { read } from "./clients.ts";
 import { electionMoves } from "./election-moves.ts";
+import type { Enabled } from "./enabled.ts";
 import { type Ensemble, type Setup, committedAt, diskOf, initialEnsemble, ownVote } from "./ensemble.ts";
 import { faultMoves } from "./fault-moves.ts";
 import { linkMoves } from "./link-moves.ts";
 import { ping } from "./links.ts";
 import { look } from "./look.ts";
-import type { Move } from "./move.ts";
 import { leave } from "./terms.ts";
 import { Struck, type TestedServer } from "./tested-server.ts";
 
@@ -22,7 +22,7 @@ export async function begin(setup: Setup, server: TestedServer): Promise<Ensembl
 }
 
 /** All that can happen next. Nothing fails during a reconfig. */
-export function movesOf(ensemble: Ensemble): readonly Move[] {
+export function movesOf(ensemble: Ensemble): readonly Enabled[] {
   const always = [...linkMoves(ensemble), ...clientMoves(ensemble)];
   return ensemble.reconfig === null
     ? [...always, ...electionMoves(ensemble), ...faultMoves(ensemble)]
@@ -30,11 +30,11 @@ export function movesOf(ensemble: Ensemble): readonly Move[] {
 }
 
 /** Takes a move, and waits until the tested server has done all that follows. Throws Deviation. */
-export async function perform(ensemble: Ensemble, move: Move): Promise<void> {
+export async function perform(ensemble: Ensemble, { take }: Enabled): Promise<void> {
   const { server, tested, setup } = ensemble;
   ensemble.met = [];
   try {
-    await move.take(ensemble);
+    await take(ensemble);
     await settle(ensemble);
     return server.settle();
   } catch (error) {

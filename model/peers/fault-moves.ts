@@ -17,12 +17,12 @@ import { acknowledge } from "./learner.ts";
 import { isOfTested } from "./link-moves.ts";
 import { awaitHandler, expectPacket } from "./links.ts";
 import { closed } from "./messages.ts";
-import { type Move, move } from "./move.ts";
+import { type Enabled, enabled } from "./enabled.ts";
 import { leave, prepareEnd, resumeApplying } from "./terms.ts";
-import type { DiskStepFault, Gate } from "./tested-server.ts";
+import type { DiskStepFault } from "./tested-server.ts";
 
 /** Links break, time passes, servers crash, and the tested server's threads are slow. */
-export function* faultMoves(ensemble: Ensemble): Generator<Move> {
+export function* faultMoves(ensemble: Ensemble): Generator<Enabled> {
   const { ids, members, setup } = ensemble;
   for (const id of ids) {
     const { link, ballot } = members[id]!;
@@ -31,7 +31,7 @@ export function* faultMoves(ensemble: Ensemble): Generator<Move> {
     if (ballot === null) yield* restartsOf(ensemble, id);
     else if (link === null) {
       const weight = hasQuorum(ensemble, id) ? 0.6 : 1.5;
-      yield move(`s${id} stops leading`, weight, (next) => leave(next, id, "link breaks"));
+      yield enabled({ kind: "stops-leading", server: id }, weight, (next) => leave(next, id, "link breaks"));
     }
   }
   if (leads(ensemble, setup.tested)) yield* timeoutsOfLeader(ensemble);
@@ -45,11 +45,13 @@ function hasQuorum(ensemble: Ensemble, leader: Id): boolean {
   return isQuorum(ensemble.configuration.voters, (id) => id === leader || isKnown(id));
 }
 
-function* faultsOfLink(ensemble: Ensemble, link: Link): Generator<Move> {
+function* faultsOfLink(ensemble: Ensemble, link: Link): Generator<Enabled> {
   const { learner, leader, phase } = link;
   const isOnStage = isOfTested(ensemble, link);
   const weight = isOnStage && phase !== "handshake" ? 0.7 : 0.2;
-  yield move(`the link of s${learner} breaks`, weight, (next) => leave(next, learner, "link breaks"));
+  yield enabled({ kind: "link-breaks", server: learner }, weight, (next) =>
+    leave(next, learner, "link breaks"),
+  );
 
   // A leader reads nothing from a learner while it waits for a quorum of its answer.
   const progress = progressOf(ensemble, link);
@@ -59,7 +61,7 @@ function* faultsOfLink(ensemble: Ensemble, link: Link): Generator<Move> {
   const limit = (learner === ensemble.setup.tested ? phase === "broadcast" : progress === "ACK-LD")
     ? "syncLimit"
     : "initLimit";
-  yield move(`the link of s${learner} is silent`, 0.1, async (next) => {
+  yield enabled({ kind: "link-silent", server: learner }, 0.1, async (next) => {
     if (learner === next.setup.tested) await prepareEnd(next, "timeout");
     await next.server.silence(link, limit);
     await expectPacket(next, next.members[learner]!.link!, closed);
@@ -68,33 +70,31 @@ function* faultsOfLink(ensemble: Ensemble, link: Link): Generator<Move> {
 }
 
 /** What a peer can send as DIFF depends on its last start. */
-function* restartsOf({ members }: Ensemble, id: Id): Generator<Move> {
-  yield move(`s${id} restarts from a snapshot`, 0.4, async (next) => {
+function* restartsOf({ members }: Ensemble, id: Id): Generator<Enabled> {
+  yield enabled({ kind: "restarts-from-snapshot", server: id }, 0.4, async (next) => {
     const { length } = diskOf(next, id).history;
     Object.assign(next.members[id]!, { snapshot: length, uncached: length });
   });
   if (members[id]!.epochStart + members[id]!.uncached === 0) return;
   const fromLog = async (next: Ensemble): Promise<void> =>
     void Object.assign(next.members[id]!, { epochStart: 0, snapshot: 0, uncached: 0 });
-  yield move(`s${id} restarts from its log`, 0.4, fromLog, false);
+  yield enabled({ kind: "restarts-from-log", server: id }, 0.4, fromLog, false);
 }
 
-function* timeoutsOfLeader(ensemble: Ensemble): Generator<Move> {
+function* timeoutsOfLeader(ensemble: Ensemble): Generator<Enabled> {
   const { tested: id } = ensemble.setup;
   const isEstablished = termOf(ensemble, id)?.awaits === "ACK";
   const isWanted = hasQuorum(ensemble, id);
-  yield move(`no learner answers s${id} in time`, isEstablished || isWanted ? 0.3 : 0.8, async (next) => {
+  const weight = isEstablished || isWanted ? 0.3 : 0.8;
+  yield enabled({ kind: "leader-timeout", server: id }, weight, async (next) => {
     await prepareEnd(next, "timeout");
     await next.server.timeOut("leader");
     await leave(next, id, "timeout");
   });
   if (!isEstablished) return;
-  yield move(`s${id} checks its quorum`, isWanted ? 0.4 : 2, async (next) => {
-    meet(
-      next,
-      `leads among ${next.configuration.voters.length}`,
-      `a tick ${isWanted ? "with" : "without"} a quorum`,
-    );
+  yield enabled({ kind: "checks-quorum", server: id }, isWanted ? 0.4 : 2, async (next) => {
+    const voters = next.configuration.voters.length;
+    meet(next, { kind: "leads-among", voters }, { kind: "tick", hasQuorum: isWanted });
     if (isWanted) return tick(next, id);
     await prepareEnd(next, "timeout");
     await next.server.tickOut();
@@ -116,11 +116,7 @@ async function tick(ensemble: Ensemble, leader: Id): Promise<void> {
         server.pass(link, link.learner, { type: "PING", zxid, ...(session !== null && { session }) });
       if (session !== null) {
         await server.reach({ at: "touched", session });
-        meet(
-          ensemble,
-          `leads ${link.isObserver ? "an observer" : "a follower"}`,
-          "hears of a session in a PING",
-        );
+        meet(ensemble, { kind: "leads-learner", isVoter: !link.isObserver }, { kind: "session-in-ping" });
       }
       await awaitHandler(ensemble, link);
     }
@@ -132,18 +128,19 @@ async function tick(ensemble: Ensemble, leader: Id): Promise<void> {
 /** Enough for the longest sequence of writes: a snapshot, a log and an epoch. */
 const diskSteps = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 12];
 
-function* faultsOfTested(ensemble: Ensemble): Generator<Move> {
+function* faultsOfTested(ensemble: Ensemble): Generator<Enabled> {
   const { setup, tested, members } = ensemble;
   const id = setup.tested;
   const { ballot, link } = members[id]!;
   if (tested.armed !== null) return;
   const weight = ballot === null ? 0.1 : 0.15;
-  yield move(`s${id} crashes`, weight, (next) => leave(next, id, "crash"));
-  yield move(`s${id} loses its power`, weight, (next) => leave(next, id, "power cut"));
-  yield move(`s${id} purges old files`, 0.05, purge, false);
+  yield enabled({ kind: "crashes", server: id }, weight, (next) => leave(next, id, "crash"));
+  yield enabled({ kind: "loses-power", server: id }, weight, (next) => leave(next, id, "power cut"));
+  yield enabled({ kind: "purges", server: id }, 0.05, purge, false);
   if (ballot === null && !tested.election.hasQuorum) return;
 
   const isSyncing = link?.toLearner.some(({ type }) => type === "NEWLEADER") === true;
+  const weightOfStep = isSyncing ? 0.08 : 0.008;
   const faults: readonly DiskStepFault[] =
     tested.gate === "apply" ? ["crash", "power cut"] : ["crash", "power cut", "disk error"];
   for (const fault of faults)
@@ -152,7 +149,7 @@ function* faultsOfTested(ensemble: Ensemble): Generator<Move> {
         next.tested.armed = fault;
         await next.server.arm(fault, step);
       };
-      yield move(`s${id} gets a ${fault} at disk step ${step}`, isSyncing ? 0.08 : 0.008, arm, step === 2);
+      yield enabled({ kind: "disk-fault", server: id, fault, step }, weightOfStep, arm, step === 2);
     }
 }
 
@@ -161,14 +158,9 @@ async function purge(ensemble: Ensemble): Promise<void> {
   await requireFiles(ensemble, allowedDisks(ensemble), "files-lose-too-much");
 }
 
-const gateWords: Readonly<Record<Gate, string>> = {
-  append: "logging",
-  sync: "syncing its log",
-  apply: "applying",
-};
-
-function* gates({ setup: { tested: id }, tested, members }: Ensemble): Generator<Move> {
-  if (tested.gate !== null) return yield move(`s${id} continues ${gateWords[tested.gate]}`, 0.6, release);
+function* gates({ setup: { tested: id }, tested, members }: Ensemble): Generator<Enabled> {
+  if (tested.gate !== null)
+    return yield enabled({ kind: "releases", server: id, gate: tested.gate }, 0.6, release);
   const mayStopApplying =
     tested.armed !== "disk error" && !members[id]!.client.pending.some(({ kind }) => kind === "sync");
   for (const gate of ["append", "sync", ...(mayStopApplying ? (["apply"] as const) : [])] as const) {
@@ -176,7 +168,7 @@ function* gates({ setup: { tested: id }, tested, members }: Ensemble): Generator
       next.tested.gate = gate;
       await next.server.hold(gate);
     };
-    yield move(`s${id} stops ${gateWords[gate]}`, gate === "sync" ? 0.1 : 0.25, hold, gate !== "sync");
+    yield enabled({ kind: "holds", server: id, gate }, gate === "sync" ? 0.1 : 0.25, hold, gate !== "sync");
   }
 }
 

@@ -1,8 +1,8 @@
 import type { EpisodeFindingKind } from "../findings/index.ts";
-import { describeZxid } from "../zookeeper/zxid.ts";
+import { type Conduct, Deviation } from "./deviation.ts";
 import { type Ensemble, type Range, diskOf, leads } from "./ensemble.ts";
 import { commonPrefix, contains } from "./history.ts";
-import { Deviation, type Disk, type Files } from "./tested-server.ts";
+import type { Disk, Files } from "./tested-server.ts";
 
 /*
  * What the tested server's files may hold. In model/zab it takes each step as soon as it gets the message. A
@@ -34,9 +34,9 @@ function isIn({ acceptedEpoch, currentEpoch, history }: Disk, range: Range): boo
   return hasEpochs && contains(history, range.least) && contains(range.history, history);
 }
 
-function describeRange({ acceptedEpoch, currentEpoch, history, least }: Range): string {
-  const zxids = [...new Set([least, history])].map(({ zxid }) => describeZxid(zxid)).join(" to ");
-  return `${zxids} with the accepted epoch ${acceptedEpoch} and the current epoch ${currentEpoch}`;
+function holding({ acceptedEpoch, currentEpoch, history, least = history }: Disk & Partial<Range>): Conduct {
+  const zxids = { zxid: history.zxid, ...(least !== history && { least: least.zxid }) };
+  return { kind: "files", acceptedEpoch, currentEpoch, ...zxids };
 }
 
 /** Reads the files. Throws a Deviation of this kind unless they are in one of the ranges, also after a power cut. */
@@ -49,11 +49,10 @@ export async function requireFiles(
   const files = await server.files({ written: expected, synced: expected });
   for (const [view, disk] of Object.entries<Disk>({ ...files })) {
     if (ranges.some((range) => isIn(disk, range))) continue;
-    const saw = describeRange({ ...disk, least: disk.history });
-    const allowed = [...new Set(ranges.map(describeRange))].join(", or ");
     const isTooMuch = !ranges.some(({ history }) => contains(history, disk.history));
-    if (view === "synced") throw new Deviation("files-not-synced", saw, allowed);
-    throw new Deviation(isTooMuch ? "files-keep-too-much" : kind, saw, allowed);
+    const kindIfWritten = isTooMuch ? "files-keep-too-much" : kind;
+    const found = view === "synced" ? "files-not-synced" : kindIfWritten;
+    throw new Deviation(found, holding(disk), ...ranges.map(holding));
   }
   return files;
 }

@@ -1,7 +1,17 @@
+export {
+  type Conduct,
+  Deviation,
+  describeConduct,
+  signatureOf,
+  unexpected,
+  wrongField,
+} from "./deviation.ts";
+export type { Enabled } from "./enabled.ts";
 export type { Setup } from "./ensemble.ts";
 export { begin, movesOf, perform } from "./episode.ts";
-export { type History, type Id, type Request, contains, emptyHistory } from "./history.ts";
+export { type Episode, exploreSituations, setups } from "./explore.ts";
+export { type History, type Id, type Request, contains, emptyHistory, znodeWrites } from "./history.ts";
 export * from "./messages.ts";
-export type { Move } from "./move.ts";
+export * from "./move.ts";
+export { type Fact, type Situation, describeSituation, situationOf, synchronizationOf } from "./situation.ts";
 export * from "./tested-server.ts";
-export { type Episode, exploreSituations, setups } from "./situations.ts";

@@ -1,5 +1,5 @@
 import { type Zxid, makeZxid } from "../zookeeper/zxid.ts";
-import { apply, kindOf, resume } from "./clients.ts";
+import { apply, classOf, resume } from "./clients.ts";
 import {
   type Ensemble,
   type Link,
@@ -20,6 +20,7 @@ import { confirm } from "./files.ts";
 import { type History, type Id, type Write, contains, isOpen } from "./history.ts";
 import { awaitHandler, expectPacket, send } from "./links.ts";
 import { type Packet, closed } from "./messages.ts";
+import type { Role } from "./situation.ts";
 import { synchronize } from "./sync.ts";
 import { leave } from "./terms.ts";
 
@@ -38,7 +39,7 @@ export const leaderHandlers: Readonly<Partial<Record<Packet["type"], Handler>>> 
     const isValid = isOpen(diskOf(ensemble, link.leader).history, packet.session!);
     await send(ensemble, link, link.leader, { ...packet, isValid });
     if (link.leader === ensemble.setup.tested)
-      meet(ensemble, "leads", `revalidates ${isValid ? "an open" : "an expired"} session`);
+      meet(ensemble, { kind: "leads" }, { kind: "revalidates", isOpen: isValid });
   },
 };
 
@@ -65,7 +66,7 @@ async function awaitsMore(
 ): Promise<void> {
   if (link.leader !== ensemble.setup.tested) return;
   await ensemble.server.reach({ at: what, of: link.learner });
-  meet(ensemble, `leads ${link.isObserver ? "an observer" : "a follower"}`, `waits for more ${what}`);
+  meet(ensemble, { kind: "leads-learner", isVoter: !link.isObserver }, { kind: "waits", of: what });
 }
 
 async function countEpoch(ensemble: Ensemble, link: Link): Promise<void> {
@@ -95,7 +96,7 @@ async function countPromise(ensemble: Ensemble, link: Link, { zxid, epoch }: Pac
   // `Leader.waitForEpochAck` refuses a learner that is ahead. With -1, it is behind any epoch.
   if ((epoch! - diskOf(ensemble, leader).currentEpoch || zxid - lastZxidOf(ensemble, leader)) > 0) {
     if (leader === setup.tested) await expectPacket(ensemble, link, closed);
-    if (leader === setup.tested) meet(ensemble, "leads", "refuses a learner that is ahead");
+    if (leader === setup.tested) meet(ensemble, { kind: "leads" }, { kind: "refuses-learner" });
     return leave(ensemble, learner, "link breaks");
   }
   const answered = count(ensemble, link, "CountPromise");
@@ -148,7 +149,7 @@ async function takeRequest(ensemble: Ensemble, link: Link, { request }: Packet):
   if (leader !== ensemble.setup.tested) return;
   // It passes the leader's queues first, where the next request could overtake it.
   if (mustWait) await ensemble.server.reach({ at: "acks", of: 0 });
-  meet(ensemble, "leads", `a learner forwards a ${kindOf(request!)}${mustWait ? " that must wait" : ""}`);
+  meet(ensemble, { kind: "leads" }, { kind: "forwarded", request: classOf(request!), mustWait });
 }
 
 export async function propose(ensemble: Ensemble, leader: Id, write: Write): Promise<void> {
@@ -190,10 +191,11 @@ async function countAck(ensemble: Ensemble, link: Link, zxid: Zxid): Promise<voi
   if (leader !== ensemble.setup.tested) return;
   await awaitHandler(ensemble, link);
   if (ensemble.histories.get(zxid)!.length <= before.length) return;
-  const own = contains(ensemble.tested.confirmed.least, ensemble.histories.get(zxid)!) ? "with" : "without";
-  const result = committedAt(ensemble, leader) === before ? "no" : "a";
-  const size = ensemble.reconfig === null ? `among ${ensemble.configuration.voters.length}` : "in a reconfig";
-  meet(ensemble, `leads ${size}`, `an ACK makes ${result} quorum ${own} its own`);
+  const hasOwn = contains(ensemble.tested.confirmed.least, ensemble.histories.get(zxid)!);
+  const voters = ensemble.configuration.voters.length;
+  const role: Role =
+    ensemble.reconfig === null ? { kind: "leads-among", voters } : { kind: "leads-in-reconfig" };
+  meet(ensemble, role, { kind: "ack", hasQuorum: committedAt(ensemble, leader) !== before, hasOwn });
 }
 
 /** Counts a server's acknowledgements up to this zxid. */
@@ -213,9 +215,9 @@ async function countAcks(ensemble: Ensemble, leader: Id, from: Id, upTo: Zxid): 
     if (leader === ensemble.setup.tested && ahead?.history.zxid === zxid)
       meet(
         ensemble,
-        "leads",
-        `${from === leader ? "its own" : "a follower's"} ACK commits what a learner had before its ${ahead.mode}`,
-        `${acks.has(at(ahead.learner)) ? "with" : "without"} that learner's earlier ACK`,
+        { kind: "leads" },
+        { kind: "commits-ahead", isOwn: from === leader, mode: ahead.mode },
+        { kind: "earlier-ack", isCounted: acks.has(at(ahead.learner)) },
       );
     await commit(ensemble, leader, ensemble.histories.get(zxid)!);
   }
@@ -239,22 +241,18 @@ async function commit(ensemble: Ensemble, leader: Id, history: History): Promise
     for (; link.syncs[0] === history; link.syncs = link.syncs.slice(1))
       await send(ensemble, link, leader, { type: "SYNC", zxid: 0 });
   }
-  if (activates && leader === ensemble.setup.tested) await activate(ensemble, "leads");
+  if (activates && leader === ensemble.setup.tested) await activate(ensemble, { kind: "leads" });
   await apply(ensemble, leader, history);
 }
 
 /** The tested server takes the new configuration, and starts its election again without looking for a leader. */
-export async function activate(ensemble: Ensemble, role: string): Promise<void> {
+export async function activate(ensemble: Ensemble, role: Role): Promise<void> {
   const { server, tested, configuration, setup } = ensemble;
   const changed = ensemble.ids.find(
     (id) => configuration.voters.includes(id) !== tested.configuration.voters.includes(id),
   )!;
-  const who = changed === setup.tested ? "itself" : "a peer";
-  meet(
-    ensemble,
-    role,
-    `a reconfig makes ${who} ${configuration.voters.includes(changed) ? "a voter" : "an observer"}`,
-  );
+  const isVoter = configuration.voters.includes(changed);
+  meet(ensemble, role, { kind: "reconfig", isItself: changed === setup.tested, isVoter });
   await server.restartsElection();
   Object.assign(tested, { configuration, hearsVotes: false, election: { ...tested.election, round: 0 } });
 }

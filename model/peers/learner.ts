@@ -36,8 +36,8 @@ async function acceptEpoch(ensemble: Ensemble, link: Link, { zxid }: Packet): Pr
   const isTested = learner === ensemble.setup.tested;
   const epoch = epochOf(zxid);
   const { acceptedEpoch, currentEpoch } = diskOf(ensemble, learner);
-  const age = epoch < acceptedEpoch ? "an older" : epoch > acceptedEpoch ? "a newer" : "the same";
-  if (isTested) meet(ensemble, roleOf(ensemble), `LEADERINFO has ${age} epoch`);
+  const age = epoch < acceptedEpoch ? "older" : epoch > acceptedEpoch ? "newer" : "same";
+  if (isTested) meet(ensemble, roleOf(ensemble), { kind: "leaderinfo", epoch: age });
   if (epoch < acceptedEpoch) {
     if (isTested) await expectPacket(ensemble, link, closed);
     return leave(ensemble, learner, "link breaks");
@@ -64,8 +64,8 @@ async function beginSync(ensemble: Ensemble, link: Link, { type, zxid }: Packet)
     meet(
       ensemble,
       roleOf(ensemble),
-      "TRUNC",
-      `${isStartOfEpoch(zxid) ? "an epoch's start" : "a transaction"} before the end of its snapshot`,
+      { kind: "sync", mode: type },
+      { kind: "truncates-snapshot", isEpochStart: isStartOfEpoch(zxid) },
     );
 }
 
@@ -142,9 +142,9 @@ export async function acknowledge(ensemble: Ensemble, link: Link): Promise<void>
 
 /** The leader's own writes continue while it synchronizes a learner. */
 function noteTraffic(link: Link, { type, zxid }: Packet): void {
-  if (link.phase === "NEWLEADER") link.sync = { ...link.sync!, open: "traffic before UPTODATE" };
+  if (link.phase === "NEWLEADER") link.sync = { ...link.sync!, open: "traffic" };
   else if (link.phase === "sync" && type !== "PROPOSAL" && zxid > link.sync!.committed)
-    link.sync = { ...link.sync!, open: "a commit before NEWLEADER" };
+    link.sync = { ...link.sync!, open: "commit" };
 }
 
 async function acceptProposal(ensemble: Ensemble, link: Link, packet: Packet): Promise<void> {

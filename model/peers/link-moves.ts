@@ -3,7 +3,7 @@ import type { Id } from "./history.ts";
 import { leaderHandlers } from "./leader.ts";
 import { learnerHandlers } from "./learner.ts";
 import type { Packet } from "./messages.ts";
-import { type Move, move } from "./move.ts";
+import { type Enabled, enabled } from "./enabled.ts";
 import { leave } from "./terms.ts";
 
 type Direction = "toLearner" | "toLeader";
@@ -53,22 +53,24 @@ export function isOfTested({ setup }: Ensemble, { learner, leader }: Link): bool
 }
 
 /** Which packets arrive. */
-export function* linkMoves(ensemble: Ensemble): Generator<Move> {
+export function* linkMoves(ensemble: Ensemble): Generator<Enabled> {
   const { ids, members } = ensemble;
   const busy = ids.flatMap((id) => members[id]!.link ?? []).filter(isBusy);
   const offstage = busy.filter((link) => !isOfTested(ensemble, link)).map(({ learner }) => learner);
   if (offstage.length > 0) {
     const peers = (next: Ensemble): readonly Id[] =>
       ids.filter((id) => next.members[id]!.link && !isOfTested(next, next.members[id]!.link!));
-    yield move("the peers exchange all packets", 10, (next) => exchange(next, peers(next)));
+    yield enabled({ kind: "peers-exchange" }, 10, (next) => exchange(next, peers(next)));
   }
   for (const link of busy) {
     const { learner, leader } = link;
     const isOnStage = isOfTested(ensemble, link);
     const scale = isOnStage ? 1 : 0.2;
     if (isOnStage)
-      yield move(`s${learner} and s${leader} exchange all packets`, 5, (next) => exchange(next, [learner]));
-    for (const [direction, from, to] of [
+      yield enabled({ kind: "exchanges", server: learner, other: leader }, 5, (next) =>
+        exchange(next, [learner]),
+      );
+    for (const [direction, other, server] of [
       ["toLeader", learner, leader],
       ["toLearner", leader, learner],
     ] as const) {
@@ -78,15 +80,15 @@ export function* linkMoves(ensemble: Ensemble): Generator<Move> {
         async (next: Ensemble): Promise<void> => {
           await deliverSome(next, learner, direction);
         };
-      if (length > 0) yield move(`s${to} gets all from s${from}`, 8 * scale, receiving(deliverAll));
+      if (length > 0) yield enabled({ kind: "gets-all", server, other }, 8 * scale, receiving(deliverAll));
       if (length > 1)
-        yield move(`s${to} gets one packet from s${from}`, 4 * scale, receiving(deliver), isOnStage);
+        yield enabled({ kind: "gets-one", server, other }, 4 * scale, receiving(deliver), isOnStage);
     }
     yield* movesInSync(ensemble, link);
   }
 }
 
-function* movesInSync(ensemble: Ensemble, link: Link): Generator<Move> {
+function* movesInSync(ensemble: Ensemble, link: Link): Generator<Enabled> {
   const { learner, leader, toLearner } = link;
   const position = toLearner.findIndex(({ type }) => type === "NEWLEADER");
   if (position < 0) return;
@@ -95,17 +97,13 @@ function* movesInSync(ensemble: Ensemble, link: Link): Generator<Move> {
     // A leader forwards proposals and commits before it queues NEWLEADER.
     const late = [...toLearner.toSpliced(position, 1), toLearner[position]!];
     const delay = async (next: Ensemble): Promise<void> => void (linkIn(next).toLearner = late);
-    if (position < toLearner.length - 1) yield move(`the NEWLEADER of s${leader} comes last`, 10, delay);
+    if (position < toLearner.length - 1) yield enabled({ kind: "newleader-last", server: leader }, 10, delay);
     const cut = (next: Ensemble): Promise<void> => {
       next.server.pass(link, leader, toLearner[0]!, true);
       return leave(next, learner, "link breaks");
     };
-    yield move(
-      `the link of s${learner} breaks inside a packet`,
-      toLearner[0]!.type === "SNAP" ? 0.5 : 0.1,
-      cut,
-      false,
-    );
+    const weight = toLearner[0]!.type === "SNAP" ? 0.5 : 0.1;
+    yield enabled({ kind: "link-breaks-in-packet", server: learner }, weight, cut, false);
   } else if (!link.isObserver) {
     const crash = async (next: Ensemble): Promise<void> => {
       for (let left = position; left > 0; left--) await deliver(next, learner, "toLearner");
@@ -114,6 +112,6 @@ function* movesInSync(ensemble: Ensemble, link: Link): Generator<Move> {
       next.members[learner]!.epochStart = 0;
       await leave(next, learner, "link breaks");
     };
-    yield move(`s${learner} crashes before it writes the epoch`, 0.2, crash, false);
+    yield enabled({ kind: "crashes-in-sync", server: learner }, 0.2, crash, false);
   }
 }

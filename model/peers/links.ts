@@ -1,9 +1,9 @@
-import { isStartOfEpoch, makeZxid } from "../zookeeper/zxid.ts";
+import { makeZxid } from "../zookeeper/zxid.ts";
+import { unexpected } from "./deviation.ts";
 import { type Ensemble, type Link, at, isQuorum, termOf } from "./ensemble.ts";
 import { confirm } from "./files.ts";
 import { type Id, contains } from "./history.ts";
-import { type Packet, describePacket } from "./messages.ts";
-import { Deviation } from "./tested-server.ts";
+import { type Packet, isAckOfProposal } from "./messages.ts";
 
 /*
  * A peer reacts to a packet when a move delivers it. The tested server reacts at once. So its packets are
@@ -17,10 +17,6 @@ export async function send(ensemble: Ensemble, link: Link, from: Id, packet: Pac
 export function enqueue(link: Link, from: Id, ...packets: readonly Packet[]): void {
   if (from === link.leader) link.toLearner = [...link.toLearner, ...packets];
   else link.toLeader = [...link.toLeader, ...packets];
-}
-
-function isAckOfProposal({ type, zxid }: Packet): boolean {
-  return type === "ACK" && !isStartOfEpoch(zxid);
 }
 
 /** The tested server's next packet must be this one. Throws Deviation. */
@@ -40,7 +36,7 @@ export async function expectPacket(ensemble: Ensemble, link: Link, expected: Pac
     const isSameLog =
       packet.type === "ACKEPOCH" && histories.get(packet.zxid) === histories.get(expected.zxid);
     if (packet.type === expected.type && (packet.zxid === expected.zxid || isSameLog)) return packet;
-    throw unexpected(packet, describePacket(expected));
+    throw unexpected(packet, { kind: "packet", packet: expected });
   }
   return expected;
 }
@@ -74,14 +70,6 @@ function mayCommitAtEnd(ensemble: Ensemble, { leader }: Link, { type, zxid }: Pa
     (id) => id === leader || acks?.has(at(id)) === true,
   );
   return type === "SYNC" || (hasQuorum && (type === "COMMIT" || type === "INFORM"));
-}
-
-export function unexpected(packet: Packet, allowed: string): Deviation {
-  return new Deviation(
-    packet.type === "CLOSED" ? "hangs-up" : "wrong-packet",
-    describePacket(packet),
-    allowed,
-  );
 }
 
 /** A question that the server answers at once. Whatever it sends before the answer is too much. */

@@ -1,8 +1,10 @@
+import type { EpisodeFindingKind } from "../findings/index.ts";
+import { Deviation } from "./deviation.ts";
 import { type Ensemble, type Range, at, ownVote } from "./ensemble.ts";
 import { requireFiles } from "./files.ts";
 import { type Id, commonPrefix } from "./history.ts";
-import { type Notification, type Vote, describeNotification, noVote } from "./messages.ts";
-import { Deviation, type Disk } from "./tested-server.ts";
+import { type Notification, type Vote, isSameVote, noVote, statedIn } from "./messages.ts";
+import type { Disk } from "./tested-server.ts";
 
 /* The tested server begins an election. Its first vote shows what it holds. */
 
@@ -19,10 +21,14 @@ export function currentNotification({ tested: { election, configuration } }: Ens
   return { ...election.vote, state: "LOOKING", round: election.round, configuration };
 }
 
+function requireVote(kind: EpisodeFindingKind, sent: Notification, expected: Notification): void {
+  const [one, other] = [statedIn(sent), statedIn(expected)];
+  if (one.state !== other.state || one.round !== other.round || !isSameVote(one, other))
+    throw new Deviation(kind, { kind: "vote", vote: one }, { kind: "vote", vote: other });
+}
+
 export async function expectVote({ server }: Ensemble, peer: Id, expected: Notification): Promise<void> {
-  const saw = describeNotification(await server.receiveVote(peer, expected));
-  if (saw !== describeNotification(expected))
-    throw new Deviation("wrong-vote", saw, describeNotification(expected));
+  requireVote("wrong-vote", await server.receiveVote(peer, expected), expected);
 }
 
 /** The server tells all voters of its vote, including itself. */
@@ -41,7 +47,7 @@ export async function awaitElection(ensemble: Ensemble, senders: readonly Id[]):
   const { hasQuorum } = ensemble.tested.election;
   const voters = senders.filter((id) => isVoter(ensemble, id));
   if ((await ensemble.server.hasQuorum(voters, hasQuorum)) && !hasQuorum)
-    throw new Deviation("wrong-vote", "the end of its election", "a wait for more votes");
+    throw new Deviation("wrong-vote", { kind: "election-end" }, { kind: "more-votes" });
 }
 
 function adopt({ zab, setup, members }: Ensemble, { acceptedEpoch, currentEpoch, history }: Disk): void {
@@ -88,13 +94,8 @@ export async function look(
   const namesFiles = histories.get(vote.zxid) === written.history;
   member.epochStart = namesFiles && vote.zxid !== written.history.zxid ? vote.zxid : 0;
   begin(written);
-  const [saw, expected] = [vote, currentNotification(ensemble)].map(describeNotification);
-  if (saw !== expected)
-    throw new Deviation(
-      isVoter(ensemble) && !namesFiles ? "vote-differs-from-files" : "wrong-vote",
-      saw!,
-      expected!,
-    );
+  const kind = isVoter(ensemble) && !namesFiles ? "vote-differs-from-files" : "wrong-vote";
+  requireVote(kind, vote, currentNotification(ensemble));
   await expectBroadcast(ensemble, first);
   await awaitElection(ensemble, [setup.tested]);
 }

@@ -1,5 +1,5 @@
 import type { MessageType } from "../quorum/index.ts";
-import { type Zxid, describeZxid } from "../zookeeper/zxid.ts";
+import { type Zxid, describeZxid, isStartOfEpoch } from "../zookeeper/zxid.ts";
 import type { Id, Request } from "./history.ts";
 
 /** Who votes. Its version is the zxid of the reconfig. */
@@ -26,6 +26,10 @@ export interface Packet {
 
 export const closed: Packet = { type: "CLOSED", zxid: -1 };
 
+export function isAckOfProposal({ type, zxid }: Packet): boolean {
+  return type === "ACK" && !isStartOfEpoch(zxid);
+}
+
 export interface Vote {
   readonly leader: Id;
   readonly zxid: Zxid;
@@ -39,10 +43,18 @@ export interface Ballot extends Vote {
   readonly round: number;
 }
 
-/** `FastLeaderElection.Notification` */
-export interface Notification extends Ballot {
+export interface StatedVote extends Ballot {
   readonly state: "LOOKING" | "FOLLOWING" | "LEADING" | "OBSERVING";
+}
+
+/** `FastLeaderElection.Notification` */
+export interface Notification extends StatedVote {
   readonly configuration: Configuration;
+}
+
+/** What a notification says of its sender. The zxid and the epoch of a vote for nobody mean nothing. */
+export function statedIn({ state, round, leader, zxid, epoch }: Notification): StatedVote {
+  return { state, round, ...(leader < 0 ? noVote : { leader, zxid, epoch }) };
 }
 
 /** `FastLeaderElection.totalOrderPredicate` */
@@ -63,7 +75,7 @@ export function describePacket({ type, zxid, epoch, request }: Packet): string {
 }
 
 /** "LOOKING for s3 with 2:1 and epoch 2, in round 1" */
-export function describeNotification({ state, leader, zxid, epoch, round }: Notification): string {
+export function describeNotification({ state, leader, zxid, epoch, round }: StatedVote): string {
   const vote = leader < 0 ? "nobody" : `s${leader} with ${describeZxid(zxid)} and epoch ${epoch}`;
   return `${state} for ${vote}, in round ${round}`;
 }

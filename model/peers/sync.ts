@@ -1,17 +1,9 @@
 import { codeOf } from "../zookeeper/code.ts";
 import { defaultRelease } from "../releases.ts";
 import { startForwarding, syncFollower } from "../zookeeper/learner-handler.ts";
-import { type Zxid, describeZxid, isStartOfEpoch, makeZxid } from "../zookeeper/zxid.ts";
-import {
-  type Ensemble,
-  type Link,
-  type SyncFacts,
-  at,
-  committedAt,
-  diskOf,
-  meet,
-  termOf,
-} from "./ensemble.ts";
+import { type Zxid, isStartOfEpoch, makeZxid } from "../zookeeper/zxid.ts";
+import { type Conduct, Deviation, unexpected } from "./deviation.ts";
+import { type Ensemble, type Link, at, committedAt, diskOf, meet, termOf } from "./ensemble.ts";
 import {
   type History,
   commonPrefix,
@@ -21,9 +13,9 @@ import {
   since,
   zxidsOf,
 } from "./history.ts";
-import { enqueue, send, unexpected } from "./links.ts";
-import { type Packet, describePacket } from "./messages.ts";
-import { Deviation } from "./tested-server.ts";
+import { enqueue, send } from "./links.ts";
+import type { Packet } from "./messages.ts";
+import type { Relation } from "./situation.ts";
 
 /*
  * In model/zab, NEWLEADER carries the leader's history. ZooKeeper sends it as DIFF, TRUNC or SNAP, with
@@ -49,8 +41,8 @@ export async function synchronize(ensemble: Ensemble, link: Link): Promise<boole
   const planned = plan(ensemble, link, peerLastZxid);
   if (mayWait) {
     const mode = planned[0]!.type;
-    const state = contains(committed, own) ? "applied" : "committed";
-    meet(ensemble, "leads", `a learner has more than is ${state}`, `${mode} would follow`);
+    const of = contains(committed, own) ? "applied" : "committed";
+    meet(ensemble, { kind: "leads" }, { kind: "learner-ahead", of }, { kind: "planned-sync", mode });
     ensemble.tested.ahead = { learner: link.learner, history: own, mode };
     if (!(await server.synchronizes(link))) return false;
   }
@@ -63,9 +55,8 @@ export async function synchronize(ensemble: Ensemble, link: Link): Promise<boole
     mode: first.type,
     committed: committed.zxid,
     leader: termOf(ensemble, leader)!.awaits === "ACK" ? "established" : "new",
-    logs:
-      peerLastZxid > 0 && isStartOfEpoch(peerLastZxid) ? "at an epoch's start" : relationOf(own, committed),
-    open: isOpen ? "open proposals" : "nothing open",
+    logs: peerLastZxid > 0 && isStartOfEpoch(peerLastZxid) ? "epoch start" : relationOf(own, committed),
+    open: isOpen ? "proposals" : "nothing",
   };
   if (leader === setup.tested) meetOrigin(ensemble, first.type, own, committed);
   if (first.type === "TRUNC") truncate(ensemble, link, ensemble.histories.get(first.zxid)!);
@@ -99,16 +90,12 @@ function meetOrigin(ensemble: Ensemble, mode: Packet["type"], own: History, comm
   if (sync === undefined) return;
   const before = commonPrefix(own, sync.from) === emptyHistory ? "nothing" : "records";
   const after = contains(sync.to, committed) ? "nothing" : "records";
-  meet(
-    ensemble,
-    "leads",
-    `its ${mode} has what it got by ${sync.mode}`,
-    `${before} before and ${after} after`,
-  );
+  const origin = { kind: "passes-on", mode, gotBy: sync.mode } as const;
+  meet(ensemble, { kind: "leads" }, origin, { kind: "around", before, after });
 }
 
-export function relationOf(own: History, history: History): SyncFacts["logs"] {
-  if (own === history) return "the same";
+export function relationOf(own: History, history: History): Relation {
+  if (own === history) return "same";
   if (own === emptyHistory) return "empty";
   if (contains(history, own)) return "behind";
   return contains(own, history) ? "ahead" : "diverged";
@@ -157,15 +144,13 @@ async function receiveSync(
     return packets.at(-1)!;
   };
 
-  let received = baseAfter(ensemble, await next(), own, committed, proposed);
+  const first = await next();
+  let received = baseAfter(ensemble, first, own, committed, proposed);
+  const kept = commonPrefix(own, committed);
   // Nobody counts on what an observer has.
-  if (packets[0]!.type === "TRUNC" && !link.isObserver && !contains(received, commonPrefix(own, committed))) {
-    const saw = `${describePacket(packets[0]!)} for a follower with ${describeZxid(own.zxid)}`;
-    throw new Deviation(
-      "truncates-committed",
-      saw,
-      `one that keeps the committed ${describeZxid(commonPrefix(own, committed).zxid)}`,
-    );
+  if (first.type === "TRUNC" && !link.isObserver && !contains(received, kept)) {
+    const seen: Conduct = { kind: "sync-start", packet: first, learnerZxid: own.zxid };
+    throw new Deviation("truncates-committed", seen, { kind: "keeps", zxid: kept.zxid });
   }
   let told = commonPrefix(received, committed);
   for (;;) {
@@ -180,15 +165,19 @@ async function receiveSync(
     ];
     const packet = await next();
     if (!allowed.some(({ type, zxid }) => type === packet.type && zxid === packet.zxid)) {
-      const words = allowed.map(describePacket).join(" or ");
+      const expected = allowed.map(sending);
       throw packet.type === "CLOSED"
-        ? unexpected(packet, words)
-        : new Deviation("wrong-sync", describePacket(packet), words);
+        ? unexpected(packet, ...expected)
+        : new Deviation("wrong-sync", sending(packet), ...expected);
     }
     if (packet.type === "NEWLEADER") return packets;
     if (packet.type === "PROPOSAL") received = histories.get(packet.zxid)!;
     else told = histories.get(packet.zxid)!;
   }
+}
+
+function sending(packet: Packet): Conduct {
+  return { kind: "packet", packet };
 }
 
 /** What a learner with `own` has after the tested leader's first packet. Throws Deviation. */
@@ -199,18 +188,18 @@ function baseAfter(
   committed: History,
   proposed: History,
 ): History {
-  if (!["DIFF", "TRUNC", "SNAP"].includes(first.type)) throw unexpected(first, "DIFF, TRUNC or SNAP");
-  const saw = `${describePacket(first)} for a learner with ${describeZxid(own.zxid)}`;
+  if (!["DIFF", "TRUNC", "SNAP"].includes(first.type)) throw unexpected(first, { kind: "sync" });
+  const seen: Conduct = { kind: "sync-start", packet: first, learnerZxid: own.zxid };
   const named = histories.get(first.zxid);
   if (named === undefined || !contains(committed, named))
-    throw new Deviation("wrong-sync", saw, `a committed zxid, up to ${describeZxid(committed.zxid)}`);
+    throw new Deviation("wrong-sync", seen, { kind: "committed", zxid: committed.zxid });
   if (first.type === "SNAP") return named;
 
   const shared = commonPrefix(own, proposed);
   const base = first.type === "DIFF" ? own : longestPrefix(own, ({ zxid }) => zxid <= first.zxid);
-  const allowed = `SNAP, or ${shared === own ? "DIFF" : `TRUNC ${describeZxid(shared.zxid)}`}`;
+  const shorter: Packet = shared === own ? { type: "DIFF", zxid: -1 } : { type: "TRUNC", zxid: shared.zxid };
   if (!contains(shared, base) || (first.type === "TRUNC" && base !== named))
-    throw new Deviation("wrong-sync", saw, allowed);
+    throw new Deviation("wrong-sync", seen, sending({ type: "SNAP", zxid: -1 }), sending(shorter));
   return base;
 }
 

@@ -1,5 +1,6 @@
 import { makeZxid } from "../zookeeper/zxid.ts";
 import { apply, roleOf, stopServing } from "./clients.ts";
+import { Deviation } from "./deviation.ts";
 import {
   type Ensemble,
   type Link,
@@ -16,11 +17,10 @@ import { type History, type Id, contains, emptyHistory } from "./history.ts";
 import { expectPacket, send } from "./links.ts";
 import { look } from "./look.ts";
 import { type Ballot, closed } from "./messages.ts";
-import { Deviation, type Disk, type DiskStepFault } from "./tested-server.ts";
+import type { Ending, Fact, Role, Stage } from "./situation.ts";
+import type { Disk, DiskStepFault } from "./tested-server.ts";
 
 /* A term is a server's time as the leader, or with one leader. */
-
-export type Ending = "link breaks" | "timeout" | DiskStepFault;
 
 export async function lead(ensemble: Ensemble, id: Id, ballot: Ballot): Promise<void> {
   const member = ensemble.members[id]!;
@@ -84,8 +84,9 @@ export async function leave(ensemble: Ensemble, id: Id, ending: Ending): Promise
     await look(ensemble, 1, allowed, likely);
     tested.lastBallot = { ...ownVote(ensemble, id), round: 0 };
   };
-  if (member.ballot === null) meet(ensemble, "looks for a leader", ending);
-  else if (member.link === null && linksOf(ensemble, id).length === 0) meet(ensemble, "leads nobody", ending);
+  if (member.ballot === null) meet(ensemble, { kind: "looks" }, { kind: "end", ending });
+  else if (member.link === null && linksOf(ensemble, id).length === 0)
+    meet(ensemble, { kind: "leads-nobody" }, { kind: "end", ending });
   const isLeader = leads(ensemble, id);
   await endTerm(ensemble, id, ending);
   if (ending === "crash" || ending === "power cut") return restart(ending);
@@ -145,50 +146,49 @@ function likelyDisk(ensemble: Ensemble, ending: Ending): Disk {
 
 /** The two situations of a connection that ends: its course, and the way in which it ends. */
 function meetEnd(ensemble: Ensemble, link: Link, ending: Ending): void {
-  const learner = link.isObserver ? "an observer" : "a follower";
-  const role = link.leader === ensemble.setup.tested ? `leads ${learner}` : roleOf(ensemble);
-  const point = pointOf(ensemble, link);
-  if (link.sync === undefined) return meet(ensemble, role, `${ending} ${point}`);
+  const isLeader = link.leader === ensemble.setup.tested;
+  const role: Role = isLeader ? { kind: "leads-learner", isVoter: !link.isObserver } : roleOf(ensemble);
+  const stage = stageOf(ensemble, link);
+  if (link.sync === undefined) return meet(ensemble, role, { kind: "end", ending, stage });
   const { mode, leader, logs, open } = link.sync;
-  meet(ensemble, role, mode, `${ending} ${point}`);
+  const sync: Fact = { kind: "sync", mode };
+  meet(ensemble, role, sync, { kind: "end", ending, stage });
   // A learner that has read a part of its sync, and lives on, has more in its memory than in its files.
   const isHalfDone = link.phase === "sync" && link.toLearner.some(({ type }) => type === "NEWLEADER");
   if (isHalfDone && link.learner === ensemble.setup.tested && ending === "link breaks")
-    meet(ensemble, role, mode, `link breaks after ${partOfSync(ensemble, link)}`);
-  meet(
-    ensemble,
-    role,
-    mode,
-    `the leader is ${leader}`,
-    `the learner's log is ${logs}`,
-    open,
-    `ends ${point}`,
-  );
+    meet(ensemble, role, sync, partOfSync(ensemble, link));
+  const course: readonly Fact[] = [
+    { kind: "leader", leader },
+    { kind: "logs", logs },
+    { kind: "open", open },
+  ];
+  meet(ensemble, role, sync, ...course, { kind: "end", stage });
 }
 
 /** What the tested learner has read that it did not have, and where it keeps what comes before. */
-function partOfSync({ members, histories }: Ensemble, link: Link): string {
+function partOfSync({ members, histories }: Ensemble, link: Link): Fact {
   const { base, received, committed, sync } = link;
   const isNew = (history: History): boolean =>
     history.length > base.length && !contains(histories.get(link.peerLastZxid!)!, history);
-  const news = isNew(committed) ? "a commit" : isNew(received) ? "a proposal" : "nothing new";
+  const news = isNew(committed) ? "commit" : isNew(received) ? "proposal" : "nothing";
   const isInSnapshot = sync!.mode === "SNAP" || members[link.learner]!.snapshot >= base.length;
-  return `${news} on top of ${base === emptyHistory ? "nothing" : isInSnapshot ? "a snapshot" : "records"}`;
+  const place = isInSnapshot ? "snapshot" : "records";
+  return { kind: "half-sync", news, base: base === emptyHistory ? "nothing" : place };
 }
 
-function pointOf(ensemble: Ensemble, link: Link): string {
+function stageOf(ensemble: Ensemble, link: Link): Stage {
   const { setup, tested, members } = ensemble;
   if (link.sync === undefined) {
     const hasEpoch = link.toLeader[0]?.type === "ACKEPOCH" || link.toLearner[0]?.type === "LEADERINFO";
-    return hasEpoch ? "after LEADERINFO" : "in the handshake";
+    return hasEpoch ? "sync" : "LEADERINFO";
   }
-  if (link.phase === "handshake" || link.phase === "sync") return "before the ACK of NEWLEADER";
-  if (link.phase === "NEWLEADER") return "before UPTODATE";
+  if (link.phase === "handshake" || link.phase === "sync") return "ACK";
+  if (link.phase === "NEWLEADER") return "UPTODATE";
   const known = link.leader === setup.tested ? diskOf(ensemble, link.leader).history : link.received;
   const isLogged =
     link.learner === setup.tested && link.isObserver
       ? tested.gate === null
       : tested.confirmed.least === known;
-  if (!isLogged) return "with a record that is not logged";
-  return members[setup.tested]!.applied === known ? "with all applied" : "with a record that is not applied";
+  if (!isLogged) return "unlogged";
+  return members[setup.tested]!.applied === known ? "applied" : "unapplied";
 }

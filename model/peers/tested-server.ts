@@ -1,4 +1,3 @@
-import type { EpisodeFindingKind } from "../findings/index.ts";
 import type { Zxid } from "../zookeeper/zxid.ts";
 import type { Notification, Packet } from "./messages.ts";
 import type { History, Id, Request } from "./history.ts";
@@ -95,20 +94,6 @@ export interface TestedServer {
   settle(): void;
   /** Ends the process, and starts it from its files. */
   restart(fault: Exclude<DiskStepFault, "disk error">): Promise<void>;
-}
-
-/** The server has done what the model does not allow. */
-export class Deviation extends Error {
-  readonly kind: EpisodeFindingKind;
-  readonly saw: string;
-  readonly allowed: string;
-
-  constructor(kind: EpisodeFindingKind, saw: string, allowed: string) {
-    super(`${kind}: ${saw}, in place of ${allowed}`);
-    this.kind = kind;
-    this.saw = saw;
-    this.allowed = allowed;
-  }
 }
 
 /** The armed fault has happened. It ends the move at whatever point that has reached. */

@@ -6,7 +6,6 @@
  * or writes a variable of the model, it throws a *conflict*, and the search must start again without those
  * joins. So a search that ends has shown that the additions cannot tell. model/zab/README.md has the argument.
  */
-import { messageOf } from "../errors.ts";
 import type { Identity } from "./identity.ts";
 import { draft, isTable } from "./interpret.ts";
 import type { Action, Joinable, Model, Now, Taken, Watch } from "./model.ts";
@@ -62,11 +61,11 @@ export function joinedTo(
   return joinable?.joining(steps)(before as Now<unknown>, draft(after), taken) ?? [];
 }
 
-const conflictPrefix = "the additions could tell if these steps were joined: ";
-
-/** The steps of a conflict; undefined for another error. Only an error's message survives a worker thread. */
+/** The steps of a conflict; undefined for another error. The search may have wrapped it several times. */
 export function conflictIn(error: unknown): readonly string[] | undefined {
-  return new RegExp(`${conflictPrefix}([\\w,]+)`).exec(messageOf(error))?.[1]!.split(",");
+  if (!(error instanceof ModelError)) return undefined;
+  const cause = error.cause as { readonly conflict?: readonly string[] } | undefined;
+  return cause?.conflict ?? conflictIn(cause);
 }
 
 type Table = { [key: PropertyKey]: unknown };
@@ -83,7 +82,9 @@ function watching(joinable: Joinable<unknown>, steps: readonly string[], initial
             : joinable
                 .changing(given[0] as Now<unknown>, variable as string, keys as Identity[])
                 .filter((step) => steps.includes(step));
-        if (affected.length > 0) throw (conflict = new ModelError(conflictPrefix + affected.join(",")));
+        if (affected.length === 0) return;
+        const message = `the additions could tell if these steps were joined: ${affected.join(", ")}`;
+        throw (conflict = new ModelError(message, { cause: { conflict: affected } }));
       };
       const views = given.map((each, at) => (at < states ? viewOf(each as Table, shape, [], note) : each));
       const result = watched(...views);

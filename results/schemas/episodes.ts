@@ -1,10 +1,38 @@
 import { z } from "zod";
 import type { EpisodesRecord } from "../../checkers/index.ts";
 import { type EpisodeFindingKind, episodeKinds } from "../../model/index.ts";
-import type { Episode } from "../../model/peers/index.ts";
+import {
+  type Episode,
+  type Move,
+  movesOfAll,
+  movesOfOne,
+  movesOfTwo,
+  znodeWrites,
+} from "../../model/peers/index.ts";
 
 const count = z.int().nonnegative();
 const id = z.int().min(1).max(5);
+
+const requests = [...znodeWrites, "ephemeral", "createSession", "closeSession", "sync"] as const;
+
+const moveSchema: z.ZodType<Move> = z
+  .discriminatedUnion("kind", [
+    z.object({ kind: z.enum(movesOfAll) }),
+    z.object({ kind: z.enum(movesOfOne), server: id }),
+    z.object({ kind: z.enum(movesOfTwo), server: id, other: id }),
+    z.object({ kind: z.literal("requests"), server: id, request: z.enum(requests) }),
+    z.object({ kind: z.enum(["holds", "releases"]), server: id, gate: z.enum(["append", "sync", "apply"]) }),
+    z.object({
+      kind: z.literal("disk-fault"),
+      server: id,
+      fault: z.enum(["crash", "power cut", "disk error"]),
+      step: count,
+    }),
+    z
+      .object({ kind: z.literal("unknown"), text: z.string() })
+      .describe("a stored step that could not be read"),
+  ])
+  .meta({ id: "move", description: "one step of an episode" });
 
 export const episodeSchema: z.ZodType<Episode> = z
   .object({
@@ -20,7 +48,7 @@ export const episodeSchema: z.ZodType<Episode> = z
         snapshotSizeFactor: z.number().exactOptional(),
       })
       .refine(({ servers, tested }) => tested <= servers, "expected the id of one of the servers"),
-    moves: z.array(z.string()),
+    moves: z.array(moveSchema),
   })
   .describe("the choices that repeat an episode");
 
@@ -47,5 +75,10 @@ export const episodesSchema: z.ZodType<EpisodesRecord> = z
     failures: z.array(failureSchema),
     differences: z.array(failureSchema),
     unsupported: z.string().describe("why the peers cannot follow this build").exactOptional(),
+    skipped: z
+      .array(z.object({ number: count, move: moveSchema }))
+      .describe("the steps that a replay could not take, numbered from 1")
+      .exactOptional(),
+    snapshotsAhead: count.describe("the snapshots that were ahead of their logs").exactOptional(),
   })
   .describe("what --cluster peers has played; the stored run is one of its episodes");

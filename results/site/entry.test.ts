@@ -18,7 +18,7 @@ it("reports the system's error for a manifest that cannot be read", () => {
 
 it.each([
   ["{", "is not valid JSON"],
-  ['{"formatVersion": 3, "zabcheck": "7.0.0"}', "a newer zabcheck (7.0.0) wrote this manifest"],
+  ['{"formatVersion": 99, "zabcheck": "7.0.0"}', "a newer zabcheck (7.0.0) wrote this manifest"],
 ])("explains why the manifest %s is unreadable", (text, problem) => {
   expect(problemWith((path) => writeFileSync(path, text))).toContain(problem);
 });

@@ -49,6 +49,7 @@ it.each([
   ["node-missing", { node: applicationName, waitedMs: 0 }, "The application has not"],
   ["two-leaders", { nodes: ["n1", "n2"], fromNs: 0, forMs: 0 }, "n1 and n2"],
   ["no-leader", { waitedMs: 0 }, "No node"],
+  ["other", { text: "c1 read 3", load: { through: ["n1"] } }, "Under the load, c1 read 3"],
 ] as const)("only the name of a node keeps its case: %s %j", (kind, details, beginning) => {
   const findings: Finding[] = [{ kind, details, severity: "violation", blame: { oneOf: [] }, events: [] }];
   const headline = headlineOf([{ name: "nodes", verdict: "violated", detail: "", findings }]);

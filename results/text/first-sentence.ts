@@ -15,8 +15,11 @@ import { describeScope, describeSpared, endedEarly } from "./run-words.ts";
 export function headlineOf(verdicts: readonly Verdict[]): string {
   const [incident] = incidentsOf(verdicts);
   if (incident !== undefined) {
+    const finding = incident.evidence[0]!;
+    // Such a sentence is any check's, and may begin with a client's name.
+    if (finding.details?.["load"] !== undefined) return `Under the load, ${incident.summary}.`;
     if (isAboutNodes(incident))
-      return `${beginsWithNode(incident.evidence[0]!) ? incident.summary : capitalized(incident.summary)}.`;
+      return `${beginsWithNode(finding) ? incident.summary : capitalized(incident.summary)}.`;
     const seen = isBareVerdict(incident) ? incident.summary : `${describeIncident(incident)}.`;
     if (incident.verdict === "violated") return isBareVerdict(incident) ? seen : capitalized(seen);
     return `The servers showed ${isBareVerdict(incident) ? "a known defect:" : "the known defect"} ${seen}`;

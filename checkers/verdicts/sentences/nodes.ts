@@ -1,4 +1,4 @@
-import type { FindingDetails, StoredFinding } from "../../../model/findings/index.ts";
+import type { Finding, FindingDetails } from "../../../model/findings/index.ts";
 import { applicationName } from "../../../model/history/index.ts";
 import { inWords } from "../../../model/plural.ts";
 import type { Token } from "../../../model/recipes/index.ts";
@@ -85,15 +85,10 @@ export const nodeSentences: Sentences<NodeDetails> = {
     `a read through ${reader} gave ${value}, although only ${most} additions can have happened${after(fault)}`,
 };
 
-/** True if the sentence of such a finding begins with the name of a node or a client, which must keep its case. */
-export function beginsWithNode({
-  kind,
-  details,
-  summary,
-}: Pick<StoredFinding, "kind" | "details" | "summary">): boolean {
+/** True if the sentence of such a finding begins with the name of a node, which must keep its case. */
+export function beginsWithNode({ kind, details }: Pick<Finding, "kind" | "details">): boolean {
   const node = details?.["node"];
-  const isOfClient = details?.["load"] !== undefined && /^c\d/.test(summary);
-  return kind === "two-leaders" || isOfClient || (node !== undefined && node !== applicationName);
+  return kind === "two-leaders" || (node !== undefined && node !== applicationName);
 }
 
 /** ", through n1 and n2, after the fault ...", for a finding about a system's own operations. */

@@ -69,6 +69,18 @@ export const serverTolerances = {
       "a SNAP that is right after 1,002 records",
     ],
   },
+  "snapshots ahead of their logs": {
+    checks: "answers-peers",
+    reason: "A server may apply a commit before it has logged it, and write a snapshot meanwhile.",
+    bound:
+      "The snapshot may have a session that a later transaction creates, or lack one that a later transaction ends. If a znode names a zxid after the end of the log, the tree is compared only when the log has come so far.",
+    isExcuse: false,
+    tests: [
+      "clusters/peers/disk.test.ts",
+      "a session that is created later",
+      "a wrong znode beside that session",
+    ],
+  },
   "plain warnings": {
     checks: "server-logs",
     reason: "A correct server warns of each lost connection and each slow disk.",

@@ -138,7 +138,7 @@ function verdictWithin(fitting: readonly MadeSearch[], given: Parameters, postpo
   return {
     ...combined,
     brief,
-    detail: `${brief}. There it ${combined.detail.startsWith("holds") ? "" : "is "}${combined.detail}`,
+    detail: `${brief}. Within those: ${combined.detail}`,
     evidence,
   };
 }

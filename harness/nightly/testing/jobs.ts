@@ -24,7 +24,7 @@ export function job(id: string, words: readonly string[], more: Partial<Job> = {
 export function manifest(change: Partial<RunManifest> = {}): RunManifest {
   return {
     format: "zabcheck-run",
-    formatVersion: 2,
+    formatVersion: 3,
     kind: "run",
     zabcheck: "0",
     scenario: "register",

@@ -1,7 +1,8 @@
 import { isDeepStrictEqual } from "node:util";
 import { type EpisodeFailure, someKnownDefect } from "../../../checkers/index.ts";
-import { type Played, play, transcriptOf } from "../../../clusters/peers/index.ts";
+import { type Played, firstDifference, play, transcriptOf } from "../../../clusters/peers/index.ts";
 import { type ServerDefect, defaultRelease, hasDefect, serverDefects } from "../../../model/index.ts";
+import { signatureOf } from "../../../model/peers/index.ts";
 import { type Control, type Servers, rulesOf } from "./servers.ts";
 
 /*
@@ -21,11 +22,6 @@ interface Remedy {
 
 /** A race between the server's threads may need several. */
 const triesMax = 4;
-
-/** Zxids, sessions and ids change with the moves, while the deviation stays the same. */
-export function withoutNumbers(text: string): string {
-  return text.replaceAll(/\w*\d\w*/g, "");
-}
 
 /** Both have deviated in the same step. A race may give that another kind. */
 function failsAlike(failed: Played, other: Played): boolean {
@@ -112,7 +108,7 @@ export class Experiments {
       ...unloaded.map((rules) => remedyOf([rules])),
       { key: defaultRelease, defects: fixes, play: onNewest(() => loaded) },
     ];
-    const way = withoutNumbers(failed.deviation!.message);
+    const way = signatureOf(failed.deviation!);
     const successes = this.#successes.getOrInsert(way, new Map());
     const rank = ({ key, defects }: Remedy): number =>
       (successes.get(key) ?? 0) + Number(defects.some((defect) => shows(defect, failed))) / 2;
@@ -152,26 +148,28 @@ export class Experiments {
   }
 
   /** The first line in which the baseline differs in an episode that has passed, if both repeat themselves. */
-  async difference(played: Played): Promise<Omit<EpisodeFailure, "count"> | undefined> {
+  async difference(
+    played: Played,
+  ): Promise<(Omit<EpisodeFailure, "count"> & { readonly signature: string }) | undefined> {
     const baseline = await this.#servers.baseline();
     const { episode } = played;
     const onBaseline = async () =>
       transcriptOf(await baseline.play(episode, rulesOf(this.#servers.build.patches)));
     const [own, stock] = [transcriptOf(played), await onBaseline()];
-    if (isDeepStrictEqual(own, stock)) return undefined;
+    const found = firstDifference(own, stock);
+    if (found === undefined) return undefined;
     const tested = await this.#servers.tested();
     for (let tries = 1; tries < triesMax; tries++) {
       const [again, stockAgain] = await Promise.all([play(tested, episode), onBaseline()]);
       if (!isDeepStrictEqual([transcriptOf(again), stockAgain], [own, stock])) return undefined;
     }
-    const step = own.findIndex((lines, number) => !isDeepStrictEqual(lines, stock[number]));
-    const line = [...own[step]!, undefined].findIndex((each, number) => each !== stock[step]?.[number]);
-    const [saw = "nothing more", allowed = "nothing more"] = [own[step]![line], stock[step]?.[line]];
+    const { step, deviation } = found;
     const upToStep = { ...episode, moves: episode.moves.slice(0, step) };
     return {
-      kind: "differs-from-baseline",
-      saw,
-      allowed,
+      signature: signatureOf(deviation),
+      kind: deviation.kind,
+      saw: deviation.saw,
+      allowed: deviation.allowed,
       episode: upToStep,
       baseline: { release: baseline.build.release, fails: false },
     };

@@ -1,10 +1,9 @@
 import { type Played, play } from "../../../clusters/peers/index.ts";
 import { InputError, messageOf, plural } from "../../../model/index.ts";
-import { type Episode, setups } from "../../../model/peers/index.ts";
+import { type Episode, setups, signatureOf } from "../../../model/peers/index.ts";
 import type { RunManifest } from "../../../results/index.ts";
 import type { RunEnvironment, RunResult } from "../run.ts";
 import type { RunSpec } from "../spec.ts";
-import { withoutNumbers } from "./experiments.ts";
 import { minimize } from "./minimize.ts";
 import { type Findings, Campaign, search, titleOf } from "./search.ts";
 import { Servers } from "./servers.ts";
@@ -48,8 +47,10 @@ export async function runAmongPeers(
 async function playOne(servers: Servers, spec: RunSpec, episode: Episode): Promise<Findings> {
   const campaign = new Campaign(servers, spec);
   (await servers.tested()).logEverything();
-  await campaign.play(episode);
-  return campaign.findings();
+  const { skipped, deviation } = await campaign.play(episode);
+  const findings = campaign.findings();
+  if (skipped.length === 0 || deviation !== undefined) return findings;
+  return { ...findings, record: { ...findings.record, skipped } };
 }
 
 /** Without that rule, whatever the server did would say nothing. */
@@ -75,7 +76,7 @@ async function shrunk(
   if (shrinkMs === undefined) return episode;
   const endMs = performance.now() + shrinkMs;
   const host = await servers.tested();
-  const wayOf = ({ deviation }: Played): string | undefined => deviation && withoutNumbers(deviation.message);
+  const wayOf = ({ deviation }: Played): string | undefined => deviation && signatureOf(deviation);
   const way = wayOf(await play(host, episode));
   if (way === undefined) return episode;
   progress.phase(`shrinking ${plural(episode.moves.length, "step")}`);

@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { transcriptOf } from "../../../clusters/peers/index.ts";
-import { setups } from "../../../model/peers/index.ts";
+import { type Episode, type Move, describeConduct, setups } from "../../../model/peers/index.ts";
 import { sized } from "../../../model/testing/index.ts";
 import { exitOutcome } from "../../io/terminal/known-defects.ts";
 import { noProgress } from "../../io/terminal/progress.ts";
@@ -56,36 +56,36 @@ describe("a stock server with its patches", () => {
   );
 
   test("sends no DIFF across commits that it has only in the snapshot of a sync", async () => {
-    const moves = [
-      "s1 ends its election first",
-      "s1 follows s2",
-      "s1 and s2 exchange all packets",
-      "the client of s2 requests createSession",
-      "no learner answers s2 in time",
-      "s1 wins an election of the peers",
-      "s3 follows s1",
-      "the peers exchange all packets",
-      "the client of s1 requests createSession",
-      "s1 names its leader",
-      "s3 names its leader",
-      "s1 gets all from s2",
-      "s2 gets all from s1",
-      "s1 gets all from s2",
-      "the peers exchange all packets",
-      "the NEWLEADER of s1 comes last",
-      "the client of s1 requests setData",
-      "s2 and s1 exchange all packets",
-      "s1 stops leading",
-      "s2 crashes",
-      "s3 votes for s2",
-      "the election times out",
-      "s3 follows s2",
-      "s3 and s2 exchange all packets",
+    const moves: readonly Move[] = [
+      { kind: "ends-election", server: 1 },
+      { kind: "follows", server: 1, other: 2 },
+      { kind: "exchanges", server: 1, other: 2 },
+      { kind: "requests", server: 2, request: "createSession" },
+      { kind: "leader-timeout", server: 2 },
+      { kind: "wins-election", server: 1 },
+      { kind: "follows", server: 3, other: 1 },
+      { kind: "peers-exchange" },
+      { kind: "requests", server: 1, request: "createSession" },
+      { kind: "names-leader", server: 1 },
+      { kind: "names-leader", server: 3 },
+      { kind: "gets-all", server: 1, other: 2 },
+      { kind: "gets-all", server: 2, other: 1 },
+      { kind: "gets-all", server: 1, other: 2 },
+      { kind: "peers-exchange" },
+      { kind: "newleader-last", server: 1 },
+      { kind: "requests", server: 1, request: "setData" },
+      { kind: "exchanges", server: 2, other: 1 },
+      { kind: "stops-leading", server: 1 },
+      { kind: "crashes", server: 2 },
+      { kind: "votes", server: 3, other: 2 },
+      { kind: "election-timeout" },
+      { kind: "follows", server: 3, other: 2 },
+      { kind: "exchanges", server: 3, other: 2 },
     ];
     const episode = { setup: { ...setups[0]!, snapshotSizeFactor: 1000 }, moves };
     const played = await new Campaign(await servers(), spec).play(episode);
     expect(played.deviation).toBeUndefined();
-    expect(transcriptOf(played).at(-2)).toContain("s2>s3 SNAP 2:2");
+    expect(transcriptOf(played).at(-2)!.map(describeConduct)).toContain("s2>s3 SNAP 2:2");
   });
 
   test("repeats the messages of an episode", async () => {
@@ -97,22 +97,22 @@ describe("a stock server with its patches", () => {
 });
 
 test("the patch that removes a deviation names its defect", async () => {
-  const episode = {
+  const episode: Episode = {
     setup: setups[0]!,
     moves: [
-      "s1 ends its election first",
-      "s1 follows s2",
-      "s1 and s2 exchange all packets",
-      "the client of s2 requests createSession",
-      "no learner answers s2 in time",
-      "s1 wins an election of the peers",
-      "s3 follows s1",
-      "the peers exchange all packets",
-      "s1 names its leader",
-      "s1 stops leading",
-      "s3 votes for s3",
-      "the election times out",
-      "s2 and s3 exchange all packets",
+      { kind: "ends-election", server: 1 },
+      { kind: "follows", server: 1, other: 2 },
+      { kind: "exchanges", server: 1, other: 2 },
+      { kind: "requests", server: 2, request: "createSession" },
+      { kind: "leader-timeout", server: 2 },
+      { kind: "wins-election", server: 1 },
+      { kind: "follows", server: 3, other: 1 },
+      { kind: "peers-exchange" },
+      { kind: "names-leader", server: 1 },
+      { kind: "stops-leading", server: 1 },
+      { kind: "votes", server: 3, other: 3 },
+      { kind: "election-timeout" },
+      { kind: "exchanges", server: 2, other: 3 },
     ],
   };
   const spec = parseRunSpec(undefined, { cluster: "peers", patches: "none" });
@@ -121,6 +121,16 @@ test("the patch that removes a deviation names its defect", async () => {
     { kind: "files-keep-too-much", causes: ["truncation"] },
   ]);
   expect(exitOutcome(manifest)).toBe("known-defect");
+});
+
+test("a given episode with a step that cannot be taken is unknown, and names that step", async () => {
+  const skipped = { number: 2, move: { kind: "follows", server: 1, other: 3 } } as const;
+  const episode: Episode = { setup: setups[0]!, moves: [{ kind: "crashes", server: 2 }, skipped.move] };
+  const spec = parseRunSpec(undefined, { cluster: "peers", patches: "none" });
+  const { manifest } = await runAmongPeers(spec, environment(), { episode });
+  expect(manifest.episodes!.skipped).toEqual([skipped]);
+  expect(manifest.outcome).toBe("unknown");
+  expect(manifest.verdicts.find(({ name }) => name === "answers-peers")!.detail).toContain("Step 2");
 });
 
 test("a seeded bug is the build's own, shrinks to a few steps, and comes again", async () => {
@@ -158,24 +168,24 @@ test("a message that the peers do not know gives unknown, with its type", async 
 });
 
 test("a packet that the model does not expect is stored as it was sent", async () => {
-  const episode = {
+  const episode: Episode = {
     setup: { servers: 4, tested: 2, observers: [4], snapshotSizeFactor: -1 },
     moves: [
-      "s1 ends its election first",
-      "s1 follows s2",
-      "s1 and s2 exchange all packets",
-      "the client of s2 requests createSession",
-      "s1 and s2 exchange all packets",
-      "s4 follows s2",
-      "s4 and s2 exchange all packets",
-      "the client of s2 requests setData",
-      "no learner answers s2 in time",
-      "s1 ends its election first",
-      "s1 follows s2",
-      "s2 gets all from s1",
-      "s4 follows s2",
-      "s4 and s2 exchange all packets",
-      "s1 and s2 exchange all packets",
+      { kind: "ends-election", server: 1 },
+      { kind: "follows", server: 1, other: 2 },
+      { kind: "exchanges", server: 1, other: 2 },
+      { kind: "requests", server: 2, request: "createSession" },
+      { kind: "exchanges", server: 1, other: 2 },
+      { kind: "follows", server: 4, other: 2 },
+      { kind: "exchanges", server: 4, other: 2 },
+      { kind: "requests", server: 2, request: "setData" },
+      { kind: "leader-timeout", server: 2 },
+      { kind: "ends-election", server: 1 },
+      { kind: "follows", server: 1, other: 2 },
+      { kind: "gets-all", server: 2, other: 1 },
+      { kind: "follows", server: 4, other: 2 },
+      { kind: "exchanges", server: 4, other: 2 },
+      { kind: "exchanges", server: 1, other: 2 },
     ],
   };
   const spec = parseRunSpec(undefined, { cluster: "peers", mutant: "m34" });

@@ -1,10 +1,10 @@
 import type { EpisodeFailure, EpisodesRecord } from "../../../checkers/index.ts";
 import { type Continuation, type Played, play, synchronizationsOf } from "../../../clusters/peers/index.ts";
 import { defectIdsIn, plural } from "../../../model/index.ts";
-import type { Episode } from "../../../model/peers/index.ts";
+import { type Episode, signatureOf } from "../../../model/peers/index.ts";
 import type { RunEnvironment } from "../run.ts";
 import type { RunSpec } from "../spec.ts";
-import { Experiments, withoutNumbers } from "./experiments.ts";
+import { Experiments } from "./experiments.ts";
 import type { Servers } from "./servers.ts";
 import { modelSituations } from "./situations.ts";
 import { Steering } from "./steering.ts";
@@ -42,6 +42,7 @@ export class Campaign {
   readonly #logged = new Map<Played, Played>();
   #episodes = 0;
   #synchronizations = 0;
+  #snapshotsAhead = 0;
 
   constructor(servers: Servers, spec: RunSpec) {
     this.#servers = servers;
@@ -62,6 +63,7 @@ export class Campaign {
     const played = await play(await this.#servers.tested(), episode, continuation);
     this.#episodes++;
     this.#synchronizations += synchronizationsOf(played);
+    this.#snapshotsAhead += played.server.disk.snapshotsAhead.size;
     if (played.unsupported !== undefined) this.#unsupported = played;
     else if (played.deviation !== undefined) await this.#noteFailure(played);
     // The model of ZAB, which checks the stored messages, has fixed members.
@@ -95,8 +97,8 @@ export class Campaign {
     if (this.#differences.size >= differencesMax || this.#episodes % comparedOneIn !== 0) return;
     const found = await this.experiments.difference(played);
     if (found === undefined) return;
-    const key = withoutNumbers(`${found.saw} ${found.allowed}`);
-    const earlier = this.#differences.get(key) ?? { ...found, count: 0 };
+    const { signature: key, ...difference } = found;
+    const earlier = this.#differences.get(key) ?? { ...difference, count: 0 };
     this.#differences.set(key, { ...earlier, count: earlier.count + 1 });
   }
 
@@ -112,7 +114,7 @@ export class Campaign {
     tested.logEverything();
     const again = await play(tested, shown.episode);
     const endOf = ({ steps, deviation, unsupported }: Played): string =>
-      `${steps.length} ${withoutNumbers(deviation?.message ?? unsupported ?? "")}`;
+      `${steps.length} ${deviation === undefined ? unsupported : signatureOf(deviation)}`;
     if (endOf(again) === endOf(shown)) this.#logged.set(shown, again);
     else if (again.deviation !== undefined) await this.#noteFailure(again);
   }
@@ -124,6 +126,7 @@ export class Campaign {
     const counts = {
       episodes: this.#episodes,
       synchronizations: this.#synchronizations,
+      snapshotsAhead: this.#snapshotsAhead,
       playedMs: Math.round(this.elapsedMs),
     };
     const optional = { ...(situations && { situations }), ...(unsupported !== undefined && { unsupported }) };
@@ -157,7 +160,7 @@ export async function search(
   const campaign = new Campaign(servers, spec);
   // The JVMs load meanwhile.
   await Promise.all([servers.tested(), servers.isOwn && servers.baseline()]);
-  const steering = new Steering(await modelSituations(), spec.seed, results);
+  const steering = new Steering(await modelSituations(), spec.seed, results, progress.note);
   progress.phase("playing episodes among modelled peers");
   const named = new Set<string>();
   const isNew = ({ causes, isUnrepeated }: EpisodeFailure): boolean =>

@@ -2,7 +2,14 @@ import { readFileSync } from "node:fs";
 import { packagePath } from "../../../clusters/index.ts";
 import { type Played, predict } from "../../../clusters/peers/index.ts";
 import { Random } from "../../../model/index.ts";
-import { type Episode, exploreSituations, setups } from "../../../model/peers/index.ts";
+import {
+  type Episode,
+  type Move,
+  type Situation,
+  exploreSituations,
+  isSameMove,
+  setups,
+} from "../../../model/peers/index.ts";
 import { minimize } from "./minimize.ts";
 
 /** `npm run situations` writes it, because the exploration takes minutes. */
@@ -10,7 +17,7 @@ export const situationsFile = "harness/run/peers/situations.json";
 
 /** Each episode is the number of its setup, and then those of its moves. */
 interface StoredEpisodes {
-  readonly moves: readonly string[];
+  readonly moves: readonly Move[];
   readonly episodes: readonly string[];
 }
 
@@ -18,8 +25,8 @@ interface StoredEpisodes {
 export function situationsIn({
   episode,
   steps,
-}: Pick<Played, "episode" | "steps">): ReadonlyMap<string, Episode> {
-  const met = new Map<string, Episode>();
+}: Pick<Played, "episode" | "steps">): ReadonlyMap<Situation, Episode> {
+  const met = new Map<Situation, Episode>();
   for (const [count, { situations }] of steps.entries())
     for (const situation of situations)
       met.getOrInsertComputed(situation, () => ({ ...episode, moves: episode.moves.slice(0, count) }));
@@ -27,9 +34,9 @@ export function situationsIn({
 }
 
 /** The model's situations, each with an episode that meets it. They are what the model makes of the stored episodes. */
-export async function modelSituations(): Promise<ReadonlyMap<string, Episode>> {
+export async function modelSituations(): Promise<ReadonlyMap<Situation, Episode>> {
   const { moves, episodes } = JSON.parse(readFileSync(packagePath(situationsFile), "utf8")) as StoredEpisodes;
-  const all = new Map<string, Episode>();
+  const all = new Map<Situation, Episode>();
   for (const numbers of episodes) {
     const [setup, ...rest] = numbers.split(" ").map(Number);
     const episode = { setup: setups[setup!]!, moves: rest.map((number) => moves[number]!) };
@@ -71,7 +78,7 @@ export async function findSituations(onProgress: (situations: number) => void): 
 
 /** A long episode meets the situations of short ones on its way. */
 async function withoutNeedless(episodes: readonly Episode[]): Promise<readonly Episode[]> {
-  const met = new Set<string>();
+  const met = new Set<Situation>();
   const needed: Episode[] = [];
   for (const episode of episodes.toSorted((a, b) => b.moves.length - a.moves.length)) {
     const { size } = met;
@@ -81,10 +88,14 @@ async function withoutNeedless(episodes: readonly Episode[]): Promise<readonly E
   return needed;
 }
 
+/** Each move takes one line. */
 function format(all: readonly Episode[]): string {
-  const moves = [...new Set(all.flatMap((episode) => episode.moves))].toSorted();
+  const distinct = new Map(all.flatMap(({ moves }) => moves.map((move) => [JSON.stringify(move), move])));
+  const moves = [...distinct.keys()].toSorted().map((key) => distinct.get(key)!);
+  const numberOf = (move: Move): number => moves.findIndex((each) => isSameMove(each, move));
   const episodes = all.map((episode) =>
-    [setups.indexOf(episode.setup), ...episode.moves.map((name) => moves.indexOf(name))].join(" "),
+    [setups.indexOf(episode.setup), ...episode.moves.map(numberOf)].join(" "),
   );
-  return `${JSON.stringify({ moves, episodes } satisfies StoredEpisodes, null, 2)}\n`;
+  const text = JSON.stringify({ moves, episodes } satisfies StoredEpisodes, null, 2);
+  return `${text.replaceAll(/\n {6}|\n {4}(?=\})/g, " ")}\n`;
 }

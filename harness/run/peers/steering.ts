@@ -1,15 +1,18 @@
-import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { z } from "zod";
+import type { EpisodesRecord } from "../../../checkers/index.ts";
 import type { Continuation, Played } from "../../../clusters/peers/index.ts";
 import { Random } from "../../../model/index.ts";
-import { type Episode, type Setup, setups } from "../../../model/peers/index.ts";
-import { episodeSchema, writeAtomically } from "../../../results/index.ts";
+import {
+  type Episode,
+  type Setup,
+  type Situation,
+  describeSituation,
+  setups,
+  synchronizationOf,
+} from "../../../model/peers/index.ts";
 import { keptEpisodesFile } from "../spec.ts";
+import { readKeptEpisodes, writeKeptEpisodes } from "./kept.ts";
 import { situationsIn } from "./situations.ts";
-
-/** By situation or incident: an episode to play first next time. */
-const keptSchema = z.record(z.string(), episodeSchema);
 
 /** An episode that aims at a situation continues a little, because harm may show only in a later term. */
 const terms = { afterAim: 2, random: 12 };
@@ -20,89 +23,117 @@ const aimsMax = 7;
 /** These come first, and end at their aim, so that a short run on a busy machine meets each kind. */
 const aimsOfEachKind = 2;
 
-/** A role with its DIFF, TRUNC or SNAP. A pass needs each of them. */
-function kindOf(situation: string): string | undefined {
-  return /^.*?; (DIFF|TRUNC|SNAP)/.exec(situation)?.[0];
-}
-
-/** A random order, in which a part that few situations have comes as early as one that hundreds have. */
-export function rareFirst(situations: readonly string[], random: Random): readonly string[] {
-  const partsOf = (situation: string): readonly string[] => situation.split("; ");
-  const byPart = Map.groupBy(situations.flatMap(partsOf), (part) => part);
-  const sharing = (situation: string): number =>
-    Math.min(...partsOf(situation).map((part) => byPart.get(part)!.length));
+/** A random order, in which a fact that few situations have comes as early as one that hundreds have. */
+export function rareFirst(situations: readonly Situation[], random: Random): readonly Situation[] {
+  const byFact = Map.groupBy(situations.flat(), (fact) => fact);
+  const sharing = (situation: Situation): number =>
+    Math.min(...situation.map((fact) => byFact.get(fact)!.length));
   return situations
     .map((situation) => [situation, random.fraction() * sharing(situation)] as const)
     .toSorted((a, b) => a[1] - b[1])
     .map(([situation]) => situation);
 }
 
+interface Aim {
+  readonly situation: Situation;
+  /** How many earlier episodes have aimed at it. */
+  readonly tries: number;
+}
+
+/** What an episode is for. A search repeats the last one's failures, opens with each kind, and then aims or roams. */
+type Purpose =
+  | { readonly is: "repetition"; readonly episode: Episode }
+  | { readonly is: "opening" | "aimed"; readonly aim: Aim }
+  | { readonly is: "random" };
+
 /** Chooses each episode: toward a situation that has not been met, or at random. */
 export class Steering {
-  readonly #all: ReadonlyMap<string, Episode>;
-  readonly #met = new Set<string>();
-  readonly #kept: Map<string, Episode>;
+  readonly #all: ReadonlyMap<Situation, Episode>;
+  readonly #met = new Set<Situation>();
+  readonly #kept = new Map<Situation, Episode>();
+  readonly #failed: Episode[] = [];
   readonly #path: string;
   readonly #random: Random;
   readonly #seed: number;
-  /** Each with the number of episodes that have aimed at it. */
-  readonly #aims: (readonly [situation: string, tries: number])[];
-  readonly #firstAims: number;
-  readonly #failed: Episode[];
+  /** A queue. An aim goes back to its end, in case it is missed. */
+  readonly #aims: Aim[];
+  readonly #openingLength: number;
+  /** The number of the current episode, from 1, and its purpose. */
   #count = 0;
-  #aim: { readonly situation: string; readonly tries: number } | undefined;
+  #purpose: Purpose = { is: "random" };
 
-  constructor(all: ReadonlyMap<string, Episode>, seed: number, results: string) {
+  /** `note` is told what is wrong with the episodes that the last search in `results` has kept. */
+  constructor(
+    all: ReadonlyMap<Situation, Episode>,
+    seed: number,
+    results: string,
+    note: (line: string) => void,
+  ) {
     this.#all = all;
     this.#seed = seed;
     this.#random = new Random(seed).fork("episodes");
     this.#path = join(results, keptEpisodesFile);
-    this.#kept = readKept(this.#path);
-    this.#failed = [...this.#kept].flatMap(([name, episode]) => (all.has(name) ? [] : episode));
+    for (const { situation, episode } of readKeptEpisodes(this.#path, note))
+      if (situation !== undefined && all.has(situation)) this.#kept.set(situation, episode);
+      else this.#failed.push(episode);
     const shuffled = rareFirst([...all.keys()], this.#random);
-    const byKind = Map.groupBy(shuffled, kindOf);
-    const firsts = [...byKind.values()].flatMap((ofKind) => ofKind.slice(0, aimsOfEachKind));
-    this.#firstAims = firsts.length;
-    this.#aims = [...new Set([...firsts, ...shuffled])].map((situation) => [situation, 0]);
+    const byKind = Map.groupBy(shuffled, synchronizationOf);
+    const opening = [...byKind.values()].flatMap((ofKind) => ofKind.slice(0, aimsOfEachKind));
+    this.#openingLength = opening.length;
+    this.#aims = [...new Set([...opening, ...shuffled])].map((situation) => ({ situation, tries: 0 }));
   }
 
-  get situations(): {
-    readonly met: number;
-    readonly of: number;
-    readonly unmet: readonly string[];
-    readonly hasEachKind: boolean;
-  } {
-    const unmet = [...this.#all.keys()].filter((situation) => !this.#met.has(situation)).toSorted();
-    const kindsMet = new Set(this.#met.values().map(kindOf));
-    const hasEachKind = unmet.every((situation) => kindsMet.has(kindOf(situation)));
-    return { met: this.#all.size - unmet.length, of: this.#all.size, unmet, hasEachKind };
+  /** A pass needs each kind of synchronization in each role. */
+  get situations(): NonNullable<EpisodesRecord["situations"]> {
+    const unmet = [...this.#all.keys()].filter((situation) => !this.#met.has(situation));
+    const kindsMet = new Set(this.#met.values().map(synchronizationOf));
+    const hasEachKind = unmet.every((situation) => kindsMet.has(synchronizationOf(situation)));
+    const of = this.#all.size;
+    return { met: of - unmet.length, of, unmet: unmet.map(describeSituation).toSorted(), hasEachKind };
   }
 
   next(): readonly [Episode, Continuation?] {
-    const random = this.#random;
     const seed = `${this.#seed}/${this.#count++}`;
-    this.#aim = undefined;
-    if (this.#failed.length > 0) return [this.#failed.shift()!];
-    while (this.#aims.length > 0 && this.#met.has(this.#aims[0]![0])) this.#aims.shift();
-    const isRandom = this.#count % (aimedInRow + 1) === 1 && this.#count > this.#firstAims;
-    if (!isRandom && this.#aims.length > 0) {
-      const [situation, tries] = this.#aims.shift()!;
-      this.#aim = { situation, tries };
-      if (tries + 1 < aimsMax) this.#aims.push([situation, tries + 1]);
-      const episode = this.#aimingAt(situation, this.#count > this.#firstAims ? tries : 1);
-      return this.#count > this.#firstAims ? [episode, { seed, terms: terms.afterAim }] : [episode];
+    const purpose = (this.#purpose = this.#nextPurpose());
+    switch (purpose.is) {
+      case "repetition":
+        return [purpose.episode];
+      case "opening":
+        // The settings of a second try give just the synchronization that the model expects.
+        return [this.#aimingAt({ ...purpose.aim, tries: 1 })];
+      case "aimed":
+        return [this.#aimingAt(purpose.aim), { seed, terms: terms.afterAim }];
+      case "random":
+        return [this.#randomStart(), { seed, terms: terms.random }];
     }
-    // The rare states of the model's episodes are good places to begin.
+  }
+
+  #nextPurpose(): Purpose {
+    const episode = this.#failed.shift();
+    if (episode !== undefined) return { is: "repetition", episode };
+    const isOpening = this.#count <= this.#openingLength;
+    const isTurnOfRandom = !isOpening && this.#count % (aimedInRow + 1) === 1;
+    const aim = isTurnOfRandom ? undefined : this.#nextAim();
+    return aim === undefined ? { is: "random" } : { is: isOpening ? "opening" : "aimed", aim };
+  }
+
+  #nextAim(): Aim | undefined {
+    let aim = this.#aims.shift();
+    while (aim !== undefined && this.#met.has(aim.situation)) aim = this.#aims.shift();
+    if (aim !== undefined && aim.tries + 1 < aimsMax) this.#aims.push({ ...aim, tries: aim.tries + 1 });
+    return aim;
+  }
+
+  /** The rare states of the model's episodes are good places to begin. */
+  #randomStart(): Episode {
+    const random = this.#random;
     const { setup, moves } = random.chance(0.3)
       ? random.pick([...this.#all.values()])
       : { setup: random.pick([setups[0]!, ...setups]), moves: [] };
-    return [
-      { setup: this.#varied(setup), moves },
-      { seed, terms: terms.random },
-    ];
+    return { setup: this.#varied(setup), moves };
   }
 
-  #aimingAt(situation: string, tries: number): Episode {
+  #aimingAt({ situation, tries }: Aim): Episode {
     if (tries === 0 && this.#kept.has(situation)) return this.#kept.get(situation)!;
     const { setup, moves } = this.#all.get(situation)!;
     // Where the model expects a SNAP, a leader may send a DIFF from its log files. So the first try allows that.
@@ -122,31 +153,20 @@ export class Steering {
   }
 
   /** The package has an episode for each situation. One of our own is kept where that has missed. */
-  note(played: Played): void {
-    const missed = new Set(this.#aims.flatMap(([situation, tries]) => (tries > 0 ? situation : [])));
+  note(played: Pick<Played, "episode" | "steps">): void {
+    const missed = new Set(this.#aims.filter(({ tries }) => tries > 0).map(({ situation }) => situation));
+    if ("aim" in this.#purpose && this.#purpose.aim.tries === 0) missed.delete(this.#purpose.aim.situation);
     for (const [situation, episode] of situationsIn(played)) {
-      const isFirstAim = situation === this.#aim?.situation && this.#aim.tries === 0;
-      if (!this.#met.has(situation) && missed.has(situation) && !isFirstAim)
-        this.#kept.set(situation, episode);
+      if (!this.#met.has(situation) && missed.has(situation)) this.#kept.set(situation, episode);
       this.#met.add(situation);
     }
   }
 
   /** `failures` has an episode for each incident that no known defect explains. */
   save(failures: ReadonlyMap<string, Episode>): void {
-    const kept = [...this.#kept].filter(([name]) => this.#all.has(name));
-    mkdirSync(join(this.#path, ".."), { recursive: true });
-    writeAtomically(this.#path, JSON.stringify(Object.fromEntries([...failures, ...kept])));
-  }
-}
-
-/** The file only saves time, so one that cannot be read counts as empty. */
-function readKept(path: string): Map<string, Episode> {
-  try {
-    return new Map(
-      existsSync(path) ? Object.entries(keptSchema.parse(JSON.parse(readFileSync(path, "utf8")))) : [],
-    );
-  } catch {
-    return new Map();
+    writeKeptEpisodes(this.#path, [
+      ...[...failures].map(([incident, episode]) => ({ incident, episode })),
+      ...[...this.#kept].map(([situation, episode]) => ({ situation, episode })),
+    ]);
   }
 }

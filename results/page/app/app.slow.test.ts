@@ -20,7 +20,7 @@ beforeAll(async () => {
   id = directory.slice(store.length + 1);
   const newer = join(store, "register", "20270101T000000Z-1");
   cpSync(directory, newer, { recursive: true });
-  writeFileSync(join(newer, "manifest.json"), JSON.stringify({ formatVersion: 3, zabcheck: "7.0.0" }));
+  writeFileSync(join(newer, "manifest.json"), JSON.stringify({ formatVersion: 99, zabcheck: "7.0.0" }));
   mkdirSync(join(store, "nothing"));
 });
 

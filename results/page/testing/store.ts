@@ -4,7 +4,7 @@ import type { RunManifest } from "../../store/manifest.ts";
 export function manifestFor(change: Partial<RunManifest> = {}): RunManifest {
   return {
     format: "zabcheck-run",
-    formatVersion: 2,
+    formatVersion: 3,
     kind: "run",
     zabcheck: "0.1.0",
     scenario: "register",

@@ -65,8 +65,11 @@ export type WorkerFailure =
       readonly message: string;
       readonly place: string | undefined;
       readonly state: readonly string[];
-      /** The depths with which the error would not have happened, if any (see `depthsAvoiding`). */
-      readonly tableDepths: TableDepths | undefined;
+      /** What `depthsAvoiding` and `conflictIn` look for. The chain of causes does not survive the thread. */
+      readonly cause: {
+        readonly tableDepths: TableDepths | undefined;
+        readonly conflict: readonly string[] | undefined;
+      };
     }
   | {
       readonly type: "operation error";
@@ -109,9 +112,8 @@ function errorOf(failure: WorkerFailure): Error {
     case "operation error":
       return new OperationError(failure.code, failure.message, failure.hint);
     case "model error": {
-      const { message, place, state, tableDepths } = failure;
-      // `depthsAvoiding` looks for the depths in the cause.
-      return new ModelError(message, { place, state, cause: { tableDepths } });
+      const { message, place, state, cause } = failure;
+      return new ModelError(message, { place, state, cause });
     }
     case "other error":
       return new Error(`a worker failed: ${failure.message}`);

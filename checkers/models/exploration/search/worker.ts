@@ -3,6 +3,7 @@ import { OperationError, messageOf } from "../../../../model/errors.ts";
 import {
   ModelError,
   buildVariant,
+  conflictIn,
   variantIn,
   withJoins,
   type Model,
@@ -33,7 +34,8 @@ function toFailure(error: unknown): WorkerFailure {
     return { type: "operation error", code: error.code, message, hint: error.hint };
   if (error instanceof ModelError) {
     const { place, state } = error;
-    return { type: "model error", message, place, state, tableDepths: depthsAvoiding(error) };
+    const cause = { tableDepths: depthsAvoiding(error), conflict: conflictIn(error) };
+    return { type: "model error", message, place, state, cause };
   }
   return { type: "other error", message };
 }
