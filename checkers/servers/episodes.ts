@@ -1,7 +1,16 @@
-import { type EpisodeFindingKind, type Finding, formatCount, plural, serverName } from "../../model/index.ts";
+import {
+  type EpisodeFindingKind,
+  type Finding,
+  type Json,
+  fieldsOf,
+  formatCount,
+  plural,
+  serverName,
+} from "../../model/index.ts";
 import { type Episode, type SkippedMove, describeMove, describeStep } from "../../model/peers/index.ts";
 import { omitUndefined } from "../support/collections.ts";
 import { type RecordedMessages, messagesAround } from "./conformance/index.ts";
+import { type ReadServerLog, analyzeServerLogs } from "./server-logs/index.ts";
 import { declared } from "../verdicts/checks/index.ts";
 import { type Failure, conclude, undecided } from "../verdicts/conclude.ts";
 import { ToleranceTally } from "../verdicts/tolerances/index.ts";
@@ -48,15 +57,27 @@ export interface EpisodesRecord {
   readonly snapshotsAhead?: number;
 }
 
-/** With the messages of the stored episode. */
-export type EpisodesEvidence = EpisodesRecord & { readonly messages?: RecordedMessages | undefined };
+/** With the messages and the log of the stored episode. */
+export type EpisodesEvidence = EpisodesRecord & {
+  readonly messages?: RecordedMessages | undefined;
+  readonly logs?: readonly ReadServerLog[];
+};
 
-function findingOf({ kind, saw, allowed, episode, causes, baseline, isUnrepeated }: EpisodeFailure): Finding {
+/** The gravest error in the log that no fault explains. A deviation is often only its consequence. */
+function errorIn(logs: readonly ReadServerLog[]): string | undefined {
+  const error = analyzeServerLogs(logs).findings?.find(({ severity }) => severity !== "warning");
+  return error && fieldsOf(error.details as Json)["quote"]?.toString();
+}
+
+function findingOf(
+  { kind, saw, allowed, episode, causes, baseline, isUnrepeated }: EpisodeFailure,
+  logged: string | undefined,
+): Finding {
   const server = serverName(episode.setup.tested);
   const step = { step: episode.moves.length, move: describeStep(episode.setup.tested, episode.moves.at(-1)) };
   const isDoubtful = isUnrepeated === true && causes === undefined;
   const severity = kind === "differs-from-baseline" ? "warning" : isDoubtful ? "undecided" : "violation";
-  const details = omitUndefined({ server, ...step, saw, allowed, baseline, isUnrepeated });
+  const details = omitUndefined({ server, ...step, saw, allowed, baseline, isUnrepeated, logged });
   return { kind, severity, blame: { all: [server] }, events: [], details, ...(causes && { causes }) };
 }
 
@@ -91,7 +112,7 @@ export function checkEpisodes(record: EpisodesEvidence): Verdict {
     ...declared("answers-peers"),
     // Only the first is at the end of the stored episode. The others are in episodes of their own.
     findings: [...failures, ...differences].map((each) => ({
-      ...findingOf(each),
+      ...findingOf(each, each === failures[0] ? errorIn(record.logs ?? []) : undefined),
       timeNs: each === failures[0] ? endNs : 0,
     })),
     ...(failures.length > 0 && { messages: messagesAround(events, last, zeroMs) }),

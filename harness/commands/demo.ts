@@ -13,6 +13,7 @@ import { omitUndefined } from "../../checkers/support/collections.ts";
 import { InputError, plural } from "../../model/index.ts";
 import { leaderElectionModel } from "../../model/recipes/index.ts";
 import { zabModel } from "../../model/zab/index.ts";
+import { runKindOf } from "../run/run-kind.ts";
 import { parseRunSpec } from "../run/parse-spec.ts";
 import { prepareRun } from "../run/prepare.ts";
 import { runTrace } from "../run/run-trace.ts";
@@ -48,8 +49,11 @@ export function defineDemo(command: Command): void {
     .option("--json", "print one JSON object");
   addVerbosity(command).action((flags: DemoFlags) => {
     const servers = given();
-    if (servers.cluster === "peers")
-      throw new InputError("the demonstration needs a whole ensemble", "use zabcheck run --cluster peers");
+    if (runKindOf(servers).onlyWorkload !== undefined)
+      throw new InputError(
+        "the demonstration needs a whole ensemble",
+        `use zabcheck run --cluster ${servers.cluster}`,
+      );
     return demoCommand({ ...flags, servers });
   });
 }

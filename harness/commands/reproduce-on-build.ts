@@ -1,6 +1,5 @@
 import { outcomeOf } from "../../checkers/index.ts";
 import { InputError, shortId } from "../../model/index.ts";
-import type { DefectPresence } from "../defects/presence.ts";
 import { type BuildResult, reproduceOnBuild } from "../defects/reproduce-on-build.ts";
 import {
   type OwnBuild,
@@ -86,7 +85,7 @@ function resultLines({
 
 /** A `--fixed` for the absent defects, and then "my-build: 1 present, 2 absent, 0 undecided." */
 function summaryLines(found: readonly BuildResult[], build: OwnBuild): readonly string[] {
-  const idsOf = (presence: DefectPresence): readonly string[] =>
+  const idsOf = (presence: BuildResult["presence"]): readonly string[] =>
     found.filter((each) => each.presence === presence).map(({ defect }) => shortId(defect));
   const absent = idsOf("absent");
   const counts = `${idsOf("present").length} present, ${absent.length} absent, ${idsOf("undecided").length} undecided`;

@@ -1,16 +1,10 @@
 import type { Command } from "commander";
 import { type Incident, incidentsOf, outcomeOf } from "../../checkers/index.ts";
-import { nsPerMs } from "../../checkers/support/time-units.ts";
 import { InputError, plural } from "../../model/index.ts";
-import type { RunSpec } from "../run/spec.ts";
-import { type RunManifest, clientsOf, findRun, readRunManifest, renderRun } from "../../results/index.ts";
-import { dimensionsIn } from "../run/dimensions/choose.ts";
-import { scheduleOfRun } from "../schedules/schedule.ts";
+import { type RunManifest, findRun, readRunManifest } from "../../results/index.ts";
+import { type Shrunk, runKindOf } from "../run/run-kind.ts";
 import type { RunOptions } from "../run/spec.ts";
 import { specOfRun, secretOptions } from "../run/stored-spec.ts";
-import { shrinkByDeltaDebugging } from "../run/shrink/by-delta-debugging.ts";
-import { type Candidate, effective, heldMs, sizeOf } from "../run/shrink/candidate.ts";
-import { type SmallestFailure, Trials } from "../run/shrink/trials.ts";
 import {
   exitWith,
   integerBetween,
@@ -22,11 +16,12 @@ import {
 import { consentHelp, variantFileOption, variantFileWords } from "../io/terminal/consent.ts";
 import { withInterruption } from "../io/terminal/interruption.ts";
 import { hintOfNames } from "../io/terminal/names.ts";
+import { exitOutcome } from "../io/terminal/known-defects.ts";
 import { makeProgress } from "../io/terminal/progress.ts";
 import { commandOf, fileLine, shortPath } from "../io/terminal/summary.ts";
 import { briefVerdictLines } from "../io/terminal/brief-verdicts.ts";
 import { printVerdictsAsJson } from "../io/terminal/verdicts.ts";
-import { shrinkEpisode } from "./shrink-episode.ts";
+import { episodeLines } from "./run/episode-text.ts";
 import { addRunFlags } from "./run/flags.ts";
 
 /** The options of `zabcheck shrink`. */
@@ -63,9 +58,6 @@ export function defineShrink(command: Command): void {
     .action((name: string, flags: ShrinkFlags) => shrinkCommand(name, flags, supplied()));
 }
 
-/** How often a candidate runs on real servers before it counts as passing. */
-const dockerRepeats = 3;
-
 /** Node fires a timer with a longer delay at once. */
 const timerMaxMs = 2 ** 31 - 1;
 
@@ -86,52 +78,29 @@ async function shrinkCommand(name: string, flags: ShrinkFlags, supplied: RunOpti
       "explore finds a shortest trace",
     );
   const spec = await specOfRun(manifest, directory, { ...supplied, variant: flags.variant, yes: flags.yes });
-  const { title: incident, startNs } = chosenIncident(manifest, directory, flags.incident);
-  if (spec.cluster === "peers") return shrinkEpisode({ spec, manifest, directory, incident }, flags);
-  const original = effective({
-    // The faults of nodes may have needed more time.
-    durationMs: Math.max(spec.time, manifest.durationMs),
-    clients: spec.clients,
-    dimensions: dimensionsIn(spec.dimensions).map((dimension) => dimension.name),
-    ...scheduleOfRun(manifest, directory),
-  });
+  const incident = chosenIncident(manifest, directory, flags.incident);
+  const { shrink } = await runKindOf(spec).load();
   const progress = await makeProgress();
-  // An embedded run is deterministic. On real servers, a failing candidate may pass by luck.
-  const repeats = flags.repeat ?? (spec.cluster === "docker" ? dockerRepeats : 1);
-  const log = (line: string): void => progress.note(line);
-  const setup = { originalSpec: spec, original: directory, incident, repeats, results: flags.results, log };
+  const task = { incident, repeats: flags.repeat, results: flags.results, progress };
 
   const deadline = new AbortController();
   const timer = setTimeout(() => deadline.abort(), Math.min(flags.time, timerMaxMs));
-  const shrink = async (interruption: AbortSignal): Promise<ShrinkResult> => {
+  const search = async (interruption: AbortSignal): Promise<ShrinkResult> => {
     const over = AbortSignal.any([interruption, deadline.signal]);
-    const trials = new Trials({ ...setup, over });
-    try {
-      progress.phase(`shrinking ${sizeOf(original)}`);
-      // If the original does not fail again, the passes of smaller candidates would mean nothing.
-      const failsAgain = await trials.fails(original);
-      if (failsAgain) await search(trials, original, startNs, over, spec);
-      const ending = endingOf(failsAgain, interruption, deadline.signal);
-      return { found: trials.smallestFailure, runs: trials.runs, ending };
-    } finally {
-      trials.close();
-    }
+    const shrunk = await shrink({ directory, manifest, spec }, { ...task, over });
+    return { ...shrunk, ending: endingOf(shrunk, interruption, deadline.signal) };
   };
-
-  let result: ShrinkResult;
-  try {
-    result = await withInterruption(shrink, progress.note);
-  } finally {
+  const result = await withInterruption(search, progress.note).finally(() => {
     progress.done();
     clearTimeout(timer);
-  }
-  await report(result, { directory, incident, before: original, json: flags.json === true });
+  });
+  report(result, directory, incident.title, flags.json === true);
 }
 
-function endingOf(failsAgain: boolean, interruption: AbortSignal, deadline: AbortSignal): Ending {
+function endingOf({ found }: Shrunk, interruption: AbortSignal, deadline: AbortSignal): Ending {
   if (interruption.aborted) return "ended early";
   if (deadline.aborted) return "the time is up";
-  return failsAgain ? "nothing smaller fails" : "it did not fail again";
+  return found === undefined ? "it did not fail again" : "nothing smaller fails";
 }
 
 /** The incident that must return: the requested one, or the first. */
@@ -148,90 +117,38 @@ function chosenIncident({ verdicts }: RunManifest, directory: string, wanted: st
   throw new InputError(`${directory}: the run has no incident '${wanted}'`, hintOfNames(wanted, titles));
 }
 
-/**
- * Leaves the smallest failing run in `trials.smallestFailure`. It first tries to drop all that follows the
- * start of the incident, because that makes every later trial shorter.
- */
-async function search(
-  trials: Trials,
-  original: Candidate,
-  startNs: number | undefined,
-  over: AbortSignal,
-  spec: RunSpec,
-): Promise<void> {
-  const clients = clientsOf(spec);
-  // Without a program, the clients are the nodes themselves.
-  const keepsClients = clients.has("relay") && !clients.has("contract");
-  const cut = startNs === undefined ? undefined : cutAfter(original, startNs);
-  const failing = cut !== undefined && (await trials.fails(cut)) ? cut : original;
-  await shrinkByDeltaDebugging(failing, trials.fails, () => over.aborted, { keepsClients });
-}
+type ShrinkResult = Shrunk & { readonly ending: Ending };
 
-/** The first guess ends this long after the start of the incident. */
-const marginMs = 1000;
-
-/** The same run, cut off shortly after this moment; undefined if that is its end. */
-function cutAfter(original: Candidate, timeNs: number): Candidate | undefined {
-  const durationMs = Math.ceil(timeNs / nsPerMs + marginMs);
-  return durationMs < original.durationMs ? effective({ ...original, durationMs }) : undefined;
-}
-
-interface ShrinkResult {
-  /** The smallest run that failed; undefined if not even the original failed again. */
-  readonly found: SmallestFailure | undefined;
-  readonly runs: number;
-  readonly ending: Ending;
-}
-
-/** What was to be shrunk. */
-interface ShrinkTask {
-  readonly directory: string;
-  readonly incident: string;
-  readonly before: Candidate;
-  readonly json: boolean;
-}
-
-async function report(result: ShrinkResult, task: ShrinkTask): Promise<void> {
-  const { found, runs, ending } = result;
-  const { incident, before, json } = task;
-  const verdicts = found?.directory.manifest.verdicts ?? [];
+function report(
+  { before, found, runs, ending }: ShrinkResult,
+  of: string,
+  incident: string,
+  json: boolean,
+): void {
+  const verdicts = found?.manifest.verdicts ?? [];
   const outcome = found === undefined ? "unknown" : outcomeOf(verdicts);
-  const page = found === undefined ? undefined : await renderRun(found.directory.path);
-
   if (json) {
-    printVerdictsAsJson({ verdict: outcome, checks: verdicts, shrink: resultAsJson(result, task) });
+    const after = {
+      after: found?.size.figures ?? null,
+      directory: found?.directory ?? null,
+      history: found?.history ?? null,
+    };
+    const shrink = { of, incident, runs, ending, before: before.figures, ...after };
+    printVerdictsAsJson({ verdict: outcome, checks: verdicts, shrink });
   } else if (found === undefined) {
     const why = ending === "it did not fail again" ? "" : `; ${ending}`;
     print(`unknown: the incident '${incident}' did not return in ${plural(runs, "run")}${why}`);
   } else {
-    for (const line of briefVerdictLines(verdicts)) print(line);
-    print("");
-    print(`shrunk from ${sizeOf(before)}`);
-    print(`         to ${sizeOf(found.candidate)}`);
+    const { directory, manifest, size } = found;
+    for (const line of [...briefVerdictLines(verdicts), ...episodeLines(found, false), ""]) print(line);
+    print(`shrunk from ${before.words}`);
+    print(`         to ${size.words}`);
     print(`${runs} runs; ${ending}`);
     print(`${outcome}: it still has the incident '${incident}'`);
-    if (page !== undefined) print(fileLine("report", page));
-    const { path, manifest } = found.directory;
-    print(`again:  ${commandOf("replay", shortPath(path), ...variantFileWords(manifest.spec["variant"]))}`);
+    print(fileLine("report", `${directory}/report.html`));
+    print(
+      `again:  ${commandOf("replay", shortPath(directory), ...variantFileWords(manifest.spec["variant"]))}`,
+    );
   }
-  exitWith(outcome);
-}
-
-function resultAsJson(
-  { found, runs, ending }: ShrinkResult,
-  { directory, incident, before }: ShrinkTask,
-): object {
-  const common = { of: directory, incident, runs, ending, before: figuresOf(before) };
-  if (found === undefined) return { ...common, after: null, directory: null, history: null };
-  return {
-    ...common,
-    after: figuresOf(found.candidate),
-    directory: found.directory.path,
-    history: found.directory.file("history"),
-  };
-}
-
-function figuresOf(candidate: Candidate): object {
-  const { durationMs, clients, faults, steps } = candidate;
-  return { faults: faults.length + steps.length, heldMs: heldMs(candidate), durationMs, clients };
+  exitWith(found === undefined ? "unknown" : exitOutcome(found.manifest));
 }

@@ -7,14 +7,13 @@ import {
   logKinds,
   plural,
 } from "../../model/index.ts";
+import { type Presence, type Try, presenceAfter } from "../run/experiment/index.ts";
 import type { ServerReproduction } from "./reproductions.ts";
 import { type AnalyzedRun, symptomIn } from "./symptom.ts";
 
-export type DefectPresence = "present" | "absent" | "undecided";
-
 /** What runs of a reproduction say about a build. */
 export interface MeasuredPresence {
-  readonly presence: DefectPresence;
+  readonly presence: Presence;
   /** Why, in sentences. */
   readonly reason: string;
   /** The sentences in which a run shows the defect; empty unless it is present. */
@@ -23,11 +22,7 @@ export interface MeasuredPresence {
   readonly otherViolations: readonly Verdict[];
 }
 
-/**
- * A defect is present if one run has its symptom. It is absent if `cleanMin` runs took every step and passed
- * every check, and no run broke anything. The check `run-coverage` holds only if each awaited message came
- * and each breakpoint was reached.
- */
+/** Whether the runs of a reproduction show its defect, with the reason. */
 export function presenceIn(
   chosenReproduction: ServerReproduction,
   runs: readonly AnalyzedRun[],
@@ -37,44 +32,43 @@ export function presenceIn(
   const symptoms = runs.map((run) => symptomIn(blamedOn(defect, run), defect.id, reproduction));
   const otherViolations = violationsIn(runs.filter((_, i) => symptoms[i] === undefined));
   const symptom = symptoms.find((each) => each !== undefined) ?? [];
-  const result = (presence: DefectPresence, reason: string): MeasuredPresence => ({
+  const result = (presence: Presence, reason: string): MeasuredPresence => ({
     presence,
     reason,
     symptom,
     otherViolations,
   });
 
-  const shownRuns = runs.filter((_, i) => symptoms[i] !== undefined);
-  if (shownRuns.length > 0) {
+  const tries = runs.map((run) => tryOf(chosenReproduction, run));
+  const presence = presenceAfter(tries, cleanMin);
+  if (presence === "present") {
+    const shownRuns = runs.filter((_, i) => tries[i] === "present");
     const checks = violationsIn(shownRuns).map(({ name }) => name);
     const broken = checks.length === 0 ? "" : `, and violated ${inWords(checks)}`;
-    return result(
-      "present",
-      `${shownRuns.length} of ${plural(runs.length, "run")} had its symptom${broken}.`,
-    );
+    return result(presence, `${shownRuns.length} of ${plural(runs.length, "run")} had its symptom${broken}.`);
   }
-
-  // No run has the symptom. That means "absent" only if the runs would have shown it. So nothing else may
-  // have broken, enough runs must have taken every step, and the symptom must not depend on a log's wording.
-  if (otherViolations.length > 0)
+  if (tries.includes("broken"))
     return result("undecided", "No run had its symptom, but something else broke.");
-  const clean = runs.filter(isClean).length;
+  const clean = tries.filter((each) => each === "clean").length;
   const passed = `${clean} of ${plural(runs.length, "run")} took every step and passed every check.`;
-  if (clean < cleanMin) {
+  if (presence !== "absent") {
     const openVerdict = runs.flatMap(({ verdicts }) => verdicts).find((verdict) => !hasPassed(verdict));
     return result("undecided", `${passed} ${openVerdict?.detail ?? `It takes ${cleanMin}.`}`);
   }
+  const onlyLogged = "But only a line in a log shows this defect, and the build may word it differently.";
   return showsOnlyInLogs(chosenReproduction)
-    ? result(
-        "undecided",
-        `${passed} But only a line in a log shows this defect, and the build may word it differently.`,
-      )
-    : result("absent", passed);
+    ? result("undecided", `${passed} ${onlyLogged}`)
+    : result(presence, passed);
 }
 
-/** True if the run took every step, and passed every check. */
-export function isClean({ verdicts }: AnalyzedRun): boolean {
-  return verdicts.some(({ name }) => name === "run-coverage") && verdicts.every(hasPassed);
+/** The check `run-coverage` holds only if each awaited message came and each breakpoint was reached. */
+export function tryOf({ defect, reproduction }: ServerReproduction, run: AnalyzedRun): Try {
+  const { verdicts } = run;
+  if (symptomIn(blamedOn(defect, run), defect.id, reproduction) !== undefined) return "present";
+  if (verdicts.some(({ verdict }) => verdict === "violated")) return "broken";
+  return verdicts.some(({ name }) => name === "run-coverage") && verdicts.every(hasPassed)
+    ? "clean"
+    : "incomplete";
 }
 
 /** The verdict `known-defect` passes if all its findings are only warnings. */

@@ -1,10 +1,11 @@
 import type { Verdict } from "../../checkers/index.ts";
 import { type ServerDefect, defectIdsIn, hasDefect } from "../../model/index.ts";
+import { type Try, cleanRunsMin, repeat } from "../run/experiment/index.ts";
 import { parseRunSpec } from "../run/parse-spec.ts";
 import { prepareRun } from "../run/prepare.ts";
 import { performRun } from "../run/run.ts";
 import { shellQuote } from "../../model/command-words.ts";
-import { type MeasuredPresence, isClean, presenceIn } from "./presence.ts";
+import { type MeasuredPresence, presenceIn, tryOf } from "./presence.ts";
 import { reportOf } from "./report.ts";
 import { type ReproduceOptions, storeReproduction } from "./reproduce.ts";
 import { specOfReproduction, stepsOf } from "./reproduction-runs.ts";
@@ -18,12 +19,6 @@ export interface BuildResult extends MeasuredPresence {
   readonly verdicts: readonly Verdict[];
   readonly directory: string;
 }
-
-/**
- * A run is *clean* if it takes every step and passes every check. A defect counts as absent only after this
- * many clean runs, because some schedules miss their defect in one run of ten.
- */
-const cleanRunsMin = 3;
 
 /**
  * Takes a reproduction's steps on a user's build, and stores the result with its own page. Throws the errors
@@ -53,13 +48,17 @@ export async function reproduceOnBuild(
 
   const runs: AnalyzedRun[] = [];
   let buildVersion = "unknown";
-  while (!signal.aborted && !hasEnoughRuns(chosenReproduction, runs, cleanMin)) {
-    const spec = parseRunSpec(workload, { ...options, release: undefined, ...build, seed: runs.length + 1 });
+  const tryOnBuild = async (seed: number): Promise<Try> => {
+    if (signal.aborted) return "stopped";
+    const spec = parseRunSpec(workload, { ...options, release: undefined, ...build, seed });
     const prepared = await prepareRun(spec, progress);
     const { directory, manifest } = await performRun(prepared, { results, progress, signal, origin, model });
-    if (!signal.aborted) runs.push({ directory, verdicts: manifest.verdicts });
     buildVersion = manifest.cluster.version;
-  }
+    if (signal.aborted) return "stopped";
+    runs.push({ directory, verdicts: manifest.verdicts });
+    return tryOf(chosenReproduction, runs.at(-1)!);
+  };
+  await repeat({ cleanMin: () => cleanMin, tryOn: (_, number) => tryOnBuild(number) }, "build");
 
   const measured = presenceIn(chosenReproduction, runs, cleanMin);
   const isExpected = isExpectedIn(build, buildVersion, defect);
@@ -81,19 +80,6 @@ export async function reproduceOnBuild(
 function isExpectedIn({ fixed = "" }: OwnBuild, buildVersion: string, defect: ServerDefect): boolean {
   const release = /\d+\.\d+\.\d+/.exec(buildVersion)?.[0];
   return release !== undefined && hasDefect(release, defect) && !defectIdsIn(fixed).includes(defect.id);
-}
-
-/** The runs end when one shows the defect, when `cleanMin` have passed, or when as many have not. */
-function hasEnoughRuns(
-  chosenReproduction: ServerReproduction,
-  runs: readonly AnalyzedRun[],
-  cleanMin: number,
-): boolean {
-  const clean = runs.filter(isClean).length;
-  return (
-    Math.max(clean, runs.length - clean) >= cleanMin ||
-    presenceIn(chosenReproduction, runs, cleanMin).presence === "present"
-  );
 }
 
 /**

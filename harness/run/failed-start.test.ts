@@ -15,6 +15,8 @@ interface Case {
   /** The patches that did not fit the build, and those without which the stock release does not start. */
   readonly unfit?: readonly string[];
   readonly stockNeeds?: RegExp;
+  /** The only release that starts. */
+  readonly baseline?: string;
   readonly buildStartsLater?: boolean;
 }
 
@@ -28,15 +30,23 @@ async function verdictOf(given: Case): Promise<string | undefined> {
   const cluster = { build: { patches: { loaded: [], unfit: given.unfit?.map((name) => ({ name })) ?? [] } } };
   const run = { spec: parseRunSpec("register", { cluster: "docker", ...options }), cluster } as PreparedRun;
   const verdict = await blameFailedStart(run, failure, noProgress, new AbortController().signal, {
-    baselineOf: async () => "3.9.5",
-    starts: async (_, { image, patches }) =>
-      image === undefined ? stockStarts && (given.stockNeeds?.test(patches!) ?? true) : buildStartsLater,
+    versionOf: async () => "3.9.5",
+    starts: async (_, { image, patches, release }) =>
+      image === undefined
+        ? stockStarts && release === (given.baseline ?? "3.9.5") && (given.stockNeeds?.test(patches!) ?? true)
+        : buildStartsLater,
   });
   return verdict?.verdict;
 }
 
 test("a build that fails to start twice, while its stock release starts, is violated", async () => {
   expect(await verdictOf({})).toBe("violated");
+});
+
+test("--baseline replaces the release that the jar names", async () => {
+  expect(await verdictOf({ options: { image: "mine", baseline: "3.8.7" }, baseline: "3.8.7" })).toBe(
+    "violated",
+  );
 });
 
 test.each<[string, Case]>([

@@ -1,19 +1,19 @@
 import { readdirSync } from "node:fs";
 import { type Verdict, violatedWith } from "../../checkers/verdicts/verdict.ts";
 import { connectEngine, jarsOfImage, releaseOfJars } from "../../clusters/index.ts";
-import { InputError, OperationError, defaultRelease, knownRelease, messageOf } from "../../model/index.ts";
+import { InputError, OperationError, messageOf } from "../../model/index.ts";
 import { tryCleanup } from "../io/terminal/cleanup.ts";
 import { type Progress, noProgress } from "../io/terminal/progress.ts";
+import { blameOf, chooseBaseline, compare, onBaseline } from "./experiment/index.ts";
 import { type PreparedRun, prepareRun } from "./prepare.ts";
 import { isFailureOfServers } from "./recovery.ts";
 import type { RunSpec } from "./spec.ts";
-import { onStockRelease } from "./stock-control.ts";
 import { declared } from "../../checkers/verdicts/checks/index.ts";
 
 /** What `blameFailedStart` does in Docker. */
 export interface StartTrials {
-  /** The stock release for the build of this run. */
-  baselineOf(run: PreparedRun): Promise<string>;
+  /** The version in the name of the build's jar. */
+  versionOf(run: PreparedRun): Promise<string | undefined>;
   /** Starts and stops the servers of this run with other options. False if they fail to form a quorum. */
   starts(run: PreparedRun, spec: RunSpec): Promise<boolean>;
 }
@@ -28,17 +28,25 @@ export async function blameFailedStart(
   failure: unknown,
   progress: Progress,
   signal: AbortSignal,
-  { baselineOf, starts }: StartTrials = inDocker,
+  { versionOf, starts }: StartTrials = inDocker,
 ): Promise<Verdict | undefined> {
   const { spec } = run;
   const startsOnOwnBuild = (spec.image ?? spec.distribution) !== undefined && spec.upgradeFrom === undefined;
   if (!startsOnOwnBuild || !isFailureOfServers(failure) || signal.aborted) return undefined;
   try {
-    const release = await baselineOf(run);
-    progress.phase(`the build did not start: trying ${release}`);
-    if (!(await starts(run, onStockRelease(spec, release, run.cluster.build?.patches)))) return undefined;
-    progress.phase("trying the build again");
-    if (signal.aborted || (await starts(run, spec))) return undefined;
+    const release = chooseBaseline(spec.baseline, await versionOf(run));
+    if (release === undefined) return undefined;
+    const specs = { build: spec, baseline: onBaseline(spec, release, run.cluster.build?.patches) };
+    const answers = await compare<never>({
+      cleanMin: () => 1,
+      async tryOn(on) {
+        progress.phase(
+          on === "build" ? "trying the build again" : `the build did not start: trying ${release}`,
+        );
+        return signal.aborted ? "stopped" : (await starts(run, specs[on])) ? "clean" : "present";
+      },
+    });
+    if (blameOf(answers) !== "yours") return undefined;
     return {
       name: "startup",
       meaning: declared("startup").meaning,
@@ -52,9 +60,9 @@ export async function blameFailedStart(
 }
 
 const inDocker: StartTrials = {
-  async baselineOf({ cluster }) {
+  async versionOf({ cluster }) {
     const jars = await jarsOfImage(await connectEngine(), cluster.build!.imageIds[0]!);
-    return knownRelease(releaseOfJars(readdirSync(jars)) ?? "") ?? defaultRelease;
+    return releaseOfJars(readdirSync(jars));
   },
   async starts({ schedule, workload }, spec) {
     const { cluster } = await prepareRun(spec, noProgress, { schedule, workload });

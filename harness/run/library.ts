@@ -13,9 +13,8 @@ import { validWorkload } from "../workloads/from-module.ts";
 import { builtInNames } from "../workloads/index.ts";
 import type { Workload } from "../workloads/workload.ts";
 import { parseRunSpec } from "./parse-spec.ts";
-import { prepareRun } from "./prepare.ts";
+import { runKindOf } from "./run-kind.ts";
 import type { RunResult } from "./run.ts";
-import { runOrSearch } from "./systematic/search.ts";
 import type { RunOptions } from "./spec.ts";
 
 /** A run as a program asks for it: the options of `zabcheck run`, with a workload or its name. */
@@ -69,14 +68,10 @@ export async function run({
   if (isOwn && builtInNames.includes(name))
     throw new InputError(`a built-in workload is named '${name}'`, "give yours another name");
   const spec = parseRunSpec(name, options, (key) => key);
-  if (spec.cluster === "peers") {
-    const { runAmongPeers } = await import("./peers/index.ts");
-    return runOutputOf(await runAmongPeers(spec, { results, progress: noProgress, signal }));
-  }
-  const prepare: typeof prepareRun =
-    spec.path === undefined ? prepareRun : (await import("./run-trace.ts")).preparePath;
-  const prepared = await prepare(spec, noProgress, isOwn ? { workload } : {});
-  return runOutputOf(await runOrSearch(prepared, { results, progress: noProgress, signal }));
+  const perform = await (
+    await runKindOf(spec).load()
+  ).prepare(spec, noProgress, isOwn ? workload : undefined);
+  return runOutputOf(await perform({ results, progress: noProgress, signal }));
 }
 
 /** Also the object that `zabcheck run --json` prints. */

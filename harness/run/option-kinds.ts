@@ -2,11 +2,12 @@ import { InvalidArgumentError } from "commander";
 import { z } from "zod";
 import type { Cluster } from "../../clusters/cluster.ts";
 import type { Json } from "../../model/index.ts";
+import type { RunManifest } from "../../results/index.ts";
 import type { Schedule } from "../schedules/schedule.ts";
 import { parsedText } from "../io/files/json-file.ts";
 import { formatDuration, oneOf, parseZnodePath, parseDurationMs } from "../io/terminal/command-line.ts";
 
-export type ClusterKind = Cluster["kind"] | "peers";
+export type ClusterKind = RunManifest["cluster"]["kind"];
 
 /**
  * One option of a run. `Value` is what the run uses, such as 60000. `Written` is what plans, manifests and
@@ -24,10 +25,8 @@ export interface RunOption<Value, Written = NonNullable<Value>> {
   readonly isHarmless?: true;
   /** `replay` and `shrink` have its flag, so that the user can supply what was redacted. */
   readonly mayHoldSecret?: true;
-  /** The kinds of cluster to which it applies; all by default. */
+  /** The kinds of cluster to which it applies; all by default. A kind of run may have its own list. */
   readonly clusters?: readonly Cluster["kind"][];
-  /** It also applies among modelled peers. Few do, because the model is their workload and their schedule. */
-  readonly amongPeers?: true;
   readonly default?: Written | DerivedDefault<Written>;
   readonly schema: z.ZodType<NonNullable<Value>>;
   /** The inverse of `schema`: turns 60000 back into a form such as "60s". */
@@ -165,3 +164,6 @@ export function listOrFile<Value extends object, List extends readonly Json[]>(
 
 /** A compose file, and the names of the nodes that it gives. Readers of a manifest do not have the file. */
 export type ComposeOption = { readonly file: string; readonly services: readonly string[] };
+
+/** The kinds of cluster for an option of real servers that we start. */
+export const zookeeperInDocker = ["docker"] as const;

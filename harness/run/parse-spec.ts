@@ -5,12 +5,11 @@ import { flagOf } from "../io/terminal/command-line.ts";
 import { type GivenSpec, withRandomOptions } from "./random-options.ts";
 import type { ClusterKind, DecidingOptions, DerivedDefault, RunOption } from "./option-kinds.ts";
 import { refuseConflicts } from "./spec-conflicts.ts";
-import { type RunOptionName, RunOptionTable, type RunSpec, clusterKindOf, episodesWorkload } from "./spec.ts";
+import { type RunOptionName, type RunSpec, clusterKindOf, optionTable } from "./spec.ts";
+import { runKindOf } from "./run-kind.ts";
 
 /** A row of the table, whatever its type. */
 export type AnyRunOption = RunOption<unknown, unknown>;
-
-const optionTable = new RunOptionTable();
 
 /** The rows of the table with their names, in its order. */
 export const runOptions: readonly (readonly [name: RunOptionName, option: AnyRunOption])[] = Object.entries(
@@ -49,11 +48,13 @@ export function parseRunSpec(
   const given: { [name: string]: unknown } = { ...parsed.data, workload };
   const kind = clusterKindOf(given);
   refuseInapplicable(given, kind, spell);
-  if (kind === "peers") given["workload"] ??= episodesWorkload;
-  given["seed"] ??= defaultOf(optionTable.seed, given as DecidingOptions, kind);
+  const { defaults, onlyWorkload } = runKindOf(given);
+  for (const [name, value] of Object.entries({ ...givenSchema.parse(defaults), workload: onlyWorkload }))
+    given[name] ??= value;
+  given["seed"] ??= defaultOf("seed", given as DecidingOptions, kind);
   const spec: { [name: string]: unknown } = { ...withRandomOptions(given as GivenSpec) };
   // The order of the table matters: a derived default sees only the defaults of the rows above it.
-  for (const [name, option] of runOptions) spec[name] ??= defaultOf(option, spec as DecidingOptions, kind);
+  for (const [name] of runOptions) spec[name] ??= defaultOf(name, spec as DecidingOptions, kind);
   refuseConflicts(spec as RunSpec, spell);
   return spec as RunSpec;
 }
@@ -66,7 +67,7 @@ function refuseInapplicable(
 ): void {
   for (const [name, option] of runOptions) {
     const isChanged = given[name] !== undefined && given[name] !== option.default;
-    if (isChanged && !appliesTo(option, kind))
+    if (isChanged && !appliesTo(name, kind))
       throw new InputError(
         `${spell(name)} does not apply to ${clusterWords[kind]}`,
         remedy(option, kind, spell),
@@ -75,19 +76,16 @@ function refuseInapplicable(
 }
 
 /** The table has a default as a user would write it, such as "10s", so it is parsed like a given value. */
-function defaultOf(option: AnyRunOption, spec: DecidingOptions, kind: ClusterKind): unknown {
-  const written = writtenDefaultOf(option, spec, kind);
-  return written === undefined ? undefined : option.schema.parse(written);
+function defaultOf(name: RunOptionName, spec: DecidingOptions, kind: ClusterKind): unknown {
+  const { default: given, schema } = optionTable[name] as AnyRunOption;
+  const written = !isDerived(given) ? given : appliesTo(name, kind) ? given.derive(spec, kind) : undefined;
+  return written === undefined ? undefined : schema.parse(written);
 }
 
-function writtenDefaultOf(option: AnyRunOption, spec: DecidingOptions, kind: ClusterKind): unknown {
-  if (!isDerived(option.default)) return option.default;
-  return appliesTo(option, kind) ? option.default.derive(spec, kind) : undefined;
-}
-
-function appliesTo({ clusters, amongPeers }: AnyRunOption, kind: ClusterKind): boolean {
-  if (kind === "peers") return amongPeers === true;
-  return clusters === undefined || clusters.includes(kind);
+/** True if a run on this kind of cluster takes the option. */
+export function appliesTo(name: RunOptionName, cluster: ClusterKind): boolean {
+  const clusters: readonly ClusterKind[] | undefined = optionTable[name].clusters;
+  return runKindOf({ cluster }).options?.includes(name) ?? clusters?.includes(cluster) ?? true;
 }
 
 /** True for a default that depends on other options. */
@@ -98,7 +96,6 @@ export function isDerived(defaultValue: unknown): defaultValue is DerivedDefault
 function remedy({ clusters }: AnyRunOption, kind: ClusterKind, spell: (name: string) => string): string {
   if (kind === "system") return `leave it out, or leave ${spell("system")} out`;
   if (kind === "connected") return `leave it out, or leave ${spell("connect")} out`;
-  if (clusters?.length === 0) return `leave it out, or use ${spell("cluster")} peers`;
   if (clusters?.includes("docker") ?? true) return `leave it out, or use ${spell("cluster")} docker`;
   return `leave it out, or use ${spell("connect")}`;
 }
@@ -107,7 +104,7 @@ function remedy({ clusters }: AnyRunOption, kind: ClusterKind, spell: (name: str
 export function formatRunSpec(spec: RunSpec): RunManifest["spec"] {
   const kind = clusterKindOf(spec);
   const entries = runOptions
-    .filter(([name, option]) => spec[name] !== undefined && appliesTo(option, kind))
+    .filter(([name]) => spec[name] !== undefined && appliesTo(name, kind))
     .map(([name, option]) => [name, option.write(spec[name]!)] as const);
   return { workload: spec.workload, ...Object.fromEntries(entries) };
 }

@@ -3,7 +3,8 @@ import { clientsOf } from "../../results/index.ts";
 import { chooseFaults, silentMinority } from "../schedules/choose-faults.ts";
 import { builtInNames } from "../workloads/index.ts";
 import { requirePart } from "./prepare-nodes.ts";
-import { type RunSpec, episodesWorkload, hasFailpoints } from "./spec.ts";
+import { type RunSpec, hasFailpoints } from "./spec.ts";
+import { runKindOf } from "./run-kind.ts";
 
 /** An option's name as the user wrote it: as a flag, or as a key of a plan. */
 type Spell = (name: string) => string;
@@ -12,7 +13,7 @@ type Spell = (name: string) => string;
 export function refuseConflicts(spec: RunSpec, spell: Spell): void {
   const faults = chooseFaults(spec.faults);
   refuseSeveralBuilds(spec, spell);
-  refusePeersConflicts(spec, spell);
+  refuseOtherWorkloads(spec, spell);
   refuseAppConflicts(spec, spell);
   refuseNodeConflicts(spec, spell);
   refuseFaultConflicts(spec, faults, spell);
@@ -44,18 +45,18 @@ function refuseSeveralBuilds(spec: RunSpec, spell: Spell): void {
     throw exclusionError("upgradeFrom", "upgradeTo", spell);
 }
 
-/** The model is the workload and the schedule. */
-function refusePeersConflicts({ cluster, workload, faults, release }: RunSpec, spell: Spell): void {
-  if (cluster !== "peers") return;
-  const peers = `${spell("cluster")} peers`;
-  if (workload !== episodesWorkload)
+/** Such a kind of run is its own workload and schedule, on one server. */
+function refuseOtherWorkloads({ cluster, workload, faults, release }: RunSpec, spell: Spell): void {
+  const { onlyWorkload } = runKindOf({ cluster });
+  if (onlyWorkload === undefined) return;
+  const kind = `${spell("cluster")} ${cluster}`;
+  if (workload !== onlyWorkload)
     throw new InputError(
-      `the workload ${workload} does not apply to ${peers}`,
-      `leave it out, or name it ${episodesWorkload}`,
+      `the workload ${workload} does not apply to ${kind}`,
+      `leave it out, or name it ${onlyWorkload}`,
     );
-  if (faults !== "none")
-    throw new InputError(`${spell("faults")} does not apply to ${peers}`, "leave it out");
-  if (release?.includes("+") === true) throw new InputError(`${peers} tests one server`, "give one release");
+  if (faults !== "none") throw new InputError(`${spell("faults")} does not apply to ${kind}`, "leave it out");
+  if (release?.includes("+") === true) throw new InputError(`${kind} tests one server`, "give one release");
 }
 
 /** A path fixes the clients, the faults and the ensemble, and its model has no patches. */
@@ -133,7 +134,7 @@ function refuseAppConflicts(spec: RunSpec, spell: Spell): void {
   }
 
   const ofSearch = (["pairs", "continue"] as const).find((name) => spec[name]);
-  if (ofSearch !== undefined && spec.faults !== "systematic" && spec.cluster !== "peers")
+  if (ofSearch !== undefined && spec.faults !== "systematic" && !runKindOf(spec).options?.includes(ofSearch))
     throw new InputError(
       `${spell(ofSearch)} does not apply to faults that are not systematic`,
       "leave it out",

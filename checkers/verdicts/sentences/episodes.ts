@@ -11,6 +11,8 @@ type Deviated = {
   /** What the repetitions on this release have shown. */
   baseline?: { release: string; fails: boolean } | undefined;
   isUnrepeated?: boolean | undefined;
+  /** An error in the server's log. */
+  logged?: string | undefined;
 };
 
 /** The details of findings in episodes among modelled peers. */
@@ -18,12 +20,13 @@ export type EpisodeDetails = { [kind in EpisodeFindingKind]: Deviated };
 
 function sentence(words: (details: Deviated) => string): (details: Deviated) => string {
   return (details) => {
-    const { server, step, move, baseline, isUnrepeated } = details;
+    const { server, step, move, baseline, isUnrepeated, logged } = details;
+    const cause = logged === undefined ? "" : `; it had logged ${logged}`;
     const control =
       baseline === undefined
         ? ""
         : `; stock ${baseline.release} ${baseline.fails ? "does the same" : "does not"}`;
-    return `In step ${step}, '${move}', ${server} ${words(details)}${isUnrepeated === true ? "; that did not repeat" : control}`;
+    return `In step ${step}, '${move}', ${server} ${words(details)}${cause}${isUnrepeated === true ? "; that did not repeat" : control}`;
   };
 }
 

@@ -1,9 +1,10 @@
 import { existsSync } from "node:fs";
-import { InputError, type Json, type JsonObject, canRunAmongPeers, fieldsOf } from "../../../model/index.ts";
+import { InputError, type Json, type JsonObject, fieldsOf } from "../../../model/index.ts";
 import { reproductionsForBuilds } from "../../defects/reproductions.ts";
 import { readLogPatterns } from "../../run/analysis/log-patterns.ts";
-import { type RunOptions, clusterKindOf } from "../../run/spec.ts";
-import type { ClusterKind } from "../../run/option-kinds.ts";
+import { appliesTo } from "../../run/parse-spec.ts";
+import { runKindOf } from "../../run/run-kind.ts";
+import { type RunOptionName, type RunOptions, clusterKindOf } from "../../run/spec.ts";
 import { hintOfNames } from "../../io/terminal/names.ts";
 import { readPlan } from "../../nightly/plan/plan-file.ts";
 import type { WrittenPlan } from "../../nightly/plan/plan.ts";
@@ -27,9 +28,6 @@ export interface PlanFlags {
   readonly coverage?: boolean;
   readonly logPatterns?: string;
 }
-
-/** The clusters that take the user's build, settings and patches. */
-export const realServers: readonly ClusterKind[] = ["docker", "peers"];
 
 interface NamedPlan {
   readonly name: string;
@@ -104,10 +102,9 @@ function isOwnBuild({ image, distribution }: RunOptions): boolean {
  * Gives the user's build and settings to all runs on real servers, and the build to the reproductions.
  */
 function withBuild(writtenPlan: WrittenPlan, build: RunOptions): WrittenPlan {
-  // A server among peers runs on this machine's Java.
   const { java, ...common } = build;
-  const withOptions = changeRuns(writtenPlan, realServers, (run) => runWithBuild(run, common));
-  const plan = changeRuns(withOptions, ["docker"], (run) => (java === undefined ? run : { ...run, java }));
+  const withOptions = changeRuns(writtenPlan, "release", (run) => runWithBuild(run, common));
+  const plan = changeRuns(withOptions, "java", (run) => (java === undefined ? run : { ...run, java }));
   const hasReproductions = [writtenPlan["reproductions"] ?? []].flat().length > 0;
   if (!hasReproductions || !isOwnBuild(build)) return plan;
   // Reproductions have their own settings, so they get only the options that identify the build.
@@ -131,16 +128,17 @@ function runWithBuild(run: JsonObject, build: RunOptions): JsonObject {
 
 /** A run that names its own baseline, or either end of its upgrade, keeps it. */
 function withBaseline(plan: WrittenPlan, baseline: string): WrittenPlan {
-  const upgrading = changeRuns(plan, ["docker"], (run) =>
+  const upgrading = changeRuns(plan, "upgradeFrom", (run) =>
     run["upgradeTo"] === undefined ? { upgradeFrom: baseline, ...run } : run,
   );
-  if (!canRunAmongPeers(baseline)) return upgrading;
-  return changeRuns(upgrading, ["peers"], (run) => ({ baseline, ...run }));
+  return changeRuns(upgrading, "baseline", (run) =>
+    runKindOf(run).supports(baseline) ? { baseline, ...run } : run,
+  );
 }
 
 /** A run's own choice of `patches` wins. */
 export function withPatches(plan: WrittenPlan, own: readonly string[]): WrittenPlan {
-  return changeRuns(plan, realServers, (run) => {
+  return changeRuns(plan, "patches", (run) => {
     const ownPatch = [run["ownPatch"] ?? [], own].flat();
     return { ...run, patches: run["patches"] ?? "all", ...(ownPatch.length > 0 && { ownPatch }) };
   });
@@ -148,22 +146,23 @@ export function withPatches(plan: WrittenPlan, own: readonly string[]): WrittenP
 
 /** A run may turn it off for itself. */
 function withCoverage(plan: WrittenPlan, isWanted: boolean): WrittenPlan {
-  return changeRuns(plan, ["docker"], (run) => ({ ...run, coverage: isWanted && (run["coverage"] ?? true) }));
+  return changeRuns(plan, "coverage", (run) => ({ ...run, coverage: isWanted && (run["coverage"] ?? true) }));
 }
 
 function withoutPatches(plan: WrittenPlan): WrittenPlan {
-  return changeRuns(plan, realServers, (run) => {
+  return changeRuns(plan, "patches", (run) => {
     const { ownPatch: _, ...stock } = run;
     return { ...stock, patches: "none" };
   });
 }
 
+/** Changes the runs to which this option applies. */
 function changeRuns(
   plan: WrittenPlan,
-  kinds: readonly ClusterKind[],
+  option: RunOptionName,
   change: (run: JsonObject) => JsonObject,
 ): WrittenPlan {
   if (!Array.isArray(plan["runs"])) return plan;
   const runs = plan["runs"].map(fieldsOf);
-  return { ...plan, runs: runs.map((run) => (kinds.includes(clusterKindOf(run)) ? change(run) : run)) };
+  return { ...plan, runs: runs.map((run) => (appliesTo(option, clusterKindOf(run)) ? change(run) : run)) };
 }

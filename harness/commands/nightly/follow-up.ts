@@ -1,20 +1,20 @@
-import type { LoadedPatches } from "../../../model/index.ts";
 import type { FailureGroup, JobFailure, JobResult } from "../../../results/nightly/index.ts";
+import { type Try, blameOf, cleanRunsMin, repeat } from "../../run/experiment/index.ts";
 import { flagsOfRun } from "../../run/spec-flags.ts";
-import { type RunSpec, clusterKindOf } from "../../run/spec.ts";
+import type { RunSpec } from "../../run/spec.ts";
 import { secretOptions } from "../../run/stored-spec.ts";
 import { formatDuration } from "../../io/terminal/command-line.ts";
 import { ownCommand } from "../../io/terminal/own-command.ts";
-import { type Job, isAmongPeers } from "../../nightly/plan/job.ts";
-import { jobId, runJob } from "../../nightly/plan/make-job.ts";
+import { type Job, kindOfJob } from "../../nightly/plan/job.ts";
+import { jobId } from "../../nightly/plan/make-job.ts";
 import { doJob } from "../../nightly/scheduler/do-job.ts";
 import { newestRun, replayCommand } from "../../nightly/scheduler/job-files.ts";
+import { buildOfRun } from "../../nightly/scheduler/job-result.ts";
 import type { NightlyRun } from "../../nightly/scheduler/nightly-file.ts";
-import { onBaseline, specToRepeat } from "../../nightly/steering/repetitions.ts";
-import { baselineRuns } from "../../nightly/steering/symptoms.ts";
+import { baselineOfJob, jobOfRepetition, specToRepeat } from "../../nightly/steering/repetitions.ts";
 
 export interface FollowUpOptions {
-  /** The release that repeats each failure. */
+  /** The release of `--baseline`. */
   readonly baseline: string | undefined;
   /** The time that remains for shrinking, in ms. */
   readonly leftMs: number;
@@ -25,8 +25,6 @@ export interface FollowUpOptions {
 /** A search on real servers needs a few runs to find anything. */
 const shrinkingMsMin = 180_000;
 const shrinkingMsMax = 1_800_000;
-/** An episode takes a fraction of a second. It is always shrunk, because `replay` knows only a run's first. */
-const episodeShrinkingMs = 30_000;
 
 type FollowUp = Pick<FailureGroup, "baseline" | "shrunk">;
 
@@ -35,7 +33,7 @@ interface Violation {
   readonly job: Job;
   readonly spec: RunSpec;
   readonly directory: string;
-  readonly patches: LoadedPatches | undefined;
+  readonly build: Pick<JobResult, "release" | "patches">;
   readonly incident: FailureGroup;
   /** Its place among the failures of the nightly run, from 1. */
   readonly number: number;
@@ -83,7 +81,7 @@ function firstViolation(nightlyRun: NightlyRun, group: FailureGroup, number: num
       job,
       spec,
       directory: run.directory,
-      patches: run.manifest.build?.patches,
+      build: buildOfRun(run.manifest),
       incident: group,
       number,
     }
@@ -97,26 +95,29 @@ async function investigate(
   { baseline, note }: FollowUpOptions,
   perform: (job: Job) => Promise<JobResult>,
 ): Promise<FollowUp> {
-  const { job, spec, incident } = violation;
+  const { job, spec, incident, build } = violation;
   const { title, mayFollow } = incident;
+  const { repeatsBySeed, comparedCheck = "", shrinkMs } = kindOfJob(job);
   const found: { baseline?: string; shrunk?: string } = {};
-  const isEpisode = isAmongPeers(job);
-  // A job among peers has played its deviations on the baseline itself. Other checks see only the stored episode.
-  const isOpen = isEpisode
-    ? incident.checks?.includes("answers-peers") !== true && spec.mutant === undefined
-    : clusterKindOf(spec) === "docker";
-  if (baseline !== undefined && isOpen) {
+  const stock = baselineOfJob(job, build, baseline);
+  // A replay would keep the mutant.
+  const isOpen =
+    incident.checks?.includes(comparedCheck) !== true && (repeatsBySeed || spec.mutant === undefined);
+  if (stock?.isSame === false && isOpen) {
     note(`${title} in ${job.id}: baseline`);
-    const stock = onBaseline(spec, baseline, violation.patches);
-    const words = ["replay", violation.directory, "--release", baseline, "--runs", "1", ...consentFor(spec)];
-    const repeat = (each: Job): Promise<JobResult> => perform(isEpisode ? { ...each, words } : each);
-    found.baseline = await compareWithBaseline(job, stock, baseline, incident, repeat);
+    const { release } = stock;
+    const words = ["replay", violation.directory, "--release", release, "--runs", "1", ...consentFor(spec)];
+    found.baseline = await compareWithBaseline(release, incident, (number) => {
+      const id = jobId("baseline", job.id, String(number));
+      const again = jobOfRepetition(nightlyRun, { id, of: job, release }, build.patches)!;
+      return perform(repeatsBySeed ? again : { ...again, words });
+    });
   }
 
   // Keep the time of one run in reserve, so that the search's last run can end before the deadline.
   const leftMs = Math.floor(deadlineMs - performance.now() - job.expectedMs);
-  if (!isEpisode && (leftMs < shrinkingMsMin || mayFollow !== undefined)) return found;
-  const search = shrinkJob(violation, isEpisode ? episodeShrinkingMs : Math.min(leftMs, shrinkingMsMax));
+  if (shrinkMs === undefined && (leftMs < shrinkingMsMin || mayFollow !== undefined)) return found;
+  const search = shrinkJob(violation, shrinkMs ?? Math.min(leftMs, shrinkingMsMax));
   note(`${title} in ${job.id}: shrink`);
   await perform(search);
   const smallest = newestRun(nightlyRun.directory, search);
@@ -124,34 +125,32 @@ async function investigate(
   return found;
 }
 
-/** The sentence that says whether the stock release has the same incident. `spec` is the job on that release. */
+/** The sentence that says whether the stock release has the same incident. `perform` runs the job there. */
 export async function compareWithBaseline(
-  job: Job,
-  spec: RunSpec,
   release: string,
   { title, checks = [] }: Pick<JobFailure, "title" | "checks">,
-  perform: (job: Job) => Promise<JobResult>,
+  perform: (number: number) => Promise<JobResult>,
 ): Promise<string> {
-  const stock = runJob(job.topic.name, spec);
+  let runs = 0;
   let doubt: string | undefined;
-  for (let run = 1; run <= baselineRuns; run++) {
-    const { status, detail, failed } = await perform({
-      ...stock,
-      id: jobId("baseline", job.id, String(run)),
-    });
+  const tryOnce = async (): Promise<Try> => {
+    const { status, detail, failed } = await perform(++runs);
     // A violation counts even in a run that did not finish. A pass does not, hence this order.
-    if (failed.some((failure) => failure.title === title && failure.verdict === "violated"))
-      return `The stock release fails too: ${release} has this incident in run ${run} of the same job.`;
-    if (status !== "done") return `The job did not run to its end on ${release}: ${detail}`;
+    if (failed.some((failure) => failure.title === title && failure.verdict === "violated")) return "present";
     // The same bug can have another title, or pass for a known defect of the stock release.
     const open = failed.find(
       (each) => each.verdict !== "known-defect" || each.checks?.some((check) => checks.includes(check)),
     );
-    if (open !== undefined)
-      doubt ??= `on ${release}, run ${run} of the same job ends with the verdict ${open.verdict} for ${open.title}`;
-  }
-  if (doubt !== undefined) return `The comparison is inconclusive: ${doubt}.`;
-  return `${release} did not have this incident in ${baselineRuns} runs of the same job. Real servers do not repeat a run exactly, so it may still have the defect.`;
+    if (status === "done" && open === undefined) return "clean";
+    doubt ??= `on ${release}, run ${runs} of the same job ${status === "done" ? `ends with the verdict ${open!.verdict} for ${open!.title}` : `did not run to its end: ${detail}`}`;
+    return status === "done" ? "broken" : "stopped";
+  };
+  const onBaseline = await repeat({ cleanMin: () => cleanRunsMin, tryOn: tryOnce }, "baseline");
+  if (blameOf({ onBaseline, onBuild: "present" }) === "yours")
+    return `${release} did not have this incident in ${runs} runs of the same job. Real servers do not repeat a run exactly, so it may still have the defect.`;
+  return onBaseline === "present"
+    ? `The stock release fails too: ${release} has this incident in run ${runs} of the same job.`
+    : `The comparison is inconclusive: ${doubt}.`;
 }
 
 function shrinkJob({ job, spec, directory, incident, number }: Violation, timeMs: number): Job {

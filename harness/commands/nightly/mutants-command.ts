@@ -14,7 +14,7 @@ import { type MutantScore, scoreMutants } from "../../nightly/mutants/score.ts";
 import { openScoreSheet } from "../../nightly/mutants/score-sheet.ts";
 import { linesOfScore, mutantsTerminalSummary } from "../../nightly/mutants/summary.ts";
 import { trialsIn, whyUnfit } from "../../nightly/mutants/trial.ts";
-import { type Job, isAmongPeers } from "../../nightly/plan/job.ts";
+import { type Job, kindOfJob } from "../../nightly/plan/job.ts";
 import { isSmokeTest, jobsOf, redrawJob } from "../../nightly/plan/jobs-of-plan.ts";
 import { parsePlan } from "../../nightly/plan/parse-plan.ts";
 import { formatPlan } from "../../nightly/plan/plan-file.ts";
@@ -53,7 +53,7 @@ export async function mutantsCommand(flags: MutantsFlags): Promise<void> {
   const { directory, seed } = sheet;
   const plan = await parsePlan(written, "docker");
   // Most mutants need no fault, and telling them apart takes a run for each. So the short jobs come first.
-  const isEarly = (job: Job): boolean => isAmongPeers(job) || isSmokeTest(job);
+  const isEarly = (job: Job): boolean => kindOfJob(job).isQuick || isSmokeTest(job);
   const jobs = jobsOf(plan, seed).toSorted((a, b) => Number(isEarly(b)) - Number(isEarly(a)));
   printNote(`${sheet.scores.length === 0 ? "starting" : "resuming"} ${shortPath(directory)}`);
   printNote(`seed ${seed}, ${plural(mutants.length, "mutant")}, at most ${duration(time)} each`);

@@ -8,7 +8,8 @@ import { formatPlan } from "../../nightly/plan/plan-file.ts";
 import type { NightlyPlan } from "../../nightly/plan/plan.ts";
 import { readTriage } from "../../nightly/summary/triage.ts";
 import { checkExplorations } from "./check-explorations.ts";
-import { choosePlan, realServers } from "./choose-plan.ts";
+import { appliesTo } from "../../run/parse-spec.ts";
+import { choosePlan } from "./choose-plan.ts";
 import type { NightlyFlags } from "./flags.ts";
 
 /**
@@ -97,7 +98,7 @@ function refuseIgnored(
       `the plan '${name}', which has no runs on ZooKeeper in Docker`,
       "use the plan docker",
     );
-  if (!kinds.some((kind) => realServers.includes(kind)))
+  if (!kinds.some((kind) => appliesTo("release", kind)))
     refuse([...buildFlags, ...settingFlags, "--baseline", "--no-patches"]);
   if (!kinds.includes("docker")) refuse(["--log-patterns", "--no-coverage", "--sources"]);
 }

@@ -14,10 +14,11 @@ import { sized } from "../../../model/testing/index.ts";
 import type { Outcome } from "../../../checkers/index.ts";
 import { findRun, readRunManifest } from "../../../results/index.ts";
 import { replayOutput } from "../../../results/schemas/testing/index.ts";
+import { presenceAfter } from "../../run/experiment/index.ts";
 import { main } from "../../main.ts";
 import { catchPrinted, forgetPrinted, stderr, stdout } from "../../testing/printed.ts";
 import { compareHistories } from "./compare-histories.ts";
-import { changedVerdicts, presenceAfter } from "./replay-run.ts";
+import { changedVerdicts, tryOf } from "./replay-run.ts";
 
 vi.setConfig({ testTimeout: 180_000 });
 catchPrinted();
@@ -210,5 +211,5 @@ test.each([
     };
     return { now, incident: { title: "lost write", hasReturned: word === "returns" } };
   });
-  expect(presenceAfter(tries, 3)).toBe(presence);
+  expect(presenceAfter(tries.map(tryOf), 3)).toBe(presence);
 });

@@ -3,21 +3,20 @@ import { clientsOf } from "../../../results/index.ts";
 import { InputError, plural } from "../../../model/index.ts";
 import { incidentsOf, worst, type Outcome, type Verdict } from "../../../checkers/index.ts";
 import { runFiles, type RunManifest, readRunManifest } from "../../../results/index.ts";
-import { scheduleOfRun } from "../../schedules/schedule.ts";
+import { type Presence, type Try, cleanRunsMin, repeat } from "../../run/experiment/index.ts";
 import { runOutputOf } from "../../run/library.ts";
-import { flagOfOption, formatRunSpec } from "../../run/parse-spec.ts";
-import { heapBytesMax } from "../../run/memory.ts";
-import { prepareRun } from "../../run/prepare.ts";
-import { type RunEnvironment, type RunResult, performRun } from "../../run/run.ts";
-import type { RunOptions, RunSpec } from "../../run/spec.ts";
+import { appliesTo, flagOfOption, formatRunSpec } from "../../run/parse-spec.ts";
+import { type StoredRun, runKindOf } from "../../run/run-kind.ts";
+import type { RunResult } from "../../run/run.ts";
+import type { RunOptions } from "../../run/spec.ts";
 import { buildOptions, specOfRun } from "../../run/stored-spec.ts";
-import { type Presence, type SoughtChange, exitForBisect } from "../../io/terminal/bisect.ts";
+import { type SoughtChange, exitForBisect } from "../../io/terminal/bisect.ts";
 import { exitWith, printJson } from "../../io/terminal/command-line.ts";
 import type { GivenOptions } from "../../io/terminal/given-options.ts";
 import { withInterruption } from "../../io/terminal/interruption.ts";
 import { type KnownDefects, exitOutcome } from "../../io/terminal/known-defects.ts";
 import { withLargerHeap } from "../../io/terminal/larger-heap.ts";
-import { type Progress, makeProgress } from "../../io/terminal/progress.ts";
+import { makeProgress } from "../../io/terminal/progress.ts";
 import { printSummary, type Verbosity } from "../../io/terminal/summary.ts";
 import { runTerminalSummary } from "../run/text.ts";
 import { compareHistories, type HistoryComparison } from "./compare-histories.ts";
@@ -46,9 +45,6 @@ export interface Repetition {
   /** The first incident of the original run, if it has one. */
   readonly incident: { readonly title: string; readonly hasReturned: boolean } | undefined;
 }
-
-/** Real servers do not repeat a run exactly, so one pass proves little. */
-const cleanRunsDefault = 3;
 
 /**
  * `zabcheck replay RUN`: repeats a run with its seed and schedule. The embedded ensemble must produce the
@@ -81,26 +77,22 @@ export async function replayRun(
   }
 
   // The run may have needed a larger heap, and then its repetition does too.
-  const childExitCode =
-    before.cluster.kind === "peers"
-      ? undefined
-      : await withLargerHeap(heapBytesMax(spec), "repeat it on a larger machine");
+  const childExitCode = await withLargerHeap(
+    runKindOf(spec).heapBytes(spec),
+    "repeat it on a larger machine",
+  );
   if (childExitCode !== undefined) {
     process.exitCode = childExitCode;
     return;
   }
 
-  const repeat = (): Promise<Presence> => repeatUntilDecided({ directory, before, spec }, flags);
-  await (flags.bisect === undefined ? repeat() : exitForBisect(flags.bisect, repeat));
-}
-
-function hasRealServers({ cluster }: RunManifest): boolean {
-  return cluster.kind === "docker" || cluster.kind === "peers";
+  const test = (): Promise<Presence> => repeatUntilDecided({ directory, manifest: before, spec }, flags);
+  await (flags.bisect === undefined ? test() : exitForBisect(flags.bisect, test));
 }
 
 function refuseIgnored(before: RunManifest, directory: string, given: GivenOptions): void {
   const tries = ["--runs", "--bisect"];
-  if (!hasRealServers(before))
+  if (!appliesTo("release", before.cluster.kind))
     given.refuse(
       [...tries, ...buildOptions.map(flagOfOption)],
       "a run that has not started ZooKeeper's servers",
@@ -111,66 +103,39 @@ function refuseIgnored(before: RunManifest, directory: string, given: GivenOptio
     throw new InputError(`${flag}: ${directory} has no incident to look for`, "name a run that has failed");
 }
 
-interface StoredRun {
-  readonly directory: string;
-  readonly before: RunManifest;
-  readonly spec: RunSpec;
-}
-
-async function prepareRepetition(
-  { directory, before, spec }: StoredRun,
-  progress: Progress,
-): Promise<(environment: RunEnvironment) => Promise<RunResult>> {
-  if (before.cluster.kind === "peers") {
-    const { episodeOfRun, runAmongPeers } = await import("../../run/peers/index.ts");
-    const episode = episodeOfRun(before, directory);
-    return (environment) => runAmongPeers(spec, environment, { episode });
-  }
-  const prepared = await prepareRun(spec, progress, { schedule: scheduleOfRun(before, directory) });
-  return (environment) => performRun(prepared, environment);
-}
-
-/** Repeats a run until `presenceAfter` decides, prints the last try, and sets the exit code. */
-async function repeatUntilDecided(
-  { directory, before, spec }: StoredRun,
-  flags: ReplayFlags,
-): Promise<Presence> {
-  const { results, knownDefects, runs = cleanRunsDefault } = flags;
+/** Repeats a run until it is decided whether its incident returns, prints the last try, and sets the exit code. */
+async function repeatUntilDecided(run: StoredRun, flags: ReplayFlags): Promise<Presence> {
+  const { directory, manifest: before, spec } = run;
+  const { results, knownDefects, runs = cleanRunsMin } = flags;
   const origin = { kind: "replay", of: directory } as const;
-  const tries: Repetition[] = [];
-  for (;;) {
+  const { prepareReplay } = await runKindOf(spec).load();
+  const tries: { readonly result: RunResult; readonly repetition: Repetition }[] = [];
+  const tryOnce = async (): Promise<Try> => {
     const progress = await makeProgress(flags);
     if (tries.length > 0) progress.note(`the incident did not return; try ${tries.length + 1} follows`);
-    const perform = await prepareRepetition({ directory, before, spec }, progress);
+    const perform = await prepareReplay(run, progress);
     const result = await withInterruption(
       (signal) => perform({ results, progress, signal, origin }),
       progress.note,
     );
-    const repetition = compareRuns(directory, before, result);
-    tries.push(repetition);
-    const presence = presenceAfter(tries, hasRealServers(before) ? runs : 1);
-    if (presence === undefined) continue;
-    printRepetition(directory, result, repetition, tries.length, flags);
-    exitWith(outcomeOfRepetition(exitOutcome(result.manifest, knownDefects), repetition));
-    return presence;
-  }
+    tries.push({ result, repetition: compareRuns(directory, before, result) });
+    return tryOf(tries.at(-1)!.repetition);
+  };
+  const cleanMin = appliesTo("release", before.cluster.kind) ? runs : 1;
+  const presence = await repeat({ cleanMin: () => cleanMin, tryOn: tryOnce }, "build");
+
+  const { result, repetition } = tries.at(-1)!;
+  printRepetition(directory, result, repetition, tries.length, flags);
+  exitWith(outcomeOfRepetition(exitOutcome(result.manifest, knownDefects), repetition));
+  return presence;
 }
 
-/**
- * Whether the build has the incident; undefined if it takes another try. It is absent only if `cleanMin`
- * tries have passed and none was violated, because the same bug can have another title. Exported for tests.
- */
-export function presenceAfter(
-  tries: readonly Pick<Repetition, "now" | "incident">[],
-  cleanMin: number,
-): Presence | undefined {
-  const { now, incident } = tries.at(-1)!;
+/** Exported for tests. */
+export function tryOf({ now, incident }: Pick<Repetition, "now" | "incident">): Try {
   if (incident?.hasReturned === true) return "present";
-  if (incident === undefined || now.status === "interrupted") return "undecided";
-  const outcomes = tries.map((each) => exitOutcome(each.now, "report"));
-  const clean = outcomes.filter((outcome) => outcome === "holds").length;
-  if (Math.max(clean, tries.length - clean) < cleanMin) return undefined;
-  return clean >= cleanMin && !outcomes.includes("violated") ? "absent" : "undecided";
+  if (incident === undefined || now.status === "interrupted") return "stopped";
+  const outcome = exitOutcome(now, "report");
+  return outcome === "holds" ? "clean" : outcome === "violated" ? "broken" : "incomplete";
 }
 
 function printRepetition(

@@ -3,12 +3,9 @@ import { defaultRelease, previousRelease, InputError } from "../../../model/inde
 import { clientsOf, findRun, writeOutput } from "../../../results/index.ts";
 import { formatSchedule } from "../../schedules/schedule.ts";
 import { runOutputOf } from "../../run/library.ts";
-import { heapBytesMax } from "../../run/memory.ts";
 import { flagOfOption, parseRunSpec } from "../../run/parse-spec.ts";
 import { possibleClientFaults } from "../../run/prepare-nodes.ts";
-import { prepareRun } from "../../run/prepare.ts";
-import type { RunResult } from "../../run/run.ts";
-import { runOrSearch } from "../../run/systematic/search.ts";
+import { runKindOf } from "../../run/run-kind.ts";
 import { type RunOptions, type RunSpec, kindsOfRun, runsUntilStopped } from "../../run/spec.ts";
 import { pathPrefix } from "../../run/spec-flags.ts";
 import { exitWith, printJson, resultsOption, print } from "../../io/terminal/command-line.ts";
@@ -56,7 +53,7 @@ export async function defineRun(command: Command, isHelp: boolean): Promise<void
   command.action((workload: string | undefined, flags: RunFlags) => {
     const { vary, cluster } = readRunOptions();
     const isApp = clientsOf(readRunOptions()).has("relay");
-    if (workload === undefined && !isApp && vary !== true && cluster !== "peers")
+    if ((workload ?? runKindOf({ cluster }).onlyWorkload) === undefined && !isApp && vary !== true)
       throw new InputError(
         "missing required argument 'workload'",
         "name one, such as register, or give --compose, --node or --app; see zabcheck run --help",
@@ -145,43 +142,27 @@ async function runCommand(workload: string | undefined, options: RunOptions, fla
       "--print-schedule does not apply to systematic faults, which depend on the program's requests",
       "give other --faults",
     );
-  const finish = (result: RunResult): void => {
-    if (flags.junit !== undefined) writeOutput(flags.junit, "junit", junitOfRun(result, flags.knownDefects));
-    if (flags.json === true) printJson(runOutputOf(result));
-    else printSummary(runTerminalSummary(result), flags);
-    exitWith(exitOutcome(result.manifest, flags.knownDefects));
-  };
-  if (spec.cluster === "peers") {
-    if (flags.printSchedule === true)
-      throw new InputError(
-        "--print-schedule does not apply among peers, whose steps depend on the server",
-        "leave it out",
-      );
-    const { runAmongPeers } = await import("../../run/peers/index.ts");
-    return finish(
-      await withInterruption((signal) => runAmongPeers(spec, { results, progress, signal }), progress.note),
-    );
-  }
+  const kind = runKindOf(spec);
   // A long run needs a larger heap for its check. A child process then does all, and this one only waits.
-  const childExitCode = await withLargerHeap(heapBytesMax(spec), "use a shorter --time, or a lower --rate");
+  const childExitCode = await withLargerHeap(kind.heapBytes(spec), "use a shorter --time, or a lower --rate");
   if (childExitCode !== undefined) {
     process.exitCode = childExitCode;
     return;
   }
-  // Even --print-schedule needs the cluster, because the schedule has only faults that it supports.
-  const prepare = spec.path === undefined ? prepareRun : (await import("../../run/run-trace.ts")).preparePath;
-  const prepared = await prepare(spec, progress);
-  if (flags.printSchedule === true) {
-    await prepared.cluster.stop();
-    print(JSON.stringify(formatSchedule(prepared.schedule), null, 2));
-    return;
-  }
+  const { drawSchedule, prepare } = await kind.load();
+  if (flags.printSchedule === true)
+    return print(JSON.stringify(formatSchedule(await drawSchedule(spec, progress)), null, 2));
+
+  const perform = await prepare(spec, progress);
   const result = await withInterruption(
-    (signal) => runOrSearch(prepared, { results, progress, signal }),
+    (signal) => perform({ results, progress, signal }),
     progress.note,
     runsUntilStopped(spec) ? "checking what was recorded" : undefined,
   );
-  finish(result);
+  if (flags.junit !== undefined) writeOutput(flags.junit, "junit", junitOfRun(result, flags.knownDefects));
+  if (flags.json === true) printJson(runOutputOf(result));
+  else printSummary(runTerminalSummary(result), flags);
+  exitWith(exitOutcome(result.manifest, flags.knownDefects));
 }
 
 /**

@@ -9,6 +9,7 @@ import {
 import { nsPerMs } from "../../../checkers/support/time-units.ts";
 import { isAboutNodes } from "../../../checkers/verdicts/incidents/index.ts";
 import { type RunEvidence, type RunManifest, clientsOf, workSentence } from "../../../results/index.ts";
+import { chooseBaseline, releaseOfRun } from "../../run/experiment/index.ts";
 import type { RunResult } from "../../run/run.ts";
 import {
   briefObservationLines,
@@ -16,6 +17,7 @@ import {
   suggestedElection,
   withoutEvidenceLines,
 } from "../../io/terminal/brief-verdicts.ts";
+import { exitOutcome } from "../../io/terminal/known-defects.ts";
 import { marked, noMark } from "../../io/terminal/marked-lines.ts";
 import { variantFileWords } from "../../io/terminal/consent.ts";
 import { isModule } from "../../../model/command-words.ts";
@@ -130,9 +132,24 @@ function nextLines({ manifest, directory }: RunResult, outcome: Outcome): readon
   const lines = [
     fileLine("report", `${directory}/report.html`),
     ...commandLines(nextCommand(manifest, shortPath(directory), outcome)),
+    ...baselineLines(manifest, shortPath(directory)),
   ];
   const hasSeededBug = manifest.spec["variant"] !== undefined || manifest.spec["mutant"] !== undefined;
   return hasSeededBug && outcome === "holds" ? [missedBugHint, ...lines] : lines;
+}
+
+/** A single run in Docker leaves the comparison to the user, because it takes three more runs. */
+function baselineLines(manifest: RunManifest, folder: string): readonly string[] {
+  const { spec, cluster, verdicts } = manifest;
+  const isOwn = cluster.kind === "docker" && (spec["image"] ?? spec["distribution"]) !== undefined;
+  if (!isOwn || exitOutcome(manifest) !== "violated" || verdicts.some(({ name }) => name === "startup"))
+    return [];
+  const release = chooseBaseline(spec["baseline"] as string | undefined, releaseOfRun(manifest));
+  if (release === undefined) return [];
+  return [
+    `hint:   stock ${release} was not tried. This shows whether it fails too:`,
+    ...commandLines(commandOf("replay", folder, "--release", release), " ".repeat(8)),
+  ];
 }
 
 /** Suggests repeating a failure if zabcheck has started the servers itself, and otherwise a closer look. */

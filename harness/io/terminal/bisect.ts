@@ -11,7 +11,7 @@ const exitCodes = {
   fix: { present: 0, absent: 1, undecided: 125 },
 } as const;
 
-export type Presence = keyof (typeof exitCodes)[SoughtChange];
+type Presence = keyof (typeof exitCodes)[SoughtChange];
 
 export function bisectOption(): Option {
   const help = "exit codes for git bisect run, to find the commit with this change";

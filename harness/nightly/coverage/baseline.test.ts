@@ -10,7 +10,7 @@ import type { NightlyRun } from "../scheduler/nightly-file.ts";
 import { retainCoverage } from "../scheduler/retention.ts";
 import { earlierNightlyRuns } from "../summary/earlier-runs.ts";
 import { job } from "../testing/jobs.ts";
-import { chooseBaseline } from "./baseline.ts";
+import { buildToCompare } from "./baseline.ts";
 
 let results = "";
 beforeEach(() => (results = mkdtempSync(join(tmpdir(), "zabcheck-baseline-"))));
@@ -65,7 +65,7 @@ function night(day: number, verdict: Outcome, version = "3.9.5"): string {
 
 function baselineOf(version: string, given?: string) {
   const build = { where: "mine", jars: jarsOf(join(results, version), version) };
-  return chooseBaseline(build, given, earlierNightlyRuns(results, tonight, expect.unreachable));
+  return buildToCompare(build, given, earlierNightlyRuns(results, tonight, expect.unreachable));
 }
 
 test("without an earlier night, a build is compared with the release that it names", () => {

@@ -11,8 +11,9 @@ import {
   jarsOfImage,
   releaseOfJars,
 } from "../../../clusters/index.ts";
-import { knownRelease, messageOf, releaseLine } from "../../../model/index.ts";
+import { messageOf, releaseLine } from "../../../model/index.ts";
 import { type BuildComparison, coverageFiles, isGreen } from "../../../results/nightly/index.ts";
+import { chooseBaseline } from "../../run/experiment/index.ts";
 import type { EarlierNightlyRun } from "../summary/earlier-runs.ts";
 
 /** A build under test. */
@@ -25,15 +26,15 @@ export interface Build {
 /** The build that another one is compared with: a stock release, or the jars that a nightly run has kept. */
 export type Baseline = { readonly name: string } & ({ readonly release: string } | { readonly jars: string });
 
-/** The release in `--baseline`, or else the last green build, or else the release that the build names. */
-export function chooseBaseline(
+/** Code can also be compared with a build that cannot run again. So without `--baseline`, the last green one comes first. */
+export function buildToCompare(
   build: Build,
   given: string | undefined,
   earlier: readonly EarlierNightlyRun[],
 ): Baseline | undefined {
-  const stock = (release: string | undefined): Baseline | undefined =>
-    release === undefined ? undefined : { name: `release ${release}`, release };
-  return stock(given) ?? lastGreenBuild(build, earlier) ?? stock(knownRelease(releaseOf(build.jars)));
+  const release = chooseBaseline(given, releaseOf(build.jars));
+  const stock = release === undefined ? undefined : { name: `release ${release}`, release };
+  return given === undefined ? (lastGreenBuild(build, earlier) ?? stock) : stock;
 }
 
 function releaseOf(jars: string): string {

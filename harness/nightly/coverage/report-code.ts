@@ -27,7 +27,7 @@ import { jobId } from "../plan/make-job.ts";
 import { replayCommand } from "../scheduler/job-files.ts";
 import type { NightlyRun } from "../scheduler/nightly-file.ts";
 import type { EarlierNightlyRun } from "../summary/earlier-runs.ts";
-import { chooseBaseline, differencesFrom } from "./baseline.ts";
+import { buildToCompare, differencesFrom } from "./baseline.ts";
 import {
   type JobCoverage,
   type ReachingJob,
@@ -119,7 +119,7 @@ async function reportBuild(
   const report = parseReport(readFileSync(file(coverageFiles.xml), "utf8"));
   writeAtomically(file(coverageFiles.reached), reachedIn(report).join("\n"));
 
-  const differences = await differencesFrom(chooseBaseline(build, baseline, earlier), build, engine, note);
+  const differences = await differencesFrom(buildToCompare(build, baseline, earlier), build, engine, note);
   const changed = differences.kind === "compared" ? differences.changed : [];
   const stacks = runs.flatMap(({ manifest }) => appliedFaults(manifest)).map(({ stack }) => stack);
   const coverage = {

@@ -2,14 +2,14 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import type { EpisodeFailure } from "../../../checkers/index.ts";
 import type { Verdict } from "../../../checkers/verdicts/verdict.ts";
+import { episodes } from "../../run/peers/kind.ts";
 import type { Job } from "../plan/job.ts";
 import { job } from "../testing/jobs.ts";
 import { type NewIncident, type Observation, withControls } from "./control.ts";
 import { type MutantScore, scoreMutants } from "./score.ts";
 import { linesOfScore } from "./summary.ts";
-import { controlAmongPeers, threwIn, titlesIn } from "./trial.ts";
+import { threwIn, titlesIn } from "./trial.ts";
 
 type Servers = (job: Job, mutants: readonly string[], call: number) => Partial<Observation>;
 
@@ -66,7 +66,11 @@ test("mutants of replication run alone among peers, and only the survivors conti
     const failure = { kind: "no-answer", baseline: { release: "3.9.5", fails: mutant === "y" } };
     return {
       incidents: [incident("no answer")],
-      ownControl: controlAmongPeers([failure as EpisodeFailure], null),
+      ownControl: {
+        ...episodes.comparisonIn({ episodes: { failures: [failure] } }),
+        isComplete: true,
+        directory: null,
+      },
     };
   };
   const { runs, scores } = await night(

@@ -1,3 +1,4 @@
+import { type Try, blameOf, compare, presenceAfter } from "../../run/experiment/index.ts";
 import type { Job } from "../plan/job.ts";
 import type { Discount, MutantTrial, TryMutants } from "./score.ts";
 
@@ -82,9 +83,6 @@ export function withControls(observe: Observe, stop: AbortSignal): TryMutants {
   };
 }
 
-/** How often the servers are tried without rules, before a job is given up. */
-const stockStartsMax = 2;
-
 /**
  * Runs a job until its servers start. The rules are at fault only if the servers fail with them, then start
  * without them, and then fail with them again. An earlier control would not do, because the load changes.
@@ -97,13 +95,17 @@ async function observeStarted(
   timeMs: number,
 ): Promise<{ readonly seen: Observation; readonly isRulesFault: boolean }> {
   let seen = await observeTwice(observe, job, mutants, stop, timeMs);
-  for (let round = 0; round < stockStartsMax && seen.startFailure !== undefined && !stop.aborted; round++) {
-    const stock = await observe(job, []);
-    if (stock.startFailure !== undefined || stop.aborted) continue;
-    seen = await observe(job, mutants, timeMs);
-    return { seen, isRulesFault: seen.startFailure !== undefined };
-  }
-  return { seen, isRulesFault: false };
+  if (seen.startFailure === undefined) return { seen, isRulesFault: false };
+  const answers = await compare<never>({
+    cleanMin: () => 1,
+    async tryOn(on) {
+      if (stop.aborted) return "stopped";
+      if (on === "build") seen = await observe(job, mutants, timeMs);
+      const { startFailure } = on === "build" ? seen : await observeTwice(observe, job, [], stop);
+      return startFailure === undefined ? "clean" : "present";
+    },
+  });
+  return { seen, isRulesFault: blameOf(answers) === "yours" };
 }
 
 /** Most slow starts do not repeat. */
@@ -124,9 +126,17 @@ function discountsOf(seen: Observation, control: Control): readonly Discount[] {
   const ofStock = new Set(seen.knownDefects);
   const reasonFor = ({ title, mayFollow }: NewIncident): string | undefined => {
     if (seen.threw.length > 0) return "a rule failed with an exception, which the servers' logs show";
-    if (control.titles.includes(title)) return "it also appears without any rule";
+    const tried: Try = control.titles.includes(title)
+      ? "present"
+      : control.isComplete
+        ? "clean"
+        : "incomplete";
+    const onBaseline = presenceAfter([tried], 1)!;
+    if (onBaseline === "present") return "it also appears without any rule";
     if (mayFollow !== undefined && ofStock.has(mayFollow)) return `it may follow from ${mayFollow}`;
-    return control.isComplete ? undefined : "the run without rules did not finish";
+    return blameOf({ onBaseline, onBuild: "present" }) === "yours"
+      ? undefined
+      : "the run without rules did not finish";
   };
   const discounts: Discount[] = [];
   for (const incident of seen.incidents) {

@@ -1,6 +1,6 @@
 import { OperationError } from "../../../model/index.ts";
 import { mutantName } from "../../schedules/mutant-files.ts";
-import { type Job, isAmongPeers } from "../plan/job.ts";
+import { type Job, kindOfJob } from "../plan/job.ts";
 
 /*
  * A mutant is a defect that is seeded into the servers, and is known here by its file. It fires, or takes
@@ -87,7 +87,7 @@ export interface ScoringOptions {
   readonly tryMutants: TryMutants;
   /** For a job without patches: the same with them. */
   withPatches?(job: Job): Job | undefined;
-  /** True for a mutant that gets the jobs among peers. By default, all do. */
+  /** True for a mutant that gets the quick jobs. By default, all do. */
   changesReplication?(mutant: string): boolean;
   /** Why a mutant's rules fit none of these images; undefined if they fit one. */
   whyUnfit(mutant: string, imageIds: readonly string[]): Promise<string | undefined>;
@@ -120,13 +120,13 @@ export async function scoreMutants(
   if (!stop.aborted) await scoring.scoreSurvivors();
 }
 
-/** Among peers, most mutants fail within seconds, and each would end the run of the others. So they run alone. */
+/** In a quick job, most mutants fail within seconds, and each would end the run of the others. So they run alone. */
 function firstGroups(
   job: Job,
   survivors: readonly string[],
   options: ScoringOptions,
 ): readonly (readonly string[])[] {
-  if (!isAmongPeers(job)) return survivors.length === 0 ? [] : [survivors];
+  if (!kindOfJob(job).isQuick) return survivors.length === 0 ? [] : [survivors];
   return survivors.filter((file) => options.changesReplication?.(file) ?? true).map((file) => [file]);
 }
 

@@ -1,21 +1,19 @@
 import { createHash, randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { EpisodeFailure } from "../../../checkers/index.ts";
 import { incidentsOf, subjectOf } from "../../../checkers/verdicts/incidents/index.ts";
 import { type Verdict, outcomeOfSeverity } from "../../../checkers/verdicts/verdict.ts";
 import { complaintAboutRules, filesBelow } from "../../../clusters/index.ts";
 import { OperationError } from "../../../model/index.ts";
 import { writeAtomically } from "../../../results/index.ts";
 import type { JobFailure } from "../../../results/nightly/index.ts";
-import { titleOf } from "../../run/peers/search.ts";
 import { parseSchedule } from "../../schedules/schedule.ts";
-import type { Job } from "../plan/job.ts";
+import { type Job, kindOfJob } from "../plan/job.ts";
 import { jobId } from "../plan/make-job.ts";
 import { type JobEnvironment, doJob } from "../scheduler/do-job.ts";
 import { mutantName } from "../../schedules/mutant-files.ts";
 import { type KeptRun, newestRun } from "../scheduler/job-files.ts";
-import { type Control, type NewIncident, type Observe, withControls } from "./control.ts";
+import { type NewIncident, type Observe, withControls } from "./control.ts";
 import type { TryMutants } from "./score.ts";
 
 /*
@@ -43,9 +41,9 @@ function observerIn(environment: JobEnvironment, stop: AbortSignal): Observe {
 
     const isUnstarted = !end.aborted && (run === undefined || kind === "could not start");
     const verdicts = run?.manifest.verdicts ?? [];
-    const failures = run?.manifest.kind === "run" ? (run.manifest.episodes?.failures ?? []) : [];
+    const compared = run?.manifest.kind === "run" ? kindOfJob(job).comparisonIn?.(run.manifest) : undefined;
     // A rule prints its marker once, perhaps in an episode that is not stored.
-    const hasShownEffect = mutants.length === 1 && failures.some(isOnlyOnBuild);
+    const hasShownEffect = mutants.length === 1 && compared?.hasOwnFailure === true;
     return {
       startFailure: isUnstarted ? result.detail : undefined,
       isComplete: run !== undefined && result.status === "done",
@@ -56,25 +54,12 @@ function observerIn(environment: JobEnvironment, stop: AbortSignal): Observe {
       incidents: run === undefined ? [] : newIncidents(result.failed, verdicts),
       knownDefects: verdicts.flatMap(({ issues = [] }) => issues.map(({ issue }) => issue)),
       titles: titlesIn(verdicts),
-      ownControl: failures.length === 0 ? undefined : controlAmongPeers(failures, result.directory),
+      ownControl: compared && { titles: compared.titles, isComplete: true, directory: result.directory },
       excusedBy: verdicts.flatMap(({ causedBy }) => causedBy ?? []),
       seconds: result.seconds,
       directory: run === undefined ? null : result.directory,
       imageIds: (run?.manifest.kind === "run" ? run.manifest.build?.imageIds : undefined) ?? [],
     };
-  };
-}
-
-function isOnlyOnBuild({ baseline }: EpisodeFailure): boolean {
-  return baseline?.fails === false;
-}
-
-/** A run among peers has played each failing episode on stock servers. */
-export function controlAmongPeers(failures: readonly EpisodeFailure[], directory: string | null): Control {
-  return {
-    titles: failures.filter((each) => !isOnlyOnBuild(each)).map(titleOf),
-    isComplete: true,
-    directory,
   };
 }
 

@@ -2,22 +2,14 @@ import { sumBy } from "../../../checkers/support/collections.ts";
 import { redact } from "../../../model/secrets.ts";
 import type { PlannedJob } from "../../../results/nightly/index.ts";
 import { shellQuote } from "../../../model/command-words.ts";
+import { type JobNeeds, type RunKind, runKindOf } from "../../run/run-kind.ts";
 
 /** One run, exploration or reproduction of a plan. It is plain JSON, so that it can be stored and sent. */
-export interface Job extends PlannedJob {
+export interface Job extends PlannedJob, JobNeeds {
   /** The arguments of `zabcheck`, without the option for the results. */
   readonly words: readonly string[];
   /** The job is ended if it takes longer than this. */
   readonly limitMs: number;
-  /** How long it may take to end after it was asked to. */
-  readonly graceMs: number;
-  /** The memory of the job and its servers. */
-  readonly memoryBytes: number;
-  /** The part of `memoryBytes` for its own process, which is ended if it uses more. */
-  readonly processBytes: number;
-  readonly processors: number;
-  /** True if it leaves containers behind when it is killed. */
-  readonly usesDocker: boolean;
   readonly overrides?: RunOverrides;
   /** The id of the job that has left undecided what this one tries again. */
   readonly retryOf?: string;
@@ -83,9 +75,9 @@ export function optionOfJob({ words }: Job, flag: string): string | undefined {
   return words.find((_, at) => words[at - 1] === flag);
 }
 
-/** True if the job has one real server among modelled peers. */
-export function isAmongPeers(job: Job): boolean {
-  return optionOfJob(job, "--cluster") === "peers";
+/** An exploration or a reproduction counts as a workload. */
+export function kindOfJob(job: Job): RunKind {
+  return runKindOf({ cluster: optionOfJob(job, "--cluster") });
 }
 
 /** The names of the dimensions that a job's run has. */

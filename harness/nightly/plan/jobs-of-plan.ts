@@ -10,8 +10,9 @@ import { wordsOfRun } from "../../run/spec-flags.ts";
 import type { RunOptions, RunSpec } from "../../run/spec.ts";
 import { breaksDisks, chooseFaults } from "../../schedules/choose-faults.ts";
 import { plainFamilies } from "../../schedules/faults/index.ts";
-import { type Job, type JobRecipe, type RunOverrides, isAmongPeers, recipeOf } from "./job.ts";
-import { dockerOverheadMs, explorationJob, reproductionJob, runJob } from "./make-job.ts";
+import { type Job, type JobRecipe, type RunOverrides, kindOfJob, recipeOf } from "./job.ts";
+import { dockerOverheadMs } from "../../run/workload-kind.ts";
+import { explorationJob, reproductionJob, runJob } from "./make-job.ts";
 import { PairwiseSeeds, seedsThatFit } from "./pairwise.ts";
 import type { Combination, NightlyPlan, RunMatrix } from "./plan.ts";
 
@@ -44,8 +45,7 @@ export function jobsOf(
   exercised: (topic: JobTopic) => number = () => 0,
 ): readonly Job[] {
   const groups = groupRuns(plan, nightlySeed, exercised);
-  // A search among peers meets the most situations in the least time.
-  const isOpening = ({ job, round }: PossibleRun): boolean => round === 0 && isAmongPeers(job);
+  const isOpening = ({ job, round }: PossibleRun): boolean => round === 0 && kindOfJob(job).isQuick;
   const later = groups.map((group) => group.filter((run) => !isOpening(run)));
   return withUniqueIds([
     ...groups.flat().flatMap((run) => (isOpening(run) ? run.job : [])),
@@ -165,8 +165,8 @@ const patchedRunsInRow = 4;
 function withUnpatchedJobs(runs: readonly PossibleRun[]): readonly Job[] {
   const patchedByBuild = new Map<string, number>();
   return runs.map(({ job, seed, combination, limitMs }) => {
-    // Among peers, each episode that meets a known defect costs several repetitions.
-    if (combination.options.patches !== "all" || isAmongPeers(job)) return job;
+    // A run that compares its failures itself would spend its time on the known defects.
+    if (combination.options.patches !== "all" || kindOfJob(job).comparedCheck !== undefined) return job;
     const { where, faults } = job.topic;
     const patched = patchedByBuild.get(where) ?? patchedRunsInRow;
     const isFirst = patchedByBuild.size === 0;

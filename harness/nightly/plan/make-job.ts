@@ -1,47 +1,21 @@
 /* Makes the job for a run, an exploration or a reproduction: its command, and its time and memory. */
 import { basename } from "node:path";
-import { hasTool } from "../../../clusters/index.ts";
-import { clientsOf } from "../../../results/index.ts";
 import { redact } from "../../../model/secrets.ts";
 import { nameOfBuild } from "../../defects/reproductions.ts";
-import { weightOfLoads } from "../../run/memory.ts";
+import { runKindOf } from "../../run/run-kind.ts";
 import { wordsOfRun } from "../../run/spec-flags.ts";
-import { type RunSpec, clusterKindOf } from "../../run/spec.ts";
+import type { RunSpec } from "../../run/spec.ts";
+import { graceMs, processBytesMin, serverBytes } from "../../run/workload-kind.ts";
 import { formatDuration } from "../../io/terminal/command-line.ts";
 import type { Job } from "./job.ts";
 import { wordsOfOptions, type NightlyPlan, type PlannedExploration } from "./plan.ts";
 
 const mebibyte = 2 ** 20;
 
-/** The memory of one server in its container. */
-export const serverBytes: number = 512 * mebibyte;
-/** Measured: 0.3 GiB, and 5 KiB for each operation of the history. The limit leaves room for checkers. */
-const processBytesMin = 1024 * mebibyte;
-const operationBytes = 12 * 1024;
-/** The operations per second that a job without a rate gets memory for. */
-const fullRate = 5000;
-
-/** The time from the start to a quorum, and from the last operation to the report. */
-export const dockerOverheadMs = 25_000;
-/** The time to launch the JVMs, and to check the stored episode. */
-export const peersOverheadMs = 5000;
-/** The tested server among peers, and the stock ones that repeat its episodes. */
-const peersServersBytes = 768 * mebibyte;
-const peersProcessBytes = 768 * mebibyte;
-/** A round of the faults of nodes, with a session timeout of 30 s. */
-const nodeFaultsMs = { withLinks: 500_000, withoutLinks: 300_000 };
 /** One run of a reproduction. */
 const reproductionMs = 45_000;
-/**
- * At the usual rate, virtual time passes about three times as fast as real time, and checking takes as long
- * again.
- */
-const embeddedShare = 0.6;
-const embeddedOverheadMs = 3000;
 /** Added to a multiple of a job's expected time, before the job counts as hung. */
 const limitMarginMs = 300_000;
-/** How long a job may take to stop after SIGINT. */
-const graceMs = { inProcess: 30_000, withServers: 90_000 };
 
 /** The memory that is reserved for a job's containers. */
 export function containerBytesOf({ usesDocker, memoryBytes, processBytes }: Job): number {
@@ -62,59 +36,8 @@ export function runJob(name: string, spec: RunSpec, limitMs?: number): Job {
   const id = jobId(name, shortWhere, ...size, spec.path ?? faults.replaceAll(",", "+"), String(seed));
 
   const common = { id, topic: { kind: "run", name, where, faults, seed }, words: wordsOfRun(spec) } as const;
-  const needs = clusterKindOf(spec) === "peers" ? needsAmongPeers(spec) : needsOfEnsemble(spec);
+  const needs = runKindOf(spec).needs(spec);
   return { ...common, ...needs, limitMs: limitMs ?? limitMarginMs + 2 * needs.expectedMs };
-}
-
-type JobNeeds = Pick<
-  Job,
-  "expectedMs" | "graceMs" | "memoryBytes" | "processBytes" | "processors" | "usesDocker"
->;
-
-/** A search keeps only a few episodes, so its memory does not grow with its time. */
-function needsAmongPeers({ time }: RunSpec): JobNeeds {
-  return {
-    expectedMs: time + peersOverheadMs,
-    graceMs: graceMs.withServers,
-    memoryBytes: peersProcessBytes + peersServersBytes,
-    processBytes: peersProcessBytes,
-    processors: 2,
-    usesDocker: !hasTool("java"),
-  };
-}
-
-function needsOfEnsemble(spec: RunSpec): JobNeeds {
-  const { servers = 3, observers = 0, time } = spec;
-  const kind = clusterKindOf(spec);
-  const hasContainers = kind === "docker" || kind === "system";
-  const clients = clientsOf(spec);
-  const isVirtual = kind === "embedded" && !clients.has("realTime");
-  const realMs = clients.has("names")
-    ? Math.max(time, nodeFaultsMs[clients.has("links") ? "withLinks" : "withoutLinks"])
-    : time;
-  const expectedMs = isVirtual ? embeddedShare * time + embeddedOverheadMs : realMs + dockerOverheadMs;
-  const processBytes = processBytesFor(spec);
-  const containerBytes = hasContainers ? (servers + observers) * serverBytes : 0;
-  return {
-    expectedMs,
-    graceMs: isVirtual ? graceMs.inProcess : graceMs.withServers,
-    // The scheduler reserves `memoryBytes` for the job, and ends it if its process exceeds `processBytes`.
-    memoryBytes: processBytes + containerBytes,
-    processBytes,
-    processors: isVirtual ? 1 : 2,
-    usesDocker: hasContainers || (spec.programImage ?? spec.nodeImages ?? spec.compose) !== undefined,
-  };
-}
-
-/** The memory of zabcheck's own process, which grows with the history and with the servers' logs. */
-function processBytesFor(spec: RunSpec): number {
-  const { rate, time, servers = 3, observers = 0 } = spec;
-  const isUnlimited = rate === 0;
-  const requests = ((isUnlimited ? fullRate : rate) * time) / 1000;
-  // The check reads each value from the log of every server, and once more from the history.
-  const valueBytes = (Number(spec.options["size"]) || 0) * (servers + observers + 1);
-  const historyBytes = (requests + weightOfLoads(spec)) * operationBytes + requests * valueBytes;
-  return Math.max(processBytesMin, processBytesMin / 2 + historyBytes);
 }
 
 function describeServers({ system, connect, image, distribution, release, upgradeTo }: RunSpec): string {

@@ -17,7 +17,7 @@ import { workloadNames } from "../../workloads/index.ts";
 import { checkExplorations } from "../../commands/nightly/check-explorations.ts";
 import { type PlanFlags, choosePlan } from "../../commands/nightly/choose-plan.ts";
 import { exercisedIn } from "../summary/coverage-gaps.ts";
-import { type Job, commandOfJob, dimensionsOfJob, isAmongPeers } from "./job.ts";
+import { type Job, commandOfJob, dimensionsOfJob, optionOfJob } from "./job.ts";
 import { jobsOf, specOfJob } from "./jobs-of-plan.ts";
 import { parsePlan } from "./parse-plan.ts";
 import { formatPlan, readPlan } from "./plan-file.ts";
@@ -240,6 +240,8 @@ test("each run has its own faults, and a nightly run begins among peers, and the
     "api none",
   ]);
 });
+
+const isAmongPeers = (job: Job): boolean => optionOfJob(job, "--cluster") === "peers";
 
 async function jobsOfNight(flags: PlanFlags, build: RunOptions = {}, ownPatches: readonly string[] = []) {
   const { written } = await choosePlan("docker", { processors: 2, ...flags }, build, ownPatches);

@@ -1,6 +1,7 @@
 import { type FaultKind, InputError } from "../../../model/index.ts";
 import type { WrittenLogPattern } from "../../run/analysis/log-patterns.ts";
 import { chooseFaults } from "../../schedules/choose-faults.ts";
+import { runKindOf } from "../../run/run-kind.ts";
 import { parseRunSpec } from "../../run/parse-spec.ts";
 import { clientsOf } from "../../../results/index.ts";
 import { prepareClients, withVariantOf } from "../../run/prepare-clients.ts";
@@ -25,7 +26,10 @@ export async function parseMatrix(
   refuseSingularAndPlural(matrix);
   const { workload, workloads, release, releases, faults, seed, seeds, limit, runsMax, ...shared } = matrix;
   // A workload's source is a built-in name, or the path of a module.
-  const sources = expandWorkloads(workloads ?? workload, shared.vary === true || shared.cluster === "peers");
+  const sources = expandWorkloads(
+    workloads ?? workload,
+    shared.vary === true || runKindOf(shared).onlyWorkload !== undefined,
+  );
   requireUpgradeFault(matrix);
   // `logPatterns` belongs to the whole plan, but only runs in Docker accept that option.
   const patterns = clusterKindOf(shared) === "docker" ? { logPatterns } : {};
@@ -68,8 +72,7 @@ export async function parseMatrix(
 
 /** The name of a run's workload. Throws InputError if that does not fit the run. */
 async function checkWorkload(spec: RunSpec): Promise<string> {
-  // Modelled peers have no clients.
-  if (spec.cluster === "peers") return spec.workload;
+  if (runKindOf(spec).onlyWorkload !== undefined) return spec.workload;
   const workload = await loadWorkload(spec.workload);
   prepareClients(spec, await withVariantOf(spec, workload));
   return workload.name;

@@ -1,12 +1,14 @@
 import { sumBy } from "../../../checkers/support/collections.ts";
 import { EmbeddedCluster, type Cluster } from "../../../clusters/index.ts";
-import { canRunAmongPeers, defaultRelease } from "../../../model/index.ts";
+import { defaultRelease } from "../../../model/index.ts";
 import { reproductions } from "../../defects/reproductions.ts";
 import { styleOf, turnsOfRuns } from "../../run/dimensions/styles.ts";
 import { families } from "../../schedules/faults/index.ts";
 import { formatDuration } from "../../io/terminal/command-line.ts";
 import { workloadNames } from "../../workloads/index.ts";
-import { dockerOverheadMs, peersOverheadMs } from "./make-job.ts";
+import { parseRunSpec } from "../../run/parse-spec.ts";
+import { runKindOf } from "../../run/run-kind.ts";
+import { dockerOverheadMs } from "../../run/workload-kind.ts";
 import { seedsMax } from "./plan-schema.ts";
 import type { WrittenPlan } from "./plan.ts";
 import { explorationsWithin } from "./shipped-explorations.ts";
@@ -136,12 +138,19 @@ function randomRunsWithin(timeMs: number): number {
 
 /** The releases share the time. There is only one real server, so those of a mixed ensemble each get a job. */
 function peersWithin(timeMs: number, ofEnsembles: readonly string[]) {
-  const releases = [...new Set(ofEnsembles.flatMap((each) => each.split("+")))].filter(canRunAmongPeers);
+  const cluster = "peers";
+  const { supports, needs } = runKindOf({ cluster });
+  const releases = [...new Set(ofEnsembles.flatMap((each) => each.split("+")))].filter((release) =>
+    supports(release),
+  );
   if (releases.length === 0) return { runs: [], totalMs: 0 };
   const eachMs = Math.max(peersMsMin, 1000 * Math.round(timeMs / releases.length / 1000));
   // The triage file may accept the first failure, and the other situations must then be met.
-  const run = { releases, cluster: "peers", time: formatDuration(eachMs), continue: true, seeds: 1 };
-  return { runs: [run], totalMs: releases.length * (eachMs + peersOverheadMs) };
+  const run = { releases, cluster, time: formatDuration(eachMs), continue: true, seeds: 1 };
+  return {
+    runs: [run],
+    totalMs: releases.length * needs(parseRunSpec(undefined, { cluster, time: run.time })).expectedMs,
+  };
 }
 
 /** Guards the harness: it must still find the defects that it has found before. */

@@ -1,7 +1,8 @@
 import { OperationError, plural } from "../../../model/index.ts";
 import type { Capacity } from "../../run/capacity.ts";
 import type { Job } from "../plan/job.ts";
-import { containerBytesOf, serverBytes } from "../plan/make-job.ts";
+import { serverBytes } from "../../run/workload-kind.ts";
+import { containerBytesOf } from "../plan/make-job.ts";
 
 /** How many jobs with three real servers can run at once. Each takes two processors. */
 export function ensemblesAtOnce({ processors, engineBytes = Infinity }: Capacity): number {

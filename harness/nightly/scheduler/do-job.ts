@@ -5,7 +5,7 @@ import type { Job } from "../plan/job.ts";
 import { runChild, type ChildEnd, runTool } from "./child.ts";
 import { logOf } from "./job-files.ts";
 import { outcomeOfJob, type JobOutcome } from "./job-result.ts";
-import { withKeptEpisodes } from "./kept-episodes.ts";
+import { withKeptFile } from "./kept-file.ts";
 import { analyzePartialRun } from "./analyze-partial-run.ts";
 
 /** Where and how jobs run. */
@@ -32,7 +32,7 @@ export async function doJob(
   const runs = join(directory, nightlyFiles.runs, job.id);
   mkdirSync(runs, { recursive: true });
   mkdirSync(join(directory, nightlyFiles.logs), { recursive: true });
-  const end = await withKeptEpisodes(job, { results: runs, lasting }, () =>
+  const end = await withKeptFile(job, { results: runs, lasting }, () =>
     runChild({
       command: [...withHeap(command, job), ...job.words, "--results", runs],
       log: logOf(directory, job.id),

@@ -10,13 +10,14 @@ import {
 } from "../../../checkers/verdicts/incidents/index.ts";
 import { worst, type Outcome, type Verdict } from "../../../checkers/verdicts/verdict.ts";
 import { omitUndefined } from "../../../checkers/support/collections.ts";
-import type { Manifest } from "../../../results/index.ts";
+import type { Manifest, RunManifest } from "../../../results/index.ts";
 import type { JobFailure, JobResult } from "../../../results/nightly/index.ts";
 import { exitCodeOf, exitCodes } from "../../io/terminal/exit-codes.ts";
 import { collapseKnownDefects, exitOutcome } from "../../io/terminal/known-defects.ts";
 import { duration } from "../../io/terminal/progress.ts";
+import { releaseOfRun } from "../../run/experiment/index.ts";
 import { scheduleOfRun } from "../../schedules/schedule.ts";
-import { commandOfJob, type Job } from "../plan/job.ts";
+import { type Job, commandOfJob, kindOfJob } from "../plan/job.ts";
 import type { ChildEnd } from "./child.ts";
 import { faultsOfIncident } from "./incident-faults.ts";
 import { type KeptRun, hasBegun, lastLine, logOf, newestRun, replayCommand } from "./job-files.ts";
@@ -139,14 +140,18 @@ function buildResult(
     machineLimits: manifest?.machineLimits,
     notChecked: manifest?.notChecked,
     situations: manifest?.episodes && situationsOf(manifest.episodes),
-    release: /^zookeeper (\d[\d.]+)/.exec(manifest?.cluster.version ?? "")?.[1],
-    patches: manifest?.build?.patches,
+    ...(manifest && buildOfRun(manifest)),
     dimensions:
       typeof dimensions === "string" ? dimensions.split(",").filter((name) => name !== "none") : undefined,
     operations: manifest?.operations ?? 0,
     seconds: Math.max(0, ms / 1000),
     evidence: manifest?.evidence ?? null,
   });
+}
+
+/** The version of a run's servers, if they are ZooKeeper's, and their patches. */
+export function buildOfRun(manifest: RunManifest): Pick<JobResult, "release" | "patches"> {
+  return omitUndefined({ release: releaseOfRun(manifest), patches: manifest.build?.patches });
 }
 
 function situationsOf({ situations, differences }: EpisodesRecord): JobResult["situations"] {
@@ -201,16 +206,14 @@ function asFailure(incident: Incident, { manifest, directory }: KeptRun): JobFai
 
 /** A command with a whole schedule in it is too long to read, so such a run offers to replay itself. */
 function commandToRepeat(job: Job, nightlyRun: string, run: KeptRun | undefined): string {
-  // A search would take long to come to the failing episode.
-  if (run !== undefined && hasFailingEpisode(run.manifest)) return replayCommand(nightlyRun, run);
+  const hasFailed =
+    run?.manifest.verdicts.some(({ findings = [] }) =>
+      findings.some(({ severity }) => severity !== "warning"),
+    ) === true;
+  if (hasFailed && !kindOfJob(job).repeatsBySeed) return replayCommand(nightlyRun, run);
   if (run?.manifest.command?.startsWith("zabcheck replay") !== true) return commandOfJob(job);
   const patches = run.manifest.kind === "run" ? run.manifest.spec["patches"] : undefined;
   return `${replayCommand(nightlyRun, run)}${typeof patches === "string" ? ` --patches ${patches}` : ""}`;
-}
-
-function hasFailingEpisode(manifest: Manifest): boolean {
-  if (manifest.kind !== "run" || manifest.episodes === undefined) return false;
-  return manifest.episodes.failures.length > 0 || manifest.outcome === "violated";
 }
 
 /** What the stored verdicts mean for a nightly run depends on the kind of job. */

@@ -64,12 +64,12 @@ function isSamePlan(stored: WrittenPlan, { written, isBuiltIn }: NightlyRequest)
   // The stored plan has no secrets.
   const wanted = redactData(written);
   if (isDeepStrictEqual(stored, wanted)) return true;
-  // Earlier versions made the plan `docker` without a run among peers. Its first run has all the user's options.
-  const runsOf = (plan: WrittenPlan) => [plan["runs"] ?? []].flat().map(fieldsOf);
-  const hasPeers = (plan: WrittenPlan): boolean => runsOf(plan).some((run) => run["cluster"] === "peers");
-  const headOf = (plan: WrittenPlan): object => ({ ...plan, runs: runsOf(plan)[0] });
-  const isOlder = isBuiltIn === true && hasPeers(wanted) && !hasPeers(stored);
-  return isOlder && isDeepStrictEqual(headOf(stored), headOf(wanted));
+  // Another version of zabcheck may fill a built-in plan with other runs. The first has the user's options.
+  const headOf = (plan: WrittenPlan): object => {
+    const { baseline: _, ...first } = fieldsOf([plan["runs"]].flat()[0]);
+    return { ...plan, runs: first };
+  };
+  return isBuiltIn === true && isDeepStrictEqual(headOf(stored), headOf(wanted));
 }
 
 /**

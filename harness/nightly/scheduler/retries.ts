@@ -1,6 +1,6 @@
 import { type JobResult, type JobStatus, isChecked } from "../../../results/nightly/index.ts";
 import { dimensionsIn } from "../../run/dimensions/choose.ts";
-import { type Job, type RunOverrides, dimensionsOfJob, isAmongPeers, optionOfJob } from "../plan/job.ts";
+import { type Job, type RunOverrides, dimensionsOfJob, kindOfJob, optionOfJob } from "../plan/job.ts";
 import { redrawJob } from "../plan/jobs-of-plan.ts";
 import type { NightlyPlan } from "../plan/plan.ts";
 import { type Goal, openGoals } from "../summary/undecided.ts";
@@ -29,14 +29,15 @@ export function retriesOf(
   });
 }
 
-/** A retry may start after the plan's time, and a search among peers can take an hour. */
-const peersRetryMsMax = 300_000;
+/** A retry may start after the plan's time, and a search can take an hour. */
+const searchRetryMsMax = 300_000;
 
 function isWorthRetrying(job: Job, { status, verdict, failed }: JobResult): boolean {
   const { topic, expectedMs } = job;
   // A rule that does not fit would not fit again, and a doubtful episode has had its repetitions.
   const hasReason = status === "done" && failed.length > 0;
-  if (isAmongPeers(job) && (hasReason || expectedMs > peersRetryMsMax)) return false;
+  if (kindOfJob(job).comparedCheck !== undefined && (hasReason || expectedMs > searchRetryMsMax))
+    return false;
   // A search would reach the same limit again.
   if (topic.kind === "exploration" && status === "done") return false;
   return verdict !== "violated" && retriedStatuses.includes(status);

@@ -1,14 +1,44 @@
 import type { LoadedPatches } from "../../../model/index.ts";
+import type { JobResult } from "../../../results/nightly/index.ts";
+import { chooseBaseline, onBaseline } from "../../run/experiment/index.ts";
 import { readSchedule } from "../../run/option-files.ts";
 import { parseRunSpec } from "../../run/parse-spec.ts";
 import { type RunSpec, hasFailpoints } from "../../run/spec.ts";
-import { onStockRelease } from "../../run/stock-control.ts";
-import type { Job } from "../plan/job.ts";
+import { type Job, optionOfJob } from "../plan/job.ts";
 import { specOfJob, unlessRefused } from "../plan/jobs-of-plan.ts";
 import { runJob } from "../plan/make-job.ts";
 import { newestRun } from "../scheduler/job-files.ts";
 import type { NightlyRun } from "../scheduler/nightly-file.ts";
-import type { Repetition } from "./symptoms.ts";
+
+/** A further run of a job. */
+export interface Repetition {
+  readonly id: string;
+  readonly of: Job;
+  /** The stock release to run it on. Absent for its own build. */
+  readonly release?: string;
+}
+
+export interface BaselineOfJob {
+  readonly release: string;
+  /** True if the job has run on that very release. */
+  readonly isSame: boolean;
+}
+
+/** These make a job's servers differ from a stock release. */
+const ownCodeFlags = ["--distribution", "--image", "--mutant", "--own-patch"];
+
+/** Undefined unless the job has started real servers of ZooKeeper. `given` is the release of `--baseline`. */
+export function baselineOfJob(
+  job: Job,
+  { release: version }: Pick<JobResult, "release">,
+  given: string | undefined,
+): BaselineOfJob | undefined {
+  const release = chooseBaseline(optionOfJob(job, "--baseline") ?? given, version);
+  if (version === undefined || release === undefined || optionOfJob(job, "--connect") !== undefined)
+    return undefined;
+  const isOwn = ownCodeFlags.some((flag) => job.words.includes(flag));
+  return { release, isSame: !isOwn && release === chooseBaseline(undefined, version) };
+}
 
 /** The job that runs another one again. Undefined if the options of that one are not known. */
 export function jobOfRepetition(
@@ -45,14 +75,4 @@ export function specToRepeat({ directory, plan }: NightlyRun, job: Job): RunSpec
   const spec = specOfJob(plan, job) ?? (stored && unlessRefused(fromManifest));
   if (spec === undefined || run === undefined || !hasFailpoints(spec)) return spec;
   return { ...spec, schedule: readSchedule(run.directory) };
-}
-
-/** The same run on a stock release. That cannot be upgraded from itself, so it takes the release before. */
-export function onBaseline(spec: RunSpec, release: string, ofBuild: LoadedPatches | undefined): RunSpec {
-  return {
-    ...onStockRelease(spec, release, ofBuild),
-    upgradeFrom: undefined,
-    fixed: undefined,
-    mutant: undefined,
-  };
 }

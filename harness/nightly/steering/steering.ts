@@ -1,7 +1,7 @@
 import { type ProbedMethod, connectEngine, probesOfJars } from "../../../clusters/index.ts";
 import { messageOf, plural } from "../../../model/index.ts";
 import type { BehaviourComparison, JobResult } from "../../../results/nightly/index.ts";
-import { type Baseline, type Build, chooseBaseline, differencesFrom } from "../coverage/baseline.ts";
+import { type Baseline, type Build, buildToCompare, differencesFrom } from "../coverage/baseline.ts";
 import { type JobCoverage, methodsToTest, readJobCoverage } from "../coverage/job-coverage.ts";
 import { type MeasuredRun, jarsOf, measuredRunOf, methodsReachedBy } from "../coverage/measured-runs.ts";
 import type { CodeOptions } from "../coverage/report-code.ts";
@@ -111,7 +111,7 @@ export class Steering {
       const planned = run && plannedOptionsOf(plan, job);
       if (run === undefined || planned === undefined) continue;
       const build = { where: job.topic.where, jars: jarsOf(run) };
-      const baseline = chooseBaseline(build, given, []);
+      const baseline = buildToCompare(build, given, []);
       if (baseline === undefined || !("release" in baseline)) continue;
       let changed: ReturnType<ComparedBuilds["changed"]> | undefined;
       return {
@@ -158,7 +158,7 @@ export class Steering {
     const { baseline, earlier, note } = this.#options;
     const engine = await connectEngine();
     const build = { where: run.job.topic.where, jars: jarsOf(run) };
-    const differences = await differencesFrom(chooseBaseline(build, baseline, earlier), build, engine, note);
+    const differences = await differencesFrom(buildToCompare(build, baseline, earlier), build, engine, note);
     const changed = differences.kind === "compared" ? differences.changed : [];
     if (changed.length + remembered.untested.size === 0) return [];
     return methodsToTest(await probesOfJars(engine, build.jars, note), changed, remembered);

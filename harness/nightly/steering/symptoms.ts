@@ -1,7 +1,9 @@
 import { omitUndefined } from "../../../checkers/support/collections.ts";
-import { knownRelease, plural } from "../../../model/index.ts";
+import { plural } from "../../../model/index.ts";
 import type { JobFailure, JobResult } from "../../../results/nightly/index.ts";
-import { type Job, isAmongPeers, optionOfJob } from "../plan/job.ts";
+import { type Try, blameOf, cleanRunsMin, presenceAfter } from "../../run/experiment/index.ts";
+import { type Job, kindOfJob } from "../plan/job.ts";
+import { type BaselineOfJob, type Repetition, baselineOfJob } from "./repetitions.ts";
 
 /*
  * A *symptom* is something that a job has seen, and that nothing explains, such as a new exception. No other job
@@ -11,14 +13,6 @@ import { type Job, isAmongPeers, optionOfJob } from "../plan/job.ts";
  *     it is only a line in a log, and the release logs it too       harmless
  *     otherwise                                                     open, so the nightly run is unknown
  */
-
-/** A further run of a job. */
-export interface Repetition {
-  readonly id: string;
-  readonly of: Job;
-  /** The stock release to run it on. Absent for its own build. */
-  readonly release?: string;
-}
 
 export interface SymptomOutcome {
   readonly title: string;
@@ -33,10 +27,7 @@ export interface SymptomOutcome {
   readonly needed: readonly Repetition[];
 }
 
-/** Real servers do not repeat a run exactly, so one pass proves little. */
-export const baselineRuns = 3;
-const repeatsMax = 3;
-/** Only this many jobs are repeated, because each takes up to seven further runs. */
+/** Only this many jobs are repeated, because each takes up to eight further runs. */
 const repeatedJobsMax = 3;
 
 /** What is known about each symptom. `baseline` is the release of `--baseline`. */
@@ -57,7 +48,8 @@ export function judgeSymptoms(
   return [...groups.values()].map((group) => {
     const { job, result, failure } = group[0]!;
     const origin = byId.get(job.repeats ?? job.id) ?? job;
-    const { needed, ...judged } = judge(group, origin, baselineOf(origin, result, baseline), results);
+    const stock = kindOfJob(origin).repeatsBySeed ? baselineOfJob(origin, result, baseline) : undefined;
+    const { needed, ...judged } = judge(group, origin, stock, results);
     if (repeated.size < repeatedJobsMax) repeated.add(origin);
     const ids = group.map((each) => each.job.id);
     const common = { title: failure.title, where: job.topic.where, jobs: ids };
@@ -81,59 +73,39 @@ function isOpenSymptom({ isSymptom, verdict }: JobFailure): boolean {
   return isSymptom === true && verdict === "unknown";
 }
 
-interface Baseline {
-  readonly release: string;
-  /** True if the job has run on that very release. */
-  readonly isSame: boolean;
-}
-
-/** These make a job's servers differ from a stock release. */
-const ownCodeFlags = ["--distribution", "--image", "--mutant", "--own-patch"];
-
-/** Undefined unless the job has started real servers of ZooKeeper. */
-function baselineOf(job: Job, result: JobResult, given: string | undefined): Baseline | undefined {
-  // Such a job has repeated the episode itself, on both.
-  if (isAmongPeers(job)) return undefined;
-  const own = knownRelease(result.release ?? "");
-  const release = given ?? own;
-  const isConnected = optionOfJob(job, "--connect") !== undefined;
-  if (result.release === undefined || release === undefined || isConnected) return undefined;
-  return { release, isSame: release === own && !ownCodeFlags.some((flag) => job.words.includes(flag)) };
-}
-
 function judge(
   sightings: readonly Sighting[],
   origin: Job,
-  baseline: Baseline | undefined,
+  baseline: BaselineOfJob | undefined,
   results: ReadonlyMap<string, JobResult>,
 ): Pick<SymptomOutcome, "conclusion" | "sentence" | "needed"> {
   if (baseline === undefined) return { conclusion: "open", needed: [] };
   const { release, isSame } = baseline;
   const { title, checks = [] } = sightings[0]!.failure;
-  const shows = ({ failed }: JobResult): boolean => failed.some((each) => each.title === title);
-  // A run whose check did not hold for another reason may have hidden the symptom.
-  const lacks = ({ status, held }: JobResult): boolean =>
-    status === "done" && checks.every((check) => held.includes(check));
+  const tryOf = ({ failed, status, held }: JobResult): Try => {
+    if (failed.some((each) => each.title === title)) return "present";
+    // A run whose check did not hold for another reason may have hidden the symptom.
+    return status === "done" && checks.every((check) => held.includes(check)) ? "clean" : "incomplete";
+  };
+  const [ofBuild, ofStock] = [runsOf(origin, undefined, results), runsOf(origin, release, results)];
+  const [buildTries, stockTries] = [ofBuild.ended.map(tryOf), ofStock.ended.map(tryOf)];
+  const onBaseline = isSame ? "present" : presenceAfter(stockTries, cleanRunsMin);
+  // The repetition in which it was first seen does not count as its return.
+  const repeats = buildTries.map((each) => (each === "present" && sightings.length > 1 ? each : "clean"));
+  const onBuild = presenceAfter(repeats, onBaseline === "present" ? 1 : cleanRunsMin);
+  const needed = [...(onBuild ? [] : [ofBuild.next]), ...(onBaseline ? [] : [ofStock.next])];
 
-  const onBuild = runsOf(origin, undefined, results);
-  const onStock = runsOf(origin, release, results);
-  const hasReturned = sightings.length > 1 && onBuild.ended.some(shows);
-  const stockShows = isSame || onStock.ended.some(shows);
-  const cleanRuns = onStock.ended.filter(lacks).length;
-  const needsRepeat = !hasReturned && onBuild.ended.length < (stockShows ? 1 : repeatsMax);
-  const needsStock = !stockShows && cleanRuns < baselineRuns && onStock.ended.length <= baselineRuns;
-  const needed = [...(needsRepeat ? [onBuild.next] : []), ...(needsStock ? [onStock.next] : [])];
-
-  if (stockShows) {
-    const isHarmless = sightings.every(isOnlyLogged);
+  if (onBaseline === "present") {
     const who = isSame ? `These servers are the stock release ${release}` : `Stock ${release} shows it too`;
-    return isHarmless
+    return sightings.every(isOnlyLogged)
       ? { conclusion: "harmless", sentence: `${who}, and no check has found harm in those jobs.`, needed }
       : { conclusion: "open", sentence: `${who}. Nothing shows that it is harmless.`, needed };
   }
-  const build = `${onBuild.ended.filter(shows).length} of ${plural(onBuild.ended.length, "repetition")}`;
-  const counts = `It returned in ${build}, and was absent from ${plural(cleanRuns, "run")} of stock ${release}.`;
-  return hasReturned && cleanRuns >= baselineRuns
+  const count = (tries: readonly Try[], wanted: Try): number =>
+    tries.filter((each) => each === wanted).length;
+  const build = `${count(buildTries, "present")} of ${plural(buildTries.length, "repetition")}`;
+  const counts = `It returned in ${build}, and was absent from ${plural(count(stockTries, "clean"), "run")} of stock ${release}.`;
+  return blameOf({ onBaseline: onBaseline ?? "undecided", onBuild }) === "yours"
     ? { conclusion: "regression", sentence: `Only this build shows it. ${counts}`, needed }
     : { conclusion: "open", sentence: counts, needed };
 }

@@ -8,7 +8,7 @@ import type {
   NightlySummary,
   JobResult,
 } from "../../../results/nightly/index.ts";
-import { type Job, dimensionsOfJob, isAmongPeers } from "../plan/job.ts";
+import { type Job, dimensionsOfJob, kindOfJob } from "../plan/job.ts";
 import { gapsOf, isVaried } from "./coverage-gaps.ts";
 
 /*
@@ -33,7 +33,7 @@ export function coverageOf(
     const result = results.get(job.id);
     const isDoneRun =
       job.topic.kind === "run" &&
-      !isAmongPeers(job) &&
+      kindOfJob(job).onlyWorkload === undefined &&
       result?.status === "done" &&
       !result.failed.some(({ title }) => title === checkedToEnd);
     return isDoneRun ? [{ job, result }] : [];

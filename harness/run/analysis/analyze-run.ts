@@ -36,6 +36,7 @@ import { asApplication } from "../../workloads/application.ts";
 import { loadWorkload } from "../../workloads/index.ts";
 import type { Workload } from "../../workloads/workload.ts";
 import { runOwnChecks } from "../../workloads/checks.ts";
+import { runKindOf } from "../run-kind.ts";
 import { type StoredRun, causeEvidenceIn, evidenceInRun, isShared, readLogsOfRun } from "./evidence.ts";
 import { runEvidence } from "./run-evidence.ts";
 import { checkRunCoverage } from "./run-coverage.ts";
@@ -129,7 +130,8 @@ export async function analyzeRun(directory: string, options: CheckingOptions = {
     ? [...observeLeaders(evidence.history.reports), ...observe(evidence.history.calls, election?.election)]
     : undefined;
   // The manifest calls these figures `evidence`. They are unrelated to the evidence that checks need.
-  const exercised = logs === undefined ? undefined : countExercised(run, logs, verdicts);
+  const exercised =
+    logs === undefined || evidence.episodes !== undefined ? undefined : countExercised(run, logs, verdicts);
   const warnings = [...(isOfApplication ? bypassWarnings(events) : []), ...keptWarnings(lookup, oldVerdicts)];
   return {
     outcome: outcomeOf([{ verdict: checked.outcome }, ...oldVerdicts]),
@@ -205,7 +207,8 @@ async function findWorkload(
   preloaded: Workload | undefined,
 ): Promise<WorkloadLookup> {
   if (preloaded !== undefined) return { kind: "found", workload: preloaded };
-  if (spec["cluster"] === "peers") return { kind: "found", workload: undefined };
+  if (runKindOf({ cluster: spec["cluster"] }).onlyWorkload !== undefined)
+    return { kind: "found", workload: undefined };
   // The directory may come from a stranger, so we never load a module only because its manifest names it.
   if (isModule(spec.workload)) {
     return {

@@ -43,6 +43,8 @@ interface ClusterEvidence {
   readonly isControlled?: true;
   /** Other clients use the ensemble too, and nobody records them. */
   readonly isShared?: true;
+  /** The run has the evidence of one episode, whose faults are not in its history. */
+  readonly hasEpisodes?: true;
   /** The format of the servers' text logs. */
   readonly logs?: "embedded" | "zookeeper";
 }
@@ -52,7 +54,7 @@ const evidenceByCluster: Readonly<Record<RunManifest["cluster"]["kind"], Cluster
   docker: { disks: true, wire: true, isControlled: true, logs: "zookeeper" },
   connected: { wire: true, isShared: true, logs: "zookeeper" },
   system: {},
-  peers: {},
+  peers: { hasEpisodes: true, logs: "zookeeper" },
 };
 
 export function isShared({ cluster }: Pick<RunManifest, "cluster">): boolean {
@@ -77,12 +79,13 @@ export async function readLogsOfRun({
   stoppedNs,
 }: StoredRun): Promise<readonly ReadServerLog[] | undefined> {
   const { cluster, spec, logsZeroMs: zeroMs = 0 } = manifest;
-  const kind = evidenceByCluster[cluster.kind].logs;
+  const { logs: kind, hasEpisodes } = evidenceByCluster[cluster.kind];
   const patterns = compilePatterns(readLogPatterns(spec["logPatterns"] ?? []));
   if (kind === undefined) return undefined;
   const folder = join(directory, runFiles.servers);
   const firstCounter = firstCounterOf(manifest.build);
-  return await readServerLogs({ folder, kind, events, zeroMs, stoppedNs, patterns, firstCounter });
+  const input = { folder, kind, events, zeroMs, stoppedNs, patterns, firstCounter };
+  return await readServerLogs({ ...input, hasAllFaults: hasEpisodes === true });
 }
 
 /** Collects the evidence in a run's directory. Reads and compares the disks. */
@@ -93,8 +96,8 @@ export function evidenceInRun(
 ): Evidence {
   const { directory, manifest, events } = run;
   const { cluster, logsZeroMs: zeroMs = 0 } = manifest;
-  if (cluster.kind === "peers") return evidenceOfEpisode(run);
-  const { disks: hasDisks, wire, isControlled } = evidenceByCluster[cluster.kind];
+  const { disks: hasDisks, wire, isControlled, hasEpisodes } = evidenceByCluster[cluster.kind];
+  if (hasEpisodes) return evidenceOfEpisode(run, logs);
   const folder = join(directory, runFiles.servers);
   const restores = join(directory, runFiles.restores);
   // The workload is unknown if it is a module that the user has not named again.
@@ -130,15 +133,15 @@ export function evidenceInRun(
   };
 }
 
-/** An episode ends at its first deviation, so the other checks could only find that one again. */
-function evidenceOfEpisode(run: StoredRun): Evidence {
+/** An episode ends at its first deviation, so the other checks could only find that one again. Its log then names the cause. */
+function evidenceOfEpisode(run: StoredRun, logs: readonly ReadServerLog[]): Evidence {
   const { episodes } = run.manifest;
   const history = historyInMemory(run.events);
   if (episodes === undefined) return { history, episodes: neverEnded(run.manifest) };
   const messages = recordedMessages(run, []);
   const evidence = {
     history,
-    episodes: { ...episodes, messages: messages instanceof Missing ? undefined : messages },
+    episodes: { ...episodes, logs, messages: messages instanceof Missing ? undefined : messages },
     purposes: [{ checks: ["answers-peers"] }],
   };
   if (episodes.failures.length > 0 || episodes.unsupported !== undefined) return evidence;
@@ -147,6 +150,7 @@ function evidenceOfEpisode(run: StoredRun): Evidence {
   return {
     ...evidence,
     requests: { isInWireOrder: true },
+    ...(logs.length > 0 && { serverLogs: { logs, zeroMs: run.manifest.logsZeroMs ?? 0, unread: 0 } }),
     ...(isFixed && { messages: messageVerdicts(run, []) }),
   };
 }

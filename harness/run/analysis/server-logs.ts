@@ -52,6 +52,8 @@ export interface ServerLogInput {
   readonly stoppedNs?: number;
   readonly patterns?: readonly LogPattern[];
   readonly firstCounter?: number;
+  /** True if any fault may have happened at any time. */
+  readonly hasAllFaults?: boolean;
 }
 
 /**
@@ -59,17 +61,18 @@ export interface ServerLogInput {
  * error in a log, the error is only counted, and does not become a finding.
  */
 export async function readServerLogs(input: ServerLogInput): Promise<readonly ReadServerLog[]> {
-  const { events, kind, folder, zeroMs, stoppedNs = Infinity, patterns = [] } = input;
+  const { events, kind, folder, zeroMs, stoppedNs = Infinity, patterns = [], hasAllFaults = false } = input;
   const faults = faultSpans(events);
   const periods = new FaultPeriods(events);
   const clock = logClock(events, zeroMs);
   const read: ReadServerLog[] = [];
   for (const server of existsSync(folder) ? readdirSync(folder).toSorted() : []) {
     const explains = (cause: Cause, timeMs: number | undefined): boolean =>
+      hasAllFaults ||
       faults.some((fault) => canCause(fault, server, cause) && isInTime(fault, cause, clock(server, timeMs)));
     const isQuiet = (timeMs: number): boolean => {
       const timeNs = clock(server, timeMs);
-      if (timeNs === undefined || timeNs < 0 || timeNs > stoppedNs) return false;
+      if (hasAllFaults || timeNs === undefined || timeNs < 0 || timeNs > stoppedNs) return false;
       return !periods.overlap(timeNs - lagNs, timeNs + toleranceNs);
     };
     const log = await readServerLog(join(folder, server, "server.log"), {

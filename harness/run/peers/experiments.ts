@@ -1,13 +1,14 @@
 import { isDeepStrictEqual } from "node:util";
 import { type EpisodeFailure, someKnownDefect } from "../../../checkers/index.ts";
-import { type Played, firstDifference, play, transcriptOf } from "../../../clusters/peers/index.ts";
+import { type Played, firstDifference, transcriptOf } from "../../../clusters/peers/index.ts";
 import { type ServerDefect, defaultRelease, hasDefect, serverDefects } from "../../../model/index.ts";
 import { signatureOf } from "../../../model/peers/index.ts";
+import { type Blame, type Failure, type Try, blameOf, compare, repeat } from "../experiment/index.ts";
 import { type Control, type Servers, rulesOf } from "./servers.ts";
 
 /*
- * Whose bug a deviation is. The episode is played again: on the same server, on its baseline, and there with one
- * patch at a time. For a defect that a later release has fixed, the newest release takes the place of a patch.
+ * Whose bug a deviation is (../experiment). The episode is played again: on the baseline, on the same server, and on
+ * the baseline with one patch at a time. For a defect that a later release has fixed, the newest release is the patch.
  */
 
 type Explanation = Pick<EpisodeFailure, "causes" | "baseline" | "isUnrepeated">;
@@ -20,123 +21,147 @@ interface Remedy {
   readonly play: () => Promise<Played>;
 }
 
-/** A race between the server's threads may need several. */
+/** A race between the server's threads may need several tries. */
 const triesMax = 4;
+const triesOnBuild = 2;
 
-/** Both have deviated in the same step. A race may give that another kind. */
-function failsAlike(failed: Played, other: Played): boolean {
-  return other.deviation !== undefined && other.steps.length === failed.steps.length;
-}
+type ServersToAsk = Pick<Servers, "build" | "isOwn" | "play" | "baseline" | "newest">;
 
-/** The number of the first try that fails alike; 0 if none does. */
-async function firstFailure(
-  failed: Played,
-  repeat: () => Promise<Played>,
-  tries: number = triesMax,
-): Promise<number> {
-  for (let number = 1; number <= tries; number++) if (failsAlike(failed, await repeat())) return number;
-  return 0;
+/** An episode that has ended with a deviation. */
+class FailedEpisode implements Failure<Remedy> {
+  readonly played: Played;
+  /** The patches of the tested server. */
+  readonly loaded: readonly string[];
+  /** By remedy: how often it has removed this way of deviating. */
+  readonly successes: Map<string, number>;
+  readonly #servers: ServersToAsk;
+  #isRace = false;
+
+  constructor(played: Played, servers: ServersToAsk, successes: Map<string, number>) {
+    this.played = played;
+    this.loaded = rulesOf(servers.build.patches);
+    this.successes = successes;
+    this.#servers = servers;
+  }
+
+  /** One pass may be the luck of a race, so it counts only for a remedy that has helped here before. */
+  cleanMin(on: "build" | "baseline" | Remedy): number {
+    if (on === "build") return triesOnBuild;
+    return on === "baseline" || this.#isRace || !this.successes.has(on.key) ? triesMax : 1;
+  }
+
+  async tryOn(on: "build" | "baseline" | Remedy, number: number): Promise<Try> {
+    const { episode, steps } = this.played;
+    if (typeof on !== "string") return this.#tryWith(on);
+    // A stock release is its own baseline, which has been asked.
+    if (on === "build" && !this.#servers.isOwn) return "stopped";
+    if (on === "baseline") this.#isRace = number > 1;
+    const again = await (on === "build"
+      ? this.#servers.play(episode)
+      : (await this.#servers.baseline()).play(episode, this.loaded));
+    if (again.deviation === undefined) return again.unsupported === undefined ? "clean" : "incomplete";
+    // A race may give the deviation another kind, so only its step counts.
+    return again.steps.length === steps.length ? "present" : "broken";
+  }
+
+  /**
+   * A remedy can also make the episode take another course, which never comes to the deviation. That counts only
+   * if its defect is known to show in this way.
+   */
+  async #tryWith({ key, defects, play }: Remedy): Promise<Try> {
+    const again = await play();
+    if (again.deviation !== undefined) return "present";
+    const before = (played: Played) => transcriptOf(played).slice(0, this.played.steps.length - 1);
+    const isExpected = key === someKnownDefect || defects.some((defect) => shows(defect, this.played));
+    const isComparable = isExpected || isDeepStrictEqual(before(again), before(this.played));
+    return again.unsupported === undefined && isComparable ? "clean" : "stopped";
+  }
 }
 
 export class Experiments {
-  readonly #servers: Servers;
+  readonly #servers: ServersToAsk;
   /** The ids that the user says the build has fixed. */
   readonly #fixed: readonly string[];
-  /** By way of deviating and by remedy: how often it has helped. Those are tried first. */
+  /** By way of deviating: the `successes` of its remedies. Those that have helped are tried first. */
   readonly #successes = new Map<string, Map<string, number>>();
 
-  constructor(servers: Servers, fixed: readonly string[]) {
+  constructor(servers: ServersToAsk, fixed: readonly string[]) {
     this.#servers = servers;
     this.#fixed = fixed;
   }
 
-  async explain(failed: Played): Promise<Explanation> {
-    const servers = this.#servers;
-    const baseline = await servers.baseline();
-    const { release } = baseline.build;
-    const loaded = rulesOf(servers.build.patches);
-    const onBaseline = (): Promise<Played> => baseline.play(failed.episode, loaded);
-    const tries = await firstFailure(failed, onBaseline);
-    if (tries > 0) {
-      const causes = await this.#causesOf(failed, baseline, loaded, tries > 1);
-      return {
-        ...(servers.isOwn && { baseline: { release, fails: true } }),
-        ...(causes.length > 0 && { causes }),
-      };
-    }
+  async explain(played: Played): Promise<Explanation> {
+    const successes = this.#successes.getOrInsert(signatureOf(played.deviation!), new Map());
+    const failed = new FailedEpisode(played, this.#servers, successes);
+    const { isOwn } = this.#servers;
+    const { release } = (await this.#servers.baseline()).build;
+    const answers = await compare(failed);
+    const isShared = answers.onBaseline === "present";
+    const causes = isShared ? await this.#causesOf(failed) : [];
 
-    const tested = await servers.tested();
-    if (servers.isOwn && (await firstFailure(failed, () => play(tested, failed.episode), 2)) > 0)
-      return { baseline: { release, fails: false } };
+    const shared = isOwn && isShared ? { baseline: { release, fails: true } } : {};
     // No experiment can tell. A stock release still must not fail for the race of a defect that it has.
-    const causes = servers.isOwn
-      ? []
-      : this.#namesOf(
-          failed,
-          fixedSince(release).filter((defect) => shows(defect, failed)),
-        );
-    return { isUnrepeated: true, ...(causes.length > 0 && { causes }) };
+    const likely = isOwn ? [] : this.#namesOf(played, fixesOf(release, played));
+    const explanations: { readonly [blame in Blame]: Explanation } = {
+      yours: { baseline: { release, fails: false } },
+      known: { ...shared, causes },
+      new: shared,
+      unrepeated: { isUnrepeated: true, ...(likely.length > 0 && { causes: likely }) },
+    };
+    return explanations[blameOf({ ...answers, withPatches: causes.length > 0 ? "absent" : "undecided" })];
   }
 
-  async #causesOf(
-    failed: Played,
-    baseline: Control,
-    loaded: readonly string[],
-    isRace: boolean,
-  ): Promise<readonly string[]> {
-    const { episode } = failed;
+  /** The defects of the first remedy that removes the deviation. */
+  async #causesOf(failed: FailedEpisode): Promise<readonly string[]> {
+    for await (const remedy of this.#remediesFor(failed, await this.#servers.baseline())) {
+      if ((await repeat(failed, remedy)) !== "absent") continue;
+      failed.successes.set(remedy.key, (failed.successes.get(remedy.key) ?? 0) + 1);
+      return remedy.key === someKnownDefect
+        ? [someKnownDefect]
+        : this.#namesOf(failed.played, remedy.defects);
+    }
+    return [];
+  }
+
+  /** The likely ones first, because each costs some episodes. */
+  async *#remediesFor(failed: FailedEpisode, baseline: Control): AsyncGenerator<Remedy> {
+    const { played, loaded, successes } = failed;
     const { patches, release } = baseline.build;
-    const onNewest = (rules: (newest: Control) => readonly string[]) => async (): Promise<Played> => {
-      const newest = await this.#servers.newest();
-      return newest.play(episode, rules(newest));
-    };
-    const remedyOf = (rules: readonly string[]): Remedy => ({
+    const patched = (rules: readonly string[], named: readonly string[] = rules): Remedy => ({
       key: rules.join(),
-      defects: patches.filter((patch) => rules.includes(patch.rules)).map(({ defect }) => defect!),
-      play: () => baseline.play(episode, [...loaded, ...rules]),
+      defects: patches.filter((patch) => named.includes(patch.rules)).map(({ defect }) => defect!),
+      play: () => baseline.play(played.episode, [...loaded, ...rules]),
     });
     const unloaded = rulesOf(patches).filter((rules) => !loaded.includes(rules));
-    const fixes = fixedSince(release).filter((defect) => shows(defect, failed));
-    // This helps against every known defect and names none, so it always comes last.
-    const withAll = {
-      key: someKnownDefect,
-      defects: [],
-      play: onNewest((newest) => rulesOf(newest.build.patches)),
-    };
     // Another release differs in much more than a patch does, so it comes after the patches that are as likely.
-    const remedies = [
-      ...unloaded.map((rules) => remedyOf([rules])),
-      { key: defaultRelease, defects: fixes, play: onNewest(() => loaded) },
-    ];
-    const way = signatureOf(failed.deviation!);
-    const successes = this.#successes.getOrInsert(way, new Map());
-    const rank = ({ key, defects }: Remedy): number =>
-      (successes.get(key) ?? 0) + Number(defects.some((defect) => shows(defect, failed))) / 2;
-    const likely = remedies.filter((remedy) => rank(remedy) > 0).toSorted((a, b) => rank(b) - rank(a));
-    const causesIf = async (remedy: Remedy): Promise<readonly string[] | undefined> => {
-      // One pass may be the luck of a race, so it counts only for a remedy that has helped here before.
-      if (!(await removes(remedy, failed, isRace || !successes.has(remedy.key) ? triesMax : 1)))
-        return undefined;
-      successes.set(remedy.key, (successes.get(remedy.key) ?? 0) + 1);
-      return remedy === withAll ? [someKnownDefect] : this.#namesOf(failed, remedy.defects);
-    };
-    for (const remedy of successes.has(withAll.key) ? [...likely, withAll] : likely) {
-      const causes = await causesIf(remedy);
-      if (causes !== undefined) return causes;
-    }
+    const newest = this.#onNewest(defaultRelease, fixesOf(release, played), played, loaded);
+    yield* likeliestFirst([...unloaded.map((rules) => patched([rules])), newest], failed);
+
+    // This helps against every known defect and names none, so it always comes last.
+    const everything = this.#onNewest(someKnownDefect, [], played);
+    if (successes.has(everything.key)) yield everything;
+
     const needed = await bisect(
       unloaded,
-      async (rules) => (await remedyOf(rules).play()).deviation === undefined,
+      async (rules) => (await patched(rules).play()).deviation === undefined,
     );
-    // Two defects can show in one step. The patch may then help only beside an earlier one.
-    const last = remedyOf(needed.slice(-1));
-    const causes =
-      needed.length === 0
-        ? undefined
-        : ((await causesIf(last)) ?? (await causesIf({ ...remedyOf(needed), defects: last.defects })));
-    if (causes !== undefined || (unloaded.length === 0 && release === defaultRelease)) return causes ?? [];
-    if (this.#fixed.length > 0) return [];
-    return (await causesIf(withAll)) ?? [];
+    // Two defects can show in one step. The last patch may then help only beside an earlier one.
+    if (needed.length > 0) yield* [patched(needed.slice(-1)), patched(needed, needed.slice(-1))];
+    if (this.#fixed.length === 0 && (unloaded.length > 0 || release !== defaultRelease)) yield everything;
+  }
+
+  /** Without `rules`, the newest release has all its patches. */
+  #onNewest(
+    key: string,
+    defects: readonly ServerDefect[],
+    { episode }: Played,
+    rules?: readonly string[],
+  ): Remedy {
+    const play = async (): Promise<Played> => {
+      const newest = await this.#servers.newest();
+      return newest.play(episode, rules ?? rulesOf(newest.build.patches));
+    };
+    return { key, defects, play };
   }
 
   /** Those that are known to show in this way, if any are. */
@@ -158,9 +183,8 @@ export class Experiments {
     const [own, stock] = [transcriptOf(played), await onBaseline()];
     const found = firstDifference(own, stock);
     if (found === undefined) return undefined;
-    const tested = await this.#servers.tested();
     for (let tries = 1; tries < triesMax; tries++) {
-      const [again, stockAgain] = await Promise.all([play(tested, episode), onBaseline()]);
+      const [again, stockAgain] = await Promise.all([this.#servers.play(episode), onBaseline()]);
       if (!isDeepStrictEqual([transcriptOf(again), stockAgain], [own, stock])) return undefined;
     }
     const { step, deviation } = found;
@@ -191,25 +215,22 @@ async function bisect<T>(
   return all.slice(0, enough);
 }
 
-function fixedSince(release: string): readonly ServerDefect[] {
-  return serverDefects.filter((defect) => hasDefect(release, defect) && !hasDefect(defaultRelease, defect));
+function likeliestFirst(
+  remedies: readonly Remedy[],
+  { played, successes }: FailedEpisode,
+): readonly Remedy[] {
+  const rank = ({ key, defects }: Remedy): number =>
+    (successes.get(key) ?? 0) + Number(defects.some((defect) => shows(defect, played))) / 2;
+  return remedies.filter((remedy) => rank(remedy) > 0).toSorted((a, b) => rank(b) - rank(a));
+}
+
+/** The defects of a release that the newest one lacks, and that are known to show in this way. */
+function fixesOf(release: string, played: Played): readonly ServerDefect[] {
+  return serverDefects.filter(
+    (defect) => hasDefect(release, defect) && !hasDefect(defaultRelease, defect) && shows(defect, played),
+  );
 }
 
 function shows({ deviations = [] }: ServerDefect, { deviation }: Played): boolean {
   return deviations.includes(deviation!.kind);
-}
-
-/**
- * A remedy can also make the episode take another course, which never comes to the deviation. That counts only
- * if its defect is known to show in this way.
- */
-async function removes(remedy: Remedy, failed: Played, passes: number): Promise<boolean> {
-  const before = (played: Played) => transcriptOf(played).slice(0, failed.steps.length - 1);
-  const isExpected = remedy.key === someKnownDefect || remedy.defects.some((defect) => shows(defect, failed));
-  for (let left = passes; left > 0; left--) {
-    const played = await remedy.play();
-    if (played.deviation !== undefined || played.unsupported !== undefined) return false;
-    if (!isExpected && !isDeepStrictEqual(before(played), before(failed))) return false;
-  }
-  return true;
 }

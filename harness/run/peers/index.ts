@@ -1,39 +1,56 @@
-import { type Played, play } from "../../../clusters/peers/index.ts";
+import type { Played } from "../../../clusters/peers/index.ts";
+import { incidentsOf } from "../../../checkers/index.ts";
 import { InputError, messageOf, plural } from "../../../model/index.ts";
 import { type Episode, setups, signatureOf } from "../../../model/peers/index.ts";
-import type { RunManifest } from "../../../results/index.ts";
+import type { RunMethods, RunSize, ShrinkTask, Shrunk, StoredRun } from "../run-kind.ts";
 import type { RunEnvironment, RunResult } from "../run.ts";
 import type { RunSpec } from "../spec.ts";
+import { titleOf } from "./kind.ts";
 import { minimize } from "./minimize.ts";
-import { type Findings, Campaign, search, titleOf } from "./search.ts";
+import { type Findings, Campaign, search } from "./search.ts";
 import { Servers } from "./servers.ts";
-import { createRun, finishRun } from "./store.ts";
+import { createRun, finishRun, storeFindings } from "./store.ts";
 
-/** One episode in place of a search. With `shrinkMs`, it is first made shorter for at most that time. */
-export interface GivenEpisode {
-  readonly episode: Episode;
-  readonly shrinkMs?: number;
-}
+export const methods: RunMethods = {
+  async fetch(spec, _, note) {
+    await Servers.prepare(spec, note).catch((error: unknown) => {
+      // A build that cannot run among peers may still run in Docker.
+      if (!(error instanceof InputError)) throw error;
+      note(error.message);
+    });
+  },
+  drawSchedule() {
+    throw new InputError(
+      "--print-schedule does not apply among peers, whose steps depend on the server",
+      "leave it out",
+    );
+  },
+  prepare: async (spec) => (environment) =>
+    runAmongPeers(spec, environment, (servers, store) => search(servers, spec, environment, store)),
+  async prepareReplay(run) {
+    const episode = episodeOfRun(run);
+    return (environment) =>
+      runAmongPeers(run.spec, environment, (servers) => playOne(servers, run.spec, episode));
+  },
+  shrink: shrinkEpisode,
+};
 
 /**
  * Has one real server play episodes among modelled peers (clusters/peers/README.md), and stores one of them as a
  * run. Throws InputError, and OperationError if the server cannot be fetched.
  */
-export async function runAmongPeers(
+async function runAmongPeers(
   spec: RunSpec,
   environment: RunEnvironment,
-  given?: GivenEpisode,
+  find: (servers: Servers, store: (findings: Findings) => void) => Promise<Findings>,
 ): Promise<RunResult> {
   const { progress } = environment;
   const servers = await Servers.prepare(spec, progress.note);
   const directory = createRun(spec, servers, environment);
   try {
-    if (given === undefined) progress.note(`seed ${spec.seed}`);
     const { misfit } = servers.build;
-    let findings: Findings;
-    if (misfit !== undefined) findings = unsupported(misfit);
-    else if (given === undefined) findings = await search(servers, spec, environment);
-    else findings = await playOne(servers, spec, await shrunk(servers, given, environment));
+    const store = (findings: Findings): void => storeFindings(directory, findings);
+    const findings = misfit === undefined ? await find(servers, store) : unsupported(misfit);
     return await finishRun(directory, findings, environment);
   } catch (error) {
     directory.update({ status: "failed", error: messageOf(error) });
@@ -67,31 +84,51 @@ function unsupported(misfit: string): Findings {
   };
 }
 
-/** A shorter episode in which the server deviates in the same way. */
-async function shrunk(
-  servers: Servers,
-  { episode, shrinkMs }: GivenEpisode,
-  { progress, signal }: RunEnvironment,
-): Promise<Episode> {
-  if (shrinkMs === undefined) return episode;
-  const endMs = performance.now() + shrinkMs;
-  const host = await servers.tested();
-  const wayOf = ({ deviation }: Played): string | undefined => deviation && signatureOf(deviation);
-  const way = wayOf(await play(host, episode));
-  if (way === undefined) return episode;
-  progress.phase(`shrinking ${plural(episode.moves.length, "step")}`);
-  const fails = async (candidate: Episode): Promise<Episode | undefined> => {
-    const played = await play(host, candidate);
-    // A race must not leave an episode that seldom fails.
-    if (wayOf(played) !== way || wayOf(await play(host, played.episode)) !== way) return undefined;
-    progress.update(null, plural(played.episode.moves.length, "step"));
-    return played.episode;
+/** Leaves out the moves that the incident does not need. */
+async function shrinkEpisode(
+  run: StoredRun,
+  { incident, results, progress, over }: ShrinkTask,
+): Promise<Shrunk> {
+  const episode = episodeOfRun(run, incident.title);
+  let runs = 0;
+  const shorten = async (servers: Servers): Promise<Episode> => {
+    const play = (candidate: Episode): Promise<Played> => (runs++, servers.play(candidate));
+    const wayOf = ({ deviation }: Played): string | undefined => deviation && signatureOf(deviation);
+    const way = wayOf(await play(episode));
+    if (way === undefined) return episode;
+    progress.phase(`shrinking ${sizeOf(episode).words}`);
+    const fails = async (candidate: Episode): Promise<Episode | undefined> => {
+      const played = await play(candidate);
+      // A race must not leave an episode that seldom fails.
+      if (wayOf(played) !== way || wayOf(await play(played.episode)) !== way) return undefined;
+      progress.update(null, sizeOf(played.episode).words);
+      return played.episode;
+    };
+    return minimize(episode, fails, () => over.aborted);
   };
-  return minimize(episode, fails, () => signal.aborted || performance.now() > endMs);
+
+  // The last episode takes a moment, so it is played to its end even when the search is over.
+  const origin = { kind: "shrink", of: run.directory } as const;
+  const environment = { results, progress, signal: new AbortController().signal, origin };
+  const result = await runAmongPeers(run.spec, environment, async (servers) =>
+    playOne(servers, run.spec, await shorten(servers)),
+  );
+  const { verdicts, episodes } = result.manifest;
+  const hasReturned = incidentsOf(verdicts).some(({ title }) => title === incident.title);
+  return {
+    before: sizeOf(episode),
+    found: hasReturned ? { ...result, size: sizeOf(episodes!.episode) } : undefined,
+    runs,
+  };
+}
+
+function sizeOf({ setup, moves }: Episode): RunSize {
+  const figures = { faults: moves.length, heldMs: 0, durationMs: 0, clients: setup.servers };
+  return { words: plural(moves.length, "step"), figures };
 }
 
 /** The episode of a stored run, or that of one of its incidents. Throws InputError if it has none. */
-export function episodeOfRun({ episodes }: RunManifest, directory: string, incident?: string): Episode {
+function episodeOfRun({ manifest: { episodes }, directory }: StoredRun, incident?: string): Episode {
   if (episodes === undefined)
     throw new InputError(`${directory}: the run has stored no episode`, "start a new run");
   return episodes.failures.find((failure) => titleOf(failure) === incident)?.episode ?? episodes.episode;

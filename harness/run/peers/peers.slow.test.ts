@@ -9,7 +9,7 @@ import { noProgress } from "../../io/terminal/progress.ts";
 import { after, shellIn } from "../../testing/package/shell.ts";
 import { resultsFolder } from "../../testing/results-folder.ts";
 import { parseRunSpec } from "../parse-spec.ts";
-import { runAmongPeers } from "./index.ts";
+import { methods } from "./index.ts";
 import { Campaign } from "./search.ts";
 import { Servers } from "./servers.ts";
 import { createRun, finishRun } from "./store.ts";
@@ -20,6 +20,14 @@ const environment = () => ({
   signal: new AbortController().signal,
   report: false,
 });
+
+async function replayed(spec, episode) {
+  const perform = await methods.prepareReplay(
+    { spec, directory: "", manifest: { episodes: { episode, failures: [] } } },
+    noProgress,
+  );
+  return perform(environment());
+}
 
 describe("a stock server with its patches", () => {
   const spec = parseRunSpec(undefined, { cluster: "peers" });
@@ -49,7 +57,7 @@ describe("a stock server with its patches", () => {
         ).toEqual([]);
         expect(manifest.episodes!.synchronizations).toBeGreaterThan(0);
         const names = manifest.verdicts.map(({ name }) => name);
-        expect(names).toContain("writes-linearizable");
+        expect(names).toEqual(expect.arrayContaining(["writes-linearizable", "server-logs"]));
         expect(names.includes("follows-zab")).toBe(setup.reconfigEnabled !== true);
       }
     },
@@ -116,7 +124,7 @@ test("the patch that removes a deviation names its defect", async () => {
     ],
   };
   const spec = parseRunSpec(undefined, { cluster: "peers", patches: "none" });
-  const { manifest } = await runAmongPeers(spec, environment(), { episode });
+  const { manifest } = await replayed(spec, episode);
   expect(manifest.episodes!.failures).toMatchObject([
     { kind: "files-keep-too-much", causes: ["truncation"] },
   ]);
@@ -147,6 +155,24 @@ test("a seeded bug is the build's own, shrinks to a few steps, and comes again",
   expect(await shell.paste(`${after("again", shrunk)} --yes`, 1)).toContain("the same incident");
 });
 
+test("a search that is killed keeps the failure that it has printed", async () => {
+  const folder = resultsFolder();
+  const shell = await shellIn(folder);
+  const search = shell.start("zabcheck run --cluster peers --mutant m36 --seed 1 --time 5m --continue");
+  search.process.stderr!.on("data", (text: string) => {
+    if (text.includes("sent before written, after")) search.process.kill("SIGKILL");
+  });
+  expect((await search.ended).signal).toBe("SIGKILL");
+  expect(await shell.paste("zabcheck check latest", 1)).toContain("stock");
+});
+
+test("the exception that ends a thread stands beside the deviation", async () => {
+  const set = { snapSizeLimitInKb: "0" };
+  const spec = parseRunSpec(undefined, { cluster: "peers", patches: "none", set, seed: 1 });
+  const { manifest } = await (await methods.prepare(spec, noProgress))(environment());
+  expect(manifest.verdicts[0]!.detail).toContain("ArithmeticException");
+});
+
 test("a message that the peers do not know gives unknown, with its type", async () => {
   const mutant = join(resultsFolder(), "fork.btm");
   const rule = [
@@ -159,10 +185,8 @@ test("a message that the peers do not know gives unknown, with its type", async 
     "ENDRULE",
   ];
   writeFileSync(mutant, `${rule.join("\n")}\n`);
-  const { manifest } = await runAmongPeers(
-    parseRunSpec(undefined, { cluster: "peers", mutant, seed: 1 }),
-    environment(),
-  );
+  const spec = parseRunSpec(undefined, { cluster: "peers", mutant, seed: 1 });
+  const { manifest } = await (await methods.prepare(spec, noProgress))(environment());
   expect(manifest.outcome).toBe("unknown");
   expect(manifest.episodes!.unsupported).toContain("77");
 });
@@ -189,7 +213,7 @@ test("a packet that the model does not expect is stored as it was sent", async (
     ],
   };
   const spec = parseRunSpec(undefined, { cluster: "peers", mutant: "m34" });
-  const { manifest, directory } = await runAmongPeers(spec, environment(), { episode });
+  const { manifest, directory } = await replayed(spec, episode);
   expect(manifest.episodes!.failures).toMatchObject([{ kind: "wrong-sync", saw: "NEWLEADER 2:0" }]);
   expect(readFileSync(join(directory, "messages.log"), "utf8").trim().split("\n").at(-1)).toContain(
     "NEWLEADER",

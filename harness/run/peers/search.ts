@@ -1,10 +1,11 @@
 import type { EpisodeFailure, EpisodesRecord } from "../../../checkers/index.ts";
-import { type Continuation, type Played, play, synchronizationsOf } from "../../../clusters/peers/index.ts";
+import { type Continuation, type Played, synchronizationsOf } from "../../../clusters/peers/index.ts";
 import { defectIdsIn, plural } from "../../../model/index.ts";
 import { type Episode, signatureOf } from "../../../model/peers/index.ts";
 import type { RunEnvironment } from "../run.ts";
 import type { RunSpec } from "../spec.ts";
 import { Experiments } from "./experiments.ts";
+import { titleOf } from "./kind.ts";
 import type { Servers } from "./servers.ts";
 import { modelSituations } from "./situations.ts";
 import { Steering } from "./steering.ts";
@@ -18,11 +19,6 @@ export interface Findings {
 const differencesMax = 3;
 /** The comparison with the baseline doubles the work, so only one in this many episodes has it. */
 const comparedOneIn = 2;
-
-/** The title of its incident. */
-export function titleOf({ causes, kind }: Pick<EpisodeFailure, "causes" | "kind">): string {
-  return causes?.[0] ?? kind.replaceAll("-", " ");
-}
 
 /** The worst come first. */
 function rankOf({ causes, isUnrepeated }: EpisodeFailure): number {
@@ -60,7 +56,7 @@ export class Campaign {
   }
 
   async play(episode: Episode, continuation?: Continuation): Promise<Played> {
-    const played = await play(await this.#servers.tested(), episode, continuation);
+    const played = await this.#servers.play(episode, continuation);
     this.#episodes++;
     this.#synchronizations += synchronizationsOf(played);
     this.#snapshotsAhead += played.server.disk.snapshotsAhead.size;
@@ -110,9 +106,8 @@ export class Campaign {
   /** Repeats the episode that the run will store, for the server's log. */
   async addLog(): Promise<void> {
     const shown = this.#shown;
-    const tested = await this.#servers.tested();
-    tested.logEverything();
-    const again = await play(tested, shown.episode);
+    (await this.#servers.tested()).logEverything();
+    const again = await this.#servers.play(shown.episode);
     const endOf = ({ steps, deviation, unsupported }: Played): string =>
       `${steps.length} ${deviation === undefined ? unsupported : signatureOf(deviation)}`;
     if (endOf(again) === endOf(shown)) this.#logged.set(shown, again);
@@ -151,12 +146,14 @@ function longer(played: Played, other: Played | undefined): Played {
     : other;
 }
 
-/** Plays episodes until the time is up, or until one fails for no known reason. */
+/** Plays episodes until the time is up, or until one fails for no known reason. `store` gets each failure at once. */
 export async function search(
   servers: Servers,
   spec: RunSpec,
   { results, progress, signal }: RunEnvironment,
+  store: (findings: Findings) => void,
 ): Promise<Findings> {
+  progress.note(`seed ${spec.seed}`);
   const campaign = new Campaign(servers, spec);
   // The JVMs load meanwhile.
   await Promise.all([servers.tested(), servers.isOwn && servers.baseline()]);
@@ -165,11 +162,19 @@ export async function search(
   const named = new Set<string>();
   const isNew = ({ causes, isUnrepeated }: EpisodeFailure): boolean =>
     causes === undefined && isUnrepeated !== true;
+  const keep = (): Findings => {
+    steering.save(
+      new Map(campaign.failures.filter(isNew).map((failure) => [titleOf(failure), failure.episode])),
+    );
+    return campaign.findings(steering.situations);
+  };
   do {
     const played = await campaign.play(...steering.next());
     if (played.unsupported !== undefined) break;
     steering.note(played);
     if (servers.isOwn && played.deviation === undefined) await campaign.compare(played);
+    // What has been printed must survive kill -9.
+    if (played.deviation !== undefined) store(keep());
     for (const title of campaign.failures.map(titleOf))
       if (!named.has(title) && named.add(title))
         progress.note(`${title}, after ${Math.round(campaign.elapsedMs / 1000)} s`);
@@ -181,8 +186,5 @@ export async function search(
     (spec.continue || !campaign.failures.some(isNew))
   );
   if (!signal.aborted) await campaign.addLog();
-  steering.save(
-    new Map(campaign.failures.filter(isNew).map((failure) => [titleOf(failure), failure.episode])),
-  );
-  return campaign.findings(steering.situations);
+  return keep();
 }

@@ -1,5 +1,6 @@
 import { type PatchRules, parseSettings } from "../../../clusters/index.ts";
 import {
+  type Continuation,
   Host,
   type PeersBuild,
   type Played,
@@ -11,6 +12,7 @@ import { defaultRelease } from "../../../model/index.ts";
 import type { Episode } from "../../../model/peers/index.ts";
 import { findMutant } from "../../schedules/mutant-files.ts";
 import { patchRulesOf, readRules } from "../clusters.ts";
+import { chooseBaseline } from "../experiment/index.ts";
 import type { RunSpec } from "../spec.ts";
 
 /** A stock release with all its patches, of which each episode turns on some. */
@@ -43,6 +45,7 @@ export class Servers {
   readonly isOwn: boolean;
   readonly settings: Host["settings"];
   readonly #spec: RunSpec;
+  readonly #baseline: string;
   readonly #progress: (line: string) => void;
   readonly #hosts: Host[] = [];
   readonly #controls = new Map<string, Promise<Control>>();
@@ -60,10 +63,9 @@ export class Servers {
 
   private constructor(spec: RunSpec, build: PeersBuild, progress: (line: string) => void) {
     this.build = build;
+    this.#baseline = chooseBaseline(spec.baseline, build.release)!;
     this.isOwn =
-      !build.isStock ||
-      (spec.mutant ?? spec.ownPatch) !== undefined ||
-      (spec.baseline ?? build.release) !== build.release;
+      !build.isStock || (spec.mutant ?? spec.ownPatch) !== undefined || this.#baseline !== build.release;
     this.settings = { ...parseSettings(spec.config?.join("\n") ?? "", "--config"), ...spec.set };
     this.#spec = spec;
     this.#progress = progress;
@@ -86,8 +88,12 @@ export class Servers {
     return (this.#tested ??= this.#open(this.build, [...rulesOf(this.build.patches), ...seeded]));
   }
 
+  async play(episode: Episode, continuation?: Continuation): Promise<Played> {
+    return play(await this.tested(), episode, continuation);
+  }
+
   baseline(): Promise<Control> {
-    return this.#control(this.#spec.baseline ?? this.build.release);
+    return this.#control(this.#baseline);
   }
 
   newest(): Promise<Control> {

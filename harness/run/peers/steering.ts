@@ -10,7 +10,7 @@ import {
   setups,
   synchronizationOf,
 } from "../../../model/peers/index.ts";
-import { keptEpisodesFile } from "../spec.ts";
+import { keptEpisodesFile } from "./kind.ts";
 import { readKeptEpisodes, writeKeptEpisodes } from "./kept.ts";
 import { situationsIn } from "./situations.ts";
 

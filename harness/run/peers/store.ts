@@ -1,4 +1,4 @@
-import { mkdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import {
   type Played,
@@ -99,6 +99,8 @@ function writeEpisode(directory: RunDirectory, played: Played): void {
   );
   writeAtomically(directory.file("episode"), storyOf(played));
 
+  // An earlier episode may have left other files.
+  rmSync(directory.file("servers"), { recursive: true, force: true });
   const folder = join(directory.file("servers"), serverName(setup.tested));
   const texts = [...played.files].map(
     ([path, bytes]) => [path, path.includes("/") ? bytes : redact(bytes.toString())] as const,
@@ -116,14 +118,20 @@ function writeEpisode(directory: RunDirectory, played: Played): void {
   });
 }
 
-/** Stores the episode that is shown, and checks it like any run. */
+/** Stores what has been found so far, with the episode that is shown. */
+export function storeFindings(directory: RunDirectory, { record, shown }: Findings): void {
+  if (shown !== undefined) writeEpisode(directory, shown);
+  directory.update({ episodes: record });
+}
+
+/** Checks the stored episode like any run. */
 export async function finishRun(
   directory: RunDirectory,
-  { record, shown }: Findings,
+  findings: Findings,
   { signal, report = true }: RunEnvironment,
 ): Promise<RunResult> {
-  if (shown !== undefined) writeEpisode(directory, shown);
-  directory.update({ episodes: record, status: signal.aborted ? "interrupted" : "checking" });
+  storeFindings(directory, findings);
+  directory.update({ status: signal.aborted ? "interrupted" : "checking" });
   saveAnalysis(directory, await analyzeRun(directory.path));
   if (report) await renderRun(directory.path);
   return { directory: directory.path, history: directory.file("history"), manifest: directory.manifest };

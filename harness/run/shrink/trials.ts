@@ -30,7 +30,7 @@ export interface TrialOptions {
 }
 
 /** The smallest failing run so far, in the store. */
-export interface SmallestFailure {
+interface SmallestFailure {
   readonly candidate: Candidate;
   readonly directory: RunDirectory;
 }

@@ -107,7 +107,7 @@ export const runCases: CoverCases = {
       } as PreparedRun;
       const failure = new OperationError("no-quorum", "no server joined a quorum", "");
       const verdict = await blameFailedStart(prepared, failure, noProgress, new AbortController().signal, {
-        baselineOf: async () => "3.9.5",
+        versionOf: async () => "3.9.5",
         starts: async (_, { image }) => image === undefined && stockStarts,
       });
       return verdict ?? [];

@@ -69,7 +69,7 @@ async function readServers({ listing, manifest }: RunFiles, history: History): P
     if (band !== undefined) bands.push(band);
   }
   // Modelled peers have no logs, but their messages need rows.
-  for (const label of cluster.kind === "peers" ? cluster.servers : [])
+  for (const label of manifest.episodes === undefined ? [] : cluster.servers)
     if (!bands.some((band) => band.label === label)) bands.push({ label, spans: [], moments: [] });
   bands.sort((one, other) => one.label.localeCompare(other.label, "en", { numeric: true }));
 

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { job } from "../testing/jobs.ts";
-import { withKeptEpisodes } from "./kept-episodes.ts";
+import { withKeptFile } from "./kept-file.ts";
 
 test("a job among peers finds the episodes that the last one on its release has kept", async () => {
   const lasting = mkdtempSync(join(tmpdir(), "zabcheck-episodes-"));
@@ -11,7 +11,7 @@ test("a job among peers finds the episodes that the last one on its release has 
   const night = (release: string, episodes: string): Promise<string | undefined> => {
     const results = mkdtempSync(join(lasting, "job-"));
     const file = join(results, "episodes.json");
-    return withKeptEpisodes(
+    return withKeptFile(
       job("a", ["--cluster", "peers", "--release", release]),
       { results, lasting },
       async () => {

@@ -1,0 +1,124 @@
+import { expect, test } from "vitest";
+import { checkEvidence, historyInMemory } from "../../../checkers/index.ts";
+import { defaultRelease, serverDefects } from "../../../model/index.ts";
+import { Deviation, setups } from "../../../model/peers/index.ts";
+import { exitCodeOf } from "../../io/terminal/exit-codes.ts";
+import { exitOutcome } from "../../io/terminal/known-defects.ts";
+import { Campaign } from "./search.ts";
+
+/* The exit code that `Experiments` gives a deviation, with servers that do what a row says. */
+
+const episode = { setup: setups[0], moves: [] };
+const defectOf = (id) => serverDefects.find((defect) => defect.id === id);
+const patches = ["kept-ack", "unlinked-log"].map((id) => ({ name: id, rules: id, defect: defectOf(id) }));
+
+const always = () => true;
+const never = () => false;
+/** A race, which shows only in these plays. */
+const onlyIn =
+  (...numbers) =>
+  (_, number) =>
+    numbers.includes(number);
+const without =
+  (...needed) =>
+  (rules) =>
+    !needed.every((patch) => rules.includes(patch));
+
+/** `deviates` gets the patches that are on, and the number of the play. It may also answer "unsupported". */
+function fakeServer(release, kind, deviates) {
+  let plays = 0;
+  const play = async (_, rules) => {
+    const result = deviates(rules ?? [], ++plays);
+    return {
+      episode,
+      steps: [{ happenings: [], situations: [] }],
+      skipped: [],
+      files: new Map(),
+      server: { disk: { snapshotsAhead: new Set() } },
+      ...(result === true && { deviation: new Deviation(kind, { kind: "nothing" }, { kind: "service" }) }),
+      ...(result === "unsupported" && { unsupported: "an unknown packet" }),
+    };
+  };
+  return { build: { release, patches }, play };
+}
+
+async function judge({
+  own,
+  baseline,
+  newest = baseline,
+  release = defaultRelease,
+  kind = "wrong-packet",
+  fixed,
+}) {
+  const stock = fakeServer(release, kind, baseline);
+  const latest = release === defaultRelease ? stock : fakeServer(defaultRelease, kind, newest);
+  const servers = {
+    build: { release, patches: [] },
+    isOwn: own !== undefined,
+    play: (own === undefined ? stock : fakeServer(release, kind, own)).play,
+    baseline: async () => stock,
+    newest: async () => latest,
+  };
+  const campaign = new Campaign(servers, { fixed });
+  await campaign.play(episode);
+  const { record } = campaign.findings();
+  const [failure] = record.failures;
+  const checked = await checkEvidence({
+    history: historyInMemory([]),
+    episodes: { ...record, situations: { met: 1, of: 1, unmet: [], hasEachKind: true } },
+  });
+  return {
+    exit: exitCodeOf(exitOutcome(checked)),
+    causes: failure?.causes,
+    baselineFails: failure?.baseline?.fails,
+  };
+}
+
+test.each([
+  ["a build without a deviation", { own: never, baseline: never }, { exit: 0 }],
+  ["a bug of the build", { own: always, baseline: never }, { exit: 1, baselineFails: false }],
+  ["a race of the build", { own: onlyIn(1, 3), baseline: never }, { exit: 1, baselineFails: false }],
+  [
+    "a bug of the build, whose baseline cannot be played",
+    { own: always, baseline: () => "unsupported" },
+    { exit: 1 },
+  ],
+  [
+    "a new bug that the baseline has too",
+    { own: always, baseline: always },
+    { exit: 1, baselineFails: true },
+  ],
+  ["a new bug of a stock release", { baseline: always }, { exit: 1 }],
+  [
+    "a known defect that the build claims to have fixed",
+    { own: always, baseline: without("kept-ack"), fixed: "kept-ack" },
+    { exit: 1, baselineFails: true },
+  ],
+  ["a deviation of the build that never returns", { own: onlyIn(1), baseline: never }, { exit: 2 }],
+  ["a deviation of a stock release that never returns", { baseline: onlyIn(1) }, { exit: 2 }],
+  ["a build that the peers cannot follow", { own: () => "unsupported", baseline: never }, { exit: 2 }],
+  ["a known defect of a stock release", { baseline: without("kept-ack") }, { exit: 3, causes: ["kept-ack"] }],
+  [
+    "a known defect that the build has inherited",
+    { own: always, baseline: without("kept-ack") },
+    { exit: 3, causes: ["kept-ack"], baselineFails: true },
+  ],
+  [
+    "a known defect that shows in an unusual way",
+    { baseline: without("unlinked-log") },
+    { exit: 3, causes: ["unlinked-log"] },
+  ],
+  [
+    "a known defect whose patch helps only beside another",
+    { baseline: without("kept-ack", "unlinked-log") },
+    { exit: 3, causes: ["unlinked-log"] },
+  ],
+  [
+    "a defect that a later release has fixed",
+    { release: "3.9.3", kind: "wrong-sync", baseline: always, newest: never },
+    { exit: 3, causes: expect.arrayContaining(["ZOOKEEPER-4925"]) },
+  ],
+  ["a race that a patch seems to remove once", { baseline: (_, number) => number !== 3 }, { exit: 1 }],
+])("%s", async (_, servers, expected) => {
+  expect(await judge(servers)).toEqual(expected);
+});

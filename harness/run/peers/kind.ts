@@ -1,0 +1,67 @@
+import type { EpisodeFailure } from "../../../checkers/index.ts";
+import { hasTool } from "../../../clusters/index.ts";
+import { canRunAmongPeers } from "../../../model/index.ts";
+import type { RunKind } from "../run-kind.ts";
+import { graceMs } from "../workload-kind.ts";
+
+/** The time to launch the JVMs, and to check the stored episode. */
+const overheadMs = 5000;
+/** A search keeps only a few episodes, so its memory does not grow with its time. */
+const processBytes = 768 * 2 ** 20;
+/** The tested server, and the stock ones that repeat its episodes. */
+const serversBytes = 768 * 2 ** 20;
+
+/** In the folder of results: the episodes to play first next time. */
+export const keptEpisodesFile = "episodes.json";
+
+/** The title of its incident. */
+export function titleOf({ causes, kind }: Pick<EpisodeFailure, "causes" | "kind">): string {
+  return causes?.[0] ?? kind.replaceAll("-", " ");
+}
+
+/** One real server among modelled peers. Few options apply, because the model is the workload and the schedule. */
+export const episodes: RunKind = {
+  options: [
+    "faults",
+    "time",
+    "continue",
+    "seed",
+    "cluster",
+    "release",
+    "image",
+    "distribution",
+    "baseline",
+    "fixed",
+    "patches",
+    "ownPatch",
+    "config",
+    "set",
+    "jvm",
+    "mutant",
+    "yes",
+  ],
+  defaults: { time: "90s", patches: "all" },
+  onlyWorkload: "episodes",
+  repeatsBySeed: false,
+  comparedCheck: "answers-peers",
+  comparisonIn({ episodes: record }) {
+    if (record === undefined || record.failures.length === 0) return undefined;
+    const others = record.failures.filter(({ baseline }) => baseline?.fails !== false);
+    return { hasOwnFailure: others.length < record.failures.length, titles: others.map(titleOf) };
+  },
+  isQuick: true,
+  keptFile: keptEpisodesFile,
+  // `replay` knows only a run's first episode, so the others need a run of their own.
+  shrinkMs: 30_000,
+  supports: canRunAmongPeers,
+  heapBytes: () => 0,
+  needs: ({ time }) => ({
+    expectedMs: time + overheadMs,
+    graceMs: graceMs.withServers,
+    memoryBytes: processBytes + serversBytes,
+    processBytes,
+    processors: 2,
+    usesDocker: !hasTool("java"),
+  }),
+  load: async () => (await import("./index.ts")).methods,
+};

@@ -1,0 +1,106 @@
+/*
+ * A run either has a workload and a schedule, or plays episodes. Commands, the library and nightly runs ask its kind
+ * what differs, so that none of them knows the two.
+ */
+import type { Incident } from "../../checkers/index.ts";
+import type { RunManifest } from "../../results/index.ts";
+import type { Progress } from "../io/terminal/progress.ts";
+import type { Schedule } from "../schedules/schedule.ts";
+import type { Workload } from "../workloads/workload.ts";
+import { episodes } from "./peers/kind.ts";
+import type { RunEnvironment, RunResult } from "./run.ts";
+import type { RunOptionName, RunOptions, RunSpec } from "./spec.ts";
+import { workloads } from "./workload-kind.ts";
+
+export interface RunKind {
+  /** The only options that apply. Without them, each option's `clusters` decide. */
+  readonly options?: readonly RunOptionName[];
+  /** These replace the defaults of the options. */
+  readonly defaults: RunOptions;
+  /** The name of its only workload, which has no module and no clients. Absent if the user chooses one. */
+  readonly onlyWorkload?: string;
+  /** False if its seed would take long to meet a failure again, so that only a replay repeats it. */
+  readonly repeatsBySeed: boolean;
+  /** The check whose failures the run itself repeats on the baseline. */
+  readonly comparedCheck?: string;
+  /** What those repetitions have shown. Undefined if the run has made none. */
+  readonly comparisonIn?: (manifest: RunManifest) => Comparison | undefined;
+  /** True if it meets so much in so little time that it opens a night, and most mutants end it at once. */
+  readonly isQuick: boolean;
+  /** A file in its folder of results that makes the next run faster. */
+  readonly keptFile?: string;
+  /** The time for shrinking, if that is so short that a nightly run always spends it. */
+  readonly shrinkMs?: number;
+  readonly supports: (release: string) => boolean;
+  /** The heap that its check needs. */
+  readonly heapBytes: (spec: RunSpec) => number;
+  readonly needs: (spec: RunSpec) => JobNeeds;
+  /** Options are parsed long before anything runs, so the rest is loaded on demand. */
+  load(): Promise<RunMethods>;
+}
+
+export interface Comparison {
+  /** True if the baseline lacks one of the run's failures. */
+  readonly hasOwnFailure: boolean;
+  /** The titles of the other failures. */
+  readonly titles: readonly string[];
+}
+
+/** What a nightly run reserves for a job. */
+export interface JobNeeds {
+  readonly expectedMs: number;
+  /** How long it may take to end after it was asked to. */
+  readonly graceMs: number;
+  /** The memory of the job and its servers. */
+  readonly memoryBytes: number;
+  /** The part of `memoryBytes` for its own process, which is ended if it uses more. */
+  readonly processBytes: number;
+  readonly processors: number;
+  /** True if it leaves containers behind when it is killed. */
+  readonly usesDocker: boolean;
+}
+
+/** All of them throw InputError and OperationError. */
+export interface RunMethods {
+  /** Gets its images or jars, so that a job need not. */
+  readonly fetch: (spec: RunSpec, mayUpgrade: boolean, note: Progress["note"]) => Promise<void>;
+  readonly drawSchedule: (spec: RunSpec, progress: Progress) => Promise<Schedule>;
+  /** `workload` is the caller's own, in place of the one that `spec` names. */
+  readonly prepare: (spec: RunSpec, progress: Progress, workload?: Workload) => Promise<Perform>;
+  readonly prepareReplay: (run: StoredRun, progress: Progress) => Promise<Perform>;
+  readonly shrink: (run: StoredRun, task: ShrinkTask) => Promise<Shrunk>;
+}
+
+export type Perform = (environment: RunEnvironment) => Promise<RunResult>;
+
+/** A run with the options that repeat it. */
+export interface StoredRun {
+  readonly directory: string;
+  readonly manifest: RunManifest;
+  readonly spec: RunSpec;
+}
+
+export interface ShrinkTask extends Pick<RunEnvironment, "results" | "progress"> {
+  /** It must return. */
+  readonly incident: Incident;
+  /** How often a candidate must pass to count as passing, if the user says so. */
+  readonly repeats: number | undefined;
+  /** Ends the search. The smallest run so far is kept. */
+  readonly over: AbortSignal;
+}
+
+export interface RunSize {
+  readonly words: string;
+  readonly figures: { readonly [name in "faults" | "heldMs" | "durationMs" | "clients"]: number };
+}
+
+export interface Shrunk {
+  readonly before: RunSize;
+  /** The smallest run that failed; undefined if not even the original failed again. */
+  readonly found: (RunResult & { readonly size: RunSize }) | undefined;
+  readonly runs: number;
+}
+
+export function runKindOf({ cluster }: { readonly cluster?: unknown }): RunKind {
+  return cluster === "peers" ? episodes : workloads;
+}
