@@ -43,6 +43,8 @@ export interface Played {
   readonly deviation?: Deviation;
   /** Why the peers could not follow the server in the last step. */
   readonly unsupported?: string;
+  /** How often the tolerance "snapshots ahead of their logs" was needed. */
+  readonly snapshotsAhead: number;
   readonly log: readonly string[];
   readonly files: FileMap;
   readonly server: RealServer;
@@ -113,7 +115,8 @@ export async function play(host: Host, episode: Episode, continuation?: Continua
   const files = await server.image().catch(() => new Map());
   const log = [...host.jvm.log];
   await host.stop();
-  return { episode: episodeOf(episode, course.steps), ...course, log, files, server, ...end };
+  const snapshotsAhead = server.disk.snapshotsAhead.size;
+  return { episode: episodeOf(episode, course.steps), ...course, snapshotsAhead, log, files, server, ...end };
 }
 
 function endBy(error: unknown): Pick<Played, "deviation" | "unsupported"> {

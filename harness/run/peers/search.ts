@@ -59,7 +59,7 @@ export class Campaign {
     const played = await this.#servers.play(episode, continuation);
     this.#episodes++;
     this.#synchronizations += synchronizationsOf(played);
-    this.#snapshotsAhead += played.server.disk.snapshotsAhead.size;
+    this.#snapshotsAhead += played.snapshotsAhead;
     if (played.unsupported !== undefined) this.#unsupported = played;
     else if (played.deviation !== undefined) await this.#noteFailure(played);
     // The model of ZAB, which checks the stored messages, has fixed members.
