@@ -4,8 +4,9 @@ import { expect, test } from "vitest";
 
 const repository = join(import.meta.dirname, "../../..");
 const folders = ["checkers", "harness/run", "harness/workloads", "harness/commands/check"];
-/** Its algorithms say whether they have found an order. `conclude` then makes the verdict. */
-const notVerdicts = /^checkers\/histories\/linearizability\/|\.(?:test|bench)\.ts$|\/testing\//;
+/** Their algorithms say whether they have found an order. `conclude` then makes the verdict. */
+const notVerdicts =
+  /^checkers\/histories\/(?:linearizability|recipes\/sweeps)\/|\.(?:test|bench)\.ts$|\/testing\//;
 
 test("one function says that a history holds, and one that a model does", () => {
   const files = folders.flatMap((folder) =>
