@@ -80,6 +80,8 @@ export class Jvm {
   #answered = 0;
   #rounds = 0;
   #isCold = true;
+  /** A stop stands for the end of a process, which would log nothing more. */
+  #isStopped = false;
 
   static async launch(machine: Machine, rules: string, flags: readonly string[]): Promise<Jvm> {
     const folder = `${machine.folder}/jvm`;
@@ -127,6 +129,7 @@ export class Jvm {
     if (!line.startsWith("@")) return this.#readLog(line);
     const [event, first = "", second = ""] = line.split(" ");
     if (event === "@done") this.#answered++;
+    else if (event === "@stops" || event === "@starts") this.#isStopped = event === "@stops";
     else if (event === "@waits") reports.waits.add(`${first} ${second}`);
     else if (event === "@election") reports.election = first;
     else if (event === "@took") Object.assign(reports, { election: "busy" }).took.add(Number(first));
@@ -147,7 +150,7 @@ export class Jvm {
   }
 
   #readLog(line: string): void {
-    if (this.log.length < logLinesMax) this.log.push(line);
+    if (this.log.length < logLinesMax && !this.#isStopped) this.log.push(line);
     // Byteman only prints that it has disabled a rule.
     const rule = /error type checking rule (.*)/.exec(line)?.[1];
     if (rule !== undefined) this.#ends(new Unsupported(`the rule '${rule}' does not fit the build`));

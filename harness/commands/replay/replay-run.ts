@@ -134,6 +134,8 @@ async function repeatUntilDecided(run: StoredRun, flags: ReplayFlags): Promise<P
 export function tryOf({ now, incident }: Pick<Repetition, "now" | "incident">): Try {
   if (incident?.hasReturned === true) return "present";
   if (incident === undefined || now.status === "interrupted") return "stopped";
+  // An episode ends at a known defect too, so its later steps were not tried.
+  if (now.episodes?.failures.length) return exitOutcome(now) === "violated" ? "broken" : "incomplete";
   const outcome = exitOutcome(now, "report");
   return outcome === "holds" ? "clean" : outcome === "violated" ? "broken" : "incomplete";
 }

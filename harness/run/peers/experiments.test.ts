@@ -34,7 +34,7 @@ function fakeServer(release, kind, deviates) {
       steps: [{ happenings: [], situations: [] }],
       skipped: [],
       files: new Map(),
-      server: { disk: { snapshotsAhead: new Set() } },
+      snapshotsAhead: 0,
       ...(result === true && { deviation: new Deviation(kind, { kind: "nothing" }, { kind: "service" }) }),
       ...(result === "unsupported" && { unsupported: "an unknown packet" }),
     };

@@ -135,7 +135,7 @@ test("a given episode with a step that cannot be taken is unknown, and names tha
   const skipped = { number: 2, move: { kind: "follows", server: 1, other: 3 } } as const;
   const episode: Episode = { setup: setups[0]!, moves: [{ kind: "crashes", server: 2 }, skipped.move] };
   const spec = parseRunSpec(undefined, { cluster: "peers", patches: "none" });
-  const { manifest } = await runAmongPeers(spec, environment(), { episode });
+  const { manifest } = await replayed(spec, episode);
   expect(manifest.episodes!.skipped).toEqual([skipped]);
   expect(manifest.outcome).toBe("unknown");
   expect(manifest.verdicts.find(({ name }) => name === "answers-peers")!.detail).toContain("Step 2");
