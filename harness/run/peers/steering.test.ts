@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { Random } from "../../../model/index.ts";
 import { type Episode, type Situation, setups, situationOf } from "../../../model/peers/index.ts";
 import { resultsFolder } from "../../testing/results-folder.ts";
-import { keptEpisodesFile } from "../spec.ts";
+import { keptEpisodesFile } from "./kind.ts";
 import { Steering, rareFirst } from "./steering.ts";
 
 test("a situation with a rare fact comes before most of those with common facts", () => {
