@@ -2,7 +2,8 @@ import type { Command } from "commander";
 import { type Incident, incidentsOf, outcomeOf } from "../../checkers/index.ts";
 import { InputError, plural } from "../../model/index.ts";
 import { type RunManifest, findRun, readRunManifest } from "../../results/index.ts";
-import { type Shrunk, runKindOf } from "../run/run-kind.ts";
+import type { Shrunk } from "../run/run-kind.ts";
+import { runKindOf } from "../run/kind-of-run.ts";
 import type { RunOptions } from "../run/spec.ts";
 import { specOfRun, secretOptions } from "../run/stored-spec.ts";
 import {

@@ -14,7 +14,7 @@ import {
 import { type RunExcerpt, type ExcerptEntry, runFiles } from "../../results/index.ts";
 import { parseStep } from "../schedules/step-text.ts";
 import type { ScheduleStep } from "../schedules/step.ts";
-import type { RunResult } from "../run/run.ts";
+import type { RunResult } from "../run/run-kind.ts";
 import { finalDisk } from "./final-disk.ts";
 
 /*

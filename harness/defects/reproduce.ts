@@ -10,7 +10,7 @@ import {
   renderRun,
   writeAtomically,
 } from "../../results/index.ts";
-import type { RunEnvironment } from "../run/run.ts";
+import type { RunEnvironment } from "../run/run-kind.ts";
 import { shellQuote } from "../../model/command-words.ts";
 import { hostOf } from "../io/terminal/host.ts";
 import { version } from "../io/terminal/version.ts";

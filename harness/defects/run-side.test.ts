@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Verdict } from "../../checkers/index.ts";
-import type { RunResult } from "../run/run.ts";
+import type { RunResult } from "../run/run-kind.ts";
 import { findServerReproduction } from "./reproductions.ts";
 import { endingOf } from "./run-side.ts";
 

@@ -5,7 +5,8 @@ import { resultsFolder } from "../testing/results-folder.ts";
 import { runOutputOf } from "./library.ts";
 import { parseRunSpec } from "./parse-spec.ts";
 import { type PreparedRun, prepareRun } from "./prepare.ts";
-import { type RunResult, performRun } from "./run.ts";
+import { performRun } from "./run.ts";
+import type { RunResult } from "./run-kind.ts";
 
 function prepare(): Promise<PreparedRun> {
   return prepareRun(parseRunSpec("register", { time: "1s", seed: 1 }, String), noProgress);

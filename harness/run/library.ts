@@ -13,8 +13,8 @@ import { validWorkload } from "../workloads/from-module.ts";
 import { builtInNames } from "../workloads/index.ts";
 import type { Workload } from "../workloads/workload.ts";
 import { parseRunSpec } from "./parse-spec.ts";
-import { runKindOf } from "./run-kind.ts";
-import type { RunResult } from "./run.ts";
+import { runKindOf } from "./kind-of-run.ts";
+import type { RunResult } from "./run-kind.ts";
 import type { RunOptions } from "./spec.ts";
 
 /** A run as a program asks for it: the options of `zabcheck run`, with a workload or its name. */

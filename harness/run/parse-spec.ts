@@ -6,7 +6,7 @@ import { type GivenSpec, withRandomOptions } from "./random-options.ts";
 import type { ClusterKind, DecidingOptions, DerivedDefault, RunOption } from "./option-kinds.ts";
 import { refuseConflicts } from "./spec-conflicts.ts";
 import { type RunOptionName, type RunSpec, clusterKindOf, optionTable } from "./spec.ts";
-import { runKindOf } from "./run-kind.ts";
+import { runKindOf } from "./kind-of-run.ts";
 
 /** A row of the table, whatever its type. */
 export type AnyRunOption = RunOption<unknown, unknown>;

@@ -3,14 +3,11 @@
  * what differs, so that none of them knows the two.
  */
 import type { Incident } from "../../checkers/index.ts";
-import type { RunManifest } from "../../results/index.ts";
+import type { ModelPicture, RunManifest } from "../../results/index.ts";
 import type { Progress } from "../io/terminal/progress.ts";
 import type { Schedule } from "../schedules/schedule.ts";
 import type { Workload } from "../workloads/workload.ts";
-import { episodes } from "./peers/kind.ts";
-import type { RunEnvironment, RunResult } from "./run.ts";
 import type { RunOptionName, RunOptions, RunSpec } from "./spec.ts";
-import { workloads } from "./workload-kind.ts";
 
 export interface RunKind {
   /** The only options that apply. Without them, each option's `clusters` decide. */
@@ -71,6 +68,33 @@ export interface RunMethods {
   readonly shrink: (run: StoredRun, task: ShrinkTask) => Promise<Shrunk>;
 }
 
+/** Where a run is stored, and who watches it. */
+export interface RunEnvironment {
+  /** The parent folder of all runs. */
+  readonly results: string;
+  readonly progress: Progress;
+  /**
+   * Ends the run early. It still heals the ensemble, makes the final reads, and collects, checks and keeps
+   * its results.
+   */
+  readonly signal: AbortSignal;
+  readonly origin?: RunManifest["origin"];
+  /**
+   * The end of the counterexample that the run's steps follow. The page shows it beside the servers' logs.
+   */
+  readonly model?: ModelPicture | undefined;
+  /** The search that has chosen this run. */
+  readonly search?: RunManifest["search"];
+  /** False if nobody will look at the run, as for the trials of a search. */
+  readonly report?: boolean;
+}
+
+export interface RunResult {
+  readonly directory: string;
+  readonly history: string;
+  readonly manifest: RunManifest;
+}
+
 export type Perform = (environment: RunEnvironment) => Promise<RunResult>;
 
 /** A run with the options that repeat it. */
@@ -99,8 +123,4 @@ export interface Shrunk {
   /** The smallest run that failed; undefined if not even the original failed again. */
   readonly found: (RunResult & { readonly size: RunSize }) | undefined;
   readonly runs: number;
-}
-
-export function runKindOf({ cluster }: { readonly cluster?: unknown }): RunKind {
-  return cluster === "peers" ? episodes : workloads;
 }

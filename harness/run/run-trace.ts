@@ -6,7 +6,8 @@ import { builtInTrace } from "./traces/server-path.ts";
 import { type LoadedTrace, traceWorkload } from "./traces/trace-workload.ts";
 import { formatRunSpec, parseRunSpec } from "./parse-spec.ts";
 import { type PreparedRun, prepareRun } from "./prepare.ts";
-import { type RunEnvironment, type RunResult, performRun } from "./run.ts";
+import { performRun } from "./run.ts";
+import type { RunEnvironment, RunResult } from "./run-kind.ts";
 import type { RunOptions, RunSpec } from "./spec.ts";
 
 /** Performs a trace on these servers, as a stored run. Throws the errors of `traceWorkload` and of a run. */

@@ -44,33 +44,7 @@ import { restoreCollected } from "./restore.ts";
 import { needsSteadyWrites, runWorkload } from "./run-workload.ts";
 import { wordsOfRun } from "./spec-flags.ts";
 import { type RunSpec, hasFailpoints, runsUntilStopped, workersOf } from "./spec.ts";
-
-export interface RunResult {
-  readonly directory: string;
-  readonly history: string;
-  readonly manifest: RunManifest;
-}
-
-/** Where a run is stored, and who watches it. */
-export interface RunEnvironment {
-  /** The parent folder of all runs. */
-  readonly results: string;
-  readonly progress: Progress;
-  /**
-   * Ends the run early. It still heals the ensemble, makes the final reads, and collects, checks and keeps
-   * its results.
-   */
-  readonly signal: AbortSignal;
-  readonly origin?: RunManifest["origin"];
-  /**
-   * The end of the counterexample that the run's steps follow. The page shows it beside the servers' logs.
-   */
-  readonly model?: ModelPicture | undefined;
-  /** The search that has chosen this run. */
-  readonly search?: RunManifest["search"];
-  /** False if nobody will look at the run, as for the trials of a search. */
-  readonly report?: boolean;
-}
+import type { RunEnvironment, RunResult } from "./run-kind.ts";
 
 /**
  * Runs a workload against an ensemble under faults, and checks it. Throws OperationError if the results could

@@ -7,7 +7,7 @@ import type { Event } from "../../model/index.ts";
 import { readManifest } from "../../results/index.ts";
 import type { WrittenSchedule } from "../schedules/schedule.ts";
 import { performIn } from "../testing/trial.ts";
-import type { RunResult } from "./run.ts";
+import type { RunResult } from "./run-kind.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "zabcheck-script-"));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -4,7 +4,7 @@ import { chooseFaults, silentMinority } from "../schedules/choose-faults.ts";
 import { builtInNames } from "../workloads/index.ts";
 import { requirePart } from "./prepare-nodes.ts";
 import { type RunSpec, hasFailpoints } from "./spec.ts";
-import { runKindOf } from "./run-kind.ts";
+import { runKindOf } from "./kind-of-run.ts";
 
 /** An option's name as the user wrote it: as a flag, or as a key of a plan. */
 type Spell = (name: string) => string;

@@ -11,7 +11,7 @@ import { catchPrinted, expectSameWhenChecked } from "../testing/printed.ts";
 import { performIn } from "../testing/trial.ts";
 import { workloadNames } from "../workloads/index.ts";
 import { parseRunSpec } from "./parse-spec.ts";
-import type { RunResult } from "./run.ts";
+import type { RunResult } from "./run-kind.ts";
 import { specOfRun } from "./stored-spec.ts";
 
 catchPrinted();

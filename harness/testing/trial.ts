@@ -5,7 +5,8 @@ import { type Verdict, readHistory } from "../../checkers/index.ts";
 import type { Event } from "../../model/index.ts";
 import { parseRunSpec } from "../run/parse-spec.ts";
 import { prepareRun, type PreparedRun } from "../run/prepare.ts";
-import { performRun, type RunResult } from "../run/run.ts";
+import { performRun } from "../run/run.ts";
+import type { RunResult } from "../run/run-kind.ts";
 import type { RunOptions } from "../run/spec.ts";
 import { noProgress } from "../io/terminal/progress.ts";
 

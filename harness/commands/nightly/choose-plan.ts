@@ -3,7 +3,7 @@ import { InputError, type Json, type JsonObject, fieldsOf } from "../../../model
 import { reproductionsForBuilds } from "../../defects/reproductions.ts";
 import { readLogPatterns } from "../../run/analysis/log-patterns.ts";
 import { appliesTo } from "../../run/parse-spec.ts";
-import { runKindOf } from "../../run/run-kind.ts";
+import { runKindOf } from "../../run/kind-of-run.ts";
 import { type RunOptionName, type RunOptions, clusterKindOf } from "../../run/spec.ts";
 import { hintOfNames } from "../../io/terminal/names.ts";
 import { readPlan } from "../../nightly/plan/plan-file.ts";

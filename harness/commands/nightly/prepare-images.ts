@@ -1,7 +1,7 @@
 import { OperationError } from "../../../model/index.ts";
 import type { NightlyPlan } from "../../nightly/plan/plan.ts";
 import { parseRunSpec } from "../../run/parse-spec.ts";
-import { runKindOf } from "../../run/run-kind.ts";
+import { runKindOf } from "../../run/kind-of-run.ts";
 import { clusterKindOf, kindsOfRun } from "../../run/spec.ts";
 
 /**

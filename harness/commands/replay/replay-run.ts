@@ -6,8 +6,8 @@ import { runFiles, type RunManifest, readRunManifest } from "../../../results/in
 import { type Presence, type Try, cleanRunsMin, repeat } from "../../run/experiment/index.ts";
 import { runOutputOf } from "../../run/library.ts";
 import { appliesTo, flagOfOption, formatRunSpec } from "../../run/parse-spec.ts";
-import { type StoredRun, runKindOf } from "../../run/run-kind.ts";
-import type { RunResult } from "../../run/run.ts";
+import type { StoredRun, RunResult } from "../../run/run-kind.ts";
+import { runKindOf } from "../../run/kind-of-run.ts";
 import type { RunOptions } from "../../run/spec.ts";
 import { buildOptions, specOfRun } from "../../run/stored-spec.ts";
 import { type SoughtChange, exitForBisect } from "../../io/terminal/bisect.ts";

@@ -5,7 +5,7 @@ import { formatCount } from "../../../model/index.ts";
 import { runFiles } from "../../../results/index.ts";
 import { marked } from "../../io/terminal/marked-lines.ts";
 import { fileLine, wrap } from "../../io/terminal/summary.ts";
-import type { RunResult } from "../../run/run.ts";
+import type { RunResult } from "../../run/run-kind.ts";
 
 /** A longer episode is only in its file, until it is shrunk. */
 const stepsShownMax = 40;

@@ -2,7 +2,7 @@ import { dirname, join } from "node:path";
 import { plural } from "../../../model/index.ts";
 import type { SearchFailure, SearchRecord } from "../../../results/index.ts";
 import { commandLines, commandOf, paragraph, shortPath, wrap } from "../../io/terminal/summary.ts";
-import type { RunResult } from "../../run/run.ts";
+import type { RunResult } from "../../run/run-kind.ts";
 
 const indent = "    ";
 

@@ -1,6 +1,6 @@
 import { XmlElement, parseXml } from "@rgrove/parse-xml";
 import { expect, test } from "vitest";
-import type { RunResult } from "../../run/run.ts";
+import type { RunResult } from "../../run/run-kind.ts";
 import { junitOfRun } from "./junit.ts";
 
 const verdicts = [

@@ -1,7 +1,7 @@
 import type { Verdict } from "../../../checkers/index.ts";
 import { type JunitCase, describeRun, formatJunit, headlineOf } from "../../../results/text/index.ts";
 import type { KnownDefects } from "../../io/terminal/known-defects.ts";
-import type { RunResult } from "../../run/run.ts";
+import type { RunResult } from "../../run/run-kind.ts";
 
 /** A run as JUnit XML, with a test case for each check. It fails just where the exit code does. */
 export function junitOfRun({ manifest, directory }: RunResult, knownDefects: KnownDefects): string {

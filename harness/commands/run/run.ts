@@ -5,7 +5,7 @@ import { formatSchedule } from "../../schedules/schedule.ts";
 import { runOutputOf } from "../../run/library.ts";
 import { flagOfOption, parseRunSpec } from "../../run/parse-spec.ts";
 import { possibleClientFaults } from "../../run/prepare-nodes.ts";
-import { runKindOf } from "../../run/run-kind.ts";
+import { runKindOf } from "../../run/kind-of-run.ts";
 import { type RunOptions, type RunSpec, kindsOfRun, runsUntilStopped } from "../../run/spec.ts";
 import { pathPrefix } from "../../run/spec-flags.ts";
 import { exitWith, printJson, resultsOption, print } from "../../io/terminal/command-line.ts";

@@ -7,7 +7,7 @@ import { findRun, readRunManifest } from "../../../results/index.ts";
 import { pageTests, type Seen } from "../../../results/page/testing/index.ts";
 import { startProcess } from "../../../results/testing/index.ts";
 import { main } from "../../main.ts";
-import type { RunResult } from "../../run/run.ts";
+import type { RunResult } from "../../run/run-kind.ts";
 import { installed } from "../../testing/index.ts";
 import { catchPrinted, forgetPrinted, stdout } from "../../testing/printed.ts";
 import { runTerminalSummary } from "./text.ts";

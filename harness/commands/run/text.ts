@@ -10,7 +10,7 @@ import { nsPerMs } from "../../../checkers/support/time-units.ts";
 import { isAboutNodes } from "../../../checkers/verdicts/incidents/index.ts";
 import { type RunEvidence, type RunManifest, clientsOf, workSentence } from "../../../results/index.ts";
 import { chooseBaseline, releaseOfRun } from "../../run/experiment/index.ts";
-import type { RunResult } from "../../run/run.ts";
+import type { RunResult } from "../../run/run-kind.ts";
 import {
   briefObservationLines,
   briefVerdictLines,

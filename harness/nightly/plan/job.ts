@@ -2,7 +2,8 @@ import { sumBy } from "../../../checkers/support/collections.ts";
 import { redact } from "../../../model/secrets.ts";
 import type { PlannedJob } from "../../../results/nightly/index.ts";
 import { shellQuote } from "../../../model/command-words.ts";
-import { type JobNeeds, type RunKind, runKindOf } from "../../run/run-kind.ts";
+import type { JobNeeds, RunKind } from "../../run/run-kind.ts";
+import { runKindOf } from "../../run/kind-of-run.ts";
 
 /** One run, exploration or reproduction of a plan. It is plain JSON, so that it can be stored and sent. */
 export interface Job extends PlannedJob, JobNeeds {

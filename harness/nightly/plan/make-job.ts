@@ -2,7 +2,7 @@
 import { basename } from "node:path";
 import { redact } from "../../../model/secrets.ts";
 import { nameOfBuild } from "../../defects/reproductions.ts";
-import { runKindOf } from "../../run/run-kind.ts";
+import { runKindOf } from "../../run/kind-of-run.ts";
 import { wordsOfRun } from "../../run/spec-flags.ts";
 import type { RunSpec } from "../../run/spec.ts";
 import { graceMs, processBytesMin, serverBytes } from "../../run/workload-kind.ts";

@@ -1,7 +1,7 @@
 import { type FaultKind, InputError } from "../../../model/index.ts";
 import type { WrittenLogPattern } from "../../run/analysis/log-patterns.ts";
 import { chooseFaults } from "../../schedules/choose-faults.ts";
-import { runKindOf } from "../../run/run-kind.ts";
+import { runKindOf } from "../../run/kind-of-run.ts";
 import { parseRunSpec } from "../../run/parse-spec.ts";
 import { clientsOf } from "../../../results/index.ts";
 import { prepareClients, withVariantOf } from "../../run/prepare-clients.ts";

@@ -7,7 +7,7 @@ import { families } from "../../schedules/faults/index.ts";
 import { formatDuration } from "../../io/terminal/command-line.ts";
 import { workloadNames } from "../../workloads/index.ts";
 import { parseRunSpec } from "../../run/parse-spec.ts";
-import { runKindOf } from "../../run/run-kind.ts";
+import { runKindOf } from "../../run/kind-of-run.ts";
 import { dockerOverheadMs } from "../../run/workload-kind.ts";
 import { seedsMax } from "./plan-schema.ts";
 import type { WrittenPlan } from "./plan.ts";

@@ -36,7 +36,7 @@ import { asApplication } from "../../workloads/application.ts";
 import { loadWorkload } from "../../workloads/index.ts";
 import type { Workload } from "../../workloads/workload.ts";
 import { runOwnChecks } from "../../workloads/checks.ts";
-import { runKindOf } from "../run-kind.ts";
+import { runKindOf } from "../kind-of-run.ts";
 import { type StoredRun, causeEvidenceIn, evidenceInRun, isShared, readLogsOfRun } from "./evidence.ts";
 import { runEvidence } from "./run-evidence.ts";
 import { checkRunCoverage } from "./run-coverage.ts";

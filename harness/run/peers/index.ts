@@ -2,8 +2,15 @@ import type { Played } from "../../../clusters/peers/index.ts";
 import { incidentsOf } from "../../../checkers/index.ts";
 import { InputError, messageOf, plural } from "../../../model/index.ts";
 import { type Episode, setups, signatureOf } from "../../../model/peers/index.ts";
-import type { RunMethods, RunSize, ShrinkTask, Shrunk, StoredRun } from "../run-kind.ts";
-import type { RunEnvironment, RunResult } from "../run.ts";
+import type {
+  RunMethods,
+  RunSize,
+  ShrinkTask,
+  Shrunk,
+  StoredRun,
+  RunEnvironment,
+  RunResult,
+} from "../run-kind.ts";
 import type { RunSpec } from "../spec.ts";
 import { titleOf } from "./kind.ts";
 import { minimize } from "./minimize.ts";

@@ -2,7 +2,7 @@ import type { EpisodeFailure, EpisodesRecord } from "../../../checkers/index.ts"
 import { type Continuation, type Played, synchronizationsOf } from "../../../clusters/peers/index.ts";
 import { defectIdsIn, plural } from "../../../model/index.ts";
 import { type Episode, signatureOf } from "../../../model/peers/index.ts";
-import type { RunEnvironment } from "../run.ts";
+import type { RunEnvironment } from "../run-kind.ts";
 import type { RunSpec } from "../spec.ts";
 import { Experiments } from "./experiments.ts";
 import { titleOf } from "./kind.ts";

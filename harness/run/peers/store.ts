@@ -21,7 +21,7 @@ import { RunDirectory, type RunManifest, renderRun, writeAtomically } from "../.
 import { analyzeRun, saveAnalysis } from "../analysis/analyze-run.ts";
 import { newManifest } from "../new-manifest.ts";
 import { formatRunSpec } from "../parse-spec.ts";
-import type { RunEnvironment, RunResult } from "../run.ts";
+import type { RunEnvironment, RunResult } from "../run-kind.ts";
 import { wordsOfRun } from "../spec-flags.ts";
 import type { RunSpec } from "../spec.ts";
 import type { Findings } from "./search.ts";

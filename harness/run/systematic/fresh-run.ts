@@ -3,7 +3,8 @@ import { RunDirectory, type SearchRecord } from "../../../results/index.ts";
 import { noProgress } from "../../io/terminal/progress.ts";
 import { type ProgramStep, copiesIn } from "../../schedules/program-steps.ts";
 import { type PreparedRun, prepareRun } from "../prepare.ts";
-import { type RunEnvironment, type RunResult, performRun } from "../run.ts";
+import { performRun } from "../run.ts";
+import type { RunEnvironment, RunResult } from "../run-kind.ts";
 import { wasDisturbed } from "./search-disturbance.ts";
 import { planOf } from "./search-lane.ts";
 

@@ -4,7 +4,7 @@ import { RunDirectory, type SearchFailure } from "../../../results/index.ts";
 import { type ProgramStep, formatProgramStep } from "../../schedules/program-steps.ts";
 import { type FaultTrial, isSlow } from "./trials.ts";
 import type { PreparedRun } from "../prepare.ts";
-import type { RunResult } from "../run.ts";
+import type { RunResult } from "../run-kind.ts";
 import { kindsOfFailure } from "./search-kinds.ts";
 import { type Lane, stuck } from "./search-lane.ts";
 

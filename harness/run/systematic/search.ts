@@ -16,7 +16,8 @@ import { attemptsMax, runAfresh } from "./fresh-run.ts";
 import { LaneLimit } from "./lane-limit.ts";
 import { LaneMemory } from "./lane-memory.ts";
 import type { PreparedRun } from "../prepare.ts";
-import { type RunEnvironment, type RunResult, performRun, warningsTo } from "../run.ts";
+import { performRun, warningsTo } from "../run.ts";
+import type { RunEnvironment, RunResult } from "../run-kind.ts";
 import { Failures, unconfirmedMax } from "./search-failures.ts";
 import { Lane, type TrialOutcome, addSums, noSums, planOf } from "./search-lane.ts";
 
